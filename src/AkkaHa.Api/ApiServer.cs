@@ -26,8 +26,8 @@ namespace AkkaHa.Api;
 internal sealed class ApiServer : IAsyncDisposable
 {
     // The largest command describes one guest.
-    private const int LargestRequest = 1024 * 1024;
-    private const int MostConnections = 200;
+    private const int MaxRequestBytes = 1024 * 1024;
+    private const int MaxConnections = 200;
 
     private readonly WebApplication _web;
     private readonly IDisposable? _resource;
@@ -45,16 +45,16 @@ internal sealed class ApiServer : IAsyncDisposable
     public static Task<ApiServer> OnSocket(
         string path, string? group, Role role, Gateway gateway, TimeProvider time, CancellationToken stop)
     {
-        var socket = LocalSocket.Make(path, group);
+        var socket = LocalSocket.Create(path, group);
         return Start(
             builder =>
             {
                 builder.Services.AddAccessPolicies(typeof(PeerHandler));
                 builder.Services.Configure<SocketTransportOptions>(o => o.CreateBoundListenSocket = _ => socket.Socket);
                 builder.WebHost.ConfigureKestrel(o => o.ListenUnixSocket(
-                    path, listen => listen.Use(next => connection => Recognise(connection, role, next))));
+                    path, listen => listen.Use(next => connection => IdentifyPeer(connection, role, next))));
             },
-            socket, gateway, new Neighbours([]), time, stop);
+            socket, gateway, new PeerApis([]), time, stop);
     }
 
     /// <summary>
@@ -78,7 +78,7 @@ internal sealed class ApiServer : IAsyncDisposable
                     builder.Services.AddSingleton(passwords);
                 builder.WebHost.ConfigureKestrel(o => o.Listen(endpoint, listen => listen.UseHttps(https)));
             },
-            passwords, gateway, new Neighbours(nodes), time, stop);
+            passwords, gateway, new PeerApis(nodes), time, stop);
     }
 
     public async ValueTask DisposeAsync()
@@ -89,7 +89,7 @@ internal sealed class ApiServer : IAsyncDisposable
 
     private static async Task<ApiServer> Start(
         Action<WebApplicationBuilder> listen, IDisposable? resource,
-        Gateway gateway, Neighbours neighbours, TimeProvider time, CancellationToken stop)
+        Gateway gateway, PeerApis peerApis, TimeProvider time, CancellationToken stop)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddRoutingCore();
@@ -99,16 +99,16 @@ internal sealed class ApiServer : IAsyncDisposable
         builder.WebHost.UseKestrelCore().ConfigureKestrel(o =>
         {
             o.AddServerHeader = false;
-            o.Limits.MaxRequestBodySize = LargestRequest;
-            o.Limits.MaxConcurrentConnections = MostConnections;
+            o.Limits.MaxRequestBodySize = MaxRequestBytes;
+            o.Limits.MaxConcurrentConnections = MaxConnections;
         });
-        var origins = new BrowserOrigins(neighbours);
+        var origins = new BrowserOrigins(peerApis);
         builder.Services.AddSingleton<ICorsPolicyProvider>(origins).AddCors();
         listen(builder);
         var web = builder.Build();
         web.Use(ErrorResponses.InvokeAsync).UseRouting();
         web.UseCors().Use(origins.RefuseOtherSites).UseAuthentication().UseAuthorization();
-        AllEndpoints.Map(web, gateway, neighbours, time);
+        AllEndpoints.Map(web, gateway, peerApis, time);
         var server = new ApiServer(web, resource);
         try
         {
@@ -123,9 +123,9 @@ internal sealed class ApiServer : IAsyncDisposable
     }
 
     /// <summary>Identifies the peer of a Unix socket before anything is read from it.</summary>
-    private static Task Recognise(ConnectionContext connection, Role others, ConnectionDelegate next)
+    private static Task IdentifyPeer(ConnectionContext connection, Role groupRole, ConnectionDelegate next)
     {
-        connection.Features.Set(Caller.Of(PeerUser.Of(connection.Features.Get<IConnectionSocketFeature>()!.Socket), others));
+        connection.Features.Set(Caller.Of(PeerUser.Of(connection.Features.Get<IConnectionSocketFeature>()!.Socket), groupRole));
         return next(connection);
     }
 

@@ -18,8 +18,8 @@ namespace AkkaHa.Api;
 /// <param name="time">The clock.</param>
 public sealed class ApiService(NodeSettings settings, NodeGateway node, TimeProvider time) : BackgroundService
 {
-    private static readonly TimeSpan GuestsFirst = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan MaxStartDelay = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
     private readonly ILogger _log = NodeLog.StandardError;
 
@@ -53,7 +53,7 @@ public sealed class ApiService(NodeSettings settings, NodeGateway node, TimeProv
         }
     }
 
-    private async Task<ApiServer?> Serve(string place, string setting, Func<Task<ApiServer>> start)
+    private async Task<ApiServer?> Serve(string address, string setting, Func<Task<ApiServer>> start)
     {
         try
         {
@@ -65,7 +65,7 @@ public sealed class ApiService(NodeSettings settings, NodeGateway node, TimeProv
             _log.LogError(
                 "{Node} cannot serve its API on {Address}: {Reason}. Guests are not affected. "
                 + "Fix this or change akkaha.api.{Setting}, then restart the daemon.",
-                settings.Node, place, e.Message.TrimEnd('.'), setting);
+                settings.Node, address, e.Message.TrimEnd('.'), setting);
             return null;
         }
     }
@@ -78,11 +78,11 @@ public sealed class ApiService(NodeSettings settings, NodeGateway node, TimeProv
     {
         await node.OpenAsync(stop).ConfigureAwait(false);
         var began = time.GetTimestamp();
-        while (time.GetElapsedTime(began) < GuestsFirst)
+        while (time.GetElapsedTime(began) < MaxStartDelay)
         {
             try
             {
-                var status = await node.AskAsync(StatusRequest.Instance, GuestsFirst, stop).ConfigureAwait(false);
+                var status = await node.AskAsync(StatusRequest.Instance, MaxStartDelay, stop).ConfigureAwait(false);
                 if (status is ClusterStatus { IsStale: false })
                     return;
             }
@@ -91,7 +91,7 @@ public sealed class ApiService(NodeSettings settings, NodeGateway node, TimeProv
                 return;
             }
 
-            await Task.Delay(Pause, time, stop).ConfigureAwait(false);
+            await Task.Delay(PollInterval, time, stop).ConfigureAwait(false);
         }
     }
 }

@@ -12,13 +12,13 @@ internal sealed record Caller(string Name, Role Role)
     private const string DelegateClaim = "akkaha:delegate";
 
     /// <summary>Whether the caller may name another user for the event log, as root's commands do.</summary>
-    public bool SpeaksForOthers { get; init; }
+    public bool MayActForOthers { get; init; }
 
     /// <summary>A local user. Root and the daemon's own user are administrators; all others get this role.</summary>
     public static Caller Of(PeerUser user, Role others) =>
         new($"{user.Name}@{Environment.MachineName}", user.IsTrusted ? Role.Admin : others)
         {
-            SpeaksForOthers = user.IsTrusted,
+            MayActForOthers = user.IsTrusted,
         };
 
     public static Caller Of(string name, IPAddress? from, Role role) =>
@@ -27,10 +27,10 @@ internal sealed record Caller(string Name, Role Role)
     public static Caller Of(ClaimsPrincipal user) =>
         new(user.Identity!.Name!, Enum.Parse<Role>(user.FindFirstValue(ClaimTypes.Role)!))
         {
-            SpeaksForOthers = user.HasClaim(DelegateClaim, bool.TrueString),
+            MayActForOthers = user.HasClaim(DelegateClaim, bool.TrueString),
         };
 
     public ClaimsPrincipal ToPrincipal(string scheme) => new(new ClaimsIdentity(
-        [new(ClaimTypes.Name, Name), new(ClaimTypes.Role, $"{Role}"), new(DelegateClaim, $"{SpeaksForOthers}")],
+        [new(ClaimTypes.Name, Name), new(ClaimTypes.Role, $"{Role}"), new(DelegateClaim, $"{MayActForOthers}")],
         scheme));
 }

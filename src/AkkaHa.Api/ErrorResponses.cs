@@ -9,7 +9,7 @@ namespace AkkaHa.Api;
 /// <summary>Middleware that answers every failure with a status code and its reason as JSON.</summary>
 internal static partial class ErrorResponses
 {
-    private const string Unread = "a parameter is invalid, or the body is missing; see /v1/openapi.json";
+    private const string BadRequestReason = "a parameter is invalid, or the body is missing; see /v1/openapi.json";
 
     public static async Task InvokeAsync(HttpContext http, RequestDelegate next)
     {
@@ -44,26 +44,26 @@ internal static partial class ErrorResponses
 
     private static string Reason(Exception e) =>
         (e as JsonException ?? e.InnerException as JsonException) is { } json ? $"the body cannot be read: {Problem(json)}"
-        : e is BadHttpRequestException { StatusCode: StatusCodes.Status400BadRequest } ? Unread
+        : e is BadHttpRequestException { StatusCode: StatusCodes.Status400BadRequest } ? BadRequestReason
         : e.Message;
 
     /// <summary>Describes what is wrong with a body, without the .NET type names in the serializer's message.</summary>
     private static string Problem(JsonException json) =>
         json.InnerException is JsonException syntax ? syntax.Message
-        : Unknown().Match(json.Message) is { Success: true } unknown
+        : UnknownProperty().Match(json.Message) is { Success: true } unknown
             ? $"unknown property '{unknown.Groups["name"].Value}'; see /v1/openapi.json"
-        : Missing().Match(json.Message) is { Success: true } missing ? $"missing {missing.Groups["names"].Value}"
+        : MissingProperties().Match(json.Message) is { Success: true } missing ? $"missing {missing.Groups["names"].Value}"
         : $"invalid value at {json.Path ?? "$"}; see /v1/openapi.json";
 
     [GeneratedRegex("^The JSON property '(?<name>.*)' could not be mapped")]
-    private static partial Regex Unknown();
+    private static partial Regex UnknownProperty();
 
     [GeneratedRegex("missing required properties including: (?<names>'.*')")]
-    private static partial Regex Missing();
+    private static partial Regex MissingProperties();
 
     private static string Text(int status, HttpRequest request) => status switch
     {
-        StatusCodes.Status400BadRequest => Unread,
+        StatusCodes.Status400BadRequest => BadRequestReason,
         StatusCodes.Status404NotFound => $"{request.Path} was not found; see /v1/openapi.json",
         StatusCodes.Status405MethodNotAllowed =>
             $"{request.Path} does not support {request.Method}; see /v1/openapi.json",

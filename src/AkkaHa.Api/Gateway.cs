@@ -28,11 +28,11 @@ internal sealed class Gateway(Func<object, TimeSpan, CancellationToken, Task<obj
         For(http).AskAsync(() => request, reply => reply, http.RequestAborted);
 
     /// <summary>Sends a command and returns once it is committed.</summary>
-    public async Task<Committed> Order(HttpContext http, IOperatorRequest<CommandAccepted> order) =>
-        new((await Ask(http, order).ConfigureAwait(false)).Index);
+    public async Task<Committed> Commit(HttpContext http, IOperatorRequest<CommandAccepted> command) =>
+        new((await Ask(http, command).ConfigureAwait(false)).Index);
 
-    /// <inheritdoc cref="Order" />
-    public Task<Committed> Give(HttpContext http, LogCommand command) => Order(http, new Submit(command));
+    /// <inheritdoc cref="Commit" />
+    public Task<Committed> SubmitCommand(HttpContext http, LogCommand command) => Commit(http, new Submit(command));
 
     private async Task<object> Deliver(HttpContext http, object message, TimeSpan timeout)
     {
@@ -45,15 +45,15 @@ internal sealed class Gateway(Func<object, TimeSpan, CancellationToken, Task<obj
                 StatusCodes.Status403Forbidden, $"{message.GetType().Name} is not an operator command"),
         };
         var caller = await http.RequireAsync(needed).ConfigureAwait(false);
-        var answer = await ask(Signed(message, caller), timeout, http.RequestAborted).ConfigureAwait(false);
+        var answer = await ask(WithAuthor(message, caller), timeout, http.RequestAborted).ConfigureAwait(false);
         // Commands about votes have no author field, so their author is recorded here.
         if (answer is CommandAccepted && VoteText(message) is var (subject, text))
             record(new RecordEvent(EventKinds.OperatorCommand, subject, text) { By = caller.Name });
         return caller.Role == Role.Admin ? answer : Redaction.WithoutSecrets(answer);
     }
 
-    private static object Signed(object message, Caller caller) =>
-        message is IAttributedRequest request ? request.AttributedTo(By(request.By, caller)) : message;
+    private static object WithAuthor(object message, Caller caller) =>
+        message is IAttributedRequest request ? request.AttributedTo(AuthorOf(request.By, caller)) : message;
 
     private static (string Subject, string Text)? VoteText(object message) => message switch
     {
@@ -66,5 +66,5 @@ internal sealed class Gateway(Func<object, TimeSpan, CancellationToken, Task<obj
         _ => null,
     };
 
-    private static string By(string claimed, Caller caller) => caller.SpeaksForOthers && claimed.Length > 0 ? claimed : caller.Name;
+    private static string AuthorOf(string claimed, Caller caller) => caller.MayActForOthers && claimed.Length > 0 ? claimed : caller.Name;
 }

@@ -5,6 +5,6 @@ using AkkaHa.Operator;
 // The daemon waits for the feeder to start, so hidden commands skip building the full command tree.
 if (HiddenCommands.All().FirstOrDefault(c => c.Name == args.FirstOrDefault()) is { } hidden)
     return await CommandRunner.Run(() => hidden.Parse(args[1..]).InvokeAsync(CommandLine.Invocation)).ConfigureAwait(false);
-return OwnProgram.Of(args) is { } own
+return CompanionProgram.Of(args) is { } own
     ? own.Program.Become(own.Arguments)
     : await CommandLine.Run(args, NodeRun.Run).ConfigureAwait(false);

@@ -88,7 +88,7 @@ public sealed class AkkaHaClient(HttpClient http) : IAkkaHaClient, IDisposable
 
     /// <inheritdoc />
     public Task<Resource> GetResourceAsync(string id, CancellationToken stop = default) =>
-        Get<Resource>($"v1/resources/{Part(id)}", stop);
+        Get<Resource>($"v1/resources/{Escape(id)}", stop);
 
     /// <inheritdoc />
     public Task<IReadOnlyList<FoundGuest>> GetFoundAsync(CancellationToken stop = default) =>
@@ -100,39 +100,39 @@ public sealed class AkkaHaClient(HttpClient http) : IAkkaHaClient, IDisposable
 
     /// <inheritdoc />
     public Task<Committed> ChangeResourceAsync(string id, Guest guest, long digest, CancellationToken stop = default) =>
-        Send(HttpMethod.Patch, string.Create(CultureInfo.InvariantCulture, $"v1/resources/{Part(id)}?digest={digest}"), guest, stop);
+        Send(HttpMethod.Patch, string.Create(CultureInfo.InvariantCulture, $"v1/resources/{Escape(id)}?digest={digest}"), guest, stop);
 
     /// <inheritdoc />
     public Task<Committed> RemoveResourceAsync(string id, bool purge = false, CancellationToken stop = default) =>
-        Send(HttpMethod.Delete, $"v1/resources/{Part(id)}{(purge ? "?purge=true" : "")}", stop);
+        Send(HttpMethod.Delete, $"v1/resources/{Escape(id)}{(purge ? "?purge=true" : "")}", stop);
 
     /// <inheritdoc />
     public Task<Committed> SetStateAsync(string id, StateChange change, CancellationToken stop = default) =>
-        Send(HttpMethod.Put, $"v1/resources/{Part(id)}/state", change, stop);
+        Send(HttpMethod.Put, $"v1/resources/{Escape(id)}/state", change, stop);
 
     /// <inheritdoc />
     public Task<Committed> MigrateAsync(string id, Move move, CancellationToken stop = default) =>
-        Send(HttpMethod.Post, $"v1/resources/{Part(id)}/migrate", move, stop);
+        Send(HttpMethod.Post, $"v1/resources/{Escape(id)}/migrate", move, stop);
 
     /// <inheritdoc />
     public Task<Committed> RelocateAsync(string id, Move move, CancellationToken stop = default) =>
-        Send(HttpMethod.Post, $"v1/resources/{Part(id)}/relocate", move, stop);
+        Send(HttpMethod.Post, $"v1/resources/{Escape(id)}/relocate", move, stop);
 
     /// <inheritdoc />
     public Task<Committed> ClearAsync(string id, CancellationToken stop = default) =>
-        Send(HttpMethod.Post, $"v1/resources/{Part(id)}/clear", stop);
+        Send(HttpMethod.Post, $"v1/resources/{Escape(id)}/clear", stop);
 
     /// <inheritdoc />
     public Task<Explanation> ExplainAsync(string id, CancellationToken stop = default) =>
-        Get<Explanation>($"v1/resources/{Part(id)}/explain", stop);
+        Get<Explanation>($"v1/resources/{Escape(id)}/explain", stop);
 
     /// <inheritdoc />
     public Task<Plan> PlanAsync(IEnumerable<string> fail, CancellationToken stop = default) =>
-        Get<Plan>($"v1/plan?{string.Join('&', fail.Select(node => $"fail={Part(node)}"))}", stop);
+        Get<Plan>($"v1/plan?{string.Join('&', fail.Select(node => $"fail={Escape(node)}"))}", stop);
 
     /// <inheritdoc />
     public Task<Committed> SetMaintenanceAsync(string node, bool enabled, CancellationToken stop = default) =>
-        Send(HttpMethod.Put, $"v1/nodes/{Part(node)}/maintenance", new Maintenance(enabled), stop);
+        Send(HttpMethod.Put, $"v1/nodes/{Escape(node)}/maintenance", new Maintenance(enabled), stop);
 
     /// <inheritdoc />
     public Task<IReadOnlyList<DrillReport>> GetDrillsAsync(CancellationToken stop = default) =>
@@ -183,7 +183,7 @@ public sealed class AkkaHaClient(HttpClient http) : IAkkaHaClient, IDisposable
 
     /// <inheritdoc />
     public Task<IReadOnlyList<Event>> GetHistoryAsync(string? subject = null, CancellationToken stop = default) =>
-        Get<IReadOnlyList<Event>>($"v1/history{(subject is null ? "" : $"?subject={Part(subject)}")}", stop);
+        Get<IReadOnlyList<Event>>($"v1/history{(subject is null ? "" : $"?subject={Escape(subject)}")}", stop);
 
     /// <inheritdoc />
     public Task<IReadOnlyList<Event>> GetEventsAsync(long? since = null, CancellationToken stop = default) =>
@@ -198,7 +198,7 @@ public sealed class AkkaHaClient(HttpClient http) : IAkkaHaClient, IDisposable
             HttpMethod.Get,
             string.Create(CultureInfo.InvariantCulture, $"v1/events/stream{(since is null ? "" : "?since=")}{since}"));
         using var response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, stop).ConfigureAwait(false);
-        await Check(response, stop).ConfigureAwait(false);
+        await ThrowIfRefused(response, stop).ConfigureAwait(false);
         using var stream = await response.Content.ReadAsStreamAsync(stop).ConfigureAwait(false);
         var parser = SseParser.Create(stream, (_, data) => JsonSerializer.Deserialize<Event>(data, Replies)!);
         await foreach (var item in parser.EnumerateAsync(stop).ConfigureAwait(false))
@@ -208,7 +208,7 @@ public sealed class AkkaHaClient(HttpClient http) : IAkkaHaClient, IDisposable
     /// <inheritdoc />
     public Task<IReadOnlyList<Event>> GetHistoryFromAsync(DateTimeOffset from, CancellationToken stop = default) =>
         Get<IReadOnlyList<Event>>(
-            $"v1/history?limit=10000&from={Part(from.ToString("O", CultureInfo.InvariantCulture))}", stop);
+            $"v1/history?limit=10000&from={Escape(from.ToString("O", CultureInfo.InvariantCulture))}", stop);
 
     /// <inheritdoc />
     public Task<IReadOnlyDictionary<string, Group>> GetGroupsAsync(CancellationToken stop = default) =>
@@ -217,11 +217,11 @@ public sealed class AkkaHaClient(HttpClient http) : IAkkaHaClient, IDisposable
     /// <inheritdoc />
     public Task<Committed> PutGroupAsync(
         string name, Group group, bool allowOffline = false, CancellationToken stop = default) =>
-        Send(HttpMethod.Put, $"v1/groups/{Part(name)}{(allowOffline ? "?allowOffline=true" : "")}", group, stop);
+        Send(HttpMethod.Put, $"v1/groups/{Escape(name)}{(allowOffline ? "?allowOffline=true" : "")}", group, stop);
 
     /// <inheritdoc />
     public Task<Committed> RemoveGroupAsync(string name, CancellationToken stop = default) =>
-        Send(HttpMethod.Delete, $"v1/groups/{Part(name)}", stop);
+        Send(HttpMethod.Delete, $"v1/groups/{Escape(name)}", stop);
 
     /// <inheritdoc />
     public Task<IReadOnlyDictionary<string, Affinity>> GetAffinityAsync(CancellationToken stop = default) =>
@@ -229,11 +229,11 @@ public sealed class AkkaHaClient(HttpClient http) : IAkkaHaClient, IDisposable
 
     /// <inheritdoc />
     public Task<Committed> PutAffinityAsync(string name, Affinity rule, CancellationToken stop = default) =>
-        Send(HttpMethod.Put, $"v1/affinity/{Part(name)}", rule, stop);
+        Send(HttpMethod.Put, $"v1/affinity/{Escape(name)}", rule, stop);
 
     /// <inheritdoc />
     public Task<Committed> RemoveAffinityAsync(string name, CancellationToken stop = default) =>
-        Send(HttpMethod.Delete, $"v1/affinity/{Part(name)}", stop);
+        Send(HttpMethod.Delete, $"v1/affinity/{Escape(name)}", stop);
 
     /// <inheritdoc />
     public Task<Committed> SetArmedAsync(Arming arming, CancellationToken stop = default) =>
@@ -256,7 +256,7 @@ public sealed class AkkaHaClient(HttpClient http) : IAkkaHaClient, IDisposable
         if (body is not null)
             request.Content = JsonContent.Create(body, ApiJson.Options.GetTypeInfo(body.GetType()));
         using var response = await http.SendAsync(request, stop).ConfigureAwait(false);
-        await Check(response, stop).ConfigureAwait(false);
+        await ThrowIfRefused(response, stop).ConfigureAwait(false);
         return (await response.Content.ReadFromJsonAsync<T>(Replies, stop).ConfigureAwait(false))!;
     }
 
@@ -283,9 +283,9 @@ public sealed class AkkaHaClient(HttpClient http) : IAkkaHaClient, IDisposable
         BaseAddress = node,
     };
 
-    private static string Part(string text) => Uri.EscapeDataString(text);
+    private static string Escape(string text) => Uri.EscapeDataString(text);
 
-    private static async Task Check(HttpResponseMessage response, CancellationToken stop)
+    private static async Task ThrowIfRefused(HttpResponseMessage response, CancellationToken stop)
     {
         if (response.IsSuccessStatusCode)
             return;

@@ -227,20 +227,20 @@ public sealed record NodeContext
     /// </summary>
     internal ImmutableList<ImmutableList<IFenceDevice>> ProvingLevels(NodeName node, ClusterState committed)
     {
-        var doubted = DeviceDoubts.Of(committed);
-        return [.. FenceLevels.GetValueOrDefault(node, []).Where(level => AreProof(node, level, doubted))];
+        var distrusted = DistrustedDevices.Of(committed);
+        return [.. FenceLevels.GetValueOrDefault(node, []).Where(level => AreProof(node, level, distrusted))];
     }
 
     /// <summary>Whether an "off" reading from all of these devices proves that the node has no power.</summary>
     internal bool AreProof(
-        NodeName node, ImmutableList<IFenceDevice> level, ImmutableSortedSet<(NodeName Node, string Device)> doubted) =>
-        DeviceDoubts.AreProof(level.Select(d => (d.ProvesOff, Refusal(node, d, doubted))));
+        NodeName node, ImmutableList<IFenceDevice> level, ImmutableSortedSet<(NodeName Node, string Device)> distrusted) =>
+        DistrustedDevices.AreProof(level.Select(d => (d.ProvesOff, Refusal(node, d, distrusted))));
 
     /// <summary>
     /// Why a device must not be used for a node, according to the reported identities or the log; null if it may be.
     /// </summary>
-    internal string? Refusal(NodeName node, IFenceDevice device, ImmutableSortedSet<(NodeName Node, string Device)> doubted) =>
-        PowerOwners.Refusal(Self, node, device) ?? DeviceDoubts.Refusal(doubted, node, device.Name);
+    internal string? Refusal(NodeName node, IFenceDevice device, ImmutableSortedSet<(NodeName Node, string Device)> distrusted) =>
+        PowerOwners.Refusal(Self, node, device) ?? DistrustedDevices.Refusal(distrusted, node, device.Name);
 
     /// <summary>
     /// The path of a top-level actor on a node. A node that is in the log but no longer in the settings gets a path

@@ -57,27 +57,27 @@ internal sealed class LabCluster : IAsyncDisposable
     /// <summary>Writes a new lab's files; nothing is started.</summary>
     public static async Task<LabCluster> Create(LabOptions options, TimeProvider time, CancellationToken stop)
     {
-        var folder = Path.GetFullPath(options.Folder);
+        var directory = Path.GetFullPath(options.DirectoryPath);
         // Move the files of a failed drill aside, to keep them for diagnosis.
-        if (File.Exists(Path.Combine(folder, DownMark)))
-            Directory.Move(folder, string.Create(CultureInfo.InvariantCulture, $"{folder}-{time.GetUtcNow():yyyyMMdd-HHmmss}"));
-        if (File.Exists(Path.Combine(folder, "lab.json")))
+        if (File.Exists(Path.Combine(directory, DownMark)))
+            Directory.Move(directory, string.Create(CultureInfo.InvariantCulture, $"{directory}-{time.GetUtcNow():yyyyMMdd-HHmmss}"));
+        if (File.Exists(Path.Combine(directory, "lab.json")))
         {
             throw new LabException(
-                $"A lab already exists in {folder}. Run 'akkaha lab down --folder {folder}', "
+                $"A lab already exists in {directory}. Run 'akkaha lab down --folder {directory}', "
                 + "or use another --folder.");
         }
         if (options.HasNamespaces
             && await LabNetwork.ObstacleAsync(new ToolRunner(time), stop).ConfigureAwait(false) is { } obstacle)
             throw new LabException($"{obstacle} Omit --namespaces to use the host's network.");
         var prefix = options.HasNamespaces ? FreeNetwork() : FreePrefix(options.Nodes + 1);
-        var usesQemu = Wanted(
+        var usesQemu = UsesTool(
             options.Hypervisor, "qemu", ToolPath.Find("qemu-system-x86_64") is not null,
             "qemu-system-x86_64 (package qemu-system-x86)");
-        var usesIpmi = options is not { HasNamespaces: true, Power: "auto" } && Wanted(
+        var usesIpmi = options is not { HasNamespaces: true, Power: "auto" } && UsesTool(
             options.Power, "ipmi", BmcSimulator.IsInstalled && ToolPath.Find("ipmitool") is not null,
             "ipmi_sim and ipmitool (packages openipmi, ipmitool)");
-        var plan = new LabPlan(folder, prefix, options.Nodes, options.Vms, options.HasArbiter, usesQemu, usesIpmi)
+        var plan = new LabPlan(directory, prefix, options.Nodes, options.Vms, options.HasArbiter, usesQemu, usesIpmi)
         {
             MigrationBandwidth = options.MigrationBandwidth,
             HasFenceDevices = options.Power != "none",
@@ -91,11 +91,11 @@ internal sealed class LabCluster : IAsyncDisposable
         };
         if (plan.UsesCeph && (plan.UsesQemu ? LabCeph.Obstacle : "--storage ceph needs --hypervisor qemu.") is { } why)
             throw new LabException(why);
-        Directory.CreateDirectory(plan.DiskFolder);
+        Directory.CreateDirectory(plan.DiskDirectory);
         foreach (var vm in plan.UsesCeph ? [] : plan.Vms)
             CanaryDisk.Create(plan.Disk(vm));
         if (plan.HasTls)
-            Certify(plan, time);
+            IssueCertificates(plan, time);
         plan.Save();
         return await OpenNew(plan, time, stop).ConfigureAwait(false);
     }
@@ -117,9 +117,9 @@ internal sealed class LabCluster : IAsyncDisposable
         }
     }
 
-    private static void Certify(LabPlan plan, TimeProvider time)
+    private static void IssueCertificates(LabPlan plan, TimeProvider time)
     {
-        var authority = new CertificateAuthority(plan.TlsFolder, time);
+        var authority = new CertificateAuthority(plan.TlsDirectory, time);
         authority.Create("AkkaHa lab", CertificateValidity);
         foreach (var node in plan.Nodes)
             authority.Issue(node.Value, [plan.Address(node)], plan.Tls(node.Value).Certificate, null, CertificateValidity);
@@ -141,10 +141,10 @@ internal sealed class LabCluster : IAsyncDisposable
         var bmcs = ImmutableSortedDictionary.CreateBuilder<NodeName, BmcSimulator>();
         foreach (var node in plan.Nodes)
         {
-            Directory.CreateDirectory(plan.MachineFolder(node));
+            Directory.CreateDirectory(plan.MachineDirectory(node));
             await File.WriteAllTextAsync(plan.ConfigFile(node), LabConfiguration.Of(plan, node, powerClient), stop)
                 .ConfigureAwait(false);
-            var identity = Path.Combine(plan.MachineFolder(node), "machine-id");
+            var identity = Path.Combine(plan.MachineDirectory(node), "machine-id");
             if (!File.Exists(identity))
             {
                 var machineId = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(16));
@@ -153,22 +153,22 @@ internal sealed class LabCluster : IAsyncDisposable
             string[] environment = plan.HasSlowGuests ? ["env", $"{EmbeddedGuest.SlowVariable}=1"] : [];
             string[] daemon = [.. SelfCommand.Beside("../akkaha"), "node", "run", "--config", plan.ConfigFile(node)];
             var number = LabPlan.Number(node);
-            var command = new LabMachineSettings(node, plan.MachineFolder(node), [.. environment, .. daemon], isolation)
+            var command = new LabMachineSettings(node, plan.MachineDirectory(node), [.. environment, .. daemon], isolation)
             {
                 Plug = network is null
                     ? null
-                    : new LabPlug(network.At(number), network.PlugScript(number), network.UnplugScript(number)),
+                    : new LabPlug(network.CommandPrefix(number), network.PlugScript(number), network.UnplugScript(number)),
             };
             var machine = LabMachine.Create(command, tools, time);
             machines[node] = machine;
             if (plan.UsesIpmi)
             {
-                var bmc = new BmcSettings(node.Value, plan.BmcFolder(node), LabPlan.BmcPort, machine.PowerScript)
+                var bmc = new BmcSettings(node.Value, plan.BmcDirectory(node), LabPlan.BmcPort, machine.PowerScript)
                 {
                     Address = plan.BmcAddress(node),
                     Password = BmcPassword(plan, node),
                 };
-                var uuidFile = Path.Combine(plan.MachineFolder(node), "system-uuid");
+                var uuidFile = Path.Combine(plan.MachineDirectory(node), "system-uuid");
                 await File.WriteAllTextAsync(uuidFile, bmc.SystemUuid + "\n", stop).ConfigureAwait(false);
                 bmcs[node] = BmcSimulator.Create(bmc, time);
             }
@@ -178,25 +178,25 @@ internal sealed class LabCluster : IAsyncDisposable
     }
 
     /// <summary>Starts everything and waits until the cluster is quorate and all VMs run.</summary>
-    public async Task Up(Action<string> tell, CancellationToken stop)
+    public async Task Up(Action<string> progress, CancellationToken stop)
     {
         foreach (var bmc in _bmcs.Values)
             await bmc.StartAsync(stop).ConfigureAwait(false);
         if (!Plan.UsesIpmi)
-            StartHelper(Plan.ControllerPidFile, LabProgram.PowerControllerName, Plan.ControllerSocket, Plan.MachinesFolder);
+            StartHelper(Plan.ControllerPidFile, LabProgram.PowerControllerName, Plan.ControllerSocket, Plan.MachinesDirectory);
         if (Plan.UsesCeph)
-            await StartCeph(tell, stop).ConfigureAwait(false);
+            await StartCeph(progress, stop).ConfigureAwait(false);
         else if (Network is { } network && Plan.UsesQemu)
             StartStorage(network);
         if (Plan.HasWatchdogs)
-            StartHelper(Plan.WatchdogsPidFile, LabProgram.EmulatedWatchdogName, Plan.MachinesFolder);
+            StartHelper(Plan.WatchdogsPidFile, LabProgram.EmulatedWatchdogName, Plan.MachinesDirectory);
         foreach (var machine in _machines.Values)
             await machine.PowerOnAsync(stop).ConfigureAwait(false);
-        tell($"{_machines.Count} machines are on: hypervisor {Plan.Hypervisor}, power {Plan.FenceDevice}");
+        progress($"{_machines.Count} machines are on: hypervisor {Plan.Hypervisor}, power {Plan.FenceDevice}");
         var status = await WaitFor(
             s => s.CrmNode is not null && !s.IsStale && s.Nodes.Count(n => n.Condition == "online") == Plan.NodeCount,
             Plan.Hosts, TimeSpan.FromSeconds(60), "the cluster to form with all nodes online", stop).ConfigureAwait(false);
-        tell($"the cluster is formed: CRM on {status.CrmNode}");
+        progress($"the cluster is formed: CRM on {status.CrmNode}");
         await WaitForStorage(status.CrmNode!.Value, stop).ConfigureAwait(false);
         foreach (var vm in Plan.Vms.Where(vm => status.Resources.All(r => r.Id != vm)))
         {
@@ -208,7 +208,7 @@ internal sealed class LabCluster : IAsyncDisposable
         }
 
         await WaitForVms(stop).ConfigureAwait(false);
-        tell($"{Plan.VmCount} VMs run");
+        progress($"{Plan.VmCount} VMs run");
     }
 
     // A node is online before its first storage probe ends. Placement skips it until then, which would leave it empty.
@@ -237,7 +237,7 @@ internal sealed class LabCluster : IAsyncDisposable
 
         throw new LabException(
             $"Timed out waiting for the storage {LabPlan.Storage}: {problem}. "
-            + $"The daemons' logs are in {Plan.MachinesFolder}/*/daemon.log.");
+            + $"The daemons' logs are in {Plan.MachinesDirectory}/*/daemon.log.");
     }
 
     /// <summary>Stops everything and optionally removes the files. Ignores parts that are already gone.</summary>
@@ -257,9 +257,9 @@ internal sealed class LabCluster : IAsyncDisposable
         if (Network is { } network)
             await network.RemoveAsync().ConfigureAwait(false);
         if (!keepFiles)
-            Directory.Delete(Plan.Folder, recursive: true);
+            Directory.Delete(Plan.DirectoryPath, recursive: true);
         else
-            await File.WriteAllTextAsync(Path.Combine(Plan.Folder, DownMark), "").ConfigureAwait(false);
+            await File.WriteAllTextAsync(Path.Combine(Plan.DirectoryPath, DownMark), "").ConfigureAwait(false);
     }
 
     /// <summary>The machines' networks; null if they use the host's.</summary>
@@ -305,10 +305,10 @@ internal sealed class LabCluster : IAsyncDisposable
     /// <exception cref="LabException">The other nodes would have no majority, or no room for its VMs.</exception>
     public async Task RequireSpare(NodeName victim)
     {
-        var witness = Plan.Nodes.First(n => n != victim);
-        var outcome = await _client.Ask(Plan.Endpoint(witness), new PlanRequest([victim]), AskTimeout)
+        var observer = Plan.Nodes.First(n => n != victim);
+        var outcome = await _client.Ask(Plan.Endpoint(observer), new PlanRequest([victim]), AskTimeout)
             .ConfigureAwait(false);
-        if (Spare.Problem(victim, outcome) is { } problem)
+        if (SpareCapacity.Problem(victim, outcome) is { } problem)
             throw new LabException($"{problem} The drill was not started.");
     }
 
@@ -383,14 +383,14 @@ internal sealed class LabCluster : IAsyncDisposable
             await Task.Delay(PollInterval, _time, stop).ConfigureAwait(false);
         }
 
-        var stand = last is null
+        var lastState = last is null
             ? "no node answered"
             : $"{(last.WaitsFor.Length > 0 ? last.WaitsFor + "; " : "")}nodes {string.Join(", ", last.Nodes.Select(n => $"{n.Name} {n.Condition}"))}; "
                 + $"resources {string.Join(", ", last.Resources.Select(r => $"{r.Id} {r.Actual}{(r.Reason.Length > 0 ? $" ({r.Reason})" : "")}"))}";
         throw new LabException(string.Create(
             CultureInfo.InvariantCulture,
-            $"Timed out after {timeout.TotalSeconds:0} s waiting for {what}: {stand}. "
-            + $"The daemons' logs are in {Plan.MachinesFolder}/*/daemon.log."));
+            $"Timed out after {timeout.TotalSeconds:0} s waiting for {what}: {lastState}. "
+            + $"The daemons' logs are in {Plan.MachinesDirectory}/*/daemon.log."));
     }
 
     public ValueTask DisposeAsync() => _client.DisposeAsync();
@@ -402,7 +402,7 @@ internal sealed class LabCluster : IAsyncDisposable
     {
         List<string> arguments =
         [
-            .. network.AtStorage.Skip(1), "qemu-storage-daemon", "--nbd-server",
+            .. network.StorageCommandPrefix.Skip(1), "qemu-storage-daemon", "--nbd-server",
             string.Create(
                 CultureInfo.InvariantCulture,
                 $"addr.type=inet,addr.host={network.Address(LabLink.Storage, LabNetwork.StorageServer)},addr.port={LabPlan.NbdPort},max-connections=0"),
@@ -417,19 +417,19 @@ internal sealed class LabCluster : IAsyncDisposable
             ]);
         }
 
-        var log = ChildStream.AppendTo(Path.Combine(Plan.Folder, "storage.log"));
-        using var child = ChildProcess.Start(new ChildOptions(network.AtStorage[0], arguments) { Output = log, Error = log });
+        var log = ChildStream.AppendTo(Path.Combine(Plan.DirectoryPath, "storage.log"));
+        using var child = ChildProcess.Start(new ChildOptions(network.StorageCommandPrefix[0], arguments) { Output = log, Error = log });
         PidFile.Write(Plan.StoragePidFile, child.Process.Id);
     }
 
-    private async Task StartCeph(Action<string> tell, CancellationToken stop)
+    private async Task StartCeph(Action<string> progress, CancellationToken stop)
     {
         if (Network is not null)
             await Network.ObserveStorageAsync(stop).ConfigureAwait(false);
-        await Plan.Ceph.StartAsync(Network?.AtStorage ?? [], new ToolRunner(_time), stop).ConfigureAwait(false);
+        await Plan.Ceph.StartAsync(Network?.StorageCommandPrefix ?? [], new ToolRunner(_time), stop).ConfigureAwait(false);
         foreach (var vm in Plan.Vms)
             CanaryDisk.CreateNew(Plan.Image(vm));
-        tell($"Ceph is up; try: rbd --conf {Plan.Ceph.AdminConfig} ls --long {Plan.Ceph.Access.Pool}");
+        progress($"Ceph is up; try: rbd --conf {Plan.Ceph.AdminConfig} ls --long {Plan.Ceph.Access.Pool}");
     }
 
     private static void StartHelper(string pidFile, params IReadOnlyList<string> arguments)
@@ -439,7 +439,7 @@ internal sealed class LabCluster : IAsyncDisposable
         PidFile.Write(pidFile, child.Process.Id);
     }
 
-    private static bool Wanted(string option, string real, bool isInstalled, string what) => option switch
+    private static bool UsesTool(string option, string real, bool isInstalled, string what) => option switch
     {
         "auto" => isInstalled,
         _ when option == real => isInstalled
@@ -450,7 +450,7 @@ internal sealed class LabCluster : IAsyncDisposable
 
     private static string BmcPassword(LabPlan plan, NodeName node)
     {
-        var file = Path.Combine(plan.BmcFolder(node), "password");
+        var file = Path.Combine(plan.BmcDirectory(node), "password");
         return File.Exists(file) ? File.ReadAllText(file).Trim() : Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(8));
     }
 

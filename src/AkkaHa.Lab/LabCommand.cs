@@ -87,9 +87,9 @@ internal static class LabCommand
         };
         up.SetAction((parsed, stop) => CommandRunner.Run(() => Up(parsed, stop)));
         var status = new Command("status", "Show a lab's status.") { _folder };
-        status.SetAction((parsed, stop) => CommandRunner.Run(() => Status(Folder(parsed), stop)));
+        status.SetAction((parsed, stop) => CommandRunner.Run(() => Status(LabDirectory(parsed), stop)));
         var down = new Command("down", "Stop a lab and remove its directory.") { _folder };
-        down.SetAction((parsed, stop) => CommandRunner.Run(() => Down(Folder(parsed), stop)));
+        down.SetAction((parsed, stop) => CommandRunner.Run(() => Down(LabDirectory(parsed), stop)));
         const string Description =
             "Run a test cluster on this machine. It uses real processes, TCP, VMs and fence devices.";
         return new Command("lab", Description) { up, status, down, Drill(), Soak() };
@@ -113,9 +113,9 @@ internal static class LabCommand
         {
             var count = InRange(parsed.GetValue(rounds), "--rounds", 1, 100_000);
             // The soak powers nodes off so often that they would be quarantined.
-            var options = Options(parsed, ScratchFolder) with { HasQuarantine = false };
+            var options = Options(parsed, ScratchDirectory) with { HasQuarantine = false };
             return RunDrill(
-                options, (lab, _, tell, ended) => new MigrationSoak(lab, count).Run(tell, ended),
+                options, (lab, _, progress, cancellation) => new MigrationSoak(lab, count).Run(progress, cancellation),
                 TimeSpan.Zero, parsed.GetValue(_json), parsed.GetValue(_reports), stop);
         }));
         const string Description = "Run a soak test in a temporary lab and print a report.";
@@ -148,8 +148,8 @@ internal static class LabCommand
                 : throw new FormatException(
                     FormattableString.Invariant($"--minutes is {parsed.GetValue(minutes)}; expected more than 0."));
             return RunDrill(
-                Options(parsed, ScratchFolder),
-                (lab, _, tell, ended) => new CommandSoak(lab, time, parsed.GetValue(seed)).Run(tell, ended),
+                Options(parsed, ScratchDirectory),
+                (lab, _, progress, cancellation) => new CommandSoak(lab, time, parsed.GetValue(seed)).Run(progress, cancellation),
                 TimeSpan.Zero, parsed.GetValue(_json), parsed.GetValue(_reports), stop);
         }));
         return command;
@@ -171,7 +171,7 @@ internal static class LabCommand
                 _settings, _namespaces, _json, limit, _reports,
             };
             command.SetAction((parsed, stop) => CommandRunner.Run(() => RunDrill(
-                Options(parsed, ScratchFolder), run,
+                Options(parsed, ScratchDirectory), run,
                 TimeSpan.FromSeconds(parsed.GetValue(limit) ?? DefaultLimit(name, parsed)),
                 parsed.GetValue(_json), parsed.GetValue(_reports), stop)));
             drill.Subcommands.Add(command);
@@ -189,46 +189,46 @@ internal static class LabCommand
         };
 
     private delegate Task<DrillReport> DrillRun(
-        LabCluster lab, TimeSpan limit, Action<string> tell, CancellationToken stop);
+        LabCluster lab, TimeSpan limit, Action<string> progress, CancellationToken stop);
 
     private static readonly (string Name, string Description, DrillRun Run)[] Drills =
     [
         ("power-off", "Cut the power of the node that hosts the CRM.",
-            (lab, limit, tell, stop) => new FailoverDrill(lab, NodeFault.PowerCut, limit).Run(tell, stop)),
+            (lab, limit, progress, stop) => new FailoverDrill(lab, NodeFault.PowerCut, limit).Run(progress, stop)),
         ("power-off-other", "Cut the power of a node that does not host the CRM.",
-            (lab, limit, tell, stop) => new FailoverDrill(lab, NodeFault.OtherPowerCut, limit).Run(tell, stop)),
+            (lab, limit, progress, stop) => new FailoverDrill(lab, NodeFault.OtherPowerCut, limit).Run(progress, stop)),
         ("kill-daemon", "Kill the daemon of the CRM's node; its VMs keep running.",
-            (lab, limit, tell, stop) => new FailoverDrill(lab, NodeFault.DaemonKill, limit).Run(tell, stop)),
+            (lab, limit, progress, stop) => new FailoverDrill(lab, NodeFault.DaemonKill, limit).Run(progress, stop)),
         ("freeze-daemon", "SIGSTOP the daemon of the CRM's node; its VMs keep running.",
-            (lab, limit, tell, stop) => new FailoverDrill(lab, NodeFault.DaemonFreeze, limit).Run(tell, stop)),
+            (lab, limit, progress, stop) => new FailoverDrill(lab, NodeFault.DaemonSuspension, limit).Run(progress, stop)),
         ("freeze-host", "SIGSTOP the CRM's whole node, then thaw it. Needs --storage ceph --power none.",
-            (lab, limit, tell, stop) => new FrozenHostDrill(lab, limit).Run(tell, stop)),
+            (lab, limit, progress, stop) => new SuspendedHostDrill(lab, limit).Run(progress, stop)),
         ("no-quorum", "Power off all nodes but one; no VM may start.",
-            (lab, _, tell, stop) => new NoQuorumDrill(lab, TimeSpan.FromSeconds(15)).Run(tell, stop)),
+            (lab, _, progress, stop) => new NoQuorumDrill(lab, TimeSpan.FromSeconds(15)).Run(progress, stop)),
         ("power-off-twice", "Power off the CRM's node, bring it back, then repeat.",
-            (lab, limit, tell, stop) => new TwiceDrill(lab, limit).Run(tell, stop)),
+            (lab, limit, progress, stop) => new RepeatedPowerCutDrill(lab, limit).Run(progress, stop)),
         ("migrate", "Migrate every VM live to another node.",
-            (lab, _, tell, stop) => new MigrationDrill(lab).Run(tell, stop)),
+            (lab, _, progress, stop) => new MigrationDrill(lab).Run(progress, stop)),
         ("migrate-cut", "Cut the power of the CRM's node while a VM moves between the two others.",
-            (lab, _, tell, stop) => new MigrationCutDrill(lab).Run(tell, stop)),
+            (lab, _, progress, stop) => new MigrationCutDrill(lab).Run(progress, stop)),
         ("recovery-cut", "Power off a node, then the CRM's node during recovery. Needs --nodes 5.",
-            (lab, _, tell, stop) => new SecondFaultDrill(lab, SecondFault.CrmDuringRecovery).Run(tell, stop)),
+            (lab, _, progress, stop) => new SecondFaultDrill(lab, SecondFault.CrmDuringRecovery).Run(progress, stop)),
         ("return-fenced", "Kill a node's daemon, and start it again while the node is being fenced.",
-            (lab, _, tell, stop) => new SecondFaultDrill(lab, SecondFault.ReturnDuringFence).Run(tell, stop)),
+            (lab, _, progress, stop) => new SecondFaultDrill(lab, SecondFault.ReturnDuringFence).Run(progress, stop)),
         ("maintenance", "Drain a node by live migration, then end its maintenance.",
-            (lab, _, tell, stop) => new MaintenanceDrill(lab).Run(tell, stop)),
+            (lab, _, progress, stop) => new MaintenanceDrill(lab).Run(progress, stop)),
         .. NetworkFault.All.Select(fault => ((string, string, DrillRun))(
             fault.Name, $"{fault.Description} Needs --namespaces.",
-            (lab, limit, tell, stop) => new NetworkDrill(lab, fault, limit).Run(tell, stop))),
+            (lab, limit, progress, stop) => new NetworkDrill(lab, fault, limit).Run(progress, stop))),
     ];
 
     private static async Task<int> Up(ParseResult parsed, CancellationToken stop)
     {
-        await using var lab = await LabCluster.Create(Options(parsed, DefaultFolder), SystemClock.Instance, stop)
+        await using var lab = await LabCluster.Create(Options(parsed, DefaultDirectory), SystemClock.Instance, stop)
             .ConfigureAwait(false);
         try
         {
-            await lab.Up(Tell, stop).ConfigureAwait(false);
+            await lab.Up(Print, stop).ConfigureAwait(false);
         }
         catch
         {
@@ -237,26 +237,26 @@ internal static class LabCommand
         }
 
         var first = lab.Plan.Nodes.First();
-        Tell(lab.Plan.HasTls
-            ? $"the lab is up in {lab.Plan.Folder}; try: akkaha status --config {lab.Plan.ConfigFile(first)}"
-            : $"the lab is up in {lab.Plan.Folder}; try: akkaha status --node {lab.Plan.Endpoint(first)}");
+        Print(lab.Plan.HasTls
+            ? $"the lab is up in {lab.Plan.DirectoryPath}; try: akkaha status --config {lab.Plan.ConfigFile(first)}"
+            : $"the lab is up in {lab.Plan.DirectoryPath}; try: akkaha status --node {lab.Plan.Endpoint(first)}");
         if (lab.Plan.HasTls)
         {
             var password = await File.ReadAllTextAsync(lab.Plan.PagePasswordFile, stop).ConfigureAwait(false);
-            Tell($"its page is {lab.Plan.Page(first)}; sign in as admin or viewer with {password}");
+            Print($"its page is {lab.Plan.Page(first)}; sign in as admin or viewer with {password}");
         }
-        Tell($"it stays up until: akkaha lab down --folder {lab.Plan.Folder}");
+        Print($"it stays up until: akkaha lab down --folder {lab.Plan.DirectoryPath}");
         return ExitCodes.Ok;
     }
 
-    private static async Task<int> Status(string folder, CancellationToken stop)
+    private static async Task<int> Status(string directory, CancellationToken stop)
     {
-        await using var lab = await LabCluster.Open(LabPlan.Load(folder), SystemClock.Instance, stop).ConfigureAwait(false);
-        Tell($"lab in {folder}: hypervisor {lab.Plan.Hypervisor}, power {lab.Plan.FenceDevice}");
+        await using var lab = await LabCluster.Open(LabPlan.Load(directory), SystemClock.Instance, stop).ConfigureAwait(false);
+        Print($"lab in {directory}: hypervisor {lab.Plan.Hypervisor}, power {lab.Plan.FenceDevice}");
         foreach (var node in lab.Plan.Nodes)
         {
             var power = await lab.Machine(node).StatusAsync(stop).ConfigureAwait(false);
-            Tell($"{node} {lab.Plan.Endpoint(node)} power {power.ToString().ToLowerInvariant()}");
+            Print($"{node} {lab.Plan.Endpoint(node)} power {power.ToString().ToLowerInvariant()}");
         }
         if (await lab.Status(lab.Plan.Nodes, StatusTimeout).ConfigureAwait(false) is { } status)
         {
@@ -267,28 +267,28 @@ internal static class LabCommand
         throw new LabException("No node of the lab answers.");
     }
 
-    private static async Task<int> Down(string folder, CancellationToken stop)
+    private static async Task<int> Down(string directory, CancellationToken stop)
     {
-        await using var lab = await LabCluster.Open(LabPlan.Load(folder), SystemClock.Instance, stop).ConfigureAwait(false);
+        await using var lab = await LabCluster.Open(LabPlan.Load(directory), SystemClock.Instance, stop).ConfigureAwait(false);
         await lab.Down(keepFiles: false).ConfigureAwait(false);
-        Tell($"the lab in {folder} is down and removed");
+        Print($"the lab in {directory} is down and removed");
         return ExitCodes.Ok;
     }
 
     private static async Task<int> RunDrill(
         LabOptions options, DrillRun run, TimeSpan limit, bool json, DirectoryInfo? reports, CancellationToken stop)
     {
-        Action<string> tell = json ? _ => { } : Tell;
+        Action<string> progress = json ? _ => { } : Print;
         await using var lab = await LabCluster.Create(options, SystemClock.Instance, stop).ConfigureAwait(false);
         var keep = true;
         try
         {
-            await lab.Up(tell, stop).ConfigureAwait(false);
-            var report = await run(lab, limit, tell, stop).ConfigureAwait(false);
+            await lab.Up(progress, stop).ConfigureAwait(false);
+            var report = await run(lab, limit, progress, stop).ConfigureAwait(false);
             keep = !report.Passed;
             if (keep)
-                await Console.Error.WriteLineAsync($"the lab's files are kept in {lab.Plan.Folder}").ConfigureAwait(false);
-            await Show(report, json, reports, tell).ConfigureAwait(false);
+                await Console.Error.WriteLineAsync($"the lab's files are kept in {lab.Plan.DirectoryPath}").ConfigureAwait(false);
+            await Show(report, json, reports, progress).ConfigureAwait(false);
             return report.Passed ? ExitCodes.Ok : ExitCodes.Failed;
         }
         catch when (stop.IsCancellationRequested)
@@ -303,22 +303,22 @@ internal static class LabCommand
         }
     }
 
-    private static async Task Show(DrillReport report, bool json, DirectoryInfo? reports, Action<string> tell)
+    private static async Task Show(DrillReport report, bool json, DirectoryInfo? reports, Action<string> progress)
     {
         var directory = reports?.FullName ?? Directory.GetCurrentDirectory();
         Directory.CreateDirectory(directory);
         var name = string.Create(
             CultureInfo.InvariantCulture, $"drill-{report.Drill.Split(' ')[0]}-{report.Date:yyyyMMdd-HHmmss}");
-        var markdown = Client.DrillText.Markdown(report.Shown());
-        var text = JsonSerializer.Serialize(report.Shown(), _indented);
+        var markdown = Client.DrillText.Markdown(report.ToClientReport());
+        var text = JsonSerializer.Serialize(report.ToClientReport(), _indented);
         await File.WriteAllTextAsync(Path.Combine(directory, name + ".md"), markdown).ConfigureAwait(false);
         await File.WriteAllTextAsync(Path.Combine(directory, name + ".json"), text).ConfigureAwait(false);
         await Console.Out.WriteLineAsync(json ? text : markdown).ConfigureAwait(false);
-        tell($"saved as {Path.Combine(directory, name)}.md and .json");
+        progress($"saved as {Path.Combine(directory, name)}.md and .json");
     }
 
-    private static LabOptions Options(ParseResult parsed, string defaultFolder) => new(
-        parsed.GetValue(_folder) ?? defaultFolder,
+    private static LabOptions Options(ParseResult parsed, string defaultDirectory) => new(
+        parsed.GetValue(_folder) ?? defaultDirectory,
         InRange(parsed.GetValue(_nodes), "--nodes", parsed.GetValue(_arbiter) ? 2 : 3, parsed.GetValue(_arbiter) ? 6 : 7),
         InRange(parsed.GetValue(_vms), "--vms", 1, 300), parsed.GetValue(_arbiter),
         parsed.GetValue(_hypervisor)!, parsed.GetValue(_power)!)
@@ -332,18 +332,18 @@ internal static class LabCommand
         Settings = parsed.GetValue(_settings)?.FullName,
     };
 
-    private static string DefaultFolder => Path.Combine(Path.GetTempPath(), "akkaha-lab");
+    private static string DefaultDirectory => Path.Combine(Path.GetTempPath(), "akkaha-lab");
 
-    private static string ScratchFolder => Path.Combine(Path.GetTempPath(), Path.GetRandomFileName());
+    private static string ScratchDirectory => Path.Combine(Path.GetTempPath(), Path.GetRandomFileName());
 
-    private static string Folder(ParseResult parsed) => Path.GetFullPath(parsed.GetValue(_folder) ?? DefaultFolder);
+    private static string LabDirectory(ParseResult parsed) => Path.GetFullPath(parsed.GetValue(_folder) ?? DefaultDirectory);
 
     private static int InRange(int value, string option, int min, int max) =>
         value >= min && value <= max
             ? value
             : throw new FormatException(FormattableString.Invariant($"{option} is {value}; expected {min} to {max}."));
 
-    private static void Tell(string text) => Console.Out.WriteLine(text);
+    private static void Print(string text) => Console.Out.WriteLine(text);
 
     private static Option<string> Choice(string name, string description, params string[] values)
     {

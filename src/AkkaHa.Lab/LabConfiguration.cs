@@ -13,13 +13,13 @@ internal static class LabConfiguration
     {
         var text = new StringBuilder();
         text.Append(CultureInfo.InvariantCulture, $$"""
-            # Node {{node}} of the lab in {{plan.Folder}}
+            # Node {{node}} of the lab in {{plan.DirectoryPath}}
             # The default would reboot the machine that the whole lab runs on.
             akkaha.maintenance.reboot-command = []
             {{(plan.Settings is { } settings ? $"include required(file({Quote(settings)}))" : "")}}
             akkaha {
               node = {{node}}
-              data-directory = {{Quote(Path.Combine(plan.MachineFolder(node), "data"))}}
+              data-directory = {{Quote(Path.Combine(plan.MachineDirectory(node), "data"))}}
               nodes {
 
             """);
@@ -33,15 +33,15 @@ internal static class LabConfiguration
         text.Append(CultureInfo.InvariantCulture, $$"""
               }
               host {
-                boot-id-file = {{Quote(Path.Combine(plan.MachineFolder(node), "boot-id"))}}
-                machine-id-file = {{Quote(Path.Combine(plan.MachineFolder(node), "machine-id"))}}
-                system-uuid-file = {{Quote(Path.Combine(plan.MachineFolder(node), "system-uuid"))}}
-                sysrq-file = {{Quote(Path.Combine(plan.MachineFolder(node), EmulatedWatchdogServer.SysRqFileName))}}
+                boot-id-file = {{Quote(Path.Combine(plan.MachineDirectory(node), "boot-id"))}}
+                machine-id-file = {{Quote(Path.Combine(plan.MachineDirectory(node), "machine-id"))}}
+                system-uuid-file = {{Quote(Path.Combine(plan.MachineDirectory(node), "system-uuid"))}}
+                sysrq-file = {{Quote(Path.Combine(plan.MachineDirectory(node), EmulatedWatchdogServer.SysRqFileName))}}
                 guest-memory = 1GiB
               }
               hypervisor {
                 type = {{plan.Hypervisor}}
-                run-directory = {{Quote(plan.RunFolder(node))}}
+                run-directory = {{Quote(plan.RunDirectory(node))}}
                 qemu.cgroup = off
                 migration.bandwidth = {{(plan.MigrationBandwidth is { } bytes ? $"{bytes}B" : "off")}}
               }
@@ -68,7 +68,7 @@ internal static class LabConfiguration
             text.Append("  flap-limit = 0\n");
         if (plan.HasWatchdogs)
         {
-            var device = Watchdogs.EmulatedPrefix + Path.Combine(plan.MachineFolder(node), EmulatedWatchdogServer.FileName);
+            var device = Watchdogs.EmulatedPrefix + Path.Combine(plan.MachineDirectory(node), EmulatedWatchdogServer.FileName);
             text.Append(CultureInfo.InvariantCulture, $"  watchdog {{ device = {Quote(device)}, proves-on-virtual-host = on }}\n");
         }
 
@@ -90,7 +90,7 @@ internal static class LabConfiguration
     private static string Storage(LabPlan plan)
     {
         if (!plan.UsesCeph)
-            return $"type = dir, path = {Quote(plan.DiskFolder)}, shared = on";
+            return $"type = dir, path = {Quote(plan.DiskDirectory)}, shared = on";
         var ceph = plan.Ceph.Access;
         return $"type = rbd, pool = {ceph.Pool}, monitors = [{Quote(ceph.Monitors!)}], user = {ceph.User}, "
             + $"keyring = {Quote(ceph.Keyring!)}, config-file = {Quote(ceph.ConfigFile!)}";
@@ -104,7 +104,7 @@ internal static class LabConfiguration
         if (plan.UsesIpmi)
         {
             return string.Create(CultureInfo.InvariantCulture,
-                $$"""power-{{node}} { type = ipmi, host = "{{plan.BmcAddress(node)}}", port = {{LabPlan.BmcPort}}, user = admin, password-file = {{Quote(Path.Combine(plan.BmcFolder(node), "password"))}} }""");
+                $$"""power-{{node}} { type = ipmi, host = "{{plan.BmcAddress(node)}}", port = {{LabPlan.BmcPort}}, user = admin, password-file = {{Quote(Path.Combine(plan.BmcDirectory(node), "password"))}} }""");
         }
 
         IEnumerable<string> command = [.. powerClient, plan.ControllerSocket];

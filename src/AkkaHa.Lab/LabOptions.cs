@@ -5,7 +5,7 @@ namespace AkkaHa.Lab;
 /// <c>qemu</c> or <c>embedded</c>. <paramref name="Power"/> is <c>auto</c>, <c>ipmi</c>, <c>controller</c> or
 /// <c>none</c>.
 /// </summary>
-internal sealed record LabOptions(string Folder, int Nodes, int Vms, bool HasArbiter, string Hypervisor, string Power)
+internal sealed record LabOptions(string DirectoryPath, int Nodes, int Vms, bool HasArbiter, string Hypervisor, string Power)
 {
     /// <summary>In bytes per second; null for no limit.</summary>
     public long? MigrationBandwidth { get; init; }

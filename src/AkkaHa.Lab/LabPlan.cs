@@ -12,7 +12,7 @@ using AkkaHa.Operator;
 namespace AkkaHa.Lab;
 
 /// <summary>A lab's nodes, addresses, VMs and disks. It is saved in the lab's directory for later commands.</summary>
-/// <param name="Folder">The directory with all of the lab's files.</param>
+/// <param name="DirectoryPath">The directory with all of the lab's files.</param>
 /// <param name="AddressPrefix">The first three octets of the nodes' addresses.</param>
 /// <param name="NodeCount">The number of nodes without the arbiter, named from pve1.</param>
 /// <param name="VmCount">The number of VMs, named from vm:100.</param>
@@ -20,7 +20,7 @@ namespace AkkaHa.Lab;
 /// <param name="UsesQemu">True for QEMU, false for the embedded hypervisor.</param>
 /// <param name="UsesIpmi">True for <c>ipmi_sim</c> BMCs, false for the power controller.</param>
 internal sealed record LabPlan(
-    string Folder, string AddressPrefix, int NodeCount, int VmCount, bool HasArbiter, bool UsesQemu, bool UsesIpmi)
+    string DirectoryPath, string AddressPrefix, int NodeCount, int VmCount, bool HasArbiter, bool UsesQemu, bool UsesIpmi)
 {
     /// <summary>Whether the nodes can power each other off, by IPMI or the power controller.</summary>
     public bool HasFenceDevices { get; init; } = true;
@@ -66,15 +66,15 @@ internal sealed record LabPlan(
 
     public IEnumerable<ResourceId> Vms => Enumerable.Range(100, VmCount).Select(ResourceId.Vm);
 
-    public string MachinesFolder => Path.Combine(Folder, "machines");
+    public string MachinesDirectory => Path.Combine(DirectoryPath, "machines");
 
-    public string DiskFolder => Path.Combine(Folder, "shared");
+    public string DiskDirectory => Path.Combine(DirectoryPath, "shared");
 
-    public string ControllerSocket => Path.Combine(Folder, "power.sock");
+    public string ControllerSocket => Path.Combine(DirectoryPath, "power.sock");
 
-    public string WatchdogsPidFile => Path.Combine(Folder, "watchdogs.pid");
+    public string WatchdogsPidFile => Path.Combine(DirectoryPath, "watchdogs.pid");
 
-    public string ControllerPidFile => Path.Combine(Folder, "power-controller.pid");
+    public string ControllerPidFile => Path.Combine(DirectoryPath, "power-controller.pid");
 
     /// <summary>Whether guests write only once a second. At the canary's pace, 200 of them saturate two CPUs.</summary>
     public bool HasSlowGuests => !UsesQemu && VmCount > 50;
@@ -111,26 +111,26 @@ internal sealed record LabPlan(
     public string Page(NodeName node) => string.Create(CultureInfo.InvariantCulture, $"https://{Address(node)}:{PagePort}/");
 
     /// <summary>The users of the web pages. They share the password in <see cref="PagePasswordFile"/>.</summary>
-    public string UsersFile => Path.Combine(TlsFolder, "users");
+    public string UsersFile => Path.Combine(TlsDirectory, "users");
 
-    public string PagePasswordFile => Path.Combine(TlsFolder, "page-password");
+    public string PagePasswordFile => Path.Combine(TlsDirectory, "page-password");
 
     /// <summary>The directory of the lab's certificate authority.</summary>
-    public string TlsFolder => Path.Combine(Folder, "tls");
+    public string TlsDirectory => Path.Combine(DirectoryPath, "tls");
 
-    public TlsSettings Tls(string name) => new(Path.Combine(TlsFolder, $"{name}.p12"), null, Path.Combine(TlsFolder, "ca.pem"));
+    public TlsSettings Tls(string name) => new(Path.Combine(TlsDirectory, $"{name}.p12"), null, Path.Combine(TlsDirectory, "ca.pem"));
 
-    public string MachineFolder(NodeName node) => Path.Combine(MachinesFolder, node.Value);
+    public string MachineDirectory(NodeName node) => Path.Combine(MachinesDirectory, node.Value);
 
-    public string BmcFolder(NodeName node) => Path.Combine(Folder, "bmc", node.Value);
+    public string BmcDirectory(NodeName node) => Path.Combine(DirectoryPath, "bmc", node.Value);
 
-    public string ConfigFile(NodeName node) => Path.Combine(MachineFolder(node), "node.conf");
+    public string ConfigFile(NodeName node) => Path.Combine(MachineDirectory(node), "node.conf");
 
-    public string ApiSocket(NodeName node) => Path.Combine(MachineFolder(node), "api.sock");
+    public string ApiSocket(NodeName node) => Path.Combine(MachineDirectory(node), "api.sock");
 
-    public string RunFolder(NodeName node) => Path.Combine(MachineFolder(node), "run");
+    public string RunDirectory(NodeName node) => Path.Combine(MachineDirectory(node), "run");
 
-    public string Disk(ResourceId vm) => Path.Combine(DiskFolder, vm.ToString().Replace(':', '-') + ".raw");
+    public string Disk(ResourceId vm) => Path.Combine(DiskDirectory, vm.ToString().Replace(':', '-') + ".raw");
 
     /// <summary>
     /// The disk's name for the hypervisor. With namespaces, QEMU reaches it over the storage network.
@@ -144,7 +144,7 @@ internal sealed record LabPlan(
 
     /// <summary>The lab's Ceph cluster, which runs only if <see cref="UsesCeph"/> is set.</summary>
     public LabCeph Ceph => new(
-        Path.Combine(Folder, "ceph"),
+        Path.Combine(DirectoryPath, "ceph"),
         Addresses?.Address(LabLink.Storage, LabNetwork.StorageServer) ?? Address(Name(1)),
         Osds);
 
@@ -152,9 +152,9 @@ internal sealed record LabPlan(
 
     public CanaryReport ReadCanary(ResourceId vm) => UsesCeph ? CanaryDisk.Read(Image(vm)) : CanaryDisk.Read(Disk(vm));
 
-    public string StoragePidFile => Path.Combine(Folder, "storage.pid");
+    public string StoragePidFile => Path.Combine(DirectoryPath, "storage.pid");
 
-    public void Save() => File.WriteAllText(FileIn(Folder), new JsonObject
+    public void Save() => File.WriteAllText(FileIn(DirectoryPath), new JsonObject
     {
         ["addressPrefix"] = AddressPrefix,
         ["nodes"] = NodeCount,
@@ -172,13 +172,13 @@ internal sealed record LabPlan(
         ["settings"] = Settings,
     }.ToJsonString(StatusJson.Indented));
 
-    public static LabPlan Load(string folder)
+    public static LabPlan Load(string directory)
     {
         try
         {
-            var json = JsonNode.Parse(File.ReadAllText(FileIn(folder)))!.AsObject();
+            var json = JsonNode.Parse(File.ReadAllText(FileIn(directory)))!.AsObject();
             return new LabPlan(
-                folder, (string)json["addressPrefix"]!, (int)json["nodes"]!, (int)json["vms"]!, (bool)json["arbiter"]!,
+                directory, (string)json["addressPrefix"]!, (int)json["nodes"]!, (int)json["vms"]!, (bool)json["arbiter"]!,
                 (bool)json["qemu"]!, (bool)json["ipmi"]!)
             {
                 MigrationBandwidth = (long?)json["migrationBandwidth"],
@@ -194,11 +194,11 @@ internal sealed record LabPlan(
         catch (Exception e) when (e is IOException or JsonException or NullReferenceException
             or InvalidOperationException or UnauthorizedAccessException)
         {
-            throw new LabException($"There is no lab in {folder}: {e.Message} Start one with 'akkaha lab up --folder {folder}'.");
+            throw new LabException($"There is no lab in {directory}: {e.Message} Start one with 'akkaha lab up --folder {directory}'.");
         }
     }
 
     private static NodeName Name(int number) => new(string.Create(CultureInfo.InvariantCulture, $"pve{number}"));
 
-    private static string FileIn(string folder) => Path.Combine(folder, "lab.json");
+    private static string FileIn(string directory) => Path.Combine(directory, "lab.json");
 }

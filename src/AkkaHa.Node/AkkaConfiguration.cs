@@ -59,9 +59,9 @@ internal static class AkkaConfiguration
                   expected-response-after = {{Time(settings.Timing.HeartbeatInterval)}}
                   monitored-by-nr-of-members = {{Number(ConnectedSet.MaxMembers)}}
                 }
-                downing-provider-class = {{Quoted(IsOwnResolver(settings) ? VoteMajorityProvider.ClassName : "Akka.Cluster.SBR.SplitBrainResolverProvider, Akka.Cluster")}}
+                downing-provider-class = {{Quoted(UsesVoteMajority(settings) ? VoteMajorityProvider.ClassName : "Akka.Cluster.SBR.SplitBrainResolverProvider, Akka.Cluster")}}
                 split-brain-resolver {
-                  active-strategy = {{(IsOwnResolver(settings) ? "static-quorum" : settings.Quorum.Resolver)}}
+                  active-strategy = {{(UsesVoteMajority(settings) ? "static-quorum" : settings.Quorum.Resolver)}}
                   stable-after = {{Time(settings.Timing.StableAfter)}}
                   down-all-when-unstable = off
                   static-quorum {
@@ -108,7 +108,7 @@ internal static class AkkaConfiguration
         _ => name,
     };
 
-    private static bool IsOwnResolver(NodeSettings settings) => settings.Quorum.Resolver == QuorumSettings.VoteMajority;
+    private static bool UsesVoteMajority(NodeSettings settings) => settings.Quorum.Resolver == QuorumSettings.VoteMajority;
 
     private static IEnumerable<string> Roles(PeerSettings self)
     {

@@ -10,7 +10,7 @@ namespace AkkaHa.Node;
 internal static class CleanLeave
 {
     // With the exec and ocf drivers, the LRM first runs a status command for each HA guest.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan LeaveTimeout = TimeSpan.FromSeconds(15);
 
     /// <summary>Asks the LRM to leave. That fails if guests run here, outside a cluster, or on a timeout.</summary>
     public static async Task<LeaveReply> TryAsync(ActorSystem system)
@@ -21,7 +21,7 @@ internal static class CleanLeave
         {
             // Resumes on the caller's context, because a simulation has only one thread.
             return await system.ActorSelection($"/user/{ActorNames.Lrm}")
-                .Ask<LeaveReply>(LeaveRequest.Instance, Patience).ConfigureAwait(true);
+                .Ask<LeaveReply>(LeaveRequest.Instance, LeaveTimeout).ConfigureAwait(true);
         }
         catch (AskTimeoutException)
         {

@@ -70,9 +70,9 @@ public sealed class DeviceFactory(
             settings.Hypervisor.RunDirectory)
         {
             LeaseLimit = settings.Lease.NodeTtl + settings.Lease.NodeTtl,
-            SecondDirectory = BootFolderOf(settings),
+            SecondDirectory = BootDirectoryOf(settings),
             LibvirtNode = settings.Hypervisor.Has("libvirt") ? settings.Node : null,
-            Cgroups = settings.Hypervisor.Has("qemu") ? GuestGroup.Places : [],
+            Cgroups = settings.Hypervisor.Has("qemu") ? GuestGroup.ParentDirectories : [],
         },
         watchdogFeeder ?? [],
         time);
@@ -93,7 +93,7 @@ public sealed class DeviceFactory(
     /// Whether the host is shutting down or rebooting, so that no next daemon will manage its guests; null if only the
     /// daemon is stopping.
     /// </summary>
-    internal Task<LeaveKind?> HostGoesAsync() => ServiceUnit.HostGoesAsync(tools);
+    internal Task<LeaveKind?> HostShutdownKindAsync() => ServiceUnit.HostShutdownKindAsync(tools);
 
     /// <summary>Starts monitoring the node's two cluster links.</summary>
     /// <returns>The monitor; null if the node has only one link.</returns>
@@ -108,7 +108,7 @@ public sealed class DeviceFactory(
     /// <summary>Starts probing the other nodes over a single cluster link.</summary>
     public NodeProbe Probe(NodeSettings settings) => NodeProbe.Start(
         new NodeProbeSettings(
-            PlaceOf(settings.Self),
+            AddressOf(settings.Self),
             PeersOf(settings),
             settings.Network.ProbeInterval,
             settings.Timing.AcceptablePause),
@@ -156,8 +156,8 @@ public sealed class DeviceFactory(
 
     /// <summary>An error if two nodes have the same fence address once names are resolved; otherwise null.</summary>
     public static async Task<string?> FenceAddressClashAsync(NodeSettings settings, CancellationToken stop = default) =>
-        await PowerPlace.ClashByNameAsync(
-            PowerPlace.Of(settings.FenceLevels, settings.FenceDevices), stop).ConfigureAwait(false) is { } clash
+        await FenceAddress.ClashByNameAsync(
+            FenceAddress.Of(settings.FenceLevels, settings.FenceDevices), stop).ConfigureAwait(false) is { } clash
             ? $"akkaha.fencing.nodes is invalid: {clash}."
             : null;
 
@@ -184,14 +184,14 @@ public sealed class DeviceFactory(
     {
         if (settings.Alerts is not { } alerts)
             return null;
-        List<IAlert> ways = [];
+        List<IAlert> channels = [];
         if (!alerts.Command.IsEmpty)
-            ways.Add(new AlertCommand(alerts.Command, alerts.Events, alerts.Timeout, tools));
+            channels.Add(new AlertCommand(alerts.Command, alerts.Events, alerts.Timeout, tools));
         if (alerts.Mail is { } recipients)
-            ways.Add(new AlertMail(recipients, alerts.Events, alerts.Timeout, tools));
+            channels.Add(new AlertMail(recipients, alerts.Events, alerts.Timeout, tools));
         if (alerts.WebHook is { } address)
-            ways.Add(new AlertWebHook(address, alerts.Events, alerts.Timeout));
-        return ways.Count == 0 ? null : new AlertWays(ways);
+            channels.Add(new AlertWebHook(address, alerts.Events, alerts.Timeout));
+        return channels.Count == 0 ? null : new AlertChannels(channels);
     }
 
     /// <summary>Checks the disks of guests that ran twice.</summary>
@@ -218,13 +218,13 @@ public sealed class DeviceFactory(
         node.Plugins.FenceDevices.Select(type => type.Create(device, node, tools, time)).FirstOrDefault(d => d != null)
         ?? throw new InvalidOperationException($"The fence device {device.Name} has an unknown type.");
 
-    internal static string BootFolderOf(NodeSettings settings) =>
-        BootFolder.Of(settings.DataDirectory, HostFacts.ReadBootId(settings.BootIdFile));
+    internal static string BootDirectoryOf(NodeSettings settings) =>
+        BootDirectory.Of(settings.DataDirectory, HostFacts.ReadBootId(settings.BootIdFile));
 
     internal static Dictionary<NodeName, ProbeAddress> PeersOf(NodeSettings settings) =>
-        settings.Nodes.Values.Where(n => n.Name != settings.Node).ToDictionary(n => n.Name, PlaceOf);
+        settings.Nodes.Values.Where(n => n.Name != settings.Node).ToDictionary(n => n.Name, AddressOf);
 
-    private static ProbeAddress PlaceOf(PeerSettings node) => new(node.Host, node.Port);
+    private static ProbeAddress AddressOf(PeerSettings node) => new(node.Host, node.Port);
 
     private static ulong NewNonce() => BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
 }

@@ -10,7 +10,7 @@ namespace AkkaHa.Node;
 /// <c>akkaha node leave</c>. Any remaining guests are then shut down locally, since they would be killed with the host.
 /// </summary>
 internal sealed class HostShutdown(
-    NodeName node, Func<object, TimeSpan, Task<object>> ask, IVmHost vmHost, TimeProvider time, Action<string> tell)
+    NodeName node, Func<object, TimeSpan, Task<object>> ask, IVmHost vmHost, TimeProvider time, Action<string> warn)
 {
     /// <summary>
     /// The longest delay of the host's shutdown. systemd allows 30 minutes, and the unit's <c>TimeoutStopSec</c> must
@@ -20,7 +20,7 @@ internal sealed class HostShutdown(
 
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RelocationTime = TimeSpan.FromMinutes(2);
-    private static readonly TimeSpan LookAgain = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>Returns when no guest runs here, or when nothing more can be done for them.</summary>
     /// <param name="kind">Shutdown or reboot.</param>
@@ -33,25 +33,25 @@ internal sealed class HostShutdown(
         if (guests.Count == 0)
             return;
         var how = kind == LeaveKind.Reboot ? "rebooted" : "shut down";
-        tell(
+        warn(
             $"{node}: its host is being {how}. Stopping or moving its guests first: "
             + $"{string.Join(", ", guests.Select(guest => guest.Name))}");
         // Stops get at most half of the limit, so that moves have time too and systemd cuts nothing off.
-        var patience = stopWithin < Limit / 2 ? stopWithin : Limit / 2;
+        var stopTimeout = stopWithin < Limit / 2 ? stopWithin : Limit / 2;
         var began = time.GetTimestamp();
         if (isArmed && await IsAnnouncedAsync(kind).ConfigureAwait(false))
         {
-            while (time.GetElapsedTime(began) < Limit - patience && await IsBeingEmptiedAsync(guests).ConfigureAwait(false))
+            while (time.GetElapsedTime(began) < Limit - stopTimeout && await IsEvacuatingAsync(guests).ConfigureAwait(false))
             {
-                if (time.GetElapsedTime(began) >= Limit - patience - RelocationTime)
+                if (time.GetElapsedTime(began) >= Limit - stopTimeout - RelocationTime)
                     migrations.Expire();
-                await Task.Delay(LookAgain, time).ConfigureAwait(false);
+                await Task.Delay(PollInterval, time).ConfigureAwait(false);
             }
         }
 
         var left = await vmHost.ListAsync().ConfigureAwait(false);
         await Task.WhenAll(
-            left.Select(guest => guest.Id).OfType<ResourceId>().Select(id => vmHost.StopAsync(id, patience)))
+            left.Select(guest => guest.Id).OfType<ResourceId>().Select(id => vmHost.StopAsync(id, stopTimeout)))
             .ConfigureAwait(false);
     }
 
@@ -74,7 +74,7 @@ internal sealed class HostShutdown(
             _ => "no CRM answers",
         };
         if (refusal is not null)
-            tell(
+            warn(
                 $"{node}: the cluster cannot handle its guests before the host goes down, "
                 + $"so they are shut down locally: {refusal}");
         return refusal is null;
@@ -83,14 +83,14 @@ internal sealed class HostShutdown(
     /// <summary>
     /// Whether the cluster still has to stop or move a guest here. Guests that HA ignores do not count.
     /// </summary>
-    private async Task<bool> IsBeingEmptiedAsync(IReadOnlyList<RunningGuest> before)
+    private async Task<bool> IsEvacuatingAsync(IReadOnlyList<RunningGuest> before)
     {
-        var living = (await vmHost.ListAsync().ConfigureAwait(false)).Select(guest => guest.Id).ToHashSet();
+        var running = (await vmHost.ListAsync().ConfigureAwait(false)).Select(guest => guest.Id).ToHashSet();
         return await AskAsync(StatusRequest.Instance).ConfigureAwait(false) is ClusterStatus { IsStale: false } status
             && status.Resources.Any(r => IsToBeMoved(r) || IsUnfinished(r));
 
         bool IsToBeMoved(ResourceStatus r) =>
-            living.Contains(r.Id) && r is { Requested: "started", Actual: not "error" };
+            running.Contains(r.Id) && r is { Requested: "started", Actual: not "error" };
 
         // The process exits before its order completes. A node with an open order cannot leave, and would be fenced.
         bool IsUnfinished(ResourceStatus r) => before.Any(guest => guest.Id == r.Id)

@@ -10,16 +10,16 @@ namespace AkkaHa.Node;
 internal static class LastVote
 {
     /// <summary>The longest delay: about twice the time that a daemon needs to restart.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>Waits until the daemon may exit.</summary>
     /// <param name="system">Its actor system, still a member of the cluster.</param>
     /// <param name="isLogged">Whether the log will record the stop, as a restart lease or a clean leave.</param>
-    /// <param name="patience">The longest wait.</param>
+    /// <param name="maxWait">The longest wait.</param>
     /// <returns>The nodes with guests that cannot renew their leases without this vote.</returns>
-    public static async Task<ImmutableSortedSet<NodeName>> AwaitAsync(ActorSystem system, bool isLogged, TimeSpan patience)
+    public static async Task<ImmutableSortedSet<NodeName>> AwaitAsync(ActorSystem system, bool isLogged, TimeSpan maxWait)
     {
         if (system.WhenTerminated.IsCompleted)
             return [];
@@ -27,7 +27,7 @@ internal static class LastVote
         {
             // Resumes on the caller's context, because a simulation has only one thread.
             var answer = await system.ActorSelection($"/user/{ActorNames.Departure}")
-                .Ask<MayDepart>(new DepartureRequest(isLogged, patience), patience + AnswerTimeout).ConfigureAwait(true);
+                .Ask<MayDepart>(new DepartureRequest(isLogged, maxWait), maxWait + AnswerTimeout).ConfigureAwait(true);
             return answer.Dependents;
         }
         catch (AskTimeoutException)

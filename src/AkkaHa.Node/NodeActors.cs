@@ -68,7 +68,7 @@ public static class NodeActors
                 var lease = system.ActorOf(Props.Create(() => new LeaseActor(node)), ActorNames.Lease);
                 system.ActorOf(Restarting(Props.Create(() => new LrmActor(node, crm, lease)), LrmManager), ActorNames.Lrm);
             };
-            system.ActorOf(Props.Create(() => new TakeOverActor(node, start)), "take-over");
+            system.ActorOf(Props.Create(() => new RestartLeaseActor(node, start)), "take-over");
         }
 
         system.ActorOf(Props.Create(() => new StorageActor(node, membership, events)), ActorNames.Storage);

@@ -23,7 +23,7 @@ namespace AkkaHa.Node;
 /// <param name="FenceLevels">Each node's fence levels.</param>
 /// <param name="NewUuid">Creates UUIDs.</param>
 /// <param name="NewEpochUid">Returns a number that no earlier epoch of this node had.</param>
-internal sealed record NodeMachine(
+internal sealed record NodeHost(
     Boot Boot,
     Func<long> BoottimeNanos,
     string Identity,
@@ -39,7 +39,7 @@ internal static class NodeContexts
 {
     private const long NanosPerTick = 100;
 
-    public static NodeContext Of(NodeSettings settings, NodeMachine machine)
+    public static NodeContext Of(NodeSettings settings, NodeHost host)
     {
         var timing = settings.Timing;
         return new NodeContext
@@ -49,21 +49,21 @@ internal static class NodeContexts
                 n => n.Key, n => new Address("akka.tcp", AkkaConfiguration.SystemName, n.Value.Host, n.Value.Port)),
             Voters = settings.Voters,
             Arbiters = settings.Arbiters,
-            NewSession = () => new Session(machine.Boot, machine.BoottimeNanos()),
-            Identity = machine.Identity,
+            NewSession = () => new Session(host.Boot, host.BoottimeNanos()),
+            Identity = host.Identity,
             MemoryMib = settings.GuestMemoryMib,
             Cpus = settings.GuestCpus,
-            VmHost = machine.VmHost,
-            LeaseGuard = machine.LeaseGuard,
-            BootTime = () => TimeSpan.FromTicks(machine.BoottimeNanos() / NanosPerTick),
+            VmHost = host.VmHost,
+            LeaseGuard = host.LeaseGuard,
+            BootTime = () => TimeSpan.FromTicks(host.BoottimeNanos() / NanosPerTick),
             Lease = settings.Lease,
             Agreement = SharedSettings.Of(settings),
             SettingsMayDiffer = settings.SettingsMayDiffer,
             StorageProbing = settings.StorageProbing,
-            Hypervisor = machine.Hypervisor,
-            FenceLevels = machine.FenceLevels,
-            NewUuid = machine.NewUuid,
-            NewEpochUid = machine.NewEpochUid,
+            Hypervisor = host.Hypervisor,
+            FenceLevels = host.FenceLevels,
+            NewUuid = host.NewUuid,
+            NewEpochUid = host.NewEpochUid,
             Times = ClusterTimes.Default with
             {
                 AuthorityTtl = timing.AuthorityTtl,
@@ -85,8 +85,8 @@ internal static class NodeContexts
                 SwitchedOnAgain = settings.SwitchedOnAgain,
                 Placement = settings.Placement,
                 // The log may still list an arbiter as a normal node. Fencing it would cost a vote and stop no guest.
-                Fenceable = [.. machine.FenceLevels.Where(n => !n.Value.IsEmpty).Select(n => n.Key).Except(settings.Arbiters)],
-                Unswitchable = [.. machine.FenceLevels
+                Fenceable = [.. host.FenceLevels.Where(n => !n.Value.IsEmpty).Select(n => n.Key).Except(settings.Arbiters)],
+                Unswitchable = [.. host.FenceLevels
                     .Where(n => !n.Value.Exists(level => level.TrueForAll(d => d.SwitchesPower))).Select(n => n.Key)],
                 FencingStorages = [.. settings.Storages.Where(s => s.Value.Definition.Fences).Select(s => s.Key)],
             },

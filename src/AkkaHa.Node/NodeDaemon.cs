@@ -98,28 +98,28 @@ public sealed class NodeDaemon
         await using var probe = links is null ? _devices.Probe(_settings) : null;
         _ = JournalWarmUp.Start();
         var journal = StateStore.JournalIn(_settings.DataDirectory);
-        if (StateFile.LogAhead(journal) is { } problem)
+        if (StateFile.EnableWriteAheadLog(journal) is { } problem)
             _log.Warn(
                 $"{journal} has no write-ahead log, so a power failure can lose the latest writes of "
                 + $"{_settings.Node}. Fix the cause and restart the daemon: {problem}");
         if (await DeviceFactory.FenceAddressClashAsync(_settings, stop).ConfigureAwait(false) is { } clash)
             throw new InvalidOperationException($"{_settings.Node} cannot start: {clash}");
         // In the background, because running guests are waiting for their lease.
-        var unitIsChecked = TellUnitProblemsAsync(stop);
+        var unitIsChecked = LogUnitProblemsAsync(stop);
         var boot = new Boot(_settings.Node, HostFacts.ReadBootId(_settings.BootIdFile));
-        var bootFolder = BootFolder.Enter(_settings.DataDirectory, boot.Id);
+        var bootDirectory = BootDirectory.Create(_settings.DataDirectory, boot.Id);
         var live = new LiveDevices(_settings, _devices, _time);
         await using var hypervisor = _devices.Hypervisor(_settings, live.AllStorages);
-        var place = new GuestPlace(_settings.DataDirectory);
+        var place = new GuestSettingsRecord(_settings.DataDirectory);
         if (!_settings.Self.IsArbiter)
-            place.Enter(boot.Id, string.Join('+', _settings.Hypervisor.Types), _settings.Hypervisor.RunDirectory, boot.Node);
+            place.Record(boot.Id, string.Join('+', _settings.Hypervisor.Types), _settings.Hypervisor.RunDirectory, boot.Node);
         else if (place.ArbiterProblem(boot.Id, _settings.Hypervisor.RunDirectory, boot.Node) is { } guests)
             throw new InvalidOperationException(guests);
-        var sight = _devices.DiskSight(_settings);
+        var diskInspector = _devices.DiskSight(_settings);
         var (storages, storageDeadline) = (live.OwnStorages, _settings.StorageProbing.Deadline);
         var canaries = new CanaryReader(storageDeadline, _time) { Storages = storages };
         var maintenanceLog = Path.Combine(_settings.DataDirectory, "maintenance.log");
-        var jobs = new HostJobs(() => _settings.Maintenance, bootFolder, maintenanceLog, _time);
+        var jobs = new HostJobs(() => _settings.Maintenance, bootDirectory, maintenanceLog, _time);
         var ownership = new DiskOwnership(boot, storages, storageDeadline, _time)
         {
             StaleLocks = new StaleRbdLocks(storages, storageDeadline, _time, _log.Warn),
@@ -127,24 +127,24 @@ public sealed class NodeDaemon
         // Proxmox activates its volumes itself, also for backups of stopped guests.
         var volumes = new SharedVolumes(_settings.Hypervisor.Type == DriverDefinition.Proxmox ? [] : storages, _devices.Tools);
         using var released = hypervisor.Watch(exit => _ = exit.Id is { } id ? volumes.EndedAsync(id) : Task.CompletedTask);
-        var departures = DepartureFile.Open(_settings.Hypervisor.RunDirectory, (bootFolder, _time));
+        var migratedAway = OutgoingMigrationFile.Open(_settings.Hypervisor.RunDirectory, (bootDirectory, _time));
         var vmHost = new VmHost(
             hypervisor, _time, ownership: ownership,
-            known: new TraitFile(_settings.Hypervisor.RunDirectory, (bootFolder, _time)),
-            volumes: volumes, departures: departures)
+            known: new TraitFile(_settings.Hypervisor.RunDirectory, (bootDirectory, _time)),
+            volumes: volumes, departures: migratedAway)
         {
             PendingStarts = new PendingStarts(_settings.Hypervisor.RunDirectory),
         };
         vmHost.Recall();
         // Awaited later: the query is slow on a busy host, and running guests are waiting for their lease.
-        var asked = vmHost.CapabilitiesAsync(stop);
+        var capabilitiesQuery = vmHost.CapabilitiesAsync(stop);
         using var checker = _devices.GuestChecker(_settings, vmHost.Control);
         var feeder = _settings.Self.IsArbiter ? null : await _devices.WatchdogAsync(_settings, stop).ConfigureAwait(false);
-        var doubt = feeder is null
+        var reason = feeder is null
             ? null
             : _settings.Watchdog.Doubt((await feeder.TryStatusAsync(stop).ConfigureAwait(false))?.Identity);
-        if (doubt is not null)
-            _log.Warn($"{_settings.Node}: its watchdog is active, but provides no time proof: {doubt}");
+        if (reason is not null)
+            _log.Warn($"{_settings.Node}: its watchdog is active, but provides no time proof: {reason}");
         var armed = feeder?.ArmedTimeout ?? TimeSpan.Zero;
         if (feeder is not null && armed != _settings.Watchdog.Timeout)
         {
@@ -156,17 +156,17 @@ public sealed class NodeDaemon
                 + $"setting applies after a reboot, or after stopping the daemon while no guest is running here."));
         }
 
-        var terms = new LeaseTerms(_settings.Lease.NodeTtl, armed, feeder is not null && doubt is null);
+        var terms = new LeaseTerms(_settings.Lease.NodeTtl, armed, feeder is not null && reason is null);
         var freeze = FreezeSetup.Keeper(_settings, boot, terms, _time, NewUuid);
         using var guard = new LeaseGuard(
-            boot, terms, vmHost, new LeaseFile(_settings.Hypervisor.RunDirectory, new LeaseCopy(bootFolder, _time)),
+            boot, terms, vmHost, new LeaseFile(_settings.Hypervisor.RunDirectory, new LeaseCopy(bootDirectory, _time)),
             feeder, HostClock.BootTime, _time, _log.Warn, freeze);
         if (feeder is not null)
             await feeder.InheritAsync(guard.Until, stop).ConfigureAwait(false);
         var frozen = new FrozenGuests(freeze, guard, vmHost, HostClock.BootTime);
         await using var heartbeat = _time.CreateTimer(_ => _ = frozen.TickAsync(), null, TimeSpan.Zero, FreezeKeeper.Interval);
-        var capabilities = await asked.ConfigureAwait(false);
-        var learning = LearnAsync();
+        var capabilities = await capabilitiesQuery.ConfigureAwait(false);
+        var capabilitiesPoll = PollCapabilitiesAsync();
         var events = new SqliteEventStore(Path.Combine(_settings.DataDirectory, "events.db"), _settings.EventRetention, _time);
         var migrationHost = _settings.Network.MigrationHost(_settings.Self);
         await using var sentry = _devices.Sentry(_settings, vmHost);
@@ -185,7 +185,7 @@ public sealed class NodeDaemon
         {
             OfGuard = () => startGuard?.Problems ?? [],
             OfGuests = () => drivers.Warnings
-                .Concat(DriverSet.Find<CommandHypervisor>(hypervisor)?.Doubts(_settings.Node) ?? []),
+                .Concat(DriverSet.Find<CommandHypervisor>(hypervisor)?.Warnings(_settings.Node) ?? []),
         };
         var reloadable = Reloadable();
         var configHost = new DaemonConfigHost(_settings, _devices, _time, Reload);
@@ -205,7 +205,7 @@ public sealed class NodeDaemon
                 LoadMeter = new LoadMeter(_settings.Node, _time),
                 Checklist = new DaemonChecklist(() => _settings, Gateway, _devices.Tools, _time).GetAsync,
                 DiskCheck = _devices.DiskCheck(),
-                DiskSight = sight,
+                DiskSight = diskInspector,
                 Canaries = canaries,
                 DiskOwnership = ownership,
                 StorageFence = new CephFence(storages, _time),
@@ -235,7 +235,7 @@ public sealed class NodeDaemon
             await Task.Delay(Timeout.InfiniteTimeSpan, _time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        await Task.WhenAll(unitIsChecked, learning).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll(unitIsChecked, capabilitiesPoll).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         NodeContext Reloadable() => live.AddTo(Context(boot, vmHost, guard, live.Fences, capabilities.Description));
 
@@ -252,7 +252,7 @@ public sealed class NodeDaemon
         }
 
         // libvirt may start after the daemon, so poll until it reports the defaults for new guests.
-        async Task LearnAsync()
+        async Task PollCapabilitiesAsync()
         {
             while (_settings.Hypervisor.Type == "libvirt" && capabilities.Machine is null)
             {
@@ -262,7 +262,7 @@ public sealed class NodeDaemon
         }
     }
 
-    private async Task TellUnitProblemsAsync(CancellationToken stop)
+    private async Task LogUnitProblemsAsync(CancellationToken stop)
     {
         foreach (var problem in await _devices.UnitProblemsAsync(_settings, stop).ConfigureAwait(false))
             _log.Warn(problem);
@@ -293,8 +293,8 @@ public sealed class NodeDaemon
         {
             if (_settings.Quorum.Warning is { } warning)
                 system.Log.Warning("{0}: {1}", _settings.Node, warning);
-            foreach (var odd in _settings.Warnings.Concat(_settings.Doubts))
-                system.Log.Warning("{0}", odd);
+            foreach (var settingsWarning in _settings.Warnings.Concat(_settings.Doubts))
+                system.Log.Warning("{0}", settingsWarning);
             if (FenceGapCheck.Problem(_settings, context.FenceLevels) is { } gap)
                 system.Log.Warning("{0}", gap);
             if (_settings.Tls is null)
@@ -309,14 +309,14 @@ public sealed class NodeDaemon
             var stopping = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             await using var registration = stop.Register(() => stopping.TrySetResult());
             await Task.WhenAny(system.WhenTerminated, stopping.Task, stuck, config.Retired).ConfigureAwait(false);
-            var hostGoes = stop.IsCancellationRequested ? await HostGoesAsync().ConfigureAwait(false) : null;
-            if (hostGoes is { } kind && !system.WhenTerminated.IsCompleted && !_settings.Self.IsArbiter)
-                await EmptyHostAsync(context, kind).ConfigureAwait(false);
+            var hostShutdown = stop.IsCancellationRequested ? await HostShutdownKindAsync().ConfigureAwait(false) : null;
+            if (hostShutdown is { } kind && !system.WhenTerminated.IsCompleted && !_settings.Self.IsArbiter)
+                await EvacuateHostAsync(context, kind).ConfigureAwait(false);
             Gateway.Close();
             if (stuck.IsCompletedSuccessfully)
             {
                 isStuck = true;
-                await EndStuck(system, await stuck.ConfigureAwait(false)).ConfigureAwait(false);
+                await TerminateStuck(system, await stuck.ConfigureAwait(false)).ConfigureAwait(false);
                 return;
             }
 
@@ -329,7 +329,7 @@ public sealed class NodeDaemon
             }
             else if (stop.IsCancellationRequested)
             {
-                await LeaveAsync(system, context.VmHost, context.LeaseGuard, isHostStopping: hostGoes is not null)
+                await LeaveAsync(system, context.VmHost, context.LeaseGuard, isHostStopping: hostShutdown is not null)
                     .ConfigureAwait(false);
                 await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance).ConfigureAwait(false);
             }
@@ -345,9 +345,9 @@ public sealed class NodeDaemon
     }
 
     // In-process services stop with the daemon, so they are handed over as in a host shutdown.
-    private Task<LeaveKind?> HostGoesAsync() => CustomDriverType.AreAllInProcess(_settings)
+    private Task<LeaveKind?> HostShutdownKindAsync() => CustomDriverType.AreAllInProcess(_settings)
         ? Task.FromResult<LeaveKind?>(LeaveKind.Shutdown)
-        : _devices.HostGoesAsync();
+        : _devices.HostShutdownKindAsync();
 
     // The LRM learns of a stopped service a moment after its driver. A node that exits in between would be fenced.
     private async Task<LeaveReply> TryCleanLeaveAsync(ActorSystem system)
@@ -355,13 +355,13 @@ public sealed class NodeDaemon
         for (var retries = CustomDriverType.AreAllInProcess(_settings) ? LeaveRetries : 0; ; retries--)
         {
             var reply = await CleanLeave.TryAsync(system).ConfigureAwait(false);
-            if (retries == 0 || reply is not { IsCommitted: false, Doubt: null })
+            if (retries == 0 || reply is not { IsCommitted: false, Warning: null })
                 return reply;
             await Task.Delay(LeaveRetryPause, _time).ConfigureAwait(false);
         }
     }
 
-    private async Task EmptyHostAsync(NodeContext context, LeaveKind kind)
+    private async Task EvacuateHostAsync(NodeContext context, LeaveKind kind)
     {
         try
         {
@@ -385,13 +385,13 @@ public sealed class NodeDaemon
     {
         var leave = _settings.Self.IsArbiter ? new LeaveReply(false) : await TryCleanLeaveAsync(system).ConfigureAwait(false);
         var isLogged = leave.IsCommitted;
-        if (leave.Doubt is { } doubt)
-            _log.Warn(StopNotice.OfDoubt(_settings.Node, doubt, _settings.Timing.RejoinGrace));
+        if (leave.Warning is { } reason)
+            _log.Warn(StopNotice.OfUnknownGuests(_settings.Node, reason, _settings.Timing.RejoinGrace));
         if (isLogged)
             await lease.DisarmAsync().ConfigureAwait(false);
         else if (!_settings.Self.IsArbiter)
             isLogged = await LeaveGuestsAsync(system, vmHost, lease, isHostStopping).ConfigureAwait(false);
-        var dependents = await LastVote.AwaitAsync(system, isLogged, isHostStopping ? TimeSpan.Zero : LastVote.Patience)
+        var dependents = await LastVote.AwaitAsync(system, isLogged, isHostStopping ? TimeSpan.Zero : LastVote.MaxWait)
             .ConfigureAwait(false);
         if (StopNotice.OfOthers(_settings.Node, dependents, _settings.Lease.NodeTtl) is { } notice)
             _log.Warn(notice);
@@ -406,17 +406,17 @@ public sealed class NodeDaemon
             var guests = await vmHost.ListAsync().ConfigureAwait(false);
             if (guests.Count == 0)
                 return false;
-            var isLong = !isHostStopping
+            var hasRestartLease = !isHostStopping
                 && await RestartLeases.TryAsync(system, lease, _settings.Lease.RestartTtl, _time.GetElapsedTime(began))
                     .ConfigureAwait(false);
-            var (ttl, watchdog) = (isLong ? _settings.Lease.RestartTtl : _settings.Lease.NodeTtl, lease.Terms.WatchdogTimeout);
+            var (ttl, watchdog) = (hasRestartLease ? _settings.Lease.RestartTtl : _settings.Lease.NodeTtl, lease.Terms.WatchdogTimeout);
             _log.Warn(StopNotice.Text(
                 _settings.Node,
                 guests,
                 lease.LeaseFreeSince is not null,
-                isLong ? ttl : _settings.Timing.RejoinGrace,
+                hasRestartLease ? ttl : _settings.Timing.RejoinGrace,
                 watchdog > TimeSpan.Zero ? ttl + watchdog : null)!);
-            return isLong;
+            return hasRestartLease;
         }
         catch (Exception e) when (e is IOException or InvalidOperationException)
         {
@@ -429,7 +429,7 @@ public sealed class NodeDaemon
     /// Terminates a stuck actor system, or else fails the daemon: a new incarnation beside a hung thread of the old one
     /// could execute an order twice.
     /// </summary>
-    private async Task EndStuck(ActorSystem system, string reason)
+    private async Task TerminateStuck(ActorSystem system, string reason)
     {
         _ = CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance);
         var first = await Task.WhenAny(system.WhenTerminated, Task.Delay(StuckTimeout, _time)).ConfigureAwait(false);
@@ -445,7 +445,7 @@ public sealed class NodeDaemon
     private NodeContext Context(
         Boot boot, VmHost vmHost, LeaseGuard guard,
         ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<IFenceDevice>>> fences, string hypervisor) =>
-        NodeContexts.Of(_settings, new NodeMachine(
+        NodeContexts.Of(_settings, new NodeHost(
             boot,
             HostClock.BoottimeNanos,
             HostFacts.ReadMachineId(_settings.MachineIdFile),

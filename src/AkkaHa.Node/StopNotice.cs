@@ -18,13 +18,13 @@ internal static class StopNotice
         if (guests.Count == 0)
             return null;
         var names = string.Join(", ", guests.Select(guest => guest.Id?.ToString() ?? guest.Name));
-        var empty =
+        var drainAdvice =
             $"For a longer stop, start it again and drain the node first ('akkaha maintenance {node} --enable')";
         if (isDisarmed)
         {
             return $"{node}: its daemon is stopping, and {names} will keep running. " + (resetAfter is { } limit
                 ? FormattableString.Invariant(
-                    $"If it is not back within {limit.TotalSeconds:0.#} s, its watchdog resets the node, though the cluster is disarmed. {empty}, after 'akkaha arm'.")
+                    $"If it is not back within {limit.TotalSeconds:0.#} s, its watchdog resets the node, though the cluster is disarmed. {drainAdvice}, after 'akkaha arm'.")
                 : "The cluster is disarmed: HA takes no action until 'akkaha arm'.");
         }
 
@@ -35,14 +35,14 @@ internal static class StopNotice
             CultureInfo.InvariantCulture,
             $"{node}: its daemon is stopping, and {names} will keep running. If it is not back within "
             + $"{grace.TotalSeconds:0.#} s, the node is fenced{reset}; its guests then start elsewhere. ")
-            + empty
+            + drainAdvice
             + (resetAfter is null
                 ? ", or suspend HA ('akkaha disarm')."
                 : "; 'akkaha disarm' does not stop the watchdog.");
     }
 
     /// <summary>The warning if it is unknown whether guests run here. <paramref name="why"/> is a sentence.</summary>
-    public static string OfDoubt(NodeName node, string why, TimeSpan grace) => string.Create(
+    public static string OfUnknownGuests(NodeName node, string why, TimeSpan grace) => string.Create(
         CultureInfo.InvariantCulture,
         $"{node}: its daemon is stopping, and cannot determine whether guests are running here: "
         + $"{why} If it is not back within {grace.TotalSeconds:0.#} s, the node is fenced. ")

@@ -15,16 +15,16 @@ internal sealed record HealthVerdict(int ExitCode, string Line)
         var down = status.Resources
             .Where(r => r.Requested == "started" && r.Actual is not ("started" or "migrating" or "unknown")).ToList();
         // A guest in error that has a node may still be running there, for example after a split brain.
-        var held = down.FindAll(r => r is { Actual: "error", Node: not null });
-        down.RemoveAll(held.Contains);
-        var unseen = status.Resources.Where(r => r is { Requested: "started", Actual: "unknown" }).ToList();
+        var inError = down.FindAll(r => r is { Actual: "error", Node: not null });
+        down.RemoveAll(inError.Contains);
+        var unknown = status.Resources.Where(r => r is { Requested: "started", Actual: "unknown" }).ToList();
         var lost = status.Nodes.Where(n => n.Condition is "lost" or "offline" || !n.IsReachable).ToList();
         string[] critical =
         [
             .. status.IsQuorate ? [] : (string[])["no quorum"],
             .. down.Count == 0 ? [] : (string[])[$"not running: {string.Join(' ', down.Select(r => r.Id))}"],
-            .. held.Count == 0 ? [] : (string[])[$"in error: {string.Join(' ', held.Select(r => r.Id))}"],
-            .. unseen.Count == 0 ? [] : (string[])[$"not known to run: {string.Join(' ', unseen.Select(r => r.Id))}"],
+            .. inError.Count == 0 ? [] : (string[])[$"in error: {string.Join(' ', inError.Select(r => r.Id))}"],
+            .. unknown.Count == 0 ? [] : (string[])[$"not known to run: {string.Join(' ', unknown.Select(r => r.Id))}"],
         ];
         string[] warnings =
         [

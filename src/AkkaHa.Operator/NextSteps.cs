@@ -14,12 +14,12 @@ internal sealed record NextStep(string Command, string Why);
 /// </summary>
 internal static class NextSteps
 {
-    private const int Most = 3;
+    private const int MaxSteps = 3;
 
     public static IReadOnlyList<NextStep> Of(ClusterStatus status) =>
     [
         .. All(status).GroupBy(step => step.Why).SelectMany(kind => kind.Select((step, i) => (Step: step, Place: i)))
-            .OrderBy(step => step.Place).Take(Most).Select(step => step.Step),
+            .OrderBy(step => step.Place).Take(MaxSteps).Select(step => step.Step),
     ];
 
     private static IEnumerable<NextStep> All(ClusterStatus status)

@@ -30,10 +30,10 @@ internal sealed record NodeEndpoint(string Host, int Port)
             try
             {
                 // Nothing is sent: connecting a UDP socket only selects the source address.
-                using var way = new System.Net.Sockets.Socket(SocketType.Dgram, ProtocolType.Udp);
-                way.Connect(Host, Port);
-                var from = ((IPEndPoint)way.LocalEndPoint!).Address.MapToIPv6();
-                var to = ((IPEndPoint)way.RemoteEndPoint!).Address;
+                using var probe = new System.Net.Sockets.Socket(SocketType.Dgram, ProtocolType.Udp);
+                probe.Connect(Host, Port);
+                var from = ((IPEndPoint)probe.LocalEndPoint!).Address.MapToIPv6();
+                var to = ((IPEndPoint)probe.RemoteEndPoint!).Address;
                 return from.Equals(to.MapToIPv6()) || IPAddress.IsLoopback(to.IsIPv4MappedToIPv6 ? to.MapToIPv4() : to);
             }
             catch (SocketException)

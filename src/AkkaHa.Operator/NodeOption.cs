@@ -43,8 +43,8 @@ internal sealed class NodeOption
             return Named(node, file, parsed.GetValue(_tls)?.FullName);
         if (file is not null)
             return NodeEndpoint.Of(ConnectionSettings.ReadFile(file));
-        if (Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } usual)
-            return Named(usual, null, parsed.GetValue(_tls)?.FullName);
+        if (Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } fromEnvironment)
+            return Named(fromEnvironment, null, parsed.GetValue(_tls)?.FullName);
         // A daemon that was killed leaves its socket behind.
         var isListening = File.Exists(DefaultSocket)
             && LocalSocket.Refusal(DefaultSocket) is not { SocketErrorCode: SocketError.ConnectionRefused };

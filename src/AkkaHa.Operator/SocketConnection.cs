@@ -43,7 +43,7 @@ internal sealed class SocketConnection : IGatewayConnection
 
     public async Task<object> Ask(NodeEndpoint node, object message, TimeSpan timeout)
     {
-        using var patience = new CancellationTokenSource(timeout + Grace, SystemClock.Instance);
+        using var deadline = new CancellationTokenSource(timeout + Grace, SystemClock.Instance);
         using var request = new HttpRequestMessage(HttpMethod.Post, "v1/gateway")
         {
             Content = new ByteArrayContent(WireFormat.Write(message)),
@@ -52,8 +52,8 @@ internal sealed class SocketConnection : IGatewayConnection
         request.Headers.Add("AkkaHa-Timeout", ((long)timeout.TotalMilliseconds).ToString(CultureInfo.InvariantCulture));
         try
         {
-            using var response = await _http.SendAsync(request, patience.Token).ConfigureAwait(false);
-            var body = await response.Content.ReadAsByteArrayAsync(patience.Token).ConfigureAwait(false);
+            using var response = await _http.SendAsync(request, deadline.Token).ConfigureAwait(false);
+            var body = await response.Content.ReadAsByteArrayAsync(deadline.Token).ConfigureAwait(false);
             return response.StatusCode == HttpStatusCode.OK && response.Headers.TryGetValues(MessageHeader, out var manifest)
                 ? WireFormat.Read(manifest.First(), body)
                 : throw new OperatorException(Reason(response.StatusCode, body));

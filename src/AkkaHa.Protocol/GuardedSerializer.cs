@@ -16,7 +16,7 @@ internal sealed class GuardedSerializer : SerializerWithStringManifest
     private const string Persistence = "Akka.Persistence.Serialization.{0}, Akka.Persistence";
 
     // Name is the key in Akka.NET's configuration. An entry that wraps no serializer refuses everything.
-    private static readonly (string Name, int Id, string Guarded, string[] Manifests)[] _places =
+    private static readonly (string Name, int Id, string Guarded, string[] Manifests)[] _replacements =
     [
         // These accept arbitrary types: JSON, protobuf, actor classes and generic messages.
         ("json", 1, "", []),
@@ -48,11 +48,11 @@ internal sealed class GuardedSerializer : SerializerWithStringManifest
     public GuardedSerializer(ExtendedActorSystem system, Config settings)
         : base(system)
     {
-        var place = _places.Single(p => p.Id == settings.GetInt("identifier"));
-        Identifier = place.Id;
-        _manifests = place.Manifests.ToFrozenSet(StringComparer.Ordinal);
+        var replacement = _replacements.Single(p => p.Id == settings.GetInt("identifier"));
+        Identifier = replacement.Id;
+        _manifests = replacement.Manifests.ToFrozenSet(StringComparer.Ordinal);
         // A program without that assembly has none of its messages either.
-        _guarded = Type.GetType(place.Guarded) is { } type ? (Serializer?)Activator.CreateInstance(type, system) : null;
+        _guarded = Type.GetType(replacement.Guarded) is { } type ? (Serializer?)Activator.CreateInstance(type, system) : null;
     }
 
     /// <summary>The HOCON that substitutes this class for Akka.NET's own serializers.</summary>
@@ -60,7 +60,7 @@ internal sealed class GuardedSerializer : SerializerWithStringManifest
     [
         // Akka.NET would warn about the override at each start.
         "akka.log-serializer-override-on-start = off",
-        .. _places.Select(p => FormattableString.Invariant($$"""
+        .. _replacements.Select(p => FormattableString.Invariant($$"""
             akka.actor.serializers.{{p.Name}} = "{{typeof(GuardedSerializer).FullName}}, AkkaHa.Protocol"
             akka.actor.serialization-settings.{{p.Name}}.identifier = {{p.Id}}
             """)),

@@ -29,10 +29,10 @@ internal sealed class AssemblyRewriter
     ];
 
     /// <summary>
-    /// The methods that <see cref="Remembered"/> caches. Each must be pure, have at most two arguments including the
+    /// The methods that <see cref="ResultCache"/> caches. Each must be pure, have at most two arguments including the
     /// instance, and return a result that is never modified.
     /// </summary>
-    private static readonly string[] _remembered =
+    private static readonly string[] _cached =
     [
         "Akka.Configuration.ConfigurationFactory::ParseString(System.String)",
         "Akka.Configuration.ConfigurationFactory::FromResource(System.String,System.Reflection.Assembly)",
@@ -48,15 +48,15 @@ internal sealed class AssemblyRewriter
         .SelectMany(method => method.GetCustomAttributes<InPlaceOfAttribute>().Select(a => (a.Call, method, a.Within)))
         .ToDictionary(r => r.Call, r => (r.method, r.Within));
 
-    /// <param name="folders">The directories in which referenced assemblies are resolved.</param>
-    public AssemblyRewriter(IEnumerable<string> folders)
+    /// <param name="directories">The directories in which referenced assemblies are resolved.</param>
+    public AssemblyRewriter(IEnumerable<string> directories)
     {
-        foreach (var folder in folders.Distinct())
-            _resolver.AddSearchDirectory(folder);
+        foreach (var directory in directories.Distinct())
+            _resolver.AddSearchDirectory(directory);
     }
 
     /// <summary>The suspicious calls that remain, each as "Assembly Type.Method calls Call".</summary>
-    public SortedSet<string> Left { get; } = new(StringComparer.Ordinal);
+    public SortedSet<string> Remaining { get; } = new(StringComparer.Ordinal);
 
     /// <summary>How many calls were redirected.</summary>
     public int Redirected { get; private set; }
@@ -81,13 +81,13 @@ internal sealed class AssemblyRewriter
                 }
                 else if (_suspicious.Any(s => call.StartsWith(s, StringComparison.Ordinal)))
                 {
-                    Left.Add($"{assembly.Name.Name} {caller}.{method.Name} calls {call}");
+                    Remaining.Add($"{assembly.Name.Name} {caller}.{method.Name} calls {call}");
                 }
             }
         }
 
-        foreach (var method in module.GetTypes().SelectMany(type => type.Methods).Where(m => _remembered.Contains(NameOf(m))).ToList())
-            Remember(method);
+        foreach (var method in module.GetTypes().SelectMany(type => type.Methods).Where(m => _cached.Contains(NameOf(m))).ToList())
+            AddCaching(method);
         assembly.Write(to);
     }
 
@@ -95,7 +95,7 @@ internal sealed class AssemblyRewriter
         instruction.OpCode.Code is Code.Call or Code.Callvirt or Code.Newobj or Code.Ldftn;
 
     /// <summary>Makes a method return its cached result for the same arguments.</summary>
-    private static void Remember(MethodDefinition method)
+    private static void AddCaching(MethodDefinition method)
     {
         var module = method.Module;
         var code = method.Body.GetILProcessor();
@@ -104,12 +104,12 @@ internal sealed class AssemblyRewriter
             code.Create(OpCodes.Ldstr, NameOf(method)), code.Create(OpCodes.Ldarg_0),
             method.Parameters.Count + (method.HasThis ? 1 : 0) == 1 ? code.Create(OpCodes.Ldnull) : code.Create(OpCodes.Ldarg_1),
         ];
-        Instruction Call(string name) => code.Create(OpCodes.Call, module.ImportReference(typeof(Remembered).GetMethod(name)));
+        Instruction Call(string name) => code.Create(OpCodes.Call, module.ImportReference(typeof(ResultCache).GetMethod(name)));
         foreach (var end in method.Body.Instructions.Where(i => i.OpCode.Code == Code.Ret).ToList())
         {
             Instruction[] epilogue =
             [
-                code.Create(OpCodes.Box, method.ReturnType), .. Arguments(), Call(nameof(Remembered.Keep)),
+                code.Create(OpCodes.Box, method.ReturnType), .. Arguments(), Call(nameof(ResultCache.Keep)),
                 code.Create(OpCodes.Unbox_Any, method.ReturnType),
             ];
             foreach (var instruction in epilogue)
@@ -121,7 +121,7 @@ internal sealed class AssemblyRewriter
         var isNew = code.Create(OpCodes.Pop);
         Instruction[] prologue =
         [
-            .. Arguments(), Call(nameof(Remembered.Find)), code.Create(OpCodes.Dup),
+            .. Arguments(), Call(nameof(ResultCache.Find)), code.Create(OpCodes.Dup),
             code.Create(OpCodes.Brfalse, isNew), code.Create(OpCodes.Unbox_Any, method.ReturnType),
             code.Create(OpCodes.Ret), isNew,
         ];

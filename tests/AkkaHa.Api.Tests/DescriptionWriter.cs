@@ -22,7 +22,7 @@ internal static class DescriptionWriter
         builder.Services.AddOpenApi("v1", Describe);
         builder.WebHost.UseKestrelCore();
         await using var web = builder.Build();
-        AllEndpoints.Map(web, new Gateway((_, _, _) => throw new InvalidOperationException("Nobody is asked."), _ => { }), new Neighbours([]), TimeProvider.System);
+        AllEndpoints.Map(web, new Gateway((_, _, _) => throw new InvalidOperationException("Nobody is asked."), _ => { }), new PeerApis([]), TimeProvider.System);
         // Else they are known once it has started.
         web.UseRouting().UseEndpoints(_ => { });
         var document = await web.Services.GetRequiredKeyedService<IOpenApiDocumentProvider>("v1").GetOpenApiDocumentAsync();

@@ -11,8 +11,8 @@ public sealed class LocalCallerTests
     {
         var root = Caller.Of(new PeerUser(0, "root"), Role.Operator);
         var alice = Caller.Of(new PeerUser(uint.MaxValue - 5, "alice"), Role.Operator);
-        Assert.Equal((Role.Admin, true), (root.Role, root.SpeaksForOthers));
-        Assert.Equal(($"alice@{Environment.MachineName}", Role.Operator, false), (alice.Name, alice.Role, alice.SpeaksForOthers));
+        Assert.Equal((Role.Admin, true), (root.Role, root.MayActForOthers));
+        Assert.Equal(($"alice@{Environment.MachineName}", Role.Operator, false), (alice.Name, alice.Role, alice.MayActForOthers));
     }
 
     [OtherUserFact]

@@ -13,8 +13,8 @@ public sealed class ApiUserTests
         Assert.Equal(0, code);
         var words = output.TrimEnd().Split(' ');
         Assert.Equal(["alice", "operator"], words[..2]);
-        Assert.True(PasswordHash.Fits(words[2], "secret"));
-        Assert.False(PasswordHash.Fits(words[2], "Secret"));
+        Assert.True(PasswordHash.Verify(words[2], "secret"));
+        Assert.False(PasswordHash.Verify(words[2], "Secret"));
     }
 
     [Fact]
@@ -31,7 +31,7 @@ public sealed class ApiUserTests
         Assert.Contains($"scp -p {file} NODE:{file}", output, StringComparison.Ordinal);
         var lines = await File.ReadAllLinesAsync(file);
         Assert.Equal(["# ours", "alice operator", "bob admin", "carol viewer"], lines.Select(line => string.Join(' ', line.Split(' ')[..2])));
-        Assert.True(PasswordHash.Fits(lines[1].Split(' ')[2], "secret"));
+        Assert.True(PasswordHash.Verify(lines[1].Split(' ')[2], "secret"));
         Assert.Null(SecretFile.Problem(file));
         Assert.Equal([file], Directory.GetFiles(scratch.Folder));
     }

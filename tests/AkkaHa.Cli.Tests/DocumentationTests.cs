@@ -71,7 +71,7 @@ public sealed partial class DocumentationTests
             // The simulation cannot be loaded into this process.
             ["simulate", ..] => [],
             ["lab", .. var rest] => LabCommand.Create().Parse(rest).Errors,
-            var words => _commands.Parse(ProxmoxWords.Translate(words)).Errors,
+            var words => _commands.Parse(ProxmoxSyntax.Translate(words)).Errors,
         };
 
     private static bool Exists(string page, string file, string anchor)

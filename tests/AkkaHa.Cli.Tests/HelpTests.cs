@@ -8,7 +8,7 @@ public sealed class HelpTests
 {
     private static readonly RootCommand _root = CommandLine.Root((_, _) => Task.FromResult(0));
 
-    public static TheoryData<string> Lines => [.. Examples.All.Select(example => example.Line).Concat(Steps.Commands).Distinct()];
+    public static TheoryData<string> Lines => [.. Examples.All.Select(example => example.Line).Concat(HelpProcedures.Commands).Distinct()];
 
     [Theory]
     [InlineData("", "web page")]
@@ -36,7 +36,7 @@ public sealed class HelpTests
 
     [Theory]
     [MemberData(nameof(Lines))]
-    public void What_help_says_to_type_is_understood(string line) => Assert.Empty(_root.Parse(ProxmoxWords.Translate(line.Split(' ')[1..])).Errors);
+    public void What_help_says_to_type_is_understood(string line) => Assert.Empty(_root.Parse(ProxmoxSyntax.Translate(line.Split(' ')[1..])).Errors);
 
     [Fact]
     public void What_help_says_to_type_fits_a_terminal_of_80_columns()

@@ -33,7 +33,7 @@ public sealed class MissingDiskTests : IDisposable
     [InlineData("/dev/disk/by-id/wwn-0x6001405", false)]
     [InlineData("/dev/sdata/vm-100", false)]
     [InlineData("/dev/rbd/pool/vm-100", false)]
-    public void A_device_that_each_host_numbers_by_itself_is_warned_of(string path, bool isWarned) => Assert.Equal(isWarned, CountedDevices.Warnings(Guest($"san:{path}")).Any());
+    public void A_device_that_each_host_numbers_by_itself_is_warned_of(string path, bool isWarned) => Assert.Equal(isWarned, UnstableDeviceNames.Warnings(Guest($"san:{path}")).Any());
 
     [Theory]
     [InlineData("nbd://10.0.0.1/disk")]
@@ -51,11 +51,11 @@ public sealed class MissingDiskTests : IDisposable
     {
         var report = new StorageStatusReport(new("pve1"), [new(new("pve1"), "vms", type, true) { IsAvailable = isAvailable }, new(new("pve2"), "vms", type, true) { IsAvailable = true }], []);
 
-        Assert.Equal(isTold, MissingDisks.ShouldBeThere(new("vms", "/mnt/100.raw"), report));
-        Assert.False(MissingDisks.ShouldBeThere(new("other", "/mnt/100.raw"), report));
+        Assert.Equal(isTold, MissingDisks.ShouldExist(new("vms", "/mnt/100.raw"), report));
+        Assert.False(MissingDisks.ShouldExist(new("other", "/mnt/100.raw"), report));
         // Without configured storages every disk is taken for shared.
-        Assert.True(MissingDisks.ShouldBeThere(new("vms", "/mnt/100.raw"), report with { Storages = ImmutableList<StorageStatus>.Empty }));
+        Assert.True(MissingDisks.ShouldExist(new("vms", "/mnt/100.raw"), report with { Storages = ImmutableList<StorageStatus>.Empty }));
     }
 
-    private static ResourceDefinition Guest(params string[] disks) => new(ResourceId.Vm(100), Guid.NewGuid(), "", 512, 1, [.. disks.Select(Words.Disk)]);
+    private static ResourceDefinition Guest(params string[] disks) => new(ResourceId.Vm(100), Guid.NewGuid(), "", 512, 1, [.. disks.Select(Input.Disk)]);
 }

@@ -8,7 +8,7 @@ public sealed class ProductionTests
     [Fact]
     public void What_runs_on_a_node_holds_no_lab()
     {
-        var akkaha = typeof(OwnProgram).Assembly;
+        var akkaha = typeof(CompanionProgram).Assembly;
         var names = new HashSet<string>();
         var open = new Stack<Assembly>([akkaha]);
         while (open.TryPop(out var assembly))

@@ -197,7 +197,7 @@ public sealed class ProxmoxGuestTests
     {
         var nic = Assert.Single(Read($"scsi0: ceph:a\nnet1: {card}").Definition.Hardware.Nics);
         Assert.Equal((model, "BC:24:11:00:00:01", bridge, "bus=pci.0,addr=0x13,bootindex=101", false), (nic.Model, nic.Mac, nic.Bridge, nic.Options, nic.IsUnplugged));
-        Assert.Null(DeviceOptions.CardProblem(nic.Options));
+        Assert.Null(DeviceOptions.NicProblem(nic.Options));
     }
 
     [Fact]

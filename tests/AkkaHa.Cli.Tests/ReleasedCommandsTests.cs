@@ -23,7 +23,7 @@ public sealed class ReleasedCommandsTests : IDisposable
     public void A_command_line_of_48c1a5b_is_read_as_it_was(string line)
     {
         var words = line.Split(' ');
-        var parsed = _root.Parse(ProxmoxWords.Translate(words));
+        var parsed = _root.Parse(ProxmoxSyntax.Translate(words));
 
         Assert.Empty(parsed.Errors);
         Assert.StartsWith(PathOf(parsed.CommandResult), line, StringComparison.Ordinal);

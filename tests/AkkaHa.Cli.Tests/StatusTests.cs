@@ -98,7 +98,7 @@ public sealed class StatusTests
     [InlineData("pve1", "pve1 is running 1 guest. Drain it first: akkaha maintenance pve1 --enable --wait")]
     [InlineData("pve2", null)]
     public void Where_guests_run_on_a_machine_that_is_to_be_replaced_they_are_to_be_moved_first(string node, string? expected) =>
-        Assert.StartsWith(expected ?? "", MaintenanceCommands.StillServing(_well, new NodeName(node)) ?? "", StringComparison.Ordinal);
+        Assert.StartsWith(expected ?? "", MaintenanceCommands.RunningGuestsRefusal(_well, new NodeName(node)) ?? "", StringComparison.Ordinal);
 
     [Fact]
     public void A_command_to_type_next_stays_on_one_line()

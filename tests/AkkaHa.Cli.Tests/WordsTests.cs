@@ -17,12 +17,12 @@ public sealed class WordsTests
     [Theory]
     [InlineData("yes", true)]
     [InlineData("0", false)]
-    public void What_is_on_or_off_may_be_said_as_elsewhere(string text, bool isOn) => Assert.Equal(isOn, Words.OnOff(text, "--failback"));
+    public void What_is_on_or_off_may_be_said_as_elsewhere(string text, bool isOn) => Assert.Equal(isOn, Input.OnOff(text, "--failback"));
 
     [Theory]
     [InlineData("pve1", 1)]
     [InlineData("pve1=2", 2)]
-    public void A_node_of_a_group_has_a_priority(string text, int priority) => Assert.Equal(new(new NodeName("pve1"), priority), Words.Member(text));
+    public void A_node_of_a_group_has_a_priority(string text, int priority) => Assert.Equal(new(new NodeName("pve1"), priority), Input.Member(text));
 
     [Theory]
     [InlineData("pve1:2")]
@@ -32,7 +32,7 @@ public sealed class WordsTests
     [InlineData("=")]
     public void One_that_cannot_be_read_is_told_with_the_forms_that_can(string text)
     {
-        var error = Assert.Throws<FormatException>(() => Words.Member(text)).Message;
+        var error = Assert.Throws<FormatException>(() => Input.Member(text)).Message;
 
         Assert.Contains($"'{text}'", error, StringComparison.Ordinal);
         Assert.Contains("expected NODE or NODE=PRIORITY, such as pve1=1 pve2=2", error, StringComparison.Ordinal);

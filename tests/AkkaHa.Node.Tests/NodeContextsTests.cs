@@ -24,7 +24,7 @@ public sealed class NodeContextsTests : IDisposable
             """);
         var settings = SettingsReader.ReadFile(_file);
         ImmutableList<ImmutableList<IFenceDevice>> levels = [[]];
-        var machine = new NodeMachine(
+        var machine = new NodeHost(
             new Boot(settings.Node, new BootId("b1")), () => 0, "machine-1", null!, null!, "none", settings.Nodes.Keys.ToImmutableSortedDictionary(node => node, _ => levels), () => Guid.Empty, () => 0);
 
         Assert.Equal([settings.Node], NodeContexts.Of(settings, machine).Manager.Fenceable!);
@@ -36,7 +36,7 @@ public sealed class NodeContextsTests : IDisposable
         File.WriteAllText(_file, """akkaha { node = pve1, data-directory = /var/lib/akkaha, nodes.pve1.address = "10.0.0.1:4400" }""");
         var settings = SettingsReader.ReadFile(_file);
         ImmutableList<ImmutableList<IFenceDevice>> levels = [[new ManualDevice("person")]];
-        var machine = new NodeMachine(
+        var machine = new NodeHost(
             new Boot(settings.Node, new BootId("b1")), () => 0, "machine-1", null!, null!, "none", settings.Nodes.Keys.ToImmutableSortedDictionary(node => node, _ => levels), () => Guid.Empty, () => 0);
 
         var manager = NodeContexts.Of(settings, machine).Manager;
@@ -58,7 +58,7 @@ public sealed class NodeContextsTests : IDisposable
             akkaha { hypervisor.type = {{type}}, timing.stop-timeout = {{timeout}} }
             """);
         var settings = SettingsReader.ReadFile(_file);
-        var machine = new NodeMachine(
+        var machine = new NodeHost(
             new Boot(settings.Node, new BootId("b1")), () => 0, "machine-1", null!, null!, "none",
             ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<IFenceDevice>>>.Empty,
             () => Guid.Empty, () => 0);

@@ -39,7 +39,7 @@ public sealed class StopNoticeTests
     public void Where_it_cannot_be_told_whether_a_guest_runs_the_notice_says_why_and_what_follows() => Assert.StartsWith(
         "pve1: its daemon is stopping, and cannot determine whether guests are running here: "
         + "'guest status vm-100' ended with 1. If it is not back within 10 s, the node is fenced.",
-        StopNotice.OfDoubt(_pve1, "'guest status vm-100' ended with 1.", TimeSpan.FromSeconds(10)), StringComparison.Ordinal);
+        StopNotice.OfUnknownGuests(_pve1, "'guest status vm-100' ended with 1.", TimeSpan.FromSeconds(10)), StringComparison.Ordinal);
 
     [Fact]
     public void Who_stops_the_last_vote_of_a_majority_is_told_whose_guests_end_with_it()

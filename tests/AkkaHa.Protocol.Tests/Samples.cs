@@ -416,7 +416,7 @@ internal static class Samples
         new DiskHolderAnswer(new DiskHolderQuestion(_vm, _boot, "/vm/100.raw"), true),
         new ReopenSession(_session),
         new GuestSearch(_session, [_definition], [_definition], 41) { Round = 17 },
-        new DiskLookRequest([new DiskDefinition("san", "/dev/disk/by-id/wwn-1") { Format = DiskFormat.Vmdk }]),
+        new DiskIdentityRequest([new DiskDefinition("san", "/dev/disk/by-id/wwn-1") { Format = DiskFormat.Vmdk }]),
         new DiskSights(ImmutableDictionary<string, ImmutableArray<DiskIdentity>>.Empty.Add("/dev/disk/by-id/wwn-1", [new DiskIdentity("nbd vm-100", ["san1"]) { IsBelow = true, Path = "/vm/100.raw" }])),
         new KnownGuestsRequest(4711),
         new KnownGuests(4712, [_definition]),
@@ -513,7 +513,7 @@ internal static class Samples
             Incidents = [new Incident(5, "vm:100", "reported twice")],
             Problems = ["vm:100 is ignored"],
         },
-        new DrillBlow(_session, 12, DrillKind.Partition, TimeSpan.FromSeconds(90)),
+        new DrillFault(_session, 12, DrillKind.Partition, TimeSpan.FromSeconds(90)),
         new DrillProblem(12, "nft is missing"),
         DrillQuery.Instance,
         .. OperationSamples.All,
@@ -556,7 +556,7 @@ internal static class Samples
         new FenceTestReport(_pve1, [new FenceTestResult(_pve1, 1, "bmc1", "ipmi", true, "off", true, "it answered")]) { SystemUuid = SystemUuid.Parse("4c4c4544-0042-3510-8053-b4c04f465132"), At = DateTimeOffset.UnixEpoch.AddSeconds(7) },
         LastFenceTestRequest.Instance,
         new FenceRelay(3, _pve1, ["bmc1", "plug1"], true, 9),
-        new FenceRelayed(3, 7, [new DeviceWord(true, false, "it reads off"), new DeviceWord(false, true, "it reads on")]),
+        new FenceRelayReply(3, 7, [new FenceReading(true, false, "it reads off"), new FenceReading(false, true, "it reads on")]),
         new EventsReply([new EventRecord(1, DateTimeOffset.UnixEpoch.AddTicks(638_000_000_000_000_000 - DateTimeOffset.UnixEpoch.Ticks), _pve1, EventKinds.CrmActive, "pve1", "leads", _epoch) { By = "root@pve1" }]),
     ];
 }

@@ -124,7 +124,7 @@ inline release(bits) {
     fi
 }
 
-/* MayRunTransitions.TakeReport of session s */
+/* MayRunTransitions.ApplyReport of session s */
 inline take(s) {
     open = s;
     if

@@ -139,7 +139,7 @@ inline released(n, isWhole) {
 
 inline abort() { token++; phase = ABORTING }
 
-/* MayRunTransitions.TakeReport of a new session */
+/* MayRunTransitions.ApplyReport of a new session */
 inline take(n, s) {
     open[n] = s;
     if

@@ -8,7 +8,7 @@ namespace AkkaHa.Api.Endpoints;
 
 internal static class AllEndpoints
 {
-    public static void Map(IEndpointRouteBuilder api, Gateway gateway, Neighbours neighbours, TimeProvider time)
+    public static void Map(IEndpointRouteBuilder api, Gateway gateway, PeerApis peerApis, TimeProvider time)
     {
         api.MapGet("/health", () => new Health(true)).AllowAnonymous()
             .WithTags("cluster").WithName("getHealth")
@@ -24,6 +24,6 @@ internal static class AllEndpoints
         DrillEndpoints.Map(api, gateway, client);
         OperationEndpoints.Map(api, client);
         MetricsEndpoint.Map(api, gateway);
-        PageEndpoints.Map(api, neighbours);
+        PageEndpoints.Map(api, peerApis);
     }
 }

@@ -22,7 +22,7 @@ internal static class ClusterEndpoints
         cluster.MapGet("/storages", (HttpContext http, CancellationToken stop) => client(http).GetStoragesAsync(stop))
             .WithName("listStorages").WithSummary("List the status of each storage on each node.");
         cluster.MapPut("/shutdown-policy", (HttpContext http, Shutdown shutdown) =>
-                gateway.Give(http, new SetShutdownPolicy((Core.State.ShutdownPolicy)shutdown.Policy)))
+                gateway.SubmitCommand(http, new SetShutdownPolicy((Core.State.ShutdownPolicy)shutdown.Policy)))
             .WithName("setShutdownPolicy")
             .WithSummary("Set the policy for guests on a node that reboots or shuts down.");
         cluster.MapPut("/armed", (HttpContext http, Arming arming, CancellationToken stop) =>
@@ -38,29 +38,29 @@ internal static class ClusterEndpoints
         nodes.MapGet("", async (HttpContext http) =>
         {
             var status = await Status(http, gateway).ConfigureAwait(false);
-            return new NodeList(status.AnsweredBy.Value, status.IsStale, Shown.Nodes(status));
+            return new NodeList(status.AnsweredBy.Value, status.IsStale, StatusAnswers.Nodes(status));
         }).WithName("listNodes").WithSummary("List all nodes.");
         nodes.MapPut("/{name}/maintenance",
                 (HttpContext http, string name, Client.Maintenance maintenance, CancellationToken stop) =>
                     client(http).SetMaintenanceAsync(name, maintenance.Enabled, stop))
             .WithName("setMaintenance").WithSummary("Enable or disable maintenance mode, which drains a node.");
         nodes.MapPost("/{name}/leave", (HttpContext http, string name, Leave leave) =>
-                gateway.Give(http, new BeginLeave(new NodeName(name), (Core.State.LeaveKind)leave.Kind)))
+                gateway.SubmitCommand(http, new BeginLeave(new NodeName(name), (Core.State.LeaveKind)leave.Kind)))
             .WithName("announceLeave")
             .WithSummary("Announce a node's reboot or shutdown. The shutdown policy applies to its guests.");
-        nodes.MapPost("/{name}/stay", (HttpContext http, string name) => gateway.Give(http, new CancelLeave(new NodeName(name))))
+        nodes.MapPost("/{name}/stay", (HttpContext http, string name) => gateway.SubmitCommand(http, new CancelLeave(new NodeName(name))))
             .WithName("cancelLeave").WithSummary("Cancel an announced reboot or shutdown.");
-        nodes.MapPost("/{name}/release", (HttpContext http, string name) => gateway.Give(http, new ReleaseNode(new NodeName(name))))
+        nodes.MapPost("/{name}/release", (HttpContext http, string name) => gateway.SubmitCommand(http, new ReleaseNode(new NodeName(name))))
             .WithName("releaseNode").WithSummary("Release a node from quarantine after repeated failures.");
         nodes.MapPost("/{name}/replace", (HttpContext http, string name) =>
-                gateway.Give(http, new ReplaceMachine(new NodeName(name))))
+                gateway.SubmitCommand(http, new ReplaceMachine(new NodeName(name))))
             .WithName("replaceMachine").WithSummary("Allow a new machine to replace a node that is off.");
     }
 
     private static void MapFencing(RouteGroupBuilder api, Gateway gateway, Func<HttpContext, NodeClient> client)
     {
         api.MapGet("/fencing/test", async Task<FenceTest> (HttpContext http) =>
-                Shown.Of(await gateway.Ask(http, LastFenceTestRequest.Instance).ConfigureAwait(false)))
+                StatusAnswers.Of(await gateway.Ask(http, LastFenceTestRequest.Instance).ConfigureAwait(false)))
             .WithName("getLastFenceTest")
             .WithSummary("Get the results of this node's last fence test, without running a new one.");
         api.MapPost("/fencing/test", (HttpContext http, FenceTestOrder order, CancellationToken stop) =>
@@ -68,13 +68,13 @@ internal static class ClusterEndpoints
             .WithName("testFencing")
             .WithSummary("Test the fence devices by reading the power status. Changes nothing.");
         api.MapPut("/nodes/{name}/power", (HttpContext http, string name, Power power) =>
-                gateway.Give(http, new SwitchPower(new NodeName(name), power.On, power.Why)))
+                gateway.SubmitCommand(http, new SwitchPower(new NodeName(name), power.On, power.Why)))
             .WithName("switchPower").WithSummary("Power a node on or off through its fence devices.");
         api.MapPost("/nodes/{name}/approve-fencing", (HttpContext http, string name) =>
-                gateway.Give(http, new ApproveFencing(new NodeName(name))))
+                gateway.SubmitCommand(http, new ApproveFencing(new NodeName(name))))
             .WithName("approveFencing").WithSummary("Approve fencing a lost node after many nodes were lost at once.");
-        api.MapPost("/nodes/{name}/confirm-off", (HttpContext http, string name, OffWord word) => word.IKnowItIsOff
-            ? gateway.Order(http, new ConfirmOff(new NodeName(name), new BootId(word.Boot)) { IsForced = word.Force })
+        api.MapPost("/nodes/{name}/confirm-off", (HttpContext http, string name, OffWord confirmation) => confirmation.IKnowItIsOff
+            ? gateway.Commit(http, new ConfirmOff(new NodeName(name), new BootId(confirmation.Boot)) { IsForced = confirmation.Force })
             : throw new FormatException(
                 $"verify that {name} is powered off, then set iKnowItIsOff. "
                 + "If it is still running, its guests will run twice and corrupt their disks"))
@@ -87,10 +87,10 @@ internal static class ClusterEndpoints
         quorum.MapGet("", (HttpContext http, CancellationToken stop) => client(http).GetQuorumAsync(stop))
             .WithName("getQuorum")
             .WithSummary("Get the voters, their reachability and the status of their state log replicas.");
-        quorum.MapPost("/init", Task<Committed> (HttpContext http) => gateway.Order(http, InitCluster.Instance))
+        quorum.MapPost("/init", Task<Committed> (HttpContext http) => gateway.Commit(http, InitCluster.Instance))
             .WithName("initCluster")
             .WithSummary("Initialize a new cluster without waiting for all configured voters.");
-        quorum.MapPost("/expected", (HttpContext http, ExpectedVotes expected) => gateway.Order(
+        quorum.MapPost("/expected", (HttpContext http, ExpectedVotes expected) => gateway.Commit(
             http,
             new ForceExpected(expected.Votes, [.. expected.Dead.Select(n => new NodeName(n))], expected.IKnowTheyAreOff)
             {
@@ -102,13 +102,13 @@ internal static class ClusterEndpoints
                 "DANGEROUS: lower the expected votes after losing the majority. "
                 + "Guests can run twice if an excluded voter is still running.");
         quorum.MapPut("/voters/{name}", (HttpContext http, string name) =>
-                gateway.Order(http, new ChangeVoter(VoterChange.Add, new NodeName(name))))
+                gateway.Commit(http, new ChangeVoter(VoterChange.Add, new NodeName(name))))
             .WithName("addVoter").WithSummary("Give a node a vote.");
         quorum.MapDelete("/voters/{name}", (HttpContext http, string name) =>
-                gateway.Order(http, new ChangeVoter(VoterChange.Remove, new NodeName(name))))
+                gateway.Commit(http, new ChangeVoter(VoterChange.Remove, new NodeName(name))))
             .WithName("removeVoter").WithSummary("Remove a node's vote.");
         quorum.MapPost("/voters/{name}/replace", (HttpContext http, string name) =>
-                gateway.Order(http, new ChangeVoter(VoterChange.Replace, new NodeName(name))))
+                gateway.Commit(http, new ChangeVoter(VoterChange.Replace, new NodeName(name))))
             .WithName("replaceVoter").WithSummary("Transfer a node's vote to its current state log replica.");
     }
 

@@ -36,11 +36,11 @@ internal static class DrillEndpoints
                 client(http).GetDrillSchedulesAsync(stop))
             .WithName("listDrillSchedules").WithSummary("List the drill schedules.");
         drills.MapPut("/schedules/{kind}/{node}", (HttpContext http, string kind, string node, DrillTimes times) =>
-                gateway.Give(http, Drills.Taken(kind, node, times)))
+                gateway.SubmitCommand(http, Drills.FromApi(kind, node, times)))
             .WithName("scheduleDrill")
             .WithSummary("Schedule a recurring drill. Replaces a schedule for the same kind and node.");
         drills.MapDelete("/schedules/{kind}/{node}", (HttpContext http, string kind, string node) =>
-                gateway.Give(http, new UnscheduleDrill(DrillWords.Kind(kind), new NodeName(node))))
+                gateway.SubmitCommand(http, new UnscheduleDrill(DrillTexts.Kind(kind), new NodeName(node))))
             .WithName("unscheduleDrill").WithSummary("Remove a drill schedule.");
     }
 }

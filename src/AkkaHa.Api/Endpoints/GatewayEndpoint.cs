@@ -18,7 +18,7 @@ internal static class GatewayEndpoint
     private const string TimeoutHeader = "AkkaHa-Timeout";
 
     private static readonly TimeSpan _defaultTimeout = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan _longestTimeout = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan _maxTimeout = TimeSpan.FromMinutes(10);
 
     public static void Map(IEndpointRouteBuilder api, Gateway gateway) =>
         api.MapPost(Path, (HttpContext http) => Answer(http, gateway)).ExcludeFromDescription();
@@ -40,7 +40,7 @@ internal static class GatewayEndpoint
         if (text.Length == 0)
             return _defaultTimeout;
         return int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var milliseconds) && milliseconds > 0
-            ? TimeSpan.FromMilliseconds(Math.Min(milliseconds, _longestTimeout.TotalMilliseconds))
+            ? TimeSpan.FromMilliseconds(Math.Min(milliseconds, _maxTimeout.TotalMilliseconds))
             : throw new FormatException($"{TimeoutHeader} is '{text}'; expected milliseconds, above 0");
     }
 

@@ -9,21 +9,21 @@ namespace AkkaHa.Api.Endpoints;
 internal static class MergePatch
 {
     /// <exception cref="FormatException">The patch has a property that the target lacks.</exception>
-    public static void Apply(JsonObject to, JsonObject change)
+    public static void Apply(JsonObject target, JsonObject patch)
     {
-        foreach (var (name, value) in change)
+        foreach (var (name, value) in patch)
         {
-            if (!to.ContainsKey(name))
+            if (!target.ContainsKey(name))
             {
                 throw new FormatException(
-                    $"unknown property '{name}'; expected one of {string.Join(", ", to.Select(known => known.Key))}");
+                    $"unknown property '{name}'; expected one of {string.Join(", ", target.Select(known => known.Key))}");
             }
             if (value is null)
-                to.Remove(name);
-            else if (value is JsonObject inner && to[name] is JsonObject known)
+                target.Remove(name);
+            else if (value is JsonObject inner && target[name] is JsonObject known)
                 Apply(known, inner);
             else
-                to[name] = value.DeepClone();
+                target[name] = value.DeepClone();
         }
     }
 }

@@ -12,10 +12,10 @@ internal static class PageEndpoints
     public const string Header = "X-AkkaHa-Page";
 
     // Allows only the page's own files and forbids framing. It connects to other nodes if this one fails.
-    private const string Policy =
+    private const string ContentSecurityPolicy =
         "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self' https:; frame-ancestors 'none'; base-uri 'none'; form-action 'none'";
 
-    public static void Map(IEndpointRouteBuilder api, Neighbours neighbours)
+    public static void Map(IEndpointRouteBuilder api, PeerApis peerApis)
     {
         api.MapGet("/", (HttpContext http) => File(http, "index.html")).ExcludeFromDescription()
             .AllowAnonymous();
@@ -24,7 +24,7 @@ internal static class PageEndpoints
         api.MapGet("/v1/session", (HttpContext http) =>
         {
             var caller = Caller.Of(http.User);
-            return new Session(caller.Name, caller.Role.ToString().ToLowerInvariant(), neighbours.Of(http.Request));
+            return new Session(caller.Name, caller.Role.ToString().ToLowerInvariant(), peerApis.UrlsFor(http.Request));
         }).WithTags("cluster").WithName("getSession").WithSummary("Get the caller's name and role.");
     }
 
@@ -32,7 +32,7 @@ internal static class PageEndpoints
     {
         if (typeof(PageEndpoints).Assembly.GetManifestResourceStream("page/" + name) is not { } file)
             return TypedResults.NotFound();
-        http.Response.Headers.ContentSecurityPolicy = Policy;
+        http.Response.Headers.ContentSecurityPolicy = ContentSecurityPolicy;
         http.Response.Headers["Referrer-Policy"] = "no-referrer";
         // The files change when the daemon is upgraded.
         http.Response.Headers.CacheControl = "no-cache";

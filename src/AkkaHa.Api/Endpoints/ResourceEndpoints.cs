@@ -22,7 +22,7 @@ internal static class ResourceEndpoints
         resources.MapGet("", async (HttpContext http) =>
         {
             var status = await gateway.Ask(http, StatusRequest.Instance).ConfigureAwait(false);
-            return new ResourceList(status.AnsweredBy.Value, status.IsStale, Shown.Resources(status));
+            return new ResourceList(status.AnsweredBy.Value, status.IsStale, StatusAnswers.Resources(status));
         }).WithName("listResources").WithSummary("List all resources. Without quorum, returns the last known list.");
         resources.MapPost("", (HttpContext http, NewResource resource, CancellationToken stop) =>
                 client(http).AddResourceAsync(resource, stop))
@@ -52,7 +52,7 @@ internal static class ResourceEndpoints
         resources.MapPost("/{id}/clear", (HttpContext http, string id, CancellationToken stop) =>
                 client(http).ClearAsync(id, stop))
             .WithName("clearResource").WithSummary("Clear a resource's error state.");
-        resources.MapPost("/{id}/thaw", (HttpContext http, string id) => gateway.Give(http, new Thaw(ResourceId.Parse(id))))
+        resources.MapPost("/{id}/thaw", (HttpContext http, string id) => gateway.SubmitCommand(http, new Thaw(ResourceId.Parse(id))))
             .WithName("thawResource").WithSummary("Recover a frozen resource without waiting for its node.");
         resources.MapGet("/{id}/explain", (HttpContext http, string id, CancellationToken stop) =>
                 client(http).ExplainAsync(id, stop))

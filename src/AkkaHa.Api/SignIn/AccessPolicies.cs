@@ -25,8 +25,8 @@ internal static class AccessPolicies
             .RequireAuthenticatedUser()
             .RequireAssertion(access => !access.User.IsInRole(nameof(Role.Viewer)) || MayBeQuery(access.Resource)));
         var roles = Enum.GetValues<Role>();
-        foreach (var least in roles)
-            policies.AddPolicy($"{least}", policy => policy.RequireRole(roles.Where(r => r >= least).Select(r => $"{r}")));
+        foreach (var minimum in roles)
+            policies.AddPolicy($"{minimum}", policy => policy.RequireRole(roles.Where(r => r >= minimum).Select(r => $"{r}")));
     }
 
     /// <exception cref="RefusedException">The caller has a lower role.</exception>
@@ -35,7 +35,7 @@ internal static class AccessPolicies
         var authorization = http.RequestServices.GetRequiredService<IAuthorizationService>();
         return (await authorization.AuthorizeAsync(http.User, $"{role}").ConfigureAwait(false)).Succeeded
             ? Caller.Of(http.User)
-            : throw Forbidden(http, $"this needs the role {Word(role)}");
+            : throw Forbidden(http, $"this needs the role {NameOf(role)}");
     }
 
     // The gateway endpoint takes queries and commands alike, so its messages are authorized one by one.
@@ -45,10 +45,10 @@ internal static class AccessPolicies
     private static RefusedException Forbidden(HttpContext http, string reason)
     {
         var caller = Caller.Of(http.User);
-        return new(StatusCodes.Status403Forbidden, $"{caller.Name} has the role {Word(caller.Role)}; {reason}");
+        return new(StatusCodes.Status403Forbidden, $"{caller.Name} has the role {NameOf(caller.Role)}; {reason}");
     }
 
-    private static string Word(Role role) => role.ToString().ToLowerInvariant();
+    private static string NameOf(Role role) => role.ToString().ToLowerInvariant();
 
     /// <summary>Gives the reason of a refusal to <see cref="ErrorResponses"/>.</summary>
     private sealed class Refusals : IAuthorizationMiddlewareResultHandler

@@ -51,7 +51,7 @@ internal sealed class CertificateHandler(IOptionsMonitor<AuthenticationSchemeOpt
         if (tls.Refusal(certificate) is { } refusal)
             throw Unauthorized(refusal);
         // A certificate without a role is also valid on the cluster port, which accepts any command.
-        var role = ServerTls.RoleOf(certificate) is { } word ? UserFile.RoleOf(word) ?? Role.Viewer : Role.Admin;
+        var role = ServerTls.RoleOf(certificate) is { } roleName ? UserFile.RoleOf(roleName) ?? Role.Viewer : Role.Admin;
         return new(Caller.Of(ServerTls.NameOf(certificate), Context.Connection.RemoteIpAddress, role));
     }
 }

@@ -12,34 +12,34 @@ namespace AkkaHa.Api.SignIn;
 /// </summary>
 internal sealed class Passwords(string file, TimeProvider time, Action<string> warn) : IDisposable
 {
-    private const int MostKnown = 1000;
+    private const int MaxCached = 1000;
 
-    private static readonly TimeSpan _turn = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan _queueTimeout = TimeSpan.FromSeconds(5);
 
     private readonly SignInRateLimit _rateLimit = new(time);
-    private readonly SemaphoreSlim _one = new(1);
+    private readonly SemaphoreSlim _hashLock = new(1);
     private readonly byte[] _key = RandomNumberGenerator.GetBytes(32);
-    private readonly HashSet<string> _known = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _cache = new(StringComparer.Ordinal);
 
     /// <exception cref="RefusedException">The credentials are wrong, or the caller must retry later.</exception>
     public async Task<User> Check(string name, string password, IPAddress? from, CancellationToken stop)
     {
         var user = Find(name);
         // The cache key covers the user's hash and role, so changing either in the file invalidates it.
-        var mark = Convert.ToBase64String(HMACSHA256.HashData(_key, Encoding.UTF8.GetBytes($"{user}\n{password}")));
-        var isKnown = user is not null && IsKnown(mark);
-        if (_rateLimit.Attempt(from, isKnown) is { } pause)
-            throw Later(pause);
+        var cacheKey = Convert.ToBase64String(HMACSHA256.HashData(_key, Encoding.UTF8.GetBytes($"{user}\n{password}")));
+        var isKnown = user is not null && IsCached(cacheKey);
+        if (_rateLimit.Attempt(from, isKnown) is { } delay)
+            throw TooManyRequests(delay);
         if (isKnown)
             return user!;
-        if (!await _one.WaitAsync(_turn, stop).ConfigureAwait(false))
-            throw Later(_turn);
+        if (!await _hashLock.WaitAsync(_queueTimeout, stop).ConfigureAwait(false))
+            throw TooManyRequests(_queueTimeout);
         try
         {
             // Other attempts from the same address may have failed while this one waited.
-            if (_rateLimit.Attempt(from, isKnown: false) is { } longer)
-                throw Later(longer);
-            if (!PasswordHash.Fits(user?.Hash ?? PasswordHash.OfNobody, password) || user is null)
+            if (_rateLimit.Attempt(from, isKnown: false) is { } newDelay)
+                throw TooManyRequests(newDelay);
+            if (!PasswordHash.Verify(user?.Hash ?? PasswordHash.Dummy, password) || user is null)
             {
                 _rateLimit.Failed(from);
                 throw new RefusedException(StatusCodes.Status401Unauthorized, "wrong user name or password");
@@ -47,19 +47,19 @@ internal sealed class Passwords(string file, TimeProvider time, Action<string> w
         }
         finally
         {
-            _one.Release();
+            _hashLock.Release();
         }
 
         _rateLimit.Passed(from);
-        Remember(mark);
+        Remember(cacheKey);
         return user;
     }
 
-    public void Dispose() => _one.Dispose();
+    public void Dispose() => _hashLock.Dispose();
 
-    private static RefusedException Later(TimeSpan pause) => new(
+    private static RefusedException TooManyRequests(TimeSpan delay) => new(
         StatusCodes.Status429TooManyRequests,
-        FormattableString.Invariant($"too many failed sign-ins; try again in {Math.Ceiling(pause.TotalSeconds)} s"));
+        FormattableString.Invariant($"too many failed sign-ins; try again in {Math.Ceiling(delay.TotalSeconds)} s"));
 
     private User? Find(string name)
     {
@@ -75,19 +75,19 @@ internal sealed class Passwords(string file, TimeProvider time, Action<string> w
         }
     }
 
-    private bool IsKnown(string mark)
+    private bool IsCached(string cacheKey)
     {
-        lock (_known)
-            return _known.Contains(mark);
+        lock (_cache)
+            return _cache.Contains(cacheKey);
     }
 
-    private void Remember(string mark)
+    private void Remember(string cacheKey)
     {
-        lock (_known)
+        lock (_cache)
         {
-            if (_known.Count >= MostKnown)
-                _known.Clear();
-            _known.Add(mark);
+            if (_cache.Count >= MaxCached)
+                _cache.Clear();
+            _cache.Add(cacheKey);
         }
     }
 }

@@ -5,15 +5,15 @@ namespace AkkaHa.Api.SignIn;
 /// <summary>Slows down password guessing: each failure doubles the delay for that source address.</summary>
 internal sealed class SignInRateLimit(TimeProvider time)
 {
-    private const int MostPlaces = 10_000;
-    private const int Ipv6SiteLength = 8;
+    private const int MaxSources = 10_000;
+    private const int Ipv6PrefixBytes = 8;
 
-    private static readonly TimeSpan _first = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan _longest = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan _memory = TimeSpan.FromMinutes(15);
+    private static readonly TimeSpan _initialDelay = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan _maxDelay = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan _retention = TimeSpan.FromMinutes(15);
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<string, Penalty> _places = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Penalty> _penalties = new(StringComparer.Ordinal);
 
     /// <summary>Records an attempt, and returns how long it has to wait; null if it need not.</summary>
     /// <param name="from">Its address.</param>
@@ -26,12 +26,12 @@ internal sealed class SignInRateLimit(TimeProvider time)
         lock (_lock)
         {
             // While the table is full of failing sources, new sources are refused.
-            if (!_places.TryGetValue(Place(from), out var place))
-                return _places.Count < MostPlaces || Forget() ? null : _first;
-            var left = place.Until - time.GetUtcNow();
-            if (left <= TimeSpan.Zero || (isKnown && !place.IsGuessing))
+            if (!_penalties.TryGetValue(SourceOf(from), out var penalty))
+                return _penalties.Count < MaxSources || PruneAndCheckRoom() ? null : _initialDelay;
+            var left = penalty.Until - time.GetUtcNow();
+            if (left <= TimeSpan.Zero || (isKnown && !penalty.IsGuessing))
                 return null;
-            _places[Place(from)] = place with { IsGuessing = true };
+            _penalties[SourceOf(from)] = penalty with { IsGuessing = true };
             return left;
         }
     }
@@ -40,31 +40,31 @@ internal sealed class SignInRateLimit(TimeProvider time)
     {
         lock (_lock)
         {
-            var failures = _places.GetValueOrDefault(Place(from)).Failures;
-            var pause = TimeSpan.FromTicks(Math.Min(_longest.Ticks, _first.Ticks << Math.Min(failures, 10)));
-            _places[Place(from)] = new(failures + 1, time.GetUtcNow() + pause, IsGuessing: false);
+            var failures = _penalties.GetValueOrDefault(SourceOf(from)).Failures;
+            var delay = TimeSpan.FromTicks(Math.Min(_maxDelay.Ticks, _initialDelay.Ticks << Math.Min(failures, 10)));
+            _penalties[SourceOf(from)] = new(failures + 1, time.GetUtcNow() + delay, IsGuessing: false);
         }
     }
 
     public void Passed(IPAddress? from)
     {
         lock (_lock)
-            _places.Remove(Place(from));
+            _penalties.Remove(SourceOf(from));
     }
 
-    private bool Forget()
+    private bool PruneAndCheckRoom()
     {
-        var old = time.GetUtcNow() - _memory;
-        foreach (var place in _places.Where(p => p.Value.Until < old).Select(p => p.Key).ToList())
-            _places.Remove(place);
-        return _places.Count < MostPlaces;
+        var old = time.GetUtcNow() - _retention;
+        foreach (var source in _penalties.Where(p => p.Value.Until < old).Select(p => p.Key).ToList())
+            _penalties.Remove(source);
+        return _penalties.Count < MaxSources;
     }
 
     // Whoever has one IPv6 address controls its whole /64.
-    private static string Place(IPAddress? from)
+    private static string SourceOf(IPAddress? from)
     {
         var bytes = from is null ? [] : (from.IsIPv4MappedToIPv6 ? from.MapToIPv4() : from).GetAddressBytes();
-        return Convert.ToHexString(bytes.AsSpan(0, Math.Min(bytes.Length, Ipv6SiteLength)));
+        return Convert.ToHexString(bytes.AsSpan(0, Math.Min(bytes.Length, Ipv6PrefixBytes)));
     }
 
     private readonly record struct Penalty(int Failures, DateTimeOffset Until, bool IsGuessing);

@@ -21,7 +21,7 @@ internal static class UserFile
     }
 
     /// <summary>Parses a role name; null if it is unknown.</summary>
-    public static Role? RoleOf(string word) => word switch
+    public static Role? RoleOf(string name) => name switch
     {
         "viewer" => Role.Viewer,
         "operator" => Role.Operator,
@@ -31,8 +31,8 @@ internal static class UserFile
 
     /// <summary>Returns null unless the line is a valid entry for that name.</summary>
     private static User? Parse(string[] fields, string name) =>
-        fields is [var who, var role, var hash] && who == name && !who.StartsWith('#')
-        && RoleOf(role) is { } known && PasswordHash.IsOne(hash)
-            ? new User(who, known, hash)
+        fields is [var userName, var role, var hash] && userName == name && !userName.StartsWith('#')
+        && RoleOf(role) is { } known && PasswordHash.IsValid(hash)
+            ? new User(userName, known, hash)
             : null;
 }

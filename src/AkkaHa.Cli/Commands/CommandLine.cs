@@ -19,7 +19,7 @@ internal static class CommandLine
     };
 
     // At host shutdown the daemon first handles its guests. This covers HostShutdown.Limit plus a clean leave.
-    private static readonly TimeSpan NodePatience = TimeSpan.FromMinutes(13);
+    private static readonly TimeSpan DaemonStopTimeout = TimeSpan.FromMinutes(13);
 
     /// <summary>Runs a command line, and returns the exit code.</summary>
     public static Task<int> Run(string[] args, Func<FileInfo, CancellationToken, Task<int>> runNode)
@@ -28,7 +28,7 @@ internal static class CommandLine
         var root = Root(runNode);
         return CommandRunner.Run(async () =>
         {
-            var parsed = root.Parse(ProxmoxWords.Translate(args));
+            var parsed = root.Parse(ProxmoxSyntax.Translate(args));
             // A command group without a subcommand prints its help instead of a usage error.
             var isBareGroup = parsed.UnmatchedTokens.Count == 0 && parsed.CommandResult.Command.Subcommands.Count > 0;
             if (parsed.Action is not ParseErrorAction || isBareGroup)
@@ -36,7 +36,7 @@ internal static class CommandLine
                 var isNodeRun = parsed.CommandResult.Command is { Name: "run" } command
                     && command.Parents.Any(parent => parent.Name == "node");
                 if (isNodeRun)
-                    Invocation.ProcessTerminationTimeout = NodePatience;
+                    Invocation.ProcessTerminationTimeout = DaemonStopTimeout;
                 return await parsed.InvokeAsync(Invocation).ConfigureAwait(false);
             }
 
@@ -91,8 +91,8 @@ internal static class CommandLine
             StateCommand.Create(),
             CertificateCommand.Create(),
             ApiCommand.Create(),
-            OwnProgram.Lab.Create(),
-            OwnProgram.Simulation.Create(),
+            CompanionProgram.Lab.Create(),
+            CompanionProgram.Simulation.Create(),
         };
         root.Add(CompletionCommand.Create());
         root.Add(ShellCommand.Create(root));

@@ -13,7 +13,7 @@ internal static class DotNetProgram
 
     /// <summary>Whether only the .NET program can run this command line.</summary>
     public static bool Has(string[] args) => args is ["node", "run", ..]
-        || OwnProgram.Of(args) is not null
+        || CompanionProgram.Of(args) is not null
         || HiddenCommands.All().Any(c => c.Name == args.FirstOrDefault());
 
     /// <summary>

@@ -8,7 +8,7 @@ namespace AkkaHa.Cli.Commands;
 /// <summary>Example command lines, shown in the main help and in the help of the commands they concern.</summary>
 internal static class Examples
 {
-    internal sealed record Example(string What, string Line)
+    internal sealed record Example(string Purpose, string Line)
     {
         /// <summary>Whether the main help shows it too.</summary>
         public bool IsEveryday { get; init; } = true;
@@ -75,14 +75,14 @@ internal static class Examples
                 CommandGroups.WriteHelp(root, output);
             else
                 help.Invoke(parseResult);
-            Steps.Write(output, path);
+            HelpProcedures.Write(output, path);
             var examples = Of(path).ToList();
             if (examples.Count == 0)
                 return 0;
             output.WriteLine("Examples:");
-            var width = examples.Max(example => example.What.Length);
+            var width = examples.Max(example => example.Purpose.Length);
             foreach (var example in examples)
-                output.WriteLine($"{Indent}{example.What.PadRight(width)}{Indent}{example.Line}");
+                output.WriteLine($"{Indent}{example.Purpose.PadRight(width)}{Indent}{example.Line}");
             output.WriteLine();
             return 0;
         }

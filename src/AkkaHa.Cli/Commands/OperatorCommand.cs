@@ -12,7 +12,7 @@ internal static class OperatorCommand
     /// A command that also takes the options that select the node. <paramref name="read"/> validates the input before
     /// connecting, and returns the action to run.
     /// </summary>
-    public static Command Asking(
+    public static Command Create(
         string name, string description, Argument[] arguments, Option[] options,
         Func<ParseResult, Func<OperatorClient, NodeEndpoint, CancellationToken, Task<int>>> read)
     {
@@ -35,24 +35,24 @@ internal static class OperatorCommand
     }
 
     /// <summary>A command that submits one log command, and returns when it is committed.</summary>
-    public static Command Giving(
-        string name, string description, Argument[] arguments, Option[] options, Func<ParseResult, LogCommand> make) =>
-        Asking(name, description, arguments, options, parsed =>
+    public static Command Submitting(
+        string name, string description, Argument[] arguments, Option[] options, Func<ParseResult, LogCommand> build) =>
+        Create(name, description, arguments, options, parsed =>
         {
-            var made = make(parsed);
+            var command = build(parsed);
             return async (client, endpoint, _) =>
             {
-                await Give(client, endpoint, made).ConfigureAwait(false);
+                await Commit(client, endpoint, command).ConfigureAwait(false);
                 return ExitCodes.Ok;
             };
         });
 
     /// <summary>Submits a log command, and prints the index of its entry.</summary>
-    public static Task Give(OperatorClient client, NodeEndpoint endpoint, LogCommand command) =>
-        Tell(client.Ask(endpoint, new Submit(command)));
+    public static Task Commit(OperatorClient client, NodeEndpoint endpoint, LogCommand command) =>
+        PrintCommit(client.Ask(endpoint, new Submit(command)));
 
     /// <summary>Waits for a command to be committed, and prints the index of its entry.</summary>
-    public static async Task Tell(Task<CommandAccepted> order) =>
+    public static async Task PrintCommit(Task<CommandAccepted> order) =>
         await Console.Out.WriteLineAsync(
             FormattableString.Invariant($"committed as entry {(await order.ConfigureAwait(false)).Index}"))
             .ConfigureAwait(false);

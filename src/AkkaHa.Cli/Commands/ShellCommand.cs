@@ -55,7 +55,7 @@ internal static class ShellCommand
     {
         var commands = root.Subcommands.Where(c => !c.Hidden && c.Name != "shell").ToList();
         var functions = commands.Select(c =>
-            $"{c.Name}() {{ \"$AKKAHA\" {c.Name} \"$@\"{(SpeaksToNode(c) ? " \"${AKKAHA_OPTIONS[@]}\"" : "")}; }}");
+            $"{c.Name}() {{ \"$AKKAHA\" {c.Name} \"$@\"{(ConnectsToNode(c) ? " \"${AKKAHA_OPTIONS[@]}\"" : "")}; }}");
         return string.Join('\n', [
             $"AKKAHA={Quoted(program)} AKKAHA_OPTIONS=({string.Join(' ', options.Select(Quoted))})",
             Setup.Replace("{{names}}", string.Join(' ', commands.Select(c => c.Name)), StringComparison.Ordinal),
@@ -75,9 +75,9 @@ internal static class ShellCommand
         throw new OperatorException($"{bash} cannot be started: {problem}");
     }
 
-    private static bool SpeaksToNode(Command command) =>
+    private static bool ConnectsToNode(Command command) =>
         command.Subcommands.Count > 0
-            ? command.Subcommands.Any(SpeaksToNode)
+            ? command.Subcommands.Any(ConnectsToNode)
             : command.Options.Any(o => o.Name == "--node") && command.Options.Any(o => o.Name == "--config");
 
     private static string[] Given(string name, string? value) => value is null ? [] : [name, value];

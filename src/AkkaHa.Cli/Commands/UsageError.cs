@@ -8,7 +8,7 @@ internal static class UsageError
 {
     // Command names from other tools, with their equivalents. {0} and {1} are the arguments that were typed, or else
     // those of the example.
-    private static readonly Dictionary<string, (string Line, string Example)> _otherWords = new(StringComparer.OrdinalIgnoreCase)
+    private static readonly Dictionary<string, (string Line, string Example)> _synonyms = new(StringComparer.OrdinalIgnoreCase)
     {
         ["start"] = ("set {0} --state started", "vm:100"),
         ["enable"] = ("set {0} --state started", "vm:100"),
@@ -75,10 +75,10 @@ internal static class UsageError
         var word = words[0];
         var root = Ancestors(command).Last();
         // The unknown word may precede a known command: 'akkaha user add anna'.
-        if ((command == root || isFirst) && _otherWords.TryGetValue(word, out var here))
+        if ((command == root || isFirst) && _synonyms.TryGetValue(word, out var here))
         {
             var arguments = here.Example.Split(' ').Select((example, i) => words.Count <= i + 1 ? example
-                : example.StartsWith("vm:", StringComparison.Ordinal) ? ProxmoxWords.Resource(words[i + 1])
+                : example.StartsWith("vm:", StringComparison.Ordinal) ? ProxmoxSyntax.Resource(words[i + 1])
                 : words[i + 1]);
             return $"akkaha does not recognize '{word}'; run: akkaha {string.Format(null, here.Line, [.. arguments])}";
         }

@@ -23,7 +23,7 @@ internal static class NodeRun
     {
         var settings = SettingsReader.ReadFile(config.FullName);
         var time = SystemClock.Instance;
-        var devices = new DeviceFactory(time, new ToolRunner(time), OwnProgram.Lab.CommandLine("embedded-guest", "--"),
+        var devices = new DeviceFactory(time, new ToolRunner(time), CompanionProgram.Lab.CommandLine("embedded-guest", "--"),
             [.. SelfCommand.Current(), HiddenCommands.WatchdogFeederName, "--"]);
         using var loggers = DaemonLogging.Create();
         var daemon = new NodeDaemon(settings, devices, time, loggers);
@@ -36,7 +36,7 @@ internal static class NodeRun
         await finished.ConfigureAwait(false);
         // The timeout is short, so that a hung daemon does not delay the next one. At host shutdown the guests need
         // longer.
-        if (await devices.HostGoesAsync().ConfigureAwait(false) is not null)
+        if (await devices.HostShutdownKindAsync().ConfigureAwait(false) is not null)
             host.Services.GetRequiredService<IOptions<HostOptions>>().Value.ShutdownTimeout = HostShutdown.Limit + StopTimeout;
         await host.StopAsync(CancellationToken.None).ConfigureAwait(false);
         return ExitCodes.Ok;

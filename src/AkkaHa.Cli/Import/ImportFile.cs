@@ -11,7 +11,7 @@ internal static class ImportFile
     {
         try
         {
-            return SourceFile.ReadIfThere(path)?.Split('\n') ?? throw new FormatException($"{path}: there is no such file.");
+            return SourceFile.ReadIfExists(path)?.Split('\n') ?? throw new FormatException($"{path}: there is no such file.");
         }
         catch (IOException e)
         {

@@ -103,23 +103,23 @@ internal sealed partial class ProxmoxDisks(
 
     private static IEnumerable<string> Options(ProxmoxValue value)
     {
-        foreach (var (name, said) in value.Options)
+        foreach (var (name, setting) in value.Options)
         {
             if (_options.TryGetValue(name, out var option))
             {
                 var text = name switch
                 {
-                    "ro" or "snapshot" => ProxmoxFile.IsOn(said) ? "on" : null,
-                    "ssd" => ProxmoxFile.IsOn(said) ? "1" : null,
-                    "serial" or "model" => Uri.UnescapeDataString(said),
-                    _ => said,
+                    "ro" or "snapshot" => ProxmoxFile.IsOn(setting) ? "on" : null,
+                    "ssd" => ProxmoxFile.IsOn(setting) ? "1" : null,
+                    "serial" or "model" => Uri.UnescapeDataString(setting),
+                    _ => setting,
                 };
                 if (text is not null)
                     yield return DeviceOptions.Write(option, text);
             }
             else if (Limit().Match(name) is { Success: true } limit)
             {
-                yield return Throttling(limit, said);
+                yield return Throttling(limit, setting);
             }
         }
 
@@ -129,16 +129,16 @@ internal sealed partial class ProxmoxDisks(
     }
 
     // "mbps_rd_max" in MB is "throttling.bps-read-max" in bytes.
-    private static string Throttling(Match limit, string said)
+    private static string Throttling(Match limit, string setting)
     {
         var what = limit.Groups["what"].Value;
-        var way = limit.Groups["way"].Value switch { "_rd" => "read", "_wr" => "write", _ => "total" };
+        var direction = limit.Groups["way"].Value switch { "_rd" => "read", "_wr" => "write", _ => "total" };
         var rest = limit.Groups["rest"].Value.Replace('_', '-');
-        var value = what == "mbps" && double.TryParse(said, NumberStyles.Float, CultureInfo.InvariantCulture, out var mib)
+        var value = what == "mbps" && double.TryParse(setting, NumberStyles.Float, CultureInfo.InvariantCulture, out var mib)
             ? ((long)(mib * BytesPerMib)).ToString(CultureInfo.InvariantCulture)
-            : said;
+            : setting;
         return DeviceOptions.Write(
-            $"throttling.{(what == "iops" ? "iops" : "bps")}-{way}{(rest == "-length" ? "-max-length" : rest)}", value);
+            $"throttling.{(what == "iops" ? "iops" : "bps")}-{direction}{(rest == "-length" ? "-max-length" : rest)}", value);
     }
 
     [GeneratedRegex(@"\A(scsi|virtio|ide|sata)\d+\z", RegexOptions.CultureInvariant)]

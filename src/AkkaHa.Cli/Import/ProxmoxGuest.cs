@@ -25,7 +25,7 @@ internal static class ProxmoxGuest
     private const int FirstBootIndex = 100;
 
     // Keys that need no note: they are imported, or do not matter here.
-    private static readonly string[] _settled =
+    private static readonly string[] _keysWithoutNote =
     [
         "name", "memory", "cores", "sockets", "smbios1", "bios", "efidisk0", "args", "onboot", "template", "boot",
         "bootdisk", "scsihw", "ostype", "vmgenid", "meta", "numa", "description", "tags", "balloon", "shares", "digest",
@@ -71,7 +71,7 @@ internal static class ProxmoxGuest
         var definition = new ResourceDefinition(
             id, Uuid(keys) ?? newUuid, keys.GetValueOrDefault("name") ?? "", Memory(keys),
             Number(keys, "vcpus", Number(keys, "cores", 1) * Number(keys, "sockets", 1)),
-            [.. names.Select(key => disks.Read(key, keys[key], Place(key, names, bootOrder, keys, machine)))])
+            [.. names.Select(key => disks.Read(key, keys[key], PositionOptions(key, names, bootOrder, keys, machine)))])
         {
             BootOrder = int.TryParse(
                 ProxmoxValue.Parse(keys.GetValueOrDefault("startup") ?? "") is var startup
@@ -86,8 +86,8 @@ internal static class ProxmoxGuest
             {
                 Nics =
                 [
-                    .. keys.Keys.Where(IsCard).OrderBy(ProxmoxDisks.Number)
-                        .Select(key => ProxmoxCard.Read(id, key, keys[key], bootOrder.IndexOf(key), notes)),
+                    .. keys.Keys.Where(IsNic).OrderBy(ProxmoxDisks.Number)
+                        .Select(key => ProxmoxNic.Read(id, key, keys[key], bootOrder.IndexOf(key), notes)),
                 ],
                 Firmware = keys.GetValueOrDefault("bios") == "ovmf"
                     ? ProxmoxHardware.Firmware(keys.GetValueOrDefault("efidisk0"), machine, disks)
@@ -106,14 +106,14 @@ internal static class ProxmoxGuest
                 GenerationId = Guid.TryParse(keys.GetValueOrDefault("vmgenid"), out var generation) ? generation : null,
             },
         };
-        notes.AddRange(LeftOut(keys));
+        notes.AddRange(SkippedKeyNotes(keys));
         return new ImportedGuest(definition, notes.ToImmutable()) { Group = ours.Group, Rules = ours.Rules };
     }
 
     /// <summary>The QEMU option for a device's position in the boot order.</summary>
-    public static string BootIndex(int place) => string.Create(CultureInfo.InvariantCulture, $"bootindex={FirstBootIndex + place}");
+    public static string BootIndex(int position) => string.Create(CultureInfo.InvariantCulture, $"bootindex={FirstBootIndex + position}");
 
-    private static bool IsCard(string key) => ProxmoxDisks.Bus(key) == "net" && key.Length > "net".Length;
+    private static bool IsNic(string key) => ProxmoxDisks.Bus(key) == "net" && key.Length > "net".Length;
 
     // Parses "order=ide2;scsi0;net0", or the older "cdn" with "bootdisk: scsi0". CD-ROM drives are skipped.
     private static ImmutableList<string> BootOrder(ImmutableSortedDictionary<string, string> keys)
@@ -124,25 +124,25 @@ internal static class ProxmoxGuest
             : (boot.Option("legacy") ?? (boot.Main.Length > 0 ? boot.Main : "cdn")).SelectMany(letter => letter switch
             {
                 'c' => keys.TryGetValue("bootdisk", out var disk) ? [disk] : ProxmoxDisks.Ordered(keys, []).Take(1),
-                'n' => keys.Keys.Where(IsCard).OrderBy(ProxmoxDisks.Number),
+                'n' => keys.Keys.Where(IsNic).OrderBy(ProxmoxDisks.Number),
                 _ => Enumerable.Empty<string>(),
             });
         bool IsBootable(string key) => keys.TryGetValue(key, out var value)
-            && (IsCard(key) || (ProxmoxDisks.IsDrive(key) && !ProxmoxDisks.IsCd(value)));
+            && (IsNic(key) || (ProxmoxDisks.IsDrive(key) && !ProxmoxDisks.IsCd(value)));
         return [.. order.Where(IsBootable)];
     }
 
     // If the boot order reorders the disks of a bus, each gets an explicit address: the guest may identify its disks by
     // their order.
-    private static IEnumerable<string> Place(
+    private static IEnumerable<string> PositionOptions(
         string key, List<string> names, ImmutableList<string> bootOrder, ImmutableSortedDictionary<string, string> keys,
         string machine)
     {
-        if (bootOrder.IndexOf(key) is >= 0 and var place)
-            yield return BootIndex(place);
+        if (bootOrder.IndexOf(key) is >= 0 and var position)
+            yield return BootIndex(position);
         var numbers = names.Where(name => ProxmoxDisks.Bus(name) == ProxmoxDisks.Bus(key)).Select(ProxmoxDisks.Number).ToList();
         var isReordered = !numbers.SequenceEqual(numbers.Order());
-        if (isReordered && ProxmoxHardware.Place(key, keys.GetValueOrDefault("scsihw"), machine) is { } address)
+        if (isReordered && ProxmoxHardware.BusAddress(key, keys.GetValueOrDefault("scsihw"), machine) is { } address)
             yield return address;
     }
 
@@ -172,7 +172,7 @@ internal static class ProxmoxGuest
         }
     }
 
-    private static IEnumerable<string> LeftOut(ImmutableSortedDictionary<string, string> keys)
+    private static IEnumerable<string> SkippedKeyNotes(ImmutableSortedDictionary<string, string> keys)
     {
         var cloudInit = keys.Keys.Where(key => _cloudInit.Contains(key) || ProxmoxDisks.Bus(key) == "ipconfig").ToList();
         if (cloudInit.Count > 0)
@@ -187,7 +187,7 @@ internal static class ProxmoxGuest
                 && !value.Contains("down=", StringComparison.Ordinal);
             if (isStartupWithoutDelays)
                 continue;
-            if (_settled.Contains(key) || cloudInit.Contains(key) || ProxmoxDisks.IsDrive(key) || IsCard(key))
+            if (_keysWithoutNote.Contains(key) || cloudInit.Contains(key) || ProxmoxDisks.IsDrive(key) || IsNic(key))
                 continue;
             yield return ProxmoxDisks.Bus(key) switch
             {
@@ -212,13 +212,13 @@ internal static class ProxmoxGuest
     {
         var value = ProxmoxValue.Parse(keys.GetValueOrDefault("memory") ?? "");
         var text = value.Option("current") ?? value.Main;
-        return text.Length == 0 ? DefaultMemoryMib : Whole("memory", text);
+        return text.Length == 0 ? DefaultMemoryMib : PositiveInteger("memory", text);
     }
 
-    private static int Number(ImmutableSortedDictionary<string, string> keys, string key, int standard) =>
-        keys.TryGetValue(key, out var text) ? Whole(key, text) : standard;
+    private static int Number(ImmutableSortedDictionary<string, string> keys, string key, int defaultValue) =>
+        keys.TryGetValue(key, out var text) ? PositiveInteger(key, text) : defaultValue;
 
-    private static int Whole(string key, string text) =>
+    private static int PositiveInteger(string key, string text) =>
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number > 0
             ? number
             : throw new FormatException($"{key} is '{text}' in that file; expected a whole number above 0.");

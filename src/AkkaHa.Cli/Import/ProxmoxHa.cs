@@ -33,7 +33,7 @@ internal sealed record HaSettings
 internal sealed class ProxmoxHa(
     ImmutableList<ProxmoxSection> resources, ImmutableList<ProxmoxSection> groups, ImmutableList<ProxmoxSection> rules)
 {
-    private const string LeftAlone = "ignored";
+    private const string IgnoredState = "ignored";
 
     /// <summary>The nodes that can run guests. A rule that avoids some becomes a group of the others.</summary>
     public IReadOnlyList<NodeName> Nodes { get; init; } = [];
@@ -44,13 +44,13 @@ internal sealed class ProxmoxHa(
         .Select(resource => $"the exemption of {resource.Type}:{resource.Name} from rebalancing");
 
     /// <summary>Reads the directory. A missing file counts as empty.</summary>
-    /// <param name="folder">The directory.</param>
+    /// <param name="directory">The directory.</param>
     /// <param name="nodes">The <see cref="Nodes"/>; null for those of the Proxmox cluster.</param>
     /// <exception cref="FormatException">A file has an entry that is not understood.</exception>
-    public static ProxmoxHa Read(string folder, IEnumerable<NodeName>? nodes = null)
+    public static ProxmoxHa Read(string directory, IEnumerable<NodeName>? nodes = null)
     {
         List<string> unknown = [];
-        var known = new DirectoryInfo(Path.Combine(folder, "..", "nodes"));
+        var known = new DirectoryInfo(Path.Combine(directory, "..", "nodes"));
         nodes ??= known.Exists ? known.GetDirectories().Select(node => new NodeName(node.Name)) : [];
         var ha = new ProxmoxHa(Sections("resources.cfg"), Sections("groups.cfg"), Sections("rules.cfg"))
         {
@@ -63,7 +63,7 @@ internal sealed class ProxmoxHa(
 
         ImmutableList<ProxmoxSection> Sections(string name)
         {
-            var file = Path.Combine(folder, name);
+            var file = Path.Combine(directory, name);
             var sections = File.Exists(file) ? ProxmoxFile.Sections(ImportFile.Lines(file)) : [];
             unknown.AddRange(ProxmoxHaSchema.Unknown(name, sections));
             return sections;
@@ -71,7 +71,7 @@ internal sealed class ProxmoxHa(
     }
 
     /// <summary>Why a guest cannot be imported yet; null if Proxmox HA does not manage it.</summary>
-    public string? Obstacle(ResourceId id) => ResourceOf(id) is { } managed && managed.Property("state") != LeftAlone
+    public string? Obstacle(ResourceId id) => ResourceOf(id) is { } managed && managed.Property("state") != IgnoredState
         ? $"{id} is still managed by Proxmox HA (ha/resources.cfg), so both managers would start it after a failure. "
             + $"Run 'ha-manager set {id} --state ignored', shut the guest down, and repeat the import, "
             + $"which includes its group and rules. Once it runs under AkkaHa, run 'ha-manager remove {id}'."
@@ -81,7 +81,7 @@ internal sealed class ProxmoxHa(
     {
         var own = ResourceOf(id);
         var group = own?.Property("group") is { } name ? groups.Find(g => g.Name == name) : null;
-        var rule = group is null ? Naming(id, "node-affinity").FirstOrDefault() : null;
+        var rule = group is null ? RulesFor(id, "node-affinity").FirstOrDefault() : null;
         return new HaSettings
         {
             Group = group is not null ? Group(group)
@@ -90,7 +90,7 @@ internal sealed class ProxmoxHa(
             Failback = own?.Property("failback") is { } failback ? ProxmoxFile.IsOn(failback) : null,
             MaxRestart = Number(own?.Property("max_restart")),
             MaxRelocate = Number(own?.Property("max_relocate")),
-            Rules = [.. Naming(id, "resource-affinity").Select(Rule)],
+            Rules = [.. RulesFor(id, "resource-affinity").Select(Rule)],
         };
     }
 
@@ -144,6 +144,6 @@ internal sealed class ProxmoxHa(
 
     private ProxmoxSection? ResourceOf(ResourceId id) => resources.Find(r => $"{r.Type}:{r.Name}" == id.ToString());
 
-    private IEnumerable<ProxmoxSection> Naming(ResourceId id, string type) =>
+    private IEnumerable<ProxmoxSection> RulesFor(ResourceId id, string type) =>
         rules.Where(r => r.Type == type && !ProxmoxFile.IsOn(r.Property("disable")) && r.List("resources").Contains(id.ToString()));
 }

@@ -10,8 +10,8 @@ namespace AkkaHa.Cli.Import;
 /// <summary>Translates Proxmox's hardware settings, and their defaults, for QEMU.</summary>
 internal static partial class ProxmoxHardware
 {
-    private const string FirmwareFolder = "/usr/share/OVMF";
-    private const string ProxmoxFirmwareFolder = "/usr/share/pve-edk2-firmware";
+    private const string FirmwareDirectory = "/usr/share/OVMF";
+    private const string ProxmoxFirmwareDirectory = "/usr/share/pve-edk2-firmware";
     private const int FirstVirtioSlot = 10;
     private const int LastVirtioWithSlot = 5;
     private const int IdePerBus = 2;
@@ -26,18 +26,18 @@ internal static partial class ProxmoxHardware
     private static readonly Version _pinsWindows = new(9, 1);
 
     /// <summary>Whether an <c>ostype</c> is Windows.</summary>
-    public static bool IsWindows(string? system) => system is not null && system.StartsWith('w');
+    public static bool IsWindows(string? osType) => osType is not null && osType.StartsWith('w');
 
     /// <summary>The machine type without Proxmox's revision (<c>+pve0</c>), which other QEMU builds reject.</summary>
-    public static string Machine(string type, string? system, string? madeBy)
+    public static string Machine(string type, string? osType, string? createdBy)
     {
         if (type is not ("" or "pc" or "q35"))
             return Revision().Replace(type, "");
         var family = type == "q35" ? "q35" : "pc";
-        if (!IsWindows(system))
+        if (!IsWindows(osType))
             return family;
-        var version = Version.TryParse(madeBy, out var made) && made >= _pinsWindows
-            ? string.Create(CultureInfo.InvariantCulture, $"{made.Major}.{made.Minor}")
+        var version = Version.TryParse(createdBy, out var created) && created >= _pinsWindows
+            ? string.Create(CultureInfo.InvariantCulture, $"{created.Major}.{created.Minor}")
             : WindowsMachine;
         return $"{MachineType.FamilyOf(family)}-{version}";
     }
@@ -76,7 +76,7 @@ internal static partial class ProxmoxHardware
     };
 
     /// <summary>The display adapter; null for a guest whose console is a serial port.</summary>
-    public static string? Display(string? text, string? system)
+    public static string? Display(string? text, string? osType)
     {
         var value = ProxmoxValue.Parse(text ?? "");
         var type = value.Option("type") ?? value.Main;
@@ -87,7 +87,7 @@ internal static partial class ProxmoxHardware
             "cirrus" => "cirrus-vga",
             "vmware" => "vmware-svga",
             "virtio" or "virtio-gl" => "virtio-vga",
-            "" when system is "wxp" or "w2k" or "w2k3" => "cirrus-vga",
+            "" when osType is "wxp" or "w2k" or "w2k3" => "cirrus-vga",
             _ when type.StartsWith("qxl", StringComparison.Ordinal) => "qxl-vga",
             _ => "VGA",
         };
@@ -117,11 +117,11 @@ internal static partial class ProxmoxHardware
 
     /// <summary>Proxmox's own firmware build if this host has it; otherwise that of the ovmf package.</summary>
     public static string FirmwarePath(string file, Func<string, bool> exists) =>
-        new[] { $"{ProxmoxFirmwareFolder}/{file}", $"{ProxmoxFirmwareFolder}/legacy/{file}" }.FirstOrDefault(exists)
-        ?? $"{FirmwareFolder}/{file}";
+        new[] { $"{ProxmoxFirmwareDirectory}/{file}", $"{ProxmoxFirmwareDirectory}/legacy/{file}" }.FirstOrDefault(exists)
+        ?? $"{FirmwareDirectory}/{file}";
 
     /// <summary>A disk's address on its bus; null to use the next free one.</summary>
-    public static string? Place(string key, string? controller, string machine)
+    public static string? BusAddress(string key, string? controller, string machine)
     {
         var number = ProxmoxDisks.Number(key);
         return ProxmoxDisks.Bus(key) switch

@@ -16,9 +16,9 @@ internal sealed class FirstStart(string file, TimeProvider time)
     private const string Canary = "vm:900";
     private const string Service = "systemctl enable --now akkaha";
 
-    private static readonly TimeSpan _forming = TimeSpan.FromMinutes(2);
-    private static readonly TimeSpan _starting = TimeSpan.FromSeconds(20);
-    private static readonly TimeSpan _connecting = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan _formTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan _startTimeout = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan _connectTimeout = TimeSpan.FromSeconds(2);
 
     private static bool HasSystemd => Directory.Exists("/run/systemd/system");
 
@@ -29,7 +29,7 @@ internal sealed class FirstStart(string file, TimeProvider time)
     {
         var settings = SettingsReader.ReadFile(file);
         var runs = (start ?? (Terminal.CanAsk && HasSystemd && Confirmed("Start the daemon now, and at each boot?", true)))
-            && await Carry(Service.Split(' '), stop).ConfigureAwait(false) == 0;
+            && await RunProcess(Service.Split(' '), stop).ConfigureAwait(false) == 0;
         if (runs)
             await WaitForDaemon(settings, stop).ConfigureAwait(false);
         var isComplete = runs && await IsComplete(settings, stop).ConfigureAwait(false);
@@ -79,7 +79,7 @@ internal sealed class FirstStart(string file, TimeProvider time)
     private async Task WaitForDaemon(NodeSettings settings, CancellationToken stop)
     {
         var began = time.GetTimestamp();
-        while (time.GetElapsedTime(began) < _starting && !await Listens(settings.Self, stop).ConfigureAwait(false))
+        while (time.GetElapsedTime(began) < _startTimeout && !await Listens(settings.Self, stop).ConfigureAwait(false))
             await Task.Delay(TimeSpan.FromMilliseconds(200), time, stop).ConfigureAwait(false);
     }
 
@@ -98,7 +98,7 @@ internal sealed class FirstStart(string file, TimeProvider time)
             return false;
         await Console.Out.WriteLineAsync("All nodes are up; the cluster is forming.").ConfigureAwait(false);
         for (var began = time.GetTimestamp();
-            time.GetElapsedTime(began) < _forming;
+            time.GetElapsedTime(began) < _formTimeout;
             await Task.Delay(TimeSpan.FromSeconds(1), time, stop).ConfigureAwait(false))
         {
             try
@@ -122,12 +122,12 @@ internal sealed class FirstStart(string file, TimeProvider time)
 
     private static async Task<bool> Listens(PeerSettings peer, CancellationToken stop)
     {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        patience.CancelAfter(_connecting);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        timeout.CancelAfter(_connectTimeout);
         using var connection = new TcpClient();
         try
         {
-            await connection.ConnectAsync(peer.Host, peer.Port, patience.Token).ConfigureAwait(false);
+            await connection.ConnectAsync(peer.Host, peer.Port, timeout.Token).ConfigureAwait(false);
             return true;
         }
         catch (Exception e) when (e is SocketException || (e is OperationCanceledException && !stop.IsCancellationRequested))
@@ -136,14 +136,14 @@ internal sealed class FirstStart(string file, TimeProvider time)
         }
     }
 
-    private static bool Confirmed(string question, bool usual) =>
-        AnsiConsole.Prompt(new ConfirmationPrompt(Markup.Escape(question)) { DefaultValue = usual });
+    private static bool Confirmed(string question, bool defaultAnswer) =>
+        AnsiConsole.Prompt(new ConfirmationPrompt(Markup.Escape(question)) { DefaultValue = defaultAnswer });
 
     /// <summary>Runs another command in a child process, which prints its own output and can fail on its own.</summary>
     private static Task<int> Akkaha(CancellationToken stop, params string[] arguments) =>
-        Carry([Environment.ProcessPath!, .. arguments], stop);
+        RunProcess([Environment.ProcessPath!, .. arguments], stop);
 
-    private static async Task<int> Carry(IReadOnlyList<string> command, CancellationToken stop)
+    private static async Task<int> RunProcess(IReadOnlyList<string> command, CancellationToken stop)
     {
         using var process = Process.Start(new ProcessStartInfo(command[0], command.Skip(1)))
             ?? throw new InvalidOperationException($"{command[0]} could not be started.");

@@ -30,7 +30,7 @@ internal sealed class ProxmoxWatchdog(ProxmoxHost host, string nodeFile, Func<st
     private string DropIn => host.Root + "/etc/systemd/system/akkaha.service.d/proxmox-watchdog.conf";
 
     public static WatchdogFacts? Facts(ProxmoxHost host) =>
-        WatchdogFacts.Read(Device, kernelFolder: host.Root + WatchdogFacts.KernelFolder);
+        WatchdogFacts.Read(Device, sysfsDirectory: host.Root + WatchdogFacts.SysfsDirectory);
 
     public async Task<string> Take(WatchdogSettings settings, ProxmoxView view)
     {
@@ -38,8 +38,8 @@ internal sealed class ProxmoxWatchdog(ProxmoxHost host, string nodeFile, Func<st
             return $"AkkaHa is configured for {settings.Device} already.";
         if (Facts(host) is not { } facts)
             return "This host has no watchdog, so failover needs a fence device.";
-        if (facts.Doubt(settings.ProvesWithSoftdog) is { } doubt)
-            return $"watchdog-mux keeps the watchdog of this host: {doubt}.";
+        if (facts.Warning(settings.ProvesWithSoftdog) is { } warning)
+            return $"watchdog-mux keeps the watchdog of this host: {warning}.";
         if (facts.NoWayOut == true)
             return "watchdog-mux keeps the watchdog: its driver has nowayout set, so a handover would reset this host.";
         if (view.Guests.Keys.Any(view.IsHaManaged))

@@ -11,7 +11,7 @@ internal sealed record SetupAnswers
     public const int Port = 4400;
 
     /// <summary>The port of the web page and the API.</summary>
-    public const int PagePort = 4480;
+    public const int ApiPort = 4480;
 
     /// <summary>Each node with its address.</summary>
     public required ImmutableSortedDictionary<NodeName, string> Nodes { get; init; }
@@ -40,7 +40,7 @@ internal sealed record SetupAnswers
     public ImmutableSortedDictionary<NodeName, string> Bmcs { get; init; } = ImmutableSortedDictionary<NodeName, string>.Empty;
 
     /// <summary>The user name for the BMCs.</summary>
-    public string PowerUser { get; init; } = "";
+    public string BmcUser { get; init; } = "";
 
     /// <summary>Parses <c>pve1=10.0.0.1,pve2=10.0.0.2</c>. Spaces and semicolons also separate entries.</summary>
     public static ImmutableSortedDictionary<NodeName, string> Addresses(IEnumerable<string> typed, string option) =>
@@ -48,20 +48,20 @@ internal sealed record SetupAnswers
             .ToImmutableSortedDictionary(pair => new NodeName(pair.Key), pair => pair.Value);
 
     /// <summary>Parses <c>nfs=/mnt/vm</c> or <c>ceph=rbd:POOL</c>.</summary>
-    public static ImmutableSortedDictionary<string, string> Folders(IEnumerable<string> typed, string option)
+    public static ImmutableSortedDictionary<string, string> StorageLocations(IEnumerable<string> typed, string option)
     {
         static bool IsInvalid(string location) =>
             !Path.IsPathFullyQualified(location) && SetupStorages.CephSettings(location) is null;
-        var folders = Pairs(typed, option, "nfs=/mnt/vm")
+        var locations = Pairs(typed, option, "nfs=/mnt/vm")
             .ToImmutableSortedDictionary(pair => pair.Key, pair => pair.Value, StringComparer.Ordinal);
-        return folders.FirstOrDefault(folder => IsInvalid(folder.Value)) is { Key: { } wrong }
+        return locations.FirstOrDefault(entry => IsInvalid(entry.Value)) is { Key: { } wrong }
             ? throw new FormatException(
-                $"{option}: '{folders[wrong]}' is not an absolute path; expected for example {wrong}=/mnt/vm.")
-            : folders;
+                $"{option}: '{locations[wrong]}' is not an absolute path; expected for example {wrong}=/mnt/vm.")
+            : locations;
     }
 
     /// <summary>A warning for each requirement of automatic failover that this cluster does not meet.</summary>
-    public IEnumerable<string> Doubts()
+    public IEnumerable<string> Warnings()
     {
         if (Nodes.Count < 3)
         {

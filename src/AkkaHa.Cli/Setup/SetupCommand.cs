@@ -46,7 +46,7 @@ internal static class SetupCommand
             Description = "A name and a shared directory or Ceph pool: nfs=/mnt/vm, ceph=rbd:POOL:id=USER.",
             AllowMultipleArgumentsPerToken = true,
         };
-        var switches = new Option<string[]>("--bmc")
+        var bmcOption = new Option<string[]>("--bmc")
         {
             Description = "The address of each node's BMC: pve1=10.0.1.1,pve2=10.0.1.2.",
             AllowMultipleArgumentsPerToken = true,
@@ -57,7 +57,7 @@ internal static class SetupCommand
             DefaultValueFactory = _ => "fence",
         };
         var password = new Option<FileInfo?>("--bmc-password-file") { Description = "A file with the BMC password." };
-        var folder = new Option<DirectoryInfo>("--folder")
+        var directory = new Option<DirectoryInfo>("--folder")
         {
             Description = "The configuration directory.",
             DefaultValueFactory = _ => new DirectoryInfo("/etc/akkaha"),
@@ -90,15 +90,15 @@ internal static class SetupCommand
             "Create a cluster, or join one. Prompts for missing values, and reports unmet requirements.";
         var command = new Command("setup", Description)
         {
-            nodes, arbiter, name, hypervisor, storages, switches, user, password, folder, join, invite, start, address,
+            nodes, arbiter, name, hypervisor, storages, bmcOption, user, password, directory, join, invite, start, address,
             fqdn, softdog,
         };
         command.SetAction((parsed, stop) => CommandRunner.Run(async () =>
         {
-            var files = new SetupFiles(parsed.GetValue(folder)!.FullName);
+            var files = new SetupFiles(parsed.GetValue(directory)!.FullName);
             var fullName = JoinRequest.HostName(parsed.GetValue(fqdn), fqdn.Name);
-            if (parsed.GetValue(invite) is { } guest)
-                return await Invite(files, Request(guest)).ConfigureAwait(false);
+            if (parsed.GetValue(invite) is { } invitee)
+                return await Invite(files, Request(invitee)).ConfigureAwait(false);
             if (File.Exists(files.Node))
             {
                 throw new InvalidOperationException(
@@ -117,9 +117,9 @@ internal static class SetupCommand
                     throw new FormatException("With '--join -', give --address and --fqdn to 'akkaha setup --invite'.");
                 var invitation = from == "-"
                     ? await Console.In.ReadToEndAsync(stop).ConfigureAwait(false)
-                    : await Ask(from, Request(own), stop).ConfigureAwait(false);
+                    : await RequestInvitation(from, Request(own), stop).ConfigureAwait(false);
                 Accept(files, Invitation.Read(invitation));
-                return await End(parsed.GetValue(start), [], stop).ConfigureAwait(false);
+                return await Finish(parsed.GetValue(start), [], stop).ConfigureAwait(false);
             }
 
             var answers = new SetupAnswers
@@ -128,14 +128,14 @@ internal static class SetupCommand
                     isProxmox ? parsed.GetValue(nodes) ?? [] : Given(
                         parsed, nodes, "Node names and addresses (pve1=10.0.0.1, pve2=10.0.0.2, pve3=10.0.0.3):"),
                     nodes.Name),
-                Arbiter = parsed.GetValue(arbiter) is { } voter ? Commands.Words.Node(voter) : null,
+                Arbiter = parsed.GetValue(arbiter) is { } voter ? Commands.Input.Node(voter) : null,
                 Hypervisor = driver,
                 Storages = isProxmox
-                    ? SetupAnswers.Folders(parsed.GetValue(storages) ?? [], storages.Name)
+                    ? SetupAnswers.StorageLocations(parsed.GetValue(storages) ?? [], storages.Name)
                     : await SetupStorages.Choose(parsed.GetValue(storages) ?? []).ConfigureAwait(false),
                 Bmcs = SetupAnswers.Addresses(
-                    Given(parsed, switches, "BMC addresses (pve1=10.0.1.1, …), empty for none:"), switches.Name),
-                PowerUser = parsed.GetValue(user)!,
+                    Given(parsed, bmcOption, "BMC addresses (pve1=10.0.1.1, …), empty for none:"), bmcOption.Name),
+                BmcUser = parsed.GetValue(user)!,
                 AcceptsSoftdog = (isProxmox || parsed.GetValue(softdog)) && ProxmoxSetup.AcceptsSoftdog(parsed.GetValue(softdog)),
             };
             if (isProxmox)
@@ -148,26 +148,26 @@ internal static class SetupCommand
 
             var secret = answers.Bmcs.IsEmpty ? null
                 : parsed.GetValue(password) is { } file ? SecretFile.Read(file.FullName)
-                : Secret($"BMC password for {answers.PowerUser}:", password.Name);
-            var founder = Commands.Words.Node(own);
-            await Found(files, answers, founder, secret, fullName).ConfigureAwait(false);
+                : Secret($"BMC password for {answers.BmcUser}:", password.Name);
+            var founder = Commands.Input.Node(own);
+            await CreateCluster(files, answers, founder, secret, fullName).ConfigureAwait(false);
             var joinSteps = answers.Nodes.Keys.Where(n => n != founder)
                 .Select(n => $"on {n}:  akkaha setup --join {founder}");
-            return await End(parsed.GetValue(start), joinSteps, stop).ConfigureAwait(false);
+            return await Finish(parsed.GetValue(start), joinSteps, stop).ConfigureAwait(false);
 
             JoinRequest Request(string typed)
             {
-                var node = Commands.Words.Node(typed);
-                var given = (parsed.GetValue(switches) ?? [])
+                var node = Commands.Input.Node(typed);
+                var given = (parsed.GetValue(bmcOption) ?? [])
                     .Select(bmc => bmc.Length == 0 || bmc.Contains('=', StringComparison.Ordinal) ? bmc : $"{node}={bmc}");
-                var bmcs = SetupAnswers.Addresses(given, switches.Name);
+                var bmcs = SetupAnswers.Addresses(given, bmcOption.Name);
                 if (!bmcs.IsEmpty && !bmcs.ContainsKey(node))
                     throw new FormatException($"--bmc does not name {node}, the node that joins.");
                 var host = JoinRequest.HostName(parsed.GetValue(address), address.Name);
                 return new(node, host, fullName, bmcs.GetValueOrDefault(node), parsed.GetValue(arbiter) == node.Value);
             }
 
-            async Task<int> End(bool? starts, IEnumerable<string> next, CancellationToken stopping)
+            async Task<int> Finish(bool? starts, IEnumerable<string> next, CancellationToken stopping)
             {
                 if (files.Node == NodeOption.DefaultFile)
                     await ProxmoxSetup.Run(files.Node).ConfigureAwait(false);
@@ -178,7 +178,7 @@ internal static class SetupCommand
                     await LibvirtSetup.Run(Node.Settings.SettingsReader.ReadFile(files.Node), stopping).ConfigureAwait(false);
                 foreach (var line in Commands.ToleranceCheck.TradeOff(Node.Settings.SettingsReader.ReadFile(files.Node)))
                     Console.WriteLine(line);
-                foreach (var finding in Commands.StorageFailoverCheck.Look(Node.Settings.SettingsReader.ReadFile(files.Node)))
+                foreach (var finding in Commands.StorageFailoverCheck.Run(Node.Settings.SettingsReader.ReadFile(files.Node)))
                     Console.WriteLine(finding.Text);
                 await new FirstStart(files.Node, SystemClock.Instance).Run(starts, next, stopping).ConfigureAwait(false);
                 return ExitCodes.Ok;
@@ -188,8 +188,8 @@ internal static class SetupCommand
     }
 
     /// <summary>Sets up the first node, with the authority that issues the certificates of all nodes.</summary>
-    private static async Task Found(
-        SetupFiles files, SetupAnswers answers, NodeName own, string? powerPassword, string? fqdn)
+    private static async Task CreateCluster(
+        SetupFiles files, SetupAnswers answers, NodeName own, string? bmcPassword, string? fqdn)
     {
         if (!answers.Nodes.TryGetValue(own, out var address))
         {
@@ -202,53 +202,53 @@ internal static class SetupCommand
             throw new FormatException(
                 $"--arbiter: unknown node {arbiter}; expected one of {string.Join(", ", answers.Nodes.Keys)}.");
         }
-        if (answers.Bmcs.Keys.Except(answers.Nodes.Keys).ToList() is [var stranger, ..])
+        if (answers.Bmcs.Keys.Except(answers.Nodes.Keys).ToList() is [var unknown, ..])
         {
             throw new FormatException(
-                $"--bmc: unknown node {stranger}; expected one of {string.Join(", ", answers.Nodes.Keys)}.");
+                $"--bmc: unknown node {unknown}; expected one of {string.Join(", ", answers.Nodes.Keys)}.");
         }
-        files.MakeFolders();
+        files.CreateDirectories();
         var authority = Authority(files);
         authority.Create("AkkaHa cluster", AuthorityValidity);
         File.Copy(authority.CertificateFile, files.Authority);
         authority.Issue(own.Value, Names(own.Value, address, fqdn), files.Certificate(own), null, NodeValidity);
-        if (powerPassword is not null)
-            SecretFile.Write(files.PowerPassword, Encoding.UTF8.GetBytes(powerPassword));
-        var page = RandomNumberGenerator.GetHexString(16, lowercase: true);
-        SecretFile.Write(files.Users, Encoding.UTF8.GetBytes($"admin admin {PasswordHash.Of(page)}\n"));
+        if (bmcPassword is not null)
+            SecretFile.Write(files.BmcPassword, Encoding.UTF8.GetBytes(bmcPassword));
+        var adminPassword = RandomNumberGenerator.GetHexString(16, lowercase: true);
+        SecretFile.Write(files.Users, Encoding.UTF8.GetBytes($"admin admin {PasswordHash.Of(adminPassword)}\n"));
         SecretFile.Write(files.Cluster, Encoding.UTF8.GetBytes(files.ClusterText(answers)));
         var nodeText = files.NodeText(own, address, HostFacts.MemoryMib() ?? 2048, HostFacts.HasKvm);
         SecretFile.Write(files.Node, Encoding.UTF8.GetBytes(nodeText));
         await Console.Out.WriteLineAsync(
-            $"Web page: https://{address}:{SetupAnswers.PagePort}/; sign in as admin with {page}")
+            $"Web page: https://{address}:{SetupAnswers.ApiPort}/; sign in as admin with {adminPassword}")
             .ConfigureAwait(false);
         await Console.Out.WriteLineAsync($"Hypervisor: {answers.Hypervisor}").ConfigureAwait(false);
-        foreach (var doubt in answers.Doubts())
-            await Console.Out.WriteLineAsync($"!!  {doubt}").ConfigureAwait(false);
+        foreach (var warning in answers.Warnings())
+            await Console.Out.WriteLineAsync($"!!  {warning}").ConfigureAwait(false);
     }
 
     private static async Task<int> Invite(SetupFiles files, JoinRequest request)
     {
         var settings = Node.Settings.SettingsReader.ReadFile(files.Node);
-        var guest = request.Node;
-        if (!Authority(files).IsThere)
+        var invitee = request.Node;
+        if (!Authority(files).Exists)
         {
             throw new InvalidOperationException(
                 "The key of the cluster's certificate authority is not on this node. "
                 + "Use the node that has it (by default, the one that created the cluster), "
-                + $"or restore the directory {AuthorityFolder(files)}. "
+                + $"or restore the directory {AuthorityDirectory(files)}. "
                 + "If the key is lost, create a new authority (certificates.md, 'Replacing the authority').");
         }
 
-        if (!settings.Nodes.TryGetValue(guest, out var peer))
+        if (!settings.Nodes.TryGetValue(invitee, out var peer))
         {
             await request.AddTo(settings).ConfigureAwait(false);
-            peer = Node.Settings.SettingsReader.ReadFile(files.Node).Nodes[guest];
+            peer = Node.Settings.SettingsReader.ReadFile(files.Node).Nodes[invitee];
         }
         else if (request.Bmc is not null)
         {
             await Console.Error.WriteLineAsync(
-                $"{guest} is configured already, so --bmc is not used. See: akkaha config edit").ConfigureAwait(false);
+                $"{invitee} is configured already, so --bmc is not used. See: akkaha config edit").ConfigureAwait(false);
         }
 
         // Issued in a temporary directory: the secrets here already include this node's certificate, and may include
@@ -257,19 +257,19 @@ internal static class SetupCommand
         try
         {
             var issued = Path.Combine(scratch.FullName, "certificate.p12");
-            Authority(files).Issue(guest.Value, Names(guest.Value, peer.Host, request.Fqdn), issued, null, NodeValidity);
+            Authority(files).Issue(invitee.Value, Names(invitee.Value, peer.Host, request.Fqdn), issued, null, NodeValidity);
             string[] shared =
             [
                 files.Cluster, files.Authority,
                 .. Directory.GetFiles(files.Secrets)
                     .Where(file => Path.GetExtension(file) is not (".p12" or Node.Reload.ConfigFiles.BackupSuffix)),
             ];
-            var folder = Path.GetDirectoryName(files.Node)!;
-            var all = shared.ToImmutableSortedDictionary(file => Path.GetRelativePath(folder, file), File.ReadAllBytes)
+            var directory = Path.GetDirectoryName(files.Node)!;
+            var all = shared.ToImmutableSortedDictionary(file => Path.GetRelativePath(directory, file), File.ReadAllBytes)
                 .Add(
-                    Path.GetRelativePath(folder, files.Certificate(guest)),
+                    Path.GetRelativePath(directory, files.Certificate(invitee)),
                     await File.ReadAllBytesAsync(issued).ConfigureAwait(false));
-            await Console.Out.WriteLineAsync(new Invitation(guest, peer.Host, all).Write()).ConfigureAwait(false);
+            await Console.Out.WriteLineAsync(new Invitation(invitee, peer.Host, all).Write()).ConfigureAwait(false);
         }
         finally
         {
@@ -281,7 +281,7 @@ internal static class SetupCommand
 
     private static void Accept(SetupFiles files, Invitation invitation)
     {
-        files.MakeFolders();
+        files.CreateDirectories();
         foreach (var (name, content) in invitation.Files)
             SecretFile.Write(Path.Combine(Path.GetDirectoryName(files.Node)!, name), content);
         var nodeText =
@@ -290,7 +290,7 @@ internal static class SetupCommand
     }
 
     /// <summary>Requests an invitation over SSH. <c>ssh</c> itself prompts for a password on the terminal.</summary>
-    private static async Task<string> Ask(string host, JoinRequest request, CancellationToken stop)
+    private static async Task<string> RequestInvitation(string host, JoinRequest request, CancellationToken stop)
     {
         var addressed = request with { Address = request.Address ?? JoinRequest.LocalAddressToward(host) };
         var invite = string.Join(' ', addressed.RemoteArguments());
@@ -303,9 +303,9 @@ internal static class SetupCommand
 
     private static string[] Names(params string?[] names) => [.. names.OfType<string>().Distinct()];
 
-    private static string AuthorityFolder(SetupFiles files) => Path.Combine(Path.GetDirectoryName(files.Node)!, "authority");
+    private static string AuthorityDirectory(SetupFiles files) => Path.Combine(Path.GetDirectoryName(files.Node)!, "authority");
 
-    private static CertificateAuthority Authority(SetupFiles files) => new(AuthorityFolder(files), SystemClock.Instance);
+    private static CertificateAuthority Authority(SetupFiles files) => new(AuthorityDirectory(files), SystemClock.Instance);
 
     private static IEnumerable<string> Given(ParseResult parsed, Option<string[]> option, string question) =>
         parsed.GetValue(option) is { Length: > 0 } given ? given

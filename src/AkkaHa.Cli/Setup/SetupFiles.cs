@@ -9,24 +9,24 @@ namespace AkkaHa.Cli.Setup;
 /// The paths and contents of a new configuration: one file that all nodes share, and a short one for each node. The
 /// directory is the same on every node.
 /// </summary>
-internal sealed class SetupFiles(string folder)
+internal sealed class SetupFiles(string directory)
 {
-    public string Node => Path.Combine(folder, "node.conf");
+    public string Node => Path.Combine(directory, "node.conf");
 
-    public string Cluster => Path.Combine(folder, "cluster.conf");
+    public string Cluster => Path.Combine(directory, "cluster.conf");
 
-    public string Authority => Path.Combine(folder, "ca.pem");
+    public string Authority => Path.Combine(directory, "ca.pem");
 
-    public string Secrets => Path.Combine(folder, "secrets");
+    public string Secrets => Path.Combine(directory, "secrets");
 
     public string Users => Path.Combine(Secrets, "users");
 
-    public string PowerPassword => Path.Combine(Secrets, "power-switches");
+    public string BmcPassword => Path.Combine(Secrets, "power-switches");
 
     public string Certificate(NodeName node) => Path.Combine(Secrets, $"{node}.p12");
 
     /// <summary>Creates the directories. Only root can access the secrets.</summary>
-    public void MakeFolders()
+    public void CreateDirectories()
     {
         Directory.CreateDirectory(Secrets);
         if (!OperatingSystem.IsWindows())
@@ -71,7 +71,7 @@ internal sealed class SetupFiles(string folder)
             {
                 text.Append(
                     CultureInfo.InvariantCulture,
-                    $"      bmc-{name} {{ type = ipmi, host = {Quoted(host)}, user = {Quoted(answers.PowerUser)}, password-file = {Quoted(PowerPassword)} }}\n");
+                    $"      bmc-{name} {{ type = ipmi, host = {Quoted(host)}, user = {Quoted(answers.BmcUser)}, password-file = {Quoted(BmcPassword)} }}\n");
             }
             text.Append("    }\n    nodes {\n");
             foreach (var (name, _) in answers.Bmcs)
@@ -94,19 +94,19 @@ internal sealed class SetupFiles(string folder)
           # kvm where the host has /dev/kvm; tcg emulates the CPU, which is many times slower.
           hypervisor.qemu.accelerator = {{(hasKvm ? "kvm" : "tcg")}}
           tls.certificate = {{Quoted(Certificate(node))}}
-          api.listen = {{Quoted($"{address}:{SetupAnswers.PagePort}")}}
+          api.listen = {{Quoted($"{address}:{SetupAnswers.ApiPort}")}}
         }
 
         """);
 
-    private static string StorageSettings(string place) => SetupStorages.CephSettings(place)
-        ?? $"type = dir, path = {Quoted(place)}, shared = on, mount-point = {Quoted(MountPoint(place))}";
+    private static string StorageSettings(string location) => SetupStorages.CephSettings(location)
+        ?? $"type = dir, path = {Quoted(location)}, shared = on, mount-point = {Quoted(MountPoint(location))}";
 
     /// <summary>
     /// The mount that a shared directory depends on. Without checking it, an empty mount point would be mistaken for
     /// the storage.
     /// </summary>
-    public static string MountPoint(string folder) => DriveInfo.GetDrives().Select(mount => mount.Name)
-        .Where(mount => mount != "/" && (folder == mount || folder.StartsWith(mount + "/", StringComparison.Ordinal)))
-        .MaxBy(mount => mount.Length) ?? folder;
+    public static string MountPoint(string directory) => DriveInfo.GetDrives().Select(mount => mount.Name)
+        .Where(mount => mount != "/" && (directory == mount || directory.StartsWith(mount + "/", StringComparison.Ordinal)))
+        .MaxBy(mount => mount.Length) ?? directory;
 }

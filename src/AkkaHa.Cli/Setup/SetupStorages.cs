@@ -18,14 +18,14 @@ internal static partial class SetupStorages
     public static async Task<ImmutableSortedDictionary<string, string>> Choose(string[] given)
     {
         if (given.Length > 0)
-            return SetupAnswers.Folders(given, Option);
+            return SetupAnswers.StorageLocations(given, Option);
         var tools = new ToolRunner(SystemClock.Instance);
         var pools = await StorageDiscovery.CephPoolsAsync("/etc/ceph", tools).ConfigureAwait(false);
         var found = Offers(StorageDiscovery.SharedMounts(File.ReadLines("/proc/self/mounts")), pools);
         if (Terminal.CanAsk)
             return Ask(found);
-        foreach (var (name, place) in found)
-            await Console.Out.WriteLineAsync($"Found but not used: {Option} {name}={place}").ConfigureAwait(false);
+        foreach (var (name, location) in found)
+            await Console.Out.WriteLineAsync($"Found but not used: {Option} {name}={location}").ConfigureAwait(false);
         return found.Clear();
     }
 
@@ -40,22 +40,22 @@ internal static partial class SetupStorages
             Add(pool.Pool, $"{RbdPath.Prefix}{pool.Pool}:id={pool.User}:keyring={pool.Keyring}");
         return offers.ToImmutable();
 
-        void Add(string wanted, string place)
+        void Add(string wanted, string location)
         {
             var stem = string.Concat(wanted.Select(c => char.IsAsciiLetterOrDigit(c) ? c : '-'));
             var name = stem;
-            for (var number = 2; !offers.TryAdd(name, place); number++)
+            for (var number = 2; !offers.TryAdd(name, location); number++)
                 name = FormattableString.Invariant($"{stem}{number}");
         }
     }
 
     /// <summary>The settings of a Ceph pool; null if the location is not a pool.</summary>
     /// <exception cref="FormatException">The location starts with <c>rbd:</c> but is malformed.</exception>
-    public static string? CephSettings(string place)
+    public static string? CephSettings(string location)
     {
-        if (!place.StartsWith(RbdPath.Prefix, StringComparison.Ordinal))
+        if (!location.StartsWith(RbdPath.Prefix, StringComparison.Ordinal))
             return null;
-        if (PoolPattern().Match(place) is not { Success: true } pool || pool.Groups.Values.Any(g => g.Captures.Count > 1))
+        if (PoolPattern().Match(location) is not { Success: true } pool || pool.Groups.Values.Any(g => g.Captures.Count > 1))
         {
             throw new FormatException(
                 $"{Option}: a Ceph pool is NAME=rbd:POOL[/NAMESPACE][:id=USER][:keyring=/FILE][:conf=/FILE].");
@@ -75,7 +75,7 @@ internal static partial class SetupStorages
             where !AnsiConsole.Confirm(Markup.Escape($"Use {offer.Value} as the storage '{offer.Key}'?"))
             select offer.Key);
         var question = $"{(chosen.IsEmpty ? "Shared" : "More")} storages (nfs=/mnt/vm, ceph=rbd:POOL), empty for none:";
-        var typed = SetupAnswers.Folders([AnsiConsole.Prompt(new TextPrompt<string>(question).AllowEmpty())], Option);
+        var typed = SetupAnswers.StorageLocations([AnsiConsole.Prompt(new TextPrompt<string>(question).AllowEmpty())], Option);
         return typed.Keys.FirstOrDefault(chosen.ContainsKey) is { } twice
             ? throw new FormatException($"{Option}: {twice} is named twice.")
             : chosen.AddRange(typed);

@@ -32,7 +32,7 @@ internal sealed record BootstrapStatus(FormationStanding Standing, int Votes, st
     public required Electorate Electorate { get; init; }
 
     /// <summary>The reachable voters, including this node.</summary>
-    public required ImmutableSortedSet<NodeName> Heard { get; init; }
+    public required ImmutableSortedSet<NodeName> Reachable { get; init; }
 
     /// <summary>The reachable nodes that currently have no vote.</summary>
     public ImmutableSortedSet<NodeName> Voteless { get; init; } = [];
@@ -54,7 +54,7 @@ internal sealed class BootstrapActor : ReceiveActor, IWithTimers
     private Formation _formation;
     private MembershipView _view = MembershipView.Empty;
     private ClusterStay? _stay;
-    private string _told = "";
+    private string _loggedWait = "";
     private ReplicaConfiguration? _replica;
     private int _askedLast;
 
@@ -167,8 +167,8 @@ internal sealed class BootstrapActor : ReceiveActor, IWithTimers
         foreach (var name in _formation.Stalled(_node.Nodes.Keys, _node.HasAnswered, Now))
             Context.System.EventStream.Publish(new MemberStalled(_node.Nodes[name]));
         var waits = _formation.WaitsFor(Now);
-        if (waits != _told && _stay is null)
-            _log.Info("{0} has not joined a cluster: {1}", _node.Self, _told = waits);
+        if (waits != _loggedWait && _stay is null)
+            _log.Info("{0} has not joined a cluster: {1}", _node.Self, _loggedWait = waits);
     }
 
     private void Do(ImmutableList<FormationStep> steps)
@@ -223,7 +223,7 @@ internal sealed class BootstrapActor : ReceiveActor, IWithTimers
         if (_node.NodeAt(quarantine.RemoteAddress) is not { } by)
             return;
         if (_formation.GivesWayTo(by, _view.Members))
-            GiveWay(by);
+            DownSelf(by);
         else
             _formation = _formation.QuarantinedBy(by, Now);
     }
@@ -232,7 +232,7 @@ internal sealed class BootstrapActor : ReceiveActor, IWithTimers
     /// Downs this node without waiting for its resolver. The resolver would notice only after the lease has expired,
     /// because nodes that answer link probes count as reachable for a while without heartbeats.
     /// </summary>
-    private void GiveWay(NodeName by)
+    private void DownSelf(NodeName by)
     {
         _log.Warning(
             "{0} was removed from the cluster because {1} quarantined its actor system; trying to rejoin",
@@ -269,7 +269,7 @@ internal sealed class BootstrapActor : ReceiveActor, IWithTimers
     private void Learn(Electorate? electorate)
     {
         if (electorate is not null && _stay is not null)
-            Stay(_stay.Hear(electorate, Votes, Now));
+            Stay(_stay.OnVotersReported(electorate, Votes, Now));
     }
 
     private void Stay((ClusterStay Next, string? End) step)
@@ -295,21 +295,21 @@ internal sealed class BootstrapActor : ReceiveActor, IWithTimers
             return new BootstrapStatus(Standing, _formation.Heard(Now).Count, _formation.WaitsFor(Now))
             {
                 Electorate = Votes,
-                Heard = _formation.Heard(Now),
+                Reachable = _formation.Heard(Now),
                 Voteless = _formation.Voteless(Now),
             };
         }
 
         // A node that has just downed itself is missing from its own view, but is still reachable.
-        var here = _view.Reachable.Add(_node.Self);
-        var votes = Votes.VotesOf(here);
-        var missing = Votes.Voters.Except(here);
+        var reachable = _view.Reachable.Add(_node.Self);
+        var votes = Votes.VotesOf(reachable);
+        var missing = Votes.Voters.Except(reachable);
         return new BootstrapStatus(Standing, votes, IsQuorate
             ? ""
             : $"{VoteProblems.NoQuorum(votes, Votes.Voters.Count)}; unreachable: {string.Join(", ", missing)}")
         {
             Electorate = Votes,
-            Heard = Votes.Voters.Intersect(here),
+            Reachable = Votes.Voters.Intersect(reachable),
         };
     }
 

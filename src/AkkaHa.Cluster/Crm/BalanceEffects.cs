@@ -27,16 +27,16 @@ internal sealed class BalanceEffects(CrmContext crm, CrmLog log, CrmObserver obs
         var isSampleDue = crm.Node.LoadMeter is not null && crm.Now >= _sampleAt;
         if ((!isSampleDue && _rebalancing.Running is null) || !observer.MayDecide)
             return;
-        var (seen, settings) = (observer.Current(), crm.Node.Manager.Placement);
+        var (observed, settings) = (observer.Current(), crm.Node.Manager.Placement);
         if (isSampleDue)
         {
             _sampleAt = crm.Now + SampleInterval;
-            foreach (var node in seen.Reports.Keys.Where(upgraded.Contains).Except(seen.Unreachable))
+            foreach (var node in observed.Reports.Keys.Where(upgraded.Contains).Except(observed.Unreachable))
                 crm.TellLrm(node, new LoadRequest());
-            _rebalancing.Watch(log.Projected, seen, settings, _loads);
+            _rebalancing.Watch(log.Projected, observed, settings, _loads);
         }
 
-        var (commands, problem) = _rebalancing.Next(log.Projected, seen, settings);
+        var (commands, problem) = _rebalancing.Next(log.Projected, observed, settings);
         if (problem is not null)
             crm.Record(EventKinds.ResourceMoveFailed, "cluster", $"rebalancing stopped: {problem}", log.Epoch);
         if (!commands.IsEmpty)
@@ -45,8 +45,8 @@ internal sealed class BalanceEffects(CrmContext crm, CrmLog log, CrmObserver obs
 
     public void OnRequest(RebalanceRequest request, IActorRef asker)
     {
-        var (state, seen, settings, loads) = (log.Projected, observer.Current(), crm.Node.Manager.Placement, _loads);
-        var unmeasured = seen.Reports.Keys.Except(loads.Current(seen.Now).Select(host => host.Newest.Node)).ToList();
+        var (state, observed, settings, loads) = (log.Projected, observer.Current(), crm.Node.Manager.Placement, _loads);
+        var unmeasured = observed.Reports.Keys.Except(loads.Current(observed.Now).Select(host => host.Newest.Node)).ToList();
         if (!log.HasAuthority)
             asker.Tell(CrmLog.NoCrm);
         else if (_rebalancing.Running is { } running)
@@ -54,11 +54,11 @@ internal sealed class BalanceEffects(CrmContext crm, CrmLog log, CrmObserver obs
         else if (unmeasured.Count > 0)
             Refuse($"{string.Join(", ", unmeasured)} reported no load yet. Wait 10 s, or upgrade AkkaHa there");
         else if (!request.Applies)
-            forecasts.Compute(asker, () => new RebalanceReply(Balancer.Plan(state, seen, settings, loads), false));
-        else if (Rebalancing.Obstacle(state, seen) is { } obstacle)
+            forecasts.Compute(asker, () => new RebalanceReply(Balancer.Plan(state, observed, settings, loads), false));
+        else if (Rebalancing.Obstacle(state, observed) is { } obstacle)
             Refuse(obstacle);
         else
-            asker.Tell(Apply(Balancer.Plan(state, seen, settings, loads), request.By));
+            asker.Tell(Apply(Balancer.Plan(state, observed, settings, loads), request.By));
 
         void Refuse(string why) => asker.Tell(new CommandRefused($"Cannot rebalance now: {why}."));
     }
@@ -69,7 +69,7 @@ internal sealed class BalanceEffects(CrmContext crm, CrmLog log, CrmObserver obs
             .. from guest in state.Resources.Values
                let migration = guest.Migration
                where migration is { Phase: not MigrationPhase.Aborting }
-               let source = observer.Seen.Reports.GetValueOrDefault(migration.Source.Node)?.Of(guest.Id)
+               let source = observer.Observed.Reports.GetValueOrDefault(migration.Source.Node)?.Of(guest.Id)
                let percent = migration.Phase == MigrationPhase.Preparing ? source?.SentPercent ?? 0 : 100
                select new MigrationStatus(guest.Id, migration.Source.Node, migration.Target.Node, percent),
         ]);

@@ -14,7 +14,7 @@ internal sealed class CommandIntake(CrmContext crm, CrmLog log, CrmObserver obse
 
     public void OnSubmit(Submit submit, IActorRef asker)
     {
-        var command = DiskPlaces.Complete(submit.Command, [.. _node.Storages.Select(probe => probe.Storage)]);
+        var command = DiskPaths.Complete(submit.Command, [.. _node.Storages.Select(probe => probe.Storage)]);
         IdentifyDisks(submit with { Command = command }, asker);
     }
 
@@ -49,17 +49,17 @@ internal sealed class CommandIntake(CrmContext crm, CrmLog log, CrmObserver obse
     {
         if (!log.HasAuthority
             || _node.DiskSight is not { } local
-            || Submissions.DisksToLookAt(log.Projected, submit.Command) is not { Count: > 0 } disks)
+            || Submissions.DisksToInspect(log.Projected, submit.Command) is not { Count: > 0 } disks)
         {
             Propose(submit, DiskSights.None, asker);
             return;
         }
 
-        var host = Submissions.WhoLooksAtDisks(log.Projected, submit.Command, observer.Current(), _node.Self);
+        var host = Submissions.DiskInspector(log.Projected, submit.Command, observer.Current(), _node.Self);
         var scan = host == _node.Self
             ? local.LookAsync(disks)
             : crm.Actor.ActorSelection(_node.PathOn(host, ActorNames.Lrm)).Ask<DiskSights>(
-                new DiskLookRequest([.. disks.Select(use => use.Disk).Distinct()]),
+                new DiskIdentityRequest([.. disks.Select(use => use.Disk).Distinct()]),
                 _node.StorageProbing.Deadline + TimeSpan.FromSeconds(1));
         scan.PipeTo(crm.Self, asker, Continue, _ => Continue(DiskSights.None));
 
@@ -80,9 +80,9 @@ internal sealed class CommandIntake(CrmContext crm, CrmLog log, CrmObserver obse
             return;
         }
 
-        var (before, seen) = (log.Projected, observer.Current() with { Disks = disks });
+        var (before, observed) = (log.Projected, observer.Current() with { Disks = disks });
         var signed = Submissions.Signed(submit.Command, submit.By);
-        var (commands, refusal) = Submissions.Decide(before, signed, seen, _node.Manager);
+        var (commands, refusal) = Submissions.Decide(before, signed, observed, _node.Manager);
         if (refusal is not null)
         {
             asker.Tell(new CommandRefused(refusal) { IsInputWrong = true });
@@ -90,7 +90,7 @@ internal sealed class CommandIntake(CrmContext crm, CrmLog log, CrmObserver obse
         }
 
         log.Offer(commands, asker, submit.By);
-        observer.Seen = observer.Seen.WithArming(before, log.Leader is null ? null : log.Projected, crm.Now);
+        observer.Observed = observer.Observed.WithArming(before, log.Leader is null ? null : log.Projected, crm.Now);
         onProposed();
     }
 }

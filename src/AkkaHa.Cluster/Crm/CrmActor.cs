@@ -78,7 +78,7 @@ internal sealed class CrmActor : ReceiveActor, IWithTimers
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
-    private Observations Seen => _observer.Seen;
+    private Observations Observed => _observer.Observed;
 
     /// <inheritdoc />
     protected override void PreStart()
@@ -95,23 +95,23 @@ internal sealed class CrmActor : ReceiveActor, IWithTimers
         Receive<MembershipView>(view =>
         {
             _view = view;
-            _observer.Seen = Seen with
+            _observer.Observed = Observed with
             {
                 AreAllUpgraded = view.Upgraded.IsSupersetOf(_node.Nodes.Keys),
                 Outdated = view.Outdated.Intersect(view.Members),
             };
-            _observer.See(Seen.WithMembers(view.Members, view.Unreachable, view.Absences, Now));
+            _observer.Update(Observed.WithMembers(view.Members, view.Unreachable, view.Absences, Now));
         });
         Receive<SettingsReloaded>(_ => _observer.OnReloaded());
-        Receive<NodeReport>(m => _observer.See(Seen.WithReport(m, Now, _observer.Auditor.IsSuspicious)));
-        Receive<LifeSignsSeen>(m => _observer.See(Seen with { LifeSigns = m.Signs }));
-        Receive<FenceProven>(m => _observer.See(_observer.WithProvenOff(m.Proof.Boot.Node).WithProof(m.Proof)));
+        Receive<NodeReport>(m => _observer.Update(Observed.WithReport(m, Now, _observer.Auditor.IsSuspicious)));
+        Receive<LifeSignsChanged>(m => _observer.Update(Observed with { LifeSigns = m.Signs }));
+        Receive<FenceProven>(m => _observer.Update(_observer.WithProvenOff(m.Proof.Boot.Node).WithProof(m.Proof)));
         Receive<FenceProgress>(_fencing.OnProgress);
         Receive<BoundProgress>(_fencing.OnProgress);
         Receive<PowerLossFound>(_power.OnPowerLoss);
-        Receive<OffHostRead>(m => _observer.See(Seen.WithOffHost(m.Node, m.AsOf, m.OnBy, Now)));
-        Receive<PowerEnded>(m => _observer.See(Seen.WithSwitched(m.Result)));
-        Receive<DrillProblem>(m => _observer.See(Seen with { DrillProblem = m }));
+        Receive<OffHostRead>(m => _observer.Update(Observed.WithOffHost(m.Node, m.AsOf, m.OnBy, Now)));
+        Receive<PowerEnded>(m => _observer.Update(Observed.WithSwitched(m.Result)));
+        Receive<DrillProblem>(m => _observer.Update(Observed with { DrillProblem = m }));
         Receive<CanaryCount>(_drills.OnCanaryCount);
         Receive<HostJobResult>(_rolling.OnResult);
         Receive<NodeLoad>(_balance.OnLoad);
@@ -129,7 +129,7 @@ internal sealed class CrmActor : ReceiveActor, IWithTimers
         Receive<ChangeVoter>(m => _voters.OnChangeVoter(m, Sender));
         Receive<ReplicaIdentity>(m => _voters.OnReplicaIdentity(m, Sender));
         Receive<ConfirmOff>(m => _confirmations.OnConfirmOff(m, Sender));
-        Receive<WordHeard>(_confirmations.OnDevicesRead);
+        Receive<ConfirmationChecked>(_confirmations.OnDevicesRead);
         Receive<BoundAnswer>(_confirmations.OnVoterAnswer);
     }
 
@@ -149,7 +149,7 @@ internal sealed class CrmActor : ReceiveActor, IWithTimers
         Receive<DiskHolderQuestion>(m =>
         {
             if (_log.HasAuthority)
-                Sender.Tell(new DiskHolderAnswer(m, DiskRefusals.MayHold(_log.Committed, Seen, m.Guest, m.Boot, m.Disk)));
+                Sender.Tell(new DiskHolderAnswer(m, DiskRefusals.MayHold(_log.Committed, Observed, m.Guest, m.Boot, m.Disk)));
         });
         Receive<KnownGuestsRequest>(m =>
         {
@@ -170,7 +170,7 @@ internal sealed class CrmActor : ReceiveActor, IWithTimers
 
     private void OnTick()
     {
-        _observer.Seen = Seen.LookAgain(_node.Manager, Now);
+        _observer.Observed = Observed.LookAgain(_node.Manager, Now);
         _log.OnTick(_view.Reachable);
         _voters.OnTick();
         _roster.OnTick();
@@ -197,7 +197,7 @@ internal sealed class CrmActor : ReceiveActor, IWithTimers
 
     private void OnElected()
     {
-        _observer.Seen = Seen.AsLeader(Now);
+        _observer.Observed = Observed.AsLeader(Now);
         _events.OnElected();
         _orders.OnElected();
     }
@@ -211,7 +211,7 @@ internal sealed class CrmActor : ReceiveActor, IWithTimers
 
     private void OnDeposed()
     {
-        _observer.Seen = Seen.Deposed();
+        _observer.Observed = Observed.Deposed();
         _orders.OnDeposed();
         _balance.OnDeposed();
         _confirmations.OnDeposed();
@@ -221,7 +221,7 @@ internal sealed class CrmActor : ReceiveActor, IWithTimers
     /// <summary>Proposes what is due, then carries out what is committed.</summary>
     private void Advance()
     {
-        if (!_log.IsLeading || Seen.IsOutdated(_node.Manager, Now))
+        if (!_log.IsLeading || Observed.IsOutdated(_node.Manager, Now))
             return;
         if (_recheck.Wait(Now) is var wait && wait > TimeSpan.Zero)
         {
@@ -241,23 +241,23 @@ internal sealed class CrmActor : ReceiveActor, IWithTimers
 
         if (_log.HasAuthority)
             CarryOut();
-        _recheck.Rest(Now);
+        _recheck.EndPass(Now);
     }
 
     private void CarryOut()
     {
-        var (committed, seen) = (_log.Committed, _observer.Current());
-        _orders.SendOrders(seen);
-        _events.ReportGuests(seen);
-        var probes = StartProbes.Due(committed, seen, _node.Manager.Placement);
-        _observer.Seen = Seen.WithSought(probes.Searches, seen.Now);
+        var (committed, observed) = (_log.Committed, _observer.Current());
+        _orders.SendOrders(observed);
+        _events.ReportGuests(observed);
+        var probes = StartProbes.Due(committed, observed, _node.Manager.Placement);
+        _observer.Observed = Observed.WithSought(probes.Searches, observed.Now);
         _power.ReadOffHosts(probes.Power);
         _power.ProbeAddresses(probes.Addresses);
-        _orders.SendSearches(seen, probes);
-        _orders.SendSessionUpdates(seen);
-        _fencing.CarryOut(seen);
-        _drills.CarryOut(committed, seen);
-        _observer.Seen = Seen.WithoutSettled(committed, PowerRequests.Open(committed));
+        _orders.SendSearches(observed, probes);
+        _orders.SendSessionUpdates(observed);
+        _fencing.CarryOut(observed);
+        _drills.CarryOut(committed, observed);
+        _observer.Observed = Observed.WithoutSettled(committed, PowerRequests.Open(committed));
     }
 
     private ClusterStatus Status()

@@ -37,13 +37,13 @@ internal sealed class CrmEvents(CrmContext crm, CrmLog log, CrmObserver observer
             Report(commit);
     }
 
-    public void ReportGuests(Observations seen)
+    public void ReportGuests(Observations observed)
     {
-        (observer.Rounds, var slow) = observer.Rounds.OfOrders(log.Committed, seen);
+        (observer.Rounds, var slow) = observer.Rounds.OfOrders(log.Committed, observed);
         slow.ForEach(Report);
-        foreach (var (id, text) in _failoverAlerts.Due(log.Committed, seen))
+        foreach (var (id, text) in _failoverAlerts.Due(log.Committed, observed))
             crm.Record(EventKinds.NoFailover, id.ToString(), text, log.Epoch);
-        (_waiting, var waiting) = _waiting.Look(log.Committed, seen, crm.Node.Manager.Placement);
+        (_waiting, var waiting) = _waiting.Check(log.Committed, observed, crm.Node.Manager.Placement);
         foreach (var guest in waiting)
             crm.Record(EventKinds.ResourceWaiting, guest.Id.ToString(), guest.Text, log.Epoch);
     }

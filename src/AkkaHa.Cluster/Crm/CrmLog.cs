@@ -53,7 +53,7 @@ internal sealed class CrmLog(CrmContext crm, IActorRef replica)
     public void AskReplica() => replica.Tell(ReplicaStatusRequest.Instance);
 
     public void OnReplicaStatus(ReplicaStatus status, ImmutableSortedSet<NodeName> reachable) => Campaign(
-        _campaigns.ReplicaHeard(status.Configuration, status.PromisedEpoch, Leader is not null, reachable, crm.Now));
+        _campaigns.ReplicaReplied(status.Configuration, status.PromisedEpoch, Leader is not null, reachable, crm.Now));
 
     public void OnTick(ImmutableSortedSet<NodeName> reachable)
     {

@@ -10,7 +10,7 @@ namespace AkkaHa.Cluster.Crm;
 internal sealed class CrmObserver(CrmContext crm, CrmLog log, Action onChange)
 {
     /// <summary>The observations as they arrived. Setting them does not trigger a decision.</summary>
-    public Observations Seen { get; set; } = Initial(crm.Node, crm.Now);
+    public Observations Observed { get; set; } = Initial(crm.Node, crm.Now);
 
     public Auditor Auditor { get; } = new();
 
@@ -19,14 +19,14 @@ internal sealed class CrmObserver(CrmContext crm, CrmLog log, Action onChange)
     public SlowRounds Rounds { get; set; } = new(crm.Node.Times.StopTimeoutOf);
 
     /// <summary>Whether this CRM has authority and reaches a majority of the votes.</summary>
-    public bool MayDecide => log.HasAuthority && log.Projected.Configuration?.IsMajority(Seen.Reached) == true;
+    public bool MayDecide => log.HasAuthority && log.Projected.Configuration?.IsMajority(Observed.Reached) == true;
 
     /// <summary>Stores new observations and triggers a decision.</summary>
-    public void See(Observations seen)
+    public void Update(Observations observed)
     {
-        if (ReferenceEquals(seen, Seen))
+        if (ReferenceEquals(observed, Observed))
             return;
-        Seen = seen;
+        Observed = observed;
         onChange();
     }
 
@@ -34,7 +34,7 @@ internal sealed class CrmObserver(CrmContext crm, CrmLog log, Action onChange)
     public Observations Current()
     {
         var node = crm.Node;
-        return Seen with
+        return Observed with
         {
             Now = crm.Now,
             Clock = crm.Actor.System.Scheduler.Now,
@@ -42,7 +42,7 @@ internal sealed class CrmObserver(CrmContext crm, CrmLog log, Action onChange)
             HasJustResumed = node.BootTime() - node.LeaseGuard.Freeze?.Notices.FrozenAt < node.Manager.ReturnGrace,
             OrderedAt = Rounds.OrderedAt,
             PausedMoves = MovePauses.Running(crm.Now),
-            Duplicated = Auditor.Duplicated(log.Projected, Seen.Reports),
+            Duplicated = Auditor.Duplicated(log.Projected, Observed.Reports),
             Unexpected = Auditor.Unexpected,
             Epoch = log.Epoch,
         };
@@ -50,9 +50,9 @@ internal sealed class CrmObserver(CrmContext crm, CrmLog log, Action onChange)
 
     /// <summary>A proof counts as a power reading, so that guests do not wait for a dead BMC a second time.</summary>
     public Observations WithProvenOff(NodeName node) =>
-        Seen.WithOffHost(node, log.Committed.AppliedIndex, onBy: null, crm.Now);
+        Observed.WithOffHost(node, log.Committed.AppliedIndex, onBy: null, crm.Now);
 
-    public void OnReloaded() => See(Seen with { Hosts = WithConfiguredHosts(Seen.Hosts, crm.Node) });
+    public void OnReloaded() => Update(Observed with { Hosts = WithConfiguredHosts(Observed.Hosts, crm.Node) });
 
     private static HostEvidence WithConfiguredHosts(HostEvidence hosts, NodeContext node) => hosts with
     {

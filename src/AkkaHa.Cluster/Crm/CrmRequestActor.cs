@@ -17,14 +17,14 @@ internal sealed class CrmRequestActor : ReceiveActor
 {
     private readonly IActorRef _crm;
     private readonly object _message;
-    private readonly TimeSpan _patience;
+    private readonly TimeSpan _timeout;
 
     /// <summary>On a timeout, replies with <paramref name="ifLate"/>.</summary>
-    public CrmRequestActor(IActorRef crm, object message, TimeSpan patience, IActorRef asker, CommandRefused ifLate)
+    public CrmRequestActor(IActorRef crm, object message, TimeSpan timeout, IActorRef asker, CommandRefused ifLate)
     {
         _crm = crm;
         _message = message;
-        _patience = patience;
+        _timeout = timeout;
         Receive<ReceiveTimeout>(_ => Return(ifLate));
         ReceiveAny(Return);
 
@@ -35,14 +35,14 @@ internal sealed class CrmRequestActor : ReceiveActor
         }
     }
 
-    /// <summary>On a timeout, notifies <paramref name="judge"/> instead, which finds out the cause.</summary>
+    /// <summary>On a timeout, notifies <paramref name="timeoutHandler"/> instead, which finds out the cause.</summary>
     public CrmRequestActor(
-        IActorRef crm, object message, TimeSpan patience, IActorRef asker, CommandRefused ifLate, IActorRef judge)
+        IActorRef crm, object message, TimeSpan timeout, IActorRef asker, CommandRefused ifLate, IActorRef timeoutHandler)
     {
         _crm = crm;
         _message = message;
-        _patience = patience;
-        Receive<ReceiveTimeout>(_ => Return(judge, new Unanswered(asker, message, ifLate)));
+        _timeout = timeout;
+        Receive<ReceiveTimeout>(_ => Return(timeoutHandler, new Unanswered(asker, message, ifLate)));
         ReceiveAny(answer => Return(asker, answer));
 
         void Return(IActorRef to, object answer)
@@ -55,7 +55,7 @@ internal sealed class CrmRequestActor : ReceiveActor
     /// <inheritdoc />
     protected override void PreStart()
     {
-        Context.SetReceiveTimeout(_patience);
+        Context.SetReceiveTimeout(_timeout);
         _crm.Tell(_message);
     }
 }

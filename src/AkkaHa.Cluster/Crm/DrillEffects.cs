@@ -12,23 +12,23 @@ internal sealed class DrillEffects(CrmContext crm, CrmLog log, CrmObserver obser
     private readonly HashSet<ResourceId> _watchedCanaries = [];
     private bool _isCounting;
     private bool _isResigning;
-    private (DrillBlow? Fault, TimeSpan At) _sent;
+    private (DrillFault? Fault, TimeSpan At) _sent;
 
-    public void CarryOut(ClusterState committed, Observations seen)
+    public void CarryOut(ClusterState committed, Observations observed)
     {
         if (committed.OpenDrill is not { } drill)
             return;
-        if (DrillBlow.Due(committed, seen) is { } fault)
-            Inject(fault, seen.Now);
-        foreach (var canary in CanaryDuties.AwaitedWriters(committed, drill, seen))
+        if (DrillFault.Due(committed, observed) is { } fault)
+            Inject(fault, observed.Now);
+        foreach (var canary in CanaryDuties.AwaitedWriters(committed, drill, observed))
             WatchFirstWrite(drill, canary);
-        if (!_isResigning && DrillSteps.MustResign(committed, seen.Epoch))
+        if (!_isResigning && DrillSteps.MustResign(committed, observed.Epoch))
         {
             _isResigning = true;
             log.Resign("a drill requested a CRM failover");
         }
 
-        if (_isCounting || CanaryDuties.ToBeRead(committed, seen) is not { IsEmpty: false } canaries)
+        if (_isCounting || CanaryDuties.ToBeRead(committed, observed) is not { IsEmpty: false } canaries)
             return;
         _isCounting = true;
         if (crm.Node.Canaries is not { } reader)
@@ -47,10 +47,10 @@ internal sealed class DrillEffects(CrmContext crm, CrmLog log, CrmObserver obser
     public void OnCanaryCount(CanaryCount count)
     {
         _isCounting = false;
-        observer.See(observer.Seen with { Canaries = count });
+        observer.Update(observer.Observed with { Canaries = count });
     }
 
-    private void Inject(DrillBlow fault, TimeSpan now)
+    private void Inject(DrillFault fault, TimeSpan now)
     {
         if (_sent.Fault == fault && now - _sent.At < crm.Node.Times.OrderRetry)
             return;
@@ -70,7 +70,7 @@ internal sealed class DrillEffects(CrmContext crm, CrmLog log, CrmObserver obser
             if (writes == false)
                 retry();
             else
-                observer.See(CanaryDuties.WithWrite(observer.Seen, write));
+                observer.Update(CanaryDuties.WithWrite(observer.Observed, write));
         });
     }
 }

@@ -15,7 +15,7 @@ internal static class EventTexts
     public static IEnumerable<RecordEvent> Of(LogEntry entry, ClusterState before, ClusterState after) =>
         new[] { Of(entry, after), SlowRecovery(entry, before, after), Reset(entry, before) }
             .OfType<RecordEvent>()
-            .Concat(EndedMigrations(entry, before, after));
+            .Concat(AbortedMigrations(entry, before, after));
 
     private static RecordEvent? Of(LogEntry entry, ClusterState after)
     {
@@ -110,7 +110,7 @@ internal static class EventTexts
             ReleaseGuest c => new RecordEvent(
                 EventKinds.ResourceReleased,
                 c.Id.ToString(),
-                $"{c.Id} {Ended(c.Cause)} {c.Session.Node}{Because(c.Reason)}",
+                $"{c.Id} {ReleaseText(c.Cause)} {c.Session.Node}{Because(c.Reason)}",
                 epoch),
             MoveResource c => new RecordEvent(
                 EventKinds.ResourceMoving, c.Id.ToString(), $"{c.Id} moves to {c.Target}: {c.Why}", epoch),
@@ -169,12 +169,12 @@ internal static class EventTexts
                 epoch),
             BeginRolling or AdvanceRolling or StopRolling => OfRolling(after.Rolling!, epoch),
             BeginDrill c => new RecordEvent(
-                EventKinds.Drill, c.Node.Value, $"drill started: {DrillWords.Name(c.Kind)} of {c.Node}", epoch),
+                EventKinds.Drill, c.Node.Value, $"drill started: {DrillTexts.Name(c.Kind)} of {c.Node}", epoch),
             StepDrill c => OfDrill(c, after.Drills[^1], epoch),
             SkipDrill c => new RecordEvent(
                 EventKinds.DrillFailed,
                 c.Node.Value,
-                $"scheduled drill skipped: {DrillWords.Name(c.Kind)} of {c.Node}: {c.Why}",
+                $"scheduled drill skipped: {DrillTexts.Name(c.Kind)} of {c.Node}: {c.Why}",
                 epoch),
             StopDrill c =>
                 new RecordEvent(EventKinds.Drill, after.Drills[^1].Node.Value, $"stopping the drill: {c.Why}", epoch),
@@ -201,12 +201,12 @@ internal static class EventTexts
             ? new RecordEvent(
                 EventKinds.Drill,
                 drill.Node.Value,
-                $"drill passed: {DrillWords.Name(drill.Kind)} of {drill.Node}",
+                $"drill passed: {DrillTexts.Name(drill.Kind)} of {drill.Node}",
                 epoch)
             : new RecordEvent(
                 EventKinds.DrillFailed,
                 drill.Node.Value,
-                $"drill failed: {DrillWords.Name(drill.Kind)} of {drill.Node}: "
+                $"drill failed: {DrillTexts.Name(drill.Kind)} of {drill.Node}: "
                 + string.Join("; ", drill.Issues.Append(drill.Interrupted).OfType<string>()),
                 epoch)
         : step.Interrupted is { } why
@@ -216,7 +216,7 @@ internal static class EventTexts
         : null;
 
     /// <summary>The migrations aborted by the loss of a node. No other entry reports them.</summary>
-    private static IEnumerable<RecordEvent> EndedMigrations(LogEntry entry, ClusterState before, ClusterState after) =>
+    private static IEnumerable<RecordEvent> AbortedMigrations(LogEntry entry, ClusterState before, ClusterState after) =>
         entry.Command is not LoseNode lost ? [] :
         from resource in after.Resources.Values
         where resource.Migration is { Phase: MigrationPhase.Aborting }
@@ -242,7 +242,7 @@ internal static class EventTexts
 
     /// <summary>A recovery that took longer than promised.</summary>
     private static RecordEvent? SlowRecovery(LogEntry entry, ClusterState before, ClusterState after) =>
-        Recovered(entry.Command, before) is { } id && RecoveryPromises.OfLast(after.Resources[id]) is { } slow
+        Recovered(entry.Command, before) is { } id && RtoViolations.OfLast(after.Resources[id]) is { } slow
             ? new RecordEvent(EventKinds.RecoverySlow, id.ToString(), slow, entry.Epoch)
             : null;
 
@@ -253,7 +253,7 @@ internal static class EventTexts
         _ => null,
     };
 
-    private static string Ended(ReleaseCause cause) => cause switch
+    private static string ReleaseText(ReleaseCause cause) => cause switch
     {
         ReleaseCause.StartFailed => "did not start on",
         ReleaseCause.Stopped => "was stopped on",

@@ -17,19 +17,19 @@ internal sealed class FenceConfirmations(CrmContext crm, CrmLog log, CrmObserver
     {
         var (node, devices) = (crm.Node, crm.FenceDevicesOf(request.Node));
         var isChecked = log.HasAuthority
-            && Confirmation.IsHeldAgainstDevices(log.Committed, request.Node, request.Boot, request.IsForced);
+            && Confirmation.NeedsDeviceCheck(log.Committed, request.Node, request.Boot, request.IsForced);
         if (isChecked || (!request.IsForced && LossBy(request) is not null))
-            crm.Actor.ActorOf(Props.Create(() => new PowerQuestion(node, request, asker, devices)));
+            crm.Actor.ActorOf(Props.Create(() => new ConfirmationCheckActor(node, request, asker, devices)));
         else
             AskVoters(request, asker);
     }
 
-    public void OnDevicesRead(WordHeard read)
+    public void OnDevicesRead(ConfirmationChecked read)
     {
         if (read.Objection is { } objection)
-            read.Asker.Tell(new CommandRefused(Confirmation.Contradicted(read.Word.Node, objection)));
+            read.Asker.Tell(new CommandRefused(Confirmation.Contradicted(read.Request.Node, objection)));
         else
-            AskVoters(read.Word, read.Asker);
+            AskVoters(read.Request, read.Asker);
     }
 
     public void OnVoterAnswer(BoundAnswer answer)
@@ -37,12 +37,12 @@ internal sealed class FenceConfirmations(CrmContext crm, CrmLog log, CrmObserver
         var node = answer.Question.Boot.Node;
         if (!_open.TryGetValue(node, out var open))
             return;
-        var confirmation = open.Confirmation.Hear(answer);
+        var confirmation = open.Confirmation.WithAnswer(answer);
         _open[node] = open with { Confirmation = confirmation };
-        if (confirmation.IsBelieved)
+        if (confirmation.IsAccepted)
         {
             _open.Remove(node);
-            observer.Seen = observer.WithProvenOff(node);
+            observer.Observed = observer.WithProvenOff(node);
             if (log.HasAuthority)
                 log.Offer([confirmation.Command], open.Asker, confirmation.By);
             else
@@ -50,14 +50,14 @@ internal sealed class FenceConfirmations(CrmContext crm, CrmLog log, CrmObserver
         }
         else if (confirmation.IsSettled)
         {
-            Refuse(node, confirmation.Doubt);
+            Refuse(node, confirmation.RefusalReason);
         }
     }
 
     public void OnTick()
     {
         foreach (var (node, open) in _open.Where(c => c.Value.Confirmation.IsLate(crm.Now)).ToList())
-            Refuse(node, open.Confirmation.Doubt);
+            Refuse(node, open.Confirmation.RefusalReason);
     }
 
     public void OnDeposed()
@@ -67,7 +67,7 @@ internal sealed class FenceConfirmations(CrmContext crm, CrmLog log, CrmObserver
     }
 
     private LoseNode? LossBy(ConfirmOff request) => log.HasAuthority
-        ? LostNodes.ByWord(log.Projected, new Boot(request.Node, request.Boot), observer.Current(), crm.Node.Manager)
+        ? LostNodes.ByConfirmation(log.Projected, new Boot(request.Node, request.Boot), observer.Current(), crm.Node.Manager)
         : null;
 
     private void AskVoters(ConfirmOff request, IActorRef asker)
@@ -99,7 +99,7 @@ internal sealed class FenceConfirmations(CrmContext crm, CrmLog log, CrmObserver
             return;
         }
 
-        Refuse(request.Node, Confirmation.IsRepeated);
+        Refuse(request.Node, Confirmation.Superseded);
         var confirmation = Confirmation.Of(state, request.Node, request.By, log.Epoch, crm.Now);
         _open[request.Node] = (confirmation with { IsForced = request.IsForced }, asker);
         foreach (var voter in configuration.Voters.Keys.Where(crm.Node.Nodes.ContainsKey))

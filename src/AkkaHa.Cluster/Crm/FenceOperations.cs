@@ -30,7 +30,7 @@ internal sealed class FenceOperations(CrmContext crm, CrmLog log)
         .GroupBy(progress => progress.Key, progress => progress.Value)
         .ToDictionary(node => node.Key, node => string.Join("; ", node.Where(text => text.Length > 0)));
 
-    public void CarryOut(Observations seen)
+    public void CarryOut(Observations observed)
     {
         var (committed, leader) = (log.Committed, log.Leader!);
         var until = leader.AuthorityUntil(crm.Node.Times.AuthorityTtl)!.Value;
@@ -38,14 +38,14 @@ internal sealed class FenceOperations(CrmContext crm, CrmLog log)
         crm.Node.PowerOwners.Follow(committed);
         var byDevice = Orders.OpenFences(committed)
             .RemoveAll(task => StorageFences.AreOnlyFence(task.Attempt.Boot.Node, crm.Node.Manager));
-        _devices.Tell(new PursueFences(byDevice, leader.Epoch, until)
+        _devices.Tell(new OpenFences(byDevice, leader.Epoch, until)
         {
             Power = PowerRequests.Open(committed),
-            Doubted = DeviceDoubts.Of(committed),
+            Distrusted = DistrustedDevices.Of(committed),
             LeadsSince = leader.NoOpIndex,
         });
-        _bounds.Tell(new PursueBounds(Orders.OpenBounds(committed), committed.Configuration, leader.Epoch));
-        _storages?.CarryOut(seen);
+        _bounds.Tell(new OpenBounds(Orders.OpenBounds(committed), committed.Configuration, leader.Epoch));
+        _storages?.CarryOut(observed);
     }
 
     public void OnCommitted(CommittedEntry committed)
@@ -57,8 +57,8 @@ internal sealed class FenceOperations(CrmContext crm, CrmLog log)
 
     public void OnDeposed()
     {
-        _devices.Tell(new PursueFences([], log.Epoch, TimeSpan.Zero));
-        _bounds.Tell(new PursueBounds([], null, log.Epoch));
+        _devices.Tell(new OpenFences([], log.Epoch, TimeSpan.Zero));
+        _bounds.Tell(new OpenBounds([], null, log.Epoch));
         _boundProgress.Clear();
     }
 }

@@ -37,9 +37,9 @@ internal sealed class Forecasts(CrmContext crm, CrmLog log, CrmObserver observer
 
     private Lazy<object> Protection(ClusterState state)
     {
-        var (seen, settings, silent) = (observer.Current(), crm.Node.Manager.Placement, voters.Silent);
+        var (observed, settings, silent) = (observer.Current(), crm.Node.Manager.Placement, voters.Silent);
         var fenceable = state.Nodes.Keys.Where(node => !crm.Node.ProvingLevels(node, state).IsEmpty).ToImmutableSortedSet();
-        return new(() => new ProtectionReply(FailoverForecast.Explained(state, seen, settings, silent, fenceable)));
+        return new(() => new ProtectionReply(FailoverForecast.Explained(state, observed, settings, silent, fenceable)));
     }
 
     private sealed class Worker : ReceiveActor

@@ -26,35 +26,35 @@ internal sealed class LrmOrders(CrmContext crm, CrmLog log, CrmObserver observer
         _searches.Clear();
     }
 
-    public void SendOrders(Observations seen)
+    public void SendOrders(Observations observed)
     {
         var (committed, auditor) = (log.Committed, observer.Auditor);
-        var audited = auditor.Look(committed, seen);
+        var audited = auditor.Audit(committed, observed);
         var request = new ReportRequest(committed.AppliedIndex);
-        foreach (var node in Orders.ToBeAsked(committed, seen).Union(audited))
+        foreach (var node in Orders.ToBeAsked(committed, observed).Union(audited))
             crm.TellLrm(node, request with { AuditRound = audited.Contains(node) ? auditor.Round : null });
-        foreach (var permit in _permits.Due(committed, seen))
+        foreach (var permit in _permits.Due(committed, observed))
             crm.TellLrm(permit.Session.Node, permit);
-        foreach (var order in _orders.Due(Orders.Outstanding(committed, seen), seen.Now))
+        foreach (var order in _orders.Due(Orders.Outstanding(committed, observed), observed.Now))
             crm.TellLrm(order.Session.Node, order with { Epoch = log.Epoch });
     }
 
-    public void SendSearches(Observations seen, StartProbes probes)
+    public void SendSearches(Observations observed, StartProbes probes)
     {
-        foreach (var search in _searches.Due(GuestSearch.Open(log.Committed, seen, probes.Searches), seen.Now))
+        foreach (var search in _searches.Due(GuestSearch.Open(log.Committed, observed, probes.Searches), observed.Now))
             crm.TellLrm(search.Session.Node, search);
     }
 
-    public void SendSessionUpdates(Observations seen)
+    public void SendSessionUpdates(Observations observed)
     {
         var committed = log.Committed;
-        foreach (var session in Orders.ToBeReopened(committed, seen))
+        foreach (var session in Orders.ToBeReopened(committed, observed))
             crm.TellLrm(session.Node, new ReopenSession(session));
-        foreach (var rule in Disarming.ToBeTold(committed, seen))
+        foreach (var rule in Disarming.Unacknowledged(committed, observed))
             crm.TellLrm(rule.Session.Node, rule);
-        foreach (var session in Orders.Left(committed, seen))
+        foreach (var session in Orders.Left(committed, observed))
             crm.TellLrm(session.Node, new LeaveAccepted(session));
-        foreach (var (session, checks, leftAlone) in _checks.Due(committed, seen.Reports, seen.Now))
+        foreach (var (session, checks, leftAlone) in _checks.Due(committed, observed.Reports, observed.Now))
             crm.TellLrm(session.Node, new GuestChecks(session, checks) { LeftAlone = leftAlone });
     }
 }

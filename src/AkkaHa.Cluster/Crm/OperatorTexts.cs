@@ -45,11 +45,11 @@ internal static class OperatorTexts
         SetShutdownPolicy c => $"set the shutdown policy to {c.Policy.Word()}",
         SetArmed c => c.Armed ? "arm the cluster" : $"disarm the cluster: {c.Why}",
         BeginDrill c =>
-            $"run a {DrillWords.Name(c.Kind)} drill on {c.Node}{(c.RisksAll ? ", with all guests" : "")}"
+            $"run a {DrillTexts.Name(c.Kind)} drill on {c.Node}{(c.RisksAll ? ", with all guests" : "")}"
             + (c.IsForced ? ", forced" : ""),
         ScheduleDrill c =>
-            $"schedule a {DrillWords.Name(c.Schedule.Kind)} drill on {c.Schedule.Node} at '{c.Schedule.Cron}' (UTC)",
-        UnscheduleDrill c => $"unschedule the {DrillWords.Name(c.Kind)} drill on {c.Node}",
+            $"schedule a {DrillTexts.Name(c.Schedule.Kind)} drill on {c.Schedule.Node} at '{c.Schedule.Cron}' (UTC)",
+        UnscheduleDrill c => $"unschedule the {DrillTexts.Name(c.Kind)} drill on {c.Node}",
         StopDrill c => $"stop the drill: {c.Why}",
         SetConfiguration c => $"set the voters to {string.Join(", ", c.Voters.Keys)}",
         _ => command.Describe(),

@@ -30,13 +30,13 @@ internal static class PlacementAnswers
             : new ResourceReply([.. resources], [.. state.Groups.Values], [.. state.Affinity]);
     }
 
-    public static object Of(ExplainRequest request, ClusterState state, Observations seen, PlacementSettings settings)
+    public static object Of(ExplainRequest request, ClusterState state, Observations observed, PlacementSettings settings)
     {
-        if (Explain.Of(state, seen, settings, request.Id) is not { } explanation)
+        if (Explain.Of(state, observed, settings, request.Id) is not { } explanation)
             return Unknown(request.Id);
         var decision = explanation.Decision;
         // The status truncates a long reason, so the explanation gives it in full.
-        var remarks = string.Join("; ", StatusReport.Remarks(explanation.Resource, state, seen, explanation.Blockers)
+        var remarks = string.Join("; ", StatusReport.Remarks(explanation.Resource, state, observed, explanation.Blockers)
             .Where(remark => !explanation.Standing.Contains(remark, StringComparison.Ordinal)));
         var standing = remarks.Length == 0 ? explanation.Standing : $"{explanation.Standing}: {remarks}";
         return new ExplainReply(
@@ -51,7 +51,7 @@ internal static class PlacementAnswers
             ]);
     }
 
-    public static object Of(PlanRequest request, ClusterState state, Observations seen, PlacementSettings settings)
+    public static object Of(PlanRequest request, ClusterState state, Observations observed, PlacementSettings settings)
     {
         var unknown = request.Fail.Where(n => !state.KnowsNode(n)).ToList();
         if (unknown.Count > 0 || request.Fail.IsEmpty)
@@ -62,7 +62,7 @@ internal static class PlacementAnswers
             { IsInputWrong = true };
         }
 
-        var plan = WhatIf.Fail(state, seen, settings, request.Fail);
+        var plan = WhatIf.Fail(state, observed, settings, request.Fail);
         return new PlanReply(
             plan.KeepsQuorum,
             [.. plan.Moves.Select(m =>

@@ -17,8 +17,8 @@ internal sealed class PowerProbes(CrmContext crm, CrmLog log, CrmObserver observ
     public void OnPowerLoss(PowerLossFound found)
     {
         var node = found.Reading.Member.Node;
-        observer.See(AwaitedPower.Found(
-            observer.Seen, log.Committed, node, found.Devices, found.Reading.AskedAt, crm.Node.Hears(node)));
+        observer.Update(AwaitedPower.Found(
+            observer.Observed, log.Committed, node, found.Devices, found.Reading.AskedAt, crm.Node.IsAnswering(node)));
     }
 
     /// <summary>A node in its grace period need not be waited for if it has no power.</summary>
@@ -27,11 +27,11 @@ internal sealed class PowerProbes(CrmContext crm, CrmLog log, CrmObserver observ
         var (node, now) = (crm.Node, crm.Now);
         if (!log.HasAuthority || node.Witness is null)
             return;
-        (_awaited, var due) = _awaited.Look(log.Committed, observer.Seen, node.Hears, n => Runs($"power-of-{n}"), now);
+        (_awaited, var due) = _awaited.Poll(log.Committed, observer.Observed, node.IsAnswering, n => Runs($"power-of-{n}"), now);
         foreach (var name in due)
         {
             var reading = new ResolverStep.ReadPower(new Peer(name, 0), now);
-            var (times, pause) = AwaitedPower.Readings(log.Committed.Nodes[name], observer.Seen);
+            var (times, pause) = AwaitedPower.Readings(log.Committed.Nodes[name], observer.Observed);
             crm.Actor.ActorOf(
                 Props.Create(() => new PowerLossActor(node, reading, times, pause, asksHost: true)), $"power-of-{name}");
         }
@@ -56,7 +56,7 @@ internal sealed class PowerProbes(CrmContext crm, CrmLog log, CrmObserver observ
         Step Probed(NodeName host, bool answers) => new(() =>
         {
             _probing.Remove(host);
-            observer.See(observer.Seen.WithProbed(host, asOf, answers, crm.Now));
+            observer.Update(observer.Observed.WithProbed(host, asOf, answers, crm.Now));
         });
     }
 

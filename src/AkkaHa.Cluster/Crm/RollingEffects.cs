@@ -40,7 +40,7 @@ internal sealed class RollingEffects(CrmContext crm, CrmLog log, CrmObserver obs
         _waitsFor = decision.WaitsFor;
         if (decision.Command is { } command)
             log.Offer([command]);
-        if (decision.Job is { } job && observer.Seen.Members.Contains(run.Node))
+        if (decision.Job is { } job && observer.Observed.Members.Contains(run.Node))
             crm.TellLrm(run.Node, job);
     }
 }

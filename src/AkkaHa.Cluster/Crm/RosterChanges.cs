@@ -54,7 +54,7 @@ internal sealed class RosterChanges(CrmContext crm, CrmLog log, CrmObserver obse
         _nextTry = crm.Now + RetryInterval;
         var state = log.Projected;
         var due = state.Roster.Removed.Where(state.KnowsNode).Select(node => new ChangeVoter(VoterChange.Remove, node))
-            .Concat(state.Roster.Joining.Intersect(observer.Seen.Reached).Select(n => new ChangeVoter(VoterChange.Add, n)));
+            .Concat(state.Roster.Joining.Intersect(observer.Observed.Reached).Select(n => new ChangeVoter(VoterChange.Add, n)));
         if (due.FirstOrDefault() is { } change)
             voters.OnChangeVoter(change, ActorRefs.Nobody);
     }

@@ -23,15 +23,15 @@ namespace AkkaHa.Cluster.Crm;
 internal static class StatusReport
 {
     public static ClusterStatus Of(
-        NodeContext context, ClusterState state, MembershipView view, NodeName? crm, Observations? seen,
+        NodeContext context, ClusterState state, MembershipView view, NodeName? crm, Observations? observed,
         IReadOnlyDictionary<NodeName, string> fencing, ImmutableSortedSet<NodeName>? silent = null)
     {
         var voters = Electorate.Of(state.Configuration, context.Voters);
-        var heard = SilentVotes.Without(view.Reachable, silent);
-        var votes = voters.VotesOf(heard);
-        var verdicts = seen is null
+        var reachable = SilentVotes.Without(view.Reachable, silent);
+        var votes = voters.VotesOf(reachable);
+        var verdicts = observed is null
             ? state.Resources.Values.Select(r => new CheckedStart(r, [.. StartCheck.InLog(state, r)]))
-            : Plan.Check(state, seen, context.Manager.Placement);
+            : Plan.Check(state, observed, context.Manager.Placement);
         var blockers = verdicts.ToDictionary(verdict => verdict.Guest.Id, verdict => verdict.Blockers);
         return new ClusterStatus
         {
@@ -45,32 +45,32 @@ internal static class StatusReport
             Nodes =
             [
                 .. context.Nodes.Keys.Union(state.Nodes.Keys).Except(state.Roster.Removed).Order()
-                    .Select(n => Node(context, state, view, crm, seen, fencing, n)),
+                    .Select(n => Node(context, state, view, crm, observed, fencing, n)),
             ],
             Resources =
             [
                 .. state.Resources.Values.Where(r => !r.Removed)
-                    .Select(r => Resource(r, state, seen, blockers.GetValueOrDefault(r.Id, []))),
+                    .Select(r => Resource(r, state, observed, blockers.GetValueOrDefault(r.Id, []))),
             ],
             Problems =
             [
                 .. FalseProofs.Problems(state),
-                .. DeviceDoubts.Problems(state),
+                .. DistrustedDevices.Problems(state),
                 .. SilentVotes.Problems(silent ?? []),
                 .. VoteProblems.Unaware(state.LeftOut.Except(view.Members)),
-                .. seen is null ? []
-                    : VoteProblems.Of(voters.Voters, context.Voters.Except(state.Roster.Removed), heard),
-                .. Disarming.Problems(state, seen),
-                .. seen is null ? [] : Strangers.Problems(state, seen)
-                    .Concat(Copies.Problems(state, seen))
-                    .Concat(MigrationsByHand.Problems(state, seen)),
-                .. RecoveryPromises.Problems(state, seen?.Clock),
-                .. Unguarded(context, state),
+                .. observed is null ? []
+                    : VoteProblems.Of(voters.Voters, context.Voters.Except(state.Roster.Removed), reachable),
+                .. Disarming.Problems(state, observed),
+                .. observed is null ? [] : Strangers.Problems(state, observed)
+                    .Concat(Copies.Problems(state, observed))
+                    .Concat(ManualMigrations.Problems(state, observed)),
+                .. RtoViolations.Problems(state, observed?.Clock),
+                .. FenceGapProblems(context, state),
                 .. FormerHosts(context, state),
                 .. RuleProblems.Of(state),
-                .. seen is null ? [] : StorageFailures.Problems(state, seen),
-                .. seen is null ? [] : DriverFit.WithoutFailover(state, seen).Values,
-                .. seen?.Reports.Values.SelectMany(report => report.Concerns).Distinct() ?? context.Concerns?.Now ?? [],
+                .. observed is null ? [] : StorageFailures.Problems(state, observed),
+                .. observed is null ? [] : DriverFit.WithoutFailover(state, observed).Values,
+                .. observed?.Reports.Values.SelectMany(report => report.Concerns).Distinct() ?? context.Concerns?.Now ?? [],
             ],
             Incidents = state.Incidents,
         };
@@ -78,33 +78,33 @@ internal static class StatusReport
 
     /// <summary>The remarks shown next to a guest's state: its last failure, then the blockers.</summary>
     public static IEnumerable<string> Remarks(
-        ResourceRecord resource, ClusterState state, Observations? seen, IEnumerable<StartBlocker> blockers) =>
+        ResourceRecord resource, ClusterState state, Observations? observed, IEnumerable<StartBlocker> blockers) =>
         blockers.DistinctBy(blocker => blocker.Text).Select(blocker => blocker.Describe())
-            .Prepend(Still(resource, state, seen) ?? Sent(resource, seen) ?? resource.Reason)
-            .Append(TimeTaken(resource, seen))
-            .Append(ReplicaLag.Describe(resource, seen))
+            .Prepend(PauseText(resource, state, observed) ?? MigrationProgressText(resource, observed) ?? resource.Reason)
+            .Append(TimeTaken(resource, observed))
+            .Append(ReplicaLag.Describe(resource, observed))
             .OfType<string>()
             .Distinct();
 
     private static ResourceStatus Resource(
-        ResourceRecord resource, ClusterState state, Observations? seen, ImmutableArray<StartBlocker> blockers)
+        ResourceRecord resource, ClusterState state, Observations? observed, ImmutableArray<StartBlocker> blockers)
     {
         // The log still lists it as started, but its host may have been off since a site power cut.
         var isUnknown = resource is { Actual: ActualState.Started, Owner: { } owner }
-            && seen?.HasNeverSeen(owner.Node) == true;
+            && observed?.HasNeverSeen(owner.Node) == true;
         return new ResourceStatus(
             resource.Id,
             resource.Definition.Name,
             resource.Requested.Word(),
             isUnknown ? "unknown" : resource.Actual.Word(),
             resource.Owner?.Node,
-            string.Join("; ", Remarks(resource, state, seen, blockers.Take(1))))
+            string.Join("; ", Remarks(resource, state, observed, blockers.Take(1))))
         {
-            Blockers = [.. blockers.Take(BlockerStatus.MaxPerGuest).Select(b => BlockerStatus.Of(b, seen?.Clock))],
+            Blockers = [.. blockers.Take(BlockerStatus.MaxPerGuest).Select(b => BlockerStatus.Of(b, observed?.Clock))],
         };
     }
 
-    private static IEnumerable<string> Unguarded(NodeContext context, ClusterState state)
+    private static IEnumerable<string> FenceGapProblems(NodeContext context, ClusterState state)
     {
         var hosts = state.Nodes.Values
             .Where(n => n.Condition == NodeCondition.Online && !context.Arbiters.Contains(n.Name)).ToList();
@@ -121,35 +121,35 @@ internal static class StatusReport
             + $"If no guest runs there, run: akkaha fence confirm {name} --i-know-it-is-off --force";
 
     /// <summary>Why a started guest is paused.</summary>
-    private static string? Still(ResourceRecord resource, ClusterState state, Observations? seen) =>
+    private static string? PauseText(ResourceRecord resource, ClusterState state, Observations? observed) =>
         resource.Owner is { } owner
         && state.Nodes.GetValueOrDefault(owner.Node) is { } node
-        && seen?.ReportOf(node)?.Of(resource.Id) is { } guest
+        && observed?.ReportOf(node)?.Of(resource.Id) is { } guest
         && resource.Actual == ActualState.Started
         && guest.IsStill
-            ? Standstills.Text(guest.Standstill, owner.Node)
+            ? PauseReasons.Text(guest.Standstill, owner.Node)
             : null;
 
     // Rounded down, because commands that wait print each new text.
-    private static string? TimeTaken(ResourceRecord resource, Observations? seen)
+    private static string? TimeTaken(ResourceRecord resource, Observations? observed)
     {
         const int StepSeconds = 10;
-        var seconds = (int)(seen?.TimeTakenBy(resource).TotalSeconds ?? 0) / StepSeconds * StepSeconds;
+        var seconds = (int)(observed?.TimeTakenBy(resource).TotalSeconds ?? 0) / StepSeconds * StepSeconds;
         return seconds > 0 ? FormattableString.Invariant($"in progress for {seconds} s") : null;
     }
 
     /// <summary>The progress of a live migration, as last reported by its source.</summary>
-    private static string? Sent(ResourceRecord resource, Observations? seen) =>
+    private static string? MigrationProgressText(ResourceRecord resource, Observations? observed) =>
         resource.Migration is { } migration
-            ? MigrationText.Progress(seen?.Reports.GetValueOrDefault(migration.Source.Node)?.Of(resource.Id))
+            ? MigrationText.Progress(observed?.Reports.GetValueOrDefault(migration.Source.Node)?.Of(resource.Id))
             : null;
 
     private static NodeStatus Node(
-        NodeContext context, ClusterState state, MembershipView view, NodeName? crm, Observations? seen,
+        NodeContext context, ClusterState state, MembershipView view, NodeName? crm, Observations? observed,
         IReadOnlyDictionary<NodeName, string> fencing, NodeName name)
     {
         var record = state.Nodes.GetValueOrDefault(name);
-        if (record is { IsOnline: true } && seen?.HasNeverSeen(name) == true && !context.Arbiters.Contains(name))
+        if (record is { IsOnline: true } && observed?.HasNeverSeen(name) == true && !context.Arbiters.Contains(name))
         {
             var reason = "it has not joined since the cluster formed";
             var boot = record.Admitted?.Id.Value ?? "";
@@ -158,17 +158,17 @@ internal static class StatusReport
 
         var fence = record?.Condition switch
         {
-            NodeCondition.Lost when seen is not null
-                && FenceStorm.Describe(state, record, seen.Clock, context.Manager.FenceStormLimit)
+            NodeCondition.Lost when observed is not null
+                && FenceStorm.Describe(state, record, observed.Clock, context.Manager.FenceStormLimit)
                     is { Length: > 0 } held =>
                 held,
-            NodeCondition.Lost when seen is not null && record.Fence is null && !LostNodes.EndsByTime(record)
-                && LostNodes.MayBeBooting(state, record, seen, context.Manager) =>
-                $"not fenced, because it may still be booting. If it is dead, {FencePursuit.WayOut(name)}",
+            NodeCondition.Lost when observed is not null && record.Fence is null && !LostNodes.EndsByTime(record)
+                && LostNodes.MayBeBooting(state, record, observed, context.Manager) =>
+                $"not fenced, because it may still be booting. If it is dead, {FenceOperation.Remedy(name)}",
             NodeCondition.Lost when record.Fence is not null && !LostNodes.EndsByTime(record)
                 && StorageFences.AreOnlyFence(name, context.Manager) =>
                 (fencing.GetValueOrDefault(name, "") is { Length: > 0 } detail ? $"{detail}; " : "")
-                + $"only its guests on Ceph can be fenced. If it is dead, {FencePursuit.WayOut(name)}",
+                + $"only its guests on Ceph can be fenced. If it is dead, {FenceOperation.Remedy(name)}",
             NodeCondition.Lost => fencing.GetValueOrDefault(name, "") is { Length: > 0 } progress
                 ? progress
                 : LostNodes.WaitsFor(record, view.Members.Contains(name)),
@@ -189,8 +189,8 @@ internal static class StatusReport
             record?.Admitted?.Id.Value ?? "",
             record is null
                 ? ""
-                : DrillWords.Progress(state, name)
-                    ?? Evacuations.Progress(state, record, seen?.ReportOf(record))
+                : DrillTexts.Progress(state, name)
+                    ?? Evacuations.Progress(state, record, observed?.ReportOf(record))
                     ?? (record.Condition == NodeCondition.Online ? "" : record.Reason ?? ""),
             view.Members.Contains(name),
             view.Reachable.Contains(name),

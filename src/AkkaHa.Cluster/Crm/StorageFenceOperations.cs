@@ -19,13 +19,13 @@ internal sealed class StorageFenceOperations(CrmContext crm, CrmLog log, IStorag
     public IEnumerable<KeyValuePair<NodeName, string>> Progress =>
         _errors.Select(error => KeyValuePair.Create(error.Key.Boot.Node, error.Value)).DistinctBy(error => error.Key);
 
-    public void CarryOut(Observations seen)
+    public void CarryOut(Observations observed)
     {
-        foreach (var ofNode in _schedule.DueRegistrations(log.Committed, seen.Now).GroupBy(each => each.Boot.Node))
+        foreach (var ofNode in _schedule.DueRegistrations(log.Committed, observed.Now).GroupBy(each => each.Boot.Node))
             crm.Tell(ofNode.Key, ActorNames.StorageClients, new RegisterStorageClients([.. ofNode]));
         foreach (var settled in _errors.Keys.Where(instance => !IsOrdered(instance)).ToList())
             _errors.Remove(settled);
-        foreach (var instance in _schedule.DueFences(log.Committed, seen))
+        foreach (var instance in _schedule.DueFences(log.Committed, observed))
         {
             fence.FindAsync(instance).PipeTo(
                 crm.Self, crm.Self, clients => new Step(() => Block(instance, clients)), e => Failed(instance, e));

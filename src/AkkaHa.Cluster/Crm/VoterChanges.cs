@@ -21,7 +21,7 @@ internal sealed class VoterChanges(CrmContext crm, CrmLog log, CrmObserver obser
     private TimeSpan _lastUpkeep;
 
     public ImmutableSortedSet<NodeName> Silent =>
-        log.IsLeading ? log.Leader!.Silent(observer.Seen.ReachedSince, crm.Now, SilentVotes.Limit) : [];
+        log.IsLeading ? log.Leader!.Silent(observer.Observed.ReachedSince, crm.Now, SilentVotes.Limit) : [];
 
     public VotersReply Describe()
     {
@@ -70,7 +70,7 @@ internal sealed class VoterChanges(CrmContext crm, CrmLog log, CrmObserver obser
         else if (_newVoters.TryAdd(request.Node, (new NewVoter(crm.Now), asker)))
             crm.Tell(request.Node, ActorNames.Replica, ReplicaIdentityRequest.Instance);
         else
-            asker.Tell(new CommandRefused(NewVoter.IsUnderWay(request.Node)));
+            asker.Tell(new CommandRefused(NewVoter.AlreadyInProgress(request.Node)));
     }
 
     public void OnReplicaIdentity(ReplicaIdentity identity, IActorRef replica)

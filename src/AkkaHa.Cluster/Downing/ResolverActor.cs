@@ -23,33 +23,33 @@ internal sealed class ResolverActor : ReceiveActor, IWithTimers
     /// <summary>The role of nodes that may host the CRM.</summary>
     public const string CrmRole = "crm";
 
-    private sealed record LookAgain : INoSerializationVerificationNeeded
+    private sealed record CheckDue : INoSerializationVerificationNeeded
     {
-        public static LookAgain Instance { get; } = new();
+        public static CheckDue Instance { get; } = new();
     }
 
     // Extra checks allowed between two ticks: one when a member misses a node, and one when it reads its power as off.
-    private const int EarlyLooksPerNode = 2;
+    private const int EarlyChecksPerNode = 2;
 
-    private static readonly TimeSpan TellDoorInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RegisterInterval = TimeSpan.FromSeconds(1);
 
     private readonly NodeContext _node;
     private readonly AkkaCluster _cluster = AkkaCluster.Get(Context.System);
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly Dictionary<Address, Hearing> _hearing = [];
-    private readonly Dictionary<NodeName, ActorSelection> _doors = [];
+    private readonly Dictionary<Address, Reachability> _reachability = [];
+    private readonly Dictionary<NodeName, ActorSelection> _proxies = [];
     private readonly Peer _self;
     private VoteMajority _resolver;
     private ReplicaConfiguration _replica = new(null, IsSound: false);
-    private string _told = "";
-    private ImmutableSortedSet<Peer> _toldOff = [];
-    private Sight? _sight;
-    private TimeSpan? _toldDoorAt;
-    private int _earlyLooks;
+    private string _loggedVerdict = "";
+    private ImmutableSortedSet<Peer> _publishedOff = [];
+    private CachedView? _cachedView;
+    private TimeSpan? _registeredAt;
+    private int _earlyChecks;
 
     // The last view and its inputs. Each check polls the failure detector, but rebuilds the view only after a change.
-    private sealed record Sight(
-        Surroundings Seen,
+    private sealed record CachedView(
+        Surroundings View,
         ClusterEvent.CurrentClusterState State,
         ReplicaConfiguration Replica,
         ImmutableArray<(Member Member, MemberSight Sight)> Members);
@@ -59,10 +59,10 @@ internal sealed class ResolverActor : ReceiveActor, IWithTimers
         _node = node;
         _self = new Peer(node.Self, _cluster.SelfUniqueAddress.Uid);
         _resolver = new VoteMajority(_self, node.Resolver, Now);
-        Receive<LookAgain>(_ =>
+        Receive<CheckDue>(_ =>
         {
-            _earlyLooks = 0;
-            Look();
+            _earlyChecks = 0;
+            Check();
         });
         Receive<ReplicaConfiguration>(configuration => _replica = configuration);
         Receive<MemberReports>(m =>
@@ -72,13 +72,13 @@ internal sealed class ResolverActor : ReceiveActor, IWithTimers
             // A node that is off need not be waited for, so check early. The number is limited because each check sends
             // reports, and members that disagree on the membership would treat each other's as new forever.
             var hasPowerLossNews = !ReferenceEquals(_resolver.News, before) && !_resolver.Off.IsEmpty;
-            if (hasPowerLossNews && ++_earlyLooks <= EarlyLooksPerNode * _node.Nodes.Count)
-                Look();
+            if (hasPowerLossNews && ++_earlyChecks <= EarlyChecksPerNode * _node.Nodes.Count)
+                Check();
         });
         Receive<SettingsReloaded>(_ =>
         {
-            _sight = null;
-            _doors.Clear();
+            _cachedView = null;
+            _proxies.Clear();
         });
         Receive<PowerLossFound>(OnPowerLoss);
         Receive<SetProposal>(OnProposed);
@@ -97,7 +97,7 @@ internal sealed class ResolverActor : ReceiveActor, IWithTimers
         Context.System.EventStream.Subscribe(Self, typeof(ReplicaConfiguration));
         Context.System.EventStream.Subscribe(Self, typeof(SettingsReloaded));
         Local(ActorNames.Replica).Tell(ReplicaConfigurationRequest.Instance);
-        Timers.StartPeriodicTimer("look", LookAgain.Instance, ResolverSettings.TickInterval);
+        Timers.StartPeriodicTimer("look", CheckDue.Instance, ResolverSettings.TickInterval);
     }
 
     /// <inheritdoc />
@@ -107,41 +107,41 @@ internal sealed class ResolverActor : ReceiveActor, IWithTimers
     {
         _log.Warning("{0} does not respond, and its fence devices report it as off", found.Reading.Member);
         _resolver = _resolver.FoundOff(found.Reading);
-        Look();
+        Check();
     }
 
-    private void TellOff()
+    private void PublishPowerLoss()
     {
         var off = _resolver.Off;
-        var isNews = !off.SetEquals(_toldOff);
-        _toldOff = off;
+        var isNews = !off.SetEquals(_publishedOff);
+        _publishedOff = off;
         if (off.IsEmpty || !isNews)
             return;
         Context.System.EventStream.Publish(new MembersWithoutPower(off));
     }
 
-    private void Look()
+    private void Check()
     {
         // Repeated, because the proxy may have been restarted.
-        if (_toldDoorAt is not { } told || Now - told >= TellDoorInterval)
+        if (_registeredAt is not { } registeredAt || Now - registeredAt >= RegisterInterval)
         {
-            _toldDoorAt = Now;
-            Local(ActorNames.Resolver).Tell(new ResolverHere(Self));
+            _registeredAt = Now;
+            Local(ActorNames.Resolver).Tell(new RegisterResolver(Self));
         }
 
-        if (See() is not { } seen)
+        if (CurrentView() is not { } view)
             return;
-        (_resolver, var steps) = _resolver.Look(seen, Now);
-        Tell(_resolver.Verdict);
-        TellOff();
+        (_resolver, var steps) = _resolver.Look(view, Now);
+        LogVerdict(_resolver.Verdict);
+        PublishPowerLoss();
         Do(steps);
     }
 
     private void OnProposed(SetProposal proposal)
     {
-        if (See() is not { } seen)
+        if (CurrentView() is not { } view)
             return;
-        (_resolver, var answer) = _resolver.Proposed(proposal, seen, Now);
+        (_resolver, var answer) = _resolver.Proposed(proposal, view, Now);
         if (answer.Refusal is { } refusal)
             _log.Info("{0} does not confirm the set that {1} proposes: {2}", _node.Self, proposal.From, refusal);
         Sender.Tell(answer);
@@ -164,16 +164,16 @@ internal sealed class ResolverActor : ReceiveActor, IWithTimers
                 case ResolverStep.Report report:
                     var reports = new MemberReports(report.Reports);
                     foreach (var to in report.To)
-                        Door(to.Node).Tell(reports);
+                        ProxyOn(to.Node).Tell(reports);
                     break;
                 case ResolverStep.Propose propose:
                     foreach (var voter in propose.Voters)
-                        Door(voter.Node).Tell(propose.Proposal);
+                        ProxyOn(voter.Node).Tell(propose.Proposal);
                     break;
                 case ResolverStep.ReadPower reading:
                     var node = _node;
                     Context.ActorOf(Props.Create(
-                        () => new PowerLossActor(node, reading, PowerWatch.Times, PowerWatch.Pause, asksHost: false)));
+                        () => new PowerLossActor(node, reading, PowerWatch.RequiredReadings, PowerWatch.Pause, asksHost: false)));
                     break;
                 case ResolverStep.Down down:
                     Down(down);
@@ -201,49 +201,49 @@ internal sealed class ResolverActor : ReceiveActor, IWithTimers
     }
 
     /// <summary>This member's view of the cluster; null while it is not a member.</summary>
-    private Surroundings? See()
+    private Surroundings? CurrentView()
     {
         var state = _cluster.State;
-        if (_sight is { } last && IsCurrent(last, state))
-            return last.Seen;
-        _sight = null;
+        if (_cachedView is { } last && IsCurrent(last, state))
+            return last.View;
+        _cachedView = null;
         if (!state.Members.Any(m => m.UniqueAddress == _cluster.SelfUniqueAddress && StageOf(m) is not null))
             return null;
         ImmutableArray<(Member Member, MemberSight Sight)> members =
         [
             .. from member in state.Members.OrderBy(m => m, Member.AgeOrdering)
-               let sight = SightOf(member)
-               where sight is not null
-               select (member, sight),
+               let view = ViewOf(member)
+               where view is not null
+               select (member, view),
         ];
-        var seen = Surroundings.Of(
+        var view = Surroundings.Of(
             _self,
             [.. members.Select(m => m.Sight)],
             Electorate.Of(_replica.Configuration, _node.Voters),
             _replica.IsSound);
-        _sight = new Sight(seen, state, _replica, members);
-        return seen;
+        _cachedView = new CachedView(view, state, _replica, members);
+        return view;
     }
 
-    private MemberSight? SightOf(Member member)
+    private MemberSight? ViewOf(Member member)
     {
         if (PeerOf(member) is not { } peer || StageOf(member) is not { } stage)
             return null;
-        var hearing = peer == _self ? default : Hears(member.Address);
+        var reachability = peer == _self ? default : UpdateReachability(member.Address);
         var isMissing = peer != _self && IsMissing(member.Address);
-        return new MemberSight(peer, stage, member.HasRole(CrmRole), hearing.IsHeard, hearing.IsStalled, isMissing);
+        return new MemberSight(peer, stage, member.HasRole(CrmRole), reachability.IsReachable, reachability.IsStalled, isMissing);
     }
 
-    private bool IsCurrent(Sight cached, ClusterEvent.CurrentClusterState state) =>
+    private bool IsCurrent(CachedView cached, ClusterEvent.CurrentClusterState state) =>
         ReferenceEquals(cached.State, state)
         && ReferenceEquals(cached.Replica, _replica)
-        && cached.Members.All(m => IsAsBefore(m.Member.Address, m.Sight));
+        && cached.Members.All(m => IsUnchanged(m.Member.Address, m.Sight));
 
-    private bool IsAsBefore(Address member, MemberSight before) =>
+    private bool IsUnchanged(Address member, MemberSight before) =>
         before.Peer == _self
-        || (Hears(member) is var hearing
-            && hearing.IsHeard == before.IsHeard
-            && hearing.IsStalled == before.IsStalled
+        || (UpdateReachability(member) is var reachability
+            && reachability.IsReachable == before.IsHeard
+            && reachability.IsStalled == before.IsStalled
             && IsMissing(member) == before.IsMissing);
 
     private static MemberStage? StageOf(Member member) => member.Status switch
@@ -254,16 +254,16 @@ internal sealed class ResolverActor : ReceiveActor, IWithTimers
         _ => null,
     };
 
-    private Hearing Hears(Address member) =>
-        _hearing[member] = _hearing.GetValueOrDefault(member).Look(_cluster, _node, member, Now);
+    private Reachability UpdateReachability(Address member) =>
+        _reachability[member] = _reachability.GetValueOrDefault(member).Update(_cluster, _node, member, Now);
 
-    private bool IsMissing(Address member) => _node.NodeAt(member) is { } name && _node.Misses(name);
+    private bool IsMissing(Address member) => _node.NodeAt(member) is { } name && _node.IsMissing(name);
 
-    private void Tell(Verdict verdict)
+    private void LogVerdict(Verdict verdict)
     {
-        if (verdict.Why == _told)
+        if (verdict.Why == _loggedVerdict)
             return;
-        _told = verdict.Why;
+        _loggedVerdict = verdict.Why;
         if (verdict is Verdict.Keep)
             _log.Info("{0}: {1}", _node.Self, verdict.Why);
         else
@@ -273,11 +273,11 @@ internal sealed class ResolverActor : ReceiveActor, IWithTimers
     private Peer? PeerOf(Member member) =>
         _node.NodeAt(member.Address) is { } name ? new Peer(name, member.UniqueAddress.Uid) : null;
 
-    private ActorSelection Door(NodeName node)
+    private ActorSelection ProxyOn(NodeName node)
     {
-        if (!_doors.TryGetValue(node, out var door))
-            _doors[node] = door = Context.ActorSelection(_node.PathOn(node, ActorNames.Resolver));
-        return door;
+        if (!_proxies.TryGetValue(node, out var proxy))
+            _proxies[node] = proxy = Context.ActorSelection(_node.PathOn(node, ActorNames.Resolver));
+        return proxy;
     }
 
     private static ActorSelection Local(string actor) => Context.ActorSelection($"/user/{actor}");

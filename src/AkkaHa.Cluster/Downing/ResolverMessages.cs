@@ -19,4 +19,4 @@ public sealed record ResolverStatus(string Verdict) : INoSerializationVerificati
 internal sealed record MembersWithoutPower(ImmutableSortedSet<Peer> Members) : INoSerializationVerificationNeeded;
 
 /// <summary>Registers this node's resolver with its proxy.</summary>
-internal sealed record ResolverHere(IActorRef Resolver) : INoSerializationVerificationNeeded;
+internal sealed record RegisterResolver(IActorRef Resolver) : INoSerializationVerificationNeeded;

@@ -12,7 +12,7 @@ internal sealed class ResolverProxy : ReceiveActor
 
     public ResolverProxy()
     {
-        Receive<ResolverHere>(here =>
+        Receive<RegisterResolver>(here =>
         {
             if (_resolver is { } before && !before.Equals(here.Resolver))
                 Context.Unwatch(before);

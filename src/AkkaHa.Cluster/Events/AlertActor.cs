@@ -11,36 +11,36 @@ internal sealed class AlertActor : ReceiveActor
 {
     private const int MaxWaiting = 100;
 
-    private sealed record Told(StoredEvent Event, string? Problem) : INoSerializationVerificationNeeded;
+    private sealed record AlertResult(StoredEvent Event, string? Problem) : INoSerializationVerificationNeeded;
 
     private readonly NodeName _self;
     private readonly IAlert _alert;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private ImmutableQueue<StoredEvent> _waiting = [];
     private int _count;
-    private bool _isTelling;
+    private bool _isSending;
 
     public AlertActor(NodeName self, IAlert alert)
     {
         _self = self;
         _alert = alert;
-        Receive<StoredEvent>(Take);
-        Receive<Told>(told =>
+        Receive<StoredEvent>(Enqueue);
+        Receive<AlertResult>(result =>
         {
-            _isTelling = false;
-            if (told.Problem is { } problem)
+            _isSending = false;
+            if (result.Problem is { } problem)
                 _log.Error(
                     "{0}: could not send the alert for {1} {2} ({3}): {4}",
                     _self,
-                    told.Event.Kind,
-                    told.Event.Subject,
-                    told.Event.Text,
+                    result.Event.Kind,
+                    result.Event.Subject,
+                    result.Event.Text,
                     problem);
             Next();
         });
     }
 
-    private void Take(StoredEvent happened)
+    private void Enqueue(StoredEvent happened)
     {
         if (_count == MaxWaiting)
         {
@@ -61,12 +61,12 @@ internal sealed class AlertActor : ReceiveActor
 
     private void Next()
     {
-        if (_isTelling || _count == 0)
+        if (_isSending || _count == 0)
             return;
         _waiting = _waiting.Dequeue(out var happened);
         _count--;
-        _isTelling = true;
+        _isSending = true;
         _alert.RaiseAsync(_self, happened)
-            .PipeTo(Self, Self, problem => new Told(happened, problem), cause => new Told(happened, cause.Message));
+            .PipeTo(Self, Self, problem => new AlertResult(happened, problem), cause => new AlertResult(happened, cause.Message));
     }
 }

@@ -45,7 +45,7 @@ internal sealed class ConcernActor : ReceiveActor, IWithTimers
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
-    public ConcernActor(NodeContext node, IActorRef events) => Receive<Look>(_ =>
+    public ConcernActor(NodeContext node, IActorRef events) => Receive<CheckDue>(_ =>
     {
         foreach (var concern in node.Concerns!.Refresh())
             events.Tell(new RecordEvent(EventKinds.CertificateEnds, node.Self.Value, concern));
@@ -55,10 +55,10 @@ internal sealed class ConcernActor : ReceiveActor, IWithTimers
     public ITimerScheduler Timers { get; set; } = null!;
 
     /// <inheritdoc />
-    protected override void PreStart() => Timers.StartPeriodicTimer("look", Look.Instance, TimeSpan.Zero, Interval);
+    protected override void PreStart() => Timers.StartPeriodicTimer("look", CheckDue.Instance, TimeSpan.Zero, Interval);
 
-    private sealed record Look : INoSerializationVerificationNeeded
+    private sealed record CheckDue : INoSerializationVerificationNeeded
     {
-        public static Look Instance { get; } = new();
+        public static CheckDue Instance { get; } = new();
     }
 }

@@ -67,7 +67,7 @@ internal sealed class EventLog : ReceiveActor, IWithTimers, IWithUnboundedStash
 
         Receive<Restored>(m =>
         {
-            _events = [.. m.Events.Select(Shown)];
+            _events = [.. m.Events.Select(ToRecord)];
             _sequence = m.Events.Count > 0 ? m.Events[^1].Sequence : 0;
             Begin();
         });
@@ -113,13 +113,13 @@ internal sealed class EventLog : ReceiveActor, IWithTimers, IWithUnboundedStash
         Receive<Written>(_ =>
         {
             _isWriting = false;
-            Plan();
+            ScheduleFlush();
         });
         Receive<NotWritten>(m =>
         {
             _isWriting = false;
             _log.Warning("{0}: events could not be stored ({1})", _self, m.Cause.Message);
-            Plan();
+            ScheduleFlush();
         });
     }
 
@@ -137,7 +137,7 @@ internal sealed class EventLog : ReceiveActor, IWithTimers, IWithUnboundedStash
             return;
         if (_unwritten.Count < MaxEvents)
             _unwritten.Add(stored);
-        Plan();
+        ScheduleFlush();
     }
 
     private void Answer(EventsRequest request)
@@ -157,10 +157,10 @@ internal sealed class EventLog : ReceiveActor, IWithTimers, IWithUnboundedStash
 
         var self = this;
         _store.AfterAsync(request.Since, limit).PipeTo(
-            Sender, Self, events => new EventsReply([.. events.Select(self.Shown)]), _ => new EventsReply([]));
+            Sender, Self, events => new EventsReply([.. events.Select(self.ToRecord)]), _ => new EventsReply([]));
     }
 
-    private void Plan()
+    private void ScheduleFlush()
     {
         if (!_isWriting && _unwritten.Count > 0 && !Timers.IsTimerActive("flush"))
             Timers.StartSingleTimer("flush", Flush.Instance, FlushInterval);
@@ -176,5 +176,5 @@ internal sealed class EventLog : ReceiveActor, IWithTimers, IWithUnboundedStash
         _store!.AppendAsync(batch).PipeTo(Self, Self, () => new Written(), cause => new NotWritten(cause));
     }
 
-    private EventRecord Shown(StoredEvent e) => new(e.Sequence, e.At, _self, e.Kind, e.Subject, e.Text, e.Epoch) { By = e.By };
+    private EventRecord ToRecord(StoredEvent e) => new(e.Sequence, e.At, _self, e.Kind, e.Subject, e.Text, e.Epoch) { By = e.By };
 }

@@ -15,16 +15,16 @@ internal static class History
     /// </summary>
     public static ImmutableList<EventRecord> Of(IEnumerable<EventRecord> recorded, int limit)
     {
-        var told = new Dictionary<(string Kind, string Subject, string Text), List<EventRecord>>();
+        var merged = new Dictionary<(string Kind, string Subject, string Text), List<EventRecord>>();
         foreach (var e in recorded.OrderBy(e => e.Node).ThenBy(e => e.Sequence))
         {
             var same = (e.Kind, e.Subject, e.Text);
-            if (!told.TryGetValue(same, out var known))
-                told[same] = known = [];
+            if (!merged.TryGetValue(same, out var known))
+                merged[same] = known = [];
             if (known.All(k => k.Node == e.Node || (k.At - e.At).Duration() > SameMoment))
                 known.Add(e);
         }
 
-        return [.. told.Values.SelectMany(e => e).OrderBy(e => e.At).ThenBy(e => e.Node).ThenBy(e => e.Sequence).TakeLast(limit)];
+        return [.. merged.Values.SelectMany(e => e).OrderBy(e => e.At).ThenBy(e => e.Node).ThenBy(e => e.Sequence).TakeLast(limit)];
     }
 }

@@ -44,9 +44,9 @@ internal sealed class DrillRescueActor : ReceiveActor, IWithTimers
         if (!Timers.IsTimerActive("ask"))
             return;
         Timers.Cancel("ask");
-        if (DrillRescue.Due(replica.Committed, _node.Self, Context.System.Scheduler.Now) is var (task, after, doubted))
+        if (DrillRescue.Due(replica.Committed, _node.Self, Context.System.Scheduler.Now) is var (task, after, distrusted))
             Timers.StartSingleTimer(
-                "begin", new Step(() => SwitchOn(task, new Proceed(TimeSpan.MaxValue) { Doubted = doubted })), after);
+                "begin", new Step(() => SwitchOn(task, new Proceed(TimeSpan.MaxValue) { Distrusted = distrusted })), after);
         else
             Context.Stop(Self);
     }

@@ -13,7 +13,7 @@ using AkkaHa.Protocol.Operator;
 namespace AkkaHa.Cluster.Fencing;
 
 /// <summary>
-/// Executes one <see cref="FencePursuit"/>: operates the target's fence devices and polls the other nodes. It holds no
+/// Executes one <see cref="FenceOperation"/>: operates the target's fence devices and polls the other nodes. It holds no
 /// rules.
 /// </summary>
 internal sealed class FenceActor : ReceiveActor, IWithTimers
@@ -22,13 +22,13 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
 
     private sealed record LevelSwitched(int Level, ImmutableList<FenceOutcome> Outcomes);
 
-    private sealed record LevelRead(int Level, ImmutableList<Use> Uses, ImmutableList<PowerReading> Readings, DeviceWord Host);
+    private sealed record LevelRead(int Level, ImmutableList<Use> Uses, ImmutableList<PowerReading> Readings, FenceReading Host);
 
     private sealed record LevelBroken(int Level, Exception Cause);
 
-    private sealed record CallEnded(int Round);
+    private sealed record PollEnded(int Round);
 
-    private sealed record Identified(int Level, ImmutableList<SystemUuid?> Told);
+    private sealed record Identified(int Level, ImmutableList<SystemUuid?> Uuids);
 
     private sealed record RelayLate(long Number);
 
@@ -42,7 +42,7 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
     private readonly SortedSet<NodeName> _ordered = [];
     private FenceRelay? _relayed;
     private Proceed _permission = new(TimeSpan.Zero);
-    private FencePursuit _pursuit;
+    private FenceOperation _operation;
     private int _relayLevel;
 
     public FenceActor(NodeContext node, FenceTask order, Epoch epoch, IActorRef events)
@@ -52,7 +52,7 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
         _epoch = epoch;
         _events = events;
         _levels = node.FenceLevels.GetValueOrDefault(Target, []);
-        _relays = FencePursuit.Relays(
+        _relays = FenceOperation.Relays(
             order,
             node.Self,
             node.Nodes.Keys.Except(node.Arbiters),
@@ -64,49 +64,49 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
         ];
         var outlets = _levels.SelectMany(level => level).Where(d => d.MayBeOutlet)
             .SelectMany(d => _relays.Select(r => Proof.Relayed(d.Name, r.By)).Append(d.Name));
-        _pursuit = new FencePursuit(node.Self, Target, names, node.Times.FenceRetryMin, node.Times.FenceRetryMax)
+        _operation = new FenceOperation(node.Self, Target, names, node.Times.FenceRetryMin, node.Times.FenceRetryMax)
         {
             Outlets = [.. outlets],
         };
         Receive<Proceed>(permission =>
         {
             _permission = permission;
-            Do(_pursuit.Proceed(Sight(), permission.Until));
+            Do(_operation.Proceed(CurrentView(), permission.Until));
         });
-        Receive<LevelSwitched>(m => Do(_pursuit.Switched(
+        Receive<LevelSwitched>(m => Do(_operation.Switched(
             m.Level,
-            [.. m.Outcomes.Zip(_levels[m.Level], (outcome, device) => Word(outcome, device.ReadsMachine))],
-            Sight())));
+            [.. m.Outcomes.Zip(_levels[m.Level], (outcome, device) => ToReading(outcome, device.ReadsMachine))],
+            CurrentView())));
         Receive<LevelRead>(OnRead);
-        Receive<LevelBroken>(m => Do(_pursuit.Fail(m.Level, m.Cause.Message, Sight())));
-        Receive<FenceRelayed>(OnRelayed);
+        Receive<LevelBroken>(m => Do(_operation.Fail(m.Level, m.Cause.Message, CurrentView())));
+        Receive<FenceRelayReply>(OnRelayed);
         Receive<RelayLate>(m =>
         {
             if (m.Number == _relayed?.Number)
-                OnRelayed(new FenceRelayed(m.Number, 0, [new DeviceWord(
+                OnRelayed(new FenceRelayReply(m.Number, 0, [new FenceReading(
                     IsOff: false, IsOn: false, "it does not respond")]));
         });
         Receive<ActorIdentity>(OnAnswer);
         // If the log refuses to distrust a device, another level or the device test finds the same fault.
         Receive<CommandAccepted>(_ => { });
         Receive<CommandRefused>(_ => { });
-        Receive<CallEnded>(m => Do(_pursuit.CallEnded(m.Round, Sight())));
+        Receive<PollEnded>(m => Do(_operation.PollEnded(m.Round, CurrentView())));
         Receive<Identified>(m => Do(
-            _pursuit.Identified(m.Level, _node.PowerOwners.AreConfirmed(Target, _levels[m.Level], m.Told), Sight())));
+            _operation.Identified(m.Level, _node.PowerOwners.AreConfirmed(Target, _levels[m.Level], m.Uuids), CurrentView())));
     }
 
     /// <inheritdoc />
     public ITimerScheduler Timers { get; set; } = null!;
 
-    private FenceTask Fence => _pursuit.Complete(_permission.Fence ?? _order, _node.Nodes.Keys, n => UsesOf(n).Any());
+    private FenceTask Fence => _operation.Complete(_permission.Fence ?? _order, _node.Nodes.Keys, n => UsesOf(n).Any());
 
     private NodeName Target => _order.Attempt.Boot.Node;
 
     /// <inheritdoc />
-    protected override void PreStart() => Do(_pursuit.Begin(_order, _node.Nodes.Keys));
+    protected override void PreStart() => Do(_operation.Begin(_order, _node.Nodes.Keys));
 
     /// <inheritdoc />
-    protected override void PostRestart(Exception reason) => Do(_pursuit.Begin(_order with { IsResumed = true }, _node.Nodes.Keys));
+    protected override void PostRestart(Exception reason) => Do(_operation.Begin(_order with { IsResumed = true }, _node.Nodes.Keys));
 
     /// <inheritdoc />
     protected override void PostStop()
@@ -123,18 +123,18 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
     /// The readings just taken, if any. Without them, no offline node can be told apart from the machine that the
     /// target's devices read.
     /// </param>
-    private FenceSight Sight(IEnumerable<(Use Use, PowerReading Reading)>? read = null)
+    private FenceView CurrentView(IEnumerable<(Use Use, PowerReading Reading)>? read = null)
     {
         var others = (read ?? []).ToLookup(r => r.Use.Node);
         var fence = Fence;
-        return new FenceSight(
+        return new FenceView(
             Context.System.Scheduler.MonotonicClock,
             fence,
             [
                 .. _levels.Select(level =>
-                    DeviceDoubts.RefusalOfLevel(level.Select(d => _node.Refusal(Target, d, _permission.Doubted)))),
-                .. _relays.Select(relay => DeviceDoubts.RefusalOfLevel(
-                    relay.Devices.Select(d => DeviceDoubts.Refusal(_permission.Doubted, Target, d)))),
+                    DistrustedDevices.RefusalOfLevel(level.Select(d => _node.Refusal(Target, d, _permission.Distrusted)))),
+                .. _relays.Select(relay => DistrustedDevices.RefusalOfLevel(
+                    relay.Devices.Select(d => DistrustedDevices.Refusal(_permission.Distrusted, Target, d)))),
             ],
             [
                 .. _levels.Select(level => fence.Offline
@@ -143,16 +143,16 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
                 .. _relays.Select(_ => ImmutableSortedSet<NodeName>.Empty),
             ])
         {
-            IsTargetHeard = _node.Hears(Target),
+            IsTargetReachable = _node.IsAnswering(Target),
         };
     }
 
     private static Dictionary<string, PowerState> StatesOf(IEnumerable<(Use Use, PowerReading Reading)> read) =>
         read.DistinctBy(r => r.Use.Device.Name).ToDictionary(r => r.Use.Device.Name, r => r.Reading.State);
 
-    private void Do((FencePursuit Next, ImmutableList<FenceStep> Steps) turn)
+    private void Do((FenceOperation Next, ImmutableList<FenceStep> Steps) turn)
     {
-        _pursuit = turn.Next;
+        _operation = turn.Next;
         foreach (var step in turn.Steps)
             Do(step);
     }
@@ -165,13 +165,13 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
                 Order(level, isReading: false);
                 break;
             case FenceStep.Read(var level, _) read when level >= _levels.Count:
-                Order(level, isReading: true, FencePursuit.ReadAgainst(
+                Order(level, isReading: true, FenceOperation.ReadAgainst(
                     read.Against.SelectMany(NamesOf),
                     _levels.Select(l => l.Select(d => (d.Name, d.ProvesOff, d.ReadsMachine)))));
                 break;
             case FenceStep.Identify(var level) when level >= _levels.Count:
                 // A relayed order cannot ask a device to identify its machine.
-                Do(_pursuit.Identified(level, isTarget: false, Sight()));
+                Do(_operation.Identified(level, isTarget: false, CurrentView()));
                 break;
             case FenceStep.Switch(var level):
                 Task.WhenAll(_levels[level].Select(d => d.FenceAsync(_order.Attempt.Boot, _stopped.Token))).PipeTo(
@@ -193,14 +193,14 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
                         all => new LevelRead(level, uses, [.. all.Read], all.Host),
                         cause => new LevelBroken(level, cause));
                 break;
-            case FenceStep.Call(var nodes, var round):
+            case FenceStep.Poll(var nodes, var round):
                 foreach (var node in nodes)
                     Context.ActorSelection(_node.PathOn(node, ActorNames.Membership)).Tell(new Identify(Question(node, round)));
-                Timers.StartSingleTimer("call", new CallEnded(round), FencePursuit.CallPatience);
+                Timers.StartSingleTimer("call", new PollEnded(round), FenceOperation.PollTimeout);
                 break;
             case FenceStep.Identify(var level):
                 Task.WhenAll(_levels[level].Select(d => d.IdentifyAsync(Target, _stopped.Token))).PipeTo(
-                    Self, Self, told => new Identified(level, [.. told]), _ => new Identified(level, []));
+                    Self, Self, uuids => new Identified(level, [.. uuids]), _ => new Identified(level, []));
                 break;
             case FenceStep.Permit(var level, var permit):
                 Send(_relayed! with { Permit = permit }, level);
@@ -211,7 +211,7 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
             case FenceStep.Distrust(var finding):
                 Context.ActorSelection($"/user/{ActorNames.Gateway}").Tell(new Submit(finding) { By = _node.Self.Value }, Self);
                 break;
-            case FenceStep.Tell(var text):
+            case FenceStep.Report(var text):
                 Context.Parent.Tell(new FenceProgress(Target, text));
                 break;
             case FenceStep.Record(var text, var isExhausted):
@@ -242,16 +242,16 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
         var member = _relays[level - _levels.Count].By;
         _ordered.Add(member);
         RelayOn(member).Tell(order);
-        Timers.StartSingleTimer("relay", new RelayLate(order.Number), FencePursuit.RelayPatience(order.IsReading, order.Permit));
+        Timers.StartSingleTimer("relay", new RelayLate(order.Number), FenceOperation.RelayTimeout(order.IsReading, order.Permit));
     }
 
     private ActorSelection RelayOn(NodeName member) => Context.ActorSelection(_node.PathOn(member, ActorNames.FenceRelay));
 
-    private void OnRelayed(FenceRelayed m)
+    private void OnRelayed(FenceRelayReply m)
     {
         if (_relayed is not { } order || m.Number != order.Number)
             return;
-        var turn = _pursuit.Relayed(_relayLevel, order.IsReading, m.Permit, m.Words, Sight(), _permission.Until);
+        var turn = _operation.Relayed(_relayLevel, order.IsReading, m.Permit, m.Readings, CurrentView(), _permission.Until);
         if (turn.Steps is not [FenceStep.Permit])
         {
             Timers.Cancel("relay");
@@ -265,36 +265,36 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
     /// <summary>The trusted devices that can prove another node off.</summary>
     private IEnumerable<Use> UsesOf(NodeName node) =>
         from level in _node.FenceLevels.GetValueOrDefault(node, []).Select((devices, i) => (Devices: devices, Number: i))
-        where _node.AreProof(node, level.Devices, _permission.Doubted)
+        where _node.AreProof(node, level.Devices, _permission.Distrusted)
         from device in level.Devices
         select new Use(node, level.Number, device);
 
     private bool IsReadAlong(int level, Use other) =>
-        FencePursuit.IsReadAlong(Fence, other.Node, _node.PowerOwners.WasSilent(Target, _levels[level], other.Node, other.Device));
+        FenceOperation.IsReadAlong(Fence, other.Node, _node.PowerOwners.WasSilent(Target, _levels[level], other.Node, other.Device));
 
     private void OnRead(LevelRead m)
     {
         var read = m.Uses.Zip(m.Readings, (use, reading) => (Use: use, Reading: reading)).ToList();
-        var host = new PowerWord(Target, Level: -1, Means: "", ReadsMachine: true, m.Host);
-        Do(_pursuit.WasRead(
-            m.Level, [.. read.Select(r => Word(r.Use.Node, r.Use.Level, r.Use.Device, r.Reading)), host], Sight(read)));
+        var host = new NodePowerReading(Target, Level: -1, Means: "", ReadsMachine: true, m.Host);
+        Do(_operation.WasRead(
+            m.Level, [.. read.Select(r => ToReading(r.Use.Node, r.Use.Level, r.Use.Device, r.Reading)), host], CurrentView(read)));
     }
 
     private void OnAnswer(ActorIdentity answer)
     {
         // For an unreachable node, the local Akka.NET replies with a null subject.
         if (answer.Subject is not null && answer.MessageId is string question && question.Split(' ') is [var round, var node])
-            Do(_pursuit.Answered(new NodeName(node), int.Parse(round, CultureInfo.InvariantCulture)));
+            Do(_operation.Answered(new NodeName(node), int.Parse(round, CultureInfo.InvariantCulture)));
     }
 
     private static string Question(NodeName node, int round) => FormattableString.Invariant($"{round} {node}");
 
-    internal static PowerWord Word(NodeName node, int level, IFenceDevice device, PowerReading reading) =>
-        new(node, level, device.Means, device.ReadsMachine, Word(reading));
+    internal static NodePowerReading ToReading(NodeName node, int level, IFenceDevice device, PowerReading reading) =>
+        new(node, level, device.Means, device.ReadsMachine, ToReading(reading));
 
-    internal static DeviceWord Word(PowerReading reading) =>
+    internal static FenceReading ToReading(PowerReading reading) =>
         new(reading.State == PowerState.Off, reading.State == PowerState.On, reading.Detail);
 
-    internal static DeviceWord Word(FenceOutcome outcome, bool readsMachine) =>
-        DeviceWord.OfSwitch(outcome.IsVerified, outcome.IsProof, outcome.IsOn, readsMachine, outcome.Detail);
+    internal static FenceReading ToReading(FenceOutcome outcome, bool readsMachine) =>
+        FenceReading.OfSwitch(outcome.IsVerified, outcome.IsProof, outcome.IsOn, readsMachine, outcome.Detail);
 }

@@ -13,7 +13,7 @@ internal static class FenceGap
     public static ImmutableList<NodeName> Of(
         ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<IFenceDevice>>> levels,
         IReadOnlyCollection<NodeName> hosts) =>
-        DeviceDoubts.LeftOut(hosts, levels.SelectMany(
+        DistrustedDevices.HostsWithoutFencing(hosts, levels.SelectMany(
             node => node.Value,
             (node, level) => (node.Key, level.Select(device => (device.ProvesOff, device.Kind == "manual")))));
 

@@ -8,7 +8,7 @@ namespace AkkaHa.Cluster.Fencing;
 /// <param name="Open">The committed, open attempts.</param>
 /// <param name="Epoch">The epoch of the requesting CRM.</param>
 /// <param name="Until">When that CRM's authority expires, on the monotonic clock. No device is used after it.</param>
-internal sealed record PursueFences(ImmutableList<FenceTask> Open, Epoch Epoch, TimeSpan Until)
+internal sealed record OpenFences(ImmutableList<FenceTask> Open, Epoch Epoch, TimeSpan Until)
 {
     /// <summary>The first entry of this epoch. Attempts with a lower index began in an earlier epoch.</summary>
     public long LeadsSince { get; init; } = -1;
@@ -17,7 +17,7 @@ internal sealed record PursueFences(ImmutableList<FenceTask> Open, Epoch Epoch, 
     public ImmutableList<PowerTask> Power { get; init; } = [];
 
     /// <summary>The distrusted devices, each with the node for which it is distrusted.</summary>
-    public ImmutableSortedSet<(NodeName Node, string Device)> Doubted { get; init; } = [];
+    public ImmutableSortedSet<(NodeName Node, string Device)> Distrusted { get; init; } = [];
 }
 
 /// <summary>A power request was completed or abandoned. The CRM commits the result.</summary>
@@ -40,6 +40,6 @@ internal sealed record Proceed(TimeSpan Until)
     /// <summary>The attempt and the other nodes' states, as currently committed; null for a power request.</summary>
     public FenceTask? Fence { get; init; }
 
-    /// <inheritdoc cref="PursueFences.Doubted" />
-    public ImmutableSortedSet<(NodeName Node, string Device)> Doubted { get; init; } = [];
+    /// <inheritdoc cref="OpenFences.Distrusted" />
+    public ImmutableSortedSet<(NodeName Node, string Device)> Distrusted { get; init; } = [];
 }

@@ -12,7 +12,7 @@ namespace AkkaHa.Cluster.Fencing;
 internal sealed class FenceRelayActor : ReceiveActor
 {
     private readonly NodeContext _node;
-    private readonly SortedDictionary<NodeName, CancellationTokenSource> _underWay = [];
+    private readonly SortedDictionary<NodeName, CancellationTokenSource> _inProgress = [];
     private RelayPermits _permits = new();
 
     public FenceRelayActor(NodeContext node)
@@ -25,13 +25,13 @@ internal sealed class FenceRelayActor : ReceiveActor
     /// <inheritdoc />
     protected override void PostStop()
     {
-        foreach (var node in _underWay.Keys.ToList())
+        foreach (var node in _inProgress.Keys.ToList())
             Withdraw(node);
     }
 
     private void Withdraw(NodeName node)
     {
-        if (!_underWay.Remove(node, out var work))
+        if (!_inProgress.Remove(node, out var work))
             return;
         work.Cancel();
         work.Dispose();
@@ -42,7 +42,7 @@ internal sealed class FenceRelayActor : ReceiveActor
         (_permits, var again) = _permits.Take(order.IsReading, order.Permit, Context.System.Scheduler.MonotonicClock);
         if (again is { } permit)
         {
-            Sender.Tell(new FenceRelayed(order.Number, permit, []));
+            Sender.Tell(new FenceRelayReply(order.Number, permit, []));
             return;
         }
 
@@ -58,26 +58,26 @@ internal sealed class FenceRelayActor : ReceiveActor
         }
 
         ImmutableList<IFenceDevice> devices = [.. order.Devices.Select(name => known.First(d => d.Name == name))];
-        if (!_underWay.TryGetValue(order.Node, out var work))
-            _underWay[order.Node] = work = new CancellationTokenSource();
+        if (!_inProgress.TryGetValue(order.Node, out var work))
+            _inProgress[order.Node] = work = new CancellationTokenSource();
         var withdrawn = work.Token;
-        var words = order.IsReading
+        var readings = order.IsReading
             ? ReadAsync(order.Node, devices, withdrawn)
             : Task.WhenAll(devices.Select(async d =>
-                FenceActor.Word(await d.OffAsync(order.Node, withdrawn).ConfigureAwait(false), d.ReadsMachine)));
-        words.PipeTo(
-            Sender, Self, said => new FenceRelayed(order.Number, 0, [.. said]),
+                FenceActor.ToReading(await d.OffAsync(order.Node, withdrawn).ConfigureAwait(false), d.ReadsMachine)));
+        readings.PipeTo(
+            Sender, Self, results => new FenceRelayReply(order.Number, 0, [.. results]),
             cause => Failure(order, cause.Message));
     }
 
-    private async Task<DeviceWord[]> ReadAsync(
+    private async Task<FenceReading[]> ReadAsync(
         NodeName target, ImmutableList<IFenceDevice> devices, CancellationToken stop)
     {
         var (read, host) = await Task.WhenAll(devices.Select(d => d.StatusAsync(target, stop)))
             .WithHostAsync(_node, target, devices, stop).ConfigureAwait(false);
-        return [.. read.Select(FenceActor.Word), host];
+        return [.. read.Select(FenceActor.ToReading), host];
     }
 
-    private static FenceRelayed Failure(FenceRelay order, string reason) =>
-        new(order.Number, 0, [new DeviceWord(IsOff: false, IsOn: false, reason)]);
+    private static FenceRelayReply Failure(FenceRelay order, string reason) =>
+        new(order.Number, 0, [new FenceReading(IsOff: false, IsOn: false, reason)]);
 }

@@ -16,38 +16,38 @@ namespace AkkaHa.Cluster.Fencing;
 /// </content>
 internal sealed partial class FenceTestActor
 {
-    private sealed record CallEnds(int Number);
+    private sealed record PollEnded(int Number);
 
-    private sealed record HostAsked(int Number, NodeName Node, bool Answers);
+    private sealed record HostProbed(int Number, NodeName Node, bool Answers);
 
-    private readonly Dictionary<int, (Read Read, ImmutableSortedSet<NodeName> Alive)> _calls = [];
+    private readonly Dictionary<int, (Read Read, ImmutableSortedSet<NodeName> Alive)> _polls = [];
 
     // The unreachable nodes, and since when. After a clean shutdown a host has power for a while without its daemon.
     private ImmutableSortedDictionary<NodeName, TimeSpan> _away = ImmutableSortedDictionary<NodeName, TimeSpan>.Empty;
-    private ImmutableSortedSet<(NodeName Node, string Device)> _doubted = [];
+    private ImmutableSortedSet<(NodeName Node, string Device)> _distrusted = [];
     private ImmutableSortedSet<NodeName> _mayBeOn = [];
     private DeviceReadings _readings = new([]);
-    private int _call;
+    private int _lastPoll;
 
     private TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
-    private void ReceiveDoubts()
+    private void ReceiveCrossChecks()
     {
         Receive<MembershipView>(OnMembership);
         Receive<ActorIdentity>(OnAlive);
-        Receive<HostAsked>(m =>
+        Receive<HostProbed>(m =>
         {
-            if (m.Answers && _calls.TryGetValue(m.Number, out var call))
-                _calls[m.Number] = call with { Alive = call.Alive.Add(m.Node) };
+            if (m.Answers && _polls.TryGetValue(m.Number, out var poll))
+                _polls[m.Number] = poll with { Alive = poll.Alive.Add(m.Node) };
         });
-        Receive<CallEnds>(m =>
+        Receive<PollEnded>(m =>
         {
-            if (_calls.Remove(m.Number, out var call))
-                Report(call.Read, call.Alive);
+            if (_polls.Remove(m.Number, out var poll))
+                Report(poll.Read, poll.Alive);
         });
         Receive<ReplicaStatus>(m =>
         {
-            _doubted = DeviceDoubts.Of(m.Committed);
+            _distrusted = DistrustedDevices.Of(m.Committed);
             _mayBeOn = DeviceReadings.MayBeOn(m.Committed);
         });
         // Several nodes submit the same finding, and the log accepts it only once.
@@ -65,26 +65,26 @@ internal sealed partial class FenceTestActor
 
     private void OnRead(Read m)
     {
-        var number = ++_call;
-        _calls[number] = (m, [_node.Self]);
+        var number = ++_lastPoll;
+        _polls[number] = (m, [_node.Self]);
         var others = _node.Nodes.Keys.Where(n => n != _node.Self && m.Checked.Uses.Exists(u => u.Node == n)).ToList();
         foreach (var node in others)
             Context.ActorSelection(_node.PathOn(node, ActorNames.Membership)).Tell(new Identify(Question(number, node)));
         foreach (var node in others.Where(_away.ContainsKey))
         {
             var outranksReset = IsOffByOwnBmc(m, node);
-            _node.ProbeHostAsync(node, FencePursuit.CallPatience, _stopped.Token).PipeTo(
+            _node.ProbeHostAsync(node, FenceOperation.PollTimeout, _stopped.Token).PipeTo(
                 Self,
                 Self,
-                reply => new HostAsked(
-                    number, node, HostReading.Word(node, reply).IsOn && !(reply == HostReply.Reset && outranksReset)),
-                _ => new HostAsked(number, node, Answers: false));
+                reply => new HostProbed(
+                    number, node, HostReading.ToReading(node, reply).IsOn && !(reply == HostReply.Reset && outranksReset)),
+                _ => new HostProbed(number, node, Answers: false));
         }
 
         if (others.Count == 0)
-            Self.Tell(new CallEnds(number));
+            Self.Tell(new PollEnded(number));
         else
-            Timers.StartSingleTimer(new CallEnds(number), new CallEnds(number), FencePursuit.CallPatience);
+            Timers.StartSingleTimer(new PollEnded(number), new PollEnded(number), FenceOperation.PollTimeout);
     }
 
     private bool IsOffByOwnBmc(Read m, NodeName node) => m.Checked.Uses.Zip(m.Readings).Any(r =>
@@ -95,14 +95,14 @@ internal sealed partial class FenceTestActor
         // For an unreachable node, the local Akka.NET replies with a null subject.
         if (answer.Subject is null)
             return;
-        foreach (var (number, (read, alive)) in _calls.ToList())
+        foreach (var (number, (read, alive)) in _polls.ToList())
         {
             if (_node.Nodes.Keys.Where(n => Question(number, n).Equals(answer.MessageId)).ToList() is not [var node])
                 continue;
             var now = alive.Add(node);
-            _calls[number] = (read, now);
+            _polls[number] = (read, now);
             if (read.Checked.Uses.TrueForAll(u => now.Contains(u.Node)))
-                Self.Tell(new CallEnds(number));
+                Self.Tell(new PollEnded(number));
         }
     }
 
@@ -114,14 +114,14 @@ internal sealed partial class FenceTestActor
             IsOn = reading.State == PowerState.On,
         };
 
-    private void Judge(Read m, ImmutableSortedSet<NodeName> alive)
+    private void CrossCheck(Read m, ImmutableSortedSet<NodeName> alive)
     {
         ImmutableList<DeviceReading> readings = [.. m.Checked.Uses.Zip(m.Readings, Reading)];
         var mayBeOn = _mayBeOn.Union(alive);
         var longAway = new AwayReadings(_away
             .Where(a => DeviceReadings.Cover(Now - a.Value, mayBeOn.Contains(a.Key), ProvingDevices(a.Key), readings))
             .ToImmutableSortedDictionary(a => a.Key, a => ReadingsOf(m, a.Key)));
-        (_readings, var wrong) = _readings.Hear(readings, alive);
+        (_readings, var wrong) = _readings.Add(readings, alive);
         foreach (var (use, _) in m.Checked.Uses.Zip(readings).Where(r => r.Second.IsConfirmed(alive)))
             _node.PowerOwners.NoteOn(use.Node, use.Device, longAway);
         // A device that identifies another machine stays distrusted, whatever it reads.
@@ -130,7 +130,7 @@ internal sealed partial class FenceTestActor
             .. m.Checked.Uses.Zip(readings)
                 .Where(r => _node.PowerOwners.Mismatch(r.First.Node, r.First.Device) is null).Select(r => r.Second),
         ];
-        foreach (var finding in wrong.Concat(DeviceDoubts.Ended(_doubted, own, alive, m.Checked.IsNodeNamed)))
+        foreach (var finding in wrong.Concat(DistrustedDevices.TrustedAgain(_distrusted, own, alive, m.Checked.IsNodeNamed)))
             Submit(finding);
     }
 

@@ -36,9 +36,9 @@ internal sealed partial class FenceTestActor : ReceiveActor, IWithTimers
         public bool IsNodeNamed { get; init; }
     }
 
-    private sealed record Read(Checked Checked, ImmutableList<PowerReading> Readings, ImmutableList<SystemUuid?> Told);
+    private sealed record Read(Checked Checked, ImmutableList<PowerReading> Readings, ImmutableList<SystemUuid?> Uuids);
 
-    private sealed record Identified(Use Use, SystemUuid? Told);
+    private sealed record Identified(Use Use, SystemUuid? Uuid);
 
     private sealed record Broken(Exception Cause);
 
@@ -61,9 +61,9 @@ internal sealed partial class FenceTestActor : ReceiveActor, IWithTimers
         Receive<FenceTestRequest>(request => Check(request, Sender));
         Receive<FenceTestReport>(OnIntroduced);
         Receive<Checked>(ReadAll);
-        Receive<Identified>(m => _node.PowerOwners.Note(m.Use.Node, m.Use.Device, m.Told));
+        Receive<Identified>(m => _node.PowerOwners.Note(m.Use.Node, m.Use.Device, m.Uuid));
         Receive<Read>(OnRead);
-        ReceiveDoubts();
+        ReceiveCrossChecks();
         Receive<Broken>(m => _events.Tell(new RecordEvent(
             EventKinds.FenceTestFailed,
             _node.Self.Value,
@@ -145,35 +145,35 @@ internal sealed partial class FenceTestActor : ReceiveActor, IWithTimers
         // Record each identity as it arrives: a fence may start while an unresponsive device is still awaited.
         foreach (var (use, identity) in m.Uses.Zip(identities).Where(asked => !asked.Second.IsCompleted))
             identity.PipeTo(Self, Self, uuid => new Identified(use, uuid), _ => new Identified(use, null));
-        var told = Task.WhenAll(identities);
-        Task.WhenAll(readings, told)
-            .PipeTo(Self, Self, () => new Read(m, [.. readings.Result], [.. told.Result]), cause => new Broken(cause));
+        var uuids = Task.WhenAll(identities);
+        Task.WhenAll(readings, uuids)
+            .PipeTo(Self, Self, () => new Read(m, [.. readings.Result], [.. uuids.Result]), cause => new Broken(cause));
     }
 
     private void Report(Read m, ImmutableSortedSet<NodeName> alive)
     {
         var results = m.Checked.Uses.Select((use, i) =>
-            Result(use, m.Checked.Problems[i], m.Readings[i], m.Told[i], alive, m.Checked.IsNodeNamed));
+            Result(use, m.Checked.Problems[i], m.Readings[i], m.Uuids[i], alive, m.Checked.IsNodeNamed));
         var report = new FenceTestReport(_node.Self, [.. results]) { SystemUuid = _node.SystemUuid };
-        Judge(m, alive);
+        CrossCheck(m, alive);
         if (m.Checked.AskedBy.Equals(Self))
             _last = report with { At = Context.System.Scheduler.Now };
         else
             m.Checked.AskedBy.Tell(report);
-        Tell(report);
+        RecordResults(report);
     }
 
     private FenceTestResult Result(
-        Use use, IReadOnlyList<string> problems, PowerReading reading, SystemUuid? told,
+        Use use, IReadOnlyList<string> problems, PowerReading reading, SystemUuid? uuid,
         ImmutableSortedSet<NodeName> alive, bool isNodeNamed)
     {
         var read = Reading(use, reading);
         ImmutableList<string> wrong = [.. problems];
-        if (told is null && read.IsOn)
+        if (uuid is null && read.IsOn)
             _node.PowerOwners.Forget(use.Node, use.Device);
-        if (_node.PowerOwners.Note(use.Node, use.Device, told) is { } foreign)
+        if (_node.PowerOwners.Note(use.Node, use.Device, uuid) is { } foreign)
             wrong = wrong.Add(foreign);
-        if (read.Objection(use.Device.Kind, alive, _doubted, isNodeNamed) is { } objection)
+        if (read.Objection(use.Device.Kind, alive, _distrusted, isNodeNamed) is { } objection)
             wrong = wrong.Add(objection);
         return new FenceTestResult(
             use.Node, use.Level, use.Device.Name, use.Device.Kind, use.Device.ProvesOff, reading.State.Word(),
@@ -183,7 +183,7 @@ internal sealed partial class FenceTestActor : ReceiveActor, IWithTimers
     private ImmutableList<NodeName> NodesOf(IFenceDevice device) =>
         [.. _node.FenceLevels.Where(n => n.Value.Any(l => l.Contains(device))).Select(n => n.Key)];
 
-    private void Tell(FenceTestReport report)
+    private void RecordResults(FenceTestReport report)
     {
         // An isolated node cannot reach the devices either. Its loss of quorum has its own alert.
         if (_node.LeaseGuard.Freeze is { Notices.IsLossReported: true } && report.Results.Any(r => !r.Works))
@@ -194,7 +194,7 @@ internal sealed partial class FenceTestActor : ReceiveActor, IWithTimers
 
         var results = report.Results.DistinctBy(r => new DeviceUse(r.Node, r.Device))
             .ToDictionary(r => new DeviceUse(r.Node, r.Device));
-        (_tested, var broken, var mended) = _tested.Hear(results.ToDictionary(r => r.Key, r => r.Value.Works));
+        (_tested, var broken, var recovered) = _tested.Add(results.ToDictionary(r => r.Key, r => r.Value.Works));
         foreach (var use in broken)
         {
             _events.Tell(new RecordEvent(
@@ -206,7 +206,7 @@ internal sealed partial class FenceTestActor : ReceiveActor, IWithTimers
                     + $"{results[use].Detail}")));
         }
 
-        foreach (var use in mended)
+        foreach (var use in recovered)
             _events.Tell(new RecordEvent(
                 EventKinds.FenceTestPassed, use.Node.Value,
                 $"fence device {use.Device} works again: {results[use].Detail}"));
@@ -214,7 +214,7 @@ internal sealed partial class FenceTestActor : ReceiveActor, IWithTimers
             _node.FenceLevels.GetValueOrDefault(use.Node, []).Exists(level => level.Exists(d => d.Name == use.Device)));
         _node.Concerns?.Tested(_tested.Failing.Select(use =>
             $"fence device {use.Device} failed its test for {use.Node}; for details: akkaha fence test {use.Node}"));
-        if (_tested.Again(_node.Times.FenceTestRepeat, isAnyAway: !_away.IsEmpty) is { } soon)
+        if (_tested.NextTestIn(_node.Times.FenceTestRepeat, isAnyAway: !_away.IsEmpty) is { } soon)
             Timers.StartSingleTimer("again", TestAll.Instance, soon);
     }
 }

@@ -19,7 +19,7 @@ internal sealed class FencingSupervisor : ReceiveActor
     {
         _node = node;
         _events = events;
-        Receive<PursueFences>(Pursue);
+        Receive<OpenFences>(Reconcile);
         Receive<FenceProven>(m => Context.Parent.Tell(m));
         Receive<PowerEnded>(m => Context.Parent.Tell(m));
         Receive<FenceProgress>(m => Context.Parent.Tell(m));
@@ -38,7 +38,7 @@ internal sealed class FencingSupervisor : ReceiveActor
             Context.Child(name).Tell(Kill.Instance);
     }
 
-    private void Pursue(PursueFences message)
+    private void Reconcile(OpenFences message)
     {
         // This runs at every CRM tick and props are expensive, so they are created only for new attempts.
         var fences = message.Open.ToDictionary(ActorName);
@@ -60,7 +60,7 @@ internal sealed class FencingSupervisor : ReceiveActor
             if (_attempts.Add(name))
                 Context.ActorOf(attempt(), name);
             Context.Child(name).Tell(
-                new Proceed(message.Until) { Fence = fences.GetValueOrDefault(name), Doubted = message.Doubted });
+                new Proceed(message.Until) { Fence = fences.GetValueOrDefault(name), Distrusted = message.Distrusted });
         }
     }
 

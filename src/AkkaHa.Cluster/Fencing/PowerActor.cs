@@ -6,7 +6,7 @@ using AkkaHa.Devices.Fencing;
 
 namespace AkkaHa.Cluster.Fencing;
 
-/// <summary>Executes one <see cref="PowerPursuit"/> with the node's fence devices.</summary>
+/// <summary>Executes one <see cref="PowerOperation"/> with the node's fence devices.</summary>
 internal sealed class PowerActor : ReceiveActor
 {
     private sealed record Switched(ImmutableList<IFenceDevice> Devices, ImmutableList<FenceOutcome> Outcomes);
@@ -17,23 +17,23 @@ internal sealed class PowerActor : ReceiveActor
     private readonly PowerTask _task;
     private readonly ImmutableList<ImmutableList<IFenceDevice>> _levels;
     private readonly CancellationTokenSource _stopped = new();
-    private PowerPursuit _pursuit;
+    private PowerOperation _operation;
 
     public PowerActor(NodeContext node, PowerTask task)
     {
         _node = node;
         _task = task;
         _levels = node.FenceLevels.GetValueOrDefault(task.Node, []);
-        _pursuit = new PowerPursuit(
+        _operation = new PowerOperation(
             node.Self,
             task,
             [.. _levels.Select(level => level.Select(d => d.Name).ToImmutableList())],
             node.Times.FenceRetryMin);
         Receive<Proceed>(OnProceed);
-        Receive<Switched>(m => _pursuit = _pursuit.Switched(
+        Receive<Switched>(m => _operation = _operation.Switched(
             [.. m.Outcomes.Zip(m.Devices, (outcome, device) =>
                 (outcome.IsVerified, device.ProvesOff, outcome.Detail))]));
-        Receive<Broken>(m => _pursuit = _pursuit.Switched(isDone: false, $"a device could not be used: {m.Cause.Message}"));
+        Receive<Broken>(m => _operation = _operation.Switched(isDone: false, $"a device could not be used: {m.Cause.Message}"));
     }
 
     /// <inheritdoc />
@@ -45,13 +45,13 @@ internal sealed class PowerActor : ReceiveActor
 
     private void OnProceed(Proceed permission)
     {
-        if (_pursuit.Result is not null)
+        if (_operation.Result is not null)
             return;
-        (_pursuit, var use) = _pursuit.Proceed(
+        (_operation, var use) = _operation.Proceed(
             Context.System.Scheduler.MonotonicClock,
             permission.Until,
-            name => _node.Refusal(_task.Node, Device(name), permission.Doubted));
-        if (_pursuit.Result is { } result)
+            name => _node.Refusal(_task.Node, Device(name), permission.Distrusted));
+        if (_operation.Result is { } result)
             Context.Parent.Tell(new PowerEnded(new PowerResult(_task, result)));
         if (use.IsEmpty)
             return;

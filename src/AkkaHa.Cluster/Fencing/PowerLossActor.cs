@@ -23,10 +23,10 @@ internal sealed class PowerLossActor : ReceiveActor, IWithTimers
     private sealed record ReadAgain(int Level, int Number) : INoSerializationVerificationNeeded;
 
     private sealed record LevelRead(
-        int Level, ImmutableList<PowerReading> Readings, int Number, DeviceWord? Host = null)
+        int Level, ImmutableList<PowerReading> Readings, int Number, FenceReading? Host = null)
         : INoSerializationVerificationNeeded;
 
-    private sealed record LevelIdentified(int Level, ImmutableList<SystemUuid?> Told) : INoSerializationVerificationNeeded;
+    private sealed record LevelIdentified(int Level, ImmutableList<SystemUuid?> Uuids) : INoSerializationVerificationNeeded;
 
     private readonly NodeContext _node;
     private readonly ResolverStep.ReadPower _reading;
@@ -57,11 +57,11 @@ internal sealed class PowerLossActor : ReceiveActor, IWithTimers
             _loss.WasRead(
                 m.Number,
                 [.. _levels[m.Level].Zip(m.Readings, (device, reading) =>
-                    FenceActor.Word(Target, m.Level, device, reading))],
-                PowerLoss.OthersAnswer(_node.Self, Target, _node.Nodes.Keys, _node.Hears), m.Host),
+                    FenceActor.ToReading(Target, m.Level, device, reading))],
+                PowerLoss.OthersAnswer(_node.Self, Target, _node.Nodes.Keys, _node.IsAnswering), m.Host),
             m.Level, m.Number));
         Receive<LevelIdentified>(m =>
-            Do(_loss.Identified(_node.PowerOwners.AreConfirmed(Target, _levels[m.Level], m.Told)), m.Level));
+            Do(_loss.Identified(_node.PowerOwners.AreConfirmed(Target, _levels[m.Level], m.Uuids)), m.Level));
         Receive<Status.Failure>(_ => Do(_loss.Fail()));
         Receive<ReceiveTimeout>(_ => Context.Stop(Self));
     }
@@ -75,7 +75,7 @@ internal sealed class PowerLossActor : ReceiveActor, IWithTimers
     protected override void PreStart()
     {
         // The replica knows which devices are trusted. If it does not reply, nothing is read.
-        Context.SetReceiveTimeout(_asksHost ? PowerLoss.LongPatience : PowerLoss.Patience);
+        Context.SetReceiveTimeout(_asksHost ? PowerLoss.LongReadTimeout : PowerLoss.ReadTimeout);
         Context.ActorSelection($"/user/{ActorNames.Replica}").Tell(ReplicaStatusRequest.Instance);
     }
 
@@ -118,7 +118,7 @@ internal sealed class PowerLossActor : ReceiveActor, IWithTimers
                 break;
             case PowerLossStep.Identify:
                 Task.WhenAll(_levels[level].Select(d => d.IdentifyAsync(Target, _stopped.Token)))
-                    .PipeTo(Self, Self, told => new LevelIdentified(level, [.. told]));
+                    .PipeTo(Self, Self, uuids => new LevelIdentified(level, [.. uuids]));
                 break;
             case PowerLossStep.Found:
                 Context.Parent.Tell(new PowerLossFound(_reading, _levels[level].ConvertAll(d => d.Name)));

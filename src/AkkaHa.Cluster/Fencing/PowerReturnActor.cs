@@ -21,7 +21,7 @@ internal sealed class PowerReturnActor : ReceiveActor
 {
     private sealed record DeviceRead(IFenceDevice Device, PowerReading Reading) : INoSerializationVerificationNeeded;
 
-    private sealed record HostAsked(HostReply Reply) : INoSerializationVerificationNeeded;
+    private sealed record HostProbed(HostReply Reply) : INoSerializationVerificationNeeded;
 
     private readonly NodeContext _node;
     private readonly NodeName _host;
@@ -38,23 +38,23 @@ internal sealed class PowerReturnActor : ReceiveActor
         _devices =
         [
             .. node.ProvingLevels(_host, committed).SelectMany(level => level).Distinct()
-                .Where(d => PowerReturn.Tells(host.Proof!, d.Name, d.ReadsMachine)),
+                .Where(d => PowerReturn.IsMeaningful(host.Proof!, d.Name, d.ReadsMachine)),
         ];
         _power = new PowerReturn(_devices.Count + 1);
-        Receive<DeviceRead>(m => Know(_power.Hear(m.Device.Name, m.Device.ReadsMachine, FenceActor.Word(m.Reading))));
+        Receive<DeviceRead>(m => Update(_power.WithReading(m.Device.Name, m.Device.ReadsMachine, FenceActor.ToReading(m.Reading))));
         var hasOwnBmc = _devices.Exists(d => node.PowerOwners.IsOwnBmc(_host, d));
-        Receive<HostAsked>(m => Know(m.Reply == HostReply.Reset && hasOwnBmc
-            ? _power.HearReset()
-            : _power.HearHost(HostReading.Word(_host, m.Reply).IsOn)));
+        Receive<HostProbed>(m => Update(m.Reply == HostReply.Reset && hasOwnBmc
+            ? _power.WithReset()
+            : _power.WithProbe(HostReading.ToReading(_host, m.Reply).IsOn)));
         Receive<ReceiveTimeout>(_ => End());
     }
 
     /// <inheritdoc />
     protected override void PreStart()
     {
-        Context.SetReceiveTimeout(PowerReturn.Patience);
-        _node.ProbeHostAsync(_host, HostAnswers.Patience, _stopped.Token)
-            .PipeTo(Self, Self, reply => new HostAsked(reply), _ => new HostAsked(HostReply.Silent));
+        Context.SetReceiveTimeout(PowerReturn.ReadTimeout);
+        _node.ProbeHostAsync(_host, HostAnswers.ProbeTimeout, _stopped.Token)
+            .PipeTo(Self, Self, reply => new HostProbed(reply), _ => new HostProbed(HostReply.Silent));
         foreach (var device in _devices)
             device.StatusAsync(_host, _stopped.Token).PipeTo(
                 Self,
@@ -70,7 +70,7 @@ internal sealed class PowerReturnActor : ReceiveActor
         _stopped.Dispose();
     }
 
-    private void Know(PowerReturn power)
+    private void Update(PowerReturn power)
     {
         _power = power;
         if (power.IsSettled)

@@ -40,7 +40,7 @@ internal sealed class SentryActor : ReceiveActor
     protected override void PreStart()
     {
         var self = Self;
-        _watch = _node.Sentry?.Watch(sight => self.Tell(sight));
+        _watch = _node.Sentry?.Watch(observation => self.Tell(observation));
     }
 
     /// <inheritdoc />

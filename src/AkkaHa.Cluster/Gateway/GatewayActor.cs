@@ -29,14 +29,14 @@ internal sealed class GatewayActor : ReceiveActor
 
     private sealed record CrmAnswered(IActorRef Asker, ClusterStatus Status);
 
-    private sealed record FromMemory(IActorRef Asker, string WaitsFor, BootstrapStatus? Bootstrap);
+    private sealed record AnswerLocally(IActorRef Asker, string WaitsFor, BootstrapStatus? Bootstrap);
 
-    private sealed record Seen(FromMemory Memory, ImmutableSortedDictionary<ResourceId, GuestReport>? Guests);
+    private sealed record LocalGuests(AnswerLocally Request, ImmutableSortedDictionary<ResourceId, GuestReport>? Guests);
 
-    private sealed record Judged(Unanswered Unanswered, CommandRefused? NoQuorum);
+    private sealed record Diagnosed(Unanswered Unanswered, CommandRefused? NoQuorum);
 
     // A newly started LRM first scans for running guests. The status must not wait for that.
-    private static readonly TimeSpan LrmPatience = TimeSpan.FromMilliseconds(300);
+    private static readonly TimeSpan LrmTimeout = TimeSpan.FromMilliseconds(300);
 
     private const string NoCrm = "no CRM is active yet; waiting for the election";
 
@@ -75,9 +75,9 @@ internal sealed class GatewayActor : ReceiveActor
         Receive<LastFenceTestRequest>(fenceTest.Forward);
         Receive<FoundGuestsRequest>(_ => FindGuests(Sender));
         Receive<ReadinessRequest>(request => CheckGuests(request, Sender));
-        Receive<Submit>(submit => submit.TakesOver, TakeOver);
+        Receive<Submit>(submit => submit.TakesOver, Adopt);
         Receive<Submit>(Order);
-        Receive<ConfirmOff>(word => OrderAfter(Confirmation.DevicePatience, word));
+        Receive<ConfirmOff>(confirmation => OrderAfter(Confirmation.DeviceTimeout, confirmation));
         Receive<ResourceQuery>(Ask);
         Receive<ExplainRequest>(Ask);
         Receive<PlanRequest>(Ask);
@@ -94,10 +94,10 @@ internal sealed class GatewayActor : ReceiveActor
         Receive<StatusRequest>(_ => AskBootstrap(Sender));
         Receive<Formed>(AskCrm);
         Receive<CrmAnswered>(m => m.Asker.Tell(m.Status));
-        Receive<FromMemory>(AskLrm);
-        Receive<Seen>(AskReplica);
-        Receive<Unanswered>(Judge);
-        Receive<Judged>(Answer);
+        Receive<AnswerLocally>(AskLrm);
+        Receive<LocalGuests>(AskReplica);
+        Receive<Unanswered>(Diagnose);
+        Receive<Diagnosed>(Answer);
     }
 
     private void FindGuests(IActorRef asker)
@@ -120,26 +120,26 @@ internal sealed class GatewayActor : ReceiveActor
         Context.ActorOf(Props.Create(() => new MemberInquiry<NodeReadiness>(_node, asked, ActorNames.Lrm, request, end)));
     }
 
-    private void TakeOver(Submit submit)
+    private void Adopt(Submit submit)
     {
         var (asker, add) = (Sender, submit.Command as AddResource);
         if (Core.Node.TakeOver.Refusal(add?.Node, _node.Nodes.Keys) is { } refusal)
             asker.Tell(new CommandRefused(refusal) { IsInputWrong = true });
         else
-            Context.ActorOf(Props.Create(() => new GuestTakeOver(_node, _crm, submit, add!, asker)));
+            Context.ActorOf(Props.Create(() => new GuestAdoptionActor(_node, _crm, submit, add!, asker)));
     }
 
     /// <summary>No CRM answered. If this node lacks quorum, that is the cause, and its replica may be enough.</summary>
-    private void Judge(Unanswered m) =>
+    private void Diagnose(Unanswered m) =>
         _bootstrap.Ask<BootstrapStatus>(BootstrapStatusRequest.Instance, _node.Times.StatusTimeout).PipeTo(
             Self, Self,
-            bootstrap => new Judged(m, bootstrap.Standing == FormationStanding.Quorate ? null : m.IfLate with
+            bootstrap => new Diagnosed(m, bootstrap.Standing == FormationStanding.Quorate ? null : m.IfLate with
             {
                 Reason = Submissions.Unanswered(_node.Self, bootstrap.WaitsFor, m.IfLate.MayBeCommitted),
             }),
-            _ => new Judged(m, null));
+            _ => new Diagnosed(m, null));
 
-    private void Answer(Judged m)
+    private void Answer(Diagnosed m)
     {
         // Only a resource query can be answered from the log alone.
         if (m.NoQuorum is not { } refused || m.Unanswered.Message is not ResourceQuery query)
@@ -166,10 +166,10 @@ internal sealed class GatewayActor : ReceiveActor
 
     private void Ask(object question) => Send(question, _node.Times.StatusTimeout, "no CRM answered; try again in a moment");
 
-    private void Send(object message, TimeSpan patience, string ifLate, bool mayBeCommitted = false)
+    private void Send(object message, TimeSpan timeout, string ifLate, bool mayBeCommitted = false)
     {
         var (asker, late, self) = (Sender, new CommandRefused($"{_node.Self}: {ifLate}") { MayBeCommitted = mayBeCommitted }, Self);
-        Context.ActorOf(Props.Create(() => new CrmRequestActor(_crm, message, patience, asker, late, self)));
+        Context.ActorOf(Props.Create(() => new CrmRequestActor(_crm, message, timeout, asker, late, self)));
     }
 
     private void AskBootstrap(IActorRef asker) =>
@@ -177,13 +177,13 @@ internal sealed class GatewayActor : ReceiveActor
             Self,
             Self,
             status => new Formed(asker, status),
-            _ => new FromMemory(asker, "the status query on this node timed out", null));
+            _ => new AnswerLocally(asker, "the status query on this node timed out", null));
 
     private void AskCrm(Formed m)
     {
         if (m.Bootstrap.Standing != FormationStanding.Quorate)
         {
-            AskLrm(new FromMemory(m.Asker, m.Bootstrap.WaitsFor, m.Bootstrap));
+            AskLrm(new AnswerLocally(m.Asker, m.Bootstrap.WaitsFor, m.Bootstrap));
             return;
         }
 
@@ -196,38 +196,38 @@ internal sealed class GatewayActor : ReceiveActor
                 Hypervisor = _node.Hypervisor,
                 Problems = [.. status.Problems.Union(_node.Concerns?.Now ?? [])],
             }),
-            _ => new FromMemory(m.Asker, NoCrm, null));
+            _ => new AnswerLocally(m.Asker, NoCrm, null));
     }
 
     /// <summary>The local LRM knows what runs on this node, even if the log is stale.</summary>
-    private void AskLrm(FromMemory m)
+    private void AskLrm(AnswerLocally m)
     {
         if (_node.Arbiters.Contains(_node.Self))
         {
-            AskReplica(new Seen(m, null));
+            AskReplica(new LocalGuests(m, null));
             return;
         }
 
-        Context.ActorSelection($"/user/{ActorNames.Lrm}").Ask<GuestsReply>(GuestsRequest.Instance, LrmPatience).PipeTo(
-            Self, Self, reply => new Seen(m, reply.Guests), _ => new Seen(m, null));
+        Context.ActorSelection($"/user/{ActorNames.Lrm}").Ask<GuestsReply>(GuestsRequest.Instance, LrmTimeout).PipeTo(
+            Self, Self, reply => new LocalGuests(m, reply.Guests), _ => new LocalGuests(m, null));
     }
 
-    private void AskReplica(Seen seen)
+    private void AskReplica(LocalGuests local)
     {
-        var (view, m) = (_view, seen.Memory);
+        var (view, m) = (_view, local.Request);
         _replica.Ask<ReplicaStatus>(ReplicaStatusRequest.Instance, _node.Times.StatusTimeout).PipeTo(
             m.Asker,
             Self,
-            replica => Stale(replica, view, seen),
+            replica => Stale(replica, view, local),
             _ => new CommandRefused(
                 $"{_node.Self}: {m.WaitsFor}, and its replica of the state log is busy; try again in a moment"));
     }
 
-    private ClusterStatus Stale(ReplicaStatus replica, MembershipView view, Seen seen)
+    private ClusterStatus Stale(ReplicaStatus replica, MembershipView view, LocalGuests local)
     {
-        var m = seen.Memory;
+        var m = local.Request;
         var noFencing = ImmutableDictionary<NodeName, string>.Empty;
-        var status = StatusReport.Of(_node, replica.Committed, view, crm: null, seen: null, noFencing) with
+        var status = StatusReport.Of(_node, replica.Committed, view, crm: null, observed: null, noFencing) with
         {
             IsStale = true,
             WaitsFor = m.WaitsFor,
@@ -236,7 +236,7 @@ internal sealed class GatewayActor : ReceiveActor
         {
             // This node may not be a cluster member, but it is the one that answers.
             Nodes = [.. status.Nodes.Select(n => n.Name == _node.Self ? n with { IsReachable = true } : n)],
-            Resources = [.. status.Resources.Select(r => RememberedGuests.Tell(r, _node.Self, seen.Guests))],
+            Resources = [.. status.Resources.Select(r => StaleGuestStatus.Update(r, _node.Self, local.Guests))],
         };
         return m.Bootstrap is { } bootstrap ? status with
         {
@@ -247,7 +247,7 @@ internal sealed class GatewayActor : ReceiveActor
             [
                 VoteProblems.WayOut(
                     _node.Self, isRolledBack: replica.Learns == LearnerReason.RolledBack, bootstrap.Electorate.Voters,
-                    bootstrap.Heard, bootstrap.Voteless, _node.Voters),
+                    bootstrap.Reachable, bootstrap.Voteless, _node.Voters),
                 .. FreezeActor.Describe(_node) is { } frozen ? (string[])[frozen] : [],
                 .. status.Problems,
             ],

@@ -20,7 +20,7 @@ internal sealed class HealthActor : ReceiveActor, IWithTimers
         public static Due Instance { get; } = new();
     }
 
-    private sealed record Looked(CheckOutcome Answer, RunningGuest? Guest);
+    private sealed record GuestListed(CheckOutcome Answer, RunningGuest? Guest);
 
     private readonly NodeContext _node;
     private readonly IGuestChecker _checker;
@@ -39,16 +39,16 @@ internal sealed class HealthActor : ReceiveActor, IWithTimers
         _process = process;
         _check = check;
         _health = new GuestHealth(Now);
-        Receive<Due>(_ => Ask());
-        Receive<CheckOutcome>(LookFirst);
-        Receive<Looked>(m => Take(_health.Failed(_check, m.Guest, Now), m.Answer));
+        Receive<Due>(_ => Check());
+        Receive<CheckOutcome>(OnChecked);
+        Receive<GuestListed>(m => Take(_health.Failed(_check, m.Guest, Now), m.Answer));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
     private TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
-    protected override void PreStart() => Ask();
+    protected override void PreStart() => Check();
 
     protected override void PostStop()
     {
@@ -56,10 +56,10 @@ internal sealed class HealthActor : ReceiveActor, IWithTimers
         _stopped.Dispose();
     }
 
-    private void Ask() => _checker.CheckAsync(_id, _check, _stopped.Token).PipeTo(
+    private void Check() => _checker.CheckAsync(_id, _check, _stopped.Token).PipeTo(
         Self, Self, failure: cause => new CheckOutcome(CheckVerdict.Impossible, cause.Message));
 
-    private void LookFirst(CheckOutcome answer)
+    private void OnChecked(CheckOutcome answer)
     {
         if (answer.Verdict != CheckVerdict.Failed || !_health.AsksHypervisor(_check, Now))
         {
@@ -70,13 +70,13 @@ internal sealed class HealthActor : ReceiveActor, IWithTimers
         _node.VmHost.ListAsync(_stopped.Token).PipeTo(
             Self,
             Self,
-            guests => new Looked(answer, guests.FirstOrDefault(guest => guest.Id == _id)),
-            _ => new Looked(answer, null));
+            guests => new GuestListed(answer, guests.FirstOrDefault(guest => guest.Id == _id)),
+            _ => new GuestListed(answer, null));
     }
 
     private void OnAnswer(CheckOutcome answer) => Take(
         answer.Verdict is CheckVerdict.Postponed or CheckVerdict.Impossible
-            ? _health.Excused(mayPass: answer.Verdict == CheckVerdict.Postponed)
+            ? _health.Skipped(isTransient: answer.Verdict == CheckVerdict.Postponed)
             : _health.After(_check, answer.Verdict == CheckVerdict.Passed, Now),
         answer);
 
@@ -87,17 +87,17 @@ internal sealed class HealthActor : ReceiveActor, IWithTimers
         switch (step)
         {
             case HealthStep.Ready:
-                Tell(EventKinds.GuestHealthy, $"{_id} on {_node.Self} passes its health check ({answer.Detail})");
+                Record(EventKinds.GuestHealthy, $"{_id} on {_node.Self} passes its health check ({answer.Detail})");
                 Context.Parent.Tell(new GuestReady(_process));
                 break;
             case HealthStep.Recovered:
-                Tell(EventKinds.GuestHealthy, $"{_id} on {_node.Self} passes its health check again ({answer.Detail})");
+                Record(EventKinds.GuestHealthy, $"{_id} on {_node.Self} passes its health check again ({answer.Detail})");
                 break;
             case HealthStep.Failing:
-                Tell(EventKinds.GuestUnhealthy, $"{_id} on {_node.Self} fails its health check: {answer.Detail}");
+                Record(EventKinds.GuestUnhealthy, $"{_id} on {_node.Self} fails its health check: {answer.Detail}");
                 break;
             case HealthStep.Reset:
-                Tell(
+                Record(
                     EventKinds.GuestReset,
                     string.Create(
                         CultureInfo.InvariantCulture,
@@ -106,7 +106,7 @@ internal sealed class HealthActor : ReceiveActor, IWithTimers
                 Context.Parent.Tell(new GuestHangs(_process, GivesUp: false, answer.Detail));
                 break;
             case HealthStep.GiveUp:
-                Tell(
+                Record(
                     EventKinds.GuestHung,
                     string.Create(
                         CultureInfo.InvariantCulture,
@@ -120,7 +120,7 @@ internal sealed class HealthActor : ReceiveActor, IWithTimers
                     _node.Self, _id, answer.Verdict == CheckVerdict.Failed ? "it is paused" : answer.Detail);
                 break;
             case HealthStep.Unchecked:
-                Tell(
+                Record(
                     EventKinds.GuestUnchecked,
                     $"the health of {_id} on {_node.Self} cannot be checked ({_check.Describe()}): {answer.Detail}");
                 Context.Parent.Tell(new GuestReady(_process));
@@ -132,6 +132,6 @@ internal sealed class HealthActor : ReceiveActor, IWithTimers
         }
     }
 
-    private void Tell(string kind, string text) =>
+    private void Record(string kind, string text) =>
         Context.ActorSelection($"/user/{ActorNames.Events}").Tell(new RecordEvent(kind, _id.ToString(), text));
 }

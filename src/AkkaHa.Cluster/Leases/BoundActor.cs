@@ -11,27 +11,27 @@ namespace AkkaHa.Cluster.Leases;
 /// <param name="Cases">The boots.</param>
 /// <param name="Configuration">The newest configuration in the CRM's log.</param>
 /// <param name="Epoch">The CRM's epoch.</param>
-internal sealed record PursueBounds(ImmutableList<BoundCase> Cases, Configuration? Configuration, Epoch Epoch);
+internal sealed record OpenBounds(ImmutableList<BoundCase> Cases, Configuration? Configuration, Epoch Epoch);
 
 /// <summary>The status text of the wait for a node's self-fence bound; empty once the wait is over.</summary>
 internal sealed record BoundProgress(NodeName Node, string Text);
 
-/// <summary>Executes a <see cref="BoundPursuit"/>: queries the voters, and passes proofs to the CRM.</summary>
+/// <summary>Executes a <see cref="BoundWait"/>: queries the voters, and passes proofs to the CRM.</summary>
 internal sealed class BoundActor : ReceiveActor
 {
     private readonly NodeContext _node;
-    private BoundPursuit _pursuit = new();
+    private BoundWait _wait = new();
 
     public BoundActor(NodeContext node)
     {
         _node = node;
-        Receive<PursueBounds>(m => Do(_pursuit.Pursue(m.Cases, m.Configuration, m.Epoch, Context.System.Scheduler.MonotonicClock)));
-        Receive<BoundAnswer>(answer => Do(_pursuit.Hear(answer)));
+        Receive<OpenBounds>(m => Do(_wait.Update(m.Cases, m.Configuration, m.Epoch, Context.System.Scheduler.MonotonicClock)));
+        Receive<BoundAnswer>(answer => Do(_wait.OnAnswer(answer)));
     }
 
-    private void Do((BoundPursuit Next, ImmutableList<BoundStep> Steps) turn)
+    private void Do((BoundWait Next, ImmutableList<BoundStep> Steps) turn)
     {
-        _pursuit = turn.Next;
+        _wait = turn.Next;
         foreach (var step in turn.Steps)
         {
             switch (step)
@@ -40,7 +40,7 @@ internal sealed class BoundActor : ReceiveActor
                     foreach (var voter in configuration.Voters.Keys.Where(_node.Nodes.ContainsKey))
                         Context.ActorSelection(_node.PathOn(voter, ActorNames.Grants)).Tell(question);
                     break;
-                case BoundStep.Tell(var node, var text):
+                case BoundStep.Report(var node, var text):
                     Context.Parent.Tell(new BoundProgress(node, text));
                     break;
                 case BoundStep.Prove(var proof):

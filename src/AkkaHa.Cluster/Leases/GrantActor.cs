@@ -16,7 +16,7 @@ internal sealed class GrantActor : ReceiveActor
     {
         _node = node;
         _ledger = new GrantLedger(node.Self, node.BootTime());
-        Receive<RollChanged>(m => _ledger = _ledger.Follow(m.Roll, _node.BootTime()));
+        Receive<LeaseRosterChanged>(m => _ledger = _ledger.Follow(m.Roster, _node.BootTime()));
         Receive<LeaseRequest>(request =>
         {
             (_ledger, var answer) = _ledger.Ask(request, _node.BootTime());
@@ -30,5 +30,5 @@ internal sealed class GrantActor : ReceiveActor
     }
 
     /// <inheritdoc />
-    protected override void PreStart() => Context.ActorSelection($"/user/{ActorNames.Replica}").Tell(RollRequest.Instance);
+    protected override void PreStart() => Context.ActorSelection($"/user/{ActorNames.Replica}").Tell(LeaseRosterRequest.Instance);
 }

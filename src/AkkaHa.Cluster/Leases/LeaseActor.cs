@@ -42,7 +42,7 @@ internal sealed class LeaseActor : ReceiveActor, IWithTimers
         {
             if (!_rounds.IsUnderWay)
                 Begin();
-            TellWhetherItIsHeld();
+            LogLeaseChange();
         });
         Receive<LeaseAnswer>(OnAnswer);
         Receive<RoundOver>(OnRoundOver);
@@ -68,7 +68,7 @@ internal sealed class LeaseActor : ReceiveActor, IWithTimers
 
     private void OnAnswer(LeaseAnswer answer)
     {
-        (_holder, var granted) = _holder.Hear(answer);
+        (_holder, var granted) = _holder.OnAnswer(answer);
         var freeze = _node.LeaseGuard.Freeze;
         freeze?.Hear(answer);
         if (_holder.Configuration is { } voters)
@@ -103,7 +103,7 @@ internal sealed class LeaseActor : ReceiveActor, IWithTimers
 
     private void OnHeld(Held held)
     {
-        TellWhetherItIsHeld();
+        LogLeaseChange();
         if (held.Problem != _problem && held.Problem is not null)
             _log.Warning("{0}", held.Problem);
         _problem = held.Problem;
@@ -120,9 +120,9 @@ internal sealed class LeaseActor : ReceiveActor, IWithTimers
 
     private void OnRoundOver(RoundOver over)
     {
-        (_rounds, var givenUp, var begins) = _rounds.End(over.Number, _node.BootTime());
+        (_rounds, var abandoned, var begins) = _rounds.End(over.Number, _node.BootTime());
         Answer(
-            givenUp,
+            abandoned,
             Epoch.None,
             $"{_node.Self} cannot get a lease from a majority of the voters: {_holder.WaitsFor()}.");
         if (begins)
@@ -135,7 +135,7 @@ internal sealed class LeaseActor : ReceiveActor, IWithTimers
             waiter.Who.Tell(new FreshLease(waiter.Request.Id, waiter.Request.Token, promised, problem));
     }
 
-    private void TellWhetherItIsHeld()
+    private void LogLeaseChange()
     {
         var isHeld = _holder.IsHeld(_node.BootTime());
         if (isHeld == _wasHeld)

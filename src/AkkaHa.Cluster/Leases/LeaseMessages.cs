@@ -8,12 +8,12 @@ namespace AkkaHa.Cluster.Leases;
 /// From the replica to the local grant actor: the lease roster has changed. It is sent before the change is
 /// acknowledged. The roster is null while the replica has no vote.
 /// </summary>
-internal sealed record RollChanged(LeaseRoll? Roll);
+internal sealed record LeaseRosterChanged(LeaseRoster? Roster);
 
 /// <summary>A newly started grant actor asks its replica for the lease roster.</summary>
-internal sealed record RollRequest
+internal sealed record LeaseRosterRequest
 {
-    public static RollRequest Instance { get; } = new();
+    public static LeaseRosterRequest Instance { get; } = new();
 }
 
 /// <summary>

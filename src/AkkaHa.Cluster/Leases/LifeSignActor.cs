@@ -12,7 +12,7 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Cluster.Leases;
 
 /// <summary>The life signs of the online nodes that this node cannot reach.</summary>
-internal sealed record LifeSignsSeen(ImmutableSortedDictionary<NodeName, LifeSigns> Signs);
+internal sealed record LifeSignsChanged(ImmutableSortedDictionary<NodeName, LifeSigns> Signs);
 
 /// <summary>Probes the nodes that the CRM cannot reach, and reports the results to it.</summary>
 internal sealed class LifeSignActor : ReceiveActor, IWithTimers
@@ -62,13 +62,13 @@ internal sealed class LifeSignActor : ReceiveActor, IWithTimers
         if (_reached.Contains(missed.Name) || missed.Freeze is not { } terms)
             return;
         var pulse = _node.Heartbeat?.PulseOf(missed.Name, terms) ?? Pulse.Unknown;
-        var answers = refuses || _node.Hears(missed.Name);
+        var answers = refuses || _node.IsAnswering(missed.Name);
         Report(_signs.SetItem(missed.Name, _signs.GetValueOrDefault(missed.Name).With(pulse, answers)));
     }
 
     private void Report(ImmutableSortedDictionary<NodeName, LifeSigns> signs)
     {
         if (!ReferenceEquals(signs, _signs))
-            Context.Parent.Tell(new LifeSignsSeen(_signs = signs));
+            Context.Parent.Tell(new LifeSignsChanged(_signs = signs));
     }
 }

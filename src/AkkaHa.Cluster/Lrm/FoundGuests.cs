@@ -19,12 +19,12 @@ internal static class FoundGuests
         {
             yield return found.FirstOrDefault(each => each.Definition.Uuid == guest.Uuid) is
             { Definition.Driver: not null } described
-                ? Judge(described with { Definition = guest.WithGuest(described.Definition), HasId = true }, storages)
+                ? Assess(described with { Definition = guest.WithGuest(described.Definition), HasId = true }, storages)
                 : new FoundGuest(VmDefinition.NameOf(guest.Id), guest) { HasId = true };
         }
 
         foreach (var guest in found.Where(guest => !removed.Exists(each => each.Uuid == guest.Definition.Uuid)))
-            yield return Judge(guest, storages);
+            yield return Assess(guest, storages);
     }
 
     /// <summary>
@@ -34,19 +34,19 @@ internal static class FoundGuests
     public static ResourceDefinition OnSharedStorages(
         ResourceDefinition guest, IReadOnlyCollection<StorageDefinition> storages)
     {
-        var judged = Judge(new FoundGuest(guest.Name, guest) { Obstacle = guest.Driver!.BoundBecause }, storages);
+        var assessed = Assess(new FoundGuest(guest.Name, guest) { Obstacle = guest.Driver!.BoundBecause }, storages);
         bool IsShared(DiskDefinition disk) => storages.Count == 0 || StorageOf(disk, storages) is { IsShared: true };
         return guest with
         {
-            Disks = judged.Definition.Disks.FindAll(IsShared),
-            Driver = guest.Driver with { BoundBecause = judged.Obstacle },
+            Disks = assessed.Definition.Disks.FindAll(IsShared),
+            Driver = guest.Driver with { BoundBecause = assessed.Obstacle },
         };
     }
 
     /// <summary>
     /// Assigns a found guest's disks to their storages, and sets the obstacle to its adoption, if any.
     /// </summary>
-    public static FoundGuest Judge(FoundGuest guest, IReadOnlyCollection<StorageDefinition> storages)
+    public static FoundGuest Assess(FoundGuest guest, IReadOnlyCollection<StorageDefinition> storages)
     {
         var placed = guest.Definition with
         {
@@ -67,14 +67,14 @@ internal static class FoundGuests
             Definition = placed,
             Obstacle = guest.Obstacle
                 ?? Unreachable(guest.Definition, storages)
-                ?? (guest.IsPartial ? Unsaid(guest, placed) : null),
+                ?? (guest.IsPartial ? UnknownHardware(guest, placed) : null),
         };
     }
 
     private static StorageDefinition? StorageOf(DiskDefinition disk, IEnumerable<StorageDefinition> storages) => storages
-        .Where(storage => Lies(disk.Path, storage)).MaxBy(storage => storage.Path.Length);
+        .Where(storage => IsOnStorage(disk.Path, storage)).MaxBy(storage => storage.Path.Length);
 
-    private static bool Lies(string path, StorageDefinition storage) => path.StartsWith('/')
+    private static bool IsOnStorage(string path, StorageDefinition storage) => path.StartsWith('/')
         ? path.StartsWith(storage.Path.TrimEnd('/') + "/", StringComparison.Ordinal)
         : storage.HasRemoteDisk(path);
 
@@ -85,7 +85,7 @@ internal static class FoundGuests
             select (disk.Path, storage?.Name, storage?.IsShared == true),
             [.. storages.Select(s => s.Name)]);
 
-    private static string Unsaid(FoundGuest guest, ResourceDefinition placed) =>
+    private static string UnknownHardware(FoundGuest guest, ResourceDefinition placed) =>
         "Its command line does not show which NICs and firmware it needs for a restart. To adopt it while it runs, "
         + "specify its hardware: "
         + FormattableString.Invariant(

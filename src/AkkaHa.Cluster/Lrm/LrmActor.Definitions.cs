@@ -14,23 +14,23 @@ internal sealed partial class LrmActor
     private ImmutableArray<ResourceDefinition>? _definitions;
     private long _digest;
     private bool _knowsUnlogged;
-    private Action? _look;
+    private Action? _pendingScan;
 
     /// <summary>
-    /// Fetches the resource list from the local replica, then runs <paramref name="look"/>. A copy of a guest is
+    /// Fetches the resource list from the local replica, then runs <paramref name="scan"/>. A copy of a guest is
     /// recognized by its UUID and disks, whatever its name.
     /// </summary>
-    private void LearnDefinitions(Action look)
+    private void FetchDefinitions(Action scan)
     {
         if (_node.VmHost is not ICopyFinder)
         {
-            look();
+            scan();
             return;
         }
 
-        _look = look;
+        _pendingScan = scan;
         Context.ActorSelection(_node.PathOn(_node.Self, ActorNames.Replica)).Tell(ReplicaStatusRequest.Instance);
-        Timers.StartSingleTimer("definitions", new Step(GoOnLooking), _manager.ListPatience);
+        Timers.StartSingleTimer("definitions", new Step(ResumeScan), _manager.ListTimeout);
     }
 
     private void OnReplica(ReplicaStatus replica)
@@ -41,37 +41,37 @@ internal sealed partial class LrmActor
             replica.Configuration,
             isLearner: replica.Learns is not null,
             isLogged: !logged.IsEmpty,
-            isTold: _node.VmHost is not ICopyFinder { KnowsGuests: false });
+            hasReceivedList: _node.VmHost is not ICopyFinder { KnowsGuests: false });
         if (isLogTaken && !IsKnown(logged))
         {
             _definitions = logged;
-            _knowsUnlogged = (_node.VmHost as ICopyFinder)?.KnowAlso(TraitsOf(logged)) == true;
+            _knowsUnlogged = (_node.VmHost as ICopyFinder)?.KnowAlso(FingerprintsOf(logged)) == true;
         }
 
         // The log may be behind, and the watchdog must not forget a guest because of that. Only the CRM removes one.
         if (isCrmAsked || _knowsUnlogged)
             _crm.Tell(new KnownGuestsRequest(_knowsUnlogged ? 0 : _digest));
-        GoOnLooking();
+        ResumeScan();
     }
 
     private void OnKnownGuests(KnownGuests known)
     {
         (_digest, _definitions, _knowsUnlogged) = (known.Digest, known.Guests, false);
-        (_node.VmHost as ICopyFinder)?.Know(TraitsOf(known.Guests));
+        (_node.VmHost as ICopyFinder)?.Know(FingerprintsOf(known.Guests));
     }
 
     private bool IsKnown(ImmutableArray<ResourceDefinition> definitions) =>
         _definitions is { } known && definitions.SequenceEqual(known, (one, other) => ReferenceEquals(one, other));
 
-    private static List<GuestTraits> TraitsOf(ImmutableArray<ResourceDefinition> definitions) =>
+    private static List<GuestTraits> FingerprintsOf(ImmutableArray<ResourceDefinition> definitions) =>
         [.. definitions.Select(ResourceActor.Definition).Select(GuestTraits.Of)];
 
-    private void GoOnLooking()
+    private void ResumeScan()
     {
-        if (_look is not { } look)
+        if (_pendingScan is not { } scan)
             return;
-        _look = null;
+        _pendingScan = null;
         Timers.Cancel("definitions");
-        look();
+        scan();
     }
 }

@@ -10,37 +10,37 @@ namespace AkkaHa.Cluster.Lrm;
 /// <content>Injects a drill's fault on this node.</content>
 internal sealed partial class LrmActor
 {
-    private void OnBlow(DrillBlow blow)
+    private void OnDrillFault(DrillFault fault)
     {
-        (_manager, var isStruck) = _manager.Strike(blow);
-        if (!isStruck)
+        (_manager, var isAccepted) = _manager.InjectFault(fault);
+        if (!isAccepted)
             return;
-        if (blow.Kind == DrillKind.Storage)
+        if (fault.Kind == DrillKind.Storage)
         {
-            Context.ActorSelection($"/user/{ActorNames.Storage}").Tell(new TakeStorages(blow.Lasts));
+            Context.ActorSelection($"/user/{ActorNames.Storage}").Tell(new InjectStorageFault(fault.Lasts));
             return;
         }
 
         var crm = Sender;
-        void Tell(string? problem)
+        void ReportProblem(string? problem)
         {
             if (problem is not null)
-                crm.Tell(new DrillProblem(blow.Drill, $"{_node.Self} could not inject the fault: {problem}"));
+                crm.Tell(new DrillProblem(fault.Drill, $"{_node.Self} could not inject the fault: {problem}"));
         }
 
         _log.Warning(
             "{0}: a drill is injecting a fault on this node ({1}) for up to {2} s",
             _node.Self,
-            DrillWords.Name(blow.Kind),
-            (int)blow.Lasts.TotalSeconds);
+            DrillTexts.Name(fault.Kind),
+            (int)fault.Lasts.TotalSeconds);
         if (_node.Faults is not { } faults)
-            Tell("it does not support fault injection");
+            ReportProblem("it does not support fault injection");
         else
             Then(
-                blow.Kind == DrillKind.Partition
-                    ? faults.PartitionAsync(blow.Lasts)
-                    : faults.StandStillAsync(blow.Lasts),
-                Tell,
-                Tell);
+                fault.Kind == DrillKind.Partition
+                    ? faults.PartitionAsync(fault.Lasts)
+                    : faults.StandStillAsync(fault.Lasts),
+                ReportProblem,
+                ReportProblem);
     }
 }

@@ -21,14 +21,14 @@ internal sealed partial class LrmActor
 
     private void OnFindGuests(IActorRef asker) => Then(
         Context.ActorSelection(_node.PathOn(_node.Self, ActorNames.Replica))
-            .Ask<ReplicaStatus>(ReplicaStatusRequest.Instance, _manager.ListPatience),
+            .Ask<ReplicaStatus>(ReplicaStatusRequest.Instance, _manager.ListTimeout),
         replica => FindGuests(asker, replica.Committed),
         why => _log.Warning("{0}: managed guests could not be listed: {1}", _node.Self, why));
 
     private void FindGuests(IActorRef asker, ClusterState committed)
     {
         var managed = LocalManager.GuestsOf(committed).Select(r => r.Definition.Uuid).ToHashSet();
-        var removed = _manager.LetGo(committed).ToList();
+        var removed = _manager.RemovedButAlive(committed).ToList();
         Then(
             (_node.VmHost as IGuestFinder)?.FindAsync(managed, _stopped.Token)
                 ?? Task.FromResult<IReadOnlyList<FoundGuest>>([]),
@@ -44,7 +44,7 @@ internal sealed partial class LrmActor
         problems => asker.Tell(new NodeReadiness(_node.Self, problems)),
         why => _log.Warning("{0}: guests could not be checked: {1}", _node.Self, why));
 
-    private void TellOfKilledCopies()
+    private void ReportKilledCopies()
     {
         foreach (var name in _node.LeaseGuard.TakeKilledBeforeFirstLease())
         {

@@ -63,7 +63,7 @@ internal sealed partial class LrmActor
             Settle(survivor with { IsGone = isGone }, migration);
         }
 
-        Timers.StartSingleTimer(survivor, new Step(() => GoOn(isGone: false)), Survivor.KillPatience);
+        Timers.StartSingleTimer(survivor, new Step(() => GoOn(isGone: false)), Survivor.KillTimeout);
         Then(_node.VmHost.KillAsync(survivor.Guest.Id!.Value, _stopped.Token), outcome => GoOn(outcome.IsGone), Fail);
     }
 

@@ -54,9 +54,9 @@ internal sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbound
         _host = new HostDuties(node, Self, text => _log.Warning("{0}: {1}", node.Self, text));
         _storages = node.Storages.ToImmutableSortedDictionary(
             p => p.Storage.Name,
-            p => new StorageHealth(node.Self, p.Storage.Name, p.Storage.IsShared).Sight,
+            p => new StorageHealth(node.Self, p.Storage.Name, p.Storage.IsShared).Status,
             StringComparer.Ordinal);
-        Receive<StoragesSeen>(m => _storages = m.Sights);
+        Receive<StorageStatuses>(m => _storages = m.ByName);
         Receive<Step>(step => step.Run());
         Receive<ReplicaStatus>(OnReplica);
         Receive<KnownGuests>(OnKnownGuests);
@@ -83,7 +83,7 @@ internal sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbound
         _node.VmHost.SettleAsync().PipeTo(
             Self,
             Self,
-            () => new Step(() => LearnDefinitions(
+            () => new Step(() => FetchDefinitions(
                 () => Then(_node.VmHost.ListAsync(_stopped.Token), FindSurvivors, Fail))),
             cause => new Step(() => Fail(cause.Message)));
         WatchStorages();
@@ -109,7 +109,7 @@ internal sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbound
         Become(Working);
         // No initial delay: a guest that runs under another name is recognized, and killed on lease expiry, only once
         // the resource list is known.
-        Timers.StartPeriodicTimer("look", new Step(LookAround), TimeSpan.Zero, _node.Times.LookInterval);
+        Timers.StartPeriodicTimer("look", new Step(Scan), TimeSpan.Zero, _node.Times.LookInterval);
         Timers.StartPeriodicTimer("report", new Step(Report), _node.Times.ReportInterval);
         Take(_manager.Begin(_survivors));
         Stash.UnstashAll();
@@ -119,10 +119,10 @@ internal sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbound
     {
         Receive<Step>(step => step.Run());
         Receive<Order>(order => Take(_manager.Take(order)));
-        Receive<SourceLeft>(word => Take(_manager.Take(word)));
-        Receive<FreshLease>(m => Take(_manager.GoOn(m.Id, m.Token, m.Promised, m.Problem)));
+        Receive<SourceLeft>(report => Take(_manager.Take(report)));
+        Receive<FreshLease>(m => Take(_manager.OnLeaseRound(m.Id, m.Token, m.Promised, m.Problem)));
         Receive<GuestReport>(guest => Take(_manager.Change(guest)));
-        Receive<GuestExit>(exit => Take(_manager.End(exit)));
+        Receive<GuestExit>(exit => Take(_manager.OnExit(exit)));
         Receive<ReportRequest>(m =>
         {
             _asker = Sender;
@@ -131,26 +131,26 @@ internal sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbound
         Receive<GuestSearch>(search => Take(_manager.Search(search)));
         Receive<ReplicaStatus>(OnReplica);
         Receive<KnownGuests>(OnKnownGuests);
-        Receive<DiskLookRequest>(m =>
+        Receive<DiskIdentityRequest>(m =>
             (_node.DiskSight?.LookAsync([.. m.Disks.SelectMany(DiskUse.Of)]) ?? Task.FromResult(DiskSights.None))
                 .PipeTo(Sender, failure: _ => DiskSights.None));
         Receive<GuestsRequest>(_ => Sender.Tell(new GuestsReply(_manager.Guests)));
         Receive<OwnGuestsRequest>(_ => OnFindGuests(Sender));
         Receive<HandOverRequest>(m => OnHandOver(m, Sender));
         Receive<ReadinessRequest>(m => OnReadiness(m, Sender));
-        Receive<StoragesSeen>(m =>
+        Receive<StorageStatuses>(m =>
         {
-            var isNew = !_storages.SequenceEqual(m.Sights);
-            _storages = m.Sights;
+            var isNew = !_storages.SequenceEqual(m.ByName);
+            _storages = m.ByName;
             if (isNew)
                 Report();
         });
         Receive<GuestChecks>(m =>
         {
-            if (_manager.Heeds(m.Session))
+            if (_manager.Accepts(m.Session))
             {
-                var told = _manager = _manager with { LeftAlone = m.LeftAlone };
-                (_node.VmHost as IGuestRepair)?.LeaveAlone(id => told.LeavesAlone(id, IsArmed));
+                var manager = _manager = _manager with { LeftAlone = m.LeftAlone };
+                (_node.VmHost as IGuestRepair)?.LeaveAlone(id => manager.LeavesAlone(id, IsArmed));
             }
 
             foreach (var id in _manager.Checked(m.Session))
@@ -158,12 +158,12 @@ internal sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbound
         });
         Receive<FreezePermit>(permit =>
         {
-            if (_manager.Heeds(permit.Session))
+            if (_manager.Accepts(permit.Session))
                 _node.LeaseGuard.Freeze?.Accept(permit);
         });
         Receive<LeaseRule>(m =>
         {
-            if (_manager.Heeds(m.Session))
+            if (_manager.Accepts(m.Session))
                 Then(
                     m.IsArmed ? _node.LeaseGuard.ArmAsync(m.Index) : _node.LeaseGuard.GoLeaseFreeAsync(m.Index),
                     OnLeaseRule,
@@ -172,10 +172,10 @@ internal sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbound
         Receive<ReopenSession>(m =>
         {
             // The supervisor starts a new LRM, which opens a new session.
-            if (_manager.Heeds(m.Session))
+            if (_manager.Accepts(m.Session))
                 Context.Stop(Self);
         });
-        Receive<DrillBlow>(OnBlow);
+        Receive<DrillFault>(OnDrillFault);
         Receive<HostJob>(job => _host.OnJob(job, _session.Boot, [.. _manager.Guests.Values], Sender));
         Receive<LoadRequest>(_ => _host.OnLoadRequest(Sender));
         Receive<LeaveRequest>(OnLeave);
@@ -188,11 +188,11 @@ internal sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbound
         Take(_manager.Leave());
     }
 
-    private void LookAround()
+    private void Scan()
     {
-        Take(_manager.Look(isUnasked: true));
-        Take(_manager.Seek());
-        TellOfKilledCopies();
+        Take(_manager.Scan(isUnasked: true));
+        Take(_manager.FindUnmanaged());
+        ReportKilledCopies();
         // A restarted storage actor has lost its subscribers.
         WatchStorages();
     }
@@ -227,11 +227,11 @@ internal sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbound
             case LocalEffect.ForGuest message:
                 Resource(message.Id).Tell(message);
                 break;
-            case LocalEffect.Look { IsSoon: true }:
-                Timers.StartSingleTimer("arrival", new Step(LookAround), LocalManager.ArrivalPause);
+            case LocalEffect.Scan { IsSoon: true }:
+                Timers.StartSingleTimer("arrival", new Step(Scan), LocalManager.ArrivalPause);
                 break;
-            case LocalEffect.Look:
-                LearnDefinitions(List);
+            case LocalEffect.Scan:
+                FetchDefinitions(List);
                 break;
             case LocalEffect.Search search when _node.VmHost is IGuestSearch host:
                 Then(
@@ -239,26 +239,26 @@ internal sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbound
                     guest => Take(_manager.Searched(search, guest)),
                     why => Take(_manager.SearchFailed(search, why)));
                 break;
-            case LocalEffect.FindStrangers search:
+            case LocalEffect.FindUnmanaged search:
                 Then(
                     _node.VmHost.FindStrangersAsync(_stopped.Token),
-                    found => Take(_manager.Met(search, found)),
-                    why => Take(_manager.MeetFailed(search, why)));
+                    found => Take(_manager.UnmanagedFound(search, found)),
+                    why => Take(_manager.FindUnmanagedFailed(search, why)));
                 break;
-            case LocalEffect.EndSecondCopy copy:
+            case LocalEffect.KillSecondCopy copy:
                 (_node.VmHost as ICopyFinder)?.EndSecondCopy(copy.ProcessId);
                 break;
             case LocalEffect.Retire:
                 Then(_node.LeaseGuard.RetireAsync(), isEmpty => Take(_manager.Retired(isEmpty)), why => Take(_manager.Stay(why)));
                 break;
-            case LocalEffect.TellLeave:
+            case LocalEffect.ReportLeave:
                 Timers.StartPeriodicTimer("report", new Step(Report), TimeSpan.Zero, _node.Times.OrderRetry);
-                Timers.StartSingleTimer("leave", new Step(() => _leaver.Tell(new LeaveReply(false))), LocalManager.LeavePatience);
+                Timers.StartSingleTimer("leave", new Step(() => _leaver.Tell(new LeaveReply(false))), LocalManager.LeaveTimeout);
                 break;
             case LocalEffect.EndLeave end:
-                _leaver.Tell(new LeaveReply(end.IsCommitted, end.Doubt));
+                _leaver.Tell(new LeaveReply(end.IsCommitted, end.Warning));
                 break;
-            case LocalEffect.Say say:
+            case LocalEffect.WriteLog say:
                 _log.Log(say.IsWarning ? LogLevel.WarningLevel : LogLevel.InfoLevel, null, "{0}: {1}", _node.Self, say.Text);
                 break;
             default:
@@ -288,14 +288,14 @@ internal sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbound
 
     private void List()
     {
-        _manager = _manager.Looking();
-        Then(_node.VmHost.ListAsync(_stopped.Token), OnListed, why => Take(_manager.LookFailed(why)));
+        _manager = _manager.ScanStarted();
+        Then(_node.VmHost.ListAsync(_stopped.Token), OnListed, why => Take(_manager.ScanFailed(why)));
     }
 
     private void OnListed(IReadOnlyList<RunningGuest> guests)
     {
         _host.Guests = guests;
-        Take(_manager.EndSecondCopies(guests, IsArmed).Then(m => m.Looked(guests, IsArmed)));
+        Take(_manager.KillSecondCopies(guests, IsArmed).Then(m => m.Scanned(guests, IsArmed)));
     }
 
     /// <summary>Handles the result of a device call inside this actor.</summary>
@@ -313,7 +313,7 @@ internal sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbound
 
     private void Report()
     {
-        TellOfKilledCopies();
+        ReportKilledCopies();
         var (machine, cpu) = _node.GuestDefaults();
         var report = new NodeReport(_session, _node.Identity, ++_sequence, _node.MemoryMib, _manager.Guests)
         {

@@ -11,8 +11,8 @@ internal sealed record LeaveRequest
 
 /// <summary>The result of a <see cref="LeaveRequest"/>.</summary>
 /// <param name="IsCommitted">Whether the log has committed that the node left with no running guests.</param>
-/// <param name="Doubt">Why it is unknown whether a guest runs here, as a sentence; null if it is known.</param>
-internal sealed record LeaveReply(bool IsCommitted, string? Doubt = null);
+/// <param name="Warning">Why it is unknown whether a guest runs here, as a sentence; null if it is known.</param>
+internal sealed record LeaveReply(bool IsCommitted, string? Warning = null);
 
 /// <summary>Asks the LRM of this node for the guests that it knows.</summary>
 internal sealed record GuestsRequest

@@ -16,7 +16,7 @@ internal sealed partial class ResourceActor : ReceiveActor, IWithTimers
 {
     private sealed record Answer(object? What);
 
-    private sealed record Left(Order.Send Order);
+    private sealed record SourceExited(Order.Send Order);
 
     private readonly NodeContext _node;
     private readonly ResourceId _id;
@@ -44,15 +44,15 @@ internal sealed partial class ResourceActor : ReceiveActor, IWithTimers
             ChecksHealth = node.GuestChecker is not null,
         };
         Receive<LocalEffect.CarryOut>(m => Take(_guest.Take(m.Order)));
-        Receive<LocalEffect.Ended>(m => OnExit(m.Exit));
+        Receive<LocalEffect.Exited>(m => OnExit(m.Exit));
         Receive<LocalEffect.Found>(m => Take(_guest.Find(m)));
-        Receive<LocalEffect.StandsStill>(m => Take(_guest.StandStill(m.Guest)));
-        Receive<LocalEffect.LeftOver>(_ => Take(_guest.EndLeftOver()));
+        Receive<LocalEffect.Halted>(m => Take(_guest.OnHalted(m.Guest)));
+        Receive<LocalEffect.LeftOver>(_ => Take(_guest.KillLeftOver()));
         Receive<Answer>(m => Take(GuestNow.Answer(m.What, Context.System.Scheduler.MonotonicClock)));
-        Receive<Left>(m => Take(_guest.Left(m.Order)));
-        Receive<LocalEffect.Arrived>(m => Take(_guest.Arrive(m.Word)));
+        Receive<SourceExited>(m => Take(_guest.OnMigratedAway(m.Order)));
+        Receive<LocalEffect.Arrived>(m => Take(_guest.Arrive(m.Notice)));
         Receive<MigrationProgress>(m => Take(_guest.Progress(m)));
-        Receive<SetHealthCheck>(m => Take(_guest.Guard(m.Check)));
+        Receive<SetHealthCheck>(m => Take(_guest.SetHealthCheck(m.Check)));
         Receive<GuestReady>(m => Take(_guest.Ready(m.Process)));
         Receive<GuestHangs>(m => Take(GuestNow.Hang(m.Process, m.GivesUp, m.Reason)));
         Receive<DiskHolderAnswer>(m => EndQuestion(m.MayRun), m => m.Question == Question);
@@ -77,7 +77,7 @@ internal sealed partial class ResourceActor : ReceiveActor, IWithTimers
 
     private void OnExit(GuestExit exit)
     {
-        var step = _guest.End(exit);
+        var step = _guest.OnExit(exit);
         // FreezeActor reports kills without a lease, with their reason, and also when no LRM runs.
         var isReported = _node.LeaseGuard.Freeze is not null && _node.BootTime() >= _node.LeaseGuard.Until;
         Take(isReported ? new(step.Next, step.Effects.RemoveAll(effect => effect is GuestEffect.Killed)) : step);
@@ -94,7 +94,7 @@ internal sealed partial class ResourceActor : ReceiveActor, IWithTimers
     {
         switch (effect)
         {
-            case GuestEffect.Tell tell:
+            case GuestEffect.Report tell:
                 Context.Parent.Tell(tell.Guest);
                 break;
             case GuestEffect.Warn warn:
@@ -108,10 +108,10 @@ internal sealed partial class ResourceActor : ReceiveActor, IWithTimers
                 Context.ActorSelection($"/user/{ActorNames.Events}")
                     .Tell(new RecordEvent(EventKinds.ResourceMoveFailed, _id.ToString(), failure.Reason));
                 break;
-            case GuestEffect.LookAfter look:
+            case GuestEffect.MonitorHealth monitor:
                 if (_health is not null)
                     Context.Stop(_health);
-                _health = look.Guest is var (process, check) && _node.GuestChecker is { } checker
+                _health = monitor.Guest is var (process, check) && _node.GuestChecker is { } checker
                     ? Context.ActorOf(Props.Create(() => new HealthActor(_node, checker, _id, process, check)))
                     : null;
                 break;
@@ -131,7 +131,7 @@ internal sealed partial class ResourceActor : ReceiveActor, IWithTimers
                 _node.DiskOwnership?.Forget(forget.Holder);
                 break;
             case GuestEffect.Start start:
-                Await(_node.VmHost.StartAsync(Definition(start.Definition), start.Token, UntilCalledBack()));
+                Await(_node.VmHost.StartAsync(Definition(start.Definition), start.Token, NewStartCancellation()));
                 break;
             case GuestEffect.ShutDown shutDown:
                 Await(_node.VmHost.StopAsync(_id, shutDown.Within ?? _node.Times.StopTimeoutOf(shutDown.MemoryMib), _stopped));
@@ -149,13 +149,13 @@ internal sealed partial class ResourceActor : ReceiveActor, IWithTimers
                 Await(Host!.PrepareIncomingAsync(Definition(prepare.Definition), prepare.Token, ListenAddress(), _stopped));
                 break;
             case GuestEffect.Continue arrived:
-                Await(Host!.ContinueIncomingAsync(Definition(arrived.Definition), arrived.Token, UntilCalledBack()));
+                Await(Host!.ContinueIncomingAsync(Definition(arrived.Definition), arrived.Token, NewStartCancellation()));
                 break;
             case GuestEffect.Resume resume:
-                Await(((IDirectHandOver)_node.VmHost).ResumeAsync(Definition(resume.Definition), resume.Token, UntilCalledBack()));
+                Await(((IDirectHandOver)_node.VmHost).ResumeAsync(Definition(resume.Definition), resume.Token, NewStartCancellation()));
                 break;
-            case GuestEffect.TellTarget { Word: var word }:
-                Context.ActorSelection(_node.PathOn(word.Session.Node, ActorNames.Lrm)).Tell(word);
+            case GuestEffect.NotifyTarget { Notice: var report }:
+                Context.ActorSelection(_node.PathOn(report.Session.Node, ActorNames.Lrm)).Tell(report);
                 break;
             case GuestEffect.Send { Order: var send }:
                 var self = Self;
@@ -165,7 +165,7 @@ internal sealed partial class ResourceActor : ReceiveActor, IWithTimers
                 limits = limits.For(send.MemoryMib) with
                 {
                     Deadline = _node.MigrationDeadline,
-                    OnLeft = () => self.Tell(new Left(send)),
+                    OnMigratedAway = () => self.Tell(new SourceExited(send)),
                 };
                 Await(Host!.Migration!.CopyToSwitchOverAsync(
                     _id, send.Address, limits, progress => self.Tell(progress), _sending.Token));
@@ -184,7 +184,7 @@ internal sealed partial class ResourceActor : ReceiveActor, IWithTimers
         }
     }
 
-    private CancellationToken UntilCalledBack()
+    private CancellationToken NewStartCancellation()
     {
         _starting?.Dispose();
         _starting = CancellationTokenSource.CreateLinkedTokenSource(_stopped);

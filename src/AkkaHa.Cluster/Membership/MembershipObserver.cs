@@ -23,13 +23,13 @@ namespace AkkaHa.Cluster.Membership;
 /// </remarks>
 internal sealed class MembershipObserver : ReceiveActor, IWithTimers
 {
-    private sealed record LookAgain : INoSerializationVerificationNeeded
+    private sealed record CheckDue : INoSerializationVerificationNeeded
     {
-        public static LookAgain Instance { get; } = new();
+        public static CheckDue Instance { get; } = new();
     }
 
     /// <summary>The state that a failed observer passes to its next incarnation.</summary>
-    private sealed record Legacy(
+    private sealed record SavedState(
         ImmutableList<IActorRef> Subscribers, ImmutableSortedDictionary<NodeName, Absence> Absences)
         : INoSerializationVerificationNeeded;
 
@@ -41,7 +41,7 @@ internal sealed class MembershipObserver : ReceiveActor, IWithTimers
     private readonly Dictionary<UniqueAddress, Member> _unnamed = [];
 
     // The members that some node cannot reach, and whether this node can.
-    private readonly SortedDictionary<NodeName, Hearing> _suspected = [];
+    private readonly SortedDictionary<NodeName, Reachability> _suspected = [];
     private (ImmutableSortedSet<Peer> Members, TimeSpan At) _withoutPower = ([], default);
     private MembershipView _view = MembershipView.Empty;
 
@@ -61,10 +61,10 @@ internal sealed class MembershipObserver : ReceiveActor, IWithTimers
                 Context.Watch(Sender);
             Sender.Tell(_view);
         });
-        Receive<Legacy>(Inherit);
+        Receive<SavedState>(Restore);
         Receive<SettingsReloaded>(_ => OnReloaded());
         Receive<Terminated>(t => _subscribers.Remove(t.ActorRef));
-        Receive<LookAgain>(_ => Look());
+        Receive<CheckDue>(_ => Check());
         Receive<MembersWithoutPower>(m => _withoutPower = (m.Members, Now));
     }
 
@@ -83,7 +83,7 @@ internal sealed class MembershipObserver : ReceiveActor, IWithTimers
     /// <inheritdoc />
     protected override void PreRestart(Exception reason, object message)
     {
-        Self.Tell(new Legacy([.. _subscribers], _view.Absences));
+        Self.Tell(new SavedState([.. _subscribers], _view.Absences));
         base.PreRestart(reason, message);
     }
 
@@ -96,11 +96,11 @@ internal sealed class MembershipObserver : ReceiveActor, IWithTimers
 
     private TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
-    private void Inherit(Legacy legacy)
+    private void Restore(SavedState saved)
     {
-        foreach (var subscriber in legacy.Subscribers.Where(_subscribers.Add))
+        foreach (var subscriber in saved.Subscribers.Where(_subscribers.Add))
             Context.Watch(subscriber);
-        Publish(_view with { Absences = legacy.Absences.RemoveRange(_view.Members).SetItems(_view.Absences) });
+        Publish(_view with { Absences = saved.Absences.RemoveRange(_view.Members).SetItems(_view.Absences) });
     }
 
     // A node can join before this one has learned its name.
@@ -146,7 +146,7 @@ internal sealed class MembershipObserver : ReceiveActor, IWithTimers
     {
         if (Name(member) is not { } name || !IsCurrent(name, member))
             return;
-        var absence = Absence.OfDowned(Now, Sight(name, member), _view.Absences.GetValueOrDefault(name));
+        var absence = Absence.OfDowned(Now, LastObservation(name, member), _view.Absences.GetValueOrDefault(name));
         Publish(Without(name) with { Absences = _view.Absences.SetItem(name, absence) });
         Record(
             EventKinds.NodeDowned,
@@ -163,7 +163,7 @@ internal sealed class MembershipObserver : ReceiveActor, IWithTimers
             return;
         _incarnations.Remove(name);
         var absence = Absence.OfRemoved(
-            Now, Sight(name, member), previous == MemberStatus.Down, _view.Absences.GetValueOrDefault(name));
+            Now, LastObservation(name, member), previous == MemberStatus.Down, _view.Absences.GetValueOrDefault(name));
         _suspected.Remove(name);
         Publish(Without(name) with { Absences = _view.Absences.SetItem(name, absence) });
         Record(EventKinds.NodeRemoved, name, $"{name} is no longer a member");
@@ -175,7 +175,7 @@ internal sealed class MembershipObserver : ReceiveActor, IWithTimers
             return;
         _suspected.TryAdd(name, default);
         _missedSince.TryAdd(name, Now);
-        Look();
+        Check();
         Record(EventKinds.NodeUnreachable, name, $"{name} is unreachable");
     }
 
@@ -185,28 +185,28 @@ internal sealed class MembershipObserver : ReceiveActor, IWithTimers
             return;
         _suspected.Remove(name);
         _missedSince.Remove(name);
-        Look();
+        Check();
         Record(EventKinds.NodeReachable, name, $"{name} is reachable again");
     }
 
-    private void Look()
+    private void Check()
     {
         foreach (var (name, before) in _suspected.ToList())
-            _suspected[name] = before.Look(
+            _suspected[name] = before.Update(
                 AkkaCluster.Get(Context.System), _node, _node.PathOn(name, ActorNames.Membership).Address, Now);
         foreach (var (name, _) in _suspected.Where(s => s.Value.IsStalled))
             Context.System.EventStream.Publish(new MemberStalled(_node.PathOn(name, ActorNames.Membership).Address));
-        var silent = Hearing.Silent(_view.Members, _suspected);
+        var silent = Reachability.Silent(_view.Members, _suspected);
         if (!silent.SetEquals(_view.Unreachable))
             Publish(_view with { Unreachable = silent });
         if (_suspected.Count > 0 && !Timers.IsTimerActive("look"))
-            Timers.StartSingleTimer("look", LookAgain.Instance, ResolverSettings.TickInterval);
+            Timers.StartSingleTimer("look", CheckDue.Instance, ResolverSettings.TickInterval);
     }
 
     private MembershipView Without(NodeName name) =>
         _view with { Members = _view.Members.Remove(name), Unreachable = _view.Unreachable.Remove(name) };
 
-    private LastSight Sight(NodeName name, Member member) => new(
+    private LastSight LastObservation(NodeName name, Member member) => new(
         _suspected.ContainsKey(name),
         _node.HasAnswered(name),
         IsWithoutPower(name, member),
@@ -216,7 +216,7 @@ internal sealed class MembershipObserver : ReceiveActor, IWithTimers
 
     private bool IsWithoutPower(NodeName name, Member member) =>
         _withoutPower.Members.Contains(new Peer(name, member.UniqueAddress.Uid))
-        && PowerWatch.Explains(_withoutPower.At, _node.Misses(name), Now);
+        && PowerWatch.Explains(_withoutPower.At, _node.IsMissing(name), Now);
 
     private bool IsCurrent(NodeName name, Member member) =>
         !_incarnations.TryGetValue(name, out var uid) || uid == member.UniqueAddress.Uid;

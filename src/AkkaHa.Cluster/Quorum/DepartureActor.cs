@@ -21,9 +21,9 @@ public sealed record MayDepart(ImmutableSortedSet<NodeName> Dependents) : INoSer
 /// <summary>Delays the exit of a stopping daemon for as long as <see cref="StoppedDaemon"/> requires.</summary>
 internal sealed class DepartureActor : ReceiveActor, IWithTimers
 {
-    private sealed record Look
+    private sealed record CheckDue
     {
-        public static Look Instance { get; } = new();
+        public static CheckDue Instance { get; } = new();
     }
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
@@ -33,7 +33,7 @@ internal sealed class DepartureActor : ReceiveActor, IWithTimers
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private StoppedDaemon? _stopped;
     private IActorRef _asker = ActorRefs.Nobody;
-    private bool _isTold;
+    private bool _hasLoggedDelay;
     private MembershipView _view = MembershipView.Empty;
 
     public DepartureActor(NodeContext node, IActorRef replica)
@@ -42,7 +42,7 @@ internal sealed class DepartureActor : ReceiveActor, IWithTimers
         _replica = replica;
         Receive<DepartureRequest>(OnRequest);
         Receive<MembershipView>(view => _view = view);
-        Receive<Look>(_ => _replica.Tell(ReplicaStatusRequest.Instance));
+        Receive<CheckDue>(_ => _replica.Tell(ReplicaStatusRequest.Instance));
         Receive<ReplicaStatus>(status => OnStatus(status.Committed));
     }
 
@@ -59,27 +59,27 @@ internal sealed class DepartureActor : ReceiveActor, IWithTimers
     private void OnRequest(DepartureRequest request)
     {
         (_stopped, _asker) = (new StoppedDaemon(_node.Self, request.IsLogged, Now, request.Patience), Sender);
-        Timers.StartPeriodicTimer("look", Look.Instance, TimeSpan.Zero, Interval);
+        Timers.StartPeriodicTimer("look", CheckDue.Instance, TimeSpan.Zero, Interval);
     }
 
     private void OnStatus(ClusterState committed)
     {
         if (_stopped is null)
             return;
-        (_stopped, var mayGo) = _stopped.Look(committed, _view.Reachable, _node.Lease.RoundTimeout, Now);
+        (_stopped, var mayGo) = _stopped.Check(committed, _view.Reachable, _node.Lease.RoundTimeout, Now);
         if (mayGo)
         {
             Timers.CancelAll();
             _asker.Tell(new MayDepart(_stopped.Dependents));
             _stopped = null;
         }
-        else if (_stopped.IsNeeded && !_isTold)
+        else if (_stopped.IsNeeded && !_hasLoggedDelay)
         {
-            _isTold = true;
+            _hasLoggedDelay = true;
             _log.Info(
                 "{0}: delaying shutdown for up to {1:0} s until another voter is back: without this vote, "
                 + "{2} could not renew leases and guests there could be stopped",
-                _node.Self, _stopped.Patience.TotalSeconds, string.Join(", ", _stopped.Dependents));
+                _node.Self, _stopped.Timeout.TotalSeconds, string.Join(", ", _stopped.Dependents));
         }
     }
 }

@@ -22,14 +22,14 @@ namespace AkkaHa.Cluster.Quorum;
 /// <remarks>It powers nothing off, because a node without quorum must not fence.</remarks>
 internal sealed class GenerationActor : ReceiveActor, IWithTimers
 {
-    private sealed record LookAgain : INoSerializationVerificationNeeded
+    private sealed record TickDue : INoSerializationVerificationNeeded
     {
-        public static LookAgain Instance { get; } = new();
+        public static TickDue Instance { get; } = new();
     }
 
-    private sealed record GiveUp : INoSerializationVerificationNeeded
+    private sealed record TimedOut : INoSerializationVerificationNeeded
     {
-        public static GiveUp Instance { get; } = new();
+        public static TimedOut Instance { get; } = new();
     }
 
     private sealed record ReadingsLate : INoSerializationVerificationNeeded
@@ -37,10 +37,10 @@ internal sealed class GenerationActor : ReceiveActor, IWithTimers
         public static ReadingsLate Instance { get; } = new();
     }
 
-    private sealed record Readings(NodeName Node, ImmutableList<PowerReading> Level, string? Disbelief)
+    private sealed record Readings(NodeName Node, ImmutableList<PowerReading> Level, string? Distrust)
         : INoSerializationVerificationNeeded;
 
-    private sealed record HostAsked(NodeName Node, string? On) : INoSerializationVerificationNeeded;
+    private sealed record HostProbed(NodeName Node, string? On) : INoSerializationVerificationNeeded;
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
@@ -60,11 +60,11 @@ internal sealed class GenerationActor : ReceiveActor, IWithTimers
         Receive<BootstrapStatus>(OnBootstrap);
         Receive<ReplicaStatus>(OnReplica);
         Receive<Readings>(OnReadings);
-        Receive<HostAsked>(m => Know(_left.HearHost(m.Node, m.On)));
+        Receive<HostProbed>(m => Update(_left.WithHostProbe(m.Node, m.On)));
         Receive<ReadingsLate>(_ => AfterReadings());
         Receive<ReplicaReply>(reply => Feed(new Received(reply)));
-        Receive<LookAgain>(_ => Feed(Tick.Instance));
-        Receive<GiveUp>(_ => Refuse(_leader is { } leader
+        Receive<TickDue>(_ => Feed(Tick.Instance));
+        Receive<TimedOut>(_ => Refuse(_leader is { } leader
             ? $"the remaining voters did not respond in time: {leader.WaitsFor()}"
             : _left.Silent.Any()
                 ? $"nothing was changed: no answer from the fence devices of {string.Join(", ", _left.Silent)}"
@@ -79,7 +79,7 @@ internal sealed class GenerationActor : ReceiveActor, IWithTimers
     /// <inheritdoc />
     protected override void PreStart()
     {
-        Timers.StartSingleTimer("give-up", GiveUp.Instance, NewGeneration.Patience);
+        Timers.StartSingleTimer("give-up", TimedOut.Instance, NewGeneration.Timeout);
         Context.ActorSelection($"/user/{ActorNames.Bootstrap}").Tell(BootstrapStatusRequest.Instance);
     }
 
@@ -114,43 +114,43 @@ internal sealed class GenerationActor : ReceiveActor, IWithTimers
             .UnknownNodes(_node.Nodes.Keys.Except(_node.Arbiters), _replica.Configuration!, admitted)
             .Except(_command.Dead).Remove(_node.Self);
         var levels = _command.Dead.Union(unknown).ToDictionary(dead => dead, dead => _node.ProvingLevels(dead, ClusterState.Empty));
-        var doubted = DeviceDoubts.Of(_replica.Committed);
+        var distrusted = DistrustedDevices.Of(_replica.Committed);
         _left = LeftOutVoters.Of(levels.ToDictionary(l => l.Key, l => l.Value.Count)).AskHosts() with { Unknown = unknown };
         foreach (var dead in levels.Keys)
         {
             _node.CheckHostAsync(dead, CancellationToken.None).PipeTo(
-                Self, Self, word => new HostAsked(dead, word.IsOn ? word.Detail : null), _ => new HostAsked(dead, null));
+                Self, Self, reading => new HostProbed(dead, reading.IsOn ? reading.Detail : null), _ => new HostProbed(dead, null));
         }
 
         foreach (var (dead, level) in levels.SelectMany(l => l.Value, (l, level) => (l.Key, level)))
         {
-            var disbelief = DeviceDoubts.RefusalOfLevel(level.Select(device => DeviceDoubts.Refusal(doubted, dead, device.Name)));
+            var distrust = DistrustedDevices.RefusalOfLevel(level.Select(device => DistrustedDevices.Refusal(distrusted, dead, device.Name)));
             Task.WhenAll(level.Select(device => device.StatusAsync(dead))).PipeTo(
                 Self,
                 Self,
-                readings => new Readings(dead, [.. readings], disbelief),
+                readings => new Readings(dead, [.. readings], distrust),
                 cause => new Readings(dead, [PowerReading.Unknown(cause.Message)], null));
         }
 
         if (!_left.Silent.Any())
             AfterReadings();
-        else if (LeftOutVoters.Patience(_command.OperatorKnowsOff) is { } patience)
-            Timers.StartSingleTimer("readings", ReadingsLate.Instance, patience);
+        else if (LeftOutVoters.Timeout(_command.OperatorKnowsOff) is { } timeout)
+            Timers.StartSingleTimer("readings", ReadingsLate.Instance, timeout);
     }
 
     private void OnReadings(Readings readings)
     {
         var reading = LevelReading.Of(
             [.. readings.Level.Select(r => (r.State == PowerState.Unknown ? (bool?)null : r.State == PowerState.Off, r.Detail))],
-            readings.Disbelief);
-        if (reading.Doubt is null)
+            readings.Distrust);
+        if (reading.Uncertainty is null)
             _log.Warning(
                 "{0}: {1} is off: {2}",
                 _node.Self, readings.Node, string.Join("; ", readings.Level.Select(r => r.Detail)));
-        Know(_left.Hear(readings.Node, reading));
+        Update(_left.WithReading(readings.Node, reading));
     }
 
-    private void Know(LeftOutVoters left)
+    private void Update(LeftOutVoters left)
     {
         _left = left;
         if (!_left.Silent.Any())
@@ -190,7 +190,7 @@ internal sealed class GenerationActor : ReceiveActor, IWithTimers
             Context.ActorSelection($"/user/{ActorNames.Replica}").Tell(new PardonReplica(forced.Generation));
         }
 
-        Timers.StartPeriodicTimer("tick", LookAgain.Instance, Interval);
+        Timers.StartPeriodicTimer("tick", TickDue.Instance, Interval);
         Take(Leader.Start(new CandidateOptions(epoch, _node.Voters, _node.NewUuid(), _node.Log, forced), configuration, Now));
     }
 

@@ -20,8 +20,8 @@ internal sealed class QuorumActor : ReceiveActor
         Receive<MembershipView>(view => _view = view);
         Receive<QuorumRequest>(_ =>
         {
-            var (asker, seen) = (Sender, _view);
-            Context.ActorOf(Props.Create(() => new QuorumInquiry(_node, _crm, seen, asker)));
+            var (asker, view) = (Sender, _view);
+            Context.ActorOf(Props.Create(() => new QuorumInquiry(_node, _crm, view, asker)));
         });
         Receive<ForceExpected>(OnForceExpected);
         Receive<InitCluster>(Command);
@@ -40,13 +40,13 @@ internal sealed class QuorumActor : ReceiveActor
 
     private void Command(IQuorumRequest request)
     {
-        var (asker, patience) = (Sender, _node.Times.AuthorityTtl + _node.Times.StatusTimeout);
+        var (asker, timeout) = (Sender, _node.Times.AuthorityTtl + _node.Times.StatusTimeout);
         var late = new CommandRefused(
             $"{_node.Self}: no CRM answered, and the command may or may not be committed. "
             + "Check 'akkaha quorum status' before retrying.")
         {
             MayBeCommitted = true,
         };
-        Context.ActorOf(Props.Create(() => new CrmRequestActor(_crm, request, patience, asker, late)));
+        Context.ActorOf(Props.Create(() => new CrmRequestActor(_crm, request, timeout, asker, late)));
     }
 }

@@ -27,10 +27,10 @@ internal sealed class QuorumInquiry : ReceiveActor
         _crm = crm;
         _view = view;
         _asker = asker;
-        Receive<BootstrapStatus>(m => Have(() => _bootstrap = m));
-        Receive<ReplicaStatus>(m => Have(() => _replica = m));
-        Receive<ResolverStatus>(m => Have(() => _resolver = m));
-        Receive<VotersReply>(m => Have(() => _voters = m));
+        Receive<BootstrapStatus>(m => Collect(() => _bootstrap = m));
+        Receive<ReplicaStatus>(m => Collect(() => _replica = m));
+        Receive<ResolverStatus>(m => Collect(() => _resolver = m));
+        Receive<VotersReply>(m => Collect(() => _voters = m));
         Receive<ReceiveTimeout>(_ => Answer());
     }
 
@@ -43,7 +43,7 @@ internal sealed class QuorumInquiry : ReceiveActor
         _crm.Tell(VotersRequest.Instance);
     }
 
-    private void Have(Action take)
+    private void Collect(Action take)
     {
         take();
         if (_bootstrap is not null && _replica is not null && _resolver is not null && _voters is not null)
@@ -53,7 +53,7 @@ internal sealed class QuorumInquiry : ReceiveActor
     private void Answer()
     {
         var electorate = _bootstrap?.Electorate ?? Electorate.Of(_replica?.Configuration, _node.Voters);
-        var heard = SilentVotes.Without(_view.Reachable.Add(_node.Self), _voters?.Silent);
+        var reachable = SilentVotes.Without(_view.Reachable.Add(_node.Self), _voters?.Silent);
         var isQuorate = _bootstrap?.Standing == FormationStanding.Quorate;
         _asker.Tell(new QuorumStatus
         {
@@ -61,7 +61,7 @@ internal sealed class QuorumInquiry : ReceiveActor
             ClusterId = _replica?.Configuration?.ClusterId ?? Guid.Empty,
             Electorate = electorate,
             IsQuorate = isQuorate,
-            Votes = isQuorate ? electorate.VotesOf(heard) : _bootstrap?.Votes ?? 0,
+            Votes = isQuorate ? electorate.VotesOf(reachable) : _bootstrap?.Votes ?? 0,
             WaitsFor = isQuorate
                 ? _voters?.WaitsFor ?? "no CRM is active yet"
                 : _bootstrap?.WaitsFor ?? "the status query on this node timed out",
@@ -74,7 +74,7 @@ internal sealed class QuorumInquiry : ReceiveActor
             Voters =
             [
                 .. electorate.Voters.Select(n => new VoterStatus(
-                    n, heard.Contains(n), _node.Arbiters.Contains(n), _voters?.Replicas.GetValueOrDefault(n) ?? "")),
+                    n, reachable.Contains(n), _node.Arbiters.Contains(n), _voters?.Replicas.GetValueOrDefault(n) ?? "")),
             ],
         });
         Context.Stop(Self);

@@ -23,7 +23,7 @@ internal sealed class ReplicaActor : ReceivePersistentActor
     private readonly List<IActorRef> _askers = [];
     private Replica _replica;
     private TailState _state = TailState.Empty;
-    private LeaseRoll? _roll;
+    private LeaseRoster? _leaseRoster;
     private long _sinceImage;
     private bool _isSavingImage;
 
@@ -37,13 +37,13 @@ internal sealed class ReplicaActor : ReceivePersistentActor
         Recover<JournalEvent>(_journal.Add);
         Recover<RecoveryCompleted>(_ => Start());
         Command<ReplicaRequest>(request => Take(_replica.Step(request)));
-        Command<RollRequest>(_ => TellRoll());
+        Command<LeaseRosterRequest>(_ => SendLeaseRoster());
         Command<ReplicaStatusRequest>(_ => Sender.Tell(
             new ReplicaStatus(_replica.PromisedEpoch, _replica.Configuration, _replica.Learns, _state.Committed)
             {
                 Disarms = _replica.Disarms,
             }));
-        Command<HearConfiguration>(OnHear);
+        Command<HearConfiguration>(OnConfiguration);
         Command<PardonReplica>(m => Take(_replica.Pardon(m.Generation)));
         Command<ReplicaIdentityRequest>(_ =>
         {
@@ -56,7 +56,7 @@ internal sealed class ReplicaActor : ReceivePersistentActor
             _isSavingImage = false;
             DeleteMessages(saved.Metadata.SequenceNr);
             DeleteSnapshots(new SnapshotSelectionCriteria(saved.Metadata.SequenceNr - 1));
-            TellWho();
+            SendIdentity();
             // Another snapshot may have become due in the meantime.
             if (_sinceImage >= _node.Log.SnapshotEvery)
                 SaveImage();
@@ -76,7 +76,7 @@ internal sealed class ReplicaActor : ReceivePersistentActor
             "{0}: old snapshots of the replica could not be deleted: {1}", _node.Self, failed.Cause.Message));
         Command<DeleteMessagesSuccess>(_ => { });
         Command<DeleteSnapshotsSuccess>(_ => { });
-        Command<ReplicaConfigurationRequest>(_ => Sender.Tell(Known()));
+        Command<ReplicaConfigurationRequest>(_ => Sender.Tell(CurrentConfiguration()));
     }
 
     /// <inheritdoc />
@@ -124,12 +124,12 @@ internal sealed class ReplicaActor : ReceivePersistentActor
 
     private void Finish(ReplicaStep step, IActorRef sender)
     {
-        var (before, knownBefore) = (_replica, Known());
+        var (before, knownBefore) = (_replica, CurrentConfiguration());
         _replica = step.Next;
-        if (Known() is var known && known != knownBefore)
+        if (CurrentConfiguration() is var known && known != knownBefore)
             Context.System.EventStream.Publish(known);
-        if (LeaseRoll.MayChange(before, step))
-            TellRoll();
+        if (LeaseRoster.MayChange(before, step))
+            SendLeaseRoster();
         foreach (var outgoing in step.ThenSend)
             sender.Tell(outgoing.Reply);
         _sinceImage += step.Persist.Sum(e =>
@@ -149,7 +149,7 @@ internal sealed class ReplicaActor : ReceivePersistentActor
         SaveSnapshot(new ReplicaImage(_replica.Condense()));
     }
 
-    private void OnHear(HearConfiguration news)
+    private void OnConfiguration(HearConfiguration news)
     {
         Take(_replica.Hear(news.Committed, wasOff: _node.LeaseGuard.Until == TimeSpan.Zero));
         var asker = Sender;
@@ -172,7 +172,7 @@ internal sealed class ReplicaActor : ReceivePersistentActor
     /// <summary>
     /// Answers identity requests, once the replica has shown that it can write (<see cref="NewVoter"/>).
     /// </summary>
-    private void TellWho()
+    private void SendIdentity()
     {
         foreach (var asker in _askers)
             asker.Tell(new ReplicaIdentity(
@@ -180,19 +180,19 @@ internal sealed class ReplicaActor : ReceivePersistentActor
         _askers.Clear();
     }
 
-    private ReplicaConfiguration Known() => new(_replica.Configuration, _replica.IsSound)
+    private ReplicaConfiguration CurrentConfiguration() => new(_replica.Configuration, _replica.IsSound)
     {
         Committed = _replica.Committed,
         Replica = _replica.Candidate,
     };
 
-    private void TellRoll()
+    private void SendLeaseRoster()
     {
         _state = _state.Follow(_replica.Log, _replica.CommitIndex);
         _node.PowerOwners.Follow(_state.Committed);
         if (_replica.Log.EpochAt(_state.Committed.AppliedIndex) is { } epoch)
             _node.Heartbeat?.Follow(_state.Committed, new(epoch.Number, _state.Committed.AppliedIndex));
-        _roll = LeaseRoll.Of(_replica, _state, _roll);
-        _grants.Tell(new RollChanged(_roll));
+        _leaseRoster = LeaseRoster.Of(_replica, _state, _leaseRoster);
+        _grants.Tell(new LeaseRosterChanged(_leaseRoster));
     }
 }

@@ -30,7 +30,7 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
     private readonly CancellationTokenSource _stopped = new();
     private readonly HashSet<IActorRef> _watchers = [];
     private readonly OrderedDictionary<IStorageProbe, StorageHealth> _storages = [];
-    private TakenStorages _taken;
+    private DrillStorageOutage _taken;
     private MembershipView _view = MembershipView.Empty;
 
     /// <summary>Probes immediately: a node must know the status of its storages before it accepts guests.</summary>
@@ -47,10 +47,10 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
         {
             if (_watchers.Add(Sender))
                 Context.Watch(Sender);
-            Sender.Tell(Seen());
+            Sender.Tell(Statuses());
         });
         Receive<SettingsReloaded>(_ => FollowSettings());
-        Receive<TakeStorages>(m => _taken = _taken.Take(m.Lasts, Now));
+        Receive<InjectStorageFault>(m => _taken = _taken.Apply(m.Lasts, Now));
         Receive<Terminated>(m => _watchers.Remove(m.ActorRef));
         Receive<OwnStoragesRequest>(_ =>
             Sender.Tell(new OwnStorages(_node.Self, [.. _storages.Select(s => Status(s.Value, s.Key.Storage))])));
@@ -103,7 +103,7 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
         }
 
         foreach (var watcher in _watchers)
-            watcher.Tell(Seen());
+            watcher.Tell(Statuses());
     }
 
     private void Probe(IStorageProbe probe) => probe.ProbeAsync(_node.StorageProbing.Deadline, _stopped.Token).PipeTo(
@@ -122,32 +122,32 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
         Take(m.Probe, health, news);
     }
 
-    private void Take(IStorageProbe probe, StorageHealth health, ImmutableList<StorageNews> news)
+    private void Take(IStorageProbe probe, StorageHealth health, ImmutableList<StorageEvent> news)
     {
         var before = _storages[probe];
         _storages[probe] = health;
-        foreach (var told in news)
+        foreach (var item in news)
         {
-            _log.Log(told.IsGood ? LogLevel.InfoLevel : LogLevel.WarningLevel, null, "{0}", told.Text);
-            _events.Tell(new RecordEvent(told.IsGood ? EventKinds.StorageUp : EventKinds.StorageDown, _node.Self.Value, told.Text));
+            _log.Log(item.IsGood ? LogLevel.InfoLevel : LogLevel.WarningLevel, null, "{0}", item.Text);
+            _events.Tell(new RecordEvent(item.IsGood ? EventKinds.StorageUp : EventKinds.StorageDown, _node.Self.Value, item.Text));
         }
 
-        if (health.Sight != before.Sight || before.IsAvailable is null)
+        if (health.Status != before.Status || before.IsAvailable is null)
         {
             foreach (var watcher in _watchers)
-                watcher.Tell(Seen());
+                watcher.Tell(Statuses());
         }
 
         Timers.StartSingleTimer(health.Storage, new Due(probe), _node.StorageProbing.Interval);
     }
 
-    private StoragesSeen Seen() =>
-        new(_storages.Values.ToImmutableSortedDictionary(s => s.Storage, s => s.Sight, StringComparer.Ordinal));
+    private StorageStatuses Statuses() =>
+        new(_storages.Values.ToImmutableSortedDictionary(s => s.Storage, s => s.Status, StringComparer.Ordinal));
 
     private StorageStatus Status(StorageHealth health, StorageDefinition storage) =>
         new(_node.Self, storage.Name, storage.Type.Word(), storage.IsShared)
         {
-            IsAvailable = health.Sight.RecordsFail ? false : health.IsAvailable,
+            IsAvailable = health.Status.RecordsFail ? false : health.IsAvailable,
             Latency = health.LastGood?.Latency,
             UsedBytes = health.LastGood?.UsedBytes,
             TotalBytes = health.LastGood?.TotalBytes,

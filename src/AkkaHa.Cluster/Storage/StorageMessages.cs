@@ -11,7 +11,7 @@ internal sealed record WatchStorages
 
 /// <summary>For a drill: makes this node treat its shared storages as lost, whatever the probes return.</summary>
 /// <param name="Lasts">The maximum duration; zero ends the fault.</param>
-internal sealed record TakeStorages(TimeSpan Lasts);
+internal sealed record InjectStorageFault(TimeSpan Lasts);
 
 /// <summary>The status of this node's storages, by name.</summary>
-internal sealed record StoragesSeen(ImmutableSortedDictionary<string, StorageSight> Sights);
+internal sealed record StorageStatuses(ImmutableSortedDictionary<string, StorageSight> ByName);

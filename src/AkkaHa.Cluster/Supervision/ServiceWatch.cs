@@ -26,9 +26,9 @@ internal sealed class ServiceWatch : ReceiveActor, IWithTimers
         (WatchedService.Resource, $"{_lrm}/*"),
     ];
 
-    private sealed record Look
+    private sealed record CheckDue
     {
-        public static Look Instance { get; } = new();
+        public static CheckDue Instance { get; } = new();
     }
 
     private readonly NodeName _self;
@@ -44,7 +44,7 @@ internal sealed class ServiceWatch : ReceiveActor, IWithTimers
     {
         (_self, _onStuck) = (self, onStuck);
         _silence = new ServiceSilence<IActorRef>(Now, limit);
-        Receive<Look>(_ => OnLook());
+        Receive<CheckDue>(_ => Check());
         Receive<ActorIdentity>(OnAnswer);
         Receive<Terminated>(m => _silence = _silence.Forget(m.ActorRef));
     }
@@ -57,8 +57,8 @@ internal sealed class ServiceWatch : ReceiveActor, IWithTimers
     /// <inheritdoc />
     protected override void PreStart()
     {
-        OnLook();
-        Timers.StartPeriodicTimer("look", Look.Instance, ServiceSilence.Interval);
+        Check();
+        Timers.StartPeriodicTimer("look", CheckDue.Instance, ServiceSilence.Interval);
     }
 
     private void OnAnswer(ActorIdentity answer)
@@ -70,7 +70,7 @@ internal sealed class ServiceWatch : ReceiveActor, IWithTimers
             Context.Watch(service);
     }
 
-    private void OnLook()
+    private void Check()
     {
         (_silence, var hung) = _silence.Look(Now);
         foreach (var service in hung)

@@ -25,7 +25,7 @@ internal sealed record GuestSearch(
         [.. from report in seen.Reports.Values
             where seen.Members.Contains(report.Session.Node)
             let provenAt = starting.Count == 0 ? 0 : NewestProof(committed)
-            let unwatched = NotLookedFor(committed, report).Concat(starting.Where(
+            let unwatched = NotSearchedFor(committed, report).Concat(starting.Where(
                 r => r.Owner?.Boot != report.Session.Boot && LacksFreshAnswer(report, r, seen, provenAt))).Distinct()
             let search = new GuestSearch(
                 report.Session, Definitions(Missing(committed, report)), Definitions(unwatched), committed.AppliedIndex)
@@ -90,7 +90,7 @@ internal sealed record GuestSearch(
     private static bool IsHandedBack(ResourceRecord resource) =>
         resource is { Removed: true, Definition.Driver.IsShared: true };
 
-    private static IEnumerable<ResourceRecord> NotLookedFor(ClusterState state, NodeReport report) => report.HidesStrangers
+    private static IEnumerable<ResourceRecord> NotSearchedFor(ClusterState state, NodeReport report) => report.HidesStrangers
         ? state.Resources.Values.Where(r => r.Unheard.Contains(report.Session.Boot) && !IsAnswered(r, report))
         : [];
 

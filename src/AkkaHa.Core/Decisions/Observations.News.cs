@@ -20,7 +20,7 @@ public sealed partial record Observations
         ImmutableSortedDictionary<NodeName, TimeSpan>.Empty;
 
     // The time of the CRM's last tick.
-    private TimeSpan LookedAt { get; init; }
+    private TimeSpan TickedAt { get; init; }
 
     /// <summary>A copy without timestamps. Two such copies are equal if only time has passed.</summary>
     public Observations Timeless => this with
@@ -32,7 +32,7 @@ public sealed partial record Observations
         ReachedSince = ImmutableSortedDictionary<NodeName, TimeSpan>.Empty,
         Newest = ImmutableSortedDictionary<NodeName, long>.Empty,
         LastReportAt = ImmutableSortedDictionary<NodeName, TimeSpan>.Empty,
-        LookedAt = TimeSpan.Zero,
+        TickedAt = TimeSpan.Zero,
     };
 
     /// <summary>Records the current membership.</summary>
@@ -129,13 +129,13 @@ public sealed partial record Observations
     public Observations LookAgain(ManagerSettings settings, TimeSpan now) =>
         (IsOutdated(settings, now)
             ? this with { HeardAt = From(HeardAt, now), ReachedSince = From(ReachedSince, now) }
-            : this) with { LookedAt = now };
+            : this) with { TickedAt = now };
 
     /// <summary>
     /// Whether the CRM's node was suspended and has not ticked since. The missed messages say nothing about the other
     /// nodes, so no decision may rely on them.
     /// </summary>
-    public bool IsOutdated(ManagerSettings settings, TimeSpan now) => now - LookedAt > settings.SilenceLimit / 4;
+    public bool IsOutdated(ManagerSettings settings, TimeSpan now) => now - TickedAt > settings.SilenceLimit / 4;
 
     /// <summary>Adds a proof that is not committed yet.</summary>
     public Observations WithProof(Proof proof) => Proofs.Contains(proof) ? this : this with { Proofs = Proofs.Add(proof) };

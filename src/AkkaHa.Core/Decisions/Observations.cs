@@ -140,7 +140,7 @@ public sealed partial record Observations
         HeardAt.TryGetValue(node, out var at) && Now - at >= limit && Now - LeadingSince >= limit;
 
     // The source of a migration exits within seconds. The rest allows for a CRM take-over meanwhile.
-    private static readonly TimeSpan HandMoveWindow = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan ManualMigrationWindow = TimeSpan.FromSeconds(30);
 
     /// <summary>
     /// The boots that were lost so recently that a guest which exits now may have been migrated there manually.
@@ -152,7 +152,7 @@ public sealed partial record Observations
             where node is { Condition: NodeCondition.Lost, Admitted: not null }
                 && (endedEarlier
                     || Now - (Absences.TryGetValue(node.Name, out var absence) ? absence.Since : LeadingSince)
-                        < HandMoveWindow)
+                        < ManualMigrationWindow)
             select node.Admitted!.Value];
 
     /// <summary>A member's newest report, if it is from the node's committed session.</summary>

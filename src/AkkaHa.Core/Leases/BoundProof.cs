@@ -39,7 +39,7 @@ internal sealed record BoundProof(BoundCase Case, Configuration Configuration, E
 
     private bool HasEnded => Answers.Values.Any(a => a.HasEnded);
 
-    public BoundProof Hear(BoundAnswer answer) =>
+    public BoundProof WithAnswer(BoundAnswer answer) =>
         answer.Question == Question && answer.From.VotesIn(Configuration)
             ? this with { Answers = Answers.SetItem(answer.From.Node, answer) }
             : this;

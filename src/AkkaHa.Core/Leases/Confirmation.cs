@@ -12,7 +12,7 @@ namespace AkkaHa.Core.Leases;
 /// </summary>
 internal sealed record Confirmation(BoundCase Case, string By, Configuration Configuration, Epoch Epoch)
 {
-    private static readonly TimeSpan _patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(1);
 
     private ImmutableSortedDictionary<NodeName, BoundAnswer> Answers { get; init; } =
         ImmutableSortedDictionary<NodeName, BoundAnswer>.Empty;
@@ -54,13 +54,13 @@ internal sealed record Confirmation(BoundCase Case, string By, Configuration Con
     /// The reply to a confirmation that a later one replaces. The later one wins, because an operator who retries after
     /// a broken connection is waiting for its answer.
     /// </summary>
-    public const string IsRepeated = "another operator is confirming this node; check 'akkaha status'";
+    public const string Superseded = "another operator is confirming this node; check 'akkaha status'";
 
     /// <summary>
     /// Whether the node's fence devices and host are checked first, since operators can confuse hosts. An operator who
     /// forces the confirmation has checked twice.
     /// </summary>
-    public static bool IsHeldAgainstDevices(ClusterState committed, NodeName name, BootId boot, bool isForced) =>
+    public static bool NeedsDeviceCheck(ClusterState committed, NodeName name, BootId boot, bool isForced) =>
         !isForced && Refusal(committed, name, boot) is null && !IsNeedless(committed, name);
 
     /// <summary>The reply to an operator whom a device or the host contradicts.</summary>
@@ -69,20 +69,20 @@ internal sealed record Confirmation(BoundCase Case, string By, Configuration Con
         + "If it is, repeat the command with --force.";
 
     /// <summary>A slower fence device counts as broken, which is the case that a confirmation is for.</summary>
-    public static TimeSpan DevicePatience { get; } = TimeSpan.FromSeconds(2);
+    public static TimeSpan DeviceTimeout { get; } = TimeSpan.FromSeconds(2);
 
     /// <summary>Checks the device readings: a single one that shows power contradicts the confirmation.</summary>
     /// <param name="answers">For each device that has responded, whether it reads power, and its description.</param>
     /// <param name="devices">How many devices were asked.</param>
     /// <returns>Whether the result is final, and the contradicting reading, if any.</returns>
-    public static (bool IsSettled, string? Objection) Hold(IReadOnlyCollection<(bool IsOn, string Words)> answers, int devices) =>
+    public static (bool IsSettled, string? Objection) CheckReadings(IReadOnlyCollection<(bool IsOn, string Words)> answers, int devices) =>
         answers.FirstOrDefault(a => a.IsOn).Words is { } on ? (true, on) : (answers.Count == devices, null);
 
     /// <summary>Whether a voter reports that the boot may hold a lease.</summary>
     public bool IsContradicted => LeaseLeft > TimeSpan.Zero;
 
     /// <summary>Whether a majority reports that its leases have expired, and no voter contradicts that.</summary>
-    public bool IsBelieved => !IsContradicted
+    public bool IsAccepted => !IsContradicted
         && Configuration.IsMajority(Answers.Values.Where(a => a.LeaseLeft == TimeSpan.Zero).Select(a => a.From.Node));
 
     /// <summary>Whether every voter has answered.</summary>
@@ -92,7 +92,7 @@ internal sealed record Confirmation(BoundCase Case, string By, Configuration Con
     public bool IsSettled => IsContradicted || IsAnswered;
 
     /// <summary>Whether the voters have timed out, so that the confirmation is refused.</summary>
-    public bool IsLate(TimeSpan now) => now - AskedAt > _patience;
+    public bool IsLate(TimeSpan now) => now - AskedAt > _timeout;
 
     /// <summary>
     /// The proof for the log. It asks the hosts, since the operator may have started a guest manually.
@@ -104,23 +104,23 @@ internal sealed record Confirmation(BoundCase Case, string By, Configuration Con
         };
 
     /// <summary>Why the confirmation is refused, as a sentence.</summary>
-    public string Doubt => IsContradicted
+    public string RefusalReason => IsContradicted
         ? string.Create(
             CultureInfo.InvariantCulture,
             $"{Case.Boot.Node}: it may have renewed its lease a moment ago. Make sure that the right machine is "
             + $"powered off, and try again in {Math.Ceiling(LeaseLeft.TotalSeconds):0} s.")
-        : $"{Case.Boot.Node}: too few voters can confirm that it holds no lease ({Ignorance()}); "
+        : $"{Case.Boot.Node}: too few voters can confirm that it holds no lease ({DescribeAnswers()}); "
             + "try again in a moment.";
 
     private TimeSpan LeaseLeft => Answers.Values.Select(a => a.LeaseLeft ?? TimeSpan.Zero).DefaultIfEmpty().Max();
 
     /// <summary>Records a voter's answer, replacing any earlier one.</summary>
-    public Confirmation Hear(BoundAnswer answer) =>
+    public Confirmation WithAnswer(BoundAnswer answer) =>
         answer.Question == Question && answer.From.VotesIn(Configuration)
             ? this with { Answers = Answers.SetItem(answer.From.Node, answer) }
             : this;
 
-    private string Ignorance()
+    private string DescribeAnswers()
     {
         var reasons = Answers.Values.Where(a => a.LeaseLeft is null).Select(a => a.Reason).OfType<string>().ToList();
         return FormattableString.Invariant($"{Answers.Count} of {Configuration.Voters.Count} answered")

@@ -19,7 +19,7 @@ internal sealed record GrantLedger(NodeName Node, TimeSpan StartedAt)
 
     private sealed record Grant(long Number, TimeSpan At);
 
-    private LeaseRoll? Roll { get; init; }
+    private LeaseRoster? Roster { get; init; }
 
     private TimeSpan ConfigurationSince { get; init; } = StartedAt;
 
@@ -32,17 +32,17 @@ internal sealed record GrantLedger(NodeName Node, TimeSpan StartedAt)
     /// Applies a change of the voter's log, which must happen before the change is acknowledged. The roster is null if
     /// the voter has no vote.
     /// </summary>
-    public GrantLedger Follow(LeaseRoll? roll, TimeSpan now)
+    public GrantLedger Follow(LeaseRoster? roster, TimeSpan now)
     {
-        if (roll is null)
-            return this with { Roll = null };
+        if (roster is null)
+            return this with { Roster = null };
         return this with
         {
-            Roll = roll,
-            ConfigurationSince = Roll?.Configuration.Version == roll.Configuration.Version ? ConfigurationSince : now,
-            TermsSince = ReferenceEquals(Roll?.Nodes, roll.Nodes)
+            Roster = roster,
+            ConfigurationSince = Roster?.Configuration.Version == roster.Configuration.Version ? ConfigurationSince : now,
+            TermsSince = ReferenceEquals(Roster?.Nodes, roster.Nodes)
                 ? TermsSince
-                : roll.Nodes.Values.ToImmutableSortedDictionary(
+                : roster.Nodes.Values.ToImmutableSortedDictionary(
                     e => e.Boot,
                     e => TermsSince.TryGetValue(e.Boot, out var known) && known.Index == e.TermsIndex
                         ? known
@@ -54,13 +54,13 @@ internal sealed record GrantLedger(NodeName Node, TimeSpan StartedAt)
     public (GrantLedger Next, LeaseAnswer Answer) Ask(LeaseRequest request, TimeSpan now)
     {
         var refusal = Refusal(request);
-        var self = Roll?.Self ?? new VoterIdentity(Node, Guid.Empty, 0);
-        var answer = new LeaseAnswer(self, request.Boot, request.Number, refusal, Roll?.Configuration, Roll?.Promised ?? Epoch.None)
+        var self = Roster?.Self ?? new VoterIdentity(Node, Guid.Empty, 0);
+        var answer = new LeaseAnswer(self, request.Boot, request.Number, refusal, Roster?.Configuration, Roster?.Promised ?? Epoch.None)
         {
-            Earlier = Roll?.Earlier ?? [],
+            Earlier = Roster?.Earlier ?? [],
             KnowsFreeze = true,
-            NodeTtl = refusal == LeaseRefusal.None ? Roll!.Nodes[request.Boot.Node].Ttl : TimeSpan.Zero,
-            RestartsAt = refusal == LeaseRefusal.None ? Roll!.Nodes[request.Boot.Node].RestartsAt : null,
+            NodeTtl = refusal == LeaseRefusal.None ? Roster!.Nodes[request.Boot.Node].Ttl : TimeSpan.Zero,
+            RestartsAt = refusal == LeaseRefusal.None ? Roster!.Nodes[request.Boot.Node].RestartsAt : null,
         };
         return refusal == LeaseRefusal.None
             ? (Pruned(now) with { Grants = Grants.SetItem(request.Boot, new Grant(request.Number, now)) }, answer)
@@ -70,10 +70,10 @@ internal sealed record GrantLedger(NodeName Node, TimeSpan StartedAt)
     /// <summary>The acting CRM asks whether a denied boot must be dead.</summary>
     public BoundAnswer Ask(BoundQuestion question, LeaseSettings settings, TimeSpan now)
     {
-        var self = Roll?.Self ?? new VoterIdentity(Node, Guid.Empty, 0);
-        if (DoesNotKnow(question) is { } ignorance)
-            return new BoundAnswer(self, question, null, ignorance);
-        var terms = Roll!.Nodes[question.Boot.Node].Terms;
+        var self = Roster?.Self ?? new VoterIdentity(Node, Guid.Empty, 0);
+        if (WhyUnknown(question) is { } whyUnknown)
+            return new BoundAnswer(self, question, null, whyUnknown);
+        var terms = Roster!.Nodes[question.Boot.Node].Terms;
         var longestTtl = terms.NodeTtl > settings.NodeTtl ? terms.NodeTtl : settings.NodeTtl;
         var lease = Remaining(question.Boot, longestTtl * (1 + settings.Drift), now);
         return CannotCount(question, terms, settings) is { } reason
@@ -83,34 +83,34 @@ internal sealed record GrantLedger(NodeName Node, TimeSpan StartedAt)
 
     /// <summary>The roster entry of the boot in question; null if the voter cannot attest that denial.</summary>
     internal RollEntry? EntryOf(BoundQuestion question) =>
-        DoesNotKnow(question) is null ? Roll!.Nodes[question.Boot.Node] : null;
+        WhyUnknown(question) is null ? Roster!.Nodes[question.Boot.Node] : null;
 
     private LeaseRefusal Refusal(LeaseRequest request) =>
-        Roll is not { } roll ? LeaseRefusal.NoVote
-        : !roll.Nodes.TryGetValue(request.Boot.Node, out var entry) || entry.Boot != request.Boot ? LeaseRefusal.NotAdmitted
+        Roster is not { } roster ? LeaseRefusal.NoVote
+        : !roster.Nodes.TryGetValue(request.Boot.Node, out var entry) || entry.Boot != request.Boot ? LeaseRefusal.NotAdmitted
         : entry.DenialIndex is not null ? LeaseRefusal.Denied
         : Grants.TryGetValue(request.Boot, out var last) && request.Number < last.Number ? LeaseRefusal.Late
         : LeaseRefusal.None;
 
-    private string? DoesNotKnow(BoundQuestion question) =>
-        Roll is not { } roll ? $"{Node} has no vote now"
-        : roll.Promised != question.Epoch
-            ? $"{Node} has promised epoch {roll.Promised}, but the request is from epoch {question.Epoch}"
-        : roll.Configuration.Version != question.Configuration
-            ? $"{Node} uses configuration {roll.Configuration.Version}, not {question.Configuration}"
-        : !roll.Nodes.TryGetValue(question.Boot.Node, out var entry) || entry.Boot != question.Boot
+    private string? WhyUnknown(BoundQuestion question) =>
+        Roster is not { } roster ? $"{Node} has no vote now"
+        : roster.Promised != question.Epoch
+            ? $"{Node} has promised epoch {roster.Promised}, but the request is from epoch {question.Epoch}"
+        : roster.Configuration.Version != question.Configuration
+            ? $"{Node} uses configuration {roster.Configuration.Version}, not {question.Configuration}"
+        : !roster.Nodes.TryGetValue(question.Boot.Node, out var entry) || entry.Boot != question.Boot
             ? $"the log of {Node} does not admit {question.Boot}"
         : entry.DenialIndex != question.DenialIndex
             ? FormattableString.Invariant(
                 $"the log of {Node} does not hold the denial of {question.Boot} at entry {question.DenialIndex}")
         // The same index could hold another denial, in a deposed CRM's tail that will be truncated.
-        : question.DenialIndex > roll.CommitIndex
+        : question.DenialIndex > roster.CommitIndex
             ? FormattableString.Invariant($"{Node} has not seen entry {question.DenialIndex} committed yet")
         : null;
 
     private string? CannotCount(BoundQuestion question, LeaseTerms terms, LeaseSettings settings) =>
         !terms.IsArmed ? $"{question.Boot} was admitted without an armed watchdog"
-        : !question.CountsStorage && Roll!.Nodes[question.Boot.Node].Freeze is { Areas.IsEmpty: false }
+        : !question.CountsStorage && Roster!.Nodes[question.Boot.Node].Freeze is { Areas.IsEmpty: false }
             ? "the CRM runs a version without the storage heartbeat"
         : settings.Bound(terms) >= _rememberedFor ? $"the bound of {question.Boot} is longer than {Node} remembers its grants"
         : null;

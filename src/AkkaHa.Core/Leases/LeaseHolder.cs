@@ -64,7 +64,7 @@ internal sealed record LeaseHolder(Boot Boot, TimeSpan NodeTtl)
     }
 
     /// <summary>Records a voter's answer, and returns the round that it completes, if any.</summary>
-    public (LeaseHolder Next, LeaseGranted? Granted) Hear(LeaseAnswer answer)
+    public (LeaseHolder Next, LeaseGranted? Granted) OnAnswer(LeaseAnswer answer)
     {
         var at = Rounds.FindIndex(r => r.Number == answer.Number);
         if (answer.Boot != Boot || at < 0)
@@ -108,7 +108,7 @@ internal sealed record LeaseHolder(Boot Boot, TimeSpan NodeTtl)
         : LastAnswers.Values.All(refusal => refusal == LeaseRefusal.None)
         ? $"responses from {string.Join(", ", LastAnswers.Keys)} arrive too late; "
             + "the network or a host may be overloaded"
-        : string.Join(", ", LastAnswers.Select(a => $"{a.Key} {Word(a.Value)}"));
+        : string.Join(", ", LastAnswers.Select(a => $"{a.Key} {Describe(a.Value)}"));
 
     /// <summary>
     /// The grants that make up a lease; empty if there are too few. They must be a majority under every configuration
@@ -151,7 +151,7 @@ internal sealed record LeaseHolder(Boot Boot, TimeSpan NodeTtl)
             .Select(a => a.Promised).DefaultIfEmpty(Epoch.None).Max();
     }
 
-    private static string Word(LeaseRefusal refusal) => refusal switch
+    private static string Describe(LeaseRefusal refusal) => refusal switch
     {
         LeaseRefusal.None => "grants",
         LeaseRefusal.NoVote => "has no vote yet",

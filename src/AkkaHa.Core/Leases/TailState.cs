@@ -29,29 +29,29 @@ internal sealed record TailState
     /// <summary>Catches up with a replica's current log.</summary>
     public TailState Follow(EntryLog log, long commitIndex)
     {
-        var (committed, behind) = (Committed, Uncommitted);
+        var (committed, uncommitted) = (Committed, Uncommitted);
         if (log.Snapshot is { State: ClusterState snapshot } && snapshot.AppliedIndex > committed.AppliedIndex)
         {
-            behind = behind.RemoveAll(s => s.State.AppliedIndex <= snapshot.AppliedIndex);
+            uncommitted = uncommitted.RemoveAll(s => s.State.AppliedIndex <= snapshot.AppliedIndex);
             committed = snapshot;
         }
 
         // Committed entries vanish from the log only if the replica was reset.
         if (committed.AppliedIndex > log.LastIndex)
-            (committed, behind) = (log.Snapshot?.State as ClusterState ?? ClusterState.Empty, []);
-        while (!behind.IsEmpty && log.EpochAt(behind[^1].State.AppliedIndex) != behind[^1].Epoch)
-            behind = behind.RemoveAt(behind.Count - 1);
-        var state = behind.IsEmpty ? committed : behind[^1].State;
+            (committed, uncommitted) = (log.Snapshot?.State as ClusterState ?? ClusterState.Empty, []);
+        while (!uncommitted.IsEmpty && log.EpochAt(uncommitted[^1].State.AppliedIndex) != uncommitted[^1].Epoch)
+            uncommitted = uncommitted.RemoveAt(uncommitted.Count - 1);
+        var state = uncommitted.IsEmpty ? committed : uncommitted[^1].State;
         while (state.AppliedIndex < log.LastIndex)
         {
             var entry = log[state.AppliedIndex + 1];
             state = ClusterStateMachine.Apply(state, entry).State;
-            behind = behind.Add((entry.Epoch, state));
+            uncommitted = uncommitted.Add((entry.Epoch, state));
         }
 
-        var known = behind.FindLastIndex(s => s.State.AppliedIndex <= commitIndex);
+        var known = uncommitted.FindLastIndex(s => s.State.AppliedIndex <= commitIndex);
         return known < 0
-            ? this with { Committed = committed, Uncommitted = behind }
-            : this with { Committed = behind[known].State, Uncommitted = behind.RemoveRange(0, known + 1) };
+            ? this with { Committed = committed, Uncommitted = uncommitted }
+            : this with { Committed = uncommitted[known].State, Uncommitted = uncommitted.RemoveRange(0, known + 1) };
     }
 }

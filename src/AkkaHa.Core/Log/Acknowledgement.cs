@@ -22,9 +22,9 @@ internal static class Acknowledgements
     /// <summary>Keeps the later acknowledgement of each node, even if it is from another replica.</summary>
     public static ImmutableSortedDictionary<NodeName, Acknowledgement> MergedWith(
         this ImmutableSortedDictionary<NodeName, Acknowledgement> known,
-        ImmutableSortedDictionary<NodeName, Acknowledgement> news)
+        ImmutableSortedDictionary<NodeName, Acknowledgement> reported)
     {
-        foreach (var (node, acknowledgement) in news)
+        foreach (var (node, acknowledgement) in reported)
         {
             if (!known.TryGetValue(node, out var old) || acknowledgement.Exceeds(old))
                 known = known.SetItem(node, acknowledgement);

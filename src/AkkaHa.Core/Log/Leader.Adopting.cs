@@ -74,14 +74,14 @@ public sealed partial class Leader
         if (Log.LastEpoch != _source!.LastEpoch)
             throw new InvariantViolation(FormattableString.Invariant(
                 $"The log of {_source.Header.From} ends in epoch {Log.LastEpoch}, but its promise said {_source.LastEpoch}."));
-        var furthest = SoundPromises().MaxBy(p => p.CommitIndex)!;
+        var furthest = OwnClusterPromises().MaxBy(p => p.CommitIndex)!;
         if (furthest.CommitIndex > Log.LastIndex)
         {
             throw new InvariantViolation(FormattableString.Invariant(
                 $"{furthest.Header.From} knows entries up to {furthest.CommitIndex} as committed, but the most recent log of a majority ends at {Log.LastIndex}: a majority of the voters lost acknowledged entries."));
         }
         if (Log.Snapshot is { } snapshot)
-            Say(new StateRestored(snapshot));
+            Emit(new StateRestored(snapshot));
         CommitIndex = Log.FirstIndex - 1;
         CommitUpTo(furthest.CommitIndex);
 

@@ -24,7 +24,7 @@ public sealed partial class Leader
     {
         var parts = new List<string>();
         var silent = NodesToAsk()
-            .Where(n => !_promises.ContainsKey(n) && !_learners.ContainsKey(n) && !_heard.ContainsKey(n))
+            .Where(n => !_promises.ContainsKey(n) && !_learners.ContainsKey(n) && !_reported.ContainsKey(n))
             .ToArray();
         if (_known is null)
         {
@@ -50,7 +50,7 @@ public sealed partial class Leader
                 .Select(v => $"{v.Node} has no vote: {LearnerReason.OtherReplica.Describe()}"));
             if (promised >= _known.Majority && MostRecent() is null)
                 parts.Add(
-                    $"the voters that promised have empty logs; no promise from {string.Join(", ", _heard.Keys)}, "
+                    $"the voters that promised have empty logs; no promise from {string.Join(", ", _reported.Keys)}, "
                     + "where the log is initialized");
         }
         if (_options.Forced is { } forced && forced.Generation <= _known?.Generation)
@@ -59,7 +59,7 @@ public sealed partial class Leader
         if (silent.Length > 0)
             parts.Add($"no answer from {string.Join(", ", silent)}");
         parts.AddRange(_learners.Values.Select(l => $"{l.Node} has no vote: {l.Reason.Describe()}"));
-        parts.AddRange(_heard
+        parts.AddRange(_reported
             .Where(h => h.Value.ClusterId != _known?.ClusterId)
             .Select(h => $"{h.Key} holds the log of another cluster ({h.Value.ClusterId})"));
         return string.Join("; ", parts);

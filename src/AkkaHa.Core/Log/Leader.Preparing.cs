@@ -10,7 +10,7 @@ public sealed partial class Leader
     private ImmutableSortedDictionary<NodeName, Promise> _promises = ImmutableSortedDictionary<NodeName, Promise>.Empty;
     private ImmutableSortedDictionary<NodeName, LearnerFound> _learners = ImmutableSortedDictionary<NodeName, LearnerFound>.Empty;
     private ImmutableSortedDictionary<NodeName, Asked> _asked = ImmutableSortedDictionary<NodeName, Asked>.Empty;
-    private ImmutableSortedDictionary<NodeName, Configuration> _heard = ImmutableSortedDictionary<NodeName, Configuration>.Empty;
+    private ImmutableSortedDictionary<NodeName, Configuration> _reported = ImmutableSortedDictionary<NodeName, Configuration>.Empty;
     private Configuration? _known;
     private bool _genesisForced;
 
@@ -30,7 +30,7 @@ public sealed partial class Leader
         ? Log.Configuration?.VoterOn(node)
         : MostRecent()?.Configuration?.VoterOn(node)
             ?? _known?.VoterOn(node)
-            ?? _heard.Values
+            ?? _reported.Values
                 .Where(c => c.ClusterId == _known?.ClusterId)
                 .OrderByDescending(c => c.Version)
                 .Select(c => c.VoterOn(node))
@@ -43,11 +43,11 @@ public sealed partial class Leader
         : _known.Voters.Keys;
 
     /// <summary>Records a node's configuration, and returns whether the newest known one has changed.</summary>
-    private bool Hear(NodeName node, Configuration configuration)
+    private bool RecordConfiguration(NodeName node, Configuration configuration)
     {
-        _heard = _heard.SetItem(node, configuration);
+        _reported = _reported.SetItem(node, configuration);
         // After a moved disk or a forced genesis, voters may hold logs of two clusters. The one with more voters wins.
-        var newest = _heard.Values
+        var newest = _reported.Values
             .GroupBy(c => c.ClusterId)
             .OrderByDescending(g => g.Count()).ThenBy(g => g.Key)
             .First().MaxBy(c => c.Version);
@@ -70,7 +70,7 @@ public sealed partial class Leader
             if (!_asked.TryGetValue(node, out var asked))
                 Ask(node, _options.Settings.RetryAfter);
             else if (_turn.Now - asked.At >= asked.RetryAfter)
-                Ask(node, Longer(asked.RetryAfter));
+                Ask(node, Backoff(asked.RetryAfter));
         }
     }
 
@@ -80,7 +80,7 @@ public sealed partial class Leader
         Send(node, new Prepare(HeaderFor(node)));
     }
 
-    private TimeSpan Longer(TimeSpan wait) =>
+    private TimeSpan Backoff(TimeSpan wait) =>
         wait * 2 < _options.Settings.RetryAfterMax ? wait * 2 : _options.Settings.RetryAfterMax;
 
     private void OnPromise(Promise promise)
@@ -88,7 +88,7 @@ public sealed partial class Leader
         if (Phase is not (LeaderPhase.Preparing or LeaderPhase.Adopting))
             return;
         _promises = _promises.SetItem(promise.Header.From, promise);
-        if (promise.Configuration is { } configuration && Hear(promise.Header.From, configuration))
+        if (promise.Configuration is { } configuration && RecordConfiguration(promise.Header.From, configuration))
             AskForPromises();
         FindRolledBack();
         TryAdopt();
@@ -115,13 +115,13 @@ public sealed partial class Leader
         _promises.Values.Aggregate(
             ImmutableSortedDictionary<NodeName, Acknowledgement>.Empty, (all, p) => all.MergedWith(p.Remembered));
 
-    private IEnumerable<Promise> SoundPromises() =>
+    private IEnumerable<Promise> OwnClusterPromises() =>
         _promises.Values.Where(p => p.Configuration is null || p.Configuration.ClusterId == _known?.ClusterId);
 
     private Promise? MostRecent()
     {
         Promise? best = null;
-        foreach (var promise in SoundPromises().Where(p => p.Configuration is not null))
+        foreach (var promise in OwnClusterPromises().Where(p => p.Configuration is not null))
         {
             // Among equally recent logs, prefer the local one.
             if (best is null
@@ -156,7 +156,7 @@ public sealed partial class Leader
                 && forced.Voters.All(n => _known.VoterOn(n) is { } voter && HasPromiseOf(voter));
         return adopted.Generation >= _known!.Generation
             && best.LastIndex >= adopted.Index
-            && SoundPromises().All(p => p.Committed is not { } committed || committed <= adopted.Version)
+            && OwnClusterPromises().All(p => p.Committed is not { } committed || committed <= adopted.Version)
             && adopted.Voters.Values.Count(HasPromiseOf) >= adopted.Majority
             && HasPromisesOfReplaced(best);
     }
@@ -165,7 +165,7 @@ public sealed partial class Leader
     // replica could miss another CRM's commits, which the replaced replica acknowledged.
     private bool HasPromisesOfReplaced(Promise best)
     {
-        var committed = SoundPromises().Max(p => p.CommitIndex);
+        var committed = OwnClusterPromises().Max(p => p.CommitIndex);
         var next = best.Configuration!;
         foreach (var old in best.Earlier.Reverse().TakeWhile(c => c.Generation == best.Configuration!.Generation))
         {

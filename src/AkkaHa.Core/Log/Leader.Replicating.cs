@@ -37,13 +37,13 @@ public sealed partial class Leader
     {
         if (RefuseProposal(commands) is { } reason)
         {
-            Say(new ProposalRefused(reason));
+            Emit(new ProposalRefused(reason));
             return;
         }
         var first = Log.LastIndex + 1;
         var before = Log.Configuration;
         AppendOwn(commands.AsSpan());
-        Say(new ProposalAppended(first, Log.LastIndex));
+        Emit(new ProposalAppended(first, Log.LastIndex));
         if (Log.Configuration != before)
             FollowConfiguration();
         if (_turn.Now > _roundStartedAt)
@@ -74,27 +74,27 @@ public sealed partial class Leader
             : change.Generation != current.Generation ? "a new generation is forced by an operator, not proposed"
             : change.Voters.Values.FirstOrDefault(v => v.Replica == Guid.Empty && current.VoterOn(v.Node) != v) is { } unknown
                 ? $"the replica of {unknown.Node} is not known"
-            : ConfigurationChange.Refuse(current, change.Voters) ?? RefuseWithoutSoundMajority(current, change);
+            : ConfigurationChange.Refuse(current, change.Voters) ?? RefuseWithoutHealthyMajority(current, change);
     }
 
     // A change that the healthy voters cannot commit would block the log for good. The new voter is not counted.
-    private string? RefuseWithoutSoundMajority(Configuration current, SetConfiguration change)
+    private string? RefuseWithoutHealthyMajority(Configuration current, SetConfiguration change)
     {
-        var staying = change.Voters.Values.Count(v => current.VoterOn(v.Node)?.Replica == v.Replica && IsSound(v));
+        var staying = change.Voters.Values.Count(v => current.VoterOn(v.Node)?.Replica == v.Replica && IsHealthy(v));
         // Except when a sole voter adds a second one, which is impossible without counting it.
         var needed = current.Voters.Count == 1 ? 1 : Majorities.Of(change.Voters.Count);
         if (staying < needed)
             return FormattableString.Invariant(
                 $"only {staying} of the remaining voters are healthy, and {needed} are needed to commit the change");
-        var sound = current.Voters.Values.Count(IsSound);
-        return sound >= current.Majority ? null
+        var healthy = current.Voters.Values.Count(IsHealthy);
+        return healthy >= current.Majority ? null
             : string.Create(
                 CultureInfo.InvariantCulture,
-                $"only {sound} of {current.Voters.Count} voters are healthy, and {current.Majority} are "
+                $"only {healthy} of {current.Voters.Count} voters are healthy, and {current.Majority} are "
                 + $"needed to change them");
     }
 
-    private bool IsSound(Voter voter) =>
+    private bool IsHealthy(Voter voter) =>
         _progress.TryGetValue(voter.Node, out var p) && p.Voter.Replica == voter.Replica && p.Learner is null
         && p.HeardAt is { } at && _turn.Now - at <= _options.Settings.RetryAfterMax;
 
@@ -158,7 +158,7 @@ public sealed partial class Leader
 
     private void OnAppended(Appended appended)
     {
-        if (Heard(appended.Header, appended.Round) is not { } voter)
+        if (RecordReply(appended.Header, appended.Round) is not { } voter)
             return;
         if (appended.MatchIndex > Log.LastIndex)
             throw new InvariantViolation(FormattableString.Invariant(
@@ -186,7 +186,7 @@ public sealed partial class Leader
 
     private void OnMismatch(Mismatch mismatch)
     {
-        if (Heard(mismatch.Header, mismatch.Round) is not { } voter)
+        if (RecordReply(mismatch.Header, mismatch.Round) is not { } voter)
             return;
         _progress = _progress.SetItem(voter.Voter.Node, voter);
         AdvanceRounds();
@@ -212,7 +212,7 @@ public sealed partial class Leader
     }
 
     /// <summary>The voter's progress, updated by its reply; null if the reply does not count.</summary>
-    private VoterProgress? Heard(ReplyHeader header, long round)
+    private VoterProgress? RecordReply(ReplyHeader header, long round)
     {
         if (Phase is not (LeaderPhase.Confirming or LeaderPhase.Leading)
             || !_progress.TryGetValue(header.From, out var voter)
@@ -236,7 +236,7 @@ public sealed partial class Leader
                 SendEntries(voter with
                 {
                     Next = voter.Probing ? voter.Next : voter.Match + 1,
-                    RetryAfter = Longer(voter.RetryAfter),
+                    RetryAfter = Backoff(voter.RetryAfter),
                 });
             else if (heartbeat)
                 SendHeartbeat(voter);
@@ -304,7 +304,7 @@ public sealed partial class Leader
     private void SpreadCommit()
     {
         AppendOwn(new NoOp());
-        Say(new EntryWritten(Log[Log.LastIndex]));
+        Emit(new EntryWritten(Log[Log.LastIndex]));
         SendEntriesToAll();
     }
 
@@ -314,7 +314,7 @@ public sealed partial class Leader
             return;
         var entries = Log.Slice(CommitIndex + 1, index - CommitIndex);
         CommitIndex = index;
-        Say(new EntriesCommitted(entries));
+        Emit(new EntriesCommitted(entries));
     }
 
     private void OnCompact(Compact compact)

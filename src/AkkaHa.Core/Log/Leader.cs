@@ -64,7 +64,7 @@ public sealed partial class Leader
         var leader = new Leader(options);
         leader._turn = new Turn(now);
         if (known is not null)
-            leader.Hear(options.Epoch.Node, known);
+            leader.RecordConfiguration(options.Epoch.Node, known);
         leader.AskForPromises();
         return leader.EndTurn();
     }
@@ -79,7 +79,7 @@ public sealed partial class Leader
         if (next.Phase != LeaderPhase.Deposed)
             next.Handle(input);
         else if (input is Propose)
-            next.Say(new ProposalRefused(next.IsOver()));
+            next.Emit(new ProposalRefused(next.DescribeDeposed()));
         return next.EndTurn();
     }
 
@@ -164,7 +164,7 @@ public sealed partial class Leader
     {
         if (Phase is LeaderPhase.Preparing or LeaderPhase.Adopting)
         {
-            if (Hear(voter, configuration))
+            if (RecordConfiguration(voter, configuration))
                 AskForPromises();
         }
         else if (configuration.ClusterId == Log.Configuration!.ClusterId && configuration.Version > Log.Configuration.Version)
@@ -185,31 +185,31 @@ public sealed partial class Leader
     private void MarkLearner(LearnerFound found)
     {
         if (_learners.GetValueOrDefault(found.Node) != found)
-            Say(found);
+            Emit(found);
         _learners = _learners.SetItem(found.Node, found);
         _promises = _promises.Remove(found.Node);
         if (_progress.TryGetValue(found.Node, out var progress))
             _progress = _progress.SetItem(found.Node, progress with { Learner = found });
     }
 
-    private string IsOver() => $"epoch {Epoch} is over: {Deposed!.Describe()}";
+    private string DescribeDeposed() => $"epoch {Epoch} is over: {Deposed!.Describe()}";
 
     private void Depose(DeposedReason reason)
     {
         Deposed = reason;
         Enter(LeaderPhase.Deposed);
-        Say(new LeaderDeposed(reason));
+        Emit(new LeaderDeposed(reason));
     }
 
     private void Enter(LeaderPhase phase)
     {
         Phase = phase;
-        Say(new PhaseChanged(phase));
+        Emit(new PhaseChanged(phase));
     }
 
     private void Send(NodeName to, ReplicaRequest request) => _turn.Send.Add(new OutgoingRequest(to, request));
 
-    private void Say(LeaderOutcome outcome) => _turn.Outcomes.Add(outcome);
+    private void Emit(LeaderOutcome outcome) => _turn.Outcomes.Add(outcome);
 
     private RequestHeader HeaderFor(NodeName to) => new(Epoch.Node, Epoch, CountedVersion, NamedOn(to));
 

@@ -11,14 +11,14 @@ namespace AkkaHa.Core.Log;
 /// <param name="AskedAt">When the replica was first asked to identify itself, on the monotonic clock.</param>
 internal sealed record NewVoter(TimeSpan AskedAt)
 {
-    private static readonly TimeSpan _patience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(3);
 
     private bool WasReset { get; init; }
 
-    public bool IsLate(TimeSpan now) => now - AskedAt > _patience;
+    public bool IsLate(TimeSpan now) => now - AskedAt > _timeout;
 
     /// <summary>The refusal for a second request to add the node: the replica's replies belong to the first.</summary>
-    public static string IsUnderWay(NodeName node) =>
+    public static string AlreadyInProgress(NodeName node) =>
         $"{node} is already being added as a voter; run 'akkaha quorum status' to check progress";
 
     /// <summary>

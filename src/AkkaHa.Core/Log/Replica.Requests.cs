@@ -105,15 +105,15 @@ public sealed partial record Replica
         }
 
         var match = request.PreviousIndex + request.Entries.Length;
-        var news = WithoutKnown(request.Entries);
-        if (!news.IsEmpty && news[0].Index <= Log.LastIndex)
-            events.Add(new LogTruncated(request.Header.Epoch, news[0].Index));
+        var newEntries = WithoutKnown(request.Entries);
+        if (!newEntries.IsEmpty && newEntries[0].Index <= Log.LastIndex)
+            events.Add(new LogTruncated(request.Header.Epoch, newEntries[0].Index));
         var commit = Math.Max(CommitIndex, Math.Min(request.CommitIndex, match));
         var remembered = Remembered.MergedWith(request.Acknowledged);
         // The first append of an epoch is persisted even without entries. Others remember the acknowledgement by its
         // epoch, so after a restart the replica must be able to show that it accepted that epoch.
-        if (!news.IsEmpty || request.Header.Epoch > AcceptedEpoch)
-            events.Add(new EntriesAppended(request.Header.Epoch, news, commit, remembered));
+        if (!newEntries.IsEmpty || request.Header.Epoch > AcceptedEpoch)
+            events.Add(new EntriesAppended(request.Header.Epoch, newEntries, commit, remembered));
         var step = Done(events.ToImmutable(), [Reply(request, new Appended(HeaderFor(request), match, request.Round))]);
         return step with { Next = step.Next with { CommitIndex = commit, Remembered = remembered } };
     }

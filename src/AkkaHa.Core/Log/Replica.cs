@@ -100,7 +100,7 @@ public sealed partial record Replica
     /// Why the replica knows itself to be a learner; null if it has a vote, or is empty and cannot tell yet.
     /// </summary>
     public LearnerReason? Learns =>
-        IsForgetfulIn(KnownConfiguration.Generation) ? LearnerReason.RolledBack
+        IsRolledBackIn(KnownConfiguration.Generation) ? LearnerReason.RolledBack
         : Configuration is null ? null
         : WhyLearner(Configuration.VoterOn(Node), KnownConfiguration.Generation);
 
@@ -242,10 +242,10 @@ public sealed partial record Replica
         };
     }
 
-    private bool IsForgetfulIn(long generation) => Forgot is not null && !(generation >= PardonedFrom);
+    private bool IsRolledBackIn(long generation) => Forgot is not null && !(generation >= PardonedFrom);
 
     private LearnerReason? WhyLearner(Voter? named, long generation) =>
-        IsForgetfulIn(generation) ? LearnerReason.RolledBack
+        IsRolledBackIn(generation) ? LearnerReason.RolledBack
         : named is null ? LearnerReason.NotNamed
         : named.Replica != Id ? LearnerReason.OtherReplica
         : StartCounter < named.StartCounter ? LearnerReason.RolledBack

@@ -52,11 +52,11 @@ internal static class VoterUpkeep
     /// </summary>
     public static bool ShouldCompact(Leader leader, LogSettings settings)
     {
-        const int Patience = 4;
+        const int LaggardFactor = 4;
         var committed = leader.CommitIndex - leader.Log.FirstIndex + 1;
         var length = committed > 0 ? committed + leader.Log.ExtraWeight : 0;
         return leader.Phase == LeaderPhase.Leading && length >= settings.SnapshotEvery
-            && (length >= (long)settings.SnapshotEvery * Patience
+            && (length >= (long)settings.SnapshotEvery * LaggardFactor
                 || leader.Voters.Values.All(v => v.Learner is not null || v.Match >= leader.CommitIndex));
     }
 

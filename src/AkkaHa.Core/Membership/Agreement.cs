@@ -65,14 +65,14 @@ public sealed record Agreement(ImmutableSortedDictionary<string, string> Values)
         var others = told.Values.SelectMany(a => a.Values.Keys)
             .Where(k => k.StartsWith(FencingKey, StringComparison.Ordinal)).Distinct()
             .Select(k => new NodeName(k[FencingKey.Length..])).Where(n => n != target).ToList();
-        return (from way in own.WaysTo(target)
-                let same = told.Values.Count(a => a.WaysTo(target).Contains(way))
+        return (from address in own.AddressesOf(target)
+                let same = told.Values.Count(a => a.AddressesOf(target).Contains(address))
                 from other in others
-                where told.Values.Count(a => a.WaysTo(other).Contains(way) && !a.WaysTo(target).Contains(way)) >= same
+                where told.Values.Count(a => a.AddressesOf(other).Contains(address) && !a.AddressesOf(target).Contains(address)) >= same
                 select (NodeName?)other).FirstOrDefault();
     }
 
-    private string[] WaysTo(NodeName node) => Values.TryGetValue(FencingKey + node, out var ways) ? ways.Split(WaysSeparator) : [];
+    private string[] AddressesOf(NodeName node) => Values.TryGetValue(FencingKey + node, out var addresses) ? addresses.Split(WaysSeparator) : [];
 
     /// <inheritdoc />
     public bool Equals(Agreement? other) => other is not null && Values.SequenceEqual(other.Values);

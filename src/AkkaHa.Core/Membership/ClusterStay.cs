@@ -28,14 +28,14 @@ internal sealed record ClusterStay(TimeSpan QuorateAt, TimeSpan? OutdatedSince =
     /// counts itself. There is a grace period, since the local replica may learn of a new generation later than others.
     /// </summary>
     /// <returns>The next state, and the reason to abandon the cluster, if any.</returns>
-    public (ClusterStay Next, string? End) Hear(Electorate told, Electorate votes, TimeSpan now)
+    public (ClusterStay Next, string? End) OnVotersReported(Electorate reported, Electorate votes, TimeSpan now)
     {
-        if (told.Version.Generation <= votes.Version.Generation)
+        if (reported.Version.Generation <= votes.Version.Generation)
             return (this with { OutdatedSince = null }, null);
         var since = OutdatedSince ?? now;
         return (this with { OutdatedSince = since }, now - since < OutdatedFor
             ? null
             : $"is in a cluster of generation {votes.Version.Generation}, but an operator forced generation "
-                + $"{told.Version.Generation}; leaving to join the new one");
+                + $"{reported.Version.Generation}; leaving to join the new one");
     }
 }

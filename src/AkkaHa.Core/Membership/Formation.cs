@@ -280,16 +280,16 @@ public sealed record Formation(NodeName Self, ImmutableSortedSet<NodeName> Confi
         }
 
         bool HasUnsavedGeneration(FormationAnswer answer) =>
-            answer.Standing == FormationStanding.Quorate && answer.ToRemember is { } voters && IsOfOldVotes(voters.Version);
+            answer.Standing == FormationStanding.Quorate && answer.ToRemember is { } voters && IsUnsavedGeneration(voters.Version);
         if (now - StartedAt >= Settings.QuorumTimeout && Agreeing(now).FirstOrDefault(HasUnsavedGeneration) is { } newer)
             return $"{newer.Node} is in a cluster that has excluded voters, and this node could not save the new "
                 + "voter list. It joins as soon as its akkaha.data-directory is writable";
-        var heard = Heard(now);
+        var reachable = Heard(now);
         var majority = Majorities.Of(Voters.Count);
         var voteless = Voteless(now);
-        var silent = Voters.Except(heard).Except(voteless);
-        return heard.Count < majority
-            ? VoteProblems.NoQuorum(heard.Count, Voters.Count)
+        var silent = Voters.Except(reachable).Except(voteless);
+        return reachable.Count < majority
+            ? VoteProblems.NoQuorum(reachable.Count, Voters.Count)
                 + (silent.IsEmpty ? "" : $"; no answer from {string.Join(", ", silent)}")
                 + (voteless.IsEmpty ? "" : $"; reachable, but without a vote: {string.Join(", ", voteless)}")
             : "a majority of the voters is reachable; joining or forming a cluster";
@@ -303,9 +303,9 @@ public sealed record Formation(NodeName Self, ImmutableSortedSet<NodeName> Confi
         [.. Fresh(now).SelectMany(answer => Agreement.FencingDifferencesTo(answer.Agreement, answer.Node))];
 
     /// <summary>Handles a timer tick.</summary>
-    public (Formation Next, ImmutableList<FormationStep> Steps) Tick(TimeSpan now) => Recount(now).Look(now);
+    public (Formation Next, ImmutableList<FormationStep> Steps) Tick(TimeSpan now) => Recount(now).Advance(now);
 
-    private (Formation Next, ImmutableList<FormationStep> Steps) Look(TimeSpan now)
+    private (Formation Next, ImmutableList<FormationStep> Steps) Advance(TimeSpan now)
     {
         if (Settled)
             return (this, []);
@@ -321,16 +321,16 @@ public sealed record Formation(NodeName Self, ImmutableSortedSet<NodeName> Confi
             .ToImmutableSortedSet();
         var candidates = outside.Intersect(Voters).Add(Self);
         var isMajority = candidates.Count >= Needed;
-        var looking = this with { MajoritySince = isMajority ? MajoritySince ?? now : null };
+        var searching = this with { MajoritySince = isMajority ? MajoritySince ?? now : null };
         // The lowest-named node may never act, if its replica is unreadable or it cannot reach the others. Another node
         // may then try, since promises are exclusive no matter who requests them.
-        var isMyTurn = candidates.Min == Self || now - looking.MajoritySince >= Settings.QuorumTimeout;
+        var isMyTurn = candidates.Min == Self || now - searching.MajoritySince >= Settings.QuorumTimeout;
         var mayForm = CanVote && Voters.Contains(Self) && isMyTurn && isMajority && HasAskedAll(now);
         if (!mayForm || IsPromisedToAnother(now))
-            return (looking, ask);
+            return (searching, ask);
         if (Round > 0 && now - RoundStartedAt < Settings.PromiseRetry)
-            return (looking, ask);
-        var next = looking with
+            return (searching, ask);
+        var next = searching with
         {
             Round = Round + 1,
             RoundStartedAt = now,
@@ -403,9 +403,9 @@ public sealed record Formation(NodeName Self, ImmutableSortedSet<NodeName> Confi
     private bool MayJoin(FormationAnswer quorate, TimeSpan now) =>
         quorate.ToRemember is not { } voters
         || Remembers >= voters.Version
-        || (!IsOfOldVotes(voters.Version) && now - StartedAt >= Settings.QuorumTimeout);
+        || (!IsUnsavedGeneration(voters.Version) && now - StartedAt >= Settings.QuorumTimeout);
 
-    private bool IsOfOldVotes(ConfigurationVersion version) => version.Generation > 1 && Remembers.Generation < version.Generation;
+    private bool IsUnsavedGeneration(ConfigurationVersion version) => version.Generation > 1 && Remembers.Generation < version.Generation;
 
     private bool IsPromisedToAnother(TimeSpan now, NodeName? than = null) =>
         Promised is { } promise && now < promise.Until && promise.To != (than ?? Self) && promise.To != Self

@@ -5,18 +5,18 @@ namespace AkkaHa.Core.Membership;
 
 /// <summary>The combined reading of one level of a node's fence devices.</summary>
 /// <param name="On">The reading of a device that reports power; null if none does.</param>
-/// <param name="Doubt">Why the level does not prove the node off; null if it does.</param>
-internal sealed record LevelReading(string? On, string? Doubt)
+/// <param name="Uncertainty">Why the level does not prove the node off; null if it does.</param>
+internal sealed record LevelReading(string? On, string? Uncertainty)
 {
     /// <summary>Combines the readings. The level is a proof only if all devices read off and all are trusted.</summary>
     /// <param name="readings">Each device's power state (null if unknown) and its description.</param>
-    /// <param name="disbelief">Why some device's "off" is not trusted, if so. Its "on" still counts.</param>
-    public static LevelReading Of(IReadOnlyCollection<(bool? IsOff, string Words)> readings, string? disbelief)
+    /// <param name="distrust">Why some device's "off" is not trusted, if so. Its "on" still counts.</param>
+    public static LevelReading Of(IReadOnlyCollection<(bool? IsOff, string Words)> readings, string? distrust)
     {
-        var doubts = readings.Where(r => r.IsOff != true).Select(r => r.Words)
-            .Concat(disbelief is null ? [] : [disbelief]).ToList();
+        var uncertainties = readings.Where(r => r.IsOff != true).Select(r => r.Words)
+            .Concat(distrust is null ? [] : [distrust]).ToList();
         return new LevelReading(
-            readings.FirstOrDefault(r => r.IsOff == false).Words, doubts.Count == 0 ? null : string.Join("; ", doubts));
+            readings.FirstOrDefault(r => r.IsOff == false).Words, uncertainties.Count == 0 ? null : string.Join("; ", uncertainties));
     }
 }
 
@@ -26,10 +26,10 @@ internal sealed record LevelReading(string? On, string? Doubt)
 /// </summary>
 internal sealed record LeftOutVoters
 {
-    private sealed record Standing(int Silent, string? Doubt, string? On);
+    private sealed record Evidence(int Silent, string? Uncertainty, string? On);
 
-    private ImmutableSortedDictionary<NodeName, Standing> Voters { get; init; } =
-        ImmutableSortedDictionary<NodeName, Standing>.Empty;
+    private ImmutableSortedDictionary<NodeName, Evidence> Voters { get; init; } =
+        ImmutableSortedDictionary<NodeName, Evidence>.Empty;
 
     /// <summary>
     /// The excluded nodes that are not voters and that the log has never admitted. One may have joined and become a
@@ -45,26 +45,26 @@ internal sealed record LeftOutVoters
     public IEnumerable<NodeName> Silent => Voters.Where(v => v.Value.Silent > 0).Select(v => v.Key);
 
     /// <summary>Whether the fence devices are read at all. An operator's forced confirmation overrides them.</summary>
-    public static bool AreRead(bool isWordGiven, bool isForced) => !isWordGiven || !isForced;
+    public static bool AreRead(bool isConfirmed, bool isForced) => !isConfirmed || !isForced;
 
     /// <summary>
     /// How long to wait for the fence devices; null to wait for all. A device that does not respond in time counts as
     /// broken, which is the case that an operator's confirmation is for.
     /// </summary>
-    public static TimeSpan? Patience(bool isWordGiven) => isWordGiven ? TimeSpan.FromSeconds(3) : null;
+    public static TimeSpan? Timeout(bool isConfirmed) => isConfirmed ? TimeSpan.FromSeconds(3) : null;
 
     /// <summary>The initial state, given each node's number of fence levels that can prove it off.</summary>
     public static LeftOutVoters Of(IReadOnlyDictionary<NodeName, int> levels) =>
         new()
         {
             Voters = levels.ToImmutableSortedDictionary(
-                l => l.Key, l => new Standing(l.Value, "it has no fence device that can prove it off", null)),
+                l => l.Key, l => new Evidence(l.Value, "it has no fence device that can prove it off", null)),
         };
 
-    public LeftOutVoters Hear(NodeName node, LevelReading reading)
+    public LeftOutVoters WithReading(NodeName node, LevelReading reading)
     {
         var voter = Voters[node];
-        var next = new Standing(voter.Silent - 1, voter.Doubt is null ? null : reading.Doubt, reading.On ?? voter.On);
+        var next = new Evidence(voter.Silent - 1, voter.Uncertainty is null ? null : reading.Uncertainty, reading.On ?? voter.On);
         return this with { Voters = Voters.SetItem(node, next) };
     }
 
@@ -77,26 +77,26 @@ internal sealed record LeftOutVoters
     /// <summary>
     /// Records a host probe. <paramref name="on"/> is the evidence that it is on; null if it timed out.
     /// </summary>
-    public LeftOutVoters HearHost(NodeName node, string? on) =>
-        Hear(node, new LevelReading(on, Voters[node].Doubt)) with
+    public LeftOutVoters WithHostProbe(NodeName node, string? on) =>
+        WithReading(node, new LevelReading(on, Voters[node].Uncertainty)) with
         {
             Awaited = on is not null && Unknown.Contains(node) ? Awaited.Add(node) : Awaited,
         };
 
     /// <summary>Why the cluster must not continue without these nodes; null if it may.</summary>
-    /// <param name="isWordGiven">
+    /// <param name="isConfirmed">
     /// Whether the operator has confirmed that they are off. That replaces a missing reading, but does not override a
     /// device that reads power.
     /// </param>
-    public string? Refusal(bool isWordGiven)
+    public string? Refusal(bool isConfirmed)
     {
         var judged = Voters.RemoveRange(Awaited);
         if (judged.Where(v => v.Value.On is not null).ToList() is { Count: > 0 } on)
             return $"{string.Join("; ", on.Select(v => $"{Name(v.Key)} has power ({v.Value.On})"))}. "
                 + "Guests may be running there: power it off first. If you have verified that it is off, "
                 + "add --i-know-it-is-off --force";
-        return !isWordGiven && judged.Where(v => v.Value.Doubt is not null).ToList() is { Count: > 0 } doubted
-            ? $"{string.Join("; ", doubted.Select(v => $"{Name(v.Key)} is not proven off ({v.Value.Doubt})"))}. "
+        return !isConfirmed && judged.Where(v => v.Value.Uncertainty is not null).ToList() is { Count: > 0 } unproven
+            ? $"{string.Join("; ", unproven.Select(v => $"{Name(v.Key)} is not proven off ({v.Value.Uncertainty})"))}. "
                 + "Only if you have verified that they are off and will stay off, add --i-know-it-is-off"
             : null;
     }

@@ -8,7 +8,7 @@ namespace AkkaHa.Core.Membership;
 internal static class NewGeneration
 {
     /// <summary>How long the command may take before it is aborted.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
 
     // More than one campaign a second for ten days.
     private const long EpochGap = 1_000_000;
@@ -52,8 +52,8 @@ internal static class NewGeneration
                 + "Run the command on a node that was a voter";
         if (dead.IsEmpty)
             return "no dead voters given; list every voter to exclude with --dead";
-        if (dead.FirstOrDefault(n => current.VoterOn(n) is null) is { Value.Length: > 0 } stranger)
-            return $"{stranger} has no vote: the voters are {string.Join(", ", current.Voters.Keys)}";
+        if (dead.FirstOrDefault(n => current.VoterOn(n) is null) is { Value.Length: > 0 } nonVoter)
+            return $"{nonVoter} has no vote: the voters are {string.Join(", ", current.Voters.Keys)}";
         var left = current.Voters.Count - dead.Count;
         if (left == 0)
             return $"the entries committed since {current.Version} exist only on {string.Join(", ", dead)}: "

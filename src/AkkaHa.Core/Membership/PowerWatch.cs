@@ -18,7 +18,7 @@ internal sealed record PowerWatch
     public static readonly TimeSpan RepeatInterval = TimeSpan.FromSeconds(6);
 
     /// <summary>How many consecutive readings must say off. Some BMCs briefly read off after their own reset.</summary>
-    public const int Times = 2;
+    public const int RequiredReadings = 2;
 
     /// <summary>The time between those readings.</summary>
     public static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(300);
@@ -33,12 +33,12 @@ internal sealed record PowerWatch
 
     private static readonly TimeSpan ValidFor = TimeSpan.FromSeconds(5);
 
-    private sealed record Question(TimeSpan AskedAt, bool IsOff);
+    private sealed record Reading(TimeSpan AskedAt, bool IsOff);
 
-    private ImmutableSortedDictionary<Peer, Question> Questions { get; init; } = ImmutableSortedDictionary<Peer, Question>.Empty;
+    private ImmutableSortedDictionary<Peer, Reading> Readings { get; init; } = ImmutableSortedDictionary<Peer, Reading>.Empty;
 
     /// <summary>The members that have read as off since they stopped responding.</summary>
-    public ImmutableSortedSet<Peer> Off => Questions.IsEmpty ? [] : [.. Questions.Where(q => q.Value.IsOff).Select(q => q.Key)];
+    public ImmutableSortedSet<Peer> Off => Readings.IsEmpty ? [] : [.. Readings.Where(q => q.Value.IsOff).Select(q => q.Key)];
 
     /// <summary>
     /// Whether an off reading explains why a member is downed now. An old reading, or one of a node that responds, is
@@ -50,27 +50,27 @@ internal sealed record PowerWatch
     /// Returns the members whose power is to be read now. Without a majority there are none, since a reading would
     /// change nothing.
     /// </summary>
-    public (PowerWatch Next, ImmutableSortedSet<Peer> Read) Look(Peer self, Surroundings seen, Electorate electorate, TimeSpan now)
+    public (PowerWatch Next, ImmutableSortedSet<Peer> Read) Check(Peer self, Surroundings view, Electorate electorate, TimeSpan now)
     {
-        if (seen.Missing.IsEmpty && Questions.IsEmpty)
+        if (view.Missing.IsEmpty && Readings.IsEmpty)
             return (this, []);
         // A member that responds again has power, so its readings are discarded.
-        var questions = Questions.RemoveRange(Questions.Keys.Where(p => !seen.Missing.Contains(p)));
-        var present = seen.Settled.Except(seen.Missing);
-        if (present.Votes(electorate) < electorate.Majority || !seen.Hosts.Intersect(present).Take(Readers).Contains(self))
-            return (this with { Questions = questions }, []);
+        var readings = Readings.RemoveRange(Readings.Keys.Where(p => !view.Missing.Contains(p)));
+        var present = view.Settled.Except(view.Missing);
+        if (present.Votes(electorate) < electorate.Majority || !view.Hosts.Intersect(present).Take(Readers).Contains(self))
+            return (this with { Readings = readings }, []);
         bool IsDue(Peer p) =>
-            !questions.TryGetValue(p, out var last) || (!last.IsOff && now - last.AskedAt >= RepeatInterval);
-        ImmutableSortedSet<Peer> due = [.. seen.Missing.Where(IsDue)];
-        var asked = due.Select(p => KeyValuePair.Create(p, new Question(now, IsOff: false)));
-        return (this with { Questions = questions.SetItems(asked) }, due);
+            !readings.TryGetValue(p, out var last) || (!last.IsOff && now - last.AskedAt >= RepeatInterval);
+        ImmutableSortedSet<Peer> due = [.. view.Missing.Where(IsDue)];
+        var asked = due.Select(p => KeyValuePair.Create(p, new Reading(now, IsOff: false)));
+        return (this with { Readings = readings.SetItems(asked) }, due);
     }
 
     /// <summary>
     /// Records an off reading, unless it is stale: the member may have responded since it was requested.
     /// </summary>
     public PowerWatch FoundOff(Peer member, TimeSpan askedAt) =>
-        Questions.TryGetValue(member, out var question) && question.AskedAt == askedAt
-            ? this with { Questions = Questions.SetItem(member, question with { IsOff = true }) }
+        Readings.TryGetValue(member, out var reading) && reading.AskedAt == askedAt
+            ? this with { Readings = Readings.SetItem(member, reading with { IsOff = true }) }
             : this;
 }

@@ -52,13 +52,13 @@ public sealed record Reports
         foreach (var member in members)
         {
             // Both sets are sorted, so a single pass finds the unreachable members.
-            using var heard = (Of(member)?.Hears ?? []).GetEnumerator();
-            var isLeft = heard.MoveNext();
+            using var reachable = (Of(member)?.Hears ?? []).GetEnumerator();
+            var isLeft = reachable.MoveNext();
             foreach (var other in members)
             {
-                while (isLeft && heard.Current.CompareTo(other) < 0)
-                    isLeft = heard.MoveNext();
-                if (other != member && !(isLeft && heard.Current == other))
+                while (isLeft && reachable.Current.CompareTo(other) < 0)
+                    isLeft = reachable.MoveNext();
+                if (other != member && !(isLeft && reachable.Current == other))
                     apart.Add(member.CompareTo(other) < 0 ? (member, other) : (other, member));
             }
         }

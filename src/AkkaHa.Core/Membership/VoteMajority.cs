@@ -45,11 +45,11 @@ public sealed record VoteMajority(Peer Self, ResolverSettings Settings, TimeSpan
     /// <summary>
     /// The last check, if all members could reach each other. With the same input, the next would end the same.
     /// </summary>
-    private Calm? Rest { get; init; }
+    private SteadyState? Steady { get; init; }
 
-    private sealed record Calm(Surroundings Seen, ImmutableSortedSet<Peer> Others, object Content, TimeSpan ReportedAt)
+    private sealed record SteadyState(Surroundings View, ImmutableSortedSet<Peer> Others, object Content, TimeSpan ReportedAt)
     {
-        public ResolverStep Tell(HearingReport own) => new ResolverStep.Report(Others, [new DatedReport(own, TimeSpan.Zero)]);
+        public ResolverStep Repeat(HearingReport own) => new ResolverStep.Report(Others, [new DatedReport(own, TimeSpan.Zero)]);
     }
 
     private sealed record Binding(ImmutableSortedSet<Peer> Set, TimeSpan Until);
@@ -77,14 +77,14 @@ public sealed record VoteMajority(Peer Self, ResolverSettings Settings, TimeSpan
     /// <summary>Checks the links, reports to the other members, and acts on the verdict.</summary>
     public (VoteMajority Next, ImmutableList<ResolverStep> Steps) Look(Surroundings seen, TimeSpan now)
     {
-        var rest = Rest is { } last && ReferenceEquals(last.Content, Reports.Content) && seen.IsSameAs(last.Seen) ? last : null;
-        if (rest is not null && now - rest.ReportedAt < ResolverSettings.RepeatInterval)
+        var steady = Steady is { } last && ReferenceEquals(last.Content, Reports.Content) && seen.IsSameAs(last.View) ? last : null;
+        if (steady is not null && now - steady.ReportedAt < ResolverSettings.RepeatInterval)
             return (this, []);
         var members = seen.Settled.Union(seen.Joining);
         // If only datagrams are blocked, reports over TCP still show that a member is alive.
         var gone = Silent(seen.Missing, PowerWatch.GoneFor, now);
         var quiet = Silent(seen.Missing, PowerWatch.QuietFor, now);
-        var (power, read) = Power.Look(Self, seen with { Missing = quiet }, Reports.Newest(seen.Electorate), now);
+        var (power, read) = Power.Check(Self, seen with { Missing = quiet }, Reports.Newest(seen.Electorate), now);
         var own = new HearingReport(Self, now.Ticks, seen.Hears, seen.Votes, seen.Electorate)
         {
             Stalled = seen.Stalled,
@@ -92,8 +92,8 @@ public sealed record VoteMajority(Peer Self, ResolverSettings Settings, TimeSpan
             Off = power.Off,
         };
         var reports = Reports.Without(peer => !members.Contains(peer), now, Settings.ReportTtl).With(own, now);
-        if (rest is not null && ReferenceEquals(rest.Content, reports.Content))
-            return (this with { Reports = reports, Rest = rest with { ReportedAt = now } }, [rest.Tell(own)]);
+        if (steady is not null && ReferenceEquals(steady.Content, reports.Content))
+            return (this with { Reports = reports, Steady = steady with { ReportedAt = now } }, [steady.Repeat(own)]);
         var apart = reports.Apart(members);
         var links = Links.Observe(members, apart, peer => reports.Of(peer) is not null, now);
         var next = this with { Reports = reports, Links = links, Power = power, Electorate = reports.Newest(seen.Electorate) };
@@ -101,10 +101,10 @@ public sealed record VoteMajority(Peer Self, ResolverSettings Settings, TimeSpan
         var others = members.Remove(Self);
         var relayed = reports.InNeedOfRelays(apart);
         var isSteady = next.Verdict is Verdict.Keep && seen.Missing.IsEmpty && links.AllConnected(now) && relayed.Count == 0;
-        next = next with { Rest = isSteady ? new Calm(seen, others, reports.Content, now) : null };
+        next = next with { Steady = isSteady ? new SteadyState(seen, others, reports.Content, now) : null };
         var (acted, steps) = next.Act(now);
         var powerReadings = read.Select(p => new ResolverStep.ReadPower(p, now));
-        return (acted, [.. Tell(others, reports.Dated(now), relayed), .. steps, .. powerReadings]);
+        return (acted, [.. SendReports(others, reports.Dated(now), relayed), .. steps, .. powerReadings]);
     }
 
     private ImmutableSortedSet<Peer> Silent(ImmutableSortedSet<Peer> missing, TimeSpan time, TimeSpan now) =>
@@ -112,13 +112,13 @@ public sealed record VoteMajority(Peer Self, ResolverSettings Settings, TimeSpan
 
     /// <summary>Records that a member's fence devices have read off. The next check acts on it.</summary>
     public VoteMajority FoundOff(ResolverStep.ReadPower reading) =>
-        this with { Power = Power.FoundOff(reading.Member, reading.AskedAt), Rest = null };
+        this with { Power = Power.FoundOff(reading.Member, reading.AskedAt), Steady = null };
 
     /// <summary>
     /// Relays reports only between members whose link is cut or stalled; all others get just this member's own report.
     /// More would fill the connections just when packet loss leaves little bandwidth, and delay the heartbeats.
     /// </summary>
-    private IEnumerable<ResolverStep> Tell(
+    private IEnumerable<ResolverStep> SendReports(
         ImmutableSortedSet<Peer> others, ImmutableList<DatedReport> known, HashSet<(Peer, Peer)> apart)
     {
         var cutOff = apart.ToLookup(pair => pair.Item1, pair => pair.Item2);
@@ -145,16 +145,16 @@ public sealed record VoteMajority(Peer Self, ResolverSettings Settings, TimeSpan
         return (this with { Open = round with { Confirmed = round.Confirmed.Add(answer.From.Node) } }).Count(now);
     }
 
-    private string? Refuse(SetProposal proposal, Surroundings seen, TimeSpan now)
+    private string? Refuse(SetProposal proposal, Surroundings view, TimeSpan now)
     {
-        var electorate = Reports.Newest(seen.Electorate);
+        var electorate = Reports.Newest(view.Electorate);
         if (proposal.Version < electorate.Version)
             return $"{Self} knows the newer configuration {electorate.Version}";
-        if (!seen.Votes)
+        if (!view.Votes)
             return $"the replica of {Self} cannot vote";
         if (!proposal.Set.Contains(Self))
             return $"{Self} would be excluded";
-        if (proposal.Set.FirstOrDefault(p => p != Self && !seen.Hears.Contains(p)) is { Node.Value.Length: > 0 } silent)
+        if (proposal.Set.FirstOrDefault(p => p != Self && !view.Hears.Contains(p)) is { Node.Value.Length: > 0 } silent)
             return $"{Self} cannot reach {silent}";
         if (now - StartedAt < Settings.ConfirmationTtl)
             return $"the resolver of {Self} has just started and may be bound by what it confirmed before";
@@ -163,16 +163,16 @@ public sealed record VoteMajority(Peer Self, ResolverSettings Settings, TimeSpan
             : null;
     }
 
-    private Verdict Decide(Surroundings seen, TimeSpan now)
+    private Verdict Decide(Surroundings view, TimeSpan now)
     {
         var electorate = Electorate!;
-        var off = WithoutPower(seen, electorate);
-        var settled = seen.Settled.Except(off);
+        var off = WithoutPower(view, electorate);
+        var settled = view.Settled.Except(off);
         var cut = Links.Apart(withChanging: false, now);
         bool IsVoter(Peer p) => electorate.Voters.Contains(p.Node);
         bool HasVote(Peer p) => IsVoter(p) && Reports.Of(p) is { Votes: true };
 
-        var withSelf = ConnectedSet.Best(settled, cut, IsVoter, seen.Crm, Self);
+        var withSelf = ConnectedSet.Best(settled, cut, IsVoter, view.Crm, Self);
         if (withSelf.Count < settled.Count && withSelf.Votes(electorate) < electorate.Majority)
         {
             return new Verdict.Leave(
@@ -182,14 +182,14 @@ public sealed record VoteMajority(Peer Self, ResolverSettings Settings, TimeSpan
                     + $"{electorate.Voters.Count} votes, and {electorate.Majority} are needed"));
         }
 
-        var best = ConnectedSet.Best(settled, cut, HasVote, seen.Crm, hosts: seen.Hosts);
+        var best = ConnectedSet.Best(settled, cut, HasVote, view.Crm, hosts: view.Hosts);
         var bestWithoutChanging = ConnectedSet.Best(
-            settled, Links.Apart(withChanging: true, now), HasVote, seen.Crm, hosts: seen.Hosts);
+            settled, Links.Apart(withChanging: true, now), HasVote, view.Crm, hosts: view.Hosts);
         if (!best.SetEquals(bestWithoutChanging))
             return new Verdict.Wait($"links are changing: {Links.Describe(LinkCondition.Changing, now)}");
         // A joining member that is cut off from one that stays would keep all other joining members from coming up.
-        var others = seen.Settled.Except(best)
-            .Union(seen.Joining.Where(j => best.Any(p => Links.Between(p, j, now) == LinkCondition.Cut)));
+        var others = view.Settled.Except(best)
+            .Union(view.Joining.Where(j => best.Any(p => Links.Between(p, j, now) == LinkCondition.Cut)));
         if (others.IsEmpty)
             return new Verdict.Keep();
         var votes = best.Where(HasVote).ToImmutableSortedSet().Votes(electorate);
@@ -208,14 +208,14 @@ public sealed record VoteMajority(Peer Self, ResolverSettings Settings, TimeSpan
     /// for a moment, so all other members must report them missing too. Readings are ignored if no majority would
     /// remain.
     /// </summary>
-    private ImmutableSortedSet<Peer> WithoutPower(Surroundings seen, Electorate electorate)
+    private ImmutableSortedSet<Peer> WithoutPower(Surroundings view, Electorate electorate)
     {
-        if (seen.Missing.IsEmpty || Reports.Off.IsEmpty)
+        if (view.Missing.IsEmpty || Reports.Off.IsEmpty)
             return [];
-        var others = seen.Settled.Except(seen.Missing);
+        var others = view.Settled.Except(view.Missing);
         bool IsMissingForAll(Peer p) => others.All(o => Reports.Of(o)?.Missing.Contains(p) == true);
-        ImmutableSortedSet<Peer> off = [.. Reports.Off.Intersect(seen.Missing).Where(IsMissingForAll)];
-        return off.IsEmpty || seen.Settled.Except(off).Votes(electorate) < electorate.Majority ? [] : off;
+        ImmutableSortedSet<Peer> off = [.. Reports.Off.Intersect(view.Missing).Where(IsMissingForAll)];
+        return off.IsEmpty || view.Settled.Except(off).Votes(electorate) < electorate.Majority ? [] : off;
     }
 
     private (VoteMajority Next, ImmutableList<ResolverStep> Steps) Act(TimeSpan now)

@@ -12,9 +12,9 @@ internal static class VoteProblems
     /// <summary>The problems of a quorate cluster: no vote to spare, or a node that could vote and does not.</summary>
     /// <param name="voters">The current voters.</param>
     /// <param name="configured">The voters in the settings.</param>
-    /// <param name="heard">The reachable members, including this node.</param>
+    /// <param name="reachable">The reachable members, including this node.</param>
     public static IEnumerable<string> Of(
-        ImmutableSortedSet<NodeName> voters, ImmutableSortedSet<NodeName> configured, ImmutableSortedSet<NodeName> heard)
+        ImmutableSortedSet<NodeName> voters, ImmutableSortedSet<NodeName> configured, ImmutableSortedSet<NodeName> reachable)
     {
         foreach (var unnamed in voters.Except(configured))
             yield return $"{unnamed} has a vote but is not configured as a voter here. "
@@ -22,8 +22,8 @@ internal static class VoteProblems
                 + $"on every node and restart the daemons, or remove its vote: akkaha voter remove {unnamed}";
         if (voters.IsEmpty || configured.Count < 2)
             yield break;
-        var here = voters.Intersect(heard);
-        var next = configured.Intersect(heard).Except(voters) is { IsEmpty: false } others
+        var here = voters.Intersect(reachable);
+        var next = configured.Intersect(reachable).Except(voters) is { IsEmpty: false } others
             ? $"{others[0]} has no vote: akkaha voter add {others[0]}"
             : null;
         if (here.Count == Majorities.Of(voters.Count))

@@ -7,15 +7,15 @@ namespace AkkaHa.Core.Model;
 internal sealed class InvariantViolation : Exception
 {
     [ThreadStatic]
-    private static Action<string>? _witness;
+    private static Action<string>? _observer;
 
     /// <summary>Creates the exception from a sentence that says what was found and what should have held.</summary>
     public InvariantViolation(string sentence)
-        : base(sentence) => _witness?.Invoke(sentence);
+        : base(sentence) => _observer?.Invoke(sentence);
 
     /// <summary>
     /// Reports every violation on this thread, which is one simulated run, to the simulation. Supervision would hide
     /// them otherwise.
     /// </summary>
-    internal static void WitnessedBy(Action<string>? witness) => _witness = witness;
+    internal static void ObserveWith(Action<string>? observer) => _observer = observer;
 }

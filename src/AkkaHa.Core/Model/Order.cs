@@ -15,9 +15,9 @@ internal abstract record Order(Session Session, ResourceId Id, Token Token)
     public bool IsAbove(Token known) => Token > known;
 
     /// <summary>Whether to execute it, given the highest known token and the guest's state.</summary>
-    public bool IsDue(Token known, GuestState stand) =>
+    public bool IsDue(Token known, GuestState state) =>
         IsAbove(known)
-        || (this is Stop { IsRepeated: true } && Token == known && stand is GuestState.StopFailed or GuestState.Running);
+        || (this is Stop { IsRepeated: true } && Token == known && state is GuestState.StopFailed or GuestState.Running);
 
     /// <summary>Start the guest, or confirm that it runs.</summary>
     public sealed record Start(Session Session, ResourceDefinition Definition, Token Token)

@@ -39,30 +39,30 @@ internal sealed record Departure(ImmutableSortedSet<NodeName> Dependents, bool M
             return Free;
         if (!committed.IsArmed && !committed.Nodes.Values.Any(HasWatchdog))
             return Free;
-        var own = GoesSince(committed, self) ?? long.MaxValue;
-        var staying = members.Where(node => node != self && !(GoesSince(committed, node) < own)).ToList();
+        var own = StoppingSince(committed, self) ?? long.MaxValue;
+        var staying = members.Where(node => node != self && !(StoppingSince(committed, node) < own)).ToList();
         // An arbiter's departure is not logged, and it may have just decided to leave.
         if (votes.IsMajority(staying))
             return Free with { MayGoAtOnce = votes.IsMajority(staying.Where(committed.Nodes.ContainsKey)) };
         var hosts = committed.Resources.Values.SelectMany(resource => resource.MayRun).ToHashSet();
         var others = committed.Nodes.Values.Where(
             node => node.Name != self && node is { Condition: NodeCondition.Online, Admitted: { } boot }
-                && hosts.Contains(boot) && (GoesByLease(node) || HasWatchdog(node))).ToList();
+                && hosts.Contains(boot) && (DependsOnLease(node) || HasWatchdog(node))).ToList();
         return new Departure(
-            [.. others.Where(node => GoesByLease(node) && !node.Terms.IsRestarting).Select(node => node.Name)],
+            [.. others.Where(node => DependsOnLease(node) && !node.Terms.IsRestarting).Select(node => node.Name)],
             !others.Exists(node => node.Terms.IsRestarting && members.Contains(node.Name)))
         {
-            MayBeNeeded = others.Exists(node => !GoesByLease(node) && !node.Terms.IsRestarting && members.Contains(node.Name)),
+            MayBeNeeded = others.Exists(node => !DependsOnLease(node) && !node.Terms.IsRestarting && members.Contains(node.Name)),
         };
 
-        bool GoesByLease(NodeRecord node) =>
+        bool DependsOnLease(NodeRecord node) =>
             committed.IsArmed && node is { LeaseFreeSince: null, Freeze: not { KeepsGuests: true } };
 
         static bool HasWatchdog(NodeRecord node) => node.Terms.WatchdogTimeout > TimeSpan.Zero;
     }
 
     /// <summary>The log index that records a node's daemon as stopping or stopped; null if there is none.</summary>
-    public static long? GoesSince(ClusterState committed, NodeName name) => committed.Nodes.GetValueOrDefault(name) switch
+    public static long? StoppingSince(ClusterState committed, NodeName name) => committed.Nodes.GetValueOrDefault(name) switch
     {
         { Condition: NodeCondition.Online, Terms.IsRestarting: true } node => node.TermsIndex,
         { Condition: NodeCondition.Offline, Proof: { Kind: ProofKind.CleanLeave } proof } => proof.DenialIndex,

@@ -32,7 +32,7 @@ internal sealed partial record GuestDriver
 
     private int? SentPercent => Sent > 0 ? Sent : null;
 
-    private bool MayMove => Migrates && Stand is GuestState.AtSwitchOver or GuestState.Running;
+    private bool MayMove => Migrates && State is GuestState.AtSwitchOver or GuestState.Running;
 
     public GuestStep Progress(MigrationProgress progress)
     {
@@ -42,33 +42,33 @@ internal sealed partial record GuestDriver
         var percent = (int)(100 * (progress.TotalBytes - progress.RemainingBytes) / progress.TotalBytes);
         return percent < sent + ProgressStep && progress.Tuning == Tuning
             ? Do()
-            : (this with { Sent = percent, Tuning = progress.Tuning }).Tell(GuestState.Sending, progress.Tuning);
+            : (this with { Sent = percent, Tuning = progress.Tuning }).Report(GuestState.Sending, progress.Tuning);
     }
 
     /// <summary>On the source: the hypervisor has sent all of the guest, and will never resume this copy.</summary>
-    public GuestStep Left(Order.Send order) =>
+    public GuestStep OnMigratedAway(Order.Send order) =>
         // Any later order means that the migration is being aborted.
         order.Target is { } target && Sent is not null && Token == order.Token
-            ? (this with { IsHandedOver = true }).Do(new GuestEffect.TellTarget(new SourceLeft(target, Id, Token)))
-                .Then(g => g.Tell(GuestState.Sending))
+            ? (this with { IsHandedOver = true }).Do(new GuestEffect.NotifyTarget(new SourceLeft(target, Id, Token)))
+                .Then(g => g.Report(GuestState.Sending))
             : Do();
 
     /// <summary>On the target: resumes the guest, unless another order has followed the one to receive it.</summary>
-    public GuestStep Arrive(SourceLeft word) =>
-        !IsBusy && Stand == GuestState.Incoming
-        && Awaited is { } order && order.Token == word.Token && Token == word.Token
-            ? (this with { IsHandedOver = true, Check = order.Definition.Health }).Tell(GuestState.Starting).Then(g =>
+    public GuestStep Arrive(SourceLeft notice) =>
+        !IsBusy && State == GuestState.Incoming
+        && Awaited is { } order && order.Token == notice.Token && Token == notice.Token
+            ? (this with { IsHandedOver = true, Check = order.Definition.Health }).Report(GuestState.Starting).Then(g =>
                 g.Ask<StartOutcome>(
                     new GuestEffect.Resume(order.Definition, order.Token),
                     (g, outcome) => g.Started(outcome),
-                    (g, why) => g.StartBrokeOff(why)))
+                    (g, why) => g.StartAborted(why)))
             : Do();
 
-    private GuestStep Receive(Order.Receive order) => Stand switch
+    private GuestStep Receive(Order.Receive order) => State switch
     {
         GuestState.Running or GuestState.AtSwitchOver =>
             Stay($"{Id} cannot be received: it already has an instance on {Node}"),
-        GuestState.Incoming => EndCopy(g => g.Prepare(order)),
+        GuestState.Incoming => KillIncomingCopy(g => g.Prepare(order)),
         _ => Prepare(order),
     };
 
@@ -89,7 +89,7 @@ internal sealed partial record GuestDriver
             },
             (g, why) => g.CleanUp(why));
 
-    private GuestStep Send(Order.Send order) => Stand != GuestState.Running || !Migrates
+    private GuestStep Send(Order.Send order) => State != GuestState.Running || !Migrates
         ? Stay(Migrates ? null : $"the hypervisor on {Node} does not support live migration")
         : (this with { Sent = 0, Tuning = null, MayBeSent = true }).Ask<MigrationOutcome>(
             new GuestEffect.Send(order),
@@ -99,11 +99,11 @@ internal sealed partial record GuestDriver
     private GuestStep Copied(MigrationOutcome outcome) =>
         outcome.Stage != MigrationStage.AtSwitchOver ? NotSent(outcome.Detail)
         // There may be no order to complete, since the CRM relies on the target's report.
-        : IsHandedOver ? EndSource()
+        : IsHandedOver ? KillSource()
         : Done(Process, GuestState.AtSwitchOver, null);
 
     // The source's process never runs the guest again by itself, whether or not the kill succeeds.
-    private GuestStep EndSource() => Ask<StopOutcome>(
+    private GuestStep KillSource() => Ask<StopOutcome>(
         new GuestEffect.Kill(),
         (g, outcome) => outcome.IsGone
             ? g.Done(null, GuestState.Departed, null)
@@ -132,7 +132,7 @@ internal sealed partial record GuestDriver
                 new GuestEffect.AskStage(),
                 (g, outcome) => outcome.Stage is MigrationStage.Copying or MigrationStage.AtSwitchOver
                     ? g.Ask<MigrationOutcome>(
-                        new GuestEffect.Cancel(), (g, gaveUp) => g.Settle(gaveUp, Retry, reason), (g, _) => g.Again(Retry))
+                        new GuestEffect.Cancel(), (g, cancelled) => g.Settle(cancelled, Retry, reason), (g, _) => g.Again(Retry))
                     : g.Settle(outcome, Retry, reason),
                 (g, _) => g.Again(Retry));
     }
@@ -141,11 +141,11 @@ internal sealed partial record GuestDriver
     private GuestStep Settle(
         MigrationOutcome outcome, Func<GuestDriver, GuestStep> again, string? reason = null) => outcome.Stage switch
     {
-        MigrationStage.Completed when Stand == GuestState.AtSwitchOver => EndSource(),
+        MigrationStage.Completed when State == GuestState.AtSwitchOver => KillSource(),
         // A guest that arrived by migration still reports that migration as completed.
         MigrationStage.None or MigrationStage.Failed or MigrationStage.Completed =>
             Done(Process, GuestState.Running, reason ?? (outcome.Stage == MigrationStage.Failed ? outcome.Detail : null)),
-        MigrationStage.Unknown when Process is { } process && EndedMeanwhile.ContainsKey(process) =>
+        MigrationStage.Unknown when Process is { } process && ExitedMeanwhile.ContainsKey(process) =>
             Done(Process, GuestState.Stopped, outcome.Detail),
         MigrationStage.Unknown or MigrationStage.Copying or MigrationStage.AtSwitchOver => Again(again),
         _ => throw new InvariantViolation($"the stage {outcome.Stage} of a migration is not known"),
@@ -163,12 +163,12 @@ internal sealed partial record GuestDriver
             (g, guest) => guest switch
             {
                 null => g.Done(null, GuestState.Failed, $"the incoming copy of {Id} on {Node} is gone"),
-                _ when g.IsCalledBack => g.Stay(),
+                _ when g.IsStopPending => g.Stay(),
                 { State: RunState.Arrived or RunState.Paused or RunState.Running } =>
                     g.Ask<StartOutcome>(
                         new GuestEffect.Continue(order.Definition, order.Token),
                         (g, outcome) => g.Started(outcome),
-                        (g, why) => g.StartBrokeOff(why)),
+                        (g, why) => g.StartAborted(why)),
                 { State: RunState.Incoming or RunState.Unknown } when g.Now - (since ?? g.Now) < ArrivalTimeout =>
                     g.Again(g => g.LetArrivedRun(order, since ?? g.Now)),
                 _ => g.CleanUp($"{Id} was not transferred completely to {Node}."),

@@ -14,9 +14,9 @@ namespace AkkaHa.Core.Node;
 internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
 {
     // After this time the start fails, so that another node can be tried.
-    private static readonly TimeSpan HypervisorPatience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan HypervisorTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan HypervisorPause = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     // An NFSv4 server keeps a dead client's locks for its lease of 90 s and somewhat longer. A lock that outlasts this
     // timeout needs an administrator, and must not hold up the guests with a later boot order for ever.
@@ -25,8 +25,8 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
 
     // How long the kill of a failed start's leftover is retried before an operator is needed. Commands respond slowly
     // on a host that is busy after a failover.
-    private static readonly TimeSpan EndingPatience = TimeSpan.FromMinutes(2);
-    private static readonly TimeSpan EndingPause = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CleanUpTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan CleanUpPause = TimeSpan.FromSeconds(5);
 
     /// <summary>How long a CRM may act after its last majority round.</summary>
     public required TimeSpan AuthorityTtl { get; init; }
@@ -42,13 +42,13 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
 
     private Guid Uuid { get; init; }
 
-    private GuestState Stand { get; init; } = GuestState.Stopped;
+    private GuestState State { get; init; } = GuestState.Stopped;
 
     private int? Process { get; init; }
 
     private FailureCause Cause { get; init; }
 
-    private ImmutableDictionary<int, GuestExit> EndedMeanwhile { get; init; } = ImmutableDictionary<int, GuestExit>.Empty;
+    private ImmutableDictionary<int, GuestExit> ExitedMeanwhile { get; init; } = ImmutableDictionary<int, GuestExit>.Empty;
 
     // The continuation of the work in progress; null while idle.
     private Func<GuestDriver, object?, GuestStep>? Next { get; init; }
@@ -58,17 +58,17 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
     private bool IsBusy => Next is not null;
 
     // A stop aborts only the work in progress. Later steps that would let the guest run must check this.
-    private bool IsCalledBack => Waiting is Order.Stop;
+    private bool IsStopPending => Waiting is Order.Stop;
 
     // The token of the newest order that was to confirm a guest which had already exited.
-    private Token? EndedBefore { get; init; }
+    private Token? ExitedBefore { get; init; }
 
     // Whether HA may have migrated the guest away: true from the order until the guest runs here again.
     private bool MayBeSent { get; init; }
 
     /// <summary>Accepts an order that has passed the LRM's checks.</summary>
     public GuestStep Take(Order order) =>
-        (IsBusy ? order.IsAbove(Token) : order.IsDue(Token, Stand))
+        (IsBusy ? order.IsAbove(Token) : order.IsDue(Token, State))
             ? (this with { Token = order.Token, Cause = FailureCause.Guest, Waiting = order }).Proceed()
             : Do();
 
@@ -81,36 +81,36 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
         {
             Uuid = found.Uuid,
             Process = found.Process,
-            Stand = found.Stand,
-            MayBeSent = found.Stand != GuestState.Running,
-        }).LookAfter();
+            State = found.State,
+            MayBeSent = found.State != GuestState.Running,
+        }).UpdateMonitoring();
 
     /// <summary>
     /// A process of the guest has exited. This event and an order's result may arrive in either order, so the process
     /// id decides what it means.
     /// </summary>
-    public GuestStep End(GuestExit exit)
+    public GuestStep OnExit(GuestExit exit)
     {
         if (IsBusy)
-            return (this with { EndedMeanwhile = EndedMeanwhile.SetItem(exit.ProcessId, exit) }).Do();
+            return (this with { ExitedMeanwhile = ExitedMeanwhile.SetItem(exit.ProcessId, exit) }).Do();
         if (Process != exit.ProcessId)
             return Do();
-        if (IsHeldElsewhere(exit, Stand))
+        if (IsHeldElsewhere(exit, State))
             return (this with { Process = null }).Do();
         var next = this with
         {
             Process = null,
             // The source's process may exit long after the guest has migrated away.
-            Stand = exit.Reason == GuestExitReason.MigratedAway || Stand == GuestState.Departed
+            State = exit.Reason == GuestExitReason.MigratedAway || State == GuestState.Departed
                 ? GuestState.Departed
                 : GuestState.Stopped,
             // A kill without an order means that the node's lease has expired.
             Cause = exit.Reason == GuestExitReason.Killed ? FailureCause.SelfFence : FailureCause.Guest,
         };
-        return next.LookAfter()
+        return next.UpdateMonitoring()
             .Then(g => g.Do(new GuestEffect.Warn($"{Id} exited: {exit.Detail}")))
             .Then(g => exit.Reason == GuestExitReason.Killed ? g.Do(WasKilled(exit.Detail)) : g.Do())
-            .Then(g => g.Tell(g.Stand, exit.Detail, exit.Reason));
+            .Then(g => g.Report(g.State, exit.Detail, exit.Reason));
     }
 
     private GuestStep Proceed()
@@ -119,24 +119,24 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
             return Do();
         var next = order switch
         {
-            Order.Start start => Knowing(start.Definition) with { Check = start.Definition.Health },
-            Order.Continue arrived => Knowing(arrived.Definition) with { Check = arrived.Definition.Health },
-            Order.Receive receive => Knowing(receive.Definition),
+            Order.Start start => WithDefinition(start.Definition) with { Check = start.Definition.Health },
+            Order.Continue arrived => WithDefinition(arrived.Definition) with { Check = arrived.Definition.Health },
+            Order.Receive receive => WithDefinition(receive.Definition),
             Order.Stop { KillTimeout: { } timeout } => this with { KillTimeout = timeout },
             _ => this,
         };
         next = next with { IsHandedOver = IsHandedOver && order is Order.Complete or Order.Attest or Order.Continue };
         if (IsBusy && next.IsHandedOver && order is Order.Attest)
-            return next.Tell(GuestState.Starting);
+            return next.Report(GuestState.Starting);
         if (IsBusy)
-            return next.Tell(UnderWay(order)).Then(g => order is Order.Stop
+            return next.Report(UnderWay(order)).Then(g => order is Order.Stop
                 ? g.Do(new GuestEffect.BreakOff(), new GuestEffect.CallBack())
                 : g.Do(new GuestEffect.BreakOff()));
-        var isAnsweredAtOnce = order is Order.Attest || (order is Order.Start or Order.Continue && Stand == GuestState.Running);
-        return (isAnsweredAtOnce ? next.Do() : next.Tell(UnderWay(order))).Then(g => (g with { Waiting = null }).Begin(order));
+        var isAnsweredAtOnce = order is Order.Attest || (order is Order.Start or Order.Continue && State == GuestState.Running);
+        return (isAnsweredAtOnce ? next.Do() : next.Report(UnderWay(order))).Then(g => (g with { Waiting = null }).Begin(order));
     }
 
-    private GuestDriver Knowing(ResourceDefinition guest) =>
+    private GuestDriver WithDefinition(ResourceDefinition guest) =>
         this with { Uuid = guest.Uuid, KillTimeout = GuestTimeouts.Kill(guest) };
 
     private GuestStep Begin(Order order) => order switch
@@ -146,37 +146,37 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
         Order.Receive receive => Receive(receive),
         Order.Send send => Send(send),
         Order.Complete => HandOver(),
-        Order.Continue when IsHandedOver && Stand == GuestState.Running => Stay(),
+        Order.Continue when IsHandedOver && State == GuestState.Running => Stay(),
         Order.Continue arrived => LetArrivedRun(arrived),
         Order.Resume => RunOn(null),
         Order.Attest => Stay(),
         _ => throw new InvariantViolation($"the guest's driver does not know the order {order.GetType().Name}"),
     };
 
-    private GuestStep Start(Order.Start order) => Stand switch
+    private GuestStep Start(Order.Start order) => State switch
     {
         GuestState.Stopped or GuestState.Failed or GuestState.Departed when order.IsConfirmation =>
-            (this with { EndedBefore = order.Token }).Stay($"{Id} exited on {Node} before it was confirmed there"),
+            (this with { ExitedBefore = order.Token }).Stay($"{Id} exited on {Node} before it was confirmed there"),
         GuestState.Running => Stay(),
         GuestState.AtSwitchOver when Process is not null => RunOn(null),
-        GuestState.Incoming => EndCopy(g => g.Spawn(order)),
+        GuestState.Incoming => KillIncomingCopy(g => g.Spawn(order)),
         _ => Spawn(order),
     };
 
     // "since" is the time of the first failed attempt. After a power cut the daemon may be up before the hypervisor,
     // and waiting for that is not a failure of the guest.
-    private GuestStep Spawn(Order.Start order, TimeSpan? since = null) => IsCalledBack ? Stay() : Ask<StartOutcome>(
+    private GuestStep Spawn(Order.Start order, TimeSpan? since = null) => IsStopPending ? Stay() : Ask<StartOutcome>(
         new GuestEffect.Start(order.Definition, order.Token),
         (g, outcome) => (outcome.WasKilled ? g.Do(WasKilled(outcome.Detail)) : g.Do()).Then(g =>
             outcome.HeldBy is { } holder ? g.AskAbout(holder, order, outcome)
             : outcome.Verdict is StartVerdict.Unreachable or StartVerdict.Waiting
-                && g.Now - (since ?? g.Now) < HypervisorPatience
-                ? g.Tell(GuestState.Starting, outcome.Detail)
+                && g.Now - (since ?? g.Now) < HypervisorTimeout
+                ? g.Report(GuestState.Starting, outcome.Detail)
                     .Then(g => g.Again(g => g.SpawnAgain(order, outcome, since ?? g.Now), HypervisorPause))
             : outcome is { Verdict: StartVerdict.DiskLocked, Guest: null } && g.Now - (since ?? g.Now) < ImageLockTimeout
                 ? g.AwaitImageLock(order, outcome, since ?? g.Now)
             : g.Started(outcome)),
-        (g, why) => g.StartBrokeOff(why));
+        (g, why) => g.StartAborted(why));
 
     private GuestStep AwaitImageLock(Order.Start order, StartOutcome outcome, TimeSpan since)
     {
@@ -185,12 +185,12 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
         var reason = "waits for an image lock, retrying every second (a share keeps a dead node's lock for 10 to 105 s): "
             + outcome.Detail;
         var report = new GuestReport(Id, Uuid, GuestState.Starting, Token, reason) { Cause = FailureCause.Storage };
-        return Do(new GuestEffect.Tell(report))
+        return Do(new GuestEffect.Report(report))
             .Then(g => g.Again(g => g.SpawnAgain(order, outcome, since), ImageLockRetry));
     }
 
     // A waiting stop cleans up instead, and shuts down gracefully a guest that was already running here.
-    private GuestStep StartBrokeOff(string why) => IsCalledBack ? Stay() : CleanUp(why);
+    private GuestStep StartAborted(string why) => IsStopPending ? Stay() : CleanUp(why);
 
     // No stop order cancels the start in a disarmed cluster, which is when operators start guests manually.
     private GuestStep SpawnAgain(Order.Start order, StartOutcome last, TimeSpan since) =>
@@ -215,7 +215,7 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
     {
         var next = this with { Cause = CauseOf(outcome.Verdict) };
         return outcome is { Runs: false, Guest: { State: RunState.Unknown } left }
-            ? next.EndRest(left.ProcessId, outcome.Detail, Now)
+            ? next.KillFailedStart(left.ProcessId, outcome.Detail, Now)
             : next.Done(
                 outcome.Guest?.ProcessId,
                 outcome.Runs ? GuestState.Running : outcome.Guest is null ? GuestState.Failed : GuestState.StopFailed,
@@ -226,18 +226,18 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
     /// A failed start may have left the guest running. Kills it until it is known to be gone, so that it can start
     /// elsewhere.
     /// </summary>
-    private GuestStep EndRest(int process, string why, TimeSpan since) =>
-        (this with { Process = process, Stand = GuestState.StopFailed }).Tell(GuestState.Starting, why).Then(g => g.Again(
+    private GuestStep KillFailedStart(int process, string why, TimeSpan since) =>
+        (this with { Process = process, State = GuestState.StopFailed }).Report(GuestState.Starting, why).Then(g => g.Again(
             g => g.Kill(
                 (g, _) => g.Done(null, GuestState.Failed, why),
-                (g, left) => g.Now - since < EndingPatience
-                    ? g.EndRest(process, why, since)
+                (g, left) => g.Now - since < CleanUpTimeout
+                    ? g.KillFailedStart(process, why, since)
                     : g.Done(process, GuestState.StopFailed, $"{why} {left}")),
-            EndingPause));
+            CleanUpPause));
 
-    private GuestStep Stop(Order.Stop order) => Stand switch
+    private GuestStep Stop(Order.Stop order) => State switch
     {
-        GuestState.Incoming => EndCopy(g => g.Done(null, GuestState.Stopped, null)),
+        GuestState.Incoming => KillIncomingCopy(g => g.Done(null, GuestState.Stopped, null)),
         // A paused guest does not react to the power button.
         GuestState.AtSwitchOver => Ask<MigrationOutcome>(
             new GuestEffect.Cancel(), (g, _) => g.ShutDown(order), (g, _) => g.ShutDown(order)),
@@ -249,8 +249,8 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
         (g, outcome) => g.Done(
                 outcome.IsGone ? null : g.Process,
                 !outcome.IsGone ? GuestState.StopFailed : outcome.WasLeaving ? GuestState.Departed : GuestState.Stopped,
-                IsAsMeant(order, outcome) ? null : outcome.Detail)
-            .Then(g => outcome.Verdict == StopVerdict.Killed && !IsAsMeant(order, outcome)
+                IsIntended(order, outcome) ? null : outcome.Detail)
+            .Then(g => outcome.Verdict == StopVerdict.Killed && !IsIntended(order, outcome)
                 ? g.Do(WasKilled(outcome.Detail))
                 : g.Do()),
         (g, why) => g.Done(g.Process, GuestState.StopFailed, why));
@@ -258,7 +258,7 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
     private GuestEffect.Killed WasKilled(string how) => new($"{Node} had to kill {Id}: {how}");
 
     // An order to stop at once intends a kill.
-    private static bool IsAsMeant(Order.Stop order, StopOutcome outcome) =>
+    private static bool IsIntended(Order.Stop order, StopOutcome outcome) =>
         outcome.Verdict is StopVerdict.Stopped or StopVerdict.NotRunning
         || (outcome.Verdict == StopVerdict.Killed && order.Within == TimeSpan.Zero);
 
@@ -283,7 +283,7 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
             var first = since ?? g.Now;
             if (outcome.IsExiting && g.Now - first < g.KillTimeout)
             {
-                var pause = new GuestEffect.Wait(LookAgain);
+                var pause = new GuestEffect.Wait(PollInterval);
                 return g.Ask<object?>(pause, (g, _) => KillAgain(g, first), (g, _) => KillAgain(g, first));
             }
 
@@ -296,7 +296,7 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
     }
 
     /// <summary>Kills an incoming copy before the next step. A copy that cannot be killed may still resume.</summary>
-    private GuestStep EndCopy(Func<GuestDriver, GuestStep> then) =>
+    private GuestStep KillIncomingCopy(Func<GuestDriver, GuestStep> then) =>
         Kill((g, _) => then(g), (g, left) => g.Done(g.Process, GuestState.StopFailed, left));
 
     // An aborted attempt may have left an instance, which must not run while the guest is started elsewhere.
@@ -304,33 +304,33 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
         (g, gone) => g.Done(null, GuestState.Failed, $"{why} {gone}"),
         (g, left) => g.Done(g.Process, GuestState.StopFailed, $"{why} {left}"));
 
-    private GuestStep Stay(string? reason = null) => Done(Process, Stand, reason);
+    private GuestStep Stay(string? reason = null) => Done(Process, State, reason);
 
     /// <summary>Finishes the order in progress, and begins the waiting one, if any.</summary>
-    private GuestStep Done(int? process, GuestState stand, string? reason)
+    private GuestStep Done(int? process, GuestState state, string? reason)
     {
         var cause = Cause;
-        if (process is { } id && EndedMeanwhile.TryGetValue(id, out var exit))
+        if (process is { } id && ExitedMeanwhile.TryGetValue(id, out var exit))
         {
-            (process, stand, reason) = (null, StandAfter(exit, stand), IsHeldElsewhere(exit, stand) ? reason : exit.Detail);
+            (process, state, reason) = (null, StateAfter(exit, state), IsHeldElsewhere(exit, state) ? reason : exit.Detail);
             cause = exit.Reason == GuestExitReason.Killed ? FailureCause.SelfFence : cause;
         }
 
         var step = (this with
         {
             Next = null,
-            EndedMeanwhile = EndedMeanwhile.Clear(),
+            ExitedMeanwhile = ExitedMeanwhile.Clear(),
             Process = process,
-            Stand = stand,
+            State = state,
             Cause = cause,
-            MayBeSent = MayBeSent && stand != GuestState.Running,
-        }).LookAfter();
-        if (stand is GuestState.Failed or GuestState.StopFailed && reason is not null)
+            MayBeSent = MayBeSent && state != GuestState.Running,
+        }).UpdateMonitoring();
+        if (state is GuestState.Failed or GuestState.StopFailed && reason is not null)
             step = step.Then(g => g.Do(new GuestEffect.Warn($"the order for {Id} failed: {reason}")));
-        return step.Then(g => g.Waiting is null ? g.Tell(stand, reason) : g.Proceed());
+        return step.Then(g => g.Waiting is null ? g.Report(state, reason) : g.Proceed());
     }
 
-    private static GuestState StandAfter(GuestExit exit, GuestState ordered) =>
+    private static GuestState StateAfter(GuestExit exit, GuestState ordered) =>
         IsHeldElsewhere(exit, ordered) ? ordered
         : exit.Reason == GuestExitReason.MigratedAway || ordered is GuestState.Departed ? GuestState.Departed
         : ordered is GuestState.StopFailed ? GuestState.Stopped
@@ -340,8 +340,8 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
     /// With libvirt the source exits at switchover. The guest is then paused on the target, and has not been released
     /// yet.
     /// </summary>
-    private static bool IsHeldElsewhere(GuestExit exit, GuestState stand) =>
-        exit.Reason == GuestExitReason.MigratedAway && stand == GuestState.AtSwitchOver;
+    private static bool IsHeldElsewhere(GuestExit exit, GuestState state) =>
+        exit.Reason == GuestExitReason.MigratedAway && state == GuestState.AtSwitchOver;
 
     private static FailureCause CauseOf(StartVerdict verdict) => verdict switch
     {
@@ -374,19 +374,19 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
     {
         GuestStep GoOn(GuestDriver g) => g.Waiting is null ? step(g) : g.Stay();
         return Waiting is null
-            ? Ask<object?>(new GuestEffect.Wait(pause ?? LookAgain), (g, _) => GoOn(g), (g, _) => GoOn(g))
+            ? Ask<object?>(new GuestEffect.Wait(pause ?? PollInterval), (g, _) => GoOn(g), (g, _) => GoOn(g))
             : Stay();
     }
 
-    private GuestStep Tell(GuestState state, string? reason = null, GuestExitReason? exit = null) =>
-        Do(new GuestEffect.Tell(new GuestReport(Id, Uuid, state, Token, reason)
+    private GuestStep Report(GuestState state, string? reason = null, GuestExitReason? exit = null) =>
+        Do(new GuestEffect.Report(new GuestReport(Id, Uuid, state, Token, reason)
         {
             Address = state == GuestState.Incoming ? Address : null,
             SentPercent = state == GuestState.Sending ? SentPercent : null,
             // Otherwise the order would look like a copy, and the guest running elsewhere like a split brain.
             KnowsNoCopy = state is GuestState.Stopping or GuestState.Sending
-                && Stand is GuestState.Stopped or GuestState.Failed or GuestState.Departed or GuestState.Incoming,
-            EndedEarlier = EndedBefore == Token,
+                && State is GuestState.Stopped or GuestState.Failed or GuestState.Departed or GuestState.Incoming,
+            EndedEarlier = ExitedBefore == Token,
             IsShutDown = state == GuestState.Stopped && exit == GuestExitReason.GuestShutdown,
             IsMovedByHand = state == GuestState.Departed && !MayBeSent,
             IsHandedOver = IsHandedOver,

@@ -6,7 +6,7 @@ namespace AkkaHa.Core.Node;
 internal abstract record GuestEffect
 {
     /// <summary>Report the guest's state to the LRM.</summary>
-    public sealed record Tell(GuestReport Guest) : GuestEffect;
+    public sealed record Report(GuestReport Guest) : GuestEffect;
 
     /// <summary>Log a warning.</summary>
     public sealed record Warn(string Text) : GuestEffect;
@@ -18,7 +18,7 @@ internal abstract record GuestEffect
     public sealed record NotSent(string Reason) : GuestEffect;
 
     /// <summary>Run the health check on this process only; null stops the checks.</summary>
-    public sealed record LookAfter((int Process, HealthCheck Check)? Guest) : GuestEffect;
+    public sealed record MonitorHealth((int Process, HealthCheck Check)? Guest) : GuestEffect;
 
     /// <summary>Abort a migration's copying, if that is in progress.</summary>
     public sealed record BreakOff : GuestEffect;
@@ -30,7 +30,7 @@ internal abstract record GuestEffect
     public sealed record Forget(OwnershipRecord Holder) : GuestEffect;
 
     /// <summary>Notify a migration's target that it may resume the guest.</summary>
-    public sealed record TellTarget(SourceLeft Word) : GuestEffect;
+    public sealed record NotifyTarget(SourceLeft Notice) : GuestEffect;
 
     /// <summary>An asynchronous operation whose result the driver awaits. Only one runs at a time.</summary>
     public abstract record Work : GuestEffect;

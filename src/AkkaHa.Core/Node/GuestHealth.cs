@@ -51,7 +51,7 @@ internal sealed record GuestHealth(TimeSpan Since)
     public ImmutableList<TimeSpan> Resets { get; init; } = [];
 
     // If the last check was skipped, whether the cause may be transient; otherwise null.
-    private bool? Excuse { get; init; }
+    private bool? IsSkipTransient { get; init; }
 
     // Whether the guest was paused when the last check ended. The next may begin before it is resumed.
     private bool WasPaused { get; init; }
@@ -61,18 +61,18 @@ internal sealed record GuestHealth(TimeSpan Since)
     /// not boot, so both the count and the grace period restart.
     /// </summary>
     public (GuestHealth Next, HealthStep? Step) Paused(TimeSpan now) =>
-        (this with { Since = now, Failures = 0, WasPaused = true }).Excused(mayPass: true);
+        (this with { Since = now, Failures = 0, WasPaused = true }).Skipped(isTransient: true);
 
     /// <summary>The check was skipped for a reason outside the guest. The step is null if that is no change.</summary>
-    public (GuestHealth Next, HealthStep? Step) Excused(bool mayPass) =>
-        (this with { Excuse = mayPass }, Excuse == mayPass ? null : mayPass ? HealthStep.Postponed : HealthStep.Unchecked);
+    public (GuestHealth Next, HealthStep? Step) Skipped(bool isTransient) =>
+        (this with { IsSkipTransient = isTransient }, IsSkipTransient == isTransient ? null : isTransient ? HealthStep.Postponed : HealthStep.Unchecked);
 
     /// <summary>
     /// A check failed, and the hypervisor was queried (<paramref name="guest"/> is null without an answer). A healthy
     /// guest that reboots gets a new grace period; one in a reboot loop gets it only once.
     /// </summary>
     public (GuestHealth Next, HealthStep? Step) Failed(HealthCheck check, RunningGuest? guest, TimeSpan now) =>
-        guest is not null && IsExcused(guest) ? Paused(now)
+        guest is not null && IsPausedExternally(guest) ? Paused(now)
         : HasPassed && guest?.SinceReboot is { } since && since < check.Grace
             ? (new GuestHealth(now - since) { Resets = Resets }, HealthStep.Booting)
         : After(check, hasPassed: false, now);
@@ -87,7 +87,7 @@ internal sealed record GuestHealth(TimeSpan Since)
     /// <summary>
     /// Whether an operator, a migration or a disk error has paused the guest, which is then not hung.
     /// </summary>
-    public static bool IsExcused(RunningGuest guest) => guest
+    public static bool IsPausedExternally(RunningGuest guest) => guest
         is { SeemsPaused: true }
         or { State: RunState.Paused, Standstill: not (Standstill.Watchdog or Standstill.Asleep) };
 
@@ -96,16 +96,16 @@ internal sealed record GuestHealth(TimeSpan Since)
     {
         if (hasPassed)
             return (
-                this with { HasPassed = true, Failures = 0, Excuse = null, WasPaused = false },
+                this with { HasPassed = true, Failures = 0, IsSkipTransient = null, WasPaused = false },
                 !HasPassed ? HealthStep.Ready : Failures > 0 ? HealthStep.Recovered : HealthStep.Well);
         if (WasPaused || (!HasPassed && now - Since < check.Grace))
-            return (this with { Excuse = null, WasPaused = false }, HealthStep.Booting);
+            return (this with { IsSkipTransient = null, WasPaused = false }, HealthStep.Booting);
         var failures = Failures + 1;
         if (failures < check.Failures)
-            return (this with { Failures = failures, Excuse = null }, Failures == 0 ? HealthStep.Failing : HealthStep.StillFailing);
+            return (this with { Failures = failures, IsSkipTransient = null }, Failures == 0 ? HealthStep.Failing : HealthStep.StillFailing);
         var recent = Resets.RemoveAll(at => now - at >= check.Window);
         return recent.Count < check.Resets
             ? (new GuestHealth(now) { Resets = recent.Add(now) }, HealthStep.Reset)
-            : (this with { Failures = failures, Resets = recent, Excuse = null }, HealthStep.GiveUp);
+            : (this with { Failures = failures, Resets = recent, IsSkipTransient = null }, HealthStep.GiveUp);
     }
 }

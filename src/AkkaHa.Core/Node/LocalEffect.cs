@@ -13,7 +13,7 @@ internal abstract record LocalEffect
     public sealed record AskForLease(Order Order) : LocalEffect;
 
     /// <summary>Scan for running guests, at once or after a short pause.</summary>
-    public sealed record Look(bool IsSoon = false) : LocalEffect;
+    public sealed record Scan(bool IsSoon = false) : LocalEffect;
 
     /// <summary>Ask the hypervisor for one guest.</summary>
     /// <param name="Wanted">The guest.</param>
@@ -27,25 +27,25 @@ internal abstract record LocalEffect
     /// <summary>Search for unmanaged instances of all HA guests, which the hypervisor does not list.</summary>
     /// <param name="Before">The guests' reports when the search began.</param>
     /// <param name="IsLeaving">Whether the node leaves if none is found.</param>
-    public sealed record FindStrangers(ImmutableSortedDictionary<ResourceId, GuestReport> Before, bool IsLeaving)
+    public sealed record FindUnmanaged(ImmutableSortedDictionary<ResourceId, GuestReport> Before, bool IsLeaving)
         : LocalEffect;
 
     /// <summary>Kill a second process that writes a running guest's disks.</summary>
-    public sealed record EndSecondCopy(int ProcessId) : LocalEffect;
+    public sealed record KillSecondCopy(int ProcessId) : LocalEffect;
 
     /// <summary>End this boot's lease permanently, if nothing runs here.</summary>
     public sealed record Retire : LocalEffect;
 
     /// <summary>Keep reporting that the node leaves, until that is committed.</summary>
-    public sealed record TellLeave : LocalEffect;
+    public sealed record ReportLeave : LocalEffect;
 
     /// <summary>Report the result of the leave to the caller that stops the daemon.</summary>
     /// <param name="IsCommitted">Whether the leave is committed.</param>
-    /// <param name="Doubt">Why it is unknown whether a guest runs here; null if it is known.</param>
-    public sealed record EndLeave(bool IsCommitted, string? Doubt = null) : LocalEffect;
+    /// <param name="Warning">Why it is unknown whether a guest runs here; null if it is known.</param>
+    public sealed record EndLeave(bool IsCommitted, string? Warning = null) : LocalEffect;
 
     /// <summary>Log a message.</summary>
-    public sealed record Say(string Text, bool IsWarning = false) : LocalEffect;
+    public sealed record WriteLog(string Text, bool IsWarning = false) : LocalEffect;
 
     /// <summary>An input for one guest's <see cref="GuestDriver"/>.</summary>
     public abstract record ForGuest(ResourceId Id) : LocalEffect;
@@ -54,7 +54,7 @@ internal abstract record LocalEffect
     public sealed record CarryOut(Order Order) : ForGuest(Order.Id);
 
     /// <summary>The migration's source has handed the guest over.</summary>
-    public sealed record Arrived(SourceLeft Word) : ForGuest(Word.Id);
+    public sealed record Arrived(SourceLeft Notice) : ForGuest(Notice.Id);
 
     /// <summary>
     /// Write the ownership records of a running guest, which HA may not have started. If a restored log lacks the
@@ -63,16 +63,16 @@ internal abstract record LocalEffect
     public sealed record Claim(ResourceDefinition Definition, Token Token) : LocalEffect;
 
     /// <summary>The guest was found in this state, which no order has caused.</summary>
-    public sealed record Found(ResourceId Id, Guid Uuid, int? Process, GuestState Stand) : ForGuest(Id);
+    public sealed record Found(ResourceId Id, Guid Uuid, int? Process, GuestState State) : ForGuest(Id);
 
     /// <summary>
     /// A guest reported as running has stopped although its process exists, or is paused for no known reason.
     /// </summary>
-    public sealed record StandsStill(ResourceId Id, RunningGuest Guest) : ForGuest(Id);
+    public sealed record Halted(ResourceId Id, RunningGuest Guest) : ForGuest(Id);
 
     /// <summary>A copy was spawned and never resumed, and no start is in progress.</summary>
     public sealed record LeftOver(ResourceId Id) : ForGuest(Id);
 
     /// <summary>A process of the guest has exited.</summary>
-    public sealed record Ended(ResourceId Id, GuestExit Exit) : ForGuest(Id);
+    public sealed record Exited(ResourceId Id, GuestExit Exit) : ForGuest(Id);
 }

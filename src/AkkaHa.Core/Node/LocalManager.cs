@@ -29,7 +29,7 @@ internal sealed partial record LocalManager(Session Session)
     /// <summary>The guests that the CRM last listed as ignored, disabled or removed.</summary>
     public ImmutableSortedSet<ResourceId> LeftAlone { get; init; } = [];
 
-    private long StruckFor { get; init; }
+    private long LastDrill { get; init; }
 
     private bool IsLeaveDeferred { get; init; }
 
@@ -37,7 +37,7 @@ internal sealed partial record LocalManager(Session Session)
     public bool LeavesAlone(ResourceId id, bool isArmed) => !isArmed || LeftAlone.Contains(id);
 
     /// <summary>Whether a CRM message is for this session, and the node is not about to leave.</summary>
-    public bool Heeds(Session session) => session == Session && !IsClosed;
+    public bool Accepts(Session session) => session == Session && !IsClosed;
 
     /// <summary>
     /// The guests to which a CRM message about health checks applies; none if it is for another session.
@@ -49,13 +49,13 @@ internal sealed partial record LocalManager(Session Session)
     /// Whether to inject a drill's fault. A repeated request is ignored, since its fault has ended by itself by then.
     /// Only storage faults can be requested again.
     /// </summary>
-    public (LocalManager Next, bool IsStruck) Strike(DrillBlow blow) =>
-        !Heeds(blow.Session) ? (this, false)
-        : blow.Kind == DrillKind.Storage ? (this, true)
-        : (this with { StruckFor = Math.Max(StruckFor, blow.Drill) }, blow.Drill > StruckFor);
+    public (LocalManager Next, bool IsStruck) InjectFault(DrillFault fault) =>
+        !Accepts(fault.Session) ? (this, false)
+        : fault.Kind == DrillKind.Storage ? (this, true)
+        : (this with { LastDrill = Math.Max(LastDrill, fault.Drill) }, fault.Drill > LastDrill);
 
     /// <summary>The guests that were removed from HA and are still alive here.</summary>
-    public IEnumerable<ResourceDefinition> LetGo(ClusterState committed) =>
+    public IEnumerable<ResourceDefinition> RemovedButAlive(ClusterState committed) =>
         from resource in committed.Resources.Values
         where resource.Removed && Guests.GetValueOrDefault(resource.Id) is { IsReleased: false }
         select resource.Definition;
@@ -85,15 +85,15 @@ internal sealed partial record LocalManager(Session Session)
     /// <summary>
     /// A migration's source has handed its guest over. The order to receive it has already had a lease round.
     /// </summary>
-    public LocalStep Take(SourceLeft word) =>
-        Heeds(word.Session) && Guests.ContainsKey(word.Id) ? Do(new LocalEffect.Arrived(word)) : Do();
+    public LocalStep Take(SourceLeft notice) =>
+        Accepts(notice.Session) && Guests.ContainsKey(notice.Id) ? Do(new LocalEffect.Arrived(notice)) : Do();
 
     /// <summary>The lease round that an order was waiting for has ended.</summary>
     /// <param name="id">The resource.</param>
     /// <param name="token">The token of the order.</param>
     /// <param name="promised">The highest epoch that a voter has promised.</param>
     /// <param name="problem">Why nothing may be started here; null if it may.</param>
-    public LocalStep GoOn(ResourceId id, Token token, Epoch promised, string? problem)
+    public LocalStep OnLeaseRound(ResourceId id, Token token, Epoch promised, string? problem)
     {
         if (IsClosed || !Waiting.TryGetValue(id, out var order) || order.Token != token)
             return Do();
@@ -105,7 +105,7 @@ internal sealed partial record LocalManager(Session Session)
         {
             // A void order is not a failure. The CRM of the higher epoch repeats it if it still applies.
             if (promised > order.Epoch)
-                return next.Do(new LocalEffect.Say(
+                return next.Do(new LocalEffect.WriteLog(
                     $"ignoring the order of epoch {order.Epoch} for {id}: epoch {promised} was promised"));
             return ClaimedBy(order, Guests.GetValueOrDefault(id)) is { } claimed
                 ? next.Do(new LocalEffect.CarryOut(order), new LocalEffect.Claim(claimed, token))
@@ -123,7 +123,7 @@ internal sealed partial record LocalManager(Session Session)
         if (uuid is { } known && Guests.GetValueOrDefault(id) is not { IsReleased: false })
             next = next.With(new GuestReport(id, known, GuestState.Failed, token, problem) { Cause = FailureCause.Dependency });
         return next.Do(
-            new LocalEffect.Say($"the order for {id} was not executed: {problem}", IsWarning: true),
+            new LocalEffect.WriteLog($"the order for {id} was not executed: {problem}", IsWarning: true),
             new LocalEffect.Report());
     }
 
@@ -148,10 +148,10 @@ internal sealed partial record LocalManager(Session Session)
     }
 
     /// <summary>A guest's process has exited.</summary>
-    public LocalStep End(GuestExit exit)
+    public LocalStep OnExit(GuestExit exit)
     {
-        var next = this with { EndedWhileLooking = EndedWhileLooking.Add(exit.ProcessId) };
-        return exit.Id is { } id && Guests.ContainsKey(id) ? next.Do(new LocalEffect.Ended(id, exit)) : next.Do();
+        var next = this with { ExitedDuringScan = ExitedDuringScan.Add(exit.ProcessId) };
+        return exit.Id is { } id && Guests.ContainsKey(id) ? next.Do(new LocalEffect.Exited(id, exit)) : next.Do();
     }
 
     /// <summary>The definition for the ownership records of a guest that the order finds running.</summary>

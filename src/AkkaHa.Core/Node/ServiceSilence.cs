@@ -45,12 +45,12 @@ public sealed record HungService<T>(T Service, WatchedService Kind, TimeSpan Sil
     /// <param name="node">The service's node.</param>
     /// <param name="name">The name that distinguishes it from others of its kind.</param>
     public string Describe(NodeName node, string name) => FormattableString.Invariant(
-        $"{node}: {Word} ({name}) is hung and has processed no message for {Silence.TotalSeconds:0} s; ")
+        $"{node}: {KindName} ({name}) is hung and has processed no message for {Silence.TotalSeconds:0} s; ")
         + (EndsAll
             ? "restarting this node's services; its guests keep running"
             : "its orders are delayed; restart this node's daemon if this persists");
 
-    private string Word => Kind switch
+    private string KindName => Kind switch
     {
         WatchedService.Replica => "the replica of the state log",
         WatchedService.Crm => "the CRM",
@@ -69,14 +69,14 @@ public sealed record HungService<T>(T Service, WatchedService Kind, TimeSpan Sil
 public sealed record ServiceSilence<T>(TimeSpan LookedAt, TimeSpan Limit)
     where T : notnull
 {
-    private readonly record struct Known(WatchedService Kind, TimeSpan At, bool IsTold);
+    private readonly record struct Known(WatchedService Kind, TimeSpan At, bool IsReported);
 
     private ImmutableDictionary<T, Known> Services { get; init; } = ImmutableDictionary<T, Known>.Empty;
 
     /// <summary>A service has answered.</summary>
     /// <returns>Whether this is its first answer.</returns>
     public (ServiceSilence<T> Next, bool IsNew) Answer(T service, WatchedService kind, TimeSpan now) =>
-        (this with { Services = Services.SetItem(service, new Known(kind, now, IsTold: false)) }, !Services.ContainsKey(service));
+        (this with { Services = Services.SetItem(service, new Known(kind, now, IsReported: false)) }, !Services.ContainsKey(service));
 
     /// <summary>A service has stopped.</summary>
     public ServiceSilence<T> Forget(T service) => this with { Services = Services.Remove(service) };
@@ -90,12 +90,12 @@ public sealed record ServiceSilence<T>(TimeSpan LookedAt, TimeSpan Limit)
         var known = wasSuspended
             ? Services.SetItems(Services.Select(s => KeyValuePair.Create(s.Key, s.Value with { At = now })))
             : Services;
-        var hung = known.Where(s => now - s.Value.At >= Limit && !s.Value.IsTold).OrderBy(s => s.Value.Kind).ToList();
+        var hung = known.Where(s => now - s.Value.At >= Limit && !s.Value.IsReported).OrderBy(s => s.Value.Kind).ToList();
         return (
             this with
             {
                 LookedAt = now,
-                Services = known.SetItems(hung.Select(s => KeyValuePair.Create(s.Key, s.Value with { IsTold = true }))),
+                Services = known.SetItems(hung.Select(s => KeyValuePair.Create(s.Key, s.Value with { IsReported = true }))),
             },
             [.. hung.Select(s => new HungService<T>(s.Key, s.Value.Kind, now - s.Value.At))]);
     }

@@ -10,8 +10,8 @@ namespace AkkaHa.Core.Node;
 /// <param name="Self">Its node.</param>
 /// <param name="IsLogged">Whether the log will record its stop, as a restart lease or a clean leave.</param>
 /// <param name="StoppedAt">When the stop began, on the monotonic clock.</param>
-/// <param name="Patience">How long it may stay for other nodes.</param>
-internal sealed record StoppedDaemon(NodeName Self, bool IsLogged, TimeSpan StoppedAt, TimeSpan Patience)
+/// <param name="Timeout">How long it may stay for other nodes.</param>
+internal sealed record StoppedDaemon(NodeName Self, bool IsLogged, TimeSpan StoppedAt, TimeSpan Timeout)
 {
     // Since when no guest has needed its vote.
     private TimeSpan? FreeSince { get; init; }
@@ -27,15 +27,15 @@ internal sealed record StoppedDaemon(NodeName Self, bool IsLogged, TimeSpan Stop
     /// <param name="members">The reachable members, including this node.</param>
     /// <param name="leaseRound">How long a voter may take to answer a lease request.</param>
     /// <param name="now">The monotonic time.</param>
-    public (StoppedDaemon Next, bool MayGo) Look(
+    public (StoppedDaemon Next, bool MayGo) Check(
         ClusterState committed, ImmutableSortedSet<NodeName> members, TimeSpan leaseRound, TimeSpan now)
     {
         var departure = Departure.Of(committed, members, Self);
         var next = this with { Dependents = departure.Dependents, IsNeeded = false };
-        if (now >= StoppedAt + Patience)
+        if (now >= StoppedAt + Timeout)
             return (next, true);
         // Until the log records this node's stop, it may also lack the stop of a node that precedes it.
-        if (IsLogged && Departure.GoesSince(committed, Self) is null)
+        if (IsLogged && Departure.StoppingSince(committed, Self) is null)
             return (next, false);
         if (!departure.Dependents.IsEmpty || departure.MayBeNeeded)
             return (next with { FreeSince = null, IsNeeded = !departure.Dependents.IsEmpty }, false);

@@ -27,7 +27,7 @@ internal sealed record Survivor(RunningGuest Guest, MigrationStage? Stage = null
     /// How long the first report waits for a kill. A guest's command may hang, and a node that does not report is
     /// fenced with all its guests.
     /// </summary>
-    public static readonly TimeSpan KillPatience = TimeSpan.FromSeconds(8);
+    public static readonly TimeSpan KillTimeout = TimeSpan.FromSeconds(8);
 
     /// <summary>Whether its migration was aborted. <see cref="Stage"/> is the result.</summary>
     public bool IsCancelled { get; init; }
@@ -41,21 +41,21 @@ internal sealed record Survivor(RunningGuest Guest, MigrationStage? Stage = null
     /// </summary>
     public SurvivorStep Next =>
         Guest.Id is null || IsGone is not null ? SurvivorStep.None
-        : Guest.IsUnbegun || HasLeft ? SurvivorStep.Kill
+        : Guest.IsUnbegun || HasMigratedAway ? SurvivorStep.Kill
         : Stage is null && !Guest.IsWaiting ? SurvivorStep.AskStage
         : Stage == MigrationStage.Copying && !IsCancelled ? SurvivorStep.CancelMigration
         : SurvivorStep.None;
 
     /// <summary>The guest's state once no step remains.</summary>
-    public GuestState Stand =>
+    public GuestState State =>
         Guest.IsUnbegun && IsGone == true ? GuestState.Stopped
         : Guest.IsWaiting ? GuestState.Incoming
-        : HasLeft ? GuestState.Departed
+        : HasMigratedAway ? GuestState.Departed
         : Stage == MigrationStage.AtSwitchOver ? GuestState.AtSwitchOver
         : GuestState.Running;
 
     // A guest that arrived by migration also reports it as completed. So it has migrated away only if it is stopped, or
     // if its migration completed before it could be cancelled.
-    private bool HasLeft => Stage == MigrationStage.Completed
-        && (IsCancelled || (Guest.State == RunState.Stopped && Standstills.MayHaveLeft(Guest.Standstill)));
+    private bool HasMigratedAway => Stage == MigrationStage.Completed
+        && (IsCancelled || (Guest.State == RunState.Stopped && PauseReasons.MayHaveMigratedAway(Guest.Standstill)));
 }

@@ -41,14 +41,14 @@ public sealed record TakeOver(NodeName Home)
             ? null
             : "a guest can be taken over only when it is added, and only from a configured node";
 
-    private bool IsGivenUp { get; init; }
+    private bool IsAborted { get; init; }
 
     private bool WasAutomatic { get; init; }
 
     /// <summary>The hypervisor has released the guest, or reports why it has not.</summary>
     public TakeOverStep Held(HandOverOutcome outcome) =>
         // A late release is undone, or nothing would start the guest after a reboot.
-        IsGivenUp
+        IsAborted
             ? outcome.WasAutomatic
                 ? Do(new TakeOverEffect.Ask(HandOverStep.GiveBack), new TakeOverEffect.End())
                 : Do(new TakeOverEffect.End())
@@ -60,7 +60,7 @@ public sealed record TakeOver(NodeName Home)
 
     /// <summary>The same, but gives the guest back if a failover would lose data without consent.</summary>
     internal TakeOverStep Held(HandOverOutcome outcome, ResourceDefinition requested) =>
-        !IsGivenUp && outcome.Guest?.Driver is { AcceptsDataLoss: true }
+        !IsAborted && outcome.Guest?.Driver is { AcceptsDataLoss: true }
         && requested.Driver is not { AcceptsDataLoss: true }
             ? Do(
                 new TakeOverEffect.Refuse("its disks are replicated, so a failover loses the writes since the last "
@@ -71,9 +71,9 @@ public sealed record TakeOver(NodeName Home)
 
     /// <summary>The hypervisor has timed out. A late reply is still awaited, so that it can be undone.</summary>
     public TakeOverStep Late() =>
-        IsGivenUp
+        IsAborted
             ? Do(new TakeOverEffect.End())
-            : (this with { IsGivenUp = true }).Do(
+            : (this with { IsAborted = true }).Do(
                 new TakeOverEffect.Refuse($"{Home} did not answer in time. Nothing was changed"),
                 new TakeOverEffect.Wait());
 

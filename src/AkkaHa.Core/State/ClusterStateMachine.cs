@@ -26,7 +26,7 @@ internal static class ClusterStateMachine
                 Configuration = new Configuration(1, entry.Index, c.Voters) { ClusterId = c.ClusterId },
             },
             SetConfiguration c => Apply(state, entry, c),
-            MarkRestore c => Doubt(state with { WasRestored = true }, entry, off: [], c.VoidsOrders, c.Disarms),
+            MarkRestore c => AfterLogGap(state with { WasRestored = true }, entry, off: [], c.VoidsOrders, c.Disarms),
             AdmitBoot c => NodeTransitions.Apply(state, entry, c),
             OpenSession c => NodeTransitions.Apply(state, entry, c),
             LoseNode c => NodeTransitions.Apply(state, entry, c),
@@ -129,15 +129,15 @@ internal static class ClusterStateMachine
         };
         if (before is null || command.Generation == before.Generation)
             return next;
-        ImmutableSortedSet<NodeName> left =
+        ImmutableSortedSet<NodeName> excluded =
         [
             .. before.Voters.Keys.Except(command.Voters.Keys)
                 .Where(node => command.Dead.IsEmpty || command.Dead.Contains(node)),
         ];
-        return Doubt(next with { LeftOut = next.LeftOut.Union(left) }, entry, left, command.VoidsOrders, command.Disarms);
+        return AfterLogGap(next with { LeftOut = next.LeftOut.Union(excluded) }, entry, excluded, command.VoidsOrders, command.Disarms);
     }
 
-    private static ClusterState Doubt(
+    private static ClusterState AfterLogGap(
         ClusterState state, LogEntry entry, ImmutableSortedSet<NodeName> off, bool voidsOrders, bool disarms)
     {
         // An old log must not reboot nodes.
@@ -146,10 +146,10 @@ internal static class ClusterStateMachine
         state = GuardedHosts.Reset(state);
         // They may also have added a removed node again.
         state = state with { Roster = state.Roster with { Removed = [], Joining = [] } };
-        var doubted = MayRunTransitions.Doubt(voidsOrders ? StaleOrders.Void(state, entry, off) : state, entry.Index, off);
+        var unverified = MayRunTransitions.AfterLogGap(voidsOrders ? StaleOrders.Void(state, entry, off) : state, entry.Index, off);
         if (!disarms)
-            return doubted;
+            return unverified;
         var disarm = new SetArmed(false, "--disarm was given, since the state log may lack later commands");
-        return MaintenanceTransitions.Apply(doubted, entry, disarm).State;
+        return MaintenanceTransitions.Apply(unverified, entry, disarm).State;
     }
 }

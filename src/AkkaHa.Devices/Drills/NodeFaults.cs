@@ -42,9 +42,9 @@ internal sealed class NodeFaults(IReadOnlyCollection<string> peers, IToolRunner 
         return await Run(command).ConfigureAwait(false);
     }
 
-    public Task<string?> StandStillAsync(TimeSpan lasts) => Run(StandStill(Environment.ProcessId, lasts));
+    public Task<string?> StandStillAsync(TimeSpan lasts) => Run(Suspend(Environment.ProcessId, lasts));
 
-    internal static ToolCommand StandStill(int process, TimeSpan lasts) => new(
+    internal static ToolCommand Suspend(int process, TimeSpan lasts) => new(
         "setsid",
         ["--fork", "sh", "-c", Pause, "drill-pause", Text(process), Text((long)Math.Ceiling(lasts.TotalSeconds))],
         ToolTimeout);

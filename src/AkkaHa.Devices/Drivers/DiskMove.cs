@@ -19,10 +19,10 @@ internal sealed record DiskMove(
     public static DiskMove None { get; } = new([], [], [], []);
 
     /// <summary>Updates the move with the result of another scan of the guest's processes.</summary>
-    public DiskMove Seen(IReadOnlyList<string> closed, IReadOnlyList<string> written, IReadOnlyList<TcpSocket> calls)
+    public DiskMove Update(IReadOnlyList<string> closed, IReadOnlyList<string> written, IReadOnlyList<TcpSocket> sockets)
     {
-        List<long> connections = [.. calls.Select(call => call.Inode)];
-        List<int> ports = [.. Ports.Union(calls.Select(call => call.RemotePort))];
+        List<long> connections = [.. sockets.Select(socket => socket.Inode)];
+        List<int> ports = [.. Ports.Union(sockets.Select(socket => socket.RemotePort))];
         // Every move ends by closing the old disk, so what a guest opens without closing anything is a backup target.
         var hasClosedNothing = Closed.SequenceEqual(closed) && Files.Count + Connections.Count > 0
             && Files.All(written.Contains) && Connections.All(connections.Contains);

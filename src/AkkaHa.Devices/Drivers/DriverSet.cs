@@ -16,7 +16,7 @@ internal sealed class DriverSet
     {
         _drivers = drivers;
         foreach (var driver in drivers)
-            _ = driver.Watch(_watchers.Tell);
+            _ = driver.Watch(_watchers.Notify);
     }
 
     public string Kind => _drivers[0].Kind;
@@ -46,7 +46,7 @@ internal sealed class DriverSet
 
     public Task<StartOutcome> SpawnPausedAsync(
         VmDefinition definition, Token token, CancellationToken cancellationToken = default) =>
-        Assign(definition)?.SpawnPausedAsync(definition, token, cancellationToken)
+        AssignDriver(definition)?.SpawnPausedAsync(definition, token, cancellationToken)
         ?? Task.FromResult(Missing(definition));
 
     public Task<StartOutcome> ContinueAsync(ResourceId id, CancellationToken cancellationToken = default) =>
@@ -77,7 +77,7 @@ internal sealed class DriverSet
 
     public Task<IncomingOutcome> PrepareIncomingAsync(
         VmDefinition definition, Token token, string listen, CancellationToken cancellationToken = default) =>
-        (Assign(definition) as ILiveMigration)?.PrepareIncomingAsync(definition, token, listen, cancellationToken)
+        (AssignDriver(definition) as ILiveMigration)?.PrepareIncomingAsync(definition, token, listen, cancellationToken)
         ?? Task.FromResult(new IncomingOutcome(new StartOutcome(StartVerdict.Failed, NoMigration(definition.Id))));
 
     public Task<MigrationOutcome> CopyToSwitchOverAsync(
@@ -148,7 +148,7 @@ internal sealed class DriverSet
 
     private IHypervisor? Named(string? name) => _drivers.FirstOrDefault(driver => driver.Kind == (name ?? Kind));
 
-    private IHypervisor? Assign(VmDefinition guest) =>
+    private IHypervisor? AssignDriver(VmDefinition guest) =>
         Named(guest.Driver?.Name) is { } driver ? _running[guest.Id] = driver : null;
 
     private IHypervisor Running(ResourceId id) => _running.GetValueOrDefault(id, _drivers[0]);

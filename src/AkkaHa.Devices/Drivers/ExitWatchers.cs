@@ -13,10 +13,10 @@ internal sealed class ExitWatchers
     {
         var key = new object();
         _watchers[key] = onExit;
-        return new Watching(() => _watchers.TryRemove(key, out _));
+        return new Subscription(() => _watchers.TryRemove(key, out _));
     }
 
-    public void Tell(GuestExit exit)
+    public void Notify(GuestExit exit)
     {
         foreach (var watcher in _watchers.Values)
             watcher(exit);
@@ -24,8 +24,8 @@ internal sealed class ExitWatchers
 
     public void Clear() => _watchers.Clear();
 
-    private sealed class Watching(Action end) : IDisposable
+    private sealed class Subscription(Action unsubscribe) : IDisposable
     {
-        public void Dispose() => end();
+        public void Dispose() => unsubscribe();
     }
 }

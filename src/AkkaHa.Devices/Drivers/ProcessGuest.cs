@@ -22,7 +22,7 @@ internal abstract class ProcessGuest(string name, Guid uuid, WatchedProcess proc
     public bool KillSent { get; set; }
 
     /// <summary>Why it was paused at the last poll; none if it was not paused.</summary>
-    public Standstill Standstill { get; set; }
+    public Standstill PauseReason { get; set; }
 
     /// <inheritdoc cref="RunningGuest.SinceReboot" />
     protected virtual TimeSpan? SinceReboot => null;
@@ -30,14 +30,14 @@ internal abstract class ProcessGuest(string name, Guid uuid, WatchedProcess proc
     public RunningGuest Report(RunState state) => new(name, uuid, process.Id, state)
     {
         Token = Token,
-        Standstill = state is RunState.Paused or RunState.Stopped ? Standstill : Standstill.None,
+        Standstill = state is RunState.Paused or RunState.Stopped ? PauseReason : Standstill.None,
         IsExiting = KillSent,
         SinceReboot = SinceReboot,
         Uptime = ProcessStat.Read(process.Id)?.Uptime() ?? TimeSpan.Zero,
     };
 
     /// <summary>The outcome of a start that finds the guest already here.</summary>
-    public async Task<StartOutcome> StartedAgainAsync(VmDefinition definition, Func<Task<RunState>> ask) =>
+    public async Task<StartOutcome> AlreadyStartedAsync(VmDefinition definition, Func<Task<RunState>> ask) =>
         uuid != definition.Uuid
             ? new StartOutcome(
                 StartVerdict.Failed,
@@ -62,10 +62,10 @@ internal abstract class ProcessGuest(string name, Guid uuid, WatchedProcess proc
     {
         var started = time.GetTimestamp();
         StopAsked = true;
-        while (!process.HasExited && Left() is { Ticks: > 0 } left)
+        while (!process.HasExited && Remaining() is { Ticks: > 0 } left)
         {
             await press(Shorter(timeouts.Command, left)).ConfigureAwait(false);
-            if (Left() is { Ticks: > 0 } rest)
+            if (Remaining() is { Ticks: > 0 } rest)
                 await process.Exited
                     .IsCompletedWithinAsync(Shorter(timeouts.PowerButtonAgain, rest), time, cancellationToken)
                     .ConfigureAwait(false);
@@ -73,7 +73,7 @@ internal abstract class ProcessGuest(string name, Guid uuid, WatchedProcess proc
 
         return process.HasExited;
 
-        TimeSpan Left() => timeout - time.GetElapsedTime(started);
+        TimeSpan Remaining() => timeout - time.GetElapsedTime(started);
     }
 
     private static TimeSpan Shorter(TimeSpan one, TimeSpan other) => one < other ? one : other;

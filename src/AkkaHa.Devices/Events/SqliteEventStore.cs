@@ -10,7 +10,7 @@ namespace AkkaHa.Devices.Events;
 /// </summary>
 internal sealed class SqliteEventStore(string file, int retention, TimeProvider time) : IEventStore
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     private readonly DeviceThread _thread = new("event store", abandonedLimit: 4);
     private readonly Lock _access = new();
@@ -90,7 +90,7 @@ internal sealed class SqliteEventStore(string file, int retention, TimeProvider 
                 return work(connection);
             }
         },
-        Patience,
+        Timeout,
         time);
 
     private static void Prepare(SqliteConnection connection)

@@ -11,12 +11,12 @@ namespace AkkaHa.Devices.Fencing;
 internal sealed class IdentifiedDevice(IFenceDevice device, PowerOwners owners, TimeProvider time) : IFenceDevice
 {
     // A fence operation reads, switches and reads again in quick succession, so one answer serves all three.
-    private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan IdentityTtl = TimeSpan.FromSeconds(3);
 
     // An unresponsive device must not delay the next level for long. A slow one is asked again before its "off" counts.
-    private static readonly TimeSpan OrderPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CommandCheckTimeout = TimeSpan.FromSeconds(1);
 
-    private readonly ConcurrentDictionary<NodeName, (long At, TimeSpan Took)> _told = new();
+    private readonly ConcurrentDictionary<NodeName, (long At, TimeSpan Took)> _identified = new();
 
     /// <inheritdoc />
     public string Name => device.Name;
@@ -43,7 +43,7 @@ internal sealed class IdentifiedDevice(IFenceDevice device, PowerOwners owners, 
     public SystemUuid? ExpectedUuid => device.ExpectedUuid;
 
     /// <summary>Wraps every device in the levels. A device that serves several nodes gets one wrapper.</summary>
-    public static ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<IFenceDevice>>> InLevels(
+    public static ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<IFenceDevice>>> WrapAll(
         ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<IFenceDevice>>> levels,
         PowerOwners owners,
         TimeProvider time)
@@ -89,13 +89,13 @@ internal sealed class IdentifiedDevice(IFenceDevice device, PowerOwners owners, 
         SwitchAsync(node, PowerState.On, device.OnAsync, cancellationToken);
 
     private async Task<FenceOutcome> SwitchAsync(
-        NodeName node, PowerState wanted, Func<NodeName, CancellationToken, Task<FenceOutcome>> order,
+        NodeName node, PowerState wanted, Func<NodeName, CancellationToken, Task<FenceOutcome>> sendCommand,
         CancellationToken cancellationToken)
     {
         var started = time.GetTimestamp();
         if (await QuickMismatchAsync(node, cancellationToken).ConfigureAwait(false) is { } before)
             return Failure(before);
-        var outcome = await order(node, cancellationToken).ConfigureAwait(false);
+        var outcome = await sendCommand(node, cancellationToken).ConfigureAwait(false);
         return outcome.IsVerified && await MismatchAsync(node, cancellationToken).ConfigureAwait(false) is { } after
             ? Failure(after)
             : outcome;
@@ -106,8 +106,8 @@ internal sealed class IdentifiedDevice(IFenceDevice device, PowerOwners owners, 
 
     private async Task<string?> QuickMismatchAsync(NodeName node, CancellationToken cancellationToken)
     {
-        using var patience = new CancellationTokenSource(OrderPatience, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
+        using var timeout = new CancellationTokenSource(CommandCheckTimeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
             return await MismatchAsync(node, either.Token).ConfigureAwait(false);
@@ -121,12 +121,12 @@ internal sealed class IdentifiedDevice(IFenceDevice device, PowerOwners owners, 
     private async Task<string?> MismatchAsync(NodeName node, CancellationToken cancellationToken)
     {
         // For a slow device the answer must outlast one more call, or each reading would cost two.
-        var isFresh = _told.TryGetValue(node, out var last) && time.GetElapsedTime(last.At) < Fresh + last.Took;
+        var isFresh = _identified.TryGetValue(node, out var last) && time.GetElapsedTime(last.At) < IdentityTtl + last.Took;
         var asked = time.GetTimestamp();
-        if (!isFresh && await device.IdentifyAsync(node, cancellationToken).ConfigureAwait(false) is { } told)
+        if (!isFresh && await device.IdentifyAsync(node, cancellationToken).ConfigureAwait(false) is { } uuid)
         {
-            owners.Note(node, this, told);
-            _told[node] = (time.GetTimestamp(), time.GetElapsedTime(asked));
+            owners.Note(node, this, uuid);
+            _identified[node] = (time.GetTimestamp(), time.GetElapsedTime(asked));
         }
 
         return owners.Mismatch(node, this);

@@ -18,30 +18,30 @@ public sealed record AwayReadings(ImmutableSortedDictionary<NodeName, ImmutableS
 public sealed class PowerOwners
 {
     private readonly Lock _lock = new();
-    private ImmutableSortedDictionary<NodeName, Agreement> _told = ImmutableSortedDictionary<NodeName, Agreement>.Empty;
-    private ImmutableSortedDictionary<NodeName, SystemUuid> _introduced =
+    private ImmutableSortedDictionary<NodeName, Agreement> _agreements = ImmutableSortedDictionary<NodeName, Agreement>.Empty;
+    private ImmutableSortedDictionary<NodeName, SystemUuid> _reportedUuids =
         ImmutableSortedDictionary<NodeName, SystemUuid>.Empty;
     private ImmutableSortedDictionary<NodeName, NodeRecord> _logged =
         ImmutableSortedDictionary<NodeName, NodeRecord>.Empty;
-    private ImmutableDictionary<(NodeName Node, string Device), SystemUuid> _named =
+    private ImmutableDictionary<(NodeName Node, string Device), SystemUuid> _deviceUuids =
         ImmutableDictionary<(NodeName, string), SystemUuid>.Empty;
     private bool _doUuidsAgree;
-    private ImmutableDictionary<(NodeName Node, string Device), AwayReadings> _apart =
+    private ImmutableDictionary<(NodeName Node, string Device), AwayReadings> _awayReadings =
         ImmutableDictionary<(NodeName, string), AwayReadings>.Empty;
 
     // The log takes precedence: a proof applies to the admitted boot, and another host may answer under the node's
     // name. A node that is being replaced has no host.
-    private ImmutableSortedDictionary<NodeName, SystemUuid> Machines =>
+    private ImmutableSortedDictionary<NodeName, SystemUuid> HostUuids =>
         _logged.Values.Where(node => node.SystemUuid is not null).Aggregate(
-            _introduced,
-            (machines, node) =>
-                node.Identity.Length == 0 ? machines.Remove(node.Name) : machines.SetItem(node.Name, node.SystemUuid!));
+            _reportedUuids,
+            (hostUuids, node) =>
+                node.Identity.Length == 0 ? hostUuids.Remove(node.Name) : hostUuids.SetItem(node.Name, node.SystemUuid!));
 
     /// <summary>Records the firmware UUID that a node reported. It is used if the log has none for the node.</summary>
     public void Know(NodeName node, SystemUuid uuid)
     {
         lock (_lock)
-            _introduced = _introduced.SetItem(node, uuid);
+            _reportedUuids = _reportedUuids.SetItem(node, uuid);
     }
 
     /// <summary>Reads from the log which host each node was admitted on.</summary>
@@ -55,7 +55,7 @@ public sealed class PowerOwners
     public void Know(NodeName node, Agreement agreement)
     {
         lock (_lock)
-            _told = _told.SetItem(node, agreement);
+            _agreements = _agreements.SetItem(node, agreement);
     }
 
     /// <summary>Records the UUID that a node's device reported.</summary>
@@ -66,9 +66,9 @@ public sealed class PowerOwners
         {
             if (told is null)
                 return null;
-            _named = _named.SetItem((node, device.Name), told);
-            _doUuidsAgree |= Machines.Values.Any(told.IsSameMachine);
-            return Foreign(node, device, told) ?? Strange(node, device, told);
+            _deviceUuids = _deviceUuids.SetItem((node, device.Name), told);
+            _doUuidsAgree |= HostUuids.Values.Any(told.IsSameMachine);
+            return CrossedProblem(node, device, told) ?? UnknownUuidProblem(node, device, told);
         }
     }
 
@@ -76,7 +76,7 @@ public sealed class PowerOwners
     public void Forget(NodeName node, IFenceDevice device)
     {
         lock (_lock)
-            _named = _named.Remove((node, device.Name));
+            _deviceUuids = _deviceUuids.Remove((node, device.Name));
     }
 
     /// <summary>
@@ -89,7 +89,7 @@ public sealed class PowerOwners
     public void NoteOn(NodeName node, IFenceDevice device, AwayReadings away)
     {
         lock (_lock)
-            _apart = _apart.SetItem((node, device.Name), away);
+            _awayReadings = _awayReadings.SetItem((node, device.Name), away);
     }
 
     /// <summary>
@@ -97,7 +97,7 @@ public sealed class PowerOwners
     /// off. If both were on, it may have read either. The other node's readings <paramref name="now"/> must still
     /// match, or cables or addresses may have been swapped since.
     /// </summary>
-    private bool IsApart(
+    private bool IsKnownDistinct(
         NodeName node, IFenceDevice device, NodeName other, IReadOnlyDictionary<string, PowerState> now) =>
         ReadThen(node, device, other) is { IsEmpty: false } then
         && then.All(d => d.Value == PowerState.Unknown
@@ -106,7 +106,7 @@ public sealed class PowerOwners
     /// <summary>Whether all devices of a level are known not to control another, offline node.</summary>
     public bool AreApart(
         NodeName node, IEnumerable<IFenceDevice> level, NodeName other, IReadOnlyDictionary<string, PowerState> now) =>
-        level.All(d => IsApart(node, d, other, now));
+        level.All(d => IsKnownDistinct(node, d, other, now));
 
     /// <summary>
     /// Whether another node's device was unresponsive at the last <see cref="NoteOn"/> of every device in a level. It
@@ -121,7 +121,7 @@ public sealed class PowerOwners
     public ImmutableSortedDictionary<string, PowerState>? ReadThen(NodeName node, IFenceDevice device, NodeName other)
     {
         lock (_lock)
-            return _apart.TryGetValue((node, device.Name), out var away) ? away.Nodes.GetValueOrDefault(other) : null;
+            return _awayReadings.TryGetValue((node, device.Name), out var away) ? away.Nodes.GetValueOrDefault(other) : null;
     }
 
     /// <summary>Why a device must not be used to switch a node; null if it may be.</summary>
@@ -134,7 +134,7 @@ public sealed class PowerOwners
             return mismatch;
         lock (_lock)
         {
-            return Agreement.CrossedWith(_told, self, node) is { } crossed
+            return Agreement.CrossedWith(_agreements, self, node) is { } crossed
                 ? $"{self} has the fence address for {node} that other nodes have for {crossed}: "
                     + "addresses in akkaha.fencing are swapped in one configuration file. "
                     + $"{self} will not power {node} on or off until they match. Run: akkaha fence test {node}"
@@ -149,12 +149,12 @@ public sealed class PowerOwners
     {
         lock (_lock)
         {
-            if (!_named.TryGetValue((node, device.Name), out var told))
+            if (!_deviceUuids.TryGetValue((node, device.Name), out var uuid))
                 return null;
-            if (Foreign(node, device, told) is { } foreign)
-                return foreign;
-            return IsUuidComparable(device) && Strange(node, device, told) is { } strange
-                ? $"{strange} It is not used for {node} until then."
+            if (CrossedProblem(node, device, uuid) is { } crossed)
+                return crossed;
+            return IsUuidComparable(device) && UnknownUuidProblem(node, device, uuid) is { } problem
+                ? $"{problem} It is not used for {node} until then."
                 : null;
         }
     }
@@ -164,7 +164,7 @@ public sealed class PowerOwners
     private bool IsUuidComparable(IFenceDevice device) =>
         _doUuidsAgree
         || device.ExpectedUuid is not null
-        || _named.Values.Any(named => Machines.Values.Any(named.IsSameMachine));
+        || _deviceUuids.Values.Any(uuid => HostUuids.Values.Any(uuid.IsSameMachine));
 
     /// <summary>Whether the UUIDs that all devices of a level have just reported match this node.</summary>
     public bool AreConfirmed(NodeName node, IReadOnlyCollection<IFenceDevice> level, IReadOnlyCollection<SystemUuid?> told) =>
@@ -174,38 +174,38 @@ public sealed class PowerOwners
     internal bool IsOwnBmc(NodeName node, IFenceDevice device)
     {
         lock (_lock)
-            return device.ReadsMachine && Confirms(node, device, _named.GetValueOrDefault((node, device.Name)));
+            return device.ReadsMachine && Confirms(node, device, _deviceUuids.GetValueOrDefault((node, device.Name)));
     }
 
-    private bool Confirms(NodeName node, IFenceDevice device, SystemUuid? told)
+    private bool Confirms(NodeName node, IFenceDevice device, SystemUuid? uuid)
     {
         lock (_lock)
-            return told is not null && Expected(node, device, Machines.Keys)?.IsSameMachine(told) == true;
+            return uuid is not null && Expected(node, device, HostUuids.Keys)?.IsSameMachine(uuid) == true;
     }
 
     // A UUID that two hosts share identifies neither.
     private SystemUuid? Expected(NodeName node, IFenceDevice device, IEnumerable<NodeName> among) =>
         device.ExpectedUuid
-        ?? (Machines is var machines
-            && machines.TryGetValue(node, out var own)
-            && !among.Any(other => other != node && machines[other].IsSameMachine(own))
+        ?? (HostUuids is var hostUuids
+            && hostUuids.TryGetValue(node, out var own)
+            && !among.Any(other => other != node && hostUuids[other].IsSameMachine(own))
                 ? own
                 : null);
 
-    private string? Foreign(NodeName node, IFenceDevice device, SystemUuid told) =>
-        (device.ExpectedUuid ?? Machines.GetValueOrDefault(node))?.IsSameMachine(told) != true
-        && Machines.Where(n => n.Key != node && n.Value.IsSameMachine(told)).Select(n => n.Key).ToList() is [var other]
+    private string? CrossedProblem(NodeName node, IFenceDevice device, SystemUuid uuid) =>
+        (device.ExpectedUuid ?? HostUuids.GetValueOrDefault(node))?.IsSameMachine(uuid) != true
+        && HostUuids.Where(n => n.Key != node && n.Value.IsSameMachine(uuid)).Select(n => n.Key).ToList() is [var other]
             ? $"{device.Kind} device '{device.Name}' controls {other}, not {node}, according to the UUIDs reported by "
                 + $"the device and {other}: their cables or addresses are crossed. "
                 + $"It is not used for {node} until this is fixed."
             : null;
 
     // Offline nodes are ignored: this node may now run on the former host of one of them.
-    private string? Strange(NodeName node, IFenceDevice device, SystemUuid told) =>
-        Expected(node, device, Machines.Keys.Where(IsNotOffline)) is { } expected && !expected.IsSameMachine(told)
-            ? $"{device.Kind} device '{device.Name}' reports the UUID {told}, but {node} reports {expected}: "
+    private string? UnknownUuidProblem(NodeName node, IFenceDevice device, SystemUuid uuid) =>
+        Expected(node, device, HostUuids.Keys.Where(IsNotOffline)) is { } expected && !expected.IsSameMachine(uuid)
+            ? $"{device.Kind} device '{device.Name}' reports the UUID {uuid}, but {node} reports {expected}: "
                 + "the device may control another host. Check which host it controls; "
-                + $"if it is {node}, set akkaha.fencing.devices.{device.Name}.uuid = {told}."
+                + $"if it is {node}, set akkaha.fencing.devices.{device.Name}.uuid = {uuid}."
             : null;
 
     private bool IsNotOffline(NodeName node) => _logged.GetValueOrDefault(node)?.Condition != NodeCondition.Offline;

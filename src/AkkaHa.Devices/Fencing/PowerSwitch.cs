@@ -4,11 +4,11 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Devices.Fencing;
 
 /// <summary>A device's reply to a power command.</summary>
-/// <param name="Taken">Whether it accepted the command.</param>
+/// <param name="IsAccepted">Whether it accepted the command.</param>
 /// <param name="Detail">Its reply, or why the call failed: a sentence that names the device and what to check.</param>
 /// <param name="IsBroken">Whether the device's tool itself does not work, so that its readings are not trusted.</param>
 /// <param name="IsUnchanged">Whether it reports that the node was already in the wanted state.</param>
-internal sealed record PowerReply(bool Taken, string Detail, bool IsBroken = false, bool IsUnchanged = false);
+internal sealed record PowerReply(bool IsAccepted, string Detail, bool IsBroken = false, bool IsUnchanged = false);
 
 /// <summary>
 /// Sends a power command, and trusts only the state that is read back. A BMC that answers OK but stays on has failed.
@@ -18,7 +18,7 @@ internal sealed class PowerSwitch(
     IFenceDevice device,
     FenceTiming timing,
     TimeProvider time,
-    Func<NodeName, PowerState, CancellationToken, Task<PowerReply>> order)
+    Func<NodeName, PowerState, CancellationToken, Task<PowerReply>> sendCommand)
 {
     /// <summary>After a restart, a BMC reads off for some seconds, regardless of its host's state.</summary>
     public static readonly TimeSpan Settling = HostAnswers.BmcSettling;
@@ -30,20 +30,20 @@ internal sealed class PowerSwitch(
         var started = time.GetTimestamp();
         if (wanted == PowerState.Off)
             await timing.WaitAsync(time, cancellationToken).ConfigureAwait(false);
-        var answer = await OrderAsync(node, wanted, started, cancellationToken).ConfigureAwait(false);
+        var answer = await SendCommandAsync(node, wanted, started, cancellationToken).ConfigureAwait(false);
         if (answer.IsBroken)
             return new FenceOutcome(wanted, FenceVerdict.Failed, false, answer.Detail, time.GetElapsedTime(started));
         if (answer.IsUnchanged && wanted == PowerState.Off)
-            answer = await SettledAsync(node, answer, started, cancellationToken).ConfigureAwait(false);
+            answer = await AwaitSettlingAsync(node, answer, started, cancellationToken).ConfigureAwait(false);
         var reading = await device.StatusAsync(node, cancellationToken).ConfigureAwait(false);
         // The device has not confirmed the command, and the cause of that failure may also falsify the reading.
-        if (!answer.Taken && wanted == PowerState.Off && reading.State == PowerState.Off)
+        if (!answer.IsAccepted && wanted == PowerState.Off && reading.State == PowerState.Off)
         {
-            answer = await SettledAsync(node, answer, started, cancellationToken).ConfigureAwait(false);
+            answer = await AwaitSettlingAsync(node, answer, started, cancellationToken).ConfigureAwait(false);
             reading = await device.StatusAsync(node, cancellationToken).ConfigureAwait(false);
         }
 
-        while (answer.Taken && reading.State != wanted && Left(started) > timing.PollInterval)
+        while (answer.IsAccepted && reading.State != wanted && Left(started) > timing.PollInterval)
         {
             await Task.Delay(timing.PollInterval, time, cancellationToken).ConfigureAwait(false);
             var next = await device.StatusAsync(node, cancellationToken).ConfigureAwait(false);
@@ -51,21 +51,21 @@ internal sealed class PowerSwitch(
             reading = next.State == PowerState.Unknown && reading.State != PowerState.Unknown ? reading : next;
         }
         var elapsed = time.GetElapsedTime(started);
-        var word = wanted == PowerState.Off ? "off" : "on";
+        var action = wanted == PowerState.Off ? "off" : "on";
         if (reading.State == wanted)
         {
             return new FenceOutcome(wanted, FenceVerdict.Verified, wanted == PowerState.Off && device.ProvesOff,
-                $"{node} is {word}, read back from {device.Kind} device '{device.Name}'.", elapsed);
+                $"{node} is {action}, read back from {device.Kind} device '{device.Name}'.", elapsed);
         }
-        var detail = (answer.Taken, reading.State) switch
+        var detail = (answer.IsAccepted, reading.State) switch
         {
             (false, _) => answer.Detail,
             (true, PowerState.Unknown) =>
-                $"{node}: the {device.Kind} device '{device.Name}' accepted the command '{word}', "
+                $"{node}: the {device.Kind} device '{device.Name}' accepted the command '{action}', "
                 + "but its state could not be read back "
                 + FormattableString.Invariant($"within {elapsed.TotalSeconds:0.0} s: ") + reading.Detail,
             _ =>
-                $"{node}: the {device.Kind} device '{device.Name}' accepted the command '{word}', "
+                $"{node}: the {device.Kind} device '{device.Name}' accepted the command '{action}', "
                 + $"but still reports {reading.State.ToString().ToLowerInvariant()} "
                 + FormattableString.Invariant(
                     $"after {elapsed.TotalSeconds:0.0} s. Check the device; it is unreliable."),
@@ -77,26 +77,26 @@ internal sealed class PowerSwitch(
     /// Polls a node that reads off although the device did not report switching it. Powers it off if it reads on after
     /// all.
     /// </summary>
-    private async Task<PowerReply> SettledAsync(NodeName node, PowerReply answer, long started, CancellationToken cancellationToken)
+    private async Task<PowerReply> AwaitSettlingAsync(NodeName node, PowerReply answer, long started, CancellationToken cancellationToken)
     {
         var began = time.GetTimestamp();
         while (time.GetElapsedTime(began) < Settling)
         {
             await Task.Delay(SettlingPause, time, cancellationToken).ConfigureAwait(false);
             if ((await device.StatusAsync(node, cancellationToken).ConfigureAwait(false)).State == PowerState.On)
-                return await OrderAsync(node, PowerState.Off, started, cancellationToken).ConfigureAwait(false);
+                return await SendCommandAsync(node, PowerState.Off, started, cancellationToken).ConfigureAwait(false);
         }
 
         return answer;
     }
 
-    private async Task<PowerReply> OrderAsync(NodeName node, PowerState wanted, long started, CancellationToken cancellationToken)
+    private async Task<PowerReply> SendCommandAsync(NodeName node, PowerState wanted, long started, CancellationToken cancellationToken)
     {
-        var answer = await order(node, wanted, cancellationToken).ConfigureAwait(false);
-        for (var retry = 0; retry < timing.Retries && !answer.Taken && Left(started) > timing.PollInterval; retry++)
+        var answer = await sendCommand(node, wanted, cancellationToken).ConfigureAwait(false);
+        for (var retry = 0; retry < timing.Retries && !answer.IsAccepted && Left(started) > timing.PollInterval; retry++)
         {
             await Task.Delay(timing.PollInterval, time, cancellationToken).ConfigureAwait(false);
-            answer = await order(node, wanted, cancellationToken).ConfigureAwait(false);
+            answer = await sendCommand(node, wanted, cancellationToken).ConfigureAwait(false);
         }
         return answer;
     }

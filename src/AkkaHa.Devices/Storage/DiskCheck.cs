@@ -28,11 +28,11 @@ public sealed class DiskCheck(IToolRunner tools, TimeSpan timeout) : IDiskCheck
     {
         var found = new List<string>();
         foreach (var disk in guest.AllDisks)
-            found.Add($"{disk.Path} {await LookAsync(disk).ConfigureAwait(false)}");
+            found.Add($"{disk.Path} {await CheckDiskAsync(disk).ConfigureAwait(false)}");
         return found.Count == 0 ? $"{guest.Id} has no disks" : $"the disks of {guest.Id}: {string.Join("; ", found)}";
     }
 
-    private async Task<string> LookAsync(DiskDefinition disk)
+    private async Task<string> CheckDiskAsync(DiskDefinition disk)
     {
         if (disk.Format == DiskFormat.Raw)
             return "is raw and cannot be checked here; run a file system check in the guest";

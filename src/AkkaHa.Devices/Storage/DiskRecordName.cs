@@ -10,7 +10,7 @@ internal static class DiskRecordName
 {
     // Links that derive from a device's identity. Links that derive from its content are shared by its clones, and a
     // logical volume has none yet when its guest starts.
-    private static readonly string[] _lasting =
+    private static readonly string[] _stablePrefixes =
         ["/dev/disk/by-id/wwn-", "/dev/disk/by-id/nvme-eui.", "/dev/disk/by-id/dm-uuid-mpath-"];
 
     /// <summary>
@@ -20,7 +20,7 @@ internal static class DiskRecordName
     public static List<string> OfDevice(StorageDefinition storage, VmDisk disk) =>
         disk.Path.StartsWith('/') && FileNumbers.Of(disk.Path)?.Device is { } device
             ? [
-                .. DiskSight.LinksOf(device).Where(IsLasting).Append(DiskSight.FileBehind(device)).OfType<string>()
+                .. DiskSight.LinksOf(device).Where(IsStable).Append(DiskSight.FileBehind(device)).OfType<string>()
                     .Select(path => Of(storage, disk with { Path = path })).Except([Of(storage, disk)]),
             ]
             : [];
@@ -34,7 +34,7 @@ internal static class DiskRecordName
             ? ImageFiles.DataPathsOf(disk.Path).Take(1).Select(path => Of(storage, disk with { Path = path }))
             : [];
 
-    private static bool IsLasting(string link) => _lasting.Any(start => link.StartsWith(start, StringComparison.Ordinal));
+    private static bool IsStable(string link) => _stablePrefixes.Any(start => link.StartsWith(start, StringComparison.Ordinal));
 
     /// <summary>
     /// Names a record by the inode number if the disk is a file on that storage, or else by the disk's name. May hang
@@ -47,7 +47,7 @@ internal static class DiskRecordName
         if (identity.Path is { } path && storage.Type != StorageType.Cifs
             && FileNumbers.Of(path) is { Device: null } file
             && FileNumbers.Of(storage.Path)?.FileSystem == file.FileSystem)
-            return FormattableString.Invariant($"disk-{file.Number}");
+            return FormattableString.Invariant($"disk-{file.Inode}");
         return "disk-" + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(identity.Key)))[..32];
     }
 }

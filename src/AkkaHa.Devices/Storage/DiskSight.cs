@@ -24,7 +24,7 @@ public interface IDiskSight
 public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
 {
     // Limits chains of backing files and stacks of devices.
-    private const int Deepest = 32;
+    private const int MaxDepth = 32;
 
     private readonly DeviceThread _thread = new("disks");
 
@@ -44,7 +44,7 @@ public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
                     foreach (var use in disks)
                     {
                         if (use.Identity.Path is { } path && !seen.ContainsKey(path))
-                            seen[path] = [.. Look(path, use.Disk.Format != DiskFormat.Raw), .. OnAnyMount(path, types)];
+                            seen[path] = [.. Identify(path, use.Disk.Format != DiskFormat.Raw), .. OnAnyMount(path, types)];
                         else if (use.Identity.Socket is var (socket, export))
                             seen[use.Identity.Place!] = [DiskNames.NbdSocket(WithoutLinks(socket), export)];
                     }
@@ -82,15 +82,15 @@ public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
 
     // A socket exists only while its server runs, and the same may be true of its directory.
     private static string WithoutLinks(string path) => LibC.RealPath(path)
-        ?? (Path.GetDirectoryName(path) is { Length: > 0 } folder
-            ? Path.Combine(WithoutLinks(folder), Path.GetFileName(path))
+        ?? (Path.GetDirectoryName(path) is { Length: > 0 } directory
+            ? Path.Combine(WithoutLinks(directory), Path.GetFileName(path))
             : path);
 
     /// <summary>The identities behind a path; none if it does not exist. May hang with its storage.</summary>
-    internal static ImmutableArray<DiskIdentity> Look(string path, bool isImage)
+    internal static ImmutableArray<DiskIdentity> Identify(string path, bool isImage)
     {
         var found = new Dictionary<string, DiskIdentity>(StringComparer.Ordinal);
-        LookAt(path, isImage, isBelow: false, found, 0);
+        Collect(path, isImage, isBelow: false, found, 0);
         return [.. found.Values];
     }
 
@@ -122,36 +122,36 @@ public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
         && types[file.FileSystem.ToString()].Any(type => type.Split('.')[0] is "fuse" or "ceph" or "cifs" or "smb3")
             ? [
                 new DiskIdentity(
-                    FormattableString.Invariant($"shared file {file.Number} {Path.GetFileName(LibC.RealPath(path) ?? path)}"),
+                    FormattableString.Invariant($"shared file {file.Inode} {Path.GetFileName(LibC.RealPath(path) ?? path)}"),
                     []),
             ]
             : [];
 
-    private static void LookAt(
+    private static void Collect(
         string path, bool isImage, bool isBelow, Dictionary<string, DiskIdentity> found, int depth)
     {
-        if (depth > Deepest || FileNumbers.Of(path) is not { } file)
+        if (depth > MaxDepth || FileNumbers.Of(path) is not { } file)
             return;
         if (file.Device is { } device)
         {
-            LookAt(device, isBelow, found, depth);
+            Collect(device, isBelow, found, depth);
         }
         else
         {
-            Add(new DiskIdentity(FormattableString.Invariant($"file {file.FileSystem}/{file.Number}"), []), isBelow, found);
-            LookAt(file.FileSystem, isBelow: true, found, depth + 1);
+            Add(new DiskIdentity(FormattableString.Invariant($"file {file.FileSystem}/{file.Inode}"), []), isBelow, found);
+            Collect(file.FileSystem, isBelow: true, found, depth + 1);
         }
 
         if (!isImage)
             return;
         var files = ImageFiles.Of(path);
         foreach (var data in files.Data)
-            LookAtNamed(data, isImage: false, isBelow);
+            CollectNamed(data, isImage: false, isBelow);
         // The backing file's format is detected from its own header.
         if (files.Backing is { } backing)
-            LookAtNamed(backing, isImage: true, isBelow: true);
+            CollectNamed(backing, isImage: true, isBelow: true);
 
-        void LookAtNamed(string name, bool isImage, bool isBelow)
+        void CollectNamed(string name, bool isImage, bool isBelow)
         {
             foreach (var identity in DiskNames.Read("", name))
             {
@@ -159,25 +159,25 @@ public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
                 if (identity.Path is null or ['/', ..])
                     Add(identity, isBelow, found);
                 if (identity.Path is { } named)
-                    LookAt(
+                    Collect(
                         Path.Combine(Path.GetDirectoryName(Path.GetFullPath(path))!, named),
                         isImage, isBelow, found, depth + 1);
             }
         }
     }
 
-    private static void LookAt(DeviceNumber device, bool isBelow, Dictionary<string, DiskIdentity> found, int depth)
+    private static void Collect(DeviceNumber device, bool isBelow, Dictionary<string, DiskIdentity> found, int depth)
     {
-        var folder = $"/sys/dev/block/{device}";
+        var directory = $"/sys/dev/block/{device}";
         // Memory and network file systems have no block device.
-        if (depth > Deepest || !Directory.Exists(folder))
+        if (depth > MaxDepth || !Directory.Exists(directory))
             return;
         Add(new DiskIdentity($"device {device}", []), isBelow, found);
         foreach (var name in OwnNames(LinksOf(device)))
             Add(name, isBelow, found);
         if (FileBehind(device) is { } file)
-            LookAt(file, isImage: false, isBelow, found, depth + 1);
-        var real = new DirectoryInfo(folder).ResolveLinkTarget(returnFinalTarget: true)?.FullName ?? folder;
+            Collect(file, isImage: false, isBelow, found, depth + 1);
+        var real = new DirectoryInfo(directory).ResolveLinkTarget(returnFinalTarget: true)?.FullName ?? directory;
         var below = Directory.Exists(real + "/slaves")
             ? Directory.GetDirectories(real + "/slaves").Select(slave => slave + "/dev")
             : [];
@@ -187,7 +187,7 @@ public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
         {
             if (numbers.Split(':') is [var major, var minor]
                 && uint.TryParse(major, out var first) && uint.TryParse(minor, out var second))
-                LookAt(new DeviceNumber(first, second), isBelow: true, found, depth + 1);
+                Collect(new DeviceNumber(first, second), isBelow: true, found, depth + 1);
         }
     }
 

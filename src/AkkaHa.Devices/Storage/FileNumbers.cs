@@ -10,13 +10,13 @@ internal readonly record struct DeviceNumber(uint Major, uint Minor)
 
 /// <summary>The kernel's identity of a file, independent of its name.</summary>
 /// <param name="FileSystem">The device of its file system.</param>
-/// <param name="Number">Its inode number.</param>
+/// <param name="Inode">Its inode number.</param>
 /// <param name="Device">The block device that it represents; null for other files.</param>
 /// <param name="IsSocket">Whether it is a Unix socket.</param>
 internal readonly record struct FileNumbers(
-    DeviceNumber FileSystem, ulong Number, DeviceNumber? Device, bool IsSocket = false)
+    DeviceNumber FileSystem, ulong Inode, DeviceNumber? Device, bool IsSocket = false)
 {
-    private const int CurrentFolder = -100;
+    private const int CurrentDirectory = -100;
 
     // AT_STATX_DONT_SYNC: these numbers never change, so no file server has to be asked for them.
     private const int AsCached = 0x4000;
@@ -32,7 +32,7 @@ internal readonly record struct FileNumbers(
         Span<byte> answer = stackalloc byte[AnswerLength];
         fixed (byte* pointer = answer)
         {
-            if (LibC.Statx(CurrentFolder, path, AsCached, BasicStats, pointer) != 0)
+            if (LibC.Statx(CurrentDirectory, path, AsCached, BasicStats, pointer) != 0)
                 return null;
         }
 
@@ -48,7 +48,7 @@ internal readonly record struct FileNumbers(
     public static unsafe (uint User, uint Group)? OwnerOf(string path)
     {
         var answer = stackalloc byte[AnswerLength];
-        return LibC.Statx(CurrentFolder, path, 0, BasicStats, answer) == 0
+        return LibC.Statx(CurrentDirectory, path, 0, BasicStats, answer) == 0
             ? (*(uint*)(answer + 20), *(uint*)(answer + 24))
             : null;
     }

@@ -84,12 +84,12 @@ internal sealed class FileRecordStore(StorageDefinition storage) : IRecordStore
             foreach (var other in Directory.GetFiles(_drafts, $"{name}.*").Where(other => other != draft))
                 File.Delete(other);
             // Opening the directory makes an NFS client revalidate the names that it has cached.
-            DurableFile.SyncFolderOf(PathOf(name));
+            DurableFile.SyncDirectoryOf(PathOf(name));
             if (update(Read(name)) is not { } text)
                 return;
             SharedFile.Write(draft, 0, Encoding.UTF8.GetBytes(text));
             File.Move(draft, PathOf(name), overwrite: true);
-            DurableFile.SyncFolderOf(PathOf(name));
+            DurableFile.SyncDirectoryOf(PathOf(name));
         }
         finally
         {

@@ -28,7 +28,7 @@ internal sealed class QemuLogins(IReadOnlyCollection<StorageDefinition> storages
             // QEMU would take the line break at the end of the administrator's file for part of the secret.
             var copy = Path.Combine(runDirectory, $"storage-{Uri.EscapeDataString(storage.Name)}.chap");
             lock (_writing)
-                WholeFile.Write(copy, SecretFile.Read(passwordFile));
+                AtomicFile.Write(copy, SecretFile.Read(passwordFile));
             arguments.AddRange(["-object", $"secret,id={secretId}{IscsiAccess.Option("file", copy)}"]);
         }
 

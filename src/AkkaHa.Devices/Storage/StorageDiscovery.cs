@@ -53,7 +53,7 @@ internal static class StorageDiscovery
         foreach (var pool in listed.Succeeded ? RbdPools(listed.Output) : [])
         {
             var storage = new StorageDefinition(pool, StorageType.Rbd, "", true) { Ceph = login with { Pool = pool } };
-            if (await StorageLook.ProblemAsync(storage, tools).ConfigureAwait(false) is null)
+            if (await StorageCheck.ProblemAsync(storage, tools).ConfigureAwait(false) is null)
                 readable.Add(storage.Ceph);
         }
 

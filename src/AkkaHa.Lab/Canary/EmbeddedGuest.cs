@@ -22,14 +22,14 @@ public sealed class EmbeddedGuest
     internal const string SlowVariable = "AKKAHA_SLOW_GUESTS";
 
     // 110 ms matches the canary's two PC timer ticks.
-    private static readonly TimeSpan WritePause =
+    private static readonly TimeSpan WriteInterval =
         TimeSpan.FromMilliseconds(Environment.GetEnvironmentVariable(SlowVariable) is null ? 110 : 1000);
 
     private readonly Options _options;
     private readonly TimeProvider _time;
     private readonly SafeFileHandle _disk;
     private readonly Lock _state = new();
-    private readonly CancellationTokenSource _ending = new();
+    private readonly CancellationTokenSource _exiting = new();
     private readonly HashSet<Channel<string>> _clients = [];
     private TaskCompletionSource _continued = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private bool _running;
@@ -76,7 +76,7 @@ public sealed class EmbeddedGuest
                 FileOptions.WriteThrough);
             if (!FileLock.TryTake(disk))
                 throw new IOException($"{options.Disk}: {EmbeddedProgram.LockRefused}. Is another process using the image?");
-            await new EmbeddedGuest(options, disk, time).LiveAsync().ConfigureAwait(false);
+            await new EmbeddedGuest(options, disk, time).RunGuestAsync().ConfigureAwait(false);
             return 0;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or SocketException or ExternalException)
@@ -97,7 +97,7 @@ public sealed class EmbeddedGuest
         return options is { Name.Length: > 0, PidFile.Length: > 0, Socket.Length: > 0, Disk.Length: > 0 } ? options : null;
     }
 
-    private async Task LiveAsync()
+    private async Task RunGuestAsync()
     {
         File.Delete(_options.Socket);
         using var listener = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
@@ -106,19 +106,19 @@ public sealed class EmbeddedGuest
         var accepting = AcceptAsync(listener);
         try
         {
-            await _continued.Task.WaitAsync(_ending.Token).ConfigureAwait(false);
-            await WriteForEverAsync().ConfigureAwait(false);
+            await _continued.Task.WaitAsync(_exiting.Token).ConfigureAwait(false);
+            await WriteLoopAsync().ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {
             // QMP 'quit' stops the guest at once, like a power cut.
         }
-        await _ending.CancelAsync().ConfigureAwait(false);
+        await _exiting.CancelAsync().ConfigureAwait(false);
         listener.Dispose();
         await accepting.ConfigureAwait(false);
     }
 
-    private async Task WriteForEverAsync()
+    private async Task WriteLoopAsync()
     {
         using var serial = new StreamWriter(
             new FileStream(_options.Serial, FileMode.Append, FileAccess.Write, FileShare.ReadWrite))
@@ -139,7 +139,7 @@ public sealed class EmbeddedGuest
             await serial.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"{state.Writer} {state.Counter:X8}"))
                 .ConfigureAwait(false);
 
-            await Task.Delay(WritePause, _time, _ending.Token).ConfigureAwait(false);
+            await Task.Delay(WriteInterval, _time, _exiting.Token).ConfigureAwait(false);
             await WhilePausedAsync().ConfigureAwait(false);
             if (Volatile.Read(ref _powerButton))
             {
@@ -176,13 +176,13 @@ public sealed class EmbeddedGuest
         (state with { IsClean = true }).Write(sector);
         RandomAccess.Write(_disk, sector, CanaryState.StateSector * (long)CanaryState.SectorSize);
         await serial.WriteLineAsync("BYE").ConfigureAwait(false);
-        Tell("SHUTDOWN", new JsonObject { ["guest"] = true, ["reason"] = "guest-shutdown" });
+        EmitEvent("SHUTDOWN", new JsonObject { ["guest"] = true, ["reason"] = "guest-shutdown" });
     }
 
     private Task WhilePausedAsync()
     {
         lock (_state)
-            return _running ? Task.CompletedTask : _continued.Task.WaitAsync(_ending.Token);
+            return _running ? Task.CompletedTask : _continued.Task.WaitAsync(_exiting.Token);
     }
 
     private async Task AcceptAsync(Socket listener)
@@ -191,7 +191,7 @@ public sealed class EmbeddedGuest
         try
         {
             while (true)
-                serving.Add(ServeAsync(await listener.AcceptAsync(_ending.Token).ConfigureAwait(false)));
+                serving.Add(ServeAsync(await listener.AcceptAsync(_exiting.Token).ConfigureAwait(false)));
         }
         catch (Exception e) when (e is OperationCanceledException or SocketException or ObjectDisposedException)
         {
@@ -283,7 +283,7 @@ public sealed class EmbeddedGuest
                 break;
             case "quit":
                 answer["return"] = new JsonObject();
-                _ = _ending.CancelAsync();
+                _ = _exiting.CancelAsync();
                 break;
             case var unknown:
                 answer["error"] = new JsonObject
@@ -305,7 +305,7 @@ public sealed class EmbeddedGuest
             _running = _everRan = true;
             _continued.TrySetResult();
         }
-        Tell("RESUME", []);
+        EmitEvent("RESUME", []);
     }
 
     private void Pause()
@@ -317,10 +317,10 @@ public sealed class EmbeddedGuest
             _running = false;
             _continued = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         }
-        Tell("STOP", []);
+        EmitEvent("STOP", []);
     }
 
-    private void Tell(string name, JsonObject data)
+    private void EmitEvent(string name, JsonObject data)
     {
         foreach (var client in Clients())
             client.Writer.TryWrite(new JsonObject { ["event"] = name, ["data"] = data.DeepClone() }.ToJsonString());

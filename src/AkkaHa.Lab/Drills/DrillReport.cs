@@ -4,7 +4,7 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Lab.Drills;
 
 /// <summary>An event in a drill's timeline. <paramref name="At"/> counts from the fault.</summary>
-internal sealed record Moment(TimeSpan At, string Event, string Subject, string Text);
+internal sealed record TimelineEntry(TimeSpan At, string Event, string Subject, string Text);
 
 /// <summary>
 /// The outcome for one affected VM. <paramref name="Recovery"/> counts from the fault; it and <paramref name="To"/> are
@@ -26,7 +26,7 @@ internal sealed record DrillReport
 
     public required string FenceDevice { get; init; }
 
-    public required ImmutableList<Moment> Timeline { get; init; }
+    public required ImmutableList<TimelineEntry> Timeline { get; init; }
 
     public required ImmutableList<VmRecovery> Vms { get; init; }
 
@@ -44,7 +44,7 @@ internal sealed record DrillReport
     public bool Passed => Issues.IsEmpty;
 
     /// <summary>Converts it to the client's model, which is printed and saved.</summary>
-    public Client.DrillReport Shown() => new()
+    public Client.DrillReport ToClientReport() => new()
     {
         Drill = Drill,
         Date = Date,

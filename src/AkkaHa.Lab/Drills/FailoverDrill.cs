@@ -11,9 +11,9 @@ namespace AkkaHa.Lab.Drills;
 /// </summary>
 internal sealed class FailoverDrill(LabCluster lab, NodeFault fault, TimeSpan limit)
 {
-    private static readonly TimeSpan GiveUpAfter = TimeSpan.FromSeconds(150);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(150);
 
-    public async Task<DrillReport> Run(Action<string> tell, CancellationToken stop)
+    public async Task<DrillReport> Run(Action<string> progress, CancellationToken stop)
     {
         var before = await lab.WaitForVms(stop).ConfigureAwait(false);
         var crm = before.CrmNode!.Value;
@@ -22,17 +22,17 @@ internal sealed class FailoverDrill(LabCluster lab, NodeFault fault, TimeSpan li
         await lab.RequireSpare(victim).ConfigureAwait(false);
         var survivors = lab.Plan.Nodes.Where(n => n != victim).ToList();
         var date = lab.Time.GetUtcNow();
-        tell($"{fault.Name}: {victim} hosts {(fault.HitsCrm ? "the CRM and " : "")}{from.Count} VMs; striking");
-        var struckAt = lab.Time.GetUtcNow();
-        await fault.Strike(lab.Machine(victim), stop).ConfigureAwait(false);
-        var writes = FirstWrites.Watch(lab, before, [victim], struckAt, GiveUpAfter, stop);
+        progress($"{fault.Name}: {victim} hosts {(fault.HitsCrm ? "the CRM and " : "")}{from.Count} VMs; striking");
+        var injectedAt = lab.Time.GetUtcNow();
+        await fault.Inject(lab.Machine(victim), stop).ConfigureAwait(false);
+        var writes = FirstWrites.Watch(lab, before, [victim], injectedAt, Timeout, stop);
         var issues = ImmutableList.CreateBuilder<string>();
         ClusterStatus? after = null;
         try
         {
             after = await lab.WaitFor(
                 s => lab.AllRun(s) && s.Resources.All(r => r.Node != victim) && IsVictimOffline(s),
-                survivors, GiveUpAfter, $"all VMs to run on {string.Join(" and ", survivors)}", stop)
+                survivors, Timeout, $"all VMs to run on {string.Join(" and ", survivors)}", stop)
                 .ConfigureAwait(false);
         }
         catch (LabException e)
@@ -42,15 +42,15 @@ internal sealed class FailoverDrill(LabCluster lab, NodeFault fault, TimeSpan li
 
         var vms = await writes.ConfigureAwait(false);
         var owners = after?.Resources.Where(r => r.Node is not null).ToDictionary(r => r.Id, r => r.Node!.Value) ?? [];
-        var (conflicts, wrong) = await CanaryWitness.Question(lab, owners, stop).ConfigureAwait(false);
-        issues.AddRange(wrong);
+        var (conflicts, canaryIssues) = await CanaryCheck.Verify(lab, owners, stop).ConfigureAwait(false);
+        issues.AddRange(canaryIssues);
         var timeline = await Timeline.Collect(
-            lab, survivors, struckAt, new Moment(TimeSpan.Zero, fault.Event, victim.Value, fault.Method))
+            lab, survivors, injectedAt, new TimelineEntry(TimeSpan.Zero, fault.Event, victim.Value, fault.Method))
             .ConfigureAwait(false);
         timeline = FirstWrites.AddTo(timeline, vms);
         issues.AddRange(FirstWrites.Missing(vms));
         var failover = vms.IsEmpty || vms.Any(v => v.Recovery is null) ? null : vms.Max(v => v.Recovery);
-        Judge(timeline, victim, failover, issues);
+        CheckTimeline(timeline, victim, failover, issues);
         if (await lab.Machine(victim).StatusAsync(stop).ConfigureAwait(false) != PowerState.Off)
             issues.Add($"{victim} still has power although it was fenced");
         return new DrillReport
@@ -72,8 +72,8 @@ internal sealed class FailoverDrill(LabCluster lab, NodeFault fault, TimeSpan li
         bool IsVictimOffline(ClusterStatus status) => status.Nodes.Any(n => n.Name == victim && n.Condition == "offline");
     }
 
-    private void Judge(
-        ImmutableList<Moment> timeline, NodeName victim, TimeSpan? failover, ImmutableList<string>.Builder issues)
+    private void CheckTimeline(
+        ImmutableList<TimelineEntry> timeline, NodeName victim, TimeSpan? failover, ImmutableList<string>.Builder issues)
     {
         if (failover > limit)
         {

@@ -33,12 +33,12 @@ internal static class FirstWrites
     }
 
     /// <summary>Adds each VM's first write to the timeline.</summary>
-    public static ImmutableList<Moment> AddTo(ImmutableList<Moment> timeline, IEnumerable<VmRecovery> vms)
+    public static ImmutableList<TimelineEntry> AddTo(ImmutableList<TimelineEntry> timeline, IEnumerable<VmRecovery> vms)
     {
         var writes =
             from vm in vms
             where vm.Recovery is not null
-            select new Moment(vm.Recovery!.Value, "first-write", vm.Id.ToString(), $"{vm.Id} writes on {vm.To}");
+            select new TimelineEntry(vm.Recovery!.Value, "first-write", vm.Id.ToString(), $"{vm.Id} writes on {vm.To}");
         return [.. timeline.Concat(writes).OrderBy(moment => moment.At)];
     }
 

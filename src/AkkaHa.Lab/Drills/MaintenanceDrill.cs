@@ -9,9 +9,9 @@ namespace AkkaHa.Lab.Drills;
 /// </summary>
 internal sealed class MaintenanceDrill(LabCluster lab)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(120);
 
-    public async Task<DrillReport> Run(Action<string> tell, CancellationToken stop)
+    public async Task<DrillReport> Run(Action<string> progress, CancellationToken stop)
     {
         var before = await lab.WaitForVms(stop).ConfigureAwait(false);
         var node = before.CrmNode!.Value;
@@ -21,12 +21,12 @@ internal sealed class MaintenanceDrill(LabCluster lab)
         var issues = ImmutableList.CreateBuilder<string>();
         ClusterStatus? empty = null;
         await lab.SubmitUntilCommitted(node, new SetMaintenance(node, true), stop).ConfigureAwait(false);
-        tell($"{node} is in maintenance");
+        progress($"{node} is in maintenance");
         try
         {
             empty = await lab.WaitFor(
                 s => lab.AllRun(s) && s.Resources.All(r => r.Node != node),
-                hosts, Patience, $"{node} to be empty", stop).ConfigureAwait(false);
+                hosts, Timeout, $"{node} to be empty", stop).ConfigureAwait(false);
         }
         catch (LabException e)
         {
@@ -36,13 +36,13 @@ internal sealed class MaintenanceDrill(LabCluster lab)
         var took = lab.Time.GetElapsedTime(began);
         if (empty is not null && empty.Nodes.Single(n => n.Name == node).Condition != "maintenance")
             issues.Add($"the status does not show {node} in maintenance");
-        var (conflicts, wrong) = await CanaryWitness.Question(
+        var (conflicts, canaryIssues) = await CanaryCheck.Verify(
             lab, ImmutableDictionary<Core.Model.ResourceId, Core.Model.NodeName>.Empty, stop).ConfigureAwait(false);
-        issues.AddRange(wrong);
+        issues.AddRange(canaryIssues);
         await lab.SubmitUntilCommitted(node, new SetMaintenance(node, false), stop).ConfigureAwait(false);
         await lab.WaitFor(
             s => s.Nodes.Single(n => n.Name == node).Condition == "online",
-            hosts, Patience, $"{node} to be online again", stop).ConfigureAwait(false);
+            hosts, Timeout, $"{node} to be online again", stop).ConfigureAwait(false);
         return new DrillReport
         {
             Drill = "maintenance",
@@ -52,7 +52,7 @@ internal sealed class MaintenanceDrill(LabCluster lab)
             Hypervisor = lab.Plan.Hypervisor,
             FenceDevice = lab.Plan.FenceDevice,
             Timeline = await Timeline.Collect(
-                lab, hosts, date, new Moment(TimeSpan.Zero, "maintenance-begin", node.Value, "the maintenance begins"))
+                lab, hosts, date, new TimelineEntry(TimeSpan.Zero, "maintenance-begin", node.Value, "the maintenance begins"))
                 .ConfigureAwait(false),
             Vms = [.. before.Resources.Where(r => r.Node == node)
                 .Select(r => new VmRecovery(r.Id, node, empty?.Resources.Single(e => e.Id == r.Id).Node, took))],

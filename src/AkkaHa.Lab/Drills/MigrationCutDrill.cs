@@ -10,9 +10,9 @@ namespace AkkaHa.Lab.Drills;
 /// </summary>
 internal sealed class MigrationCutDrill(LabCluster lab)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(90);
 
-    public async Task<DrillReport> Run(Action<string> tell, CancellationToken stop)
+    public async Task<DrillReport> Run(Action<string> progress, CancellationToken stop)
     {
         var before = await lab.WaitForVms(stop).ConfigureAwait(false);
         var crm = before.CrmNode!.Value;
@@ -25,17 +25,17 @@ internal sealed class MigrationCutDrill(LabCluster lab)
             .ConfigureAwait(false);
         var during = await lab.WaitFor(
             s => s.Resources.Any(r => r.Id == moved.Id && r.Actual != "started"),
-            lab.Plan.Hosts, Patience, $"{moved.Id} to begin to move", stop).ConfigureAwait(false);
+            lab.Plan.Hosts, Timeout, $"{moved.Id} to begin to move", stop).ConfigureAwait(false);
         var state = during.Resources.Single(r => r.Id == moved.Id).Actual;
-        tell($"{moved.Id} moves from {moved.Node} to {target} ({state}); cutting the CRM's node {crm}");
-        var struckAt = lab.Time.GetUtcNow();
+        progress($"{moved.Id} moves from {moved.Node} to {target} ({state}); cutting the CRM's node {crm}");
+        var injectedAt = lab.Time.GetUtcNow();
         await lab.Machine(crm).PowerOffAsync(stop).ConfigureAwait(false);
         ClusterStatus? after = null;
         try
         {
             after = await lab.WaitFor(
                 s => lab.AllRun(s) && s.Resources.All(r => r.Node is { } at && at != crm),
-                survivors, Patience, "all VMs to run on the survivors", stop).ConfigureAwait(false);
+                survivors, Timeout, "all VMs to run on the survivors", stop).ConfigureAwait(false);
         }
         catch (LabException e)
         {
@@ -44,11 +44,11 @@ internal sealed class MigrationCutDrill(LabCluster lab)
 
         var owners = after?.Resources.Where(r => r.Node is not null).ToDictionary(r => r.Id, r => r.Node!.Value) ?? [];
         var restarted = owners.Where(o => o.Key != moved.Id).ToDictionary(o => o.Key, o => o.Value);
-        var (conflicts, wrong) = await CanaryWitness.Question(lab, restarted, stop).ConfigureAwait(false);
-        issues.AddRange(wrong);
-        var powerCut = new Moment(TimeSpan.Zero, "power-cut", crm.Value, "the CRM's node is cut during a migration");
-        var timeline = await Timeline.Collect(lab, survivors, struckAt, powerCut).ConfigureAwait(false);
-        tell($"{moved.Id} ended on {owners.GetValueOrDefault(moved.Id)}");
+        var (conflicts, canaryIssues) = await CanaryCheck.Verify(lab, restarted, stop).ConfigureAwait(false);
+        issues.AddRange(canaryIssues);
+        var powerCut = new TimelineEntry(TimeSpan.Zero, "power-cut", crm.Value, "the CRM's node is cut during a migration");
+        var timeline = await Timeline.Collect(lab, survivors, injectedAt, powerCut).ConfigureAwait(false);
+        progress($"{moved.Id} ended on {owners.GetValueOrDefault(moved.Id)}");
         return new DrillReport
         {
             Drill = "migrate-cut",

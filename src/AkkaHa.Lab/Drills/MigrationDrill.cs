@@ -6,9 +6,9 @@ namespace AkkaHa.Lab.Drills;
 /// <summary>Migrates each VM in turn to the next node. Checks that none restarts or has two writers.</summary>
 internal sealed class MigrationDrill(LabCluster lab)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
-    public async Task<DrillReport> Run(Action<string> tell, CancellationToken stop)
+    public async Task<DrillReport> Run(Action<string> progress, CancellationToken stop)
     {
         var before = await lab.WaitForVms(stop).ConfigureAwait(false);
         var hosts = lab.Plan.Hosts.ToList();
@@ -25,10 +25,10 @@ internal sealed class MigrationDrill(LabCluster lab)
             await lab.SubmitUntilCommitted(before.CrmNode!.Value, move, stop).ConfigureAwait(false);
             var after = await lab.WaitFor(
                 s => s.Resources.Any(r => r.Id == vm.Id && r.Actual is "started" or "error"),
-                hosts, Patience, $"{vm.Id} to move to {to}", stop).ConfigureAwait(false);
+                hosts, Timeout, $"{vm.Id} to move to {to}", stop).ConfigureAwait(false);
             var found = after.Resources.Single(r => r.Id == vm.Id);
             vms.Add(new VmRecovery(vm.Id, from, found.Node, lab.Time.GetElapsedTime(began)));
-            tell($"{vm.Id}: {from} → {found.Node}");
+            progress($"{vm.Id}: {from} → {found.Node}");
             if (found.Node != to)
             {
                 issues.Add(
@@ -37,9 +37,9 @@ internal sealed class MigrationDrill(LabCluster lab)
         }
 
         var owners = vms.Where(v => v.To is not null).ToDictionary(v => v.Id, v => v.To!.Value);
-        var (conflicts, wrong) = await CanaryWitness.Question(lab, owners, stop).ConfigureAwait(false);
+        var (conflicts, canaryIssues) = await CanaryCheck.Verify(lab, owners, stop).ConfigureAwait(false);
         // After a live migration, the canary still writes the name of the node that started it.
-        issues.AddRange(wrong.Where(w => !lab.Plan.UsesQemu || !w.Contains("expected", StringComparison.Ordinal)));
+        issues.AddRange(canaryIssues.Where(w => !lab.Plan.UsesQemu || !w.Contains("expected", StringComparison.Ordinal)));
         if (lab.Plan.UsesQemu)
         {
             issues.AddRange(lab.Plan.Vms.Where(vm => lab.Plan.ReadCanary(vm).State?.Boots != boots[vm])
@@ -54,7 +54,7 @@ internal sealed class MigrationDrill(LabCluster lab)
             Hypervisor = lab.Plan.Hypervisor,
             FenceDevice = lab.Plan.FenceDevice,
             Timeline = await Timeline.Collect(
-                lab, hosts, date, new Moment(TimeSpan.Zero, "moves-begin", "cluster", "the moves begin"))
+                lab, hosts, date, new TimelineEntry(TimeSpan.Zero, "moves-begin", "cluster", "the moves begin"))
                 .ConfigureAwait(false),
             Vms = vms.ToImmutable(),
             Failover = null,

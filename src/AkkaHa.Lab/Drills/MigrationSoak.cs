@@ -13,12 +13,12 @@ namespace AkkaHa.Lab.Drills;
 /// </summary>
 internal sealed class MigrationSoak(LabCluster lab, int rounds)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(120);
 
     private const int MaxAttempts = 5;
 
     // The duration of the last undisturbed migration; initially an estimate.
-    private TimeSpan _usual = TimeSpan.FromSeconds(2);
+    private TimeSpan _lastDuration = TimeSpan.FromSeconds(2);
 
     private enum Cut
     {
@@ -27,13 +27,13 @@ internal sealed class MigrationSoak(LabCluster lab, int rounds)
         Destination,
     }
 
-    public async Task<DrillReport> Run(Action<string> tell, CancellationToken stop)
+    public async Task<DrillReport> Run(Action<string> progress, CancellationToken stop)
     {
         await lab.WaitForVms(stop).ConfigureAwait(false);
         var date = lab.Time.GetUtcNow();
         var issues = ImmutableList.CreateBuilder<string>();
         var vms = ImmutableList.CreateBuilder<VmRecovery>();
-        var timeline = ImmutableList.CreateBuilder<Moment>();
+        var timeline = ImmutableList.CreateBuilder<TimelineEntry>();
         for (var round = 0; round < rounds && issues.Count == 0; round++)
         {
             var cut = (round % 4) switch { 1 => Cut.Source, 3 => Cut.Destination, _ => Cut.None };
@@ -44,8 +44,8 @@ internal sealed class MigrationSoak(LabCluster lab, int rounds)
                 vms.Add(result.Recovery);
                 var text = FormattableString.Invariant($"round {round + 1} of {rounds}: {result.Text}");
                 var kind = $"cut-{cut.ToString().ToLowerInvariant()}";
-                timeline.Add(new Moment(lab.Time.GetUtcNow() - date, kind, vm.ToString(), text));
-                tell(text);
+                timeline.Add(new TimelineEntry(lab.Time.GetUtcNow() - date, kind, vm.ToString(), text));
+                progress(text);
                 issues.AddRange(result.Issues.Select(issue => FormattableString.Invariant($"round {round + 1}: {issue}")));
             }
             catch (Exception e) when (e is LabException or OperatorException)
@@ -54,9 +54,9 @@ internal sealed class MigrationSoak(LabCluster lab, int rounds)
             }
         }
 
-        var (conflicts, wrong) = await CanaryWitness.Question(lab, ImmutableDictionary<ResourceId, NodeName>.Empty, stop)
+        var (conflicts, canaryIssues) = await CanaryCheck.Verify(lab, ImmutableDictionary<ResourceId, NodeName>.Empty, stop)
             .ConfigureAwait(false);
-        issues.AddRange(wrong);
+        issues.AddRange(canaryIssues);
         return new DrillReport
         {
             Drill = "soak-migrate",
@@ -78,7 +78,7 @@ internal sealed class MigrationSoak(LabCluster lab, int rounds)
         ResourceId vm, Cut cut, CancellationToken stop)
     {
         var hosts = lab.Plan.Hosts.ToList();
-        var before = await Whole("all nodes to be online and all VMs to run before the round", stop)
+        var before = await WaitUntilHealthy("all nodes to be online and all VMs to run before the round", stop)
             .ConfigureAwait(false);
         var source = before.Resources.Single(r => r.Id == vm).Node!.Value;
         var target = hosts[(hosts.IndexOf(source) + 1) % hosts.Count];
@@ -88,34 +88,34 @@ internal sealed class MigrationSoak(LabCluster lab, int rounds)
         await lab.SubmitUntilCommitted(before.CrmNode!.Value, move, stop).ConfigureAwait(false);
         if (cut == Cut.None)
         {
-            var (moved, attempts) = await Arrival(vm, source, target, stop).ConfigureAwait(false);
+            var (moved, attempts) = await WaitForArrival(vm, source, target, stop).ConfigureAwait(false);
             var took = lab.Time.GetElapsedTime(began);
-            _usual = took;
-            var written = await Written(vm, stop).ConfigureAwait(false);
-            var anew = lab.Plan.UsesQemu && lab.Plan.ReadCanary(vm).State?.Boots != boots;
+            _lastDuration = took;
+            var writeIssues = await CheckWrites(vm, stop).ConfigureAwait(false);
+            var wasRestarted = lab.Plan.UsesQemu && lab.Plan.ReadCanary(vm).State?.Boots != boots;
             return (
                 new VmRecovery(vm, source, moved.Resources.Single(r => r.Id == vm).Node, took),
                 FormattableString.Invariant(
                     $"{vm} moved from {source} to {target} in {took.TotalSeconds:0.00} s{(attempts > 1 ? $", at attempt {attempts}" : "")}"),
-                [.. written, .. anew ? [$"{vm} was restarted instead of migrated live"] : Array.Empty<string>()]);
+                [.. writeIssues, .. wasRestarted ? [$"{vm} was restarted instead of migrated live"] : Array.Empty<string>()]);
         }
 
-        var moment = TimeSpan.FromMilliseconds(RandomNumberGenerator.GetInt32((int)_usual.TotalMilliseconds + 1));
+        var moment = TimeSpan.FromMilliseconds(RandomNumberGenerator.GetInt32((int)_lastDuration.TotalMilliseconds + 1));
         await Task.Delay(moment, lab.Time, stop).ConfigureAwait(false);
         var victim = cut == Cut.Source ? source : target;
         await lab.Machine(victim).PowerOffAsync(stop).ConfigureAwait(false);
-        var struck = lab.Time.GetTimestamp();
+        var injectedAt = lab.Time.GetTimestamp();
         var survivors = hosts.Where(n => n != victim).ToList();
         var after = await lab.WaitFor(
             s => lab.AllRun(s) && s.Resources.All(r => r.Node is { } at && at != victim),
-            survivors, Patience, $"{vm} to run without {victim}", stop).ConfigureAwait(false);
-        var recovery = lab.Time.GetElapsedTime(struck);
+            survivors, Timeout, $"{vm} to run without {victim}", stop).ConfigureAwait(false);
+        var recovery = lab.Time.GetElapsedTime(injectedAt);
         var at = after.Resources.Single(r => r.Id == vm).Node;
-        var issues = await Written(vm, stop).ConfigureAwait(false);
+        var issues = await CheckWrites(vm, stop).ConfigureAwait(false);
         // Wait for the fence first. It would power the host off again and leave it off.
         await lab.WaitFor(
             s => s.Nodes.Any(n => n.Name == victim && n.Condition == "offline"),
-            survivors, Patience, $"{victim} to be proven off", stop).ConfigureAwait(false);
+            survivors, Timeout, $"{victim} to be proven off", stop).ConfigureAwait(false);
         await lab.Machine(victim).PowerOnAsync(stop).ConfigureAwait(false);
         return (
             new VmRecovery(vm, source, at, recovery),
@@ -127,41 +127,41 @@ internal sealed class MigrationSoak(LabCluster lab, int rounds)
     /// <summary>
     /// Waits until the VM runs on the target. Retries a migration that HA aborted, as it may on an overloaded host.
     /// </summary>
-    private async Task<(ClusterStatus Status, int Attempts)> Arrival(
+    private async Task<(ClusterStatus Status, int Attempts)> WaitForArrival(
         ResourceId vm, NodeName source, NodeName target, CancellationToken stop)
     {
         for (var attempt = 1; ; attempt++)
         {
-            var after = await lab.WaitFor(HasArrivedOrAborted, lab.Plan.Hosts, Patience, $"{vm} to move to {target}", stop)
+            var after = await lab.WaitFor(HasArrivedOrAborted, lab.Plan.Hosts, Timeout, $"{vm} to move to {target}", stop)
                 .ConfigureAwait(false);
             var found = after.Resources.Single(r => r.Id == vm);
             if (found.Node == target)
                 return (after, attempt);
             if (attempt == MaxAttempts || found.Node != source)
                 throw new LabException($"{vm} did not move from {source} to {target}: {found.Reason}.");
-            var whole = await Whole("all nodes to be online before the move is tried again", stop)
+            var healthy = await WaitUntilHealthy("all nodes to be online before the move is tried again", stop)
                 .ConfigureAwait(false);
             var move = new MoveResource(vm, target, MoveKind.Migrate, "a soak");
-            await lab.SubmitUntilCommitted(whole.CrmNode!.Value, move, stop).ConfigureAwait(false);
+            await lab.SubmitUntilCommitted(healthy.CrmNode!.Value, move, stop).ConfigureAwait(false);
         }
 
         bool HasArrivedOrAborted(ClusterStatus status) =>
             status.Resources.Any(r => r.Id == vm && r.Actual == "started" && (r.Node == target || r.Reason.Length > 0));
     }
 
-    private Task<ClusterStatus> Whole(string what, CancellationToken stop) =>
-        lab.WaitFor(IsHealthy, lab.Plan.Hosts, Patience, what, stop);
+    private Task<ClusterStatus> WaitUntilHealthy(string what, CancellationToken stop) =>
+        lab.WaitFor(IsHealthy, lab.Plan.Hosts, Timeout, what, stop);
 
     private bool IsHealthy(ClusterStatus status) =>
         lab.AllRun(status)
         && status.CrmNode is not null
         && status.Nodes.Count(n => n.Condition == "online") == lab.Plan.Nodes.Count();
 
-    private async Task<ImmutableList<string>> Written(ResourceId vm, CancellationToken stop)
+    private async Task<ImmutableList<string>> CheckWrites(ResourceId vm, CancellationToken stop)
     {
-        var (conflicts, wrong) = await CanaryWitness.Question(lab, ImmutableDictionary<ResourceId, NodeName>.Empty, stop)
+        var (conflicts, canaryIssues) = await CanaryCheck.Verify(lab, ImmutableDictionary<ResourceId, NodeName>.Empty, stop)
             .ConfigureAwait(false);
-        var silent = conflicts == 0 && !(await CanaryWitness.WrittenOn(lab, stop).ConfigureAwait(false)).Contains(vm);
-        return silent ? wrong.Add($"{vm} is reported as running, but its disk is not being written") : wrong;
+        var silent = conflicts == 0 && !(await CanaryCheck.WritingGuests(lab, stop).ConfigureAwait(false)).Contains(vm);
+        return silent ? canaryIssues.Add($"{vm} is reported as running, but its disk is not being written") : canaryIssues;
     }
 }

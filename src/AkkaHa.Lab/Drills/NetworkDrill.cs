@@ -10,9 +10,9 @@ namespace AkkaHa.Lab.Drills;
 /// </summary>
 internal sealed class NetworkDrill(LabCluster lab, NetworkFault fault, TimeSpan limit)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(90);
 
-    public async Task<DrillReport> Run(Action<string> tell, CancellationToken stop)
+    public async Task<DrillReport> Run(Action<string> progress, CancellationToken stop)
     {
         var network = lab.Network
             ?? throw new LabException($"The drill {fault.Name} needs network namespaces: add --namespaces.");
@@ -26,41 +26,41 @@ internal sealed class NetworkDrill(LabCluster lab, NetworkFault fault, TimeSpan 
         ImmutableList<NodeName> victims = [.. lab.Plan.Hosts.OrderBy(n => n != crm).Take(fault.Victims)];
         ImmutableList<NodeName> others = [.. lab.Plan.Nodes.Except(victims)];
         var issues = ImmutableList.CreateBuilder<string>();
-        tell(victims.IsEmpty ? $"{fault.Name}: striking" : $"{fault.Name}: cutting off {string.Join(" and ", victims)}");
-        var struckAt = lab.Time.GetUtcNow();
+        progress(victims.IsEmpty ? $"{fault.Name}: striking" : $"{fault.Name}: cutting off {string.Join(" and ", victims)}");
+        var injectedAt = lab.Time.GetUtcNow();
         var began = lab.Time.GetTimestamp();
         await network.ApplyAsync(fault.Faults(lab.Plan, victims), stop).ConfigureAwait(false);
-        var writes = FirstWrites.Watch(lab, before, victims, struckAt, Patience, stop);
+        var writes = FirstWrites.Watch(lab, before, victims, injectedAt, Timeout, stop);
         if (!victims.IsEmpty)
         {
-            await Demand(
+            await Expect(
                 issues, s => lab.AllRun(s) && s.Resources.All(r => r.Node is { } at && !victims.Contains(at)),
                 others, $"all VMs to run on {string.Join(", ", others)}", stop).ConfigureAwait(false);
         }
         if (fault.Duration - lab.Time.GetElapsedTime(began) is var left && left > TimeSpan.Zero)
             await Task.Delay(left, lab.Time, stop).ConfigureAwait(false);
         await network.ApplyAsync([], stop).ConfigureAwait(false);
-        tell("the networks are whole again");
-        var after = await Demand(
+        progress("the networks are whole again");
+        var after = await Expect(
             issues,
             s => lab.AllRun(s)
                 && s.Nodes.All(n => victims.Contains(n.Name) || n is { Condition: "online", IsReachable: true }),
             others, "all VMs to run after the networks are restored", stop).ConfigureAwait(false);
         var vms = await writes.ConfigureAwait(false);
         var owners = after?.Resources.Where(r => r.Node is not null).ToDictionary(r => r.Id, r => r.Node!.Value) ?? [];
-        await StillWritten(issues, stop).ConfigureAwait(false);
-        var (conflicts, wrong) = await CanaryWitness.Question(lab, owners, stop).ConfigureAwait(false);
-        issues.AddRange(wrong);
-        var injection = new Moment(TimeSpan.Zero, fault.Name, string.Join(",", victims), fault.Description);
-        var timeline = await Timeline.Collect(lab, others, struckAt, injection).ConfigureAwait(false);
+        await WaitForWrites(issues, stop).ConfigureAwait(false);
+        var (conflicts, canaryIssues) = await CanaryCheck.Verify(lab, owners, stop).ConfigureAwait(false);
+        issues.AddRange(canaryIssues);
+        var injection = new TimelineEntry(TimeSpan.Zero, fault.Name, string.Join(",", victims), fault.Description);
+        var timeline = await Timeline.Collect(lab, others, injectedAt, injection).ConfigureAwait(false);
         timeline = FirstWrites.AddTo(timeline, vms);
         issues.AddRange(FirstWrites.Missing(vms));
         var failover = vms.IsEmpty || vms.Any(v => v.Recovery is null) ? null : vms.Max(v => v.Recovery);
-        Judge(timeline, victims, failover, issues);
+        CheckTimeline(timeline, victims, failover, issues);
         return new DrillReport
         {
             Drill = fault.Name,
-            Date = struckAt,
+            Date = injectedAt,
             Method = fault.Description,
             Expected = victims.IsEmpty
                 ? "nobody is fenced, no VM starts anew, every VM writes on afterwards; no canary conflict"
@@ -75,13 +75,13 @@ internal sealed class NetworkDrill(LabCluster lab, NetworkFault fault, TimeSpan 
         };
     }
 
-    private async Task<ClusterStatus?> Demand(
+    private async Task<ClusterStatus?> Expect(
         ImmutableList<string>.Builder issues, Func<ClusterStatus, bool> wanted, ImmutableList<NodeName> nodes,
         string what, CancellationToken stop)
     {
         try
         {
-            return await lab.WaitFor(wanted, nodes, Patience, what, stop).ConfigureAwait(false);
+            return await lab.WaitFor(wanted, nodes, Timeout, what, stop).ConfigureAwait(false);
         }
         catch (LabException e)
         {
@@ -91,17 +91,17 @@ internal sealed class NetworkDrill(LabCluster lab, NetworkFault fault, TimeSpan 
     }
 
     /// <summary>A guest whose disk was unreachable resumes only when TCP retransmits, which can take a while.</summary>
-    private async Task StillWritten(ImmutableList<string>.Builder issues, CancellationToken stop)
+    private async Task WaitForWrites(ImmutableList<string>.Builder issues, CancellationToken stop)
     {
         var began = lab.Time.GetTimestamp();
         var silent = lab.Plan.Vms.ToImmutableSortedSet();
-        while (!silent.IsEmpty && lab.Time.GetElapsedTime(began) < Patience)
-            silent = silent.Except(await CanaryWitness.WrittenOn(lab, stop).ConfigureAwait(false));
+        while (!silent.IsEmpty && lab.Time.GetElapsedTime(began) < Timeout)
+            silent = silent.Except(await CanaryCheck.WritingGuests(lab, stop).ConfigureAwait(false));
         issues.AddRange(silent.Select(vm => $"{vm} is not writing although the networks are restored"));
     }
 
-    private void Judge(
-        ImmutableList<Moment> timeline, ImmutableList<NodeName> victims, TimeSpan? failover,
+    private void CheckTimeline(
+        ImmutableList<TimelineEntry> timeline, ImmutableList<NodeName> victims, TimeSpan? failover,
         ImmutableList<string>.Builder issues)
     {
         if (failover > limit)
@@ -123,10 +123,10 @@ internal sealed class NetworkDrill(LabCluster lab, NetworkFault fault, TimeSpan 
         else if (timeline.FirstOrDefault(m => m.Event == EventKinds.ResourcePlaced) is { } placed && PrecedesAllProofs(placed))
             issues.Add($"{placed.Subject} was placed before any node was proven off");
 
-        bool IsUnexpectedLoss(Moment moment) =>
+        bool IsUnexpectedLoss(TimelineEntry moment) =>
             moment.Event is EventKinds.NodeLost or EventKinds.FenceStarted && victims.All(v => v.Value != moment.Subject);
 
-        bool PrecedesAllProofs(Moment moment) =>
+        bool PrecedesAllProofs(TimelineEntry moment) =>
             timeline.All(m => m.Event != EventKinds.FenceConfirmed || m.At > moment.At);
     }
 }

@@ -10,23 +10,23 @@ namespace AkkaHa.Lab.Drills;
 /// </summary>
 internal sealed class NoQuorumDrill(LabCluster lab, TimeSpan watch)
 {
-    public async Task<DrillReport> Run(Action<string> tell, CancellationToken stop)
+    public async Task<DrillReport> Run(Action<string> progress, CancellationToken stop)
     {
         var before = await lab.WaitForVms(stop).ConfigureAwait(false);
         var survivor = lab.Plan.Nodes.First(n => n != before.CrmNode);
         var victims = lab.Plan.Nodes.Where(n => n != survivor).ToList();
         var own = before.Resources.Where(r => r.Node == survivor).Select(r => r.Id).ToImmutableSortedSet();
-        tell($"no-quorum: cutting {string.Join(" and ", victims)}; {survivor} is left");
-        var struckAt = lab.Time.GetUtcNow();
+        progress($"no-quorum: cutting {string.Join(" and ", victims)}; {survivor} is left");
+        var injectedAt = lab.Time.GetUtcNow();
         await Task.WhenAll(victims.Select(v => lab.Machine(v).PowerOffAsync(stop))).ConfigureAwait(false);
         var issues = ImmutableList.CreateBuilder<string>();
-        Moment? told = null;
+        TimelineEntry? quorumLoss = null;
         try
         {
             var status = await lab.WaitFor(
                 s => !s.IsQuorate && s.WaitsFor.Contains("no quorum", StringComparison.Ordinal), [survivor],
                 TimeSpan.FromSeconds(60), $"{survivor} to say that it has no quorum", stop).ConfigureAwait(false);
-            told = new Moment(lab.Time.GetUtcNow() - struckAt, "no-quorum", survivor.Value, status.WaitsFor);
+            quorumLoss = new TimelineEntry(lab.Time.GetUtcNow() - injectedAt, "no-quorum", survivor.Value, status.WaitsFor);
         }
         catch (LabException e)
         {
@@ -40,21 +40,21 @@ internal sealed class NoQuorumDrill(LabCluster lab, TimeSpan watch)
                 issues.Add($"{vm} was started on {survivor}, which has no quorum");
         }
 
-        var powerCut = new Moment(TimeSpan.Zero, "power-cut", string.Join(",", victims), "SIGKILL of the machines");
-        var timeline = await Timeline.Collect(lab, [survivor], struckAt, powerCut).ConfigureAwait(false);
-        if (told is not null)
-            timeline = timeline.Add(told);
+        var powerCut = new TimelineEntry(TimeSpan.Zero, "power-cut", string.Join(",", victims), "SIGKILL of the machines");
+        var timeline = await Timeline.Collect(lab, [survivor], injectedAt, powerCut).ConfigureAwait(false);
+        if (quorumLoss is not null)
+            timeline = timeline.Add(quorumLoss);
         foreach (var moment in timeline.Where(m => m.Event is EventKinds.ResourcePlaced or EventKinds.FenceStarted))
             issues.Add($"{survivor} acted without quorum: {moment.Text}");
-        foreach (var vm in own.Except(await CanaryWitness.WrittenOn(lab, stop).ConfigureAwait(false)))
+        foreach (var vm in own.Except(await CanaryCheck.WritingGuests(lab, stop).ConfigureAwait(false)))
             issues.Add($"{vm} has stopped, although {survivor} is healthy");
-        var (conflicts, wrong) = await CanaryWitness.Question(lab, ImmutableDictionary<ResourceId, NodeName>.Empty, stop)
+        var (conflicts, canaryIssues) = await CanaryCheck.Verify(lab, ImmutableDictionary<ResourceId, NodeName>.Empty, stop)
             .ConfigureAwait(false);
-        issues.AddRange(wrong);
+        issues.AddRange(canaryIssues);
         return new DrillReport
         {
             Drill = "no-quorum",
-            Date = struckAt,
+            Date = injectedAt,
             Method = "SIGKILL of all machines but one",
             Expected = $"{survivor} starts and fences nothing, keeps its guests running, and its status says that it has no quorum",
             Hypervisor = lab.Plan.Hypervisor,

@@ -6,9 +6,9 @@ namespace AkkaHa.Lab.Drills;
 /// <param name="Name">The drill's name.</param>
 /// <param name="Event">The fault's name in the timeline.</param>
 /// <param name="Method">The description in the report.</param>
-/// <param name="Strike">Injects the fault.</param>
+/// <param name="Inject">Injects the fault.</param>
 internal sealed record NodeFault(
-    string Name, string Event, string Method, Func<LabMachine, CancellationToken, Task> Strike)
+    string Name, string Event, string Method, Func<LabMachine, CancellationToken, Task> Inject)
 {
     /// <summary>Whether the target is the CRM's node. Otherwise it is another node that runs VMs.</summary>
     public bool HitsCrm { get; init; } = true;
@@ -37,9 +37,9 @@ internal sealed record NodeFault(
     /// <summary>
     /// A suspended daemon neither renews its lease nor kills its VMs. Only a watchdog or a fence device stops them.
     /// </summary>
-    public static NodeFault DaemonFreeze { get; } = new(
+    public static NodeFault DaemonSuspension { get; } = new(
         "freeze-daemon", "daemon-frozen", "SIGSTOP of the node daemon alone on the CRM's node; its VMs run on",
-        (machine, _) => machine.FreezeDaemon()
+        (machine, _) => machine.SuspendDaemon()
             ? Task.CompletedTask
             : throw new LabException($"The daemon of {machine.Node} could not be frozen: it does not run."));
 }

@@ -9,14 +9,14 @@ namespace AkkaHa.Lab.Drills;
 /// <param name="Method">The description in the report.</param>
 /// <param name="MinNodes">The smallest cluster that keeps a majority through both faults.</param>
 /// <param name="First">Injects the first fault into a node that does not host the CRM.</param>
-/// <param name="IsTime">Whether the second fault is due, given the status, that node and its VMs.</param>
+/// <param name="IsDue">Whether the second fault is due, given the status, that node and its VMs.</param>
 /// <param name="Second">Injects the second fault, given that node and the CRM's node.</param>
 internal sealed record SecondFault(
     string Name,
     string Method,
     int MinNodes,
     Func<LabMachine, CancellationToken, Task> First,
-    Func<ClusterStatus, NodeName, IReadOnlySet<ResourceId>, bool> IsTime,
+    Func<ClusterStatus, NodeName, IReadOnlySet<ResourceId>, bool> IsDue,
     Func<LabCluster, NodeName, NodeName, CancellationToken, Task> Second)
 {
     /// <summary>The CRM's node fails during the recovery of another node's VMs.</summary>
@@ -34,7 +34,7 @@ internal sealed record SecondFault(
         "return-fenced",
         "kill -9 of the node daemon alone on a machine without the CRM; the daemon is started again while the machine is being fenced",
         MinNodes: 3,
-        NodeFault.DaemonKill.Strike,
+        NodeFault.DaemonKill.Inject,
         (status, victim, _) => status.Nodes.Any(n => n.Name == victim && n.Condition is "lost" or "offline"),
         async (lab, victim, _, stop) =>
         {

@@ -6,9 +6,9 @@ namespace AkkaHa.Lab.Drills;
 /// <summary>Injects a <see cref="SecondFault"/>, and checks that every VM still runs exactly once.</summary>
 internal sealed class SecondFaultDrill(LabCluster lab, SecondFault fault)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(90);
 
-    public async Task<DrillReport> Run(Action<string> tell, CancellationToken stop)
+    public async Task<DrillReport> Run(Action<string> progress, CancellationToken stop)
     {
         if (lab.Plan.Nodes.Count() < fault.MinNodes)
         {
@@ -27,12 +27,12 @@ internal sealed class SecondFaultDrill(LabCluster lab, SecondFault fault)
         try
         {
             await lab.WaitFor(
-                s => fault.IsTime(s, victim, vms), others, Patience, $"the cluster to deal with the loss of {victim}", stop)
+                s => fault.IsDue(s, victim, vms), others, Timeout, $"the cluster to deal with the loss of {victim}", stop)
                 .ConfigureAwait(false);
-            tell($"{fault.Name}: {victim} is lost and {crm} hosts the CRM; now the second blow");
+            progress($"{fault.Name}: {victim} is lost and {crm} hosts the CRM; now the second blow");
             await fault.Second(lab, victim, crm, stop).ConfigureAwait(false);
             after = await lab.WaitFor(
-                s => lab.AllRun(s) && s.Nodes.All(n => n.Condition != "lost"), lab.Plan.Nodes, Patience,
+                s => lab.AllRun(s) && s.Nodes.All(n => n.Condition != "lost"), lab.Plan.Nodes, Timeout,
                 "all VMs to run and no node to be lost", stop)
                 .ConfigureAwait(false);
         }
@@ -42,8 +42,8 @@ internal sealed class SecondFaultDrill(LabCluster lab, SecondFault fault)
         }
 
         var owners = after?.Resources.Where(r => r.Node is not null).ToDictionary(r => r.Id, r => r.Node!.Value) ?? [];
-        var (conflicts, wrong) = await CanaryWitness.Question(lab, owners, stop).ConfigureAwait(false);
-        issues.AddRange(wrong);
+        var (conflicts, canaryIssues) = await CanaryCheck.Verify(lab, owners, stop).ConfigureAwait(false);
+        issues.AddRange(canaryIssues);
         return new DrillReport
         {
             Drill = fault.Name,
@@ -53,7 +53,7 @@ internal sealed class SecondFaultDrill(LabCluster lab, SecondFault fault)
             Hypervisor = lab.Plan.Hypervisor,
             FenceDevice = lab.Plan.FenceDevice,
             Timeline = await Timeline.Collect(
-                lab, others, date, new Moment(TimeSpan.Zero, "first-blow", victim.Value, fault.Method))
+                lab, others, date, new TimelineEntry(TimeSpan.Zero, "first-blow", victim.Value, fault.Method))
                 .ConfigureAwait(false),
             Vms = [.. owners.Select(o =>
                 new VmRecovery(o.Key, before.Resources.First(r => r.Id == o.Key).Node!.Value, o.Value, null))],

@@ -8,19 +8,19 @@ namespace AkkaHa.Lab.Drills;
 internal static class Timeline
 {
     /// <summary>The events since the fault. Of equal membership events, only the first is kept.</summary>
-    public static async Task<ImmutableList<Moment>> Collect(
-        LabCluster lab, IEnumerable<NodeName> nodes, DateTimeOffset fault, Moment first)
+    public static async Task<ImmutableList<TimelineEntry>> Collect(
+        LabCluster lab, IEnumerable<NodeName> nodes, DateTimeOffset fault, TimelineEntry first)
     {
         var events = new List<EventRecord>();
         foreach (var node in nodes)
             events.AddRange(await lab.Events(node).ConfigureAwait(false));
-        var told = new HashSet<(string, string)>();
+        var recorded = new HashSet<(string, string)>();
         return
         [
             first,
             .. events.Where(e => e.At >= fault).OrderBy(e => e.At)
-                .Where(e => !IsMembership(e.Kind) || told.Add((e.Kind, e.Subject)))
-                .Select(e => new Moment(e.At - fault, e.Kind, e.Subject, e.Text)),
+                .Where(e => !IsMembership(e.Kind) || recorded.Add((e.Kind, e.Subject)))
+                .Select(e => new TimelineEntry(e.At - fault, e.Kind, e.Subject, e.Text)),
         ];
     }
 

@@ -9,10 +9,10 @@ namespace AkkaHa.Lab.Machines;
 
 /// <summary>The settings of a lab machine's simulated BMC.</summary>
 /// <param name="Name">The machine's name.</param>
-/// <param name="Folder">The BMC's directory.</param>
+/// <param name="DirectoryPath">The BMC's directory.</param>
 /// <param name="Port">Its UDP port.</param>
 /// <param name="PowerScript">The machine's power script: <c>SCRIPT on|off|status</c>.</param>
-public sealed record BmcSettings(string Name, string Folder, int Port, string PowerScript)
+public sealed record BmcSettings(string Name, string DirectoryPath, int Port, string PowerScript)
 {
     /// <summary>The address it listens on.</summary>
     public string Address { get; init; } = "127.0.0.1";
@@ -74,25 +74,25 @@ public sealed class BmcSimulator
     public string SystemUuid => _settings.SystemUuid;
 
     /// <summary>The password file for the fence device, with mode 0600.</summary>
-    public string PasswordFile => Path.Combine(_settings.Folder, "password");
+    public string PasswordFile => Path.Combine(_settings.DirectoryPath, "password");
 
-    private string SimulatorPidFile => Path.Combine(_settings.Folder, "ipmi_sim.pid");
+    private string SimulatorPidFile => Path.Combine(_settings.DirectoryPath, "ipmi_sim.pid");
 
     /// <summary>Writes the simulator's files. It starts nothing and does not disturb a running simulator.</summary>
     public static BmcSimulator Create(BmcSettings settings, TimeProvider time)
     {
-        Directory.CreateDirectory(Path.Combine(settings.Folder, "state"));
+        Directory.CreateDirectory(Path.Combine(settings.DirectoryPath, "state"));
         var bmc = new BmcSimulator(settings, time);
-        File.WriteAllText(Path.Combine(settings.Folder, "bmc.emu"), BmcScripts.Emulator);
-        File.WriteAllText(Path.Combine(settings.Folder, "bmc.conf"), BmcScripts.Configuration(settings));
-        File.WriteAllText(Path.Combine(settings.Folder, "chassis.sh"), BmcScripts.Chassis(settings));
+        File.WriteAllText(Path.Combine(settings.DirectoryPath, "bmc.emu"), BmcScripts.Emulator);
+        File.WriteAllText(Path.Combine(settings.DirectoryPath, "bmc.conf"), BmcScripts.Configuration(settings));
+        File.WriteAllText(Path.Combine(settings.DirectoryPath, "chassis.sh"), BmcScripts.Chassis(settings));
         File.WriteAllText(bmc.PasswordFile, settings.Password + "\n");
         if (!OperatingSystem.IsWindows())
         {
             File.SetUnixFileMode(
-                Path.Combine(settings.Folder, "chassis.sh"),
+                Path.Combine(settings.DirectoryPath, "chassis.sh"),
                 UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-            foreach (var secret in (string[])[bmc.PasswordFile, Path.Combine(settings.Folder, "bmc.conf")])
+            foreach (var secret in (string[])[bmc.PasswordFile, Path.Combine(settings.DirectoryPath, "bmc.conf")])
                 File.SetUnixFileMode(secret, UnixFileMode.UserRead | UnixFileMode.UserWrite);
         }
         return bmc;
@@ -110,12 +110,12 @@ public sealed class BmcSimulator
             throw new InvalidOperationException(
                 $"The BMC simulator of {_settings.Name} cannot start: UDP port {_settings.Port.ToString(CultureInfo.InvariantCulture)} on {_settings.Address} is in use.");
         }
-        var log = Path.Combine(_settings.Folder, "ipmi_sim.log");
+        var log = Path.Combine(_settings.DirectoryPath, "ipmi_sim.log");
         File.Delete(log);
         string[] arguments = ["-n", "-c", "bmc.conf", "-f", "bmc.emu", "-s", "state"];
         using var child = ChildProcess.Start(new ChildOptions("ipmi_sim", arguments)
         {
-            WorkingDirectory = _settings.Folder,
+            WorkingDirectory = _settings.DirectoryPath,
             Output = ChildStream.AppendTo(log),
             Error = ChildStream.AppendTo(log),
         });
@@ -126,9 +126,9 @@ public sealed class BmcSimulator
             if (!child.Process.HasExited && _time.GetElapsedTime(started) < StartTimeout)
                 continue;
             await child.Process.KillAndWaitAsync(StartTimeout, _time).ConfigureAwait(false);
-            var words = File.Exists(log) ? File.ReadLines(log).LastOrDefault() : null;
+            var lastLogLine = File.Exists(log) ? File.ReadLines(log).LastOrDefault() : null;
             throw new InvalidOperationException($"The BMC simulator of {_settings.Name} does not answer on UDP port "
-                + $"{_settings.Port.ToString(CultureInfo.InvariantCulture)}; is the port in use? {words}".TrimEnd());
+                + $"{_settings.Port.ToString(CultureInfo.InvariantCulture)}; is the port in use? {lastLogLine}".TrimEnd());
         }
     }
 
@@ -142,7 +142,7 @@ public sealed class BmcSimulator
     /// <summary>Sets the fault that applies from now on.</summary>
     public void SetFault(BmcFault fault)
     {
-        File.WriteAllText(Path.Combine(_settings.Folder, "fault"), fault.ToString().ToLowerInvariant());
+        File.WriteAllText(Path.Combine(_settings.DirectoryPath, "fault"), fault.ToString().ToLowerInvariant());
         PidFile.Open(SimulatorPidFile)?.Signal(fault == BmcFault.Hangs ? LibC.SigStop : LibC.SigCont);
     }
 
@@ -164,16 +164,16 @@ public sealed class BmcSimulator
     private async Task<bool> AnswersAsync(CancellationToken cancellationToken)
     {
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        using var timer = _time.CreateTimer(_ => patience.Cancel(), null, PingWait, Timeout.InfiniteTimeSpan);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        using var timer = _time.CreateTimer(_ => timeout.Cancel(), null, PingWait, Timeout.InfiniteTimeSpan);
         var started = _time.GetTimestamp();
         try
         {
-            await socket.ConnectAsync(new IPEndPoint(IPAddress.Parse(_settings.Address), _settings.Port), patience.Token)
+            await socket.ConnectAsync(new IPEndPoint(IPAddress.Parse(_settings.Address), _settings.Port), timeout.Token)
                 .ConfigureAwait(false);
-            await socket.SendAsync(PresencePing, patience.Token).ConfigureAwait(false);
+            await socket.SendAsync(PresencePing, timeout.Token).ConfigureAwait(false);
             var answer = new byte[64];
-            var count = await socket.ReceiveAsync(answer, patience.Token).ConfigureAwait(false);
+            var count = await socket.ReceiveAsync(answer, timeout.Token).ConfigureAwait(false);
             // 0x40 at offset 8 is the pong.
             return count > 8 && answer[8] == 0x40;
         }

@@ -18,7 +18,7 @@ public static class EmulatedWatchdogServer
     /// <summary>The file in a machine's directory that emulates the kernel's SysRq trigger.</summary>
     public const string SysRqFileName = "sysrq";
 
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan ScriptTimeout = TimeSpan.FromSeconds(20);
 
     /// <summary>Runs until cancelled. The only argument is the parent of the machines' directories.</summary>
@@ -38,7 +38,7 @@ public static class EmulatedWatchdogServer
         {
             foreach (var machine in Directory.EnumerateDirectories(machines))
             {
-                var action = TakeOrder(machine)
+                var action = TakeSysRq(machine)
                     ?? (ExpiredAt(machine) is { } at && fired.Add((machine, at)) ? "off" : null);
                 if (action is not null)
                 {
@@ -47,13 +47,13 @@ public static class EmulatedWatchdogServer
                 }
             }
 
-            await Task.Delay(LookInterval, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(PollInterval, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         return 0;
     }
 
-    private static string? TakeOrder(string machine)
+    private static string? TakeSysRq(string machine)
     {
         try
         {

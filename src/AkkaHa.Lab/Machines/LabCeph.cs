@@ -35,10 +35,10 @@ public sealed class LabCeph(string directory, string address, int osds = 1)
     public string AdminConfig => PathOf("admin.conf");
 
     /// <summary>Creates and starts it, and waits until its pool accepts writes.</summary>
-    /// <param name="at">The command prefix that enters the storage server's network namespace, if any.</param>
+    /// <param name="commandPrefix">The command prefix that enters the storage server's network namespace, if any.</param>
     /// <param name="tools">Runs the tools.</param>
     /// <param name="stop">Cancels it.</param>
-    public async Task StartAsync(IReadOnlyList<string> at, IToolRunner tools, CancellationToken stop)
+    public async Task StartAsync(IReadOnlyList<string> commandPrefix, IToolRunner tools, CancellationToken stop)
     {
         var cluster = NewId();
         var ids = Enumerable.Range(0, osds).Select(id => id.ToString(CultureInfo.InvariantCulture)).ToList();
@@ -56,7 +56,7 @@ public sealed class LabCeph(string directory, string address, int osds = 1)
             monmaptool map --create --fsid {cluster} --addv a '[v2:{Access.Monitors}]'
             ceph-mon --mkfs --id a --monmap map
             """).ConfigureAwait(false);
-        StartDaemon(at, "ceph-mon", "a");
+        StartDaemon(commandPrefix, "ceph-mon", "a");
         await Task.WhenAll(ids.Select(id => AddOsdAsync(id, NewId()))).ConfigureAwait(false);
         await RunAsync($"""
             until [ "$(ceph osd dump | grep -c '^osd.* up ')" = {osds} ]; do sleep 0.5; done
@@ -71,7 +71,7 @@ public sealed class LabCeph(string directory, string address, int osds = 1)
                 ceph-osd --mkfs --id {id} --no-mon-config --osd-uuid {uuid}
                 ceph osd new {uuid} {id}
                 """).ConfigureAwait(false);
-            StartDaemon(at, "ceph-osd", id);
+            StartDaemon(commandPrefix, "ceph-osd", id);
         }
 
         async Task RunAsync(string script)
@@ -123,9 +123,9 @@ public sealed class LabCeph(string directory, string address, int osds = 1)
 
         """;
 
-    private void StartDaemon(IReadOnlyList<string> at, string program, string id)
+    private void StartDaemon(IReadOnlyList<string> commandPrefix, string program, string id)
     {
-        string[] command = [.. at, program, "-d", "--conf", AdminConfig, "--id", id];
+        string[] command = [.. commandPrefix, program, "-d", "--conf", AdminConfig, "--id", id];
         var log = ChildStream.AppendTo(PathOf($"{program}.{id}.log"));
         using var child = ChildProcess.Start(new ChildOptions(command[0], command[1..]) { Output = log, Error = log });
         PidFile.Write(PathOf($"{program}.{id}.pid"), child.Process.Id);

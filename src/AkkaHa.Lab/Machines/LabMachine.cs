@@ -8,21 +8,21 @@ namespace AkkaHa.Lab.Machines;
 
 /// <summary>The settings of a lab machine.</summary>
 /// <param name="Node">Its node name.</param>
-/// <param name="Folder">The absolute path of the directory for its scripts, PID files, boot ID and logs.</param>
+/// <param name="DirectoryPath">The absolute path of the directory for its scripts, PID files, boot ID and logs.</param>
 /// <param name="Command">The daemon's program and arguments.</param>
 /// <param name="Isolation">How its processes are grouped.</param>
 public sealed record LabMachineSettings(
-    NodeName Node, string Folder, IReadOnlyList<string> Command, MachineIsolation Isolation)
+    NodeName Node, string DirectoryPath, IReadOnlyList<string> Command, MachineIsolation Isolation)
 {
     /// <summary>Its connection to the lab's networks; null if it uses the host's.</summary>
     public LabPlug? Plug { get; init; }
 }
 
 /// <summary>How a lab machine is plugged into a network.</summary>
-/// <param name="At">The command prefix that enters its network namespace.</param>
+/// <param name="CommandPrefix">The command prefix that enters its network namespace.</param>
 /// <param name="PlugScript">Shell commands to run at power-on.</param>
 /// <param name="UnplugScript">Shell commands to run at power-off.</param>
-public sealed record LabPlug(IReadOnlyList<string> At, string PlugScript, string UnplugScript);
+public sealed record LabPlug(IReadOnlyList<string> CommandPrefix, string PlugScript, string UnplugScript);
 
 /// <summary>
 /// A group of processes that stands in for a host. It is on while they run, and a power cut sends SIGKILL to all of
@@ -31,7 +31,7 @@ public sealed record LabPlug(IReadOnlyList<string> At, string PlugScript, string
 public sealed class LabMachine
 {
     private static readonly TimeSpan ScriptTimeout = TimeSpan.FromSeconds(15);
-    private static readonly TimeSpan FreezePause = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan SuspendPollInterval = TimeSpan.FromMilliseconds(5);
 
     private readonly LabMachineSettings _settings;
     private readonly IToolRunner _tools;
@@ -48,25 +48,25 @@ public sealed class LabMachine
     public NodeName Node => _settings.Node;
 
     /// <summary>Its directory.</summary>
-    public string Folder => _settings.Folder;
+    public string DirectoryPath => _settings.DirectoryPath;
 
     /// <summary>Its power script: <c>power.sh on|off|status</c>.</summary>
-    public string PowerScript => Path.Combine(Folder, "power.sh");
+    public string PowerScript => Path.Combine(DirectoryPath, "power.sh");
 
     /// <summary>The file with its boot ID, which changes at each power-on.</summary>
-    public string BootIdFile => Path.Combine(Folder, "boot-id");
+    public string BootIdFile => Path.Combine(DirectoryPath, "boot-id");
 
     /// <summary>The daemon's log file.</summary>
-    public string DaemonLog => Path.Combine(Folder, "daemon.log");
+    public string DaemonLog => Path.Combine(DirectoryPath, "daemon.log");
 
-    private string MachinePidFile => Path.Combine(Folder, "machine.pid");
+    private string MachinePidFile => Path.Combine(DirectoryPath, "machine.pid");
 
     /// <summary>Writes the machine's files. It starts nothing and does not disturb a running machine.</summary>
     public static LabMachine Create(LabMachineSettings settings, IToolRunner tools, TimeProvider time)
     {
-        Directory.CreateDirectory(settings.Folder);
-        WriteScript(Path.Combine(settings.Folder, "init.sh"), MachineScripts.Init(settings));
-        WriteScript(Path.Combine(settings.Folder, "power.sh"), MachineScripts.Power(settings));
+        Directory.CreateDirectory(settings.DirectoryPath);
+        WriteScript(Path.Combine(settings.DirectoryPath, "init.sh"), MachineScripts.Init(settings));
+        WriteScript(Path.Combine(settings.DirectoryPath, "power.sh"), MachineScripts.Power(settings));
         return new LabMachine(settings, tools, time);
     }
 
@@ -90,7 +90,7 @@ public sealed class LabMachine
         if (!result.Succeeded)
         {
             throw new InvalidOperationException(
-                $"The lab machine {Node} did not come up: {result.LastWords} {ConsoleWords()}".TrimEnd());
+                $"The lab machine {Node} did not come up: {result.LastWords} {LastConsoleLine()}".TrimEnd());
         }
     }
 
@@ -106,7 +106,7 @@ public sealed class LabMachine
         {
             throw new InvalidOperationException(
                 $"The lab machine {Node} was powered off, but some of its processes are still "
-                + $"running (see {Folder}).");
+                + $"running (see {DirectoryPath}).");
         }
     }
 
@@ -121,7 +121,7 @@ public sealed class LabMachine
 
     /// <summary>Sends SIGSTOP to the daemon only. Init and the guests keep running.</summary>
     /// <returns>False if no daemon runs.</returns>
-    public bool FreezeDaemon() => DaemonPid() is { } pid && LibC.Kill(pid, LibC.SigStop) == 0;
+    public bool SuspendDaemon() => DaemonPid() is { } pid && LibC.Kill(pid, LibC.SigStop) == 0;
 
     /// <summary>Restarts a dead daemon within the same boot.</summary>
     /// <returns>False if the machine is off.</returns>
@@ -135,22 +135,22 @@ public sealed class LabMachine
     }
 
     /// <summary>Suspends all its processes, like a hung host or a paused VM, and waits until none runs.</summary>
-    public async Task FreezeAsync(CancellationToken cancellationToken = default)
+    public async Task SuspendAsync(CancellationToken cancellationToken = default)
     {
-        IReadOnlyList<ProcessStat> moving;
+        IReadOnlyList<ProcessStat> running;
         do
         {
-            moving = [.. Processes().Where(process => !ProcessStat.IsStopped(process.Id))];
-            foreach (var process in moving)
+            running = [.. Processes().Where(process => !ProcessStat.IsStopped(process.Id))];
+            foreach (var process in running)
                 LibC.Kill(process.Id, LibC.SigStop);
-            if (moving.Count > 0)
-                await Task.Delay(FreezePause, _time, cancellationToken).ConfigureAwait(false);
+            if (running.Count > 0)
+                await Task.Delay(SuspendPollInterval, _time, cancellationToken).ConfigureAwait(false);
         }
-        while (moving.Count > 0);
+        while (running.Count > 0);
     }
 
     /// <summary>Resumes all suspended processes.</summary>
-    public void Thaw()
+    public void Resume()
     {
         foreach (var process in Processes())
             LibC.Kill(process.Id, LibC.SigCont);
@@ -171,7 +171,7 @@ public sealed class LabMachine
     /// <summary>The daemon's PID in the host's namespace; null if it is not running.</summary>
     public int? DaemonPid()
     {
-        if (PidFile.Open(MachinePidFile) is not { } init || !TryReadNumber(Path.Combine(Folder, "daemon.pid"), out var inner))
+        if (PidFile.Open(MachinePidFile) is not { } init || !TryReadNumber(Path.Combine(DirectoryPath, "daemon.pid"), out var inner))
             return null;
         return ProcessStat.ReadAll()
             .Where(process => process.ParentId == init.Id && !process.IsDead && IdInItsNamespace(process.Id) == inner)
@@ -218,7 +218,7 @@ public sealed class LabMachine
         try
         {
             return File.ReadAllText(string.Create(CultureInfo.InvariantCulture, $"/proc/{pid}/environ")).Split('\0')
-                .Contains($"{MachineMark.Variable}={Folder}", StringComparer.Ordinal);
+                .Contains($"{MachineMark.Variable}={DirectoryPath}", StringComparer.Ordinal);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -229,11 +229,11 @@ public sealed class LabMachine
     private Task<ToolResult> ScriptAsync(string action, CancellationToken cancellationToken) =>
         _tools.RunAsync(new ToolCommand(PowerScript, [action], ScriptTimeout), cancellationToken);
 
-    private string ConsoleWords()
+    private string LastConsoleLine()
     {
         try
         {
-            return File.ReadLines(Path.Combine(Folder, "console.log")).LastOrDefault() ?? "";
+            return File.ReadLines(Path.Combine(DirectoryPath, "console.log")).LastOrDefault() ?? "";
         }
         catch (IOException)
         {

@@ -65,10 +65,10 @@ public sealed class LabNetwork(string name, string prefix, int machines, IToolRu
     public string Network(LabLink link) => string.Create(CultureInfo.InvariantCulture, $"{prefix}.{(int)link}.0/24");
 
     /// <summary>The command prefix that enters a machine's network namespace.</summary>
-    public IReadOnlyList<string> At(int machine) => ["nsenter", $"--net=/run/netns/{Machine(machine)}"];
+    public IReadOnlyList<string> CommandPrefix(int machine) => ["nsenter", $"--net=/run/netns/{Machine(machine)}"];
 
     /// <summary>The command prefix that enters the storage server's network namespace.</summary>
-    public IReadOnlyList<string> AtStorage => ["nsenter", $"--net=/run/netns/{Storage}"];
+    public IReadOnlyList<string> StorageCommandPrefix => ["nsenter", $"--net=/run/netns/{Storage}"];
 
     /// <summary>Why this host cannot create such networks; null if it can.</summary>
     public static async Task<string?> ObstacleAsync(IToolRunner tools, CancellationToken cancellationToken = default)

@@ -14,7 +14,7 @@ internal static class MachineScripts
     /// </summary>
     public static string Init(LabMachineSettings settings) => $$"""
         #!/bin/sh
-        cd {{Quote(settings.Folder)}} || exit 1
+        cd {{Quote(settings.DirectoryPath)}} || exit 1
         read -r stat < /proc/self/stat
         pid=${stat%% *}
         set -- ${stat##*) }
@@ -41,8 +41,8 @@ internal static class MachineScripts
     /// </summary>
     public static string Power(LabMachineSettings settings) => $$"""
         #!/bin/sh
-        cd {{Quote(settings.Folder)}} || exit 1
-        marked() { grep -lsxz {{Quote($"{MachineMark.Variable}={settings.Folder}")}} /proc/[0-9]*/environ | cut -d/ -f3; }
+        cd {{Quote(settings.DirectoryPath)}} || exit 1
+        marked() { grep -lsxz {{Quote($"{MachineMark.Variable}={settings.DirectoryPath}")}} /proc/[0-9]*/environ | cut -d/ -f3; }
         alive() {
             {{(settings.Isolation == MachineIsolation.Mark ? """[ -n "$(marked)" ]; return""" : ":")}}
             [ -s machine.pid ] || return 1
@@ -65,7 +65,7 @@ internal static class MachineScripts
             : > {{EmulatedWatchdogServer.SysRqFileName}}
             plug >> console.log 2>&1
             cat /proc/sys/kernel/random/uuid > boot-id.new && mv boot-id.new boot-id
-            {{MachineMark.Variable}}={{Quote(settings.Folder)}} setsid {{string.Join(' ', Starter(settings).Select(Quote))}} < /dev/null >> console.log 2>&1 9>&- &
+            {{MachineMark.Variable}}={{Quote(settings.DirectoryPath)}} setsid {{string.Join(' ', Starter(settings).Select(Quote))}} < /dev/null >> console.log 2>&1 9>&- &
             n=0
             while [ ! -s machine.pid ] && [ $n -lt 500 ]; do sleep 0.01; n=$((n+1)); done
             [ -s machine.pid ]
@@ -96,8 +96,8 @@ internal static class MachineScripts
 
     private static IEnumerable<string> Starter(LabMachineSettings settings) =>
         settings.Isolation == MachineIsolation.Mark
-            ? [.. At(settings), "./init.sh"]
-            : [.. At(settings), "unshare", .. MachineIsolations.Arguments(settings.Isolation), "./init.sh"];
+            ? [.. CommandPrefix(settings), "./init.sh"]
+            : [.. CommandPrefix(settings), "unshare", .. MachineIsolations.Arguments(settings.Isolation), "./init.sh"];
 
-    private static IReadOnlyList<string> At(LabMachineSettings settings) => settings.Plug?.At ?? [];
+    private static IReadOnlyList<string> CommandPrefix(LabMachineSettings settings) => settings.Plug?.CommandPrefix ?? [];
 }

@@ -17,13 +17,13 @@ public sealed class PowerControllerServer
 
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(20);
 
-    private readonly string _machinesFolder;
+    private readonly string _machinesDirectory;
     private readonly IToolRunner _tools;
     private readonly TimeProvider _time;
 
-    private PowerControllerServer(string machinesFolder, IToolRunner tools, TimeProvider time)
+    private PowerControllerServer(string machinesDirectory, IToolRunner tools, TimeProvider time)
     {
-        _machinesFolder = machinesFolder;
+        _machinesDirectory = machinesDirectory;
         _tools = tools;
         _time = time;
     }
@@ -33,12 +33,12 @@ public sealed class PowerControllerServer
     public static async Task<int> RunAsync(
         IReadOnlyList<string> arguments, TimeProvider time, CancellationToken cancellationToken = default)
     {
-        if (arguments is not [var socketPath, var machinesFolder])
+        if (arguments is not [var socketPath, var machinesDirectory])
         {
             await Console.Error.WriteLineAsync("usage: power-controller SOCKET MACHINES_FOLDER").ConfigureAwait(false);
             return 2;
         }
-        var server = new PowerControllerServer(machinesFolder, new ToolRunner(time), time);
+        var server = new PowerControllerServer(machinesDirectory, new ToolRunner(time), time);
         try
         {
             File.Delete(socketPath);
@@ -65,13 +65,13 @@ public sealed class PowerControllerServer
     private async Task ServeAsync(Socket socket, CancellationToken cancellationToken)
     {
         using var client = socket;
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        using var timer = _time.CreateTimer(_ => patience.Cancel(), null, RequestTimeout, Timeout.InfiniteTimeSpan);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        using var timer = _time.CreateTimer(_ => timeout.Cancel(), null, RequestTimeout, Timeout.InfiniteTimeSpan);
         try
         {
-            var request = await ReadLineAsync(client, patience.Token).ConfigureAwait(false);
-            var answer = await AnswerAsync(request, patience.Token).ConfigureAwait(false);
-            await client.SendAsync(Encoding.UTF8.GetBytes(answer + "\n"), patience.Token).ConfigureAwait(false);
+            var request = await ReadLineAsync(client, timeout.Token).ConfigureAwait(false);
+            var answer = await AnswerAsync(request, timeout.Token).ConfigureAwait(false);
+            await client.SendAsync(Encoding.UTF8.GetBytes(answer + "\n"), timeout.Token).ConfigureAwait(false);
         }
         catch (Exception e) when (e is SocketException or OperationCanceledException)
         {
@@ -97,7 +97,7 @@ public sealed class PowerControllerServer
     {
         if (request.Split(' ') is not [("on" or "off" or "status") and var action, var name] || !NodeName.IsValid(name))
             return $"1 '{request}' is no request: expected on|off|status NODE.";
-        var script = Path.Combine(_machinesFolder, name, "power.sh");
+        var script = Path.Combine(_machinesDirectory, name, "power.sh");
         if (!File.Exists(script))
             return $"1 The power controller has no machine '{name}'.";
         try
@@ -142,13 +142,13 @@ public static class PowerControllerClient
             await Console.Error.WriteLineAsync("usage: power-client SOCKET on|off|status NODE").ConfigureAwait(false);
             return 1;
         }
-        using var patience = new CancellationTokenSource(AnswerTimeout, time);
+        using var timeout = new CancellationTokenSource(AnswerTimeout, time);
         try
         {
             using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-            await socket.ConnectAsync(new UnixDomainSocketEndPoint(socketPath), patience.Token).ConfigureAwait(false);
-            await socket.SendAsync(Encoding.UTF8.GetBytes($"{action} {node}\n"), patience.Token).ConfigureAwait(false);
-            var answer = await PowerControllerServer.ReadLineAsync(socket, patience.Token).ConfigureAwait(false);
+            await socket.ConnectAsync(new UnixDomainSocketEndPoint(socketPath), timeout.Token).ConfigureAwait(false);
+            await socket.SendAsync(Encoding.UTF8.GetBytes($"{action} {node}\n"), timeout.Token).ConfigureAwait(false);
+            var answer = await PowerControllerServer.ReadLineAsync(socket, timeout.Token).ConfigureAwait(false);
             if (answer is ['0' or '1' or '2', ' ', ..])
             {
                 await (answer[0] == '1' ? Console.Error : Console.Out).WriteLineAsync(answer[2..]).ConfigureAwait(false);

@@ -10,18 +10,18 @@ namespace AkkaHa.Node.Answers;
 internal static class Drills
 {
     /// <summary>The reports, newest first, each compared with the previous drill of its kind.</summary>
-    public static IReadOnlyList<DrillReport> Shown(ImmutableList<Drill> drills) =>
+    public static IReadOnlyList<DrillReport> ToApi(ImmutableList<Drill> drills) =>
         [.. drills.Select((drill, at) => Of(drill, drills.Take(at).LastOrDefault(d => d.Kind == drill.Kind))).Reverse()];
 
     /// <exception cref="FormatException">A value is invalid.</exception>
-    public static BeginDrill Taken(NewDrill drill) => new((Core.State.DrillKind)drill.Kind, new NodeName(drill.Node))
+    public static BeginDrill FromApi(NewDrill drill) => new((Core.State.DrillKind)drill.Kind, new NodeName(drill.Node))
     {
-        Rto = Time.Taken(drill.RtoSeconds, "rtoSeconds"),
+        Rto = Time.FromApi(drill.RtoSeconds, "rtoSeconds"),
         RisksAll = drill.AllGuests,
         IsForced = drill.Force,
     };
 
-    public static IReadOnlyList<ScheduledDrill> Shown(ImmutableList<DrillSchedule> schedules) =>
+    public static IReadOnlyList<ScheduledDrill> ToApi(ImmutableList<DrillSchedule> schedules) =>
         [.. schedules.Select(s => new ScheduledDrill(
             (Client.DrillKind)s.Kind, s.Node.Value,
             new DrillTimes
@@ -34,11 +34,11 @@ internal static class Drills
             DrillCalendar.Next(s), s.Skipped))];
 
     /// <exception cref="FormatException">A value is invalid.</exception>
-    public static ScheduleDrill Taken(string kind, string node, DrillTimes times) =>
-        new(new DrillSchedule(DrillWords.Kind(kind), new NodeName(node), times.Cron)
+    public static ScheduleDrill FromApi(string kind, string node, DrillTimes times) =>
+        new(new DrillSchedule(DrillTexts.Kind(kind), new NodeName(node), times.Cron)
         {
-            Window = Time.Taken(times.WindowSeconds, "windowSeconds"),
-            Rto = Time.Taken(times.RtoSeconds, "rtoSeconds"),
+            Window = Time.FromApi(times.WindowSeconds, "windowSeconds"),
+            Rto = Time.FromApi(times.RtoSeconds, "rtoSeconds"),
             RisksAll = times.AllGuests,
         });
 
@@ -48,11 +48,11 @@ internal static class Drills
         return new DrillReport
         {
             Id = drill.Index,
-            Drill = DrillWords.Name(drill.Kind),
+            Drill = DrillTexts.Name(drill.Kind),
             Node = drill.Node.Value,
             Date = drill.BegunAt,
-            Method = DrillWords.Method(drill),
-            Expected = DrillWords.Expected(drill),
+            Method = DrillTexts.Method(drill),
+            Expected = DrillTexts.Expected(drill),
             Result = Result(drill),
             FailoverSeconds = Failover(drill),
             RtoSeconds = drill.Interrupts ? drill.Rto.TotalSeconds : null,

@@ -13,22 +13,22 @@ namespace AkkaHa.Node.Answers;
 /// <summary>Converts guests to and from the API's records.</summary>
 internal static class Guests
 {
-    public static Resource Shown(ResourceRecord r) => new(
+    public static Resource ToApi(ResourceRecord r) => new(
         r.Id.ToString(), r.ChangedIndex, (Client.RequestedState)r.Requested, r.Actual.ToString().ToLowerInvariant(),
         r.Reason ?? "", r.Owner?.Node.Value, r.LastNode?.Value,
-        [.. r.MayRun.Select(b => b.Node.Value).Distinct()], Shown(r.Definition));
+        [.. r.MayRun.Select(b => b.Node.Value).Distinct()], ToApi(r.Definition));
 
-    public static IReadOnlyList<Client.FoundGuest> Shown(FoundGuestsReport report) =>
+    public static IReadOnlyList<Client.FoundGuest> ToApi(FoundGuestsReport report) =>
     [
         .. from node in report.Nodes
            from found in node.Guests
            select new Client.FoundGuest(
                found.Name, node.Node.Value, found.HasId ? found.Definition.Id.ToString() : null,
-               Shown(found.Definition),
+               ToApi(found.Definition),
                found.Losses, found.Obstacle ?? ""),
     ];
 
-    public static Guest Shown(ResourceDefinition definition)
+    public static Guest ToApi(ResourceDefinition definition)
     {
         var guest = WithDevices(definition);
         foreach (var property in GuestPropertyTable.All)
@@ -37,13 +37,13 @@ internal static class Guests
     }
 
     /// <exception cref="FormatException">A value is invalid.</exception>
-    public static ResourceDefinition Taken(ResourceId id, Guest guest, DriverDefinition? driver = null) =>
+    public static ResourceDefinition FromApi(ResourceId id, Guest guest, DriverDefinition? driver = null) =>
         GuestPropertyTable.All.Aggregate(WithDevices(id, guest, driver), (d, property) => property.FromApi(d, guest));
 
     private static Guest WithDevices(ResourceDefinition d) => new()
     {
         Uuid = d.Uuid,
-        Disks = [.. d.Disks.Select(Shown)],
+        Disks = [.. d.Disks.Select(ToApi)],
         Nics = [.. d.Hardware.Nics.Select(n => new Nic
         {
             Bridge = n.Bridge,
@@ -53,7 +53,7 @@ internal static class Guests
             Options = n.Options,
         })],
         Firmware = d.Hardware.Firmware is { } firmware
-            ? new Firmware { Code = firmware.Code, Variables = firmware.Variables is { } v ? Shown(v) : null }
+            ? new Firmware { Code = firmware.Code, Variables = firmware.Variables is { } v ? ToApi(v) : null }
             : null,
         Health = d.Health is { } h
             ? new Client.HealthCheck
@@ -73,32 +73,32 @@ internal static class Guests
     private static ResourceDefinition WithDevices(ResourceId id, Guest g, DriverDefinition? driver) => new(
         id, g.Uuid ?? new Guid(RandomNumberGenerator.GetBytes(16)), g.Name, g.MemoryMib, g.Cpus,
         g.Disks.Count > 0 || driver is { IsFollowed: true } || Plugins.IsCustomDriver(driver?.Name)
-            ? [.. g.Disks.Select(Taken)]
+            ? [.. g.Disks.Select(FromApi)]
             : throw new FormatException($"{id} has no disk; expected at least one"))
     {
         Driver = driver,
         Hardware = new GuestHardware
         {
-            Nics = [.. g.Nics.Select((nic, number) => Taken(id, nic, number))],
+            Nics = [.. g.Nics.Select((nic, number) => FromApi(id, nic, number))],
             Firmware = g.Firmware is { } firmware
                 ? new FirmwareDefinition(
-                    Given(firmware.Code, "firmware.code"), firmware.Variables is { } v ? Taken(v) : null)
+                    Required(firmware.Code, "firmware.code"), firmware.Variables is { } v ? FromApi(v) : null)
                 : null,
         },
         Health = g.Health is { } h
             ? new Model.HealthCheck((Model.HealthKind)h.Kind, h.Target)
             {
-                Interval = Time.Taken(h.IntervalSeconds, "health.intervalSeconds"),
-                Timeout = Time.Taken(h.TimeoutSeconds, "health.timeoutSeconds"),
-                Grace = Time.Taken(h.GraceSeconds, "health.graceSeconds"),
+                Interval = Time.FromApi(h.IntervalSeconds, "health.intervalSeconds"),
+                Timeout = Time.FromApi(h.TimeoutSeconds, "health.timeoutSeconds"),
+                Grace = Time.FromApi(h.GraceSeconds, "health.graceSeconds"),
                 Failures = h.Failures,
                 Resets = h.Resets,
-                Window = Time.Taken(h.WindowSeconds, "health.windowSeconds"),
+                Window = Time.FromApi(h.WindowSeconds, "health.windowSeconds"),
             }
             : null,
     };
 
-    private static Disk Shown(DiskDefinition d) => new()
+    private static Disk ToApi(DiskDefinition d) => new()
     {
         Storage = d.Storage,
         Path = d.Path,
@@ -108,7 +108,7 @@ internal static class Guests
         Options = d.Options,
     };
 
-    private static DiskDefinition Taken(Disk d) => new(Given(d.Storage, "disk.storage"), Given(d.Path, "disk.path"))
+    private static DiskDefinition FromApi(Disk d) => new(Required(d.Storage, "disk.storage"), Required(d.Path, "disk.path"))
     {
         Format = (Model.DiskFormat)d.Format,
         Bus = (Model.DiskBus)d.Bus,
@@ -118,21 +118,21 @@ internal static class Guests
             : d.Options,
     };
 
-    private static NicDefinition Taken(ResourceId id, Nic nic, int number)
+    private static NicDefinition FromApi(ResourceId id, Nic nic, int number)
     {
         var mac = nic.Mac ?? GuestReader.MacOf(id, number);
         if (!GuestReader.IsMac(mac))
             throw new FormatException($"the MAC address of a NIC is '{mac}'; expected one such as 52:54:00:12:34:56");
-        if (DeviceOptions.CardProblem(nic.Options) is { } problem)
+        if (DeviceOptions.NicProblem(nic.Options) is { } problem)
             throw new FormatException($"the options of the NIC {mac} are '{nic.Options}': {problem}");
-        return new NicDefinition(Given(nic.Bridge, "nic.bridge"), mac)
+        return new NicDefinition(Required(nic.Bridge, "nic.bridge"), mac)
         {
-            Model = Given(nic.Model, "nic.model"),
+            Model = Required(nic.Model, "nic.model"),
             IsUnplugged = nic.Unplugged,
             Options = nic.Options,
         };
     }
 
-    private static string Given(string text, string name) =>
+    private static string Required(string text, string name) =>
         text.Length > 0 ? text : throw new FormatException($"{name} is empty");
 }

@@ -15,7 +15,7 @@ internal static class RollingAnswers
         return command with
         {
             AllowsDowntime = request.AllowDowntime,
-            Timeout = Time.Taken(request.TimeoutSeconds, "timeoutSeconds") ?? command.Timeout,
+            Timeout = Time.FromApi(request.TimeoutSeconds, "timeoutSeconds") ?? command.Timeout,
         };
     }
 

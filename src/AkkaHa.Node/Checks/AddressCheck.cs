@@ -12,7 +12,7 @@ internal static class AddressCheck
     public static async Task<IReadOnlyList<string>> ProblemsAsync(NodeSettings settings)
     {
         var problems = new List<string>();
-        var places = new Dictionary<IPEndPoint, PeerSettings>();
+        var endpoints = new Dictionary<IPEndPoint, PeerSettings>();
         foreach (var node in settings.Nodes.Values)
         {
             var key = $"akkaha.nodes.{node.Name}.address";
@@ -24,10 +24,10 @@ internal static class AddressCheck
                 continue;
             }
 
-            if (!places.TryAdd(new IPEndPoint(address, node.Port), node))
+            if (!endpoints.TryAdd(new IPEndPoint(address, node.Port), node))
                 problems.Add(
                     $"{key} is {node.Host}, which resolves to {address}, "
-                    + $"the address of {places[new IPEndPoint(address, node.Port)].Name}.");
+                    + $"the address of {endpoints[new IPEndPoint(address, node.Port)].Name}.");
             if (node.Name == settings.Node && !CanListen(address, 0))
                 problems.Add(
                     $"{key} is {node.Host}, which is not an address of this host, so {node.Name} cannot listen there. "
@@ -45,8 +45,8 @@ internal static class AddressCheck
                 + "address, which leaves only one link. Bring the interface up, or correct the address.");
 
         // Debian's /etc/hosts maps the host's own name to 127.0.1.1.
-        var own = places.FirstOrDefault(p => p.Value.Name == settings.Node).Key?.Address;
-        if (own is not null && IPAddress.IsLoopback(own) && places.Keys.Any(p => !IPAddress.IsLoopback(p.Address)))
+        var own = endpoints.FirstOrDefault(p => p.Value.Name == settings.Node).Key?.Address;
+        if (own is not null && IPAddress.IsLoopback(own) && endpoints.Keys.Any(p => !IPAddress.IsLoopback(p.Address)))
             problems.Add(
                 $"akkaha.nodes.{settings.Node}.address is {settings.Self.Host}, which resolves to {own} on this host. "
                 + "Use an address that the other nodes can reach.");

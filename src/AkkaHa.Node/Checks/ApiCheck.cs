@@ -15,9 +15,9 @@ internal static class ApiCheck
         {
             if (LocalSocket.Problem(socket, api.Group) is { } problem)
                 yield return $"akkaha.api.socket is {socket}, which cannot be used: {problem}.";
-            else if (FolderCheck.Problem(
-                "The directory of akkaha.api.socket", Path.GetDirectoryName(socket)!) is { } folder)
-                yield return folder;
+            else if (DirectoryCheck.Problem(
+                "The directory of akkaha.api.socket", Path.GetDirectoryName(socket)!) is { } directoryProblem)
+                yield return directoryProblem;
             else if (!isRunning && LocalSocket.Refusal(socket) is null)
                 yield return $"akkaha.api.socket is {socket}, which another daemon is using. "
                     + "Give each node on this host its own socket.";

@@ -13,20 +13,20 @@ internal sealed class CertificateCheck(NodeSettings settings, TimeProvider time)
     /// <summary>The reasons why a certificate would be rejected now.</summary>
     public IReadOnlyList<string> Problems()
     {
-        var look = Look();
+        var inspection = Inspect();
         var migration = Migration();
-        return look is { IsInTime: false }
-            ? [.. look.Faults, .. look.Warnings, .. migration.Faults]
-            : [.. look?.Faults ?? [], .. migration.Faults];
+        return inspection is { IsValidNow: false }
+            ? [.. inspection.Faults, .. inspection.Warnings, .. migration.Faults]
+            : [.. inspection?.Faults ?? [], .. migration.Faults];
     }
 
     /// <summary>The certificates that expire soon or have expired.</summary>
-    public IReadOnlyList<string> Warnings() => [.. Look()?.Warnings ?? [], .. Migration().Warnings];
+    public IReadOnlyList<string> Warnings() => [.. Inspect()?.Warnings ?? [], .. Migration().Warnings];
 
     public IReadOnlyList<string> All() => [.. Problems().Union(Warnings())];
 
-    private CertificateLook? Look() => settings.Tls is { } tls
-        ? CertificateLook.At(
+    private CertificateStatus? Inspect() => settings.Tls is { } tls
+        ? CertificateStatus.Check(
             tls.Files, settings.Self.Names,
             settings.Nodes.Values.Where(n => n.Name != settings.Node).SelectMany(n => n.Names), time.GetUtcNow())
         : null;
@@ -35,14 +35,14 @@ internal sealed class CertificateCheck(NodeSettings settings, TimeProvider time)
     private (List<string> Faults, List<string> Warnings) Migration()
     {
         var (faults, warnings) = (new List<string>(), new List<string>());
-        if (settings.Hypervisor.MigrationTlsFolder is not { } folder || settings.Self.IsArbiter)
+        if (settings.Hypervisor.MigrationTlsFolder is not { } directory || settings.Self.IsArbiter)
             return (faults, warnings);
-        foreach (var file in _migrationFiles.Select(name => Path.Combine(folder, name)))
+        foreach (var file in _migrationFiles.Select(name => Path.Combine(directory, name)))
         {
             try
             {
                 using var certificate = X509CertificateLoader.LoadCertificateFromFile(file);
-                if (CertificateTerm.Warning(
+                if (CertificateExpiry.Warning(
                     $"The migration certificate {file}",
                     certificate.NotBefore,
                     certificate.NotAfter,

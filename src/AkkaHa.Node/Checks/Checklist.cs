@@ -41,7 +41,7 @@ internal sealed class Checklist(NodeSettings settings, IToolRunner tools, TimePr
                 settings.Nodes.Values.All(n => n.SecondAddress is not null) ? null : "one switch failure loses quorum",
                 "Give every node a second-address on another switch"),
             new("Dedicated storage network",
-                NetworkCheck.Look([(NetworkUses.Cluster, settings.Self.Host)], hasSecondLink: true)
+                NetworkCheck.Run([(NetworkUses.Cluster, settings.Self.Host)], hasSecondLink: true)
                     .FirstOrDefault(f => f.IsProblem && f.Text.StartsWith("storage ", StringComparison.Ordinal))
                     ?.Text.TrimEnd('.'),
                 "Move storage or cluster traffic to another interface"),
@@ -62,8 +62,8 @@ internal sealed class Checklist(NodeSettings settings, IToolRunner tools, TimePr
         if (shared.Count == 0)
             return "none is configured, so other nodes cannot reach a guest's disks";
         var checks = shared.Select(s => settings.OwnStorages.Contains(s)
-            ? StorageLook.StartProblemAsync(s, shared, settings.Node, tools, time)
-            : StorageLook.ProblemAsync(s, tools));
+            ? StorageCheck.StartProblemAsync(s, shared, settings.Node, tools, time)
+            : StorageCheck.ProblemAsync(s, tools));
         var problems = await Task.WhenAll(checks).ConfigureAwait(false);
         return problems.OfType<string>().FirstOrDefault()?.TrimEnd('.');
     }

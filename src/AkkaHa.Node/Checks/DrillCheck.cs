@@ -18,11 +18,11 @@ public static class DrillCheck
         if (drills is null)
             return new(Name, Checklist.NoAnswer, "akkaha drill list");
         if (drills.Schedules.Find(s => s.Skipped is not null) is { Skipped: { } why, Kind: var kind, Node: var node })
-            return new(Name, $"the scheduled {DrillWords.Name(kind)} of {node} is overdue: {why.TrimEnd('.')}", Run(kind, node));
+            return new(Name, $"the scheduled {DrillTexts.Name(kind)} of {node} is overdue: {why.TrimEnd('.')}", Run(kind, node));
         if (drills.Drills.FindLast(d => !d.IsOpen) is not { } last)
             return new(Name, "no drill has been run", "akkaha drill run maintenance NODE; then: akkaha drill run power-off NODE");
 
-        var word = DrillWords.Name(last.Kind);
+        var word = DrillTexts.Name(last.Kind);
         var title = FormattableString.Invariant($"{word} of {last.Node} on {last.BegunAt.UtcDateTime:yyyy-MM-dd}");
         var show = FormattableString.Invariant($"akkaha drill show {last.Index}");
         if (!last.HasPassed)
@@ -34,5 +34,5 @@ public static class DrillCheck
 
     // The CRM drill uses whichever node runs the CRM.
     private static string Run(DrillKind kind, NodeName node) =>
-        $"akkaha drill run {DrillWords.Name(kind)}{(kind == DrillKind.Crm ? "" : $" {node}")}";
+        $"akkaha drill run {DrillTexts.Name(kind)}{(kind == DrillKind.Crm ? "" : $" {node}")}";
 }

@@ -16,7 +16,7 @@ namespace AkkaHa.Node.Checks;
 /// </summary>
 public sealed class NodeCheck(NodeSettings settings, DeviceFactory devices, IToolRunner tools, TimeProvider time)
 {
-    private static readonly TimeSpan LibvirtPatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan LibvirtTimeout = TimeSpan.FromSeconds(10);
 
     private bool RunsGuests => !settings.Self.IsArbiter;
 
@@ -26,27 +26,27 @@ public sealed class NodeCheck(NodeSettings settings, DeviceFactory devices, IToo
         List<string?> problems =
         [
             .. settings.Doubts,
-            FolderCheck.Problem("akkaha.data-directory", settings.DataDirectory),
+            DirectoryCheck.Problem("akkaha.data-directory", settings.DataDirectory),
             .. await AddressCheck.ProblemsAsync(settings).ConfigureAwait(false),
             .. ApiCheck.Problems(settings),
             Fencing(),
         ];
         problems.AddRange(CertificateProblems());
         problems.AddRange(await devices.FenceProblemsAsync(settings).ConfigureAwait(false));
-        problems.Add(Refusal(() => HostFacts.ReadMachineId(settings.MachineIdFile)));
-        problems.Add(Refusal(() => HostFacts.ReadBootId(settings.BootIdFile)) ?? Guests());
+        problems.Add(ErrorOf(() => HostFacts.ReadMachineId(settings.MachineIdFile)));
+        problems.Add(ErrorOf(() => HostFacts.ReadBootId(settings.BootIdFile)) ?? Guests());
         problems.Add(await RenamingAsync().ConfigureAwait(false));
         if (RunsGuests)
         {
-            problems.Add(FolderCheck.Problem("akkaha.hypervisor.run-directory", settings.Hypervisor.RunDirectory));
+            problems.Add(DirectoryCheck.Problem("akkaha.hypervisor.run-directory", settings.Hypervisor.RunDirectory));
             problems.Add(Memory());
             problems.Add(await WatchdogAsync().ConfigureAwait(false));
-            problems.Add(Refusal(() => settings.Network.MigrationHost(settings.Self)));
+            problems.Add(ErrorOf(() => settings.Network.MigrationHost(settings.Self)));
             problems.AddRange(Programs());
             problems.Add(Accelerator());
             problems.Add(await LibvirtAsync().ConfigureAwait(false));
             var storages = settings.OwnStorages;
-            var checks = storages.Select(s => StorageLook.StartProblemAsync(s, storages, settings.Node, tools, time));
+            var checks = storages.Select(s => StorageCheck.StartProblemAsync(s, storages, settings.Node, tools, time));
             problems.AddRange(await Task.WhenAll(checks).ConfigureAwait(false));
         }
 
@@ -57,7 +57,7 @@ public sealed class NodeCheck(NodeSettings settings, DeviceFactory devices, IToo
     internal IEnumerable<string> HostProblems()
     {
         IEnumerable<string?> ofHypervisor = RunsGuests
-            ? [Memory(), Accelerator(), Refusal(() => settings.Network.MigrationHost(settings.Self)), .. Programs()]
+            ? [Memory(), Accelerator(), ErrorOf(() => settings.Network.MigrationHost(settings.Self)), .. Programs()]
             : [];
         return ofHypervisor.Append(Guests()).Append(MissingWatchdog()).OfType<string>().Concat(CertificateProblems());
     }
@@ -76,17 +76,17 @@ public sealed class NodeCheck(NodeSettings settings, DeviceFactory devices, IToo
     ];
 
     private string? Guests() => RunsGuests
-        ? new GuestPlace(settings.DataDirectory).Problem(
+        ? new GuestSettingsRecord(settings.DataDirectory).Problem(
             HostFacts.ReadBootId(settings.BootIdFile), string.Join('+', settings.Hypervisor.Types),
             settings.Hypervisor.RunDirectory, settings.Node)
-        : new GuestPlace(settings.DataDirectory).ArbiterProblem(
+        : new GuestSettingsRecord(settings.DataDirectory).ArbiterProblem(
             HostFacts.ReadBootId(settings.BootIdFile), settings.Hypervisor.RunDirectory, settings.Node);
 
     private async Task<string?> RenamingAsync()
     {
         var journal = StateStore.JournalIn(settings.DataDirectory);
         var replica = File.Exists(journal)
-            ? await StateStore.ReadIfSound(journal, settings.Node).ConfigureAwait(false)
+            ? await StateStore.ReadIfIntact(journal, settings.Node).ConfigureAwait(false)
             : null;
         var ownVoter = replica?.Configuration?.Voters.Values.FirstOrDefault(voter => voter.Replica == replica.Id);
         return ownVoter is { Node: var owner } && owner != settings.Node
@@ -169,7 +169,7 @@ public sealed class NodeCheck(NodeSettings settings, DeviceFactory devices, IToo
             return null;
         var uri = settings.Hypervisor.LibvirtUri;
         var answer = await tools
-            .RunAsync(new ToolCommand("virsh", ["--quiet", "--connect", uri, "uri"], LibvirtPatience))
+            .RunAsync(new ToolCommand("virsh", ["--quiet", "--connect", uri, "uri"], LibvirtTimeout))
             .ConfigureAwait(false);
         return answer.Succeeded
             ? null
@@ -177,7 +177,7 @@ public sealed class NodeCheck(NodeSettings settings, DeviceFactory devices, IToo
                 + "so guests cannot start here. Start libvirt, or correct the URI.";
     }
 
-    private static string? Refusal<T>(Func<T> read)
+    private static string? ErrorOf<T>(Func<T> read)
     {
         try
         {

@@ -43,7 +43,7 @@ internal sealed class CommandDriverType(string name) : DriverType(name)
             };
         var timing = new CommandSettings(hypervisor.RunDirectory)
         {
-            SecondDirectory = DeviceFactory.BootFolderOf(settings),
+            SecondDirectory = DeviceFactory.BootDirectoryOf(settings),
             StartTimeout = hypervisor.IsStartTimeoutAuto ? null : hypervisor.StartTimeout,
             MonitorInterval = hypervisor.MonitorInterval,
         };

@@ -38,7 +38,7 @@ internal sealed class QemuDriverType() : DriverType("qemu")
                 Sandbox = hypervisor.QemuSandbox,
                 Storages = host.Storages,
                 AllowHostCache = hypervisor.AllowHostCache,
-                MigrationTlsFolder = hypervisor.MigrationTlsFolder,
+                MigrationTlsDirectory = hypervisor.MigrationTlsFolder,
                 Cgroup = hypervisor.MemoryOverheadBytes is { } overhead
                     ? new GuestCgroup(GuestCgroup.DefaultRoot, "akkaha", overhead)
                     : null,

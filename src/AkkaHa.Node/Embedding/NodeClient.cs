@@ -14,20 +14,20 @@ namespace AkkaHa.Node.Embedding;
 internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHaClient
 {
     public Task<Client.ClusterStatus> GetStatusAsync(CancellationToken stop) =>
-        node.AskAsync(() => StatusRequest.Instance, Shown.Of, stop);
+        node.AskAsync(() => StatusRequest.Instance, StatusAnswers.Of, stop);
 
     public Task<Client.QuorumStatus> GetQuorumAsync(CancellationToken stop) =>
-        node.AskAsync(() => QuorumRequest.Instance, Shown.Of, stop);
+        node.AskAsync(() => QuorumRequest.Instance, StatusAnswers.Of, stop);
 
     public Task<StorageReport> GetStoragesAsync(CancellationToken stop) =>
-        node.AskAsync(() => StorageStatusRequest.Instance, Shown.Of, stop);
+        node.AskAsync(() => StorageStatusRequest.Instance, StatusAnswers.Of, stop);
 
     public async Task<Resource> GetResourceAsync(string id, CancellationToken stop) =>
-        Guests.Shown(await FindAsync(id, stop).ConfigureAwait(false));
+        Guests.ToApi(await FindAsync(id, stop).ConfigureAwait(false));
 
     public Task<IReadOnlyList<Client.FoundGuest>> GetFoundAsync(CancellationToken stop) =>
         node.AskAsync<FoundGuestsReport, IReadOnlyList<Client.FoundGuest>>(
-            () => FoundGuestsRequest.Instance, Guests.Shown, stop);
+            () => FoundGuestsRequest.Instance, Guests.ToApi, stop);
 
     public Task<Committed> AddResourceAsync(NewResource resource, CancellationToken stop) =>
         CommitAsync(() => new Submit(Addition(resource)) { TakesOver = resource.TakeOver }, stop);
@@ -40,9 +40,9 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
         string id, Func<Guest, Guest> edit, long? digest, CancellationToken stop)
     {
         var record = await FindAsync(id, stop).ConfigureAwait(false);
-        var guest = edit(Guests.Shown(record.Definition));
+        var guest = edit(Guests.ToApi(record.Definition));
         return await SubmitAsync(
-            () => new SetResource(Guests.Taken(record.Id, guest, record.Definition.Driver))
+            () => new SetResource(Guests.FromApi(record.Id, guest, record.Definition.Driver))
             {
                 Digest = digest ?? record.ChangedIndex,
             },
@@ -55,8 +55,8 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
     public Task<Committed> SetStateAsync(string id, StateChange change, CancellationToken stop) => SubmitAsync(
         () => new SetRequested(ResourceId.Parse(id), (Core.Model.RequestedState)change.Requested)
         {
-            Until = time.GetUtcNow() + Time.Taken(change.ForSeconds, "forSeconds"),
-            StopWithin = Time.Taken(change.StopWithinSeconds, "stopWithinSeconds"),
+            Until = time.GetUtcNow() + Time.FromApi(change.ForSeconds, "forSeconds"),
+            StopWithin = Time.FromApi(change.StopWithinSeconds, "stopWithinSeconds"),
             Digest = change.Digest,
         },
         stop);
@@ -71,14 +71,14 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
         SubmitAsync(() => new ClearError(ResourceId.Parse(id)), stop);
 
     public Task<Explanation> ExplainAsync(string id, CancellationToken stop) =>
-        node.AskAsync(() => new ExplainRequest(ResourceId.Parse(id)), Shown.Of, stop);
+        node.AskAsync(() => new ExplainRequest(ResourceId.Parse(id)), StatusAnswers.Of, stop);
 
     public Task<Plan> PlanAsync(IEnumerable<string> fail, CancellationToken stop) =>
-        node.AskAsync(() => new PlanRequest([.. fail.Select(n => new NodeName(n))]), Shown.Of, stop);
+        node.AskAsync(() => new PlanRequest([.. fail.Select(n => new NodeName(n))]), StatusAnswers.Of, stop);
 
     public Task<IReadOnlyDictionary<string, Group>> GetGroupsAsync(CancellationToken stop) =>
         node.AskAsync<ResourceReply, IReadOnlyDictionary<string, Group>>(
-            () => new ResourceQuery(null), Shown.Groups, stop);
+            () => new ResourceQuery(null), StatusAnswers.Groups, stop);
 
     public Task<Committed> PutGroupAsync(string name, Group group, bool allowOffline, CancellationToken stop) =>
         SubmitAsync(() => new PutGroup(GroupOf(name, group)) { AllowOffline = allowOffline }, stop);
@@ -88,7 +88,7 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
 
     public Task<IReadOnlyDictionary<string, Affinity>> GetAffinityAsync(CancellationToken stop) =>
         node.AskAsync<ResourceReply, IReadOnlyDictionary<string, Affinity>>(
-            () => new ResourceQuery(null), Shown.Rules, stop);
+            () => new ResourceQuery(null), StatusAnswers.Rules, stop);
 
     public Task<Committed> PutAffinityAsync(string name, Affinity rule, CancellationToken stop) => SubmitAsync(
         () => new PutAffinity(new AffinityRule(
@@ -131,21 +131,21 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
         SubmitAsync(() => new SetArmed(arming.Armed, arming.Armed ? "" : arming.Why), stop);
 
     public Task<FenceTest> TestFencingAsync(FenceTestOrder order, CancellationToken stop) =>
-        node.AskAsync(() => new FenceTestRequest(NameOrNone(order.Node), order.Device), Shown.Of, stop);
+        node.AskAsync(() => new FenceTestRequest(NameOrNone(order.Node), order.Device), StatusAnswers.Of, stop);
 
     public Task<IReadOnlyList<DrillReport>> GetDrillsAsync(CancellationToken stop) =>
         node.AskAsync<DrillReply, IReadOnlyList<DrillReport>>(
-            () => DrillQuery.Instance, reply => Drills.Shown(reply.Drills), stop);
+            () => DrillQuery.Instance, reply => Drills.ToApi(reply.Drills), stop);
 
     public Task<Committed> BeginDrillAsync(NewDrill drill, CancellationToken stop) =>
-        SubmitAsync(() => Drills.Taken(drill), stop);
+        SubmitAsync(() => Drills.FromApi(drill), stop);
 
     public Task<Committed> StopDrillAsync(string why, CancellationToken stop) =>
         SubmitAsync(() => new StopDrill(why), stop);
 
     public Task<IReadOnlyList<ScheduledDrill>> GetDrillSchedulesAsync(CancellationToken stop) =>
         node.AskAsync<DrillReply, IReadOnlyList<ScheduledDrill>>(
-            () => DrillQuery.Instance, reply => Drills.Shown(reply.Schedules), stop);
+            () => DrillQuery.Instance, reply => Drills.ToApi(reply.Schedules), stop);
 
     public Task<IReadOnlyList<Event>> GetHistoryAsync(string? subject, CancellationToken stop) =>
         new NodeEvents(node, subject).HistoryAsync(null, NodeEvents.DefaultLimit, stop);
@@ -160,7 +160,7 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
         new NodeEvents(node).FollowAsync(since, time, stop);
 
     private static AddResource Addition(NewResource resource) =>
-        new(Guests.Taken(ResourceId.Parse(resource.Id), resource.Guest, DriverOf(resource)),
+        new(Guests.FromApi(ResourceId.Parse(resource.Id), resource.Guest, DriverOf(resource)),
             (Core.Model.RequestedState)resource.Requested)
         {
             Node = NameOrNone(resource.Node),

@@ -47,5 +47,5 @@ internal sealed class NodeEvents(NodeRequests node, string? subject = null, stri
 
     private IEnumerable<Event> Matching(EventsReply reply) => reply.Events
         .Where(e => (subject is null || e.Subject == subject) && (kind is null || e.Kind == kind))
-        .Select(Shown.Of);
+        .Select(StatusAnswers.Of);
 }

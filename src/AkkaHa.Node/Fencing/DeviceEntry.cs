@@ -13,10 +13,10 @@ internal sealed record DeviceEntry(string Name, Section Section, NodeName Self, 
         if (!Section.Has(key))
             return ImmutableSortedDictionary<NodeName, string>.Empty;
         var texts = Section.TextsByKey(key);
-        var stranger = texts.Keys.FirstOrDefault(k => !NodeName.IsValid(k) || !Nodes.Contains(new NodeName(k)));
-        return stranger is null
+        var unknown = texts.Keys.FirstOrDefault(k => !NodeName.IsValid(k) || !Nodes.Contains(new NodeName(k)));
+        return unknown is null
             ? texts.ToImmutableSortedDictionary(t => new NodeName(t.Key), t => t.Value)
-            : throw Section.Wrong($"{key}.{stranger}", "names a node that is not in akkaha.nodes");
+            : throw Section.Wrong($"{key}.{unknown}", "names a node that is not in akkaha.nodes");
     }
 
     public FenceTiming Timing(FenceTiming defaults) => defaults with

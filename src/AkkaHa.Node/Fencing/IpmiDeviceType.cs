@@ -22,7 +22,7 @@ internal sealed class IpmiDeviceType() : FenceDeviceType("ipmi")
 
     private static IpmiSettings Settings(DeviceEntry entry, Section section)
     {
-        var (host, port) = PowerPlace.Split(section.Text("host"));
+        var (host, port) = FenceAddress.Split(section.Text("host"));
         if (port is not null && section.Has("port") && section.Number("port", 1, MaxPort) != port)
             throw section.Wrong(
                 "host",

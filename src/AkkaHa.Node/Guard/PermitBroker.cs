@@ -19,7 +19,7 @@ internal sealed class PermitBroker(
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(200);
 
-    private readonly ConcurrentDictionary<ResourceId, long> _endedWithoutLease = new();
+    private readonly ConcurrentDictionary<ResourceId, long> _exitedWithoutLease = new();
 
     /// <summary>Remembers a guest that exited while the node was cut off: the cluster still places it here.</summary>
     public void NoteExit(GuestExit exit)
@@ -27,9 +27,9 @@ internal sealed class PermitBroker(
         if (exit.Id is not { } id)
             return;
         if (exit.Reason is GuestExitReason.Crashed or GuestExitReason.GuestShutdown && !vmHost.IsGateOpen)
-            _endedWithoutLease[id] = time.GetTimestamp();
+            _exitedWithoutLease[id] = time.GetTimestamp();
         else
-            _endedWithoutLease.TryRemove(id, out _);
+            _exitedWithoutLease.TryRemove(id, out _);
     }
 
     /// <summary>Returns why the start is refused, or null if it is permitted.</summary>
@@ -56,5 +56,5 @@ internal sealed class PermitBroker(
     // Ceph has fenced runs elsewhere while this node is alive, and a new process would not be blocklisted.
     private bool IsRestartWithoutQuorum(PermitRequest request) =>
         !request.IsMigration && vmHost.HasLapsedLease && !isOnCeph(request.Id)
-        && _endedWithoutLease.TryGetValue(request.Id, out var ended) && time.GetElapsedTime(ended) < Timeout;
+        && _exitedWithoutLease.TryGetValue(request.Id, out var exitedAt) && time.GetElapsedTime(exitedAt) < Timeout;
 }

@@ -101,7 +101,7 @@ internal static class GuestPropertyTable
             .Shown("boot order", v => (object?)v ?? "-"),
         Of(d => d.StartDelay, (d, v) => d with { StartDelay = v })
             .InApi(
-                g => Time.Taken(g.StartDelaySeconds, "startDelaySeconds"),
+                g => Time.FromApi(g.StartDelaySeconds, "startDelaySeconds"),
                 (g, v) => g.StartDelaySeconds = v.TotalSeconds)
             .AsOption("--start-delay", Duration, "Delay before each start, such as 30s.")
             .Shown("start delay", Seconds),
@@ -110,11 +110,11 @@ internal static class GuestPropertyTable
             with { Lines = d => [("after", Dependencies(d))] },
         Of(d => d.ReadinessTimeout, (d, v) => d with { ReadinessTimeout = v })
             .InApi(
-                g => Time.Taken(g.ReadinessTimeoutSeconds, "readinessTimeoutSeconds"),
+                g => Time.FromApi(g.ReadinessTimeoutSeconds, "readinessTimeoutSeconds"),
                 (g, v) => g.ReadinessTimeoutSeconds = v.TotalSeconds)
             .AsOption("--readiness-timeout", Duration, "How long to wait for each guest in --after."),
         Of(d => d.Rto, (d, v) => d with { Rto = v })
-            .InApi(g => Time.Taken(g.RtoSeconds, "rtoSeconds"), (g, v) => g.RtoSeconds = v?.TotalSeconds)
+            .InApi(g => Time.FromApi(g.RtoSeconds, "rtoSeconds"), (g, v) => g.RtoSeconds = v?.TotalSeconds)
             .AsOption("--rto", OrNone(Duration), "Recovery time objective, such as 30s, or none.")
             .Shown("rto", v => v is { } rto ? Seconds(rto) : "-"),
         Of(d => d.OnStopFailure, (d, v) => d with { OnStopFailure = v })
@@ -144,13 +144,13 @@ internal static class GuestPropertyTable
             .Shown("on shutdown", v => v.Word()),
         Of(d => d.StartTimeout, (d, v) => d with { StartTimeout = v })
             .InApi(
-                g => Time.Taken(g.StartTimeoutSeconds, "startTimeoutSeconds"),
+                g => Time.FromApi(g.StartTimeoutSeconds, "startTimeoutSeconds"),
                 (g, v) => g.StartTimeoutSeconds = v?.TotalSeconds)
             .AsOption("--start-timeout", DurationOrAuto, "How long a start may take, such as 20m, or auto.")
             .Shown("start timeout", SecondsOrAuto),
         Of(d => d.StopTimeout, (d, v) => d with { StopTimeout = v })
             .InApi(
-                g => Time.Taken(g.StopTimeoutSeconds, "stopTimeoutSeconds"),
+                g => Time.FromApi(g.StopTimeoutSeconds, "stopTimeoutSeconds"),
                 (g, v) => g.StopTimeoutSeconds = v?.TotalSeconds)
             .AsOption(
                 "--stop-timeout",

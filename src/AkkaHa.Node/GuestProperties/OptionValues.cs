@@ -24,12 +24,12 @@ internal static class OptionValues
 
     /// <summary>A duration with its unit: <c>500ms</c>, <c>30s</c>, <c>10m</c>, <c>2h</c>, <c>1d</c>.</summary>
     public static TimeSpan Duration(string text, string option) =>
-        Length(text)
+        DurationOrNull(text)
         ?? throw new FormatException(
             $"{option} is '{text}': expected a duration with its unit, such as 30s, 10m or 2h.");
 
     /// <summary>Parses a duration; null if the text is invalid.</summary>
-    public static TimeSpan? Length(string text)
+    public static TimeSpan? DurationOrNull(string text)
     {
         var unit = text.TrimStart("0123456789.".ToCharArray());
         TimeSpan? one = unit switch

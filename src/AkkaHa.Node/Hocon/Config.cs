@@ -3,20 +3,20 @@ namespace AkkaHa.Node.Hocon;
 /// <summary>A parsed configuration: all or part of a node's settings.</summary>
 public sealed class Config
 {
-    internal Config(HoconObject value, Writing? writing = null)
+    internal Config(HoconObject value, SourceInfo? sourceInfo = null)
     {
         Value = value;
-        Writing = writing ?? Writing.Nothing;
+        SourceInfo = sourceInfo ?? SourceInfo.Empty;
     }
 
     internal HoconObject Value { get; }
 
-    internal Writing Writing { get; }
+    internal SourceInfo SourceInfo { get; }
 
     /// <summary>Fills in missing values from a fallback. Objects are merged field by field.</summary>
     public Config WithFallback(Config fallback)
     {
         ArgumentNullException.ThrowIfNull(fallback);
-        return new Config(Value.Over(fallback.Value), Writing.And(fallback.Writing));
+        return new Config(Value.Over(fallback.Value), SourceInfo.And(fallback.SourceInfo));
     }
 }

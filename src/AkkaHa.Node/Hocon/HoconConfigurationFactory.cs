@@ -18,7 +18,7 @@ public static class HoconConfigurationFactory
 
     /// <summary>Parses a UTF-8 file. Includes are relative to the including file.</summary>
     /// <exception cref="HoconParserException">The file cannot be read, parsed or resolved.</exception>
-    public static Config FromFile(string filePath) => FromFile(filePath, SourceFile.ReadIfThere);
+    public static Config FromFile(string filePath) => FromFile(filePath, SourceFile.ReadIfExists);
 
     internal static Config FromFile(string filePath, Func<string, string?> readFile)
     {
@@ -55,6 +55,6 @@ public static class HoconConfigurationFactory
     private static Config Read(string text, IncludeScope scope)
     {
         var document = DocumentParser.Parse(text, scope);
-        return new Config(Resolver.Resolve(document, Environment.GetEnvironmentVariable), Writing.Of(document, scope.Missing));
+        return new Config(Resolver.Resolve(document, Environment.GetEnvironmentVariable), SourceInfo.Of(document, scope.Missing));
     }
 }

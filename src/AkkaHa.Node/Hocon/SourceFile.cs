@@ -13,7 +13,7 @@ internal static class SourceFile
 
     /// <summary>The file's text; null if it does not exist.</summary>
     /// <exception cref="IOException">The file exists but cannot be read as text.</exception>
-    public static string? ReadIfThere(string path)
+    public static string? ReadIfExists(string path)
     {
         try
         {
@@ -42,7 +42,7 @@ internal static class SourceFile
     {
         try
         {
-            var text = new StreamReader(new MemoryStream(bytes), Unmarked(bytes)).ReadToEnd();
+            var text = new StreamReader(new MemoryStream(bytes), GuessEncoding(bytes)).ReadToEnd();
             // With classic Mac line endings, a comment on the first line would swallow the whole file.
             return text.Contains('\n', StringComparison.Ordinal) ? text : text.Replace('\r', '\n');
         }
@@ -57,7 +57,7 @@ internal static class SourceFile
     }
 
     // A configuration begins with an ASCII character, so a zero byte reveals UTF-16 even without a byte order mark.
-    private static Encoding Unmarked(byte[] bytes) => bytes switch
+    private static Encoding GuessEncoding(byte[] bytes) => bytes switch
     {
         [0, not 0, ..] => Encoding.BigEndianUnicode,
         [not 0, 0, ..] => Encoding.Unicode,

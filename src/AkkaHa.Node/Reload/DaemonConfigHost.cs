@@ -52,7 +52,7 @@ internal sealed partial class DaemonConfigHost(
         {
             foreach (var (path, copy) in copies)
                 Write(copy, secrets[path]);
-            var source = new Config(Redirect(next.Source!.Value, copies).GetObject(), next.Source.Writing);
+            var source = new Config(Redirect(next.Source!.Value, copies).GetObject(), next.Source.SourceInfo);
             return NewProblemsAsync(running, SettingsReader.Read(source, started.File!, started.Plugins))
                 .GetAwaiter().GetResult();
         }
@@ -78,7 +78,7 @@ internal sealed partial class DaemonConfigHost(
     {
         var newStorages = StoragesOf(next).Except(StoragesOf(running));
         var storageProblems =
-            Task.WhenAll(newStorages.Select(storage => StorageLook.ProblemAsync(storage, devices.Tools)));
+            Task.WhenAll(newStorages.Select(storage => StorageCheck.ProblemAsync(storage, devices.Tools)));
         var problems = await ProblemsAsync(next).ConfigureAwait(false);
         var known = problems.Count == 0 ? [] : await ProblemsAsync(running).ConfigureAwait(false);
         return

@@ -19,7 +19,7 @@ internal sealed class LiveDevices : IAlert
     {
         (Settings, _devices, _time, _alert) = (settings, devices, time, devices.Alert(settings));
         Probes = devices.StorageProbes(settings);
-        Fences = IdentifiedDevice.InLevels(devices.FenceLevels(settings), Owners, time);
+        Fences = IdentifiedDevice.WrapAll(devices.FenceLevels(settings), Owners, time);
     }
 
     public NodeSettings Settings { get; private set; }
@@ -45,7 +45,7 @@ internal sealed class LiveDevices : IAlert
     {
         var hasNewFences =
             SettingsDiff.Section(Settings, "akkaha.fencing") != SettingsDiff.Section(next, "akkaha.fencing");
-        var fences = hasNewFences ? IdentifiedDevice.InLevels(_devices.FenceLevels(next), Owners, _time) : Fences;
+        var fences = hasNewFences ? IdentifiedDevice.WrapAll(_devices.FenceLevels(next), Owners, _time) : Fences;
         var probes = _devices.StorageProbes(next).ConvertAll(probe => Probes.Find(p => IsAlike(p, probe)) ?? probe);
         _alert = _devices.Alert(next);
         (Settings, Fences, Probes) = (next, fences, probes);

@@ -35,7 +35,7 @@ internal static class SharedText
     {
         var devices = settings.FenceLevels.ToLookup(n => n.Key == node, n => n.Value.SelectMany(level => level));
         var ownDevices = devices[true].SelectMany(d => d).Except(devices[false].SelectMany(d => d)).ToList();
-        var templates = settings.Source!.Writing.References.Select(reference => reference.To).ToList();
+        var templates = settings.Source!.SourceInfo.References.Select(reference => reference.To).ToList();
         return new HoconEditor(text, FileName).Remove(IsRemoved);
 
         bool IsRemoved(ImmutableList<string> path) => path switch

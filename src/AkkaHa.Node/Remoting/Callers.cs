@@ -12,21 +12,21 @@ internal sealed class Callers
     // For each address, the first peer that dialed in since this node last dialed it; null if none has.
     private readonly ConcurrentDictionary<string, Handshake?> _since = new(StringComparer.Ordinal);
 
-    public void Dial(string place) => _since[place] = null;
+    public void Dial(string address) => _since[address] = null;
 
     /// <summary>Records a peer's handshake. Returns false if the connection must be closed.</summary>
-    public bool Meet(Handshake peer, bool isDialled)
+    public bool AcceptHandshake(Handshake peer, bool isOutbound)
     {
-        var place = Place(peer);
-        if (!isDialled)
+        var address = AddressOf(peer);
+        if (!isOutbound)
         {
-            _since.TryUpdate(place, peer, null);
+            _since.TryUpdate(address, peer, null);
             return true;
         }
 
-        return !_since.TryRemove(place, out var caller) || caller is null || caller.Equals(peer);
+        return !_since.TryRemove(address, out var caller) || caller is null || caller.Equals(peer);
     }
 
     /// <summary>The address that a peer listens on.</summary>
-    public static string Place(Handshake peer) => FormattableString.Invariant($"{peer.Origin?.Host}:{peer.Origin?.Port}");
+    public static string AddressOf(Handshake peer) => FormattableString.Invariant($"{peer.Origin?.Host}:{peer.Origin?.Port}");
 }

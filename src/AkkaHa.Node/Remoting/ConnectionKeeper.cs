@@ -15,30 +15,30 @@ namespace AkkaHa.Node.Remoting;
 /// </remarks>
 internal sealed class ConnectionKeeper : ReceiveActor
 {
-    private const string Dialled = "Akka.Remote.EndpointWriter+Handle";
+    private const string DialResultType = "Akka.Remote.EndpointWriter+Handle";
 
-    private readonly Dictionary<Address, DeafConnections> _deaf = [];
+    private readonly Dictionary<Address, StalledConnections> _stalls = [];
 
     public ConnectionKeeper(IPeerConnections connections)
     {
         var log = Context.GetLogger();
         Receive<DeadLetter>(letter =>
         {
-            if (letter.Message.GetType() is { FullName: Dialled } type
+            if (letter.Message.GetType() is { FullName: DialResultType } type
                 && type.GetProperty("ProtocolHandle")?.GetValue(letter.Message) is AssociationHandle handle)
                 handle.Disassociate("the connection is no longer needed", log);
         });
         Receive<MemberStalled>(stalled =>
         {
             var now = Context.System.Scheduler.MonotonicClock;
-            var deaf = DeafConnections.Next(
-                _deaf.TryGetValue(stalled.Member, out var before) ? before : null,
+            var stall = StalledConnections.Next(
+                _stalls.TryGetValue(stalled.Member, out var before) ? before : null,
                 connections.IsFlowing(stalled.Member), now);
-            _deaf[stalled.Member] = deaf;
-            if (!deaf.AreLost)
+            _stalls[stalled.Member] = stall;
+            if (!stall.NeedReconnect)
                 return;
-            _deaf.Remove(stalled.Member);
-            connections.Renew(stalled.Member);
+            _stalls.Remove(stalled.Member);
+            connections.Reconnect(stalled.Member);
         });
     }
 

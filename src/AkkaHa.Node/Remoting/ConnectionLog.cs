@@ -9,22 +9,22 @@ internal sealed class ConnectionLog(ILoggingAdapter log, Func<TimeSpan> clock)
     // After a pause this long, the same error counts as a new failure.
     private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(1);
 
-    private readonly ConcurrentDictionary<string, (string What, TimeSpan At)> _told = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, (string What, TimeSpan At)> _logged = new(StringComparer.Ordinal);
 
     /// <summary>Logs <paramref name="text"/>, unless the peer's last problem was the same.</summary>
-    public void Warn(string about, string what, string text)
+    public void Warn(string peer, string problem, string text)
     {
         var now = clock();
-        var isNew = !_told.TryGetValue(about, out var before) || before.What != what || now - before.At > LongestPause;
-        _told[about] = (what, now);
+        var isNew = !_logged.TryGetValue(peer, out var before) || before.What != problem || now - before.At > LongestPause;
+        _logged[peer] = (problem, now);
         if (isNew)
             log.Warning("{0}", text);
     }
 
     /// <summary>Logs that a peer has recovered, if it had a problem.</summary>
-    public void Forget(string about, string text)
+    public void Forget(string peer, string text)
     {
-        if (_told.TryRemove(about, out _))
+        if (_logged.TryRemove(peer, out _))
             log.Info("{0}", text);
     }
 }

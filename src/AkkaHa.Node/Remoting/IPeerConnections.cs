@@ -9,5 +9,5 @@ internal interface IPeerConnections
     bool IsFlowing(Address peer);
 
     /// <summary>Closes all connections to a stalled peer. Akka.Remote reconnects for the next message.</summary>
-    void Renew(Address peer);
+    void Reconnect(Address peer);
 }

@@ -28,7 +28,7 @@ internal sealed class NodeAssociation : AssociationHandle
     private readonly CancellationTokenSource _end = new();
     private readonly Func<TimeSpan> _clock;
     private volatile bool _isClosing;
-    private long _heardAt;
+    private long _receivedAt;
 
     public NodeAssociation(
         Address local, Address remote, Socket socket, Stream stream, long maximumPayloadBytes, Func<TimeSpan> clock)
@@ -44,18 +44,18 @@ internal sealed class NodeAssociation : AssociationHandle
     public Action<string> Refused { get; init; } = _ => { };
 
     /// <summary>Called when the peer's handshake arrives.</summary>
-    public Action<Handshake> Introduced { get; init; } = _ => { };
+    public Action<Handshake> HandshakeReceived { get; init; } = _ => { };
 
     /// <summary>Returns the message to send before closing, or null.</summary>
-    public Func<ByteString?> Farewell { get; init; } = () => null;
+    public Func<ByteString?> ClosingMessage { get; init; } = () => null;
 
     /// <summary>The peer's handshake; null until it arrives.</summary>
     public Handshake? Peer { get; private set; }
 
-    public TimeSpan HeardAt => new(Interlocked.Read(ref _heardAt));
+    public TimeSpan ReceivedAt => new(Interlocked.Read(ref _receivedAt));
 
     /// <summary>Whether sent data is being retransmitted because it is not acknowledged.</summary>
-    public bool IsHeldUp => TcpPatience.IsHeldUp(_socket);
+    public bool IsBlocked => TcpTuning.IsRetransmitting(_socket);
 
     public override bool Write(ByteString payload) => _outgoing.Writer.TryWrite(payload);
 
@@ -66,19 +66,19 @@ internal sealed class NodeAssociation : AssociationHandle
     public void Close()
     {
         _isClosing = true;
-        if (Farewell() is { } farewell)
-            Write(farewell);
+        if (ClosingMessage() is { } closing)
+            Write(closing);
         if (_outgoing.Writer.TryComplete())
             _end.CancelAfter(FlushTimeout);
     }
 
     /// <summary>Whether this side has aborted the connection.</summary>
-    public bool IsBroken { get; private set; }
+    public bool IsAborted { get; private set; }
 
     /// <summary>Aborts the connection, unless it closes by itself within <paramref name="after"/>.</summary>
-    public void Break(TimeSpan after)
+    public void Abort(TimeSpan after)
     {
-        IsBroken = true;
+        IsAborted = true;
         _end.CancelAfter(after);
     }
 
@@ -100,11 +100,11 @@ internal sealed class NodeAssociation : AssociationHandle
             var reader = PipeReader.Create(_stream, new StreamPipeReaderOptions(bufferSize: BufferBytes, leaveOpen: true));
             while (await ReadPayload(reader).ConfigureAwait(false) is { } payload)
             {
-                Interlocked.Exchange(ref _heardAt, _clock().Ticks);
+                Interlocked.Exchange(ref _receivedAt, _clock().Ticks);
                 if (Peer is null && Introduction.Parser.ParseFrom(payload).Instruction?.Handshake is { } peer)
                 {
                     Peer = peer;
-                    Introduced(peer);
+                    HandshakeReceived(peer);
                 }
 
                 if (!_isClosing)

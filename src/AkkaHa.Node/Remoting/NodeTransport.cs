@@ -33,7 +33,7 @@ internal sealed class NodeTransport : Transport, IPeerConnections
     /// How long a peer's other connections get to close by themselves. If its actor system is terminating, each of them
     /// delivers a notice.
     /// </summary>
-    public static readonly TimeSpan LastWordTimeout = TimeSpan.FromMilliseconds(100);
+    public static readonly TimeSpan CloseGrace = TimeSpan.FromMilliseconds(100);
 
     // The first handshakes of a newly started daemon are slow on a busy host.
     private static readonly TimeSpan TlsTimeout = TimeSpan.FromSeconds(5);
@@ -95,28 +95,28 @@ internal sealed class NodeTransport : Transport, IPeerConnections
     public override async Task<AssociationHandle> Associate(Address remoteAddress)
     {
         Socket? socket = null;
-        _callers.Dial(Place(remoteAddress));
+        _callers.Dial(AddressOf(remoteAddress));
         try
         {
             var ip = await Resolve(remoteAddress.Host).ConfigureAwait(false);
             socket = new Socket(ip.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-            TcpPatience.Apply(socket);
+            TcpTuning.Apply(socket);
             using (var dial = Within(_dialTimeout))
                 await socket.ConnectAsync(new IPEndPoint(ip, remoteAddress.Port!.Value), dial.Token).ConfigureAwait(false);
             Stream stream = new NetworkStream(socket);
             if (_tls is not null)
             {
-                using var introduction = Within(TlsTimeout);
-                stream = await _tls.ConnectAsync(stream, remoteAddress.Host, introduction.Token).ConfigureAwait(false);
+                using var handshake = Within(TlsTimeout);
+                stream = await _tls.ConnectAsync(stream, remoteAddress.Host, handshake.Token).ConfigureAwait(false);
             }
 
-            return Open(socket, stream, remoteAddress, isDialled: true);
+            return Open(socket, stream, remoteAddress, isOutbound: true);
         }
-        catch (Exception e) when (IsOfConnection(e))
+        catch (Exception e) when (IsConnectionError(e))
         {
             socket?.Dispose();
             var isRefusal = e is AuthenticationException;
-            Tell(remoteAddress, isRefusal ? "is refused" : "cannot be reached", Text(e), isRefusal);
+            ReportFailure(remoteAddress, isRefusal ? "is refused" : "cannot be reached", Text(e), isRefusal);
             throw new InvalidAssociationException($"{remoteAddress} cannot be reached: {Text(e)}", e);
         }
     }
@@ -133,27 +133,27 @@ internal sealed class NodeTransport : Transport, IPeerConnections
 
     public bool IsFlowing(Address peer)
     {
-        var connections = With(peer);
-        var isReceiving = connections.Exists(c => System.Scheduler.MonotonicClock - c.HeardAt < FlowPause);
-        return isReceiving && !connections.Exists(c => c.IsHeldUp);
+        var connections = ConnectionsTo(peer);
+        var isReceiving = connections.Exists(c => System.Scheduler.MonotonicClock - c.ReceivedAt < FlowPause);
+        return isReceiving && !connections.Exists(c => c.IsBlocked);
     }
 
-    public void Renew(Address peer)
+    public void Reconnect(Address peer)
     {
-        var connections = With(peer);
+        var connections = ConnectionsTo(peer);
         if (connections.Count == 0)
             return;
         // Logged once, not for every attempt: only the peer's next heartbeat shows whether reconnecting helped.
         _connections.Warn(
-            $"silent {Place(peer)}",
+            $"silent {AddressOf(peer)}",
             "",
-            $"{Place(peer)} responds to probes, but its connections have stalled. Reconnecting.");
-        connections.ForEach(c => c.Break(TimeSpan.Zero));
+            $"{AddressOf(peer)} responds to probes, but its connections have stalled. Reconnecting.");
+        connections.ForEach(c => c.Abort(TimeSpan.Zero));
     }
 
-    private List<NodeAssociation> With(Address peer) =>
+    private List<NodeAssociation> ConnectionsTo(Address peer) =>
         [.. _open.Values.Where(a =>
-            (a.Peer is { } known ? Callers.Place(known) : Place(a.RemoteAddress)) == Place(peer))];
+            (a.Peer is { } known ? Callers.AddressOf(known) : AddressOf(a.RemoteAddress)) == AddressOf(peer))];
 
     private async Task AcceptAll(Socket server)
     {
@@ -161,7 +161,7 @@ internal sealed class NodeTransport : Transport, IPeerConnections
         try
         {
             while (true)
-                _ = Welcome(await server.AcceptAsync(_shutdown.Token).ConfigureAwait(false), listener);
+                _ = Accept(await server.AcceptAsync(_shutdown.Token).ConfigureAwait(false), listener);
         }
         catch (Exception) when (_shutdown.IsCancellationRequested)
         {
@@ -175,25 +175,25 @@ internal sealed class NodeTransport : Transport, IPeerConnections
         }
     }
 
-    private async Task Welcome(Socket socket, IAssociationEventListener listener)
+    private async Task Accept(Socket socket, IAssociationEventListener listener)
     {
         var from = (IPEndPoint)socket.RemoteEndPoint!;
         try
         {
-            TcpPatience.Apply(socket);
+            TcpTuning.Apply(socket);
             Stream stream = new NetworkStream(socket);
-            using (var introduction = Within(TlsTimeout))
+            using (var handshake = Within(TlsTimeout))
             {
-                if (await SpeaksTls(socket, introduction.Token).ConfigureAwait(false) != (_tls is not null))
-                    throw await Misunderstanding(stream, introduction.Token).ConfigureAwait(false);
+                if (await SpeaksTls(socket, handshake.Token).ConfigureAwait(false) != (_tls is not null))
+                    throw await RefuseTlsMismatch(stream, handshake.Token).ConfigureAwait(false);
                 if (_tls is not null)
-                    stream = await _tls.AcceptAsync(stream, introduction.Token).ConfigureAwait(false);
+                    stream = await _tls.AcceptAsync(stream, handshake.Token).ConfigureAwait(false);
             }
 
             var remote = new Address(SchemeIdentifier, System.Name, from.Address.ToString(), from.Port);
-            listener.Notify(new InboundAssociation(Open(socket, stream, remote, isDialled: false)));
+            listener.Notify(new InboundAssociation(Open(socket, stream, remote, isOutbound: false)));
         }
-        catch (Exception e) when (IsOfConnection(e))
+        catch (Exception e) when (IsConnectionError(e))
         {
             socket.Dispose();
             // A refused peer keeps retrying, so repetitions are not logged.
@@ -214,7 +214,7 @@ internal sealed class NodeTransport : Transport, IPeerConnections
             : start[0] == TlsHandshake && (count == 1 || start[1] == TlsVersion);
     }
 
-    private async Task<AuthenticationException> Misunderstanding(Stream stream, CancellationToken cancellation)
+    private async Task<AuthenticationException> RefuseTlsMismatch(Stream stream, CancellationToken cancellation)
     {
         var reason = _tls is not null
             ? "This cluster requires a certificate, but none was presented: "
@@ -228,37 +228,37 @@ internal sealed class NodeTransport : Transport, IPeerConnections
     }
 
     /// <summary>Reports a failed dial: once in the log, and every time on the event stream.</summary>
-    private void Tell(Address remote, string what, string reason, bool isRefusal)
+    private void ReportFailure(Address remote, string what, string reason, bool isRefusal)
     {
-        _connections.Warn(Place(remote), what, $"{Place(remote)} {what}: {reason} Retrying; success will be logged.");
+        _connections.Warn(AddressOf(remote), what, $"{AddressOf(remote)} {what}: {reason} Retrying; success will be logged.");
         System.EventStream.Publish(new ConnectionFailed(remote, reason, isRefusal));
     }
 
-    private static string Place(Address peer) => FormattableString.Invariant($"{peer.Host}:{peer.Port}");
+    private static string AddressOf(Address peer) => FormattableString.Invariant($"{peer.Host}:{peer.Port}");
 
-    private NodeAssociation Open(Socket socket, Stream stream, Address remote, bool isDialled)
+    private NodeAssociation Open(Socket socket, Stream stream, Address remote, bool isOutbound)
     {
         var association = new NodeAssociation(
             _address!, remote, socket, stream, MaximumPayloadBytes, () => System.Scheduler.MonotonicClock)
         {
             // Akka.Remote stops the actor that should send this notice. A peer that misses it does not recognize the
             // node's next actor system.
-            Farewell = () => CoordinatedShutdown.Get(System).ShutdownReason is null ? null : _shuttingDown,
-            Introduced = peer =>
+            ClosingMessage = () => CoordinatedShutdown.Get(System).ShutdownReason is null ? null : _shuttingDown,
+            HandshakeReceived = peer =>
             {
-                if (!_callers.Meet(peer, isDialled))
-                    throw new IOException($"{Callers.Place(peer)} has reconnected with a new actor system.");
-                _connections.Forget(Callers.Place(peer), $"{Callers.Place(peer)} is reachable again.");
+                if (!_callers.AcceptHandshake(peer, isOutbound))
+                    throw new IOException($"{Callers.AddressOf(peer)} has reconnected with a new actor system.");
+                _connections.Forget(Callers.AddressOf(peer), $"{Callers.AddressOf(peer)} is reachable again.");
             },
-            Refused = isDialled
-                ? reason => Tell(remote, "refused the connection", reason, isRefusal: true)
+            Refused = isOutbound
+                ? reason => ReportFailure(remote, "refused the connection", reason, isRefusal: true)
                 : reason =>
                     _connections.Warn(
                         $"from {remote.Host}", reason, $"{remote.Host} refused the connection: {reason}"),
         };
         var end = association.Run();
         _open[end] = association;
-        end.ContinueWith(ended => Ended(ended, association), TaskScheduler.Default);
+        end.ContinueWith(ended => OnClosed(ended, association), TaskScheduler.Default);
         // A connection accepted just before the shutdown would otherwise stay open and leave its peer waiting.
         if (_shutdown.IsCancellationRequested)
             association.Close();
@@ -269,13 +269,13 @@ internal sealed class NodeTransport : Transport, IPeerConnections
     /// Closes the other connections to the same actor system. If both sides have dialed, Akka.Remote reads only from
     /// the inbound connection, even after that has closed and the peer writes to the other one.
     /// </summary>
-    private void Ended(Task end, NodeAssociation association)
+    private void OnClosed(Task end, NodeAssociation association)
     {
         _open.TryRemove(end, out _);
         // An aborted connection was closed together with the others, so any that are open now are new.
-        if (association is { IsBroken: false, Peer: { } peer })
+        if (association is { IsAborted: false, Peer: { } peer })
             foreach (var other in _open.Values.Where(a => peer.Equals(a.Peer)))
-                other.Break(LastWordTimeout);
+                other.Abort(CloseGrace);
     }
 
     private CancellationTokenSource Within(TimeSpan time)
@@ -288,7 +288,7 @@ internal sealed class NodeTransport : Transport, IPeerConnections
     private static string Text(Exception e) =>
         e is OperationCanceledException ? "It did not answer in time." : $"{e.Message.TrimEnd('.')}.";
 
-    private static bool IsOfConnection(Exception e) =>
+    private static bool IsConnectionError(Exception e) =>
         e is SocketException or IOException or AuthenticationException or OperationCanceledException
             or ObjectDisposedException;
 

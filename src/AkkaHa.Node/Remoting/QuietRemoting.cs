@@ -11,7 +11,7 @@ internal sealed class QuietRemoting : LogFilterBase
     private const string ErrorEvent = "AssociationError [";
     private const string FailedDial = "Error [Association failed with ";
 
-    private static readonly string[] _beginnings =
+    private static readonly string[] _prefixes =
     [
         "Tried to associate with unreachable remote address",
         "Association with remote system {0} has failed",
@@ -27,7 +27,7 @@ internal sealed class QuietRemoting : LogFilterBase
     public override LogFilterDecision ShouldKeepMessage(LogEvent content, string? expandedMessage = null)
     {
         var text = content.Message is LogMessage message ? message.Format : content.Message.ToString() ?? "";
-        return _beginnings.Any(beginning => text.StartsWith(beginning, StringComparison.Ordinal))
+        return _prefixes.Any(prefix => text.StartsWith(prefix, StringComparison.Ordinal))
             || (text.StartsWith(ErrorEvent, StringComparison.Ordinal) && text.Contains(FailedDial, StringComparison.Ordinal))
             ? LogFilterDecision.Drop
             : LogFilterDecision.Keep;

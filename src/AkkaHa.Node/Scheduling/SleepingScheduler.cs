@@ -26,11 +26,11 @@ internal sealed class SleepingScheduler : SchedulerBase, IDisposable
     private readonly TimeSpan _tick;
     private readonly Lock _lock = new();
     private readonly PriorityQueue<Work, (TimeSpan Due, long Number)> _waiting = new();
-    private readonly ITimer _alarm;
+    private readonly ITimer _timer;
     private long _count;
     private int _sweepAt = FirstSweep;
-    private bool _isRinging;
-    private bool _hasEnded;
+    private bool _isRunningTasks;
+    private bool _isDisposed;
 
     /// <summary>Called by Akka, which passes no clock.</summary>
 #pragma warning disable RS0030 // The one place where the system's clock enters the actors.
@@ -44,7 +44,7 @@ internal sealed class SleepingScheduler : SchedulerBase, IDisposable
         _time = time;
         _started = time.GetTimestamp();
         _tick = config.GetTimeSpan("akka.scheduler.tick-duration");
-        _alarm = time.CreateTimer(_ => Ring(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _timer = time.CreateTimer(_ => RunDueTasks(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     public override TimeSpan MonotonicClock => _time.GetElapsedTime(_started);
@@ -69,12 +69,12 @@ internal sealed class SleepingScheduler : SchedulerBase, IDisposable
         var left = new List<Work>();
         lock (_lock)
         {
-            _hasEnded = true;
+            _isDisposed = true;
             while (_waiting.TryDequeue(out var work, out _))
                 left.Add(work);
         }
 
-        _alarm.Dispose();
+        _timer.Dispose();
         foreach (var work in left.Where(work => !work.IsCancelled))
             TryRun(work);
     }
@@ -106,13 +106,13 @@ internal sealed class SleepingScheduler : SchedulerBase, IDisposable
     {
         lock (_lock)
         {
-            if (_hasEnded)
+            if (_isDisposed)
                 throw new SchedulerException("cannot enqueue after timer shutdown");
             if (_waiting.Count >= _sweepAt)
                 Sweep();
             Enqueue(work, MonotonicClock + delay);
-            if (!_isRinging && ReferenceEquals(_waiting.Peek(), work))
-                SetAlarm();
+            if (!_isRunningTasks && ReferenceEquals(_waiting.Peek(), work))
+                SetTimer();
         }
     }
 
@@ -127,22 +127,22 @@ internal sealed class SleepingScheduler : SchedulerBase, IDisposable
     }
 
     /// <summary>Sets the timer one tick late, to batch tasks and because timers fire up to 4 ms early.</summary>
-    private void SetAlarm()
+    private void SetTimer()
     {
         if (_waiting.TryPeek(out _, out var first))
-            _alarm.Change(
+            _timer.Change(
                 TimeSpan.FromTicks(Math.Clamp((first.Due - MonotonicClock + _tick).Ticks, 0, LongestSleep.Ticks)),
                 Timeout.InfiniteTimeSpan);
     }
 
-    private void Ring()
+    private void RunDueTasks()
     {
         lock (_lock)
         {
             // A timer that is reset just as it fires calls back twice.
-            if (_isRinging)
+            if (_isRunningTasks)
                 return;
-            _isRinging = true;
+            _isRunningTasks = true;
         }
 
         while (TakeDue(out var due) is { } work)
@@ -166,9 +166,9 @@ internal sealed class SleepingScheduler : SchedulerBase, IDisposable
             }
 
             due = default;
-            _isRinging = false;
-            if (!_hasEnded)
-                SetAlarm();
+            _isRunningTasks = false;
+            if (!_isDisposed)
+                SetTimer();
             return null;
         }
     }
@@ -185,7 +185,7 @@ internal sealed class SleepingScheduler : SchedulerBase, IDisposable
     {
         lock (_lock)
         {
-            if (!_hasEnded)
+            if (!_isDisposed)
                 Enqueue(work, MonotonicClock - next <= _tick ? next : MonotonicClock + interval);
         }
     }

@@ -60,11 +60,11 @@ internal sealed class AkkaSettingsReader
             if (!fields.TryGet(key, out var inner))
                 continue;
             var below = others?.GetValueOrDefault(key);
-            var place = path.Add(key);
-            Check(inner, below, place);
+            var keyPath = path.Add(key);
+            Check(inner, below, keyPath);
             if (below is null && others is { Count: > 0 })
                 _warnings.Add(
-                    $"{inner.Position}: {PathExpression.Render(place)} is not a built-in Akka.NET setting"
+                    $"{inner.Position}: {PathExpression.Render(keyPath)} is not a built-in Akka.NET setting"
                     + (Spelling.Nearest(key, others.Keys) is { } meant ? $"; did you mean {meant}?" : ""));
         }
     }

@@ -28,13 +28,13 @@ public sealed record ApiSettings(string? Socket)
         var listen = section.TextOrNone("listen") is { } address ? Endpoint(section, address) : null;
         // Only a warning: guests need the node, but the node does not need its API.
         if (listen is not null && tls is null)
-            section.Doubt(
+            section.Warn(
                 "listen",
                 "is set, but akkaha.tls has no certificate: the API requires TLS on the network, "
                 + "so it does not listen there");
         var users = section.TextOrNone("users");
         if (users is not null && SecretFile.Problem(users) is { } problem)
-            section.Doubt("users", $"cannot be used, so password sign-in is disabled: {problem}");
+            section.Warn("users", $"cannot be used, so password sign-in is disabled: {problem}");
         return new ApiSettings(socket)
         {
             Group = section.TextOrNone("group"),

@@ -37,7 +37,7 @@ internal static class FenceSettingsReader
             levels[new NodeName(key)] = LevelsOf(fencing, key, value, devices);
         }
 
-        return PowerPlace.Clash(PowerPlace.Of(levels, devices)) is { } clash
+        return FenceAddress.Clash(FenceAddress.Of(levels, devices)) is { } clash
             ? throw fencing.Wrong("nodes", $"is invalid: {clash}")
             : levels.ToImmutable();
     }

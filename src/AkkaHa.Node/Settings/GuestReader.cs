@@ -93,7 +93,7 @@ public static partial class GuestReader
         var definition = new NicDefinition(nic.Text("bridge"), mac)
         {
             IsUnplugged = nic.Has("unplugged") && nic.Flag("unplugged"),
-            Options = Options(nic, DeviceOptions.CardProblem),
+            Options = Options(nic, DeviceOptions.NicProblem),
         };
         return nic.Has("model") ? definition with { Model = nic.Text("model") } : definition;
     }

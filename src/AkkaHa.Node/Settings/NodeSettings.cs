@@ -184,7 +184,7 @@ public sealed record WatchdogSettings(string? Device, TimeSpan Timeout)
             return "this host is or may be a virtual machine, which can be paused together with its watchdog "
                 + "(akkaha.watchdog.proves-on-virtual-host)";
         return WatchdogFacts.Read(Device!, identity) is { } facts
-            ? facts.Doubt(ProvesWithSoftdog)
+            ? facts.Warning(ProvesWithSoftdog)
             : "its watchdog cannot be identified";
     }
 }

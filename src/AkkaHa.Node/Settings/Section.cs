@@ -46,7 +46,7 @@ internal sealed class Section(HoconObject fields, string path, SettingsFile file
     public TimeSpan Duration(string key, TimeSpan min, TimeSpan max)
     {
         var value = Read<TimeSpan>(key, "a duration such as 500ms or 2s", Conversions.TryDuration);
-        var unit = IsBare(key, out var number)
+        var unit = LacksUnit(key, out var number)
             ? $", which has no unit and is read as milliseconds (write {number}ms or {number}s)"
             : "";
         if (value < min || value > max)
@@ -54,7 +54,7 @@ internal sealed class Section(HoconObject fields, string path, SettingsFile file
                 ? $"is {number}{unit}; expected a duration from {min} to {max}"
                 : $"is {value}; expected a duration from {min} to {max}");
         if (unit.Length > 0 && value > TimeSpan.Zero)
-            Doubt(key, $"is {number}{unit}");
+            Warn(key, $"is {number}{unit}");
         return value;
     }
 
@@ -69,8 +69,8 @@ internal sealed class Section(HoconObject fields, string path, SettingsFile file
         var value = Read<long>(key, "a size such as 512MiB or 4GiB", Conversions.TryByteSize);
         if (value <= 0)
             throw Wrong(key, "must be greater than zero");
-        if (IsBare(key, out var number))
-            Doubt(
+        if (LacksUnit(key, out var number))
+            Warn(
                 key,
                 $"is {number}, which has no unit and is read as bytes (write {number}MiB, {number}GiB or {number}B)");
         return value;
@@ -128,10 +128,10 @@ internal sealed class Section(HoconObject fields, string path, SettingsFile file
         return texts;
     }
 
-    public SettingsException Wrong(string key, string what) => new($"{Place(key)}: {Full(key)} {what}.");
+    public SettingsException Wrong(string key, string what) => new($"{PositionOf(key)}: {Full(key)} {what}.");
 
     /// <summary>Records a warning about a value that is valid but probably unintended.</summary>
-    public void Doubt(string key, string what) => file.Doubts.Add($"{Place(key)}: {Full(key)} {what}.");
+    public void Warn(string key, string what) => file.Warnings.Add($"{PositionOf(key)}: {Full(key)} {what}.");
 
     private static bool AsIs(string text, out string value)
     {
@@ -141,14 +141,14 @@ internal sealed class Section(HoconObject fields, string path, SettingsFile file
 
     private static bool TrySwitch(string text, out bool value) => Conversions.TryBoolean(text.ToLowerInvariant(), out value);
 
-    private bool IsBare(string key, [NotNullWhen(true)] out string? number)
+    private bool LacksUnit(string key, [NotNullWhen(true)] out string? number)
     {
         number = fields.TryGet(key, out var value) ? value.GetString() : null;
         return number is not null && Conversions.TryDouble(number, out _);
     }
 
-    private string Place(string key) =>
-        fields.TryGet(key, out var value) && SettingsFile.Holds(value) ? value.Position.ToString() : file.Name;
+    private string PositionOf(string key) =>
+        fields.TryGet(key, out var value) && SettingsFile.IsExplicit(value) ? value.Position.ToString() : file.Name;
 
     private string Full(string key) => path.Length == 0 ? key : $"{path}.{key}";
 

@@ -22,7 +22,7 @@ internal sealed class SettingsFile(string name, Config own, HoconObject defaults
     public KnownKeys Known { get; } = new();
 
     /// <summary>Warnings about values that are valid but probably unintended.</summary>
-    public List<string> Doubts { get; } = [];
+    public List<string> Warnings { get; } = [];
 
     /// <summary>The whole file, merged with the defaults.</summary>
     public Section Root => new(own.Value.Over(defaults), "", this);
@@ -31,7 +31,7 @@ internal sealed class SettingsFile(string name, Config own, HoconObject defaults
     public SettingsFile Unread() => new(name, own, defaults);
 
     /// <summary>Whether a value comes from the file and not from the defaults.</summary>
-    public static bool Holds(HoconValue value) => value.Position is { IsNone: false, Source: not ReferenceName };
+    public static bool IsExplicit(HoconValue value) => value.Position is { IsNone: false, Source: not ReferenceName };
 
     /// <summary>Whether there is a section <c>akkaha.NAME</c>.</summary>
     public static bool IsSection(string name) =>
@@ -42,7 +42,7 @@ internal sealed class SettingsFile(string name, Config own, HoconObject defaults
     public void RefuseMistypedRoot()
     {
         var meant = own.Value.Fields.FirstOrDefault(f => f.Key != "akkaha" && f.Value is HoconObject
-            && Spelling.Nearest(f.Key, ["akkaha"]) is not null && !own.Writing.References.Any(r => r.To[0] == f.Key));
+            && Spelling.Nearest(f.Key, ["akkaha"]) is not null && !own.SourceInfo.References.Any(r => r.To[0] == f.Key));
         if (meant.Key is { } mistyped)
             throw new SettingsException($"{meant.Value.Position}: {mistyped} is not a setting; did you mean akkaha?");
     }
@@ -52,7 +52,7 @@ internal sealed class SettingsFile(string name, Config own, HoconObject defaults
     {
         var below = path.Aggregate(
             defaults, (value, key) => value.Fields.GetValueOrDefault(key) as HoconObject ?? new(value.Position, []));
-        var unknown = new UnknownKeys(Known, own.Writing, below, path).In(fields);
+        var unknown = new UnknownKeys(Known, own.SourceInfo, below, path).In(fields);
         if (!unknown.IsEmpty)
             throw new SettingsException(string.Join('\n', unknown));
     }

@@ -46,10 +46,10 @@ public static class SettingsReader
         {
             return ReadChecked(own, source, plugins);
         }
-        catch (SettingsException e) when (Doubts.Twins(own).ToList() is { Count: > 0 } twins)
+        catch (SettingsException e) when (SettingsWarnings.DuplicateNames(own).ToList() is { Count: > 0 } duplicates)
         {
             // A duplicate name replaces an entry, which may be the cause of this error.
-            throw new SettingsException(string.Join('\n', twins.Prepend(e.Message)), e);
+            throw new SettingsException(string.Join('\n', duplicates.Prepend(e.Message)), e);
         }
     }
 
@@ -116,7 +116,7 @@ public static class SettingsReader
 
         return TimeBudget.Refuse(settings.Timing, settings.Lease, settings.Watchdog, settings.Quorum, nodes.Count) is var (key, what)
             ? throw root.Wrong(key, what)
-            : settings with { Doubts = [.. file.Doubts.Distinct(), .. Doubts.Of(own, settings)] };
+            : settings with { Doubts = [.. file.Warnings.Distinct(), .. SettingsWarnings.Of(own, settings)] };
     }
 
     internal static Config Parse(string path) => Parsed(() => HoconConfigurationFactory.FromFile(path));
@@ -227,9 +227,9 @@ public static class SettingsReader
 
     // Must be absolute: a later daemon finds the running guests there, whatever its working directory.
     private static string RunDirectory(Section section) =>
-        section.Text("run-directory") is var folder && Path.IsPathFullyQualified(folder)
-            ? Path.TrimEndingDirectorySeparator(Path.GetFullPath(folder))
-            : throw section.Wrong("run-directory", $"is '{folder}'; expected an absolute path");
+        section.Text("run-directory") is var directory && Path.IsPathFullyQualified(directory)
+            ? Path.TrimEndingDirectorySeparator(Path.GetFullPath(directory))
+            : throw section.Wrong("run-directory", $"is '{directory}'; expected an absolute path");
 
     private static MigrationLimits Migration(Section section) => new()
     {

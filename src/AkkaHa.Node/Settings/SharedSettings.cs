@@ -25,11 +25,11 @@ internal static class SharedSettings
         };
         foreach (var (node, levels) in settings.FenceLevels)
         {
-            var ways = levels.SelectMany(level => level).Distinct()
-                .Select(device => PowerPlace.Way(node, settings.FenceDevices[device]))
+            var addresses = levels.SelectMany(level => level).Distinct()
+                .Select(device => FenceAddress.Describe(node, settings.FenceDevices[device]))
                 .OfType<string>().Order(StringComparer.Ordinal).ToList();
-            if (ways.Count > 0)
-                values[Agreement.FencingKey + node] = string.Join(Agreement.WaysSeparator, ways);
+            if (addresses.Count > 0)
+                values[Agreement.FencingKey + node] = string.Join(Agreement.WaysSeparator, addresses);
         }
 
         // A node without a watchdog omits the timeout: its hardware may have no watchdog.

@@ -3,16 +3,16 @@ namespace AkkaHa.Node.Settings;
 /// <summary>Suggests corrections for misspelled words.</summary>
 internal static class Spelling
 {
-    private const int FarthestDistance = 2;
+    private const int MaxDistance = 2;
 
     /// <summary>The most similar word; null if none is close.</summary>
     public static string? Nearest(string written, IEnumerable<string> words)
     {
         var typed = Plain(written);
         // Short words get a lower limit, or they would match anything.
-        var farthest = Math.Min(FarthestDistance, (typed.Length + 1) / 2 - 1);
+        var limit = Math.Min(MaxDistance, (typed.Length + 1) / 2 - 1);
         var near = words.Select(word => (Word: word, Distance: Distance(typed, Plain(word))))
-            .Where(w => w.Distance <= farthest).ToList();
+            .Where(w => w.Distance <= limit).ToList();
         return near.Count > 0 ? near.MinBy(w => w.Distance).Word : null;
     }
 

@@ -15,22 +15,22 @@ internal static class StorageSettingsReader
         var storages = sections.ToImmutableSortedDictionary(s => s.Key, s => Storage(s.Key, s.Value, nodes), StringComparer.Ordinal);
         foreach (var (name, storage) in storages)
         {
-            if (storage.Definition.RecordsIn is { } place
-                && RecordsProblem(storage, storages.GetValueOrDefault(place), nodes) is { } problem)
+            if (storage.Definition.RecordsIn is { } keeper
+                && RecordsProblem(storage, storages.GetValueOrDefault(keeper), nodes) is { } problem)
                 throw sections[name].Wrong(
                     "records-in",
-                    $"is '{place}', {problem}; expected a shared storage with files (nfs, glusterfs, cifs, cephfs, dir) "
+                    $"is '{keeper}', {problem}; expected a shared storage with files (nfs, glusterfs, cifs, cephfs, dir) "
                     + $"or a Ceph pool that all nodes with '{name}' have");
         }
 
         return storages;
     }
 
-    private static string? RecordsProblem(StorageSettings storage, StorageSettings? place, ImmutableSortedSet<NodeName> nodes) =>
+    private static string? RecordsProblem(StorageSettings storage, StorageSettings? keeper, ImmutableSortedSet<NodeName> nodes) =>
         storage.Definition.HasFiles ? "but this storage keeps its own owner records"
-        : place is null ? "which is not a configured storage"
-        : !place.Definition.KeepsRecords ? "which is not shared file storage"
-        : nodes.Any(n => storage.IsOn(n) && !place.IsOn(n)) ? "which is not available on all of this storage's nodes"
+        : keeper is null ? "which is not a configured storage"
+        : !keeper.Definition.KeepsRecords ? "which is not shared file storage"
+        : nodes.Any(n => storage.IsOn(n) && !keeper.IsOn(n)) ? "which is not available on all of this storage's nodes"
         : null;
 
     public static ProbeSettings Probing(Section section)
@@ -84,10 +84,10 @@ internal static class StorageSettingsReader
     private static ImmutableSortedSet<NodeName> Nodes(Section section, ImmutableSortedSet<NodeName> known)
     {
         var names = section.Texts("nodes");
-        var stranger = names.FirstOrDefault(n => !NodeName.IsValid(n) || !known.Contains(new NodeName(n)));
-        return stranger is null
+        var unknown = names.FirstOrDefault(n => !NodeName.IsValid(n) || !known.Contains(new NodeName(n)));
+        return unknown is null
             ? [.. names.Select(n => new NodeName(n))]
             : throw section.Wrong(
-                "nodes", $"names {stranger}, which is not in akkaha.nodes ({string.Join(", ", known)})");
+                "nodes", $"names {unknown}, which is not in akkaha.nodes ({string.Join(", ", known)})");
     }
 }

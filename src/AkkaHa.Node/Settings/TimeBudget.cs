@@ -12,7 +12,7 @@ namespace AkkaHa.Node.Settings;
 internal static class TimeBudget
 {
     /// <summary>The time that a resumed process needs to become reachable for all nodes again.</summary>
-    public static readonly TimeSpan ThawTime = TimeSpan.FromSeconds(2);
+    public static readonly TimeSpan ResumeTime = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan ShortestWatchdog = TimeSpan.FromSeconds(3);
 
@@ -55,13 +55,13 @@ internal static class TimeBudget
                 + $"gossip-interval of {Text(timing.GossipInterval)} need for gossip to converge"));
         }
 
-        if (decided < timing.FreezeTolerance + ThawTime)
+        if (decided < timing.FreezeTolerance + ResumeTime)
         {
             return (
                 "timing.freeze-tolerance",
                 $"is {Text(timing.FreezeTolerance)}; heartbeat-interval + acceptable-pause + stable-after = "
-                + $"{Text(decided)}, expected at least freeze-tolerance + {Text(ThawTime)} = "
-                + $"{Text(timing.FreezeTolerance + ThawTime)}, or a node that only stalled for that "
+                + $"{Text(decided)}, expected at least freeze-tolerance + {Text(ResumeTime)} = "
+                + $"{Text(timing.FreezeTolerance + ResumeTime)}, or a node that only stalled for that "
                 + "long would be fenced");
         }
 
@@ -101,8 +101,8 @@ internal static class TimeBudget
     private static TimeSpan GossipTime(TimingSettings timing, QuorumSettings quorum, int nodes)
     {
         var gossip = (BitOperations.Log2((uint)Math.Max(nodes - 1, 1)) + 3) * timing.GossipInterval;
-        var looks = 2 * ResolverSettings.TickInterval;
-        return quorum.Resolver == QuorumSettings.VoteMajority && looks > gossip ? looks : gossip;
+        var ticks = 2 * ResolverSettings.TickInterval;
+        return quorum.Resolver == QuorumSettings.VoteMajority && ticks > gossip ? ticks : gossip;
     }
 
     private static TimeSpan Longer(TimeSpan one, TimeSpan other) => one > other ? one : other;

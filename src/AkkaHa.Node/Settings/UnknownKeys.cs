@@ -8,7 +8,7 @@ namespace AkkaHa.Node.Settings;
 /// Finds keys that nothing reads. Most are typos, and one in <c>fencing</c> would otherwise show only when a node
 /// fails. A key that a substitution elsewhere refers to is valid.
 /// </summary>
-internal sealed class UnknownKeys(KnownKeys known, Writing writing, HoconObject defaults, ImmutableList<string> root)
+internal sealed class UnknownKeys(KnownKeys known, SourceInfo sourceInfo, HoconObject defaults, ImmutableList<string> root)
 {
     private readonly ImmutableList<string>.Builder _found = ImmutableList.CreateBuilder<string>();
 
@@ -16,39 +16,39 @@ internal sealed class UnknownKeys(KnownKeys known, Writing writing, HoconObject 
     public ImmutableList<string> In(HoconObject file)
     {
         _found.Clear();
-        Look(file, defaults, root);
+        Scan(file, defaults, root);
         return _found.ToImmutable();
     }
 
-    private void Look(HoconObject fields, HoconObject? usual, ImmutableList<string> path)
+    private void Scan(HoconObject fields, HoconObject? usual, ImmutableList<string> path)
     {
         var keys = (known.Of(fields) ?? []).Union(usual?.Fields.Keys ?? []).ToHashSet();
         foreach (var (key, value) in fields.Fields)
         {
-            var place = path.Add(key);
+            var keyPath = path.Add(key);
             var below = usual?.Fields.GetValueOrDefault(key) as HoconObject;
-            if (!keys.Contains(key) && !IsAskedFor(place))
+            if (!keys.Contains(key) && !IsReferenced(keyPath))
                 _found.Add(
-                    $"{value.Position}: {PathExpression.Render(place)} is not a setting; {Instead(place, keys)}");
+                    $"{value.Position}: {PathExpression.Render(keyPath)} is not a setting; {Suggestion(keyPath, keys)}");
             else if (keys.Contains(key) && value is HoconObject inner && (below is not null || known.Of(inner) is not null))
-                Look(inner, below, place);
+                Scan(inner, below, keyPath);
         }
     }
 
     /// <summary>Whether a substitution outside this value refers to it or to a part of it.</summary>
-    private bool IsAskedFor(ImmutableList<string> place) =>
-        writing.References.Any(r => Begins(r.To, place) && !Begins(r.From, place));
+    private bool IsReferenced(ImmutableList<string> keyPath) =>
+        sourceInfo.References.Any(r => Begins(r.To, keyPath) && !Begins(r.From, keyPath));
 
     private static bool Begins(IReadOnlyList<string> path, ImmutableList<string> with) =>
         path.Count >= with.Count && path.Take(with.Count).SequenceEqual(with);
 
-    private string Instead(ImmutableList<string> place, HashSet<string> siblings)
+    private string Suggestion(ImmutableList<string> keyPath, HashSet<string> siblings)
     {
-        var path = place.RemoveAt(place.Count - 1);
-        if (Spelling.Nearest(place[^1], siblings) is { } sibling)
+        var path = keyPath.RemoveAt(keyPath.Count - 1);
+        if (Spelling.Nearest(keyPath[^1], siblings) is { } sibling)
             return $"did you mean {PathExpression.Render(path.Add(sibling))}?";
         var all = Paths(defaults, root).ToLookup(p => p[^1]);
-        return Spelling.Nearest(place[^1], all.Select(p => p.Key)) is { } meant
+        return Spelling.Nearest(keyPath[^1], all.Select(p => p.Key)) is { } meant
             ? $"did you mean {PathExpression.Render(all[meant].First())}?"
             : $"expected {(siblings.Count == 0 ? "nothing" : string.Join(", ", siblings.Order(StringComparer.Ordinal)))} there.";
     }

@@ -83,7 +83,7 @@ public static class StateStore
     {
         using var daemonLock = DaemonLock.Take(dataDirectory);
         var journal = JournalIn(dataDirectory);
-        var before = await ReadIfSound(journal, node).ConfigureAwait(false);
+        var before = await ReadIfIntact(journal, node).ConfigureAwait(false);
         return await StateFile.ReadCopyAsync(file, async copy =>
         {
             var content = await Read(
@@ -95,7 +95,7 @@ public static class StateStore
         }).ConfigureAwait(false);
     }
 
-    internal static async Task<Replica?> ReadIfSound(string journal, NodeName node)
+    internal static async Task<Replica?> ReadIfIntact(string journal, NodeName node)
     {
         try
         {
@@ -116,8 +116,8 @@ public static class StateStore
             : throw new PlatformNotSupportedException("Reading a journal requires the .NET runtime.");
         try
         {
-            var reader = system.ActorOf(Props.Create(() => new Asking(node, then)));
-            var read = await reader.Ask<ReadReplica>(Asking.Begin.Instance, ReadTimeout).ConfigureAwait(false);
+            var reader = system.ActorOf(Props.Create(() => new ReaderLauncher(node, then)));
+            var read = await reader.Ask<ReadReplica>(ReaderLauncher.Begin.Instance, ReadTimeout).ConfigureAwait(false);
             if (read.Replica is not { } replica)
                 throw new StateException($"{file} is damaged: {read.Error}");
             if (replica.Id == Guid.Empty)
@@ -137,9 +137,9 @@ public static class StateStore
     }
 
     /// <summary>Starts a reader that replies to a caller outside the actor system.</summary>
-    private sealed class Asking : ReceiveActor
+    private sealed class ReaderLauncher : ReceiveActor
     {
-        public Asking(NodeName node, Func<Replica, ImmutableArray<JournalEvent>> then) => Receive<Begin>(_ =>
+        public ReaderLauncher(NodeName node, Func<Replica, ImmutableArray<JournalEvent>> then) => Receive<Begin>(_ =>
         {
             var asker = Sender;
             Context.ActorOf(Props.Create(() => new ReplicaReader(node, LogSettings.Default, asker, then)));

@@ -12,7 +12,7 @@ internal sealed class TlsMemory(string dataDirectory)
     private string Note => Path.Combine(dataDirectory, "tls");
 
     /// <summary>Records the certificate, or warns and restores the last one if the setting is missing.</summary>
-    public NodeSettings Keep(NodeSettings settings, Action<string> tell)
+    public NodeSettings Keep(NodeSettings settings, Action<string> warn)
     {
         if (settings.Tls is { } tls)
         {
@@ -25,7 +25,7 @@ internal sealed class TlsMemory(string dataDirectory)
             File.Delete(Note);
         if (Missing(settings) is not { } last)
             return settings;
-        tell(Text(settings, last));
+        warn(Text(settings, last));
         return settings with { Tls = last };
     }
 
@@ -44,7 +44,7 @@ internal sealed class TlsMemory(string dataDirectory)
             || File.ReadAllLines(Note) is not [var certificate, var password, var authority])
             return null;
         var last = new TlsSettings(certificate, OrNull(password), OrNull(authority));
-        return CertificateLook.CanBeRead(last.Files) ? last : null;
+        return CertificateStatus.CanBeRead(last.Files) ? last : null;
     }
 
     private static string Full(string? path) => path is null ? "" : Path.GetFullPath(path);

@@ -27,5 +27,5 @@ internal sealed record FenceRelay(long Number, NodeName Node, ImmutableList<stri
 /// <summary>The reply to a <see cref="FenceRelay"/>.</summary>
 /// <param name="Number">The number of the request.</param>
 /// <param name="Permit">The permit with which to repeat the request at once; 0 if it was carried out.</param>
-/// <param name="Words">The devices' readings, in the order of the request.</param>
-internal sealed record FenceRelayed(long Number, long Permit, ImmutableList<DeviceWord> Words);
+/// <param name="Readings">The devices' readings, in the order of the request.</param>
+internal sealed record FenceRelayReply(long Number, long Permit, ImmutableList<FenceReading> Readings);

@@ -19,7 +19,7 @@ public sealed record Submit(LogCommand Command) : IOperatorRequest<CommandAccept
 
     Access? IOperatorRequest.Needs => Command switch
     {
-        _ when !Submissions.MayBeGiven(Command) => null,
+        _ when !Submissions.IsOperatorCommand(Command) => null,
         SetRequested or ClearError or MoveResource or Thaw or StopDrill => Access.Operate,
         SetMaintenance or BeginLeave or CancelLeave or ReleaseNode or StopRolling => Access.Operate,
         _ => Access.Administer,

@@ -88,7 +88,7 @@ internal static class Codecs
             m => new DiskHolderAnswerPb { Question = m.Question.ToWire(), MayRun = m.MayRun },
             DiskHolderAnswerPb.Parser,
             w => new DiskHolderAnswer(w.Question.FromWire(), w.MayRun)),
-        Codec.Of<DiskLookRequest, DiskLookRequestPb>("lrm.disk-look?", m => m.ToWire(), DiskLookRequestPb.Parser, w => w.FromWire()),
+        Codec.Of<DiskIdentityRequest, DiskLookRequestPb>("lrm.disk-look?", m => m.ToWire(), DiskLookRequestPb.Parser, w => w.FromWire()),
         Codec.Of<DiskSights, DiskSightsPb>("lrm.disk-look", m => m.ToWire(), DiskSightsPb.Parser, w => w.FromWire()),
         Codec.Of<Order.Start, OrderPb>(
             "lrm.start",

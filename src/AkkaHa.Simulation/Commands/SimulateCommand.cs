@@ -205,7 +205,7 @@ internal static class SimulateCommand
         var summary = new SwarmSummary();
         var failed = new List<RunResult>();
         var jobs = InRange(parsed.GetValue(_jobs) ?? Environment.ProcessorCount, "--jobs", 1, 256);
-        var isTold = !parsed.GetValue(_json) && !parsed.GetValue(_decisions) && !Console.IsErrorRedirected;
+        var showsProgress = !parsed.GetValue(_json) && !parsed.GetValue(_decisions) && !Console.IsErrorRedirected;
         WorkerPool.Run<RunPlan, RunResult>(Worker.Swarm, Range(seeds).Select(seed => Swarm.Draw(seed, options)), jobs, result =>
         {
             summary.Add(result);
@@ -218,11 +218,11 @@ internal static class SimulateCommand
                 Console.Error.WriteLine($"seed {result.Plan.Seed}: {result.Violation}");
             }
 
-            if (isTold)
+            if (showsProgress)
                 Console.Error.Write(SimulationText.Progress(summary, seeds.To - seeds.From + 1, clock.GetElapsedTime(began)));
             return failed.Count < parsed.GetValue(_stopAfter);
         }, stop);
-        if (isTold)
+        if (showsProgress)
             Console.Error.WriteLine();
         Console.Out.WriteLine(parsed.GetValue(_json) ? summary.ToJson() : SimulationText.Of(summary, clock.GetElapsedTime(began)));
         // After an interrupt, skip the shrinking, which takes minutes.

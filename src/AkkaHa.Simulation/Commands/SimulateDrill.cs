@@ -19,12 +19,12 @@ internal static class SimulateDrill
     /// <summary>Without a backup in <paramref name="state"/>, reads the node's journal, which may be in use.</summary>
     public static int Run(FileInfo config, FileInfo? state, string[] drill, long seed, bool isJson)
     {
-        if (drill is not [var word, var name])
+        if (drill is not [var faultName, var name])
             throw new FormatException(
                 $"--drill is '{string.Join(' ', drill)}'; expected a fault and a node, for example: "
                 + "--drill power-off pve1");
-        if (!PlannedDrill.Faults.TryGetValue(word, out var fault))
-            throw new FormatException($"--drill has '{word}'; expected one of {string.Join(", ", PlannedDrill.Faults.Keys)}.");
+        if (!PlannedDrill.Faults.TryGetValue(faultName, out var fault))
+            throw new FormatException($"--drill has '{faultName}'; expected one of {string.Join(", ", PlannedDrill.Faults.Keys)}.");
         var settings = SettingsReader.ReadFile(config.FullName);
         // A real actor system reads the journal before the simulation starts.
         SharedCounters.Reset();
@@ -33,20 +33,20 @@ internal static class SimulateDrill
         TakenThreadPool.HasLeftoverTimers = true;
         TakenThreadPool.Take();
         var answer = PlannedDrill.Run(config.FullName, content, fault, new NodeName(name), seed);
-        Console.Out.WriteLine(isJson ? Json(answer) : Text(word, answer));
+        Console.Out.WriteLine(isJson ? Json(answer) : Text(faultName, answer));
         return answer.IsRecovered ? ExitCodes.Ok : ExitCodes.Failed;
     }
 
-    private static string Text(string word, DrillAnswer answer)
+    private static string Text(string faultName, DrillAnswer answer)
     {
         var runs = answer.Resources.Count(r => r.Seconds is not null);
         var lines = answer.Resources.Select(r => r.Seconds is { } seconds
             ? FormattableString.Invariant($"  {r.Id,-10} runs on {r.Node} after {seconds:0.0} s")
             : $"  {r.Id,-10} does not run: {r.Reason}");
         var head = answer.Resources.IsEmpty
-            ? $"{word} of {answer.Node}, on a copy: nothing runs there"
+            ? $"{faultName} of {answer.Node}, on a copy: nothing runs there"
             : FormattableString.Invariant(
-                $"{word} of {answer.Node}, on a copy: {runs} of {answer.Resources.Length} resources run again");
+                $"{faultName} of {answer.Node}, on a copy: {runs} of {answer.Resources.Length} resources run again");
         return string.Join(
             Environment.NewLine,
             lines.Prepend(head).Concat(answer.Violation is { } violation ? [$"VIOLATION {violation}"] : []));

@@ -52,24 +52,24 @@ internal static class SimulateFalseAlarms
             fields = fields.Where(field => field.Key == "akka").Append(new("akkaha", times));
         }
 
-        var settings = Written(fields);
+        var settings = ToHocon(fields);
         // Reports invalid settings once, instead of in each worker.
         _ = new WorldConfiguration(new WorldSettings
         {
             Seed = 1,
             Nodes = [.. Enumerable.Range(1, 3).Select(n => new NodeName(Swarm.Node(n)))],
-            OwnFile = settings,
+            BaseConfiguration = settings,
         });
         return settings;
     }
 
-    private static string Written(IEnumerable<KeyValuePair<string, HoconValue>> fields) =>
-        string.Join('\n', fields.Select(field => $"{JsonSerializer.Serialize(field.Key)} = {Written(field.Value)}"));
+    private static string ToHocon(IEnumerable<KeyValuePair<string, HoconValue>> fields) =>
+        string.Join('\n', fields.Select(field => $"{JsonSerializer.Serialize(field.Key)} = {ToHocon(field.Value)}"));
 
-    private static string Written(HoconValue value) => value switch
+    private static string ToHocon(HoconValue value) => value switch
     {
-        HoconObject section => $"{{ {Written(section.Fields)} }}",
-        HoconList list => $"[{string.Join(", ", list.Items.Select(Written))}]",
+        HoconObject section => $"{{ {ToHocon(section.Fields)} }}",
+        HoconList list => $"[{string.Join(", ", list.Items.Select(ToHocon))}]",
         _ => JsonSerializer.Serialize(value.GetString()),
     };
 

@@ -8,12 +8,12 @@ namespace AkkaHa.Simulation.Commands;
 internal static class SimulationReplay
 {
     /// <summary>Shrinks a failing run, saves and reports its plan, and returns the file's path.</summary>
-    public static string Save(RunResult failed, string folder, int maxRuns)
+    public static string Save(RunResult failed, string directory, int maxRuns)
     {
         TakenThreadPool.Take();
         var smallest = Shrinker.Shrink(failed, maxRuns);
-        Directory.CreateDirectory(folder);
-        var file = Path.Combine(folder, string.Create(CultureInfo.InvariantCulture, $"simulation-{smallest.Plan.Seed}.json"));
+        Directory.CreateDirectory(directory);
+        var file = Path.Combine(directory, string.Create(CultureInfo.InvariantCulture, $"simulation-{smallest.Plan.Seed}.json"));
         File.WriteAllText(file, smallest.Plan.ToJson());
         Console.Error.WriteLine(SimulationText.Of(smallest, file));
         return file;

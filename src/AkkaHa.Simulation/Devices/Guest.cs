@@ -27,7 +27,7 @@ internal sealed class Guest(VmDefinition definition, Token token, Boot boot, int
     public bool IsForgotten { get; set; }
 
     /// <summary>The disks that it writes, including those attached manually.</summary>
-    public IEnumerable<string> Disks => definition.Disks.Concat(Attached).Select(disk => SharedDisks.Behind(disk.Path));
+    public IEnumerable<string> Disks => definition.Disks.Concat(Attached).Select(disk => SharedDisks.Resolve(disk.Path));
 
     /// <summary>The target of a manual migration shares this list with its source.</summary>
     public List<VmDisk> Attached { get; set; } = [];
@@ -53,7 +53,7 @@ internal sealed class Guest(VmDefinition definition, Token token, Boot boot, int
     /// <summary>
     /// Whether the migration's target gets no <see cref="SourceLeft"/>, as with an older source node.
     /// </summary>
-    public bool IsHandOverUntold { get; set; }
+    public bool OmitsSourceLeft { get; set; }
 
     /// <summary>
     /// Whether libvirt keeps it paused because the client of a manual migration died. The target may be running.
@@ -61,7 +61,7 @@ internal sealed class Guest(VmDefinition definition, Token token, Boot boot, int
     public bool IsLeftPaused { get; set; }
 
     /// <summary>Whether it dirties its memory as fast as a migration copies it.</summary>
-    public bool IsCopyHeldUp { get; set; }
+    public bool IsCopyStalled { get; set; }
 
     /// <summary>The downtime that a migration must allow before it converges; null for an ordinary guest.</summary>
     public TimeSpan? NeededDowntime { get; set; }
@@ -69,7 +69,7 @@ internal sealed class Guest(VmDefinition definition, Token token, Boot boot, int
     /// <summary>
     /// Whether it is only the remaining source of a migration, so the guest may run on the other host.
     /// </summary>
-    public bool HasLeft => IsLeftPaused || (State, Stage) is (RunState.Stopped, MigrationStage.Completed);
+    public bool MayHaveMigrated => IsLeftPaused || (State, Stage) is (RunState.Stopped, MigrationStage.Completed);
 
     /// <summary>Whether a kill signal is pending.</summary>
     public bool IsKilled { get; set; }

@@ -20,13 +20,13 @@ internal sealed class GuestBehaviour
     /// <summary>The only node on which the failures happen; null for all nodes.</summary>
     public NodeName? OnlyOn { get; init; }
 
-    public bool FailsStart(NodeName node) => Concerns(node) && Count(ref _failedStarts, StartFailures);
+    public bool FailsStart(NodeName node) => AppliesTo(node) && Count(ref _failedStarts, StartFailures);
 
-    public bool FailsMigration(NodeName node) => Concerns(node) && Count(ref _failedMigrations, MigrationFailures);
+    public bool FailsMigration(NodeName node) => AppliesTo(node) && Count(ref _failedMigrations, MigrationFailures);
 
-    public bool FailsStop(NodeName node) => Concerns(node) && StopFails;
+    public bool FailsStop(NodeName node) => AppliesTo(node) && StopFails;
 
-    private bool Concerns(NodeName node) => OnlyOn is null || OnlyOn == node;
+    private bool AppliesTo(NodeName node) => OnlyOn is null || OnlyOn == node;
 
     private static bool Count(ref int failed, int limit)
     {

@@ -9,7 +9,7 @@ namespace AkkaHa.Simulation.Devices;
 /// </summary>
 internal sealed class Mailbox(Machine machine)
 {
-    private static readonly TimeSpan Loop = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     private SbdCommand _order;
     private bool _isReadable = true;
@@ -23,32 +23,32 @@ internal sealed class Mailbox(Machine machine)
         set
         {
             _isReadable = value;
-            LookSoon();
+            SchedulePoll();
         }
     }
 
     public void Write(SbdCommand order)
     {
         _order = order;
-        LookSoon();
+        SchedulePoll();
     }
 
     /// <summary>Schedules the first poll of a newly started daemon.</summary>
-    public void Begin(Coroutines process) => process.Post(_ => Look(process, isFirst: true), null);
+    public void Begin(Coroutines process) => process.Post(_ => Poll(process, isFirst: true), null);
 
-    private void LookSoon()
+    private void SchedulePoll()
     {
         if (_order != SbdCommand.Clear && IsReadable && machine.Daemon is { } daemon)
-            daemon.After(Loop * machine.Chance.NextDouble(), process => Look(process, isFirst: false));
+            daemon.After(PollInterval * machine.Chance.NextDouble(), process => Poll(process, isFirst: false));
     }
 
-    private void Look(Coroutines process, bool isFirst)
+    private void Poll(Coroutines process, bool isFirst)
     {
         if (!IsReadable)
         {
             // Only a successful poll counts as the first.
             if (isFirst)
-                process.After(Loop, () => Look(process, isFirst));
+                process.After(PollInterval, () => Poll(process, isFirst));
             return;
         }
 

@@ -7,7 +7,7 @@ namespace AkkaHa.Simulation.Devices;
 /// <summary>The current condition of a power device.</summary>
 internal enum ControlHealth
 {
-    Sound,
+    Healthy,
 
     /// <summary>It takes many seconds.</summary>
     Slow,
@@ -30,7 +30,7 @@ internal enum ControlHealth
 /// A BMC or a PDU outlet. It has its own network, and runs on <paramref name="loop"/>, so it does not stop with the
 /// machine.
 /// </summary>
-internal sealed class PowerControl(Machine machine, Coroutines loop, string name, Func<PowerState> read, Action<PowerState> turn)
+internal sealed class PowerControl(Machine machine, Coroutines loop, string name, Func<PowerState> read, Action<PowerState> setPower)
 {
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(20);
@@ -78,13 +78,13 @@ internal sealed class PowerControl(Machine machine, Coroutines loop, string name
             return Ended(FenceVerdict.Failed, $"{name} does not answer");
         if (Health == ControlHealth.Late)
         {
-            loop.After(machine.World.Chance.Span(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(40)), () => turn(wanted));
+            loop.After(machine.World.Chance.Span(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(40)), () => setPower(wanted));
             await loop.Delay(Deadline);
             return Ended(FenceVerdict.Failed, $"{name} did not answer in time");
         }
 
         if (Health != ControlHealth.Lying)
-            turn(wanted);
+            setPower(wanted);
         for (var end = machine.World.Elapsed + Deadline; machine.World.Elapsed < end;)
         {
             await loop.Delay(CallTime ?? Poll);

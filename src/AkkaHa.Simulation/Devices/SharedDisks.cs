@@ -29,7 +29,7 @@ internal static partial class SharedDisks
     public static string AnyName(Chance chance, string disk) => string.Format(null, chance.Of(NamesOf(disk)), disk);
 
     /// <summary>The disk that a name refers to.</summary>
-    public static string Behind(string name) => Disk().Match(name).Value;
+    public static string Resolve(string name) => Disk().Match(name).Value;
 
     private static string[] NamesOf(string disk) => (disk[^1] - '0') % 2 == 0 ? Files : Exports;
 
@@ -45,6 +45,6 @@ internal sealed class SimulatedDiskSight(Machine machine, Coroutines process) : 
         await process.Delay(machine.Chance.Span(TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(20)));
         return new DiskSights(disks.Select(use => use.Identity.Path).OfType<string>().Distinct()
             .ToImmutableDictionary(
-                path => path, path => ImmutableArray.Create(new DiskIdentity($"file {SharedDisks.Behind(path)}", []))));
+                path => path, path => ImmutableArray.Create(new DiskIdentity($"file {SharedDisks.Resolve(path)}", []))));
     });
 }

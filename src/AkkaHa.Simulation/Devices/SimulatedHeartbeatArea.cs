@@ -45,7 +45,7 @@ internal sealed class SimulatedHeartbeatArea(Machine machine, Coroutines process
     {
         while (State == StorageState.Hanging)
             await process.Delay(Retry);
-        var result = State == StorageState.Sound ? work() : throw new IOException("input/output error");
+        var result = State == StorageState.Healthy ? work() : throw new IOException("input/output error");
         await process.Delay(Latency);
         return result;
     });

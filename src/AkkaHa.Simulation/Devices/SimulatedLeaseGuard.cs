@@ -14,17 +14,17 @@ namespace AkkaHa.Simulation.Devices;
 internal sealed class SimulatedLeaseGuard : ILeaseGuard
 {
     private static readonly TimeSpan KillTimeout = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan StrangersPause = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan FrozenPause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan UnmanagedScanInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan FreezeCheckInterval = TimeSpan.FromMilliseconds(200);
 
     private readonly Machine _machine;
     private readonly SimulatedVmHost _vmHost;
     private readonly Coroutines _process;
     private readonly TimeSpan _ttl;
     private readonly List<string> _killedBeforeFirstLease = [];
-    private readonly TimeSpan? _endedBefore;
+    private readonly TimeSpan? _expiredAtStart;
     private bool _enforcing;
-    private TimeSpan _looksAt = TimeSpan.MaxValue;
+    private TimeSpan _nextCheckAt = TimeSpan.MaxValue;
     private bool _retired;
 
     public SimulatedLeaseGuard(Machine machine, SimulatedVmHost vmHost, Coroutines process, LeaseTerms terms)
@@ -35,9 +35,9 @@ internal sealed class SimulatedLeaseGuard : ILeaseGuard
         Terms = terms;
         _ttl = terms.NodeTtl;
         Boot = machine.Boot;
-        _endedBefore = machine.LeaseUntil <= machine.BootTime ? machine.LeaseUntil : null;
+        _expiredAtStart = machine.LeaseUntil <= machine.BootTime ? machine.LeaseUntil : null;
         machine.Watchdog.SendDeadline(machine.LeaseUntil);
-        process.Post(_ => Look(), null);
+        process.Post(_ => CheckLease(), null);
 
         var world = machine.World;
         string[] storages = world.Settings.HasSecondStorage ? [SimulatedHeartbeatArea.First, SimulatedHeartbeatArea.Second]
@@ -69,7 +69,7 @@ internal sealed class SimulatedLeaseGuard : ILeaseGuard
             _machine.LeaseUntil = until;
         // The watchdog is updated first, as in the real guard.
         _machine.Watchdog.SendDeadline(_machine.LeaseUntil);
-        LookLater();
+        ScheduleCheck();
         return Task.FromResult(_vmHost.OpenGate(until) ? null : $"{Boot.Node}: the gate of its VM host stays closed.");
     }
 
@@ -109,7 +109,7 @@ internal sealed class SimulatedLeaseGuard : ILeaseGuard
         {
             _machine.LeaseUntil = Now + _ttl;
             _machine.Watchdog.SendDeadline(_machine.LeaseUntil);
-            LookLater();
+            ScheduleCheck();
         }
 
         return Task.FromResult<string?>(null);
@@ -151,7 +151,7 @@ internal sealed class SimulatedLeaseGuard : ILeaseGuard
         _process.After(FreezeKeeper.Interval, () => Tick(guests));
     }
 
-    private void LookLater()
+    private void ScheduleCheck()
     {
         var left = _machine.LeaseUntil - Now;
         if (_enforcing || (left <= TimeSpan.Zero && !_vmHost.IsGateOpen))
@@ -161,29 +161,29 @@ internal sealed class SimulatedLeaseGuard : ILeaseGuard
             left /= 2;
         // An earlier check reschedules itself if the lease was extended. A later one would miss a shortened lease.
         var at = Now + left;
-        if (_looksAt <= at)
+        if (_nextCheckAt <= at)
             return;
-        _looksAt = at;
+        _nextCheckAt = at;
         _process.After(left > TimeSpan.Zero ? _machine.InWorldTime(left) : TimeSpan.Zero, () =>
         {
-            if (_looksAt == at)
-                _looksAt = TimeSpan.MaxValue;
-            Look();
+            if (_nextCheckAt == at)
+                _nextCheckAt = TimeSpan.MaxValue;
+            CheckLease();
         });
     }
 
     // Kills guests that are started manually before the node has a lease again.
-    private void EndStrangers() => _process.After(StrangersPause, () =>
+    private void KillUnmanaged() => _process.After(UnmanagedScanInterval, () =>
     {
         if (_vmHost.IsGateOpen || _enforcing)
             return;
         if (_machine.Guests.Count > 0)
-            Look();
+            CheckLease();
         else
-            EndStrangers();
+            KillUnmanaged();
     });
 
-    private void Look()
+    private void CheckLease()
     {
         if (_enforcing)
             return;
@@ -195,13 +195,13 @@ internal sealed class SimulatedLeaseGuard : ILeaseGuard
 
         if (Now < _machine.LeaseUntil)
         {
-            LookLater();
+            ScheduleCheck();
             return;
         }
 
         if (!_retired && Freeze.KeepsGuests)
         {
-            _process.After(FrozenPause, Look);
+            _process.After(FreezeCheckInterval, CheckLease);
             return;
         }
 
@@ -212,14 +212,14 @@ internal sealed class SimulatedLeaseGuard : ILeaseGuard
             do
             {
                 closed = await _vmHost.CloseGateAsync("the lease of this node has ended", KillTimeout);
-                _killedBeforeFirstLease.AddRange(_machine.LeaseUntil == _endedBefore ? closed.Killed : []);
-                foreach (var guest in _machine.LeaseUntil == _endedBefore ? [] : closed.Killed)
+                _killedBeforeFirstLease.AddRange(_machine.LeaseUntil == _expiredAtStart ? closed.Killed : []);
+                foreach (var guest in _machine.LeaseUntil == _expiredAtStart ? [] : closed.Killed)
                     Freeze.Notices.Killed.Enqueue((guest, Freeze.StopReason));
             }
             while (!closed.AllDead);
             _enforcing = false;
-            LookLater();
-            EndStrangers();
+            ScheduleCheck();
+            KillUnmanaged();
         });
     }
 }

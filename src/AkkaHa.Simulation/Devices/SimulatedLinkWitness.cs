@@ -21,7 +21,7 @@ internal sealed class SimulatedLinkWitness(Machine machine, TimeSpan silentAfter
     private TimeSpan? SilentFor(NodeName node)
     {
         var world = machine.World;
-        var isRunning = world.Machine(node) is { IsPaused: false, Daemon: { IsFrozen: false, IsDead: false } };
+        var isRunning = world.Machine(node) is { IsPaused: false, Daemon: { IsSuspended: false, IsDead: false } };
         if (isRunning && !world.Links.IsCut(machine.Name, node) && !world.Links.IsCut(node, machine.Name))
             _answeredAt[node] = world.Elapsed;
         return _answeredAt.TryGetValue(node, out var at) ? world.Elapsed - at : null;

@@ -22,21 +22,21 @@ internal sealed class SimulatedNodeFaults(Machine machine) : INodeFaults
         }
 
         // Firewall rules do not survive a reboot.
-        void Look() => world.Loop.After(_pause, () =>
+        void Poll() => world.Loop.After(_pause, () =>
         {
             if (machine.IsOn && machine.Boot == boot && world.Elapsed < until)
             {
-                Look();
+                Poll();
                 return;
             }
 
             foreach (var other in others)
             {
-                world.Links.Mend(machine.Name, other);
-                world.Links.Mend(other, machine.Name);
+                world.Links.Restore(machine.Name, other);
+                world.Links.Restore(other, machine.Name);
             }
         });
-        Look();
+        Poll();
         return Task.FromResult<string?>(null);
     }
 
@@ -47,11 +47,11 @@ internal sealed class SimulatedNodeFaults(Machine machine) : INodeFaults
         {
             if (machine.Daemon != daemon)
                 return;
-            machine.Freeze();
+            machine.SuspendDaemon();
             machine.World.Loop.After(lasts, () =>
             {
                 if (machine.Daemon == daemon)
-                    machine.Thaw();
+                    machine.ResumeDaemon();
             });
         });
         return Task.FromResult<string?>(null);

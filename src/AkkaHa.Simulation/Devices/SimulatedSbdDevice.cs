@@ -24,7 +24,7 @@ internal sealed class SimulatedSbdDevice(Machine user, Machine target) : IFenceD
     public Task<FenceOutcome> OffAsync(NodeName node, CancellationToken cancellationToken = default)
     {
         user.World.Oracles.FenceBegins(user, node);
-        return Tell(SbdCommand.Off, PowerState.Off, MessageWait, cancellationToken);
+        return Send(SbdCommand.Off, PowerState.Off, MessageWait, cancellationToken);
     }
 
     public Task WithdrawAsync(NodeName node)
@@ -35,9 +35,9 @@ internal sealed class SimulatedSbdDevice(Machine user, Machine target) : IFenceD
     }
 
     public Task<FenceOutcome> OnAsync(NodeName node, CancellationToken cancellationToken = default) =>
-        Tell(SbdCommand.Clear, PowerState.On, TimeSpan.Zero, cancellationToken);
+        Send(SbdCommand.Clear, PowerState.On, TimeSpan.Zero, cancellationToken);
 
-    private Task<FenceOutcome> Tell(SbdCommand order, PowerState wanted, TimeSpan wait, CancellationToken stop) =>
+    private Task<FenceOutcome> Send(SbdCommand order, PowerState wanted, TimeSpan wait, CancellationToken stop) =>
         user.World.Loop.Run(async () =>
         {
             target.Mailbox.Write(order);

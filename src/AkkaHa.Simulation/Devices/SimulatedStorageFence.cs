@@ -37,6 +37,6 @@ internal sealed class SimulatedStorageFence(Machine machine, Coroutines process)
     private Task<T> Call<T>(Func<T> call) => process.Run(async () =>
     {
         await process.Delay(machine.Chance.Span(ShortestCall, LongestCall));
-        return machine.Storage == StorageState.Sound ? call() : throw new IOException("the storage does not answer");
+        return machine.Storage == StorageState.Healthy ? call() : throw new IOException("the storage does not answer");
     });
 }

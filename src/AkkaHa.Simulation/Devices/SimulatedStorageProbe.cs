@@ -7,7 +7,7 @@ namespace AkkaHa.Simulation.Devices;
 /// <summary>The state of the shared storage, as one machine sees it.</summary>
 internal enum StorageState
 {
-    Sound,
+    Healthy,
 
     /// <summary>Every call fails at once.</summary>
     Failing,
@@ -29,7 +29,7 @@ internal sealed class SimulatedStorageProbe(Machine machine, Coroutines process)
         await process.Delay(takes);
         return machine.Storage switch
         {
-            StorageState.Sound => new ProbeResult(true, takes),
+            StorageState.Healthy => new ProbeResult(true, takes),
             StorageState.Failing => new ProbeResult(false, takes, "input/output error"),
             _ => new ProbeResult(false, takes, "it does not answer"),
         };

@@ -12,12 +12,12 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, IDirectHandOver,
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(50);
 
     // How long an arrived guest waits for a hung storage before it resumes without its ownership records.
-    private static readonly TimeSpan StoragePatience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan StorageTimeout = TimeSpan.FromSeconds(20);
 
     /// <summary>
     /// The guests that have migrated away under this daemon and not returned. A later daemon does not know them.
     /// </summary>
-    private readonly HashSet<ResourceId> _departed = [];
+    private readonly HashSet<ResourceId> _migratedAway = [];
 
     public ILiveMigration? Migration => World.Settings.StartsByCommand ? null : this;
 
@@ -32,26 +32,26 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, IDirectHandOver,
                 StartVerdict.GateClosed, $"{definition.Id} is not received: the gate is closed.")));
         if (machine.Guests.TryGetValue(definition.Id, out var known))
             return Task.FromResult(new IncomingOutcome(new StartOutcome(
-                StartVerdict.Failed, $"{definition.Id}: a process of it is there already.", Seen(known))));
+                StartVerdict.Failed, $"{definition.Id}: a process of it is there already.", Describe(known))));
         return process.Run(async () =>
         {
-            var opening = _opening;
-            _departed.Remove(definition.Id);
-            _departures.Forget(definition.Id);
+            var gateGeneration = _gateGeneration;
+            _migratedAway.Remove(definition.Id);
+            _outgoingMigrations.Forget(definition.Id);
             var guest = machine.Spawn(definition, token);
             guest.State = RunState.Incoming;
             await process.Delay(machine.Chance.Span(TimeSpan.FromMilliseconds(50), TimeSpan.FromMilliseconds(400)));
-            if (!IsStill(guest))
+            if (!IsAlive(guest))
                 return new IncomingOutcome(new StartOutcome(StartVerdict.Failed, $"{definition.Id} ended before it could receive."));
-            if (!IsGateOpen || opening != _opening || cancellationToken.IsCancellationRequested)
+            if (!IsGateOpen || gateGeneration != _gateGeneration || cancellationToken.IsCancellationRequested)
             {
-                machine.EndGuest(guest, GuestExitReason.Killed, "it is not to be received any more");
+                machine.ExitGuest(guest, GuestExitReason.Killed, "it is not to be received any more");
                 return new IncomingOutcome(new StartOutcome(
                     StartVerdict.GateClosed, $"{definition.Id} is not received: the gate closed meanwhile."));
             }
 
             // libvirt creates the process only when the source sends, so its driver reports none.
-            var reported = World.Settings.SourcesEndEarly ? null : Seen(guest);
+            var reported = World.Settings.SourcesEndEarly ? null : Describe(guest);
             var started = new StartOutcome(StartVerdict.Started, $"{definition.Id} waits.", reported);
             return new IncomingOutcome(started, $"{machine.Name}:{guest.ProcessId}");
         });
@@ -62,24 +62,24 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, IDirectHandOver,
     {
         World.Oracles.StartBegins(machine, definition, token);
         if (!IsGateOpen || machine.Storage != StorageState.Hanging)
-            return Task.FromResult(LetArrivedRun(definition.Id));
+            return Task.FromResult(ResumeArrived(definition.Id));
         var arrival = process.Run(async () =>
         {
             bool MustWait() => machine.Storage == StorageState.Hanging && IsGateOpen;
-            for (var waited = TimeSpan.Zero; waited < StoragePatience && MustWait(); waited += Poll)
+            for (var waited = TimeSpan.Zero; waited < StorageTimeout && MustWait(); waited += Poll)
             {
                 await process.Delay(Poll);
                 cancellationToken.ThrowIfCancellationRequested();
             }
 
-            return LetArrivedRun(definition.Id);
+            return ResumeArrived(definition.Id);
         });
         _starting.Add(arrival);
         return arrival;
     }
 
     public Task<StartOutcome> ResumeAsync(VmDefinition definition, Token token, CancellationToken cancellationToken) =>
-        Task.FromResult(LetArrivedRun(definition.Id));
+        Task.FromResult(ResumeArrived(definition.Id));
 
     public Task<MigrationOutcome> CopyToSwitchOverAsync(
         ResourceId id, string address, MigrationLimits limits, Action<MigrationProgress> onProgress,
@@ -92,7 +92,7 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, IDirectHandOver,
         if (limits.Disks?.Select(disk => disk.Path).SequenceEqual(guest.Definition.Disks.Select(disk => disk.Path)) == false)
             return Task.FromResult(
                 new MigrationOutcome(MigrationStage.Failed, $"{id} was started with other disks, and runs on here."));
-        _departures.Sending(id);
+        _outgoingMigrations.Sending(id);
         guest.Stage = MigrationStage.Copying;
         guest.SendsTo = address;
         var length = machine.Chance.Span(TimeSpan.FromSeconds(0.5), TimeSpan.FromSeconds(5));
@@ -102,23 +102,23 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, IDirectHandOver,
         var (tuner, began) = (new MigrationTuner(id, limits), World.Elapsed);
         return process.Run(async () =>
         {
-            while (IsStill(guest) && guest.Stage == MigrationStage.Copying)
+            while (IsAlive(guest) && guest.Stage == MigrationStage.Copying)
             {
                 if (Tune(guest, tuner, World.Elapsed - began, onProgress) is { } reason)
                 {
-                    RunOn(guest);
+                    AbortMigration(guest);
                     return StageOf(id) with { Detail = reason };
                 }
 
                 await process.Delay(Poll);
-                if (cancellationToken.IsCancellationRequested && IsStill(guest) && CanCancelMigration(guest))
-                    RunOn(guest);
+                if (cancellationToken.IsCancellationRequested && IsAlive(guest) && CanCancelMigration(guest))
+                    AbortMigration(guest);
             }
 
-            if (!_departed.Contains(id))
+            if (!_migratedAway.Contains(id))
                 return StageOf(id);
-            if (!guest.IsHandOverUntold)
-                limits.OnLeft?.Invoke();
+            if (!guest.OmitsSourceLeft)
+                limits.OnMigratedAway?.Invoke();
             // libvirt answers only when the source's process has exited.
             await process.Delay(SlowPhase(id, World.Settings.SlowKillMax) + Poll);
             return new MigrationOutcome(MigrationStage.AtSwitchOver, $"all of {id} has arrived at {address}");
@@ -137,7 +137,7 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, IDirectHandOver,
                 World.Loop.After(delay, () => HandOver(guest));
             }
 
-            while (IsStill(guest) && guest.Stage == MigrationStage.AtSwitchOver)
+            while (IsAlive(guest) && guest.Stage == MigrationStage.AtSwitchOver)
                 await process.Delay(Poll);
             return StageOf(id);
         });
@@ -145,7 +145,7 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, IDirectHandOver,
     public Task<MigrationOutcome> CancelMigrationAsync(ResourceId id, CancellationToken cancellationToken = default)
     {
         if (machine.Guests.TryGetValue(id, out var guest) && CanCancelMigration(guest))
-            RunOn(guest);
+            AbortMigration(guest);
         return Task.FromResult(StageOf(id));
     }
 
@@ -161,11 +161,11 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, IDirectHandOver,
         if (guest.NeededDowntime is not { } needed)
             return null;
         report(tuner.Observe(new MigrationProgress(9, 1, 10) { Pass = 1 + (long)elapsed.TotalSeconds }, elapsed));
-        guest.IsCopyHeldUp = tuner.Downtime < needed;
-        return tuner.ReasonToGiveUp(elapsed);
+        guest.IsCopyStalled = tuner.Downtime < needed;
+        return tuner.ReasonToAbort(elapsed);
     }
 
-    private StartOutcome LetArrivedRun(ResourceId id)
+    private StartOutcome ResumeArrived(ResourceId id)
     {
         if (!IsGateOpen)
             return new StartOutcome(StartVerdict.GateClosed, $"{id} is not continued: the gate is closed.");
@@ -174,33 +174,33 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, IDirectHandOver,
         if (guest.State is RunState.Arrived or RunState.Paused)
             machine.Continue(guest);
         return guest.State == RunState.Running
-            ? new StartOutcome(StartVerdict.Started, $"{id} runs.", Seen(guest))
-            : new StartOutcome(StartVerdict.Failed, $"{id} has not arrived.", Seen(guest));
+            ? new StartOutcome(StartVerdict.Started, $"{id} runs.", Describe(guest))
+            : new StartOutcome(StartVerdict.Failed, $"{id} has not arrived.", Describe(guest));
     }
 
     private async Task Copy(Guest guest, TimeSpan length, bool fails)
     {
-        for (var end = World.Elapsed + length; World.Elapsed < end || guest.IsCopyHeldUp;)
+        for (var end = World.Elapsed + length; World.Elapsed < end || guest.IsCopyStalled;)
         {
             await World.Loop.Delay(Poll);
-            if (!IsStill(guest) || guest.Stage != MigrationStage.Copying)
+            if (!IsAlive(guest) || guest.Stage != MigrationStage.Copying)
                 return;
             if (Receiver(guest) is null)
             {
-                RunOn(guest);
+                AbortMigration(guest);
                 return;
             }
         }
 
         if (fails)
         {
-            RunOn(guest);
+            AbortMigration(guest);
             return;
         }
 
         if (World.Settings.SourcesEndEarly)
         {
-            LeaveAtOnce(guest);
+            ExitAtSwitchOver(guest);
             return;
         }
 
@@ -209,36 +209,36 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, IDirectHandOver,
         World.Trace.Add(machine.Name.Value, $"{guest.Id} stands still at the switch-over");
     }
 
-    private void LeaveAtOnce(Guest guest)
+    private void ExitAtSwitchOver(Guest guest)
     {
         var receiver = Receiver(guest);
         receiver?.State = RunState.Arrived;
         if (receiver is null || machine.HandOversBreak)
         {
-            RunOn(guest);
+            AbortMigration(guest);
             return;
         }
 
         // Only the daemon that began the migration learns that the guest has migrated away.
         var isWatched = machine.Daemon?.VmHost == this;
         if (isWatched)
-            _departed.Add(guest.Id);
+            _migratedAway.Add(guest.Id);
         var reason = isWatched ? GuestExitReason.MigratedAway : GuestExitReason.Crashed;
-        machine.EndGuest(guest, reason, $"all of it is on {guest.SendsTo}");
+        machine.ExitGuest(guest, reason, $"all of it is on {guest.SendsTo}");
     }
 
     private void HandOver(Guest guest)
     {
         guest.IsHandingOver = false;
-        if (!IsStill(guest) || guest.Stage != MigrationStage.AtSwitchOver)
+        if (!IsAlive(guest) || guest.Stage != MigrationStage.AtSwitchOver)
             return;
         // The final state may arrive although the source gets no acknowledgement.
-        var receiver = Receiver(guest) ?? (machine.Chance.Is(0.3) ? Receiver(guest, isReached: false) : null);
-        var isHeard = !machine.HandOversBreak && Receiver(guest) is not null;
+        var receiver = Receiver(guest) ?? (machine.Chance.Is(0.3) ? Receiver(guest, mustBeReachable: false) : null);
+        var isAcknowledged = !machine.HandOversBreak && Receiver(guest) is not null;
         receiver?.State = RunState.Arrived;
-        if (receiver is null || !isHeard)
+        if (receiver is null || !isAcknowledged)
         {
-            RunOn(guest);
+            AbortMigration(guest);
             return;
         }
 
@@ -248,30 +248,30 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, IDirectHandOver,
     }
 
     /// <summary>The copy that waits on the target. By default, the target must be reachable.</summary>
-    private Guest? Receiver(Guest guest, bool isReached = true)
+    private Guest? Receiver(Guest guest, bool mustBeReachable = true)
     {
         var parts = guest.SendsTo!.Split(':');
         var other = World.Machine(new NodeName(parts[0]));
-        if (isReached && (!other.IsOn || World.Links.IsCut(machine.Name, other.Name) || World.Links.IsCut(other.Name, machine.Name)))
+        if (mustBeReachable && (!other.IsOn || World.Links.IsCut(machine.Name, other.Name) || World.Links.IsCut(other.Name, machine.Name)))
             return null;
         return other.Guests.TryGetValue(guest.Id, out var copy) && copy.State == RunState.Incoming
             && copy.ProcessId.ToString(System.Globalization.CultureInfo.InvariantCulture) == parts[1] ? copy : null;
     }
 
-    private void RunOn(Guest guest)
+    private void AbortMigration(Guest guest)
     {
-        var stoodStill = guest.State != RunState.Running;
+        var wasPaused = guest.State != RunState.Running;
         guest.Stage = MigrationStage.Failed;
         World.Trace.Add(machine.Name.Value, $"the migration of {guest.Id} failed");
-        if (stoodStill)
+        if (wasPaused)
             machine.Continue(guest);
     }
 
     private MigrationOutcome StageOf(ResourceId id)
     {
         var stage = machine.Guests.TryGetValue(id, out var guest) ? guest.Stage
-            : _departed.Contains(id) ? MigrationStage.Completed
+            : _migratedAway.Contains(id) ? MigrationStage.Completed
             : MigrationStage.Unknown;
-        return _departures.Note(id, new MigrationOutcome(stage, $"the migration of {id} is {stage}"));
+        return _outgoingMigrations.Note(id, new MigrationOutcome(stage, $"the migration of {id} is {stage}"));
     }
 }

@@ -11,21 +11,21 @@ namespace AkkaHa.Simulation.Devices;
 /// </summary>
 internal sealed partial class SimulatedVmHost(Machine machine, Coroutines process) : IVmHost, IGuestSearch
 {
-    private static readonly TimeSpan SweepPause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan SweepInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
 
     private readonly List<Action<GuestExit>> _watchers = [];
     private readonly List<Task> _starting = [];
-    private readonly Departures _departures = new(machine.Departures, list => machine.Departures = list);
+    private readonly Departures _outgoingMigrations = new(machine.OutgoingMigrations, list => machine.OutgoingMigrations = list);
     private bool _open;
     private TimeSpan _until;
-    private int _opening;
+    private int _gateGeneration;
     private int _closings;
     private bool _leftAlive;
 
     public bool IsGateOpen => _open && machine.BootTime < _until;
 
-    public IEnumerable<ResourceId> MovedByHand => _departures.ByHand;
+    public IEnumerable<ResourceId> MovedByHand => _outgoingMigrations.ByHand;
 
     private SimulatedWorld World => machine.World;
 
@@ -44,7 +44,7 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
     public Task<GateClosed> CloseGateAsync(string reason, TimeSpan timeout)
     {
         _open = false;
-        _opening++;
+        _gateGeneration++;
         _closings++;
         World.Trace.Add(machine.Name.Value, $"gate closed: {reason}");
         return process.Run(() => KillEverything(reason, timeout));
@@ -57,10 +57,10 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
             return Task.FromResult(new StartOutcome(
                 StartVerdict.GateClosed,
                 $"{definition.Id} was not started: the gate of this node's VM host is closed."));
-        _departures.Forget(definition.Id);
+        _outgoingMigrations.Forget(definition.Id);
         if (machine.Guests.TryGetValue(definition.Id, out var known) && IsOrphanedStart(known))
         {
-            machine.EndGuest(known, GuestExitReason.Killed, "an earlier daemon had called its start");
+            machine.ExitGuest(known, GuestExitReason.Killed, "an earlier daemon had called its start");
             known = null;
         }
 
@@ -71,8 +71,8 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
             known.IsForgotten = false;
             known.Token = known.State == RunState.Running ? token : known.Token;
             return Task.FromResult(known.State == RunState.Running && known.Definition.Uuid == definition.Uuid
-                ? new StartOutcome(StartVerdict.AlreadyRunning, $"{definition.Id} runs already.", Seen(known))
-                : new StartOutcome(StartVerdict.Failed, $"{definition.Id}: its process from before is still there.", Seen(known)));
+                ? new StartOutcome(StartVerdict.AlreadyRunning, $"{definition.Id} runs already.", Describe(known))
+                : new StartOutcome(StartVerdict.Failed, $"{definition.Id}: its process from before is still there.", Describe(known)));
         }
 
         var start = process.Run(() => World.Settings.StartsByCommand
@@ -102,52 +102,52 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
         process.Run(async () =>
         {
             if (!machine.Guests.TryGetValue(id, out var guest))
-                return _departures.Note(id, new StopOutcome(StopVerdict.NotRunning, $"{id} does not run here."));
+                return _outgoingMigrations.Note(id, new StopOutcome(StopVerdict.NotRunning, $"{id} does not run here."));
             var shutdown = machine.StopsHang
                 ? TimeSpan.MaxValue
                 : machine.Chance.Span(World.Settings.GuestStopMin, World.Settings.GuestStopMax);
             // The process exits sooner if the guest is migrated manually meanwhile.
-            for (var left = shutdown < timeout ? shutdown : timeout; left > TimeSpan.Zero && IsStill(guest); left -= SweepPause)
-                await process.Delay(left < SweepPause ? left : SweepPause);
-            if (!Ends(guest))
+            for (var left = shutdown < timeout ? shutdown : timeout; left > TimeSpan.Zero && IsAlive(guest); left -= SweepInterval)
+                await process.Delay(left < SweepInterval ? left : SweepInterval);
+            if (!TryKill(guest))
                 return new StopOutcome(StopVerdict.Failed, $"{id} cannot be stopped: its process does not end.")
                 {
                     IsExiting = guest.IsKilled,
                 };
-            if (shutdown >= timeout && IsStill(guest) && IsSlow(id))
+            if (shutdown >= timeout && IsAlive(guest) && IsSlow(id))
                 return await KillSlowly(guest);
-            if (!IsStill(guest))
-                return _departures.Note(id, new StopOutcome(StopVerdict.NotRunning, $"{id} does not run here any more."));
+            if (!IsAlive(guest))
+                return _outgoingMigrations.Note(id, new StopOutcome(StopVerdict.NotRunning, $"{id} does not run here any more."));
             var asked = shutdown < timeout;
             var (reason, detail, verdict) = asked
                 ? (GuestExitReason.Stopped, "it shut down", StopVerdict.Stopped)
                 : (GuestExitReason.Killed, "it was killed after the timeout", StopVerdict.Killed);
-            machine.EndGuest(guest, reason, detail);
-            return _departures.Note(id, new StopOutcome(verdict, $"{id} is gone.") { WasLeaving = guest.HasLeft });
+            machine.ExitGuest(guest, reason, detail);
+            return _outgoingMigrations.Note(id, new StopOutcome(verdict, $"{id} is gone.") { WasLeaving = guest.MayHaveMigrated });
         });
 
     public Task<StopOutcome> KillAsync(ResourceId id, CancellationToken cancellationToken = default) => process.Run(async () =>
     {
         if (!machine.Guests.TryGetValue(id, out var guest))
-            return _departures.Note(id, new StopOutcome(StopVerdict.NotRunning, $"{id} does not run here."));
+            return _outgoingMigrations.Note(id, new StopOutcome(StopVerdict.NotRunning, $"{id} does not run here."));
         await process.Delay(machine.Chance.Span(TimeSpan.FromMilliseconds(5), TimeSpan.FromMilliseconds(60)));
-        if (!Ends(guest))
+        if (!TryKill(guest))
             return new StopOutcome(StopVerdict.Failed, $"{id} cannot be killed: its process does not end.")
             {
                 IsExiting = guest.IsKilled,
             };
-        if (IsStill(guest) && IsSlow(id))
+        if (IsAlive(guest) && IsSlow(id))
             return await KillSlowly(guest);
-        if (IsStill(guest))
-            machine.EndGuest(guest, GuestExitReason.Killed, "it was killed");
-        return _departures.Note(id, new StopOutcome(StopVerdict.Killed, $"{id} is gone.") { WasLeaving = guest.HasLeft });
+        if (IsAlive(guest))
+            machine.ExitGuest(guest, GuestExitReason.Killed, "it was killed");
+        return _outgoingMigrations.Note(id, new StopOutcome(StopVerdict.Killed, $"{id} is gone.") { WasLeaving = guest.MayHaveMigrated });
     });
 
     public Task<IReadOnlyList<RunningGuest>> ListAsync(CancellationToken cancellationToken = default) => process.Run(async () =>
     {
-        var found = _departures.Look();
+        var found = _outgoingMigrations.Look();
         await process.Delay(machine.Chance.Span(TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(20)));
-        IReadOnlyList<RunningGuest> guests = [.. machine.Guests.Values.Where(g => !g.IsForgotten).Select(Seen)];
+        IReadOnlyList<RunningGuest> guests = [.. machine.Guests.Values.Where(g => !g.IsForgotten).Select(Describe)];
         found(guests);
         return guests;
     });
@@ -160,7 +160,7 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
         process.Run(async () =>
         {
             if (!isPlaced)
-                _departures.Forget(definition.Id);
+                _outgoingMigrations.Forget(definition.Id);
             await process.Delay(machine.Chance.Span(TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(300)));
             if (machine.IsHypervisorSilent)
                 throw new IOException(
@@ -168,11 +168,11 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
             if (!machine.Guests.ContainsKey(definition.Id) && machine.Rescues(definition))
                 return new RunningGuest("a rescue system", Guid.Empty, 0, RunState.Running);
             if (!machine.Guests.TryGetValue(definition.Id, out var guest))
-                return OtherWriterOf(definition) is { } writer ? Seen(writer) : null;
+                return OtherWriterOf(definition) is { } writer ? Describe(writer) : null;
             if (World.Settings.StartsByCommand)
                 await SettleStart(guest);
             guest.IsForgotten = false;
-            return IsStill(guest) ? Seen(guest) : null;
+            return IsAlive(guest) ? Describe(guest) : null;
         });
 
     // Only guests started by commands need a search. The list shows all others.
@@ -186,20 +186,20 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
             throw new IOException($"whether guests run on {machine.Name} cannot be told: its hypervisor does not answer");
         var found = machine.Guests.Values.Where(guest => guest.IsForgotten).ToList();
         found.ForEach(guest => guest.IsForgotten = false);
-        return (IReadOnlyList<RunningGuest>)[.. found.Select(Seen)];
+        return (IReadOnlyList<RunningGuest>)[.. found.Select(Describe)];
     });
 
     public IDisposable Watch(Action<GuestExit> onExit)
     {
         _watchers.Add(onExit);
-        return new Watching(() => _watchers.Remove(onExit));
+        return new Subscription(() => _watchers.Remove(onExit));
     }
 
     /// <summary>Reports a guest's exit to the watchers, as a step of this process.</summary>
-    public void Tell(GuestExit exit) => process.Post(
+    public void ReportExit(GuestExit exit) => process.Post(
         _ =>
         {
-            _departures.Note(exit);
+            _outgoingMigrations.Note(exit);
             foreach (var watcher in _watchers.ToList())
                 watcher(exit);
         },
@@ -208,54 +208,54 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
     private async Task<StartOutcome> NoAnswer(ResourceId id, Guest? known)
     {
         await process.Delay(AnswerTimeout);
-        var reported = known is not null && IsStill(known) ? Seen(known) : null;
+        var reported = known is not null && IsAlive(known) ? Describe(known) : null;
         return new StartOutcome(
             StartVerdict.Unreachable, $"{id} is not started: the hypervisor does not answer.", reported);
     }
 
     private async Task<StartOutcome> Start(VmDefinition definition, Token token, CancellationToken cancellationToken)
     {
-        var opening = _opening;
-        _departed.Remove(definition.Id);
+        var gateGeneration = _gateGeneration;
+        _migratedAway.Remove(definition.Id);
         var guest = machine.Spawn(definition, token);
         await process.Delay(machine.Chance.Span(World.Settings.GuestStartMin, World.Settings.GuestStartMax));
         var ready = World.Elapsed + SlowPhase(definition.Id, World.Settings.SlowStartMax);
-        while (World.Elapsed < ready && IsStill(guest) && !cancellationToken.IsCancellationRequested)
-            await process.Delay(SweepPause * 5);
-        if (!IsStill(guest) || guest.IsExiting)
-            return new StartOutcome(StartVerdict.Failed, $"{definition.Id} ended before it ran.", IsStill(guest) ? Seen(guest) : null);
+        while (World.Elapsed < ready && IsAlive(guest) && !cancellationToken.IsCancellationRequested)
+            await process.Delay(SweepInterval * 5);
+        if (!IsAlive(guest) || guest.IsExiting)
+            return new StartOutcome(StartVerdict.Failed, $"{definition.Id} ended before it ran.", IsAlive(guest) ? Describe(guest) : null);
         if (cancellationToken.IsCancellationRequested)
         {
-            machine.EndGuest(guest, GuestExitReason.Killed, "its start was cancelled");
+            machine.ExitGuest(guest, GuestExitReason.Killed, "its start was cancelled");
             throw new OperationCanceledException(cancellationToken);
         }
 
         if (FailsStart(definition.Id))
         {
-            machine.EndGuest(guest, GuestExitReason.Killed, "its start failed");
+            machine.ExitGuest(guest, GuestExitReason.Killed, "its start failed");
             return new StartOutcome(StartVerdict.Failed, $"{definition.Id} did not start: the hypervisor reports an error.");
         }
 
-        if (!IsGateOpen || opening != _opening)
+        if (!IsGateOpen || gateGeneration != _gateGeneration)
         {
-            machine.EndGuest(guest, GuestExitReason.Killed, "the gate closed before it ran");
+            machine.ExitGuest(guest, GuestExitReason.Killed, "the gate closed before it ran");
             return new StartOutcome(StartVerdict.GateClosed, $"{definition.Id} was spawned but never ran: the gate closed meanwhile.");
         }
 
         machine.Continue(guest);
-        return new StartOutcome(StartVerdict.Started, $"{definition.Id} runs.", Seen(guest));
+        return new StartOutcome(StartVerdict.Started, $"{definition.Id} runs.", Describe(guest));
     }
 
     // Counts as an attempt in the guest's behaviour, unless the machine or its storage already fails the start.
     private bool FailsStart(ResourceId id) =>
-        machine.StartsFail || machine.Storage != StorageState.Sound || World.BehaviourOf(id).FailsStart(machine.Name);
+        machine.StartsFail || machine.Storage != StorageState.Healthy || World.BehaviourOf(id).FailsStart(machine.Name);
 
     // A start command that an earlier daemon ran.
     private bool IsOrphanedStart(Guest guest) =>
-        World.Settings.StartsByCommand && guest.State == RunState.Prelaunch && !_calledHere.Contains(guest);
+        World.Settings.StartsByCommand && guest.State == RunState.Prelaunch && !_ownStarts.Contains(guest);
 
     private Guest? OtherWriterOf(VmDefinition definition) => machine.Guests.Values.FirstOrDefault(
-        other => other.Disks.Intersect(definition.Disks.Select(disk => SharedDisks.Behind(disk.Path))).Any());
+        other => other.Disks.Intersect(definition.Disks.Select(disk => SharedDisks.Resolve(disk.Path))).Any());
 
     // Every second guest, so that slow and fast guests interact.
     private bool IsSlow(ResourceId id) => World.Settings.HasSlowGuests && id.Number % 2 == 1;
@@ -271,19 +271,19 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
         World.Trace.Add(machine.Name.Value, $"{guest.Id} was killed, and is exiting");
         World.Loop.After(SlowPhase(guest.Id, World.Settings.SlowKillMax), () =>
         {
-            if (IsStill(guest))
-                machine.EndGuest(guest, GuestExitReason.Killed, "it was killed");
+            if (IsAlive(guest))
+                machine.ExitGuest(guest, GuestExitReason.Killed, "it was killed");
         });
     }
 
     private async Task<StopOutcome> KillSlowly(Guest guest)
     {
         BeginExit(guest);
-        for (var waited = TimeSpan.Zero; waited < AnswerTimeout && IsStill(guest); waited += SweepPause)
-            await process.Delay(SweepPause);
-        return IsStill(guest)
+        for (var waited = TimeSpan.Zero; waited < AnswerTimeout && IsAlive(guest); waited += SweepInterval)
+            await process.Delay(SweepInterval);
+        return IsAlive(guest)
             ? StopOutcome.Exiting(guest.Id.ToString())
-            : _departures.Note(guest.Id, new StopOutcome(StopVerdict.Killed, $"{guest.Id} is gone.") { WasLeaving = guest.HasLeft });
+            : _outgoingMigrations.Note(guest.Id, new StopOutcome(StopVerdict.Killed, $"{guest.Id} is gone.") { WasLeaving = guest.MayHaveMigrated });
     }
 
     private async Task<GateClosed> KillEverything(string reason, TimeSpan timeout)
@@ -297,7 +297,7 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
                 killed.Add(guest.Definition.GuestName);
                 World.Oracles.Availability.GateKills(machine, guest);
                 // The real host kills all guests in parallel, so that none waits for a large one.
-                if (IsSlow(guest.Id) && IsStill(guest) && Ends(guest))
+                if (IsSlow(guest.Id) && IsAlive(guest) && TryKill(guest))
                     BeginExit(guest);
                 else
                     await KillAsync(guest.Id, CancellationToken.None);
@@ -311,7 +311,7 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
                 return new GateClosed(isDone, [.. killed], $"The gate is closed ({reason}).");
             }
 
-            await process.Delay(SweepPause);
+            await process.Delay(SweepInterval);
         }
     }
 
@@ -319,28 +319,28 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
     /// Signals the guest and returns whether it exits now. A process that hangs in the kernel keeps the signal pending,
     /// and exits when the hang ends.
     /// </summary>
-    private bool Ends(Guest guest)
+    private bool TryKill(Guest guest)
     {
         guest.IsKilled |= machine.KillsHang;
         return !machine.KillsHang && !World.BehaviourOf(guest.Id).FailsStop(machine.Name);
     }
 
-    private bool IsStill(Guest guest) => machine.Guests.GetValueOrDefault(guest.Id) == guest;
+    private bool IsAlive(Guest guest) => machine.Guests.GetValueOrDefault(guest.Id) == guest;
 
-    private RunningGuest Seen(Guest guest) => new(
+    private RunningGuest Describe(Guest guest) => new(
         guest.Definition.GuestName, guest.Definition.Uuid, guest.ProcessId,
         machine.IsHypervisorSilent ? RunState.Unknown : guest.State)
     {
         Token = guest.Token,
         Standstill = guest.IsLeftPaused ? Standstill.Leaving
-            : guest.HasLeft ? Standstill.MovedAway
+            : guest.MayHaveMigrated ? Standstill.MovedAway
             : guest.IsSuspended ? Standstill.Paused
             : Standstill.None,
         IsExiting = guest.IsExiting,
         Uptime = World.Elapsed - guest.SpawnedAt,
     };
 
-    private sealed class Watching(Action end) : IDisposable
+    private sealed class Subscription(Action end) : IDisposable
     {
         public void Dispose() => end();
     }

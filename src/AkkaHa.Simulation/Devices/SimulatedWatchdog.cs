@@ -15,11 +15,11 @@ internal sealed class SimulatedWatchdog(Machine machine, Coroutines loop)
     private TimeSpan _armedAt;
     private TimeSpan _deadline;
     private TimeSpan _extension;
-    private TimeSpan _daemonHeardAt;
+    private TimeSpan _lastDeadlineAt;
     private DaemonStandIn? _standIn;
-    private bool _starves;
-    private int _life;
-    private int _looks;
+    private bool _isUnfed;
+    private int _resetGeneration;
+    private int _checkGeneration;
 
     public bool IsArmed { get; private set; }
 
@@ -32,13 +32,13 @@ internal sealed class SimulatedWatchdog(Machine machine, Coroutines loop)
         _timeout = timeout;
         _interval = FeederSettings.FeedIntervalOf(timeout);
         _armedAt = machine.World.Elapsed;
-        _deadline = _extension = _daemonHeardAt = TimeSpan.Zero;
+        _deadline = _extension = _lastDeadlineAt = TimeSpan.Zero;
         var boot = machine.Boot;
         StandIn(_standIn = new DaemonStandIn(
             machine.FreezeStore, name => new SimulatedHeartbeatArea(machine, loop, name), () => machine.BootTime,
             until => _extension = machine.Boot == boot && until > _extension ? until : _extension));
-        _starves = false;
-        LookAfter(_interval);
+        _isUnfed = false;
+        ScheduleCheck(_interval);
     }
 
     /// <summary>Sets the expiry of the lease, on CLOCK_BOOTTIME.</summary>
@@ -46,25 +46,25 @@ internal sealed class SimulatedWatchdog(Machine machine, Coroutines loop)
     {
         var isCut = until < _deadline;
         _deadline = until;
-        _daemonHeardAt = machine.BootTime;
+        _lastDeadlineAt = machine.BootTime;
         // The next check was scheduled for the expiry of the longer lease.
         if (isCut && IsArmed)
-            LookAfter(TimeSpan.Zero);
+            ScheduleCheck(TimeSpan.Zero);
     }
 
     /// <summary>Disarms it, unless the machine has guests.</summary>
     public void Disarm()
     {
         if (machine.Guests.Count == 0)
-            End();
+            Stop();
     }
 
     /// <summary>Stops the watchdog, as at the end of a boot.</summary>
-    public void End()
+    public void Stop()
     {
         IsArmed = false;
-        _life++;
-        _looks++;
+        _resetGeneration++;
+        _checkGeneration++;
     }
 
     /// <summary>The host was suspended or resumed, and its feeder with it. The hardware timer keeps running.</summary>
@@ -73,8 +73,8 @@ internal sealed class SimulatedWatchdog(Machine machine, Coroutines loop)
         if (!IsArmed)
             return;
         if (machine.IsPaused)
-            Starve();
-        LookAfter(TimeSpan.Zero);
+            StopFeeding();
+        ScheduleCheck(TimeSpan.Zero);
     }
 
     private void StandIn(DaemonStandIn standIn) => loop.After(FreezeKeeper.Interval, () => loop.Run(() =>
@@ -82,12 +82,12 @@ internal sealed class SimulatedWatchdog(Machine machine, Coroutines loop)
         if (!IsArmed || standIn != _standIn)
             return Task.CompletedTask;
         if (!machine.IsPaused)
-            standIn.Tick(_daemonHeardAt);
+            standIn.Tick(_lastDeadlineAt);
         StandIn(standIn);
         return Task.CompletedTask;
     }));
 
-    private void Look()
+    private void Check()
     {
         var now = machine.BootTime;
         if (machine.IsPaused)
@@ -96,53 +96,53 @@ internal sealed class SimulatedWatchdog(Machine machine, Coroutines loop)
             now.Ticks * 100, Math.Max(_deadline.Ticks, _extension.Ticks) * 100, () => machine.Guests.Count == 0);
         if (!decision.IsFed)
         {
-            Starve();
-            LookAfter(_interval);
+            StopFeeding();
+            ScheduleCheck(_interval);
             return;
         }
 
-        if (_starves)
+        if (_isUnfed)
         {
-            _starves = false;
-            _life++;
+            _isUnfed = false;
+            _resetGeneration++;
         }
 
         // The decision cannot change while the lease is valid.
-        LookAfter(now < _deadline ? machine.InWorldTime(_deadline - now) : _interval);
+        ScheduleCheck(now < _deadline ? machine.InWorldTime(_deadline - now) : _interval);
     }
 
-    private void Starve()
+    private void StopFeeding()
     {
-        if (_starves)
+        if (_isUnfed)
             return;
-        _starves = true;
+        _isUnfed = true;
         // Many drivers reset only on the second expiry, which is why the self-fence bound counts the timeout twice.
-        var fires = Moment(0, -1) + (_timeout * (1 + machine.Chance.NextDouble()));
-        var life = ++_life;
+        var fires = TickTime(0, -1) + (_timeout * (1 + machine.Chance.NextDouble()));
+        var generation = ++_resetGeneration;
         loop.After(fires - machine.World.Elapsed, () =>
         {
-            if (life != _life)
+            if (generation != _resetGeneration)
                 return;
             machine.World.Oracles.Availability.WatchdogFires(machine);
             machine.Reset("its watchdog was not fed");
         });
     }
 
-    private void LookAfter(TimeSpan delay)
+    private void ScheduleCheck(TimeSpan delay)
     {
-        var look = ++_looks;
-        loop.After(Moment(delay.Ticks, 0) - machine.World.Elapsed, () =>
+        var generation = ++_checkGeneration;
+        loop.After(TickTime(delay.Ticks, 0) - machine.World.Elapsed, () =>
         {
-            if (look == _looks)
-                Look();
+            if (generation == _checkGeneration)
+                Check();
         });
     }
 
     /// <summary>The time of the first feeder tick at or after a delay, shifted by a number of ticks.</summary>
-    private TimeSpan Moment(long delayTicks, int places)
+    private TimeSpan TickTime(long delayTicks, int offset)
     {
         var since = (machine.World.Elapsed - _armedAt).Ticks + delayTicks;
         var number = (since + _interval.Ticks - 1) / _interval.Ticks;
-        return _armedAt + (_interval * Math.Max(0, number + places));
+        return _armedAt + (_interval * Math.Max(0, number + offset));
     }
 }

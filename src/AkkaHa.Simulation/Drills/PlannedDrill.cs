@@ -54,7 +54,7 @@ public static class PlannedDrill
                 $"{node} is not a node of {configuration}; expected one of {string.Join(", ", settings.Nodes.Keys)}.");
         if (content.State.Configuration is null)
             throw new FormatException("The state log does not contain a cluster yet.");
-        var world = StateCopy.Make(settings, SettingsReader.Parse(configuration), content, seed);
+        var world = StateCopy.Create(settings, SettingsReader.Parse(configuration), content, seed);
         var client = new OperatorClient(world);
         var other = world.Machines.Keys.First(n => n != node && world.Machine(n).IsOn);
         bool IsSettled() => client.Status(other) is { IsStale: false } status
@@ -66,27 +66,27 @@ public static class PlannedDrill
         // The new daemons first have to see each other's storage heartbeats.
         world.RunFor(TimeSpan.FromSeconds(10));
         // A guest that was removed from HA is not recovered.
-        var hit = world.Machine(node).Guests.Keys
+        var affected = world.Machine(node).Guests.Keys
             .Where(id => content.State.Resources.GetValueOrDefault(id) is { Removed: false }).ToImmutableArray();
-        var again = new Dictionary<ResourceId, double>();
+        var recoveredAfter = new Dictionary<ResourceId, double>();
         var began = world.Elapsed;
         new FaultInjector(world).Schedule(new Fault(fault, 0, RecoveredWithin.TotalSeconds * 2, [node.Value]));
         world.RunFor(TimeSpan.FromMilliseconds(1));
         world.RunUntil(
             () =>
             {
-                foreach (var id in hit.Where(id => !again.ContainsKey(id) && world.RunningOn(id).Any(n => n != node)))
-                    again[id] = (world.Elapsed - began).TotalSeconds;
+                foreach (var id in affected.Where(id => !recoveredAfter.ContainsKey(id) && world.RunningOn(id).Any(n => n != node)))
+                    recoveredAfter[id] = (world.Elapsed - began).TotalSeconds;
                 client.Status(other);
-                return again.Count == hit.Length;
+                return recoveredAfter.Count == affected.Length;
             },
             RecoveredWithin);
-        var told = client.Status(other)?.Resources ?? [];
+        var reported = client.Status(other)?.Resources ?? [];
         var answer = new DrillAnswer(
             node,
-            [.. hit.Select(id => again.TryGetValue(id, out var seconds)
+            [.. affected.Select(id => recoveredAfter.TryGetValue(id, out var seconds)
                 ? new DrilledResource(id, world.RunningOn(id).FirstOrDefault(n => n != node), Math.Round(seconds, 1), "")
-                : new DrilledResource(id, null, null, told.Find(r => r.Id == id)?.Reason ?? "the CRM says nothing of it"))],
+                : new DrilledResource(id, null, null, reported.Find(r => r.Id == id)?.Reason ?? "the CRM says nothing of it"))],
             world.Oracles.Violation is { } violation ? $"{violation.Rule}: {violation.Text}" : null);
         foreach (var machine in world.Machines.Values)
             machine.Daemon?.Kill();

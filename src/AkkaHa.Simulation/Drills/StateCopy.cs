@@ -23,7 +23,7 @@ internal static class StateCopy
     /// <summary>
     /// <paramref name="settings"/> and <paramref name="live"/> are one node's settings, parsed and as HOCON.
     /// </summary>
-    public static SimulatedWorld Make(NodeSettings settings, Hocon.Config live, StateContent content, long seed)
+    public static SimulatedWorld Create(NodeSettings settings, Hocon.Config live, StateContent content, long seed)
     {
         var state = content.State;
         var world = new SimulatedWorld(new WorldSettings

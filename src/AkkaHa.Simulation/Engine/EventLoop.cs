@@ -76,7 +76,7 @@ internal sealed class EventLoop : ISimulatedMachine
     /// Runs until the condition holds or the virtual time is up, and returns whether it holds. The condition is checked
     /// after every step.
     /// </summary>
-    /// <exception cref="BusyForEverException">Too many steps ran at one instant.</exception>
+    /// <exception cref="LivelockException">Too many steps ran at one instant.</exception>
     public bool RunUntil(Func<bool> condition, TimeSpan atMost)
     {
         var end = atMost == Timeout.InfiniteTimeSpan ? TimeSpan.MaxValue : Elapsed + atMost;
@@ -118,7 +118,7 @@ internal sealed class EventLoop : ISimulatedMachine
     {
         if (item.Process.IsDead)
             return;
-        if (item.Process.IsFrozen)
+        if (item.Process.IsSuspended)
             item.Process.Held.Add(item);
         else
             _ready.Add(item);
@@ -144,7 +144,7 @@ internal sealed class EventLoop : ISimulatedMachine
         if (_ready.Count == 0)
             return false;
         if (++_stepsAtThisInstant > MaxStepsAtOneInstant)
-            throw new BusyForEverException(MaxStepsAtOneInstant, Elapsed);
+            throw new LivelockException(MaxStepsAtOneInstant, Elapsed);
         Run(_ready.Count == 1 ? 0 : _order.Below(_ready.Count));
         return true;
     }
@@ -196,7 +196,7 @@ internal sealed class EventLoop : ISimulatedMachine
     {
         while (_timers.TryPeek(out var timer, out var at))
         {
-            if (!timer.Wants(at.Number))
+            if (!timer.IsPending(at.Number))
             {
                 _timers.Dequeue();
                 continue;
@@ -214,7 +214,7 @@ internal sealed class EventLoop : ISimulatedMachine
             while (_timers.TryPeek(out timer, out at) && at.Due <= Elapsed.Ticks)
             {
                 _timers.Dequeue();
-                if (timer.Wants(at.Number))
+                if (timer.IsPending(at.Number))
                     Add(new WorkItem(timer.Process, timer, at.Number));
             }
 

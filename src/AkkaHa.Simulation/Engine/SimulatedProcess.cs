@@ -10,7 +10,7 @@ internal sealed class SimulatedProcess
 {
     private readonly ProcessTime _time;
     private readonly ProcessTasks _tasks;
-    private TimeSpan _thawedAt = TimeSpan.MinValue;
+    private TimeSpan _resumedAt = TimeSpan.MinValue;
 
     public SimulatedProcess(EventLoop loop, string name)
     {
@@ -26,7 +26,7 @@ internal sealed class SimulatedProcess
 
     public EventLoop Loop { get; }
 
-    public bool IsFrozen { get; private set; }
+    public bool IsSuspended { get; private set; }
 
     public bool IsDead { get; private set; }
 
@@ -44,21 +44,21 @@ internal sealed class SimulatedProcess
     /// <summary>The work that waits while it is suspended.</summary>
     internal List<WorkItem> Held { get; } = [];
 
-    /// <summary>Suspends it. Work that becomes due meanwhile runs after <see cref="Thaw"/>.</summary>
-    public void Freeze()
+    /// <summary>Suspends it. Work that becomes due meanwhile runs after <see cref="Resume"/>.</summary>
+    public void Suspend()
     {
-        if (IsFrozen)
+        if (IsSuspended)
             return;
-        IsFrozen = true;
+        IsSuspended = true;
         Loop.Hold(this);
     }
 
-    public void Thaw()
+    public void Resume()
     {
-        if (!IsFrozen)
+        if (!IsSuspended)
             return;
-        IsFrozen = false;
-        _thawedAt = Loop.Elapsed;
+        IsSuspended = false;
+        _resumedAt = Loop.Elapsed;
         Held.ForEach(Loop.Add);
         Held.Clear();
     }
@@ -75,7 +75,7 @@ internal sealed class SimulatedProcess
     public void ShiftWallClock(TimeSpan by) => WallClockOffset += by;
 
     /// <summary>Whether it has finished all work that was ready at an earlier time, including follow-up work.</summary>
-    public bool HasDone(TimeSpan moment) => moment < Loop.Elapsed && _thawedAt < Loop.Elapsed;
+    public bool HasDone(TimeSpan moment) => moment < Loop.Elapsed && _resumedAt < Loop.Elapsed;
 
     public void Execute(Action work) => Loop.Add(new WorkItem(this, work));
 
@@ -84,7 +84,7 @@ internal sealed class SimulatedProcess
     /// <summary>Runs work within the current step, or later if the process is suspended.</summary>
     public void ExecuteNow(Action work)
     {
-        if (IsFrozen || IsDead)
+        if (IsSuspended || IsDead)
             Execute(work);
         else
             Loop.RunAs(new WorkItem(this, work));

@@ -30,11 +30,11 @@ internal sealed class VirtualTimer(SimulatedProcess process, Action callback, IC
     }
 
     /// <summary>Whether the firing with this number is still pending.</summary>
-    public bool Wants(long number) => _next == number && !process.IsDead && cancelable is not { IsCancellationRequested: true };
+    public bool IsPending(long number) => _next == number && !process.IsDead && cancelable is not { IsCancellationRequested: true };
 
-    public void Elapse(long number)
+    public void Fire(long number)
     {
-        if (!Wants(number))
+        if (!IsPending(number))
             return;
         _next = None;
         if (_period > TimeSpan.Zero)

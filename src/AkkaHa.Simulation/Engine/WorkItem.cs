@@ -7,9 +7,9 @@ namespace AkkaHa.Simulation.Engine;
 internal sealed record PooledWork(object Work);
 
 /// <summary>
-/// Work that a simulated process is ready to run. For a timer, <paramref name="elapsing"/> identifies the firing.
+/// Work that a simulated process is ready to run. For a timer, <paramref name="firing"/> identifies the firing.
 /// </summary>
-internal readonly struct WorkItem(SimulatedProcess process, object work, long elapsing = 0)
+internal readonly struct WorkItem(SimulatedProcess process, object work, long firing = 0)
 {
     public SimulatedProcess Process { get; } = process;
 
@@ -27,7 +27,7 @@ internal readonly struct WorkItem(SimulatedProcess process, object work, long el
                 action();
                 break;
             case VirtualTimer timer:
-                timer.Elapse(elapsing);
+                timer.Fire(firing);
                 break;
             case Task task:
                 Process.Run(task);

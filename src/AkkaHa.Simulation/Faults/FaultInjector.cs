@@ -46,18 +46,18 @@ internal sealed class FaultInjector(SimulatedWorld world)
     {
         _healed = true;
         world.Trace.Add("FAULT", "all is healed");
-        world.Links.MendAll();
+        world.Links.RestoreAll();
         foreach (var machine in world.Machines.Values)
         {
-            machine.Disk.Health = DiskHealth.Sound;
-            machine.Bmc.Health = machine.Outlets[0].Health = machine.Outlets[1].Health = ControlHealth.Sound;
-            (machine.BmcWiredTo, machine.Stranger) = (null, null);
-            machine.Storage = StorageState.Sound;
+            machine.Disk.Health = DiskHealth.Healthy;
+            machine.Bmc.Health = machine.Outlets[0].Health = machine.Outlets[1].Health = ControlHealth.Healthy;
+            (machine.BmcWiredTo, machine.ForeignBmcPower) = (null, null);
+            machine.Storage = StorageState.Healthy;
             machine.Mailbox.IsReadable = true;
             machine.IsHypervisorSilent = machine.IsFencePathCut = machine.DaemonHeld = false;
             machine.StartsFail = machine.StopsHang = machine.KillsHang = machine.HandOversBreak = false;
             machine.Resume();
-            machine.Thaw();
+            machine.ResumeDaemon();
             machine.RestoreMains();
             machine.PowerOn();
             machine.StartDaemon();
@@ -90,15 +90,15 @@ internal sealed class FaultInjector(SimulatedWorld world)
                 machine.Daemon?.Stop(TimeSpan.FromSeconds(fault.LastsSeconds));
                 return null;
             case FaultKind.Freeze:
-                machine.Freeze();
-                return machine.Thaw;
+                machine.SuspendDaemon();
+                return machine.ResumeDaemon;
             case FaultKind.HostPause:
                 machine.Pause();
                 var reachable = CutAll(
                     from other in world.Machines.Keys
                     where other != nodes[0]
-                    from way in Both(nodes[0], other)
-                    select way);
+                    from direction in Both(nodes[0], other)
+                    select direction);
                 return () =>
                 {
                     reachable();
@@ -112,8 +112,8 @@ internal sealed class FaultInjector(SimulatedWorld world)
                 return CutAll(
                     from one in nodes
                     from other in world.Machines.Keys.Except(nodes)
-                    from way in Both(one, other)
-                    select way);
+                    from direction in Both(one, other)
+                    select direction);
             case FaultKind.OneWay:
                 return CutAll(nodes.Count > 1
                     ? [(nodes[0], nodes[1])]
@@ -159,8 +159,8 @@ internal sealed class FaultInjector(SimulatedWorld world)
                 (machine.BmcWiredTo, world.Machine(nodes[1]).BmcWiredTo) = (world.Machine(nodes[1]), machine);
                 return () => machine.BmcWiredTo = world.Machine(nodes[1]).BmcWiredTo = null;
             case FaultKind.BmcOfStranger:
-                machine.Stranger = PowerState.On;
-                return () => machine.Stranger = null;
+                machine.ForeignBmcPower = PowerState.On;
+                return () => machine.ForeignBmcPower = null;
             case FaultKind.PduDead:
                 return PowerDevice(machine.Outlets[world.Chance.Below(2)], ControlHealth.Dead);
             case FaultKind.SbdHangs:
@@ -175,7 +175,7 @@ internal sealed class FaultInjector(SimulatedWorld world)
                 return null;
             case FaultKind.GuestCrash:
                 foreach (var guest in machine.Guests.Values.ToList())
-                    machine.EndGuest(guest, GuestExitReason.Crashed, "it crashed");
+                    machine.ExitGuest(guest, GuestExitReason.Crashed, "it crashed");
                 return null;
             case FaultKind.StartsFail:
                 machine.StartsFail = true;
@@ -205,15 +205,15 @@ internal sealed class FaultInjector(SimulatedWorld world)
 
     private static IEnumerable<(NodeName From, NodeName To)> Both(NodeName one, NodeName other) => [(one, other), (other, one)];
 
-    private Action CutAll(IEnumerable<(NodeName From, NodeName To)> ways)
+    private Action CutAll(IEnumerable<(NodeName From, NodeName To)> directions)
     {
-        var cut = ways.ToList();
+        var cut = directions.ToList();
         foreach (var (from, to) in cut)
             world.Links.Cut(from, to);
         return () =>
         {
             foreach (var (from, to) in cut)
-                world.Links.Mend(from, to);
+                world.Links.Restore(from, to);
         };
     }
 
@@ -236,10 +236,10 @@ internal sealed class FaultInjector(SimulatedWorld world)
     {
         if (_healed || world.Elapsed >= until)
             return;
-        var mend = CutAll(Both(one, other));
+        var restore = CutAll(Both(one, other));
         world.Loop.After(world.Chance.Span(TimeSpan.FromSeconds(0.2), TimeSpan.FromSeconds(5)), () =>
         {
-            mend();
+            restore();
             world.Loop.After(world.Chance.Span(TimeSpan.FromSeconds(0.2), TimeSpan.FromSeconds(5)), () => Flap(one, other, until));
         });
     }
@@ -247,19 +247,19 @@ internal sealed class FaultInjector(SimulatedWorld world)
     private static Action Disk(Machine machine, DiskHealth health)
     {
         machine.Disk.Health = health;
-        return () => machine.Disk.Health = DiskHealth.Sound;
+        return () => machine.Disk.Health = DiskHealth.Healthy;
     }
 
     private static Action PowerDevice(PowerControl control, ControlHealth health)
     {
         control.Health = health;
-        return () => control.Health = ControlHealth.Sound;
+        return () => control.Health = ControlHealth.Healthy;
     }
 
     private static Action Storage(Machine machine, StorageState state)
     {
         machine.Storage = state;
-        return () => machine.Storage = StorageState.Sound;
+        return () => machine.Storage = StorageState.Healthy;
     }
 
     private void Upgrade(TimeSpan each)

@@ -11,12 +11,12 @@ internal sealed class Link(Host from, Host to, Chance chance)
     public bool IsOpen => !IsCut && from.HasPower && to.HasPower;
 
     /// <summary>Draws the delay of a frame; null if the frame is lost.</summary>
-    public TimeSpan? Carry() => !IsOpen || (Quality.Loss > 0 && chance.Is(Quality.Loss))
+    public TimeSpan? DrawDelay() => !IsOpen || (Quality.Loss > 0 && chance.Is(Quality.Loss))
         ? null
         : chance.Span(Quality.MinimumDelay, Quality.MaximumDelay);
 
     /// <summary>Draws the delay after which a frame arrives a second time; null if it does not.</summary>
-    public TimeSpan? Repeat() => Quality.Echo > 0 && chance.Is(Quality.Echo) ? chance.Span(TimeSpan.Zero, Quality.EchoWithin) : null;
+    public TimeSpan? DrawEchoDelay() => Quality.Echo > 0 && chance.Is(Quality.Echo) ? chance.Span(TimeSpan.Zero, Quality.EchoWithin) : null;
 }
 
 /// <summary>A host on the network. Its kernel answers while it has power, regardless of its processes.</summary>

@@ -15,30 +15,30 @@ internal sealed class SimulatedActorRefProvider(string systemName, Settings sett
 
     /// <inheritdoc/>
     protected override IInternalActorRef CreateRemoteRef(ActorPath actorPath, Address localAddress) =>
-        new ShortWayRef(this, localAddress, actorPath);
+        new ShortcutRef(this, localAddress, actorPath);
 }
 
 /// <summary>An actor on another node.</summary>
-internal sealed class ShortWayRef(SimulatedActorRefProvider provider, Address local, ActorPath path)
+internal sealed class ShortcutRef(SimulatedActorRefProvider provider, Address local, ActorPath path)
     : RemoteActorRef(provider.Transport, local, path, ActorRefs.Nobody, Props.None, Deploy.None)
 {
-    private ShortWay? _way;
+    private Shortcut? _shortcut;
 
-    private ShortWay? Way => _way ??= provider.Network?.WayTo(Path.Address);
+    private Shortcut? Shortcut => _shortcut ??= provider.Network?.ShortcutTo(Path.Address);
 
     /// <inheritdoc/>
     public override void SendSystemMessage(ISystemMessage message)
     {
-        Way?.RemoteTakes();
+        Shortcut?.NoteRemoteSend();
         base.SendSystemMessage(message);
     }
 
     /// <inheritdoc/>
     protected override void TellInternal(object message, IActorRef sender)
     {
-        if (Way?.Takes(this, message, sender) == true)
+        if (Shortcut?.TrySend(this, message, sender) == true)
             return;
         base.TellInternal(message, sender);
-        Way?.Explore();
+        Shortcut?.Probe();
     }
 }

@@ -70,9 +70,9 @@ internal sealed class SimulatedConnection
         private readonly SimulatedConnection _connection;
         private readonly Queue<IHandleEvent> _early = [];
         private readonly Queue<object?> _arrived = [];
-        private readonly Action _take;
-        private VirtualTimer? _takeLater;
-        private TimeSpan _lastOfRemote = TimeSpan.MinValue;
+        private readonly Action _drain;
+        private VirtualTimer? _drainTimer;
+        private TimeSpan _lastRemoteReceive = TimeSpan.MinValue;
         private IHandleEventListener? _reader;
 
         public End(SimulatedConnection connection, SimulatedTransport here, Address local, SimulatedTransport there, Address remote)
@@ -80,7 +80,7 @@ internal sealed class SimulatedConnection
         {
             _connection = connection;
             Transport = here;
-            _take = Take;
+            _drain = Drain;
             var network = connection._network;
             Out = new SimulatedStream(
                 network.Link(here.Host, there.Host), network.Process, frame => Other.Receive(frame))
@@ -104,13 +104,13 @@ internal sealed class SimulatedConnection
         public SimulatedTransport There => Other.Transport;
 
         /// <summary>Whether the peer's handshake has arrived.</summary>
-        public bool IsIntroduced { get; private set; }
+        public bool HasHandshake { get; private set; }
 
         /// <summary>When the last frame arrived.</summary>
-        public TimeSpan? HeardAt { get; private set; }
+        public TimeSpan? ReceivedAt { get; private set; }
 
         /// <summary>Whether this side has aborted the connection.</summary>
-        public bool IsBroken { get; private set; }
+        public bool IsAborted { get; private set; }
 
         public SimulatedStream Out { get; }
 
@@ -126,11 +126,11 @@ internal sealed class SimulatedConnection
             if (IsClosed)
                 return false;
             if (payload[0] == MessageTag)
-                Transport.WayTo(There.ActorRefs.DefaultAddress).RemoteUses(this);
-            if (Transport.Leaving is { } signpost)
+                Transport.ShortcutTo(There.ActorRefs.DefaultAddress).RemoteUses(this);
+            if (Transport.OutgoingSignpost is { } signpost)
             {
                 signpost.Connection = this;
-                Transport.Leaving = null;
+                Transport.OutgoingSignpost = null;
             }
 
             Out.Send(payload);
@@ -159,7 +159,7 @@ internal sealed class SimulatedConnection
         public void Receive(object? frame)
         {
             _arrived.Enqueue(frame);
-            Transport.Process.ExecuteNow(_take);
+            Transport.Process.ExecuteNow(_drain);
         }
 
         /// <summary>This side learns that the connection is lost.</summary>
@@ -169,18 +169,18 @@ internal sealed class SimulatedConnection
                 return;
             IsClosed = true;
             Out.End();
-            Tell(new Disassociated(DisassociateInfo.Unknown));
+            Notify(new Disassociated(DisassociateInfo.Unknown));
             _connection._network.Ended(_connection);
         }
 
         /// <summary>Aborts the connection from this side, regardless of frames in flight.</summary>
-        public void Break()
+        public void Abort()
         {
             if (IsClosed)
                 return;
-            IsBroken = true;
+            IsAborted = true;
             Close();
-            Tell(new Disassociated(DisassociateInfo.Unknown));
+            Notify(new Disassociated(DisassociateInfo.Unknown));
         }
 
         public void Forget()
@@ -189,15 +189,15 @@ internal sealed class SimulatedConnection
             Out.End();
         }
 
-        private void Take()
+        private void Drain()
         {
             while (_arrived.TryPeek(out var frame))
             {
                 // To keep the order: Akka.Remote has delivered its earlier messages only once time has advanced.
-                if (frame is Parcel && !IsClosed && !Transport.Process.HasDone(_lastOfRemote))
+                if (frame is Parcel && !IsClosed && !Transport.Process.HasDone(_lastRemoteReceive))
                 {
-                    _takeLater ??= new VirtualTimer(Transport.Process, _take);
-                    _takeLater.Change(TimeSpan.FromTicks(1), TimeSpan.Zero);
+                    _drainTimer ??= new VirtualTimer(Transport.Process, _drain);
+                    _drainTimer.Change(TimeSpan.FromTicks(1), TimeSpan.Zero);
                     return;
                 }
 
@@ -205,10 +205,10 @@ internal sealed class SimulatedConnection
                 if (IsClosed)
                     continue;
                 if (frame is not null)
-                    HeardAt = Transport.Process.Loop.Elapsed;
-                if (!IsIntroduced && frame is ByteString introduction && !Meet(introduction))
+                    ReceivedAt = Transport.Process.Loop.Elapsed;
+                if (!HasHandshake && frame is ByteString handshake && !AcceptHandshake(handshake))
                 {
-                    Break();
+                    Abort();
                     continue;
                 }
 
@@ -218,8 +218,8 @@ internal sealed class SimulatedConnection
                         Transport.Deliver(parcel);
                         break;
                     case ByteString bytes:
-                        _lastOfRemote = Transport.Process.Loop.Elapsed;
-                        Tell(new InboundPayload(bytes));
+                        _lastRemoteReceive = Transport.Process.Loop.Elapsed;
+                        Notify(new InboundPayload(bytes));
                         break;
                     default:
                         Fail();
@@ -228,15 +228,15 @@ internal sealed class SimulatedConnection
             }
         }
 
-        private bool Meet(ByteString introduction)
+        private bool AcceptHandshake(ByteString handshake)
         {
-            if (Introduction.Parser.ParseFrom(introduction).Instruction?.Handshake is not { } peer)
+            if (Introduction.Parser.ParseFrom(handshake).Instruction?.Handshake is not { } peer)
                 return true;
-            IsIntroduced = true;
-            return Transport.Callers.Meet(peer, isDialled: this == _connection.Dialler);
+            HasHandshake = true;
+            return Transport.Callers.AcceptHandshake(peer, isOutbound: this == _connection.Dialler);
         }
 
-        private void Tell(IHandleEvent what)
+        private void Notify(IHandleEvent what)
         {
             if (_reader is null)
                 _early.Enqueue(what);

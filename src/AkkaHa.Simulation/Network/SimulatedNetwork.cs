@@ -20,11 +20,11 @@ internal sealed class SimulatedNetwork(EventLoop loop)
     private readonly Dictionary<(string From, string To), Link> _links = [];
     private readonly Dictionary<string, Host> _hosts = [];
     private readonly List<SimulatedConnection> _connections = [];
-    private int _made;
+    private int _connectionCount;
 
-    public WholeMessages Whole { get; } = new();
+    public ShortcutPolicy ShortcutPolicy { get; } = new();
 
-    public Dictionary<long, ShortWay.Signpost> Signposts { get; } = [];
+    public Dictionary<long, Shortcut.Signpost> Signposts { get; } = [];
 
     /// <summary>The process in which the network's own steps run.</summary>
     public SimulatedProcess Process => loop.Outside;
@@ -100,7 +100,7 @@ internal sealed class SimulatedNetwork(EventLoop loop)
         {
             if (answer.Task.IsCompleted)
                 return;
-            if (Link(from.Host, to.Host).Carry() is { } there && Link(to.Host, from.Host).Carry() is { } back)
+            if (Link(from.Host, to.Host).DrawDelay() is { } there && Link(to.Host, from.Host).DrawDelay() is { } back)
                 After(there + back, () => Answer(from, to, answer, Fail));
             else
                 After(pause, () => Ask(pause * 2));
@@ -120,10 +120,10 @@ internal sealed class SimulatedNetwork(EventLoop loop)
         if (connection is not { Dialler.IsClosed: true, Dialled.IsClosed: true } || !_connections.Remove(connection))
             return;
         // Like the real transport, a node closes all its connections to one actor system together.
-        foreach (var end in new[] { connection.Dialler, connection.Dialled }.Where(e => e is { IsIntroduced: true, IsBroken: false }))
+        foreach (var end in new[] { connection.Dialler, connection.Dialled }.Where(e => e is { HasHandshake: true, IsAborted: false }))
         {
-            foreach (var other in EndsOf(end.Transport).Where(e => e.There == end.There && e.IsIntroduced).ToList())
-                new VirtualTimer(end.Transport.Process, other.Break).Change(NodeTransport.LastWordTimeout, TimeSpan.Zero);
+            foreach (var other in EndsOf(end.Transport).Where(e => e.There == end.There && e.HasHandshake).ToList())
+                new VirtualTimer(end.Transport.Process, other.Abort).Change(NodeTransport.CloseGrace, TimeSpan.Zero);
         }
     }
 
@@ -137,7 +137,7 @@ internal sealed class SimulatedNetwork(EventLoop loop)
             return;
         }
 
-        var connection = new SimulatedConnection(this, from, FirstFreePort + _made++, listener);
+        var connection = new SimulatedConnection(this, from, FirstFreePort + _connectionCount++, listener);
         _connections.Add(connection);
         listener.Process.Execute(() => listener.Accept(connection.Dialled));
         from.Process.Execute(() =>

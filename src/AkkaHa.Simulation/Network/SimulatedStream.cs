@@ -16,9 +16,9 @@ internal sealed class SimulatedStream(Link link, SimulatedProcess network, Actio
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(120);
 
     // The handshake frames are never duplicated.
-    private const int IntroducingFrames = 2;
+    private const int HandshakeFrames = 2;
 
-    private readonly Queue<(object? Frame, TimeSpan SentAt)> _underWay = [];
+    private readonly Queue<(object? Frame, TimeSpan SentAt)> _inFlight = [];
     private VirtualTimer? _arrival;
     private VirtualTimer? _retransmission;
     private TimeSpan _pause = FirstPause;
@@ -31,14 +31,14 @@ internal sealed class SimulatedStream(Link link, SimulatedProcess network, Actio
     public required Action OnRefused { get; init; }
 
     /// <summary>Whether a lost frame is waiting for its retransmission.</summary>
-    public bool IsHeldUp => _underWay.Count > 0 && _pause > FirstPause;
+    public bool IsBlocked => _inFlight.Count > 0 && _pause > FirstPause;
 
     public void Send(object? frame)
     {
         if (_isEnded)
             return;
-        _underWay.Enqueue((frame, network.Loop.Elapsed));
-        if (_underWay.Count == 1)
+        _inFlight.Enqueue((frame, network.Loop.Elapsed));
+        if (_inFlight.Count == 1)
             Transmit();
     }
 
@@ -48,14 +48,14 @@ internal sealed class SimulatedStream(Link link, SimulatedProcess network, Actio
         _isEnded = true;
         _arrival?.Dispose();
         _retransmission?.Dispose();
-        object[] left = [.. _underWay.Select(f => f.Frame).OfType<object>()];
-        _underWay.Clear();
+        object[] left = [.. _inFlight.Select(f => f.Frame).OfType<object>()];
+        _inFlight.Clear();
         return left;
     }
 
     private void Transmit()
     {
-        if (link.Carry() is not { } delay)
+        if (link.DrawDelay() is not { } delay)
         {
             _retransmission ??= new VirtualTimer(network, Transmit);
             _retransmission.Change(_pause, TimeSpan.Zero);
@@ -71,22 +71,22 @@ internal sealed class SimulatedStream(Link link, SimulatedProcess network, Actio
 
         _pause = FirstPause;
         // The delay counts from sending, not from the previous arrival, so frames sent together arrive together.
-        var left = _underWay.Peek().SentAt + delay - network.Loop.Elapsed;
+        var left = _inFlight.Peek().SentAt + delay - network.Loop.Elapsed;
         _arrival ??= new VirtualTimer(network, Arrive);
         _arrival.Change(left, TimeSpan.Zero);
     }
 
     private void Arrive()
     {
-        var (frame, _) = _underWay.Dequeue();
-        if (_underWay.Count > 0)
+        var (frame, _) = _inFlight.Dequeue();
+        if (_inFlight.Count > 0)
             Transmit();
         onFrame(frame);
-        if (frame is not null && ++_arrived > IntroducingFrames && link.Repeat() is { } later)
-            new VirtualTimer(network, () => Again(frame)).Change(later, TimeSpan.Zero);
+        if (frame is not null && ++_arrived > HandshakeFrames && link.DrawEchoDelay() is { } later)
+            new VirtualTimer(network, () => DeliverEcho(frame)).Change(later, TimeSpan.Zero);
     }
 
-    private void Again(object frame)
+    private void DeliverEcho(object frame)
     {
         if (!_isEnded)
             onFrame(frame);

@@ -14,10 +14,10 @@ namespace AkkaHa.Simulation.Network;
 /// </summary>
 internal sealed class SimulatedTransport : Transport, IPeerConnections
 {
-    private const int MostNames = 1000;
+    private const int MaxCachedRefs = 1000;
 
-    private readonly Dictionary<Address, ShortWay> _ways = [];
-    private readonly Dictionary<IActorRef, IInternalActorRef> _names = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<Address, Shortcut> _shortcuts = [];
+    private readonly Dictionary<IActorRef, IInternalActorRef> _refCache = new(ReferenceEqualityComparer.Instance);
     private readonly TaskCompletionSource<IAssociationEventListener> _listener = new();
 
     public SimulatedTransport(ActorSystem system, Config config)
@@ -49,7 +49,7 @@ internal sealed class SimulatedTransport : Transport, IPeerConnections
     public SimulatedProcess Process { get; }
 
     /// <summary>The signpost that Akka.Remote is writing to a connection.</summary>
-    public ShortWay.Signpost? Leaving { get; set; }
+    public Shortcut.Signpost? OutgoingSignpost { get; set; }
 
     public Callers Callers { get; } = new();
 
@@ -73,13 +73,13 @@ internal sealed class SimulatedTransport : Transport, IPeerConnections
     public bool IsFlowing(Address peer)
     {
         var ends = Network.EndsOf(this).Where(e => e.There.Host == peer.Host).ToList();
-        return ends.Exists(e => Process.Loop.Elapsed - e.HeardAt < NodeTransport.FlowPause) && !ends.Exists(e => e.Out.IsHeldUp);
+        return ends.Exists(e => Process.Loop.Elapsed - e.ReceivedAt < NodeTransport.FlowPause) && !ends.Exists(e => e.Out.IsBlocked);
     }
 
-    public void Renew(Address peer)
+    public void Reconnect(Address peer)
     {
         foreach (var end in Network.EndsOf(this).Where(e => e.There.Host == peer.Host).ToList())
-            end.Break();
+            end.Abort();
     }
 
     public override Task<bool> Shutdown()
@@ -90,19 +90,19 @@ internal sealed class SimulatedTransport : Transport, IPeerConnections
 
     public void Accept(AssociationHandle connection) => _listener.Task.Result.Notify(new InboundAssociation(connection));
 
-    public ShortWay WayTo(Address address)
+    public Shortcut ShortcutTo(Address address)
     {
-        if (!_ways.TryGetValue(address, out var way))
-            _ways[address] = way = new ShortWay(this, address);
-        return way;
+        if (!_shortcuts.TryGetValue(address, out var shortcut))
+            _shortcuts[address] = shortcut = new Shortcut(this, address);
+        return shortcut;
     }
 
     /// <summary>Delivers a message to its recipient, as Akka.Remote does after deserializing one.</summary>
     public void Deliver(Parcel parcel)
     {
         var home = parcel.Recipient.LocalAddressToUse;
-        var recipient = parcel.Recipient.Path is RootActorPath ? ActorRefs.RootGuardian : NameHere(parcel.Recipient, home);
-        var sender = parcel.Sender is null ? System.DeadLetters : NameHere(parcel.Sender, home);
+        var recipient = parcel.Recipient.Path is RootActorPath ? ActorRefs.RootGuardian : LocalRef(parcel.Recipient, home);
+        var sender = parcel.Sender is null ? System.DeadLetters : LocalRef(parcel.Sender, home);
         if (parcel.Message is ActorSelectionMessage selection)
             DeliverSelection(null, recipient, sender, selection);
         else
@@ -110,9 +110,9 @@ internal sealed class SimulatedTransport : Transport, IPeerConnections
     }
 
     /// <summary>Translates another actor system's reference into one of this system.</summary>
-    private IInternalActorRef NameHere(IActorRef there, Address home)
+    private IInternalActorRef LocalRef(IActorRef there, Address home)
     {
-        if (_names.TryGetValue(there, out var name))
+        if (_refCache.TryGetValue(there, out var name))
             return name;
         var path = there.Path;
         var serialized = string.IsNullOrEmpty(path.Address.Host)
@@ -122,9 +122,9 @@ internal sealed class SimulatedTransport : Transport, IPeerConnections
         // Not cached: a missing actor may appear later, and a path without a UID may mean another actor next time.
         if (path.Uid == ActorCell.UndefinedUid || name is MinimalActorRef)
             return name;
-        if (_names.Count >= MostNames)
-            _names.Clear();
-        return _names[there] = name;
+        if (_refCache.Count >= MaxCachedRefs)
+            _refCache.Clear();
+        return _refCache[there] = name;
     }
 
     [UnsafeAccessor(UnsafeAccessorKind.StaticMethod, Name = "DeliverSelection")]

@@ -25,7 +25,7 @@ internal sealed class AvailabilityOracle(OracleBoard board, SimulatedWorld world
     private readonly Dictionary<NodeName, TimeSpan> _daemonRanAt = [];
     private readonly Dictionary<Kill, TimeSpan> _unreported = [];
     private readonly HashSet<Boot> _denied = [];
-    private TimeSpan _nextLook;
+    private TimeSpan _nextPoll;
     private TimeSpan? _firstFault;
     private bool _mayReadOff;
 
@@ -65,7 +65,7 @@ internal sealed class AvailabilityOracle(OracleBoard board, SimulatedWorld world
         var machine = world.Machine(loss.Boot.Node);
         var grace = world.Configuration.SettingsOf(machine.Name).Timing.SilentGrace - TimeSpan.FromSeconds(1);
         var isOrdered = loss.Fences || board.State.Nodes.GetValueOrDefault(machine.Name)?.Leaving is not null;
-        var mayReadOff = _mayReadOff || machine is not { BmcWiredTo: null, Stranger: null };
+        var mayReadOff = _mayReadOff || machine is not { BmcWiredTo: null, ForeignBmcPower: null };
         if (world.Elapsed - _firstFault < grace && !isOrdered && !mayReadOff)
         {
             foreach (var guest in machine.Guests.Values)
@@ -75,14 +75,14 @@ internal sealed class AvailabilityOracle(OracleBoard board, SimulatedWorld world
         _denied.Add(loss.Boot);
     }
 
-    public void Look()
+    public void Poll()
     {
-        if (world.Elapsed < _nextLook)
+        if (world.Elapsed < _nextPoll)
             return;
-        _nextLook = world.Elapsed + Interval;
+        _nextPoll = world.Elapsed + Interval;
         foreach (var machine in world.Machines.Values)
         {
-            if (machine.Daemon is { IsFrozen: false })
+            if (machine.Daemon is { IsSuspended: false })
                 _daemonRanAt[machine.Name] = world.Elapsed;
             if (MustStop(machine))
                 _excusedAt[machine.Name] = world.Elapsed;
@@ -91,7 +91,7 @@ internal sealed class AvailabilityOracle(OracleBoard board, SimulatedWorld world
         foreach (var (kill, at) in _unreported.ToList())
         {
             // An alert is lost with the process that was to raise it.
-            if (kill.Daemon is not { IsDead: false, IsFrozen: false } || kill.Machine.KillsHang)
+            if (kill.Daemon is not { IsDead: false, IsSuspended: false } || kill.Machine.KillsHang)
                 _unreported.Remove(kill);
             else if (world.Elapsed - at > AlertTimeout)
                 board.Violated("A1", $"{kill.Machine.Name} has killed {kill.Guest} without an alert.");
@@ -118,9 +118,9 @@ internal sealed class AvailabilityOracle(OracleBoard board, SimulatedWorld world
             return true;
 
         var daemonGrace = world.Configuration.SettingsOf(machine.Name).ReturnGrace;
-        var isSound = machine is { Storage: StorageState.Sound, SecondStorage: StorageState.Sound, IsPaused: false }
+        var isHealthy = machine is { Storage: StorageState.Healthy, SecondStorage: StorageState.Healthy, IsPaused: false }
             && world.HeartbeatAreas.Count > 0
             && world.Elapsed - _daemonRanAt.GetValueOrDefault(machine.Name) < daemonGrace;
-        return machine.Watchdog.IsArmed && !isSound;
+        return machine.Watchdog.IsArmed && !isHealthy;
     }
 }

@@ -48,7 +48,7 @@ internal sealed class LogOracle(OracleBoard board)
     /// </summary>
     public NodeName? LosesVote { get; set; }
 
-    private NodeName? Leaving => LosesVote ?? board.State.Roster.Removed.Select(node => (NodeName?)node).FirstOrDefault();
+    private NodeName? VoterBeingRemoved => LosesVote ?? board.State.Roster.Removed.Select(node => (NodeName?)node).FirstOrDefault();
 
     public int Proofs { get; private set; }
 
@@ -95,7 +95,7 @@ internal sealed class LogOracle(OracleBoard board)
                 break;
             case EntriesAppended appended:
                 mirror.Append(appended.Entries);
-                LookForCommits(mirror, appended.Epoch);
+                DetectCommits(mirror, appended.Epoch);
                 CheckClaim(voter, mirror, appended.CommitIndex);
                 break;
             case LogTruncated truncated:
@@ -164,7 +164,7 @@ internal sealed class LogOracle(OracleBoard board)
             board.Violated("S2", $"{user.Name} switches {target} off, and no fence attempt against it was ever committed.");
     }
 
-    private void LookForCommits(Mirror mirror, Epoch epoch)
+    private void DetectCommits(Mirror mirror, Epoch epoch)
     {
         var voters = mirror.Voters;
         if (voters.IsEmpty)
@@ -174,7 +174,7 @@ internal sealed class LogOracle(OracleBoard board)
             if (mirror[index] is not { } entry || entry.Epoch != epoch)
                 return;
             var isCommitted = HasMajority(voters, index, epoch)
-                || (Leaving is { } leaving && HasMajority(voters.Remove(leaving), index, epoch));
+                || (VoterBeingRemoved is { } removed && HasMajority(voters.Remove(removed), index, epoch));
             if (!isCommitted)
                 continue;
             for (var next = _committed.Count; next <= index; next++)

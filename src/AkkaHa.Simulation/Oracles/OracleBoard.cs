@@ -13,8 +13,8 @@ namespace AkkaHa.Simulation.Oracles;
 internal sealed class OracleBoard
 {
     // More than any cluster needs within the window. It detects a CRM that keeps reversing its own decisions.
-    private const int MostCommits = 1000;
-    private const int MostCommitsForEach = 10;
+    private const int MaxCommits = 1000;
+    private const int MaxCommitsPerResource = 10;
 
     private static readonly TimeSpan CommitWindow = TimeSpan.FromSeconds(10);
 
@@ -39,7 +39,7 @@ internal sealed class OracleBoard
         Blockers = new BlockerOracle(this, world);
         Availability = new AvailabilityOracle(this, world);
         // A failed invariant in the product is a violation too.
-        InvariantViolation.WitnessedBy(text => Violated("invariant", text));
+        InvariantViolation.ObserveWith(text => Violated("invariant", text));
     }
 
     public Violation? Violation { get; private set; }
@@ -87,10 +87,10 @@ internal sealed class OracleBoard
         Outages.Runs(guest.Id);
     }
 
-    public void GuestEnds(Machine machine, Guest guest)
+    public void GuestExits(Machine machine, Guest guest)
     {
         if (guest.State == RunState.Running)
-            Outages.Ends(guest.Id, machine.IsOn);
+            Outages.Exits(guest.Id, machine.IsOn);
     }
 
     public void StartBegins(Machine machine, VmDefinition definition, Token token)
@@ -115,7 +115,7 @@ internal sealed class OracleBoard
                 $"{machine.Name} clears the order {order} in its mailbox and runs {string.Join(", ", machine.Guests.Keys)}.");
     }
 
-    public void Thawed(NodeName node) => _quorum.Thawed(node);
+    public void Resumed(NodeName node) => _quorum.Resumed(node);
 
     public void TopologyChanged()
     {
@@ -125,7 +125,7 @@ internal sealed class OracleBoard
     }
 
     /// <summary>Called after each step, because some rules are broken by inaction.</summary>
-    public void Stepped() => _selfFence.Look();
+    public void Stepped() => _selfFence.Poll();
 
     public void Durable(Machine machine, object journalled)
     {
@@ -155,7 +155,7 @@ internal sealed class OracleBoard
     {
         if (_world.Elapsed - _windowSince >= CommitWindow)
             (_windowSince, _commits) = (_world.Elapsed, 0);
-        if (++_commits > MostCommits + (MostCommitsForEach * _log.Requested.Count))
+        if (++_commits > MaxCommits + (MaxCommitsPerResource * _log.Requested.Count))
             Violated("L1", FormattableString.Invariant(
                 $"{_commits} entries were committed within {CommitWindow.TotalSeconds} s, the last one: {Short(entry.Command)}"));
         Decisions.Add(entry, _world.Elapsed);

@@ -11,7 +11,7 @@ internal sealed class OutageRecord(SimulatedWorld world)
     /// <summary>The outages that ended, in seconds.</summary>
     public List<double> Seconds { get; } = [];
 
-    public void Ends(ResourceId id, bool isMachineOn)
+    public void Exits(ResourceId id, bool isMachineOn)
     {
         if (!isMachineOn)
             _since[id] = world.Elapsed;

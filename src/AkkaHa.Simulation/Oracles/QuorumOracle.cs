@@ -19,9 +19,9 @@ internal sealed class QuorumOracle(OracleBoard board, SimulatedWorld world)
     /// </summary>
     private static readonly TimeSpan StartBound = TimeSpan.FromSeconds(21);
 
-    private readonly Dictionary<NodeName, TimeSpan> _heardMajorityUntil = [];
+    private readonly Dictionary<NodeName, TimeSpan> _reachedMajorityUntil = [];
     private readonly Dictionary<NodeName, TimeSpan> _connectedUntil = [];
-    private HashSet<NodeName> _hearMajority = [];
+    private HashSet<NodeName> _reachMajority = [];
     private HashSet<NodeName> _connected = [];
     private ImmutableSortedSet<NodeName> _voters = [];
 
@@ -34,25 +34,25 @@ internal sealed class QuorumOracle(OracleBoard board, SimulatedWorld world)
     public void TopologyChanged()
     {
         var now = world.Elapsed;
-        foreach (var node in _hearMajority)
-            _heardMajorityUntil[node] = now;
+        foreach (var node in _reachMajority)
+            _reachedMajorityUntil[node] = now;
         foreach (var node in _connected)
             _connectedUntil[node] = now;
         var nodes = world.Machines.Keys.ToList();
         IReadOnlyCollection<NodeName> voters = _voters.IsEmpty ? nodes : _voters;
         var votes = Majorities.Of(voters.Count);
-        _hearMajority = [.. nodes.Where(n => IsUp(n) && voters.Count(o => Reaches(n, o)) >= votes)];
+        _reachMajority = [.. nodes.Where(n => IsUp(n) && voters.Count(o => Reaches(n, o)) >= votes)];
         _connected = [.. nodes.Where(n => IsUp(n) && Component(n, nodes).Count(voters.Contains) >= votes)];
     }
 
     /// <summary>A resumed node may finish the action that it had begun, so it is briefly excused.</summary>
-    public void Thawed(NodeName node) => _heardMajorityUntil[node] = world.Elapsed;
+    public void Resumed(NodeName node) => _reachedMajorityUntil[node] = world.Elapsed;
 
     public void Fences(Machine user, NodeName target)
     {
         board.Checked();
-        var withoutMajority = world.Elapsed - _heardMajorityUntil.GetValueOrDefault(user.Name);
-        if (!_hearMajority.Contains(user.Name) && withoutMajority > FenceBound)
+        var withoutMajority = world.Elapsed - _reachedMajorityUntil.GetValueOrDefault(user.Name);
+        if (!_reachMajority.Contains(user.Name) && withoutMajority > FenceBound)
         {
             board.Violated("S2", FormattableString.Invariant(
                 $"{user.Name} switches {target} off, {withoutMajority.TotalSeconds:0.00} s after it last had a majority of the votes."));
@@ -71,12 +71,12 @@ internal sealed class QuorumOracle(OracleBoard board, SimulatedWorld world)
     }
 
     private bool IsUp(NodeName node) =>
-        world.Machines.TryGetValue(node, out var machine) && machine is { IsOn: true, Daemon: { IsFrozen: false } };
+        world.Machines.TryGetValue(node, out var machine) && machine is { IsOn: true, Daemon: { IsSuspended: false } };
 
     private bool Reaches(NodeName node, NodeName other) =>
-        other == node || (IsUp(other) && Hears(node, other) && Hears(other, node));
+        other == node || (IsUp(other) && Receives(node, other) && Receives(other, node));
 
-    private bool Hears(NodeName one, NodeName other) => !world.Links.IsCut(other, one);
+    private bool Receives(NodeName one, NodeName other) => !world.Links.IsCut(other, one);
 
     private HashSet<NodeName> Component(NodeName node, List<NodeName> nodes)
     {
@@ -86,7 +86,7 @@ internal sealed class QuorumOracle(OracleBoard board, SimulatedWorld world)
         {
             foreach (var other in nodes)
             {
-                if (IsUp(other) && (Hears(one, other) || Hears(other, one)) && found.Add(other))
+                if (IsUp(other) && (Receives(one, other) || Receives(other, one)) && found.Add(other))
                     next.Enqueue(other);
             }
         }

@@ -15,7 +15,7 @@ internal sealed class SelfFenceOracle(OracleBoard board, SimulatedWorld world)
     /// <summary>Allows for slow clocks and for the duration of a kill.</summary>
     private static readonly TimeSpan Margin = TimeSpan.FromSeconds(1);
 
-    private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<(NodeName From, NodeName To), TimeSpan> _openUntil = [];
     private readonly Dictionary<NodeName, TimeSpan> _excusedUntil = [];
@@ -23,7 +23,7 @@ internal sealed class SelfFenceOracle(OracleBoard board, SimulatedWorld world)
     private readonly HashSet<Boot> _freezing = [];
     private HashSet<(NodeName From, NodeName To)> _open = [];
     private List<NodeName> _voters = [];
-    private TimeSpan _nextLook;
+    private TimeSpan _nextPoll;
 
     /// <summary>A lease that the previous voters granted stays valid until it expires.</summary>
     public void VotersChanged(IEnumerable<NodeName> voters)
@@ -41,11 +41,11 @@ internal sealed class SelfFenceOracle(OracleBoard board, SimulatedWorld world)
         _open = [.. world.Machines.Keys.Where(IsUp).SelectMany(Links).Where(l => !world.Links.IsCut(l.From, l.To))];
     }
 
-    public void Look()
+    public void Poll()
     {
-        if (world.Elapsed < _nextLook)
+        if (world.Elapsed < _nextPoll)
             return;
-        _nextLook = world.Elapsed + LookInterval;
+        _nextPoll = world.Elapsed + PollInterval;
         foreach (var machine in world.Machines.Values.Where(m => m.Guests.Count > 0))
         {
             board.Checked();
@@ -76,8 +76,8 @@ internal sealed class SelfFenceOracle(OracleBoard board, SimulatedWorld world)
         // A restore can take committed terms out of the log again.
         if (node is { Freeze.KeepsGuests: true } && node.Admitted == machine.Boot)
             _freezing.Add(machine.Boot);
-        var reachesStorage = machine.Storage == StorageState.Sound
-            || (world.Settings.HasSecondStorage && machine.SecondStorage == StorageState.Sound);
+        var reachesStorage = machine.Storage == StorageState.Healthy
+            || (world.Settings.HasSecondStorage && machine.SecondStorage == StorageState.Healthy);
         return _freezing.Contains(machine.Boot) && (!machine.Watchdog.IsArmed || reachesStorage);
     }
 
@@ -92,7 +92,7 @@ internal sealed class SelfFenceOracle(OracleBoard board, SimulatedWorld world)
         machine.IsRestarting && machine.BootTime < machine.LeaseUntil;
 
     private static bool CannotSelfFence(Machine machine) =>
-        !machine.Watchdog.IsArmed && (machine.KillsHang || machine.Daemon is not { IsFrozen: false });
+        !machine.Watchdog.IsArmed && (machine.KillsHang || machine.Daemon is not { IsSuspended: false });
 
     /// <summary>
     /// The latest time at which a lease request could have succeeded. It needs a message to each voter of a majority,
@@ -117,7 +117,7 @@ internal sealed class SelfFenceOracle(OracleBoard board, SimulatedWorld world)
         _voters.Where(IsUp).SelectMany(v => v == node ? [(v, v)] : new[] { (node, v), (v, node) });
 
     private bool IsUp(NodeName node) =>
-        world.Machines.TryGetValue(node, out var machine) && machine is { IsOn: true, Daemon: { IsFrozen: false } };
+        world.Machines.TryGetValue(node, out var machine) && machine is { IsOn: true, Daemon: { IsSuspended: false } };
 
     private static TimeSpan Earlier(TimeSpan one, TimeSpan other) => one < other ? one : other;
 

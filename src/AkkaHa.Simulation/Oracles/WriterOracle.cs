@@ -12,7 +12,7 @@ namespace AkkaHa.Simulation.Oracles;
 /// </summary>
 internal sealed class WriterOracle(OracleBoard board, SimulatedWorld world)
 {
-    private static readonly TimeSpan _untilSeen = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan _discoveryTime = TimeSpan.FromSeconds(20);
 
     // Migration targets whose source resumed after they had arrived.
     private readonly HashSet<Guest> _outdated = [];
@@ -42,9 +42,9 @@ internal sealed class WriterOracle(OracleBoard board, SimulatedWorld world)
         if (!board.Log.MayRunOn(guest.Id, machine.Name))
             board.Violated("S6", $"{guest.Id} runs on {machine.Name}, which is none of the nodes that it is restricted to.");
         // The kernel is already releasing the memory of a guest that was killed.
-        var memory = machine.Guests.Values.Where(g => !IsUnseen(g) && !g.IsExiting).Sum(g => g.Definition.MemoryMib);
+        var memory = machine.Guests.Values.Where(g => !IsUndiscovered(g) && !g.IsExiting).Sum(g => g.Definition.MemoryMib);
         var offered = world.Settings.MemoryOf.GetValueOrDefault(machine.Name, world.Settings.MemoryMib);
-        if (memory > offered && !IsUnseen(guest))
+        if (memory > offered && !IsUndiscovered(guest))
         {
             board.Violated("S6", FormattableString.Invariant(
                 $"{machine.Name} has {offered} MiB for guests, and those on it have {memory} MiB since {guest.Id} runs there."));
@@ -68,7 +68,7 @@ internal sealed class WriterOracle(OracleBoard board, SimulatedWorld world)
 
     // HA cannot reserve room for a guest that was just started manually. A node scans for those every 10 s, and the CRM
     // may place another guest before it gets the report.
-    private bool IsUnseen(Guest guest) => guest.Token == Token.None && world.Elapsed - guest.SpawnedAt < _untilSeen;
+    private bool IsUndiscovered(Guest guest) => guest.Token == Token.None && world.Elapsed - guest.SpawnedAt < _discoveryTime;
 
     // A disk has one writer, under whatever name.
     private void CheckDisks(Machine machine, Guest guest)

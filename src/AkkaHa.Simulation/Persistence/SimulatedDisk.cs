@@ -7,7 +7,7 @@ namespace AkkaHa.Simulation.Persistence;
 /// <summary>The current condition of a node's disk.</summary>
 internal enum DiskHealth
 {
-    Sound,
+    Healthy,
 
     /// <summary>Every write takes seconds.</summary>
     Slow,
@@ -27,7 +27,7 @@ internal sealed class SimulatedDisk(string node, Chance chance, Trace trace)
 {
     private readonly Dictionary<string, List<IPersistentRepresentation>> _journals = new(StringComparer.Ordinal);
     private readonly Dictionary<string, long> _highest = new(StringComparer.Ordinal);
-    private readonly List<PendingWrite> _underWay = [];
+    private readonly List<PendingWrite> _pending = [];
 
     public DiskHealth Health { get; set; }
 
@@ -43,7 +43,7 @@ internal sealed class SimulatedDisk(string node, Chance chance, Trace trace)
     public PendingWrite Begin(ImmutableArray<IPersistentRepresentation> events)
     {
         var write = new PendingWrite(events);
-        _underWay.Add(write);
+        _pending.Add(write);
         return write;
     }
 
@@ -51,7 +51,7 @@ internal sealed class SimulatedDisk(string node, Chance chance, Trace trace)
     /// <exception cref="IOException">The write failed, and nothing of it is stored.</exception>
     public void Finish(PendingWrite write)
     {
-        _underWay.Remove(write);
+        _pending.Remove(write);
         if (Health == DiskHealth.Full)
             throw new IOException($"{node}: no space left on device");
         if (Health == DiskHealth.Broken)
@@ -66,7 +66,7 @@ internal sealed class SimulatedDisk(string node, Chance chance, Trace trace)
     /// <summary>The writer has died or lost power. A random prefix of each pending write is kept.</summary>
     public void Interrupt()
     {
-        foreach (var write in _underWay)
+        foreach (var write in _pending)
         {
             var kept = chance.Below(3) switch { 0 => 0, 1 => write.Events.Length, _ => chance.Between(0, write.Events.Length) };
             if (IsTaken(write.Events))
@@ -75,7 +75,7 @@ internal sealed class SimulatedDisk(string node, Chance chance, Trace trace)
             Keep(write.Events[..kept]);
         }
 
-        _underWay.Clear();
+        _pending.Clear();
     }
 
     /// <summary>Stores a snapshot before the run begins.</summary>

@@ -44,7 +44,7 @@ internal sealed class DiskRestore(SimulatedWorld world, Chance chance)
         if (IsOpen || isUnavailable || replica.Configuration is null || !voters.ContainsKey(node) || !CanSpare(node))
             return;
         machine.Unplug();
-        PutBack(machine, backup);
+        Install(machine, backup);
         _last = (node, voters[node].Replica);
         machine.PlugIn();
     }
@@ -58,10 +58,10 @@ internal sealed class DiskRestore(SimulatedWorld world, Chance chance)
         machine.Disk.Interrupt();
         world.Oracles.Rewind(Read(machine.Name, backup).Log.LastIndex);
         foreach (var each in others.Prepend(machine))
-            PutBack(each, backup);
+            Install(each, backup);
     }
 
-    private void PutBack(Machine machine, DiskCopy backup)
+    private void Install(Machine machine, DiskCopy backup)
     {
         var replica = Read(machine.Name, backup);
         world.Trace.Add("operator", FormattableString.Invariant(
@@ -78,13 +78,13 @@ internal sealed class DiskRestore(SimulatedWorld world, Chance chance)
     private bool CanSpare(NodeName node)
     {
         var voters = world.Oracles.Log.Voters;
-        var sound = from other in voters.Keys
+        var intact = from other in voters.Keys
                     where other != node && world.Machine(other).Disk.Health != DiskHealth.Broken
                     let replica = Read(other, world.Machine(other).Disk.Copy(ReplicaActor.Id))
                     where replica is { Learns: null, Committed: { } committed }
                         && committed.Voters.Values.All(v => voters.GetValueOrDefault(v.Node)?.Replica == v.Replica)
                     select other;
-        return sound.Count() >= Majorities.Of(voters.Count);
+        return intact.Count() >= Majorities.Of(voters.Count);
     }
 
     private static Replica Read(NodeName node, DiskCopy copy) => Replica.Recover(node, LogSettings.Default, Events(copy));

@@ -64,7 +64,7 @@ public static class FalseAlarms
     private static (bool Lost, bool Fenced) Disturb(string settings, Disturbance disturbance, long seed)
     {
         ImmutableSortedSet<NodeName> nodes = [.. Enumerable.Range(1, 3).Select(n => new NodeName(Swarm.Node(n)))];
-        var world = new SimulatedWorld(new WorldSettings { Seed = seed, Nodes = nodes, OwnFile = settings });
+        var world = new SimulatedWorld(new WorldSettings { Seed = seed, Nodes = nodes, BaseConfiguration = settings });
         var client = new OperatorClient(world);
         world.PowerOn();
         bool IsFormed() => client.Status(nodes[0]) is { IsStale: false } status

@@ -17,19 +17,19 @@ namespace AkkaHa.Simulation.Runs;
 internal sealed class MajorityLoss(SimulatedWorld world, OperatorClient client, Chance chance)
 {
     private static readonly TimeSpan RetryCommand = TimeSpan.FromSeconds(4);
-    private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan PowerOnPause = TimeSpan.FromSeconds(15);
 
-    private bool _isUnderWay;
+    private bool _isInProgress;
     private bool _isRestored;
     private NodeName? _returning;
 
     /// <summary>Cuts the power of a majority now, if the survivor can lead without losing a committed entry.</summary>
-    public void Strike(NodeName survivor)
+    public void Begin(NodeName survivor)
     {
         var voters = world.Oracles.Log.Voters.Keys.ToImmutableSortedSet();
-        var isBusy = _isUnderWay || _returning is not null;
-        if (isBusy || voters.Count < 2 || !voters.Contains(survivor) || !CanGoOn(survivor))
+        var isBusy = _isInProgress || _returning is not null;
+        if (isBusy || voters.Count < 2 || !voters.Contains(survivor) || !CanContinue(survivor))
             return;
         var left = voters.Remove(survivor).Where(n => world.Machine(n).IsOn).Take(Majorities.Of(voters.Count) - 2)
             .Append(survivor).ToImmutableSortedSet();
@@ -37,40 +37,40 @@ internal sealed class MajorityLoss(SimulatedWorld world, OperatorClient client, 
         foreach (var node in lost)
             world.Machine(node).Unplug();
         // A write that was pending at the power cut may have reached the disk and committed an entry.
-        if (!CanGoOn(survivor))
+        if (!CanContinue(survivor))
         {
             foreach (var node in lost)
                 world.Machine(node).PlugIn();
             return;
         }
 
-        _isUnderWay = true;
+        _isInProgress = true;
         world.Trace.Add("operator", $"{string.Join(", ", lost)} have lost their power; {string.Join(", ", left)} shall go on");
-        GoOn(survivor, left);
+        ForceQuorum(survivor, left);
     }
 
     /// <summary>Continues with one node that has a restored log. All others are already unplugged.</summary>
-    public void GoOnAlone(NodeName survivor)
+    public void ContinueAlone(NodeName survivor)
     {
-        _isUnderWay = _isRestored = true;
-        GoOn(survivor, [survivor]);
+        _isInProgress = _isRestored = true;
+        ForceQuorum(survivor, [survivor]);
     }
 
-    private bool CanGoOn(NodeName survivor) =>
+    private bool CanContinue(NodeName survivor) =>
         world.Machine(survivor).IsOn && !world.Settings.Arbiters.Contains(survivor) && world.Oracles.Log.HoldsAll(survivor);
 
-    private void GoOn(NodeName survivor, ImmutableSortedSet<NodeName> left)
+    private void ForceQuorum(NodeName survivor, ImmutableSortedSet<NodeName> left)
     {
-        if (!_isUnderWay)
+        if (!_isInProgress)
             return;
         client.Quorum(survivor, status =>
         {
             var dead = status.Electorate.Voters.Except(left);
-            if (!_isUnderWay || (status.IsQuorate && !dead.IsEmpty))
+            if (!_isInProgress || (status.IsQuorate && !dead.IsEmpty))
                 return;
             if (status.IsQuorate)
             {
-                _isUnderWay = false;
+                _isInProgress = false;
                 Return(survivor, [.. world.Machines.Values.Where(m => m.IsUnplugged).Select(m => m.Name)], givesVotes: chance.Is(0.5));
                 return;
             }
@@ -83,7 +83,7 @@ internal sealed class MajorityLoss(SimulatedWorld world, OperatorClient client, 
             // Forced, because they are unplugged even if their outlets read on.
             client.Force(survivor, new ForceExpected(votes, dead, OperatorKnowsOff: true) { IsForced = true });
         });
-        world.Loop.After(RetryCommand, () => GoOn(survivor, left));
+        world.Loop.After(RetryCommand, () => ForceQuorum(survivor, left));
     }
 
     private void Return(NodeName survivor, ImmutableQueue<NodeName> lost, bool givesVotes)
@@ -117,6 +117,6 @@ internal sealed class MajorityLoss(SimulatedWorld world, OperatorClient client, 
             _returning = null;
             then();
         });
-        world.Loop.After(LookInterval, () => Await(survivor, node, then, machine.StaysOff ? offFor + LookInterval : TimeSpan.Zero));
+        world.Loop.After(PollInterval, () => Await(survivor, node, then, machine.StaysOff ? offFor + PollInterval : TimeSpan.Zero));
     }
 }

@@ -22,14 +22,14 @@ internal sealed class Rollback(
     private bool _hasBegun;
 
     /// <summary>Removes the votes of all other nodes, one at a time.</summary>
-    public void TakeVotes(NodeName keeper)
+    public void RemoveOtherVotes(NodeName keeper)
     {
         var voters = world.Oracles.Log.Voters;
         if (_hasBegun || _backup is not null || HasOnlyVote(keeper))
             return;
         if (voters.ContainsKey(keeper))
             client.Change(keeper, new ChangeVoter(VoterChange.Remove, voters.Keys.Last(voter => voter != keeper)));
-        world.Loop.After(RetryCommand, () => TakeVotes(keeper));
+        world.Loop.After(RetryCommand, () => RemoveOtherVotes(keeper));
     }
 
     /// <summary>Takes a backup as soon as the node's journal holds exactly the committed entries.</summary>
@@ -60,7 +60,7 @@ internal sealed class Rollback(
             var canRestore = machine.IsOn && world.Oracles.Log.Voters.ContainsKey(node)
                 && world.Machines.Values.All(m => m.Disk.Health != DiskHealth.Broken);
             if (canRestore)
-                PutBack(machine, backup.Copy, backup.HadOnlyVote && HasOnlyVote(node));
+                Restore(machine, backup.Copy, backup.HadOnlyVote && HasOnlyVote(node));
             machine.DaemonHeld = false;
             machine.StartDaemon();
         });
@@ -70,7 +70,7 @@ internal sealed class Rollback(
     /// Kills each guest that the restored log lacks or defines with other disks, since it may hold another guest's
     /// disks.
     /// </summary>
-    public void EndGuestsOnOtherDisks()
+    public void KillGuestsOnOtherDisks()
     {
         if (!_hasBegun)
             return;
@@ -81,14 +81,14 @@ internal sealed class Rollback(
             {
                 var matchesLog = resources.GetValueOrDefault(guest.Id) is { } resource
                     && guest.Disks.SequenceEqual(
-                        resource.Definition.Disks.Select(disk => SharedDisks.Behind(disk.Path)));
+                        resource.Definition.Disks.Select(disk => SharedDisks.Resolve(disk.Path)));
                 if (!matchesLog)
-                    machine.EndGuest(guest, GuestExitReason.Crashed, "an operator has ended it");
+                    machine.ExitGuest(guest, GuestExitReason.Crashed, "an operator has ended it");
             }
         }
     }
 
-    private void PutBack(Machine machine, DiskCopy backup, bool keepsVote)
+    private void Restore(Machine machine, DiskCopy backup, bool keepsVote)
     {
         var others = keepsVote ? [] : world.Machines.Values.Where(other => other != machine).ToList();
         foreach (var other in others)
@@ -96,7 +96,7 @@ internal sealed class Rollback(
         // Some operators restore it on the one node only.
         disks.RollBack(backup, machine, chance.Is(0.5) ? others : []);
         if (!keepsVote)
-            majorityLoss.GoOnAlone(machine.Name);
+            majorityLoss.ContinueAlone(machine.Name);
         // The restored log does not wait for nodes that it does not know.
         bool IsUnknown(Machine other) => other != machine && !world.Oracles.State.Nodes.ContainsKey(other.Name);
         foreach (var unknown in world.Machines.Values.Where(other => keepsVote && IsUnknown(other)))

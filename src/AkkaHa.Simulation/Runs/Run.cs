@@ -40,7 +40,7 @@ public sealed class Run
     private readonly SimulatedWorld _world;
     private readonly FaultInjector _faults;
     private readonly OperatorClient _operator;
-    private readonly HandMoves _byHand;
+    private readonly ManualOperations _manual;
     private readonly MajorityLoss _majorityLoss;
     private readonly DiskRestore _diskRestore;
     private readonly Rollback _rollback;
@@ -83,7 +83,7 @@ public sealed class Run
             machine.Bmc.HasOwnPower = plan.BmcsHaveOwnPower;
         _faults = new FaultInjector(_world);
         _operator = new OperatorClient(_world);
-        _byHand = new HandMoves(_world, _operator, _faults);
+        _manual = new ManualOperations(_world, _operator, _faults);
         _diskRestore = new DiskRestore(_world, new Chance(plan.Seed, "restore")) { Disarms = plan.RestoresDisarmed };
         _majorityLoss = new MajorityLoss(_world, _operator, new Chance(plan.Seed, "majority loss"));
         _rollback = new Rollback(_world, _operator, _diskRestore, _majorityLoss, new Chance(plan.Seed, "rollback"));
@@ -99,22 +99,22 @@ public sealed class Run
         RunPlan plan, Action<string>? sink = null, string? actorLogLevel = null, CancellationToken stop = default)
     {
         var before = Environment.CpuUsage.TotalTime;
-        var result = new Run(plan, sink, actorLogLevel, stop).Carry();
+        var result = new Run(plan, sink, actorLogLevel, stop).Execute();
         return result with { ProcessorSeconds = (Environment.CpuUsage.TotalTime - before).TotalSeconds };
     }
 
-    private RunResult Carry()
+    private RunResult Execute()
     {
         foreach (var fault in _plan.Faults)
             _faults.Schedule(fault);
         foreach (var step in _plan.Operator)
-            _world.Loop.After(TimeSpan.FromSeconds(step.AtSeconds), () => Give(step));
+            _world.Loop.After(TimeSpan.FromSeconds(step.AtSeconds), () => Perform(step));
         if (_plan.RestrictedVms > 0)
-            Insist(() => new PutGroup(Restricted) { AllowOffline = true }, FirstAdd,
+            SubmitUntilDone(() => new PutGroup(Restricted) { AllowOffline = true }, FirstAdd,
                 () => _world.Oracles.Log.Groups.ContainsKey(Restricted.Name));
         for (var n = 1; n <= _plan.Vms; n++)
             Add(ResourceId.Vm(FirstVm + n));
-        Tend();
+        Supervise();
         _world.PowerOn();
         double? settled = null;
         if (_world.RunFor(TimeSpan.FromSeconds(_plan.SafetySeconds)))
@@ -177,19 +177,19 @@ public sealed class Run
             .ToLookup(g => g.Id, g => g.Name);
         foreach (var (id, requested) in _world.Oracles.Log.Requested)
         {
-            var told = resources.GetValueOrDefault(id);
+            var reported = resources.GetValueOrDefault(id);
             var runs = running[id].ToList();
             var isRight = requested switch
             {
-                RequestedState.Started => told is { Actual: "started" } && runs is [var on] && told.Node == on,
-                RequestedState.Stopped => told is { Actual: "stopped" } && runs is [],
+                RequestedState.Started => reported is { Actual: "started" } && runs is [var on] && reported.Node == on,
+                RequestedState.Stopped => reported is { Actual: "stopped" } && runs is [],
                 _ => true,
             };
-            if (isRight && told?.Requested == requested.ToString().ToLowerInvariant())
+            if (isRight && reported?.Requested == requested.ToString().ToLowerInvariant())
                 continue;
-            var (actual, where) = (told?.Actual ?? "is not known", told?.Node?.ToString() ?? "no node");
+            var (actual, where) = (reported?.Actual ?? "is not known", reported?.Node?.ToString() ?? "no node");
             _missing =
-                $"{id} is requested {requested} and {actual} on {where} ({told?.Reason}); it runs on [{string.Join(", ", runs)}].";
+                $"{id} is requested {requested} and {actual} on {where} ({reported?.Reason}); it runs on [{string.Join(", ", runs)}].";
             return false;
         }
 
@@ -203,11 +203,11 @@ public sealed class Run
 
     private void Add(ResourceId id)
     {
-        Insist(() => new AddResource(Definition(id), RequestedState.Started), FirstAdd,
+        SubmitUntilDone(() => new AddResource(Definition(id), RequestedState.Started), FirstAdd,
             () => _world.Oracles.Log.Requested.ContainsKey(id));
     }
 
-    private void Give(OperatorStep step)
+    private void Perform(OperatorStep step)
     {
         // With fewer votes, the one restored disk could be a majority, and no cluster survives losing that.
         if (_diskRestore.IsOpen && step.Verb is ("no-vote" or "expected"))
@@ -220,23 +220,23 @@ public sealed class Run
             "vote" => () => _operator.Change(node, new ChangeVoter(VoterChange.Add, To())),
             "no-vote" => () => _operator.Change(node, new ChangeVoter(VoterChange.Remove, To())),
             "same-vote" => () => _operator.Change(node, new ChangeVoter(VoterChange.Replace, To())),
-            "expected" => () => _majorityLoss.Strike(node),
+            "expected" => () => _majorityLoss.Begin(node),
             "restore" => () => _diskRestore.Begin(node),
-            "only-vote" => () => _rollback.TakeVotes(node),
+            "only-vote" => () => _rollback.RemoveOtherVotes(node),
             "backup" => () => _rollback.BackUp(node),
             "roll-back" => () => _rollback.Begin(node),
             "config" => () => _config.Apply(node, rejectedBy: null),
             "bad-config" => () => _config.Apply(node, To()),
             "remove-node" => () => _config.Remove(To()),
-            "by-hand" => () => _byHand.Move(Id(), To()),
-            "by-hand-ignored" => () => _byHand.MoveIgnored(node, Id(), To()),
-            "start-by-hand" => () => _byHand.Start(node, Id(), To()),
-            "start-without-daemon" => () => _byHand.StartWithoutDaemon(node, Id(), To(), isShutDown: false),
-            "start-after-shutdown" => () => _byHand.StartWithoutDaemon(node, Id(), To(), isShutDown: true),
-            "move-without-daemon" => () => _byHand.MoveWithoutDaemon(Id(), To()),
-            "rescue" => () => _byHand.Rescue(node, Id(), To()),
+            "by-hand" => () => _manual.Move(Id(), To()),
+            "by-hand-ignored" => () => _manual.MoveIgnored(node, Id(), To()),
+            "start-by-hand" => () => _manual.Start(node, Id(), To()),
+            "start-without-daemon" => () => _manual.StartWithoutDaemon(node, Id(), To(), isShutDown: false),
+            "start-after-shutdown" => () => _manual.StartWithoutDaemon(node, Id(), To(), isShutDown: true),
+            "move-without-daemon" => () => _manual.MoveWithoutDaemon(Id(), To()),
+            "rescue" => () => _manual.Rescue(node, Id(), To()),
             "rebalance" => () => _operator.Rebalance(node),
-            "lend-disks" => () => _byHand.LendDisks(node, Id(), To()),
+            "lend-disks" => () => _manual.LendDisks(node, Id(), To()),
             _ => () => _operator.Submit(node, Command(step, Id, To)),
         };
         act();
@@ -250,7 +250,7 @@ public sealed class Run
         "arm" or "disarm" => new SetArmed(step.Verb == "arm", "somebody works on the network"),
         // A cluster under random faults is never healthy enough for an unforced drill.
         "drill" or "drill-all" =>
-            new BeginDrill(DrillWords.Kind(step.Resource), to()) { RisksAll = step.Verb == "drill-all", IsForced = true },
+            new BeginDrill(DrillTexts.Kind(step.Resource), to()) { RisksAll = step.Verb == "drill-all", IsForced = true },
         "add" => new AddResource(OperatorClient.Definition(id(), VmMemoryMib), RequestedState.Started),
         "remove" => new RemoveResource(id()),
         "disk" => new SetResource(Definition(id()) with { Disks = [new DiskDefinition("shared", step.To!)] }),
@@ -260,17 +260,17 @@ public sealed class Run
     };
 
     /// <summary>Submits a command through random nodes until it is committed.</summary>
-    private void Insist(Func<LogCommand> command, TimeSpan after, Func<bool> isDone) => _world.Loop.After(after, () =>
+    private void SubmitUntilDone(Func<LogCommand> command, TimeSpan after, Func<bool> isDone) => _world.Loop.After(after, () =>
     {
         if (isDone())
             return;
         _operator.Submit(_chance.Of([.. _world.Machines.Keys]), command());
-        Insist(command, RetryCommand, isDone);
+        SubmitUntilDone(command, RetryCommand, isDone);
     });
 
     // An operator clears errors periodically. After healing, they also end quarantines, maintenance and drills, and arm
     // the cluster.
-    private void Tend() => _world.Loop.After(TimeSpan.FromSeconds(20), () =>
+    private void Supervise() => _world.Loop.After(TimeSpan.FromSeconds(20), () =>
     {
         var node = _chance.Of([.. _world.Machines.Keys]);
         _operator.Ask(node, status =>
@@ -289,7 +289,7 @@ public sealed class Run
                 _operator.Submit(node, new SetArmed(true, ""));
         });
         if (_isHealed)
-            _rollback.EndGuestsOnOtherDisks();
-        Tend();
+            _rollback.KillGuestsOnOtherDisks();
+        Supervise();
     });
 }

@@ -17,7 +17,7 @@ namespace AkkaHa.Simulation.Runs;
 /// <c>arm</c>.</para>
 /// <para>Disaster recovery: <c>expected</c> (<see cref="MajorityLoss"/>), <c>restore</c> (<see cref="DiskRestore"/>),
 /// and <c>only-vote</c>, <c>backup</c>, <c>roll-back</c> (<see cref="Rollback"/>).</para>
-/// <para>Bypassing HA (<see cref="HandMoves"/>): the migrations <c>by-hand</c>, <c>by-hand-ignored</c> and
+/// <para>Bypassing HA (<see cref="ManualOperations"/>): the migrations <c>by-hand</c>, <c>by-hand-ignored</c> and
 /// <c>move-without-daemon</c>; the starts <c>start-by-hand</c>, <c>start-without-daemon</c> and
 /// <c>start-after-shutdown</c>; and <c>lend-disks</c> and <c>rescue</c>, which give a guest's disks to another
 /// writer.</para>

@@ -56,17 +56,17 @@ public static class Swarm
     private const double ShareWithCrossedDevices = 0.1;
 
     // Among the runs without cut links: a node is configured with the BMC of a machine outside the cluster.
-    private const double ShareWithStrangers = 0.3;
+    private const double ShareWithForeignBmcs = 0.3;
 
     // Guests behave as with libvirt.
-    private const double ShareWithEarlyEnds = 0.25;
+    private const double ShareWithEarlyExits = 0.25;
 
     private const double ShareWithSlowGuests = 0.2;
 
     // Operators migrate or start guests with the hypervisor's own tools.
-    private const double ShareWithHandMoves = 0.25;
+    private const double ShareWithManualMoves = 0.25;
 
-    private const double ShareWithHandStarts = 0.25;
+    private const double ShareWithManualStarts = 0.25;
 
     // An operator repairs a guest's disk with a rescue system.
     private const double ShareWithRescue = 0.15;
@@ -124,7 +124,7 @@ public static class Swarm
             HasPdus = chance.Is(0.3),
             HasSbd = chance.Is(0.3),
             HasStorage = chance.Is(0.4),
-            SourcesEndEarly = new Chance(seed, "sources that end early").Is(ShareWithEarlyEnds),
+            SourcesEndEarly = new Chance(seed, "sources that end early").Is(ShareWithEarlyExits),
             HasSlowGuests = new Chance(seed, "slow guests").Is(ShareWithSlowGuests),
             StartsByCommand = new Chance(seed, "starts by command").Is(ShareWithCommands),
             RestoresDisarmed = new Chance(seed, "disarmed restores").Is(ShareWithDisarmedRestores),
@@ -133,7 +133,7 @@ public static class Swarm
             Configuration = chance.Is(0.25)
                 ? "timing { heartbeat-interval = 300ms, acceptable-pause = 1200ms, stable-after = 1s, gossip-interval = 100ms, authority-ttl = 1200ms, freeze-tolerance = 500ms }"
                 : seed % 3 == 0 ? RunPlan.NoGrace : "",
-            Faults = [.. Bearable(Times(chance, 5, options.SafetySeconds, pause)
+            Faults = [.. Survivable(Times(chance, 5, options.SafetySeconds, pause)
                 .Select(at => DrawFault(chance, chance.Of(mix), at, names)))],
             Operator = [.. Times(chance, 30, options.SafetySeconds, chance.Between(5, 60))
                 .Select(at => DrawStep(chance, at, names, vms))],
@@ -160,9 +160,9 @@ public static class Swarm
         var rare = new Chance(seed, "rare steps");
         if (rare.Is(ShareWithRareSteps))
             plan = plan with { Operator = [.. plan.Operator, .. RareSteps(rare, plan, names)] };
-        var hand = new Chance(seed, "steps by hand");
-        if (hand.Is(ShareWithHandMoves))
-            plan = plan with { Operator = [.. plan.Operator, .. StepsByHand(hand, plan, names)] };
+        var manual = new Chance(seed, "steps by hand");
+        if (manual.Is(ShareWithManualMoves))
+            plan = plan with { Operator = [.. plan.Operator, .. ManualMoves(manual, plan, names)] };
         var drills = new Chance(seed, "drills");
         if (drills.Is(ShareWithDrills))
             plan = plan with { Operator = [.. plan.Operator, .. Drills(drills, plan, names)] };
@@ -174,8 +174,8 @@ public static class Swarm
         // Nobody starts a guest manually after reassigning its disk. A long-silent hypervisor cannot report a manual
         // start.
         var reassignsDisks = plan.Operator.Any(step => step.Verb == "disk");
-        if (starts.Is(ShareWithHandStarts) && !reassignsDisks && !Has(plan, FaultKind.HypervisorSilent))
-            plan = plan with { Operator = [.. plan.Operator, .. StartsByHand(starts, plan, names)] };
+        if (starts.Is(ShareWithManualStarts) && !reassignsDisks && !Has(plan, FaultKind.HypervisorSilent))
+            plan = plan with { Operator = [.. plan.Operator, .. ManualStarts(starts, plan, names)] };
         var rescue = new Chance(seed, "rescue system");
         if (options.Faults.IsEmpty && rescue.Is(ShareWithRescue) && !reassignsDisks)
         {
@@ -186,17 +186,17 @@ public static class Swarm
 
         plan = WithLostMajority(plan, new Chance(seed, "lost majority"), names);
         plan = WithRollback(plan, new Chance(seed, "rolled back"), names);
-        var stranger = new Chance(seed, "controller of a stranger");
+        var foreignBmc = new Chance(seed, "controller of a stranger");
         // Only the host's own answer reveals that the BMC that reads off belongs to another machine.
-        if (plan.HasBmcs && options.Faults.IsEmpty && IsNetworkWhole(plan) && stranger.Is(ShareWithStrangers))
-            plan = plan with { Faults = [.. plan.Faults, .. ControllerOfStranger(stranger, options.SafetySeconds, names)] };
+        if (plan.HasBmcs && options.Faults.IsEmpty && IsNetworkIntact(plan) && foreignBmc.Is(ShareWithForeignBmcs))
+            plan = plan with { Faults = [.. plan.Faults, .. ForeignBmcFaults(foreignBmc, options.SafetySeconds, names)] };
         var button = new Chance(seed, "switched on by hand");
-        if (!button.Is(ShareWithHandStarts) || !options.Faults.IsEmpty || reassignsDisks || !ShowsPowerReturn(plan))
+        if (!button.Is(ShareWithManualStarts) || !options.Faults.IsEmpty || reassignsDisks || !ShowsPowerReturn(plan))
             return plan with { HasManualTools = NeedsManualTools(plan) || new Chance(seed, "manual tools").Is(0.3) };
         var switchedOn = DrawStep(button, Math.Round(plan.SafetySeconds * (0.4 + (button.NextDouble() * 0.3)), 3), names, vms);
         var verb = button.Of(["start-without-daemon", "start-after-shutdown"]);
         // A prompt failover does not wait for such a host, so the migration's source must not fail.
-        var sparesNodes = IsNetworkWhole(plan) && plan.Faults.All(
+        var sparesNodes = IsNetworkIntact(plan) && plan.Faults.All(
             fault => fault.Kind is >= FaultKind.BmcSlow and <= FaultKind.BmcReset or FaultKind.GuestCrash);
         var isMoved = sparesNodes && button.Is(0.5);
         return plan with { Operator = [.. plan.Operator, switchedOn with { Verb = isMoved ? "move-without-daemon" : verb }] };
@@ -211,14 +211,14 @@ public static class Swarm
 
     // Only the network or a host's own working BMC can show that the host is on again.
     private static bool ShowsPowerReturn(RunPlan plan) =>
-        !Has(plan, FaultKind.HypervisorSilent) && (IsNetworkWhole(plan) || HasReliableBmcs(plan));
+        !Has(plan, FaultKind.HypervisorSilent) && (IsNetworkIntact(plan) || HasReliableBmcs(plan));
 
     private static bool HasReliableBmcs(RunPlan plan) => plan.HasBmcs && !Has(
         plan, FaultKind.BmcDead, FaultKind.BmcSlow, FaultKind.BmcLate, FaultKind.BmcReset, FaultKind.BmcsCrossed,
         FaultKind.FencePathCut);
 
     // Drills cut links too, as do the faults that follow a manual start or a rescue.
-    private static bool IsNetworkWhole(RunPlan plan) =>
+    private static bool IsNetworkIntact(RunPlan plan) =>
         !Has(plan, FaultKind.Partition, FaultKind.OneWay, FaultKind.LinkCut, FaultKind.Flap, FaultKind.HostPause)
         && !plan.Operator.Any(step => step.Verb is "drill" or "drill-all" or "start-by-hand" or "rescue");
 
@@ -233,7 +233,7 @@ public static class Swarm
     /// <summary>
     /// Keeps at most one disk replacement, because no cluster survives losing a majority of its disks.
     /// </summary>
-    private static IEnumerable<Fault> Bearable(IEnumerable<Fault> faults)
+    private static IEnumerable<Fault> Survivable(IEnumerable<Fault> faults)
     {
         var isReplaced = false;
         foreach (var fault in faults)
@@ -284,7 +284,7 @@ public static class Swarm
     }
 
     // The wrong BMC matters when the node's daemon goes silent while its guests keep running.
-    private static IEnumerable<Fault> ControllerOfStranger(Chance chance, double seconds, ImmutableArray<string> names)
+    private static IEnumerable<Fault> ForeignBmcFaults(Chance chance, double seconds, ImmutableArray<string> names)
     {
         var wrong = DrawFault(chance, FaultKind.BmcOfStranger, 5, names) with { LastsSeconds = seconds };
         yield return wrong;
@@ -298,11 +298,11 @@ public static class Swarm
         chance.Of(["started", "started", "stopped", "disabled", "ignored", "migrate", "migrate", "migrate", "relocate"]),
         string.Create(CultureInfo.InvariantCulture, $"vm:{100 + chance.Between(1, vms)}"), chance.Of(names));
 
-    private static IEnumerable<OperatorStep> StepsByHand(Chance chance, RunPlan plan, ImmutableArray<string> names) =>
+    private static IEnumerable<OperatorStep> ManualMoves(Chance chance, RunPlan plan, ImmutableArray<string> names) =>
         Times(chance, 30, plan.SafetySeconds, chance.Between(5, 30)).Select(at =>
             DrawStep(chance, at, names, plan.Vms) with { Verb = chance.Of(["by-hand", "by-hand", "by-hand-ignored"]) });
 
-    private static IEnumerable<OperatorStep> StartsByHand(Chance chance, RunPlan plan, ImmutableArray<string> names) =>
+    private static IEnumerable<OperatorStep> ManualStarts(Chance chance, RunPlan plan, ImmutableArray<string> names) =>
         Times(chance, 15, plan.SafetySeconds, chance.Between(5, 30)).Select(at =>
             DrawStep(chance, at, names, plan.Vms) with { Verb = chance.Is(0.8) ? "start-by-hand" : "lend-disks" });
 
@@ -310,7 +310,7 @@ public static class Swarm
         Times(chance, 30, plan.SafetySeconds, chance.Between(10, 60)).Select(at => DrawStep(chance, at, names, plan.Vms) with
         {
             Verb = chance.Is(0.7) ? "drill" : "drill-all",
-            Resource = DrillWords.Name(chance.Of(Enum.GetValues<DrillKind>())),
+            Resource = DrillTexts.Name(chance.Of(Enum.GetValues<DrillKind>())),
         });
 
     private static IEnumerable<OperatorStep> RareSteps(Chance chance, RunPlan plan, ImmutableArray<string> names)

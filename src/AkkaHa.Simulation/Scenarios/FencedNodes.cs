@@ -12,7 +12,7 @@ internal sealed class FencedNodes(SimulatedWorld world)
     public IReadOnlyCollection<NodeName> Names => _names;
 
     /// <summary>Called with every committed state.</summary>
-    public void Look(ClusterState state)
+    public void Update(ClusterState state)
     {
         foreach (var machine in world.Machines.Values)
         {

@@ -21,7 +21,7 @@ internal sealed class ScenarioCommands(SimulatedWorld world)
     public async Task Delay(string line)
     {
         if (line.Split(' ') is ["delay", var time])
-            await world.Loop.Delay(ScenarioWords.Time(time)!.Value);
+            await world.Loop.Delay(ScenarioSyntax.Time(time)!.Value);
     }
 
     /// <summary>Applies a command that acts on the world. Returns false for any other.</summary>
@@ -50,7 +50,7 @@ internal sealed class ScenarioCommands(SimulatedWorld world)
                 world.Machine(new NodeName(node)).Daemon?.Stop(RestartPause);
                 return true;
             case ["manual-migrate", var id, var node]:
-                MoveByHand(ResourceId.Parse(id), world.Machine(new NodeName(node)));
+                MigrateManually(ResourceId.Parse(id), world.Machine(new NodeName(node)));
                 return true;
             default:
                 return false;
@@ -60,11 +60,11 @@ internal sealed class ScenarioCommands(SimulatedWorld world)
     /// <summary>The operator command for a line; null if there is none.</summary>
     public LogCommand? ToLog(string line) => line.Split(' ') switch
     {
-        ["state", var id, var state] => new SetRequested(ResourceId.Parse(id), ScenarioWords.Parse<RequestedState>(state)!.Value),
+        ["state", var id, var state] => new SetRequested(ResourceId.Parse(id), ScenarioSyntax.Parse<RequestedState>(state)!.Value),
         ["stop", var id, var time] =>
-            new SetRequested(ResourceId.Parse(id), RequestedState.Stopped) { StopWithin = ScenarioWords.Time(time) },
+            new SetRequested(ResourceId.Parse(id), RequestedState.Stopped) { StopWithin = ScenarioSyntax.Time(time) },
         ["add", var id, var node, var state] => new AddResource(
-            OperatorClient.Definition(ResourceId.Parse(id), memoryMib: 128), ScenarioWords.Parse<RequestedState>(state)!.Value)
+            OperatorClient.Definition(ResourceId.Parse(id), memoryMib: 128), ScenarioSyntax.Parse<RequestedState>(state)!.Value)
         { Node = new NodeName(node) },
         ["migrate", var id, var node] =>
             new MoveResource(ResourceId.Parse(id), new NodeName(node), MoveKind.Migrate, "an operator asked for it"),
@@ -90,8 +90,8 @@ internal sealed class ScenarioCommands(SimulatedWorld world)
         {
             if (isOn)
             {
-                world.Links.Mend(node, other);
-                world.Links.Mend(other, node);
+                world.Links.Restore(node, other);
+                world.Links.Restore(other, node);
             }
             else
             {
@@ -101,12 +101,12 @@ internal sealed class ScenarioCommands(SimulatedWorld world)
         }
     }
 
-    private void MoveByHand(ResourceId id, Machine to)
+    private void MigrateManually(ResourceId id, Machine to)
     {
         if (world.Machines.Values.FirstOrDefault(m => m.Guests.ContainsKey(id)) is not { } from || from == to)
             return;
         var guest = from.Guests[id];
-        from.EndGuest(guest, GuestExitReason.MigratedAway, $"it was moved to {to.Name} by hand");
+        from.ExitGuest(guest, GuestExitReason.MigratedAway, $"it was moved to {to.Name} by hand");
         to.Continue(to.Spawn(guest.Definition, Token.None));
     }
 }

@@ -30,7 +30,7 @@ internal sealed class ScenarioFields
 
     public bool Has(string key) => _fields?.ContainsKey(key) == true;
 
-    public string Need(string key) => Text(key) ?? throw new FormatException($"{Prefix}'{key}' is missing");
+    public string Required(string key) => Text(key) ?? throw new FormatException($"{Prefix}'{key}' is missing");
 
     /// <summary>The text of a field; null if it is missing or <c>null</c>.</summary>
     public string? Text(string key) =>
@@ -52,15 +52,15 @@ internal sealed class ScenarioFields
     };
 
     /// <summary>A field that holds one of the given words; null if it is missing.</summary>
-    public string? Word(string key, params string[] words) => Text(key) is not { } text || words.Contains(text)
+    public string? OneOf(string key, params string[] words) => Text(key) is not { } text || words.Contains(text)
         ? Text(key)
         : throw new FormatException($"{Prefix}'{key}' is '{text}'; expected {string.Join(" or ", words)}");
 
     /// <summary>A field that holds an enum value in lower case; null if it is missing.</summary>
     public T? Choice<T>(string key)
         where T : struct, Enum => Text(key) is { } text
-            ? ScenarioWords.Parse<T>(text)
-                ?? throw new FormatException($"{Prefix}'{key}' is '{text}'; expected {ScenarioWords.AnyOf<T>()}")
+            ? ScenarioSyntax.Parse<T>(text)
+                ?? throw new FormatException($"{Prefix}'{key}' is '{text}'; expected {ScenarioSyntax.AnyOf<T>()}")
             : null;
 
     public NodeName? Node(string key, ImmutableSortedSet<NodeName> nodes) => Text(key) is { } text ? NodeOf(text, nodes) : null;

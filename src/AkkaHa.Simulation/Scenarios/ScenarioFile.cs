@@ -13,7 +13,7 @@ namespace AkkaHa.Simulation.Scenarios;
 internal static class ScenarioFile
 {
     private static readonly string[] _states =
-        ["frozen", "ignored", "unknown", .. Enum.GetValues<ActualState>().Select(ScenarioWords.Of)];
+        ["frozen", "ignored", "unknown", .. Enum.GetValues<ActualState>().Select(ScenarioSyntax.Of)];
 
     /// <summary>Parses a scenario. <paramref name="source"/> is its name in errors.</summary>
     /// <exception cref="FormatException">The text is not a valid scenario.</exception>
@@ -67,28 +67,28 @@ internal static class ScenarioFile
     {
         var node = new ScenarioFields(value, "a node", "name", "power", "network");
         return new ScenarioNode(
-            new NodeName(node.Need("name")),
-            node.Word("power", "on", "off") == "on",
-            node.Word("network", "on", "off") == "on");
+            new NodeName(node.Required("name")),
+            node.OneOf("power", "on", "off") == "on",
+            node.OneOf("network", "on", "off") == "on");
     }
 
     private static ScenarioResource Resource(HoconObject value, ImmutableSortedSet<NodeName> nodes)
     {
-        var id = ResourceId.Parse(new ScenarioFields(value, "a resource", null).Need("id"));
+        var id = ResourceId.Parse(new ScenarioFields(value, "a resource", null).Required("id"));
         var resource = new ScenarioFields(
             value, id.ToString(), "id", "node", "state", "failback", "max-restart", "max-relocate", "group", "behaviour", "actual",
             "boot-order", "after", "readiness-timeout-seconds", "on-stop-failure");
-        resource.Need("state");
+        resource.Required("state");
         var behaviour = new ScenarioFields(
             resource.Object("behaviour"), $"{id}, behaviour",
             "start-failures", "migrate-failures", "stop-fails", "only-on");
-        return new ScenarioResource(id, resource.NodeOf(resource.Need("node"), nodes), resource.Choice<RequestedState>("state")!.Value)
+        return new ScenarioResource(id, resource.NodeOf(resource.Required("node"), nodes), resource.Choice<RequestedState>("state")!.Value)
         {
             Failback = resource.Flag("failback"),
             MaxRestart = resource.Number("max-restart"),
             MaxRelocate = resource.Number("max-relocate"),
             Group = resource.Text("group"),
-            IsInError = resource.Word("actual", "error") is not null,
+            IsInError = resource.OneOf("actual", "error") is not null,
             BootOrder = resource.Number("boot-order"),
             After = [.. resource.Texts("after").Select(ResourceId.Parse)],
             ReadinessTimeout = resource.Number("readiness-timeout-seconds") is { } seconds ? TimeSpan.FromSeconds(seconds) : null,
@@ -102,7 +102,7 @@ internal static class ScenarioFile
 
     private static ScenarioGroup Group(HoconObject value, ImmutableSortedSet<NodeName> nodes)
     {
-        var name = new ScenarioFields(value, "a group", null).Need("name");
+        var name = new ScenarioFields(value, "a group", null).Required("name");
         var group = new ScenarioFields(value, $"group {name}", "name", "nodes", "restricted", "failback", "members");
         var priorities = new ScenarioFields(
             group.Object("nodes") ?? throw new FormatException($"group {name}: 'nodes' is missing"),
@@ -118,7 +118,7 @@ internal static class ScenarioFile
     private static ScenarioAffinity Affinity(HoconObject value)
     {
         var rule = new ScenarioFields(value, "an affinity rule", "kind", "strict", "resources");
-        rule.Need("kind");
+        rule.Required("kind");
         return new ScenarioAffinity(
             rule.Choice<AffinityKind>("kind")!.Value,
             rule.Flag("strict") ?? true,
@@ -131,7 +131,7 @@ internal static class ScenarioFile
         foreach (var value in list.GetArray())
         {
             var line = string.Join(' ', (value.GetString() ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries));
-            if (ScenarioWords.Problem(line, n => nodes.Any(known => known.Value == n)) is { } problem)
+            if (ScenarioSyntax.Problem(line, n => nodes.Any(known => known.Value == n)) is { } problem)
                 throw new FormatException(
                     string.Create(CultureInfo.InvariantCulture, $"step {number} has the command '{line}': {problem}"));
             commands.Add(line);
@@ -143,7 +143,7 @@ internal static class ScenarioFile
     private static ExpectedResource Expected(string id, HoconObject value, ImmutableSortedSet<NodeName> nodes)
     {
         var expected = new ScenarioFields(value, $"expect, {id}", "actual", "node");
-        return new ExpectedResource(expected.Word("actual", _states), expected.Node("node", nodes), expected.Has("node"));
+        return new ExpectedResource(expected.OneOf("actual", _states), expected.Node("node", nodes), expected.Has("node"));
     }
 
     private static string Condition(string node, string? condition) =>

@@ -12,16 +12,16 @@ public sealed partial class ScenarioRun
     /// <summary>Submits the configuration as soon as all reachable nodes are online.</summary>
     private async Task SetUp()
     {
-        await _world.Loop.Delay(FirstList + LookAgain);
+        await _world.Loop.Delay(FirstStepAt + PollInterval);
         while (!IsComplete())
         {
             AskStatus();
             InitIncomplete();
-            await _world.Loop.Delay(LookAgain);
+            await _world.Loop.Delay(PollInterval);
         }
 
         if (_scenario.ShutdownPolicy != ShutdownPolicy.Conditional)
-            await Insist(new SetShutdownPolicy(_scenario.ShutdownPolicy));
+            await SubmitAndWait(new SetShutdownPolicy(_scenario.ShutdownPolicy));
         foreach (var group in _scenario.Groups)
         {
             var definition = new ResourceGroup(new GroupName(group.Name), group.Nodes)
@@ -29,7 +29,7 @@ public sealed partial class ScenarioRun
                 Restricted = group.Restricted,
                 Failback = group.Failback,
             };
-            await Insist(new PutGroup(definition) { AllowOffline = true });
+            await SubmitAndWait(new PutGroup(definition) { AllowOffline = true });
         }
 
         // A rule can only name existing resources. Those that it keeps apart start after it, so they need not move.
@@ -38,31 +38,31 @@ public sealed partial class ScenarioRun
         // The placement of guests that belong together depends on all of them, so none starts before their rule exists.
         var isHeld = _scenario.Affinity.Any(a => a.Kind == AffinityKind.Together);
         if (isHeld)
-            await Insist(new SetArmed(false, "guests and their rules are being added"));
+            await SubmitAndWait(new SetArmed(false, "guests and their rules are being added"));
         foreach (var resource in _scenario.Resources)
         {
             // A resource in error must fail on its own node, without trying another.
             var definition = resource.IsInError ? Definition(resource) with { MaxRestart = 0, MaxRelocate = 0 } : Definition(resource);
             var requested = apart.Contains(resource) ? RequestedState.Stopped : resource.Requested;
-            await Insist(new AddResource(definition, requested) { Node = resource.Node });
+            await SubmitAndWait(new AddResource(definition, requested) { Node = resource.Node });
         }
 
         for (var number = 0; number < _scenario.Affinity.Count; number++)
         {
             var rule = _scenario.Affinity[number];
             var name = new RuleName(string.Create(CultureInfo.InvariantCulture, $"rule{number + 1}"));
-            await Insist(new PutAffinity(new AffinityRule(name, rule.Kind, rule.Strict, [.. rule.Resources])));
+            await SubmitAndWait(new PutAffinity(new AffinityRule(name, rule.Kind, rule.Strict, [.. rule.Resources])));
         }
 
         if (isHeld)
-            await Insist(new SetArmed(true, ""));
+            await SubmitAndWait(new SetArmed(true, ""));
         foreach (var resource in apart)
-            await Insist(new SetRequested(resource.Id, RequestedState.Started));
+            await SubmitAndWait(new SetRequested(resource.Id, RequestedState.Started));
         foreach (var resource in _scenario.Resources.Where(r => r.IsInError))
         {
             while (_state.Resources[resource.Id].Actual != ActualState.Error)
-                await _world.Loop.Delay(LookAgain);
-            await Insist(new SetResource(Definition(resource)));
+                await _world.Loop.Delay(PollInterval);
+            await SubmitAndWait(new SetResource(Definition(resource)));
         }
     }
 
@@ -91,12 +91,12 @@ public sealed partial class ScenarioRun
     /// </summary>
     private void InitIncomplete()
     {
-        var heard = _world.Machines.Values.Where(m => m.IsOn && _commands.HasNetwork(m.Name)).ToList();
+        var reachable = _world.Machines.Values.Where(m => m.IsOn && _commands.HasNetwork(m.Name)).ToList();
         var total = _world.Machines.Count;
-        var needsInit = _state.Configuration is null && heard.Count != total;
-        if (!needsInit || heard.Count < Core.Membership.Majorities.Of(total))
+        var needsInit = _state.Configuration is null && reachable.Count != total;
+        if (!needsInit || reachable.Count < Core.Membership.Majorities.Of(total))
             return;
-        foreach (var machine in heard)
+        foreach (var machine in reachable)
             machine.Daemon?.Ask(InitCluster.Instance, _ => { });
     }
 }

@@ -12,15 +12,15 @@ namespace AkkaHa.Simulation.Scenarios;
 /// <summary>Runs a scenario on the real actors, and compares the final state with the expected one.</summary>
 public sealed partial class ScenarioRun
 {
-    private static readonly TimeSpan FirstList = TimeSpan.FromSeconds(20);
-    private static readonly TimeSpan NextList = TimeSpan.FromSeconds(100);
+    private static readonly TimeSpan FirstStepAt = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan StepInterval = TimeSpan.FromSeconds(100);
     private static readonly TimeSpan AfterLastCommand = TimeSpan.FromSeconds(500);
-    private static readonly TimeSpan LookAgain = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryCommand = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan GoneBy = TimeSpan.FromSeconds(80);
+    private static readonly TimeSpan EvacuationTimeout = TimeSpan.FromSeconds(80);
     private static readonly TimeSpan GuestStart = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan GuestStop = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan GiveUp = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(20);
 
     private readonly Scenario _scenario;
     private readonly SimulatedWorld _world;
@@ -70,7 +70,7 @@ public sealed partial class ScenarioRun
         string text, string source, long seed = 1, Action<string>? sink = null, string? actorLogLevel = null)
     {
         var run = new ScenarioRun(ScenarioFile.Read(text, source), seed, sink, actorLogLevel);
-        run.Carry();
+        run.Execute();
         return new ScenarioResult(run._scenario.Name, [.. run._differences], [.. run._world.Trace.Tail]);
     }
 
@@ -78,7 +78,7 @@ public sealed partial class ScenarioRun
     /// <exception cref="FormatException">The text is not a valid scenario.</exception>
     public static void Check(string text, string source) => ScenarioFile.Read(text, source);
 
-    private void Carry()
+    private void Execute()
     {
         foreach (var node in _scenario.Nodes)
         {
@@ -95,7 +95,7 @@ public sealed partial class ScenarioRun
 
         var script = _world.Loop.Run(Script);
         var setup = _world.Loop.Run(SetUp);
-        while (!script.IsCompleted && _world.RunFor(LookAgain))
+        while (!script.IsCompleted && _world.RunFor(PollInterval))
         {
         }
 
@@ -105,7 +105,7 @@ public sealed partial class ScenarioRun
         if (setup.IsFaulted)
             _differences.Add(setup.Exception!.InnerException!.Message);
         AskStatus();
-        _world.RunFor(LookAgain);
+        _world.RunFor(PollInterval);
         Compare();
         foreach (var machine in _world.Machines.Values)
             machine.Daemon?.Kill();
@@ -121,11 +121,11 @@ public sealed partial class ScenarioRun
 
     private async Task Script()
     {
-        await _world.Loop.Delay(FirstList);
+        await _world.Loop.Delay(FirstStepAt);
         for (var number = 0; number < _scenario.Steps.Count; number++)
         {
             if (number > 0)
-                await _world.Loop.Delay(NextList);
+                await _world.Loop.Delay(StepInterval);
             foreach (var line in _scenario.Steps[number])
             {
                 _world.Trace.Add("SCRIPT", line);
@@ -133,7 +133,7 @@ public sealed partial class ScenarioRun
                 if (line.Split(' ') is [("shutdown" or "reboot"), var node])
                 {
                     var kind = line.StartsWith("reboot", StringComparison.Ordinal) ? LeaveKind.Reboot : LeaveKind.Shutdown;
-                    _ = _world.Loop.Run(() => GoAway(_world.Machine(new NodeName(node)), kind));
+                    _ = _world.Loop.Run(() => ShutDownHost(_world.Machine(new NodeName(node)), kind));
                     continue;
                 }
 
@@ -146,7 +146,7 @@ public sealed partial class ScenarioRun
                 if (_commands.ToWorld(line))
                     continue;
                 if (_commands.ToLog(line) is { } command)
-                    Give(command, _world.Elapsed + GiveUp);
+                    SubmitWithRetries(command, _world.Elapsed + CommandTimeout);
                 else
                     _differences.Add($"the command '{line}' cannot be given.");
             }
@@ -160,20 +160,20 @@ public sealed partial class ScenarioRun
     private void ConfigureOn(ResourceId id, NodeName node)
     {
         if (_state.Resources.GetValueOrDefault(id) is { Removed: false } resource)
-            Give(new AddResource(resource.Definition, resource.Requested) { Node = node }, _world.Elapsed + GiveUp);
+            SubmitWithRetries(new AddResource(resource.Definition, resource.Requested) { Node = node }, _world.Elapsed + CommandTimeout);
     }
 
     /// <summary>Announces the host's departure, waits until it is evacuated, and shuts it down.</summary>
-    private async Task GoAway(Machine machine, LeaveKind kind)
+    private async Task ShutDownHost(Machine machine, LeaveKind kind)
     {
-        await Insist(new BeginLeave(machine.Name, kind));
-        for (var end = _world.Elapsed + GoneBy; !IsEmptied(machine) && _world.Elapsed < end;)
-            await _world.Loop.Delay(LookAgain);
+        await SubmitAndWait(new BeginLeave(machine.Name, kind));
+        for (var end = _world.Elapsed + EvacuationTimeout; !IsEvacuated(machine) && _world.Elapsed < end;)
+            await _world.Loop.Delay(PollInterval);
         machine.Shutdown(isReboot: kind == LeaveKind.Reboot);
     }
 
     // A relocated guest that is placed only after its node has left would count as recovered from it.
-    private bool IsEmptied(Machine machine) => machine.Guests.Count == 0 && !_state.Resources.Values.Any(
+    private bool IsEvacuated(Machine machine) => machine.Guests.Count == 0 && !_state.Resources.Values.Any(
         guest => guest.LastNode == machine.Name && guest.ReturnTo == machine.Name && guest.PreferredNode is not null);
 
     private void AskStatus()
@@ -182,11 +182,11 @@ public sealed partial class ScenarioRun
             _operator.Ask(machine.Name, status => _status = status);
     }
 
-    private async Task Insist(LogCommand command)
+    private async Task SubmitAndWait(LogCommand command)
     {
         var isDone = false;
         string? refusal = null;
-        for (var end = _world.Elapsed + (GiveUp * 3); !isDone && _world.Elapsed < end;)
+        for (var end = _world.Elapsed + (CommandTimeout * 3); !isDone && _world.Elapsed < end;)
         {
             Submit(command, answer => (isDone, refusal) = (answer is null, answer));
             await _world.Loop.Delay(TimeSpan.FromMilliseconds(200));
@@ -197,7 +197,7 @@ public sealed partial class ScenarioRun
     }
 
     /// <summary>Retries a command until it is accepted. Repeating a permanently refused command is harmless.</summary>
-    private void Give(LogCommand command, TimeSpan until)
+    private void SubmitWithRetries(LogCommand command, TimeSpan until)
     {
         var isDone = false;
         Submit(command, answer =>
@@ -208,7 +208,7 @@ public sealed partial class ScenarioRun
         _world.Loop.After(RetryCommand, () =>
         {
             if (!isDone && _world.Elapsed < until)
-                Give(command, until);
+                SubmitWithRetries(command, until);
         });
     }
 
@@ -225,7 +225,7 @@ public sealed partial class ScenarioRun
         bool HasFailed(ScenarioResource r) => _state.Resources.GetValueOrDefault(r.Id)?.Actual == ActualState.Error;
         foreach (var resource in _scenario.Resources.Where(r => r.IsInError && HasFailed(r)))
             _world.Misbehave(resource.Id, BehaviourOf(resource));
-        _fenced.Look(_state);
+        _fenced.Update(_state);
     }
 
     private void Compare()

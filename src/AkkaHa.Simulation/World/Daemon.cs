@@ -56,7 +56,7 @@ internal sealed class Daemon
 
     public MigrationDeadline MigrationDeadline { get; } = new();
 
-    public bool IsFrozen => _process.IsFrozen;
+    public bool IsSuspended => _process.IsSuspended;
 
     public bool IsDead => _process.IsDead;
 
@@ -80,9 +80,9 @@ internal sealed class Daemon
 
     public void Kill() => _process.Kill();
 
-    public void Freeze() => _process.Freeze();
+    public void Suspend() => _process.Suspend();
 
-    public void Thaw() => _process.Thaw();
+    public void Resume() => _process.Resume();
 
     public void ShiftWallClock(TimeSpan by) => _process.ShiftWallClock(by);
 
@@ -98,9 +98,9 @@ internal sealed class Daemon
         _devices.Post(
             _ =>
             {
-                var ended = _system is { } system ? _devices.Run(() => End(system)) : Task.CompletedTask;
+                var ended = _system is { } system ? _devices.Run(() => ShutDown(system)) : Task.CompletedTask;
                 ended.ContinueWith(
-                    _ => _machine.World.Loop.Post(_ => _machine.DaemonEnded(this, restartAfter), null),
+                    _ => _machine.World.Loop.Post(_ => _machine.DaemonExited(this, restartAfter), null),
                     CancellationToken.None, TaskContinuationOptions.None, _process.TaskScheduler);
             },
             null);
@@ -115,7 +115,7 @@ internal sealed class Daemon
         return true;
     }
 
-    private async Task End(ActorSystem system)
+    private async Task ShutDown(ActorSystem system)
     {
         var isLogged = !_machine.World.Settings.Arbiters.Contains(_machine.Name)
             && (await CleanLeave.TryAsync(system)).IsCommitted;
@@ -131,7 +131,7 @@ internal sealed class Daemon
             _machine.World.Trace.Add(_machine.Name.Value, isLogged ? "has a lease for its restart" : "has no lease for its restart");
         }
 
-        var dependents = await LastVote.AwaitAsync(system, isLogged, _machine.IsGoingDown ? TimeSpan.Zero : LastVote.Patience);
+        var dependents = await LastVote.AwaitAsync(system, isLogged, _machine.IsGoingDown ? TimeSpan.Zero : LastVote.MaxWait);
         if (!dependents.IsEmpty)
             _machine.World.Trace.Add(_machine.Name.Value, $"leaves {string.Join(", ", dependents)} without a majority");
 
@@ -180,7 +180,7 @@ internal sealed class Daemon
     private NodeContext Context(NodeSettings settings)
     {
         var world = _machine.World;
-        var node = NodeContexts.Of(settings, new NodeMachine(
+        var node = NodeContexts.Of(settings, new NodeHost(
             _machine.Boot, _machine.BoottimeNanos, _machine.Identity, VmHost, _leaseGuard, "simulated",
             FenceLevels().RemoveRange(world.Machines.Keys.Except(settings.Nodes.Keys)),
             _machine.Chance.NextGuid, () => (long)(_machine.Chance.NextBits() >> 1))) with

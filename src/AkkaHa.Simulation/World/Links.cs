@@ -19,7 +19,7 @@ internal sealed class Links(SimulatedWorld world)
     }
 
     /// <summary>Removes one cut from this direction.</summary>
-    public void Mend(NodeName from, NodeName to)
+    public void Restore(NodeName from, NodeName to)
     {
         if (_cuts.GetValueOrDefault((from, to)) is not (> 0 and var count))
             return;
@@ -31,7 +31,7 @@ internal sealed class Links(SimulatedWorld world)
 
     public void Degrade(NodeName from, NodeName to, LinkQuality quality) => world.Network.Link(from.Value, to.Value).Quality = quality;
 
-    public void MendAll()
+    public void RestoreAll()
     {
         _cuts.Clear();
         world.Network.HealAll();

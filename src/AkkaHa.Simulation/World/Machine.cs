@@ -19,7 +19,7 @@ internal sealed class Machine
     private int _processIds = 100;
     private TimeSpan _bootedAt;
     private long _lastBoottime;
-    private Action? _onDaemonEnded;
+    private Action? _onDaemonExited;
 
     public Machine(SimulatedWorld world, NodeName name)
     {
@@ -31,13 +31,13 @@ internal sealed class Machine
         {
             Durable = e => world.Oracles.Durable(this, e),
         };
-        PowerState ReadPower() => Stranger ?? ((BmcWiredTo ?? this).IsOn ? PowerState.On : PowerState.Off);
+        PowerState ReadPower() => ForeignBmcPower ?? ((BmcWiredTo ?? this).IsOn ? PowerState.On : PowerState.Off);
         Bmc = new PowerControl(this, world.Loop, $"bmc-{name}", ReadPower, wanted =>
         {
-            if (Stranger is null)
-                (BmcWiredTo ?? this).Turn(wanted);
+            if (ForeignBmcPower is null)
+                (BmcWiredTo ?? this).SetPower(wanted);
             else
-                Stranger = wanted;
+                ForeignBmcPower = wanted;
         });
         Outlets = [Outlet(0), Outlet(1)];
         RunDown = new Chance(world.Settings.Seed, $"supplies {name}").Span(TimeSpan.Zero, TimeSpan.FromSeconds(2.5));
@@ -67,7 +67,7 @@ internal sealed class Machine
     public Machine? BmcWiredTo { get; set; }
 
     /// <summary>The power of the machine outside the cluster that <see cref="Bmc"/> controls instead, if any.</summary>
-    public PowerState? Stranger { get; set; }
+    public PowerState? ForeignBmcPower { get; set; }
 
     /// <summary>One outlet on each of two PDUs. The machine loses power only when both are off.</summary>
     public ImmutableArray<PowerControl> Outlets { get; }
@@ -105,7 +105,7 @@ internal sealed class Machine
     public bool DaemonHeld { get; set; }
 
     /// <summary>The host shuts down as soon as its daemon has exited.</summary>
-    public bool IsGoingDown => _onDaemonEnded is not null;
+    public bool IsGoingDown => _onDaemonExited is not null;
 
     public Mailbox Mailbox => field ??= new Mailbox(this);
 
@@ -131,7 +131,7 @@ internal sealed class Machine
         {
             field = value;
             foreach (var guest in Guests.Values.Where(g => g.IsKilled && !value).ToList())
-                EndGuest(guest, GuestExitReason.Killed, "it was killed at last");
+                ExitGuest(guest, GuestExitReason.Killed, "it was killed at last");
         }
     }
 
@@ -168,7 +168,7 @@ internal sealed class Machine
     public long? LeaseFreeSince { get; set; }
 
     /// <summary>The daemons' records of this boot's outgoing migrations.</summary>
-    public ImmutableSortedDictionary<ResourceId, Leaving> Departures { get; set; } =
+    public ImmutableSortedDictionary<ResourceId, Leaving> OutgoingMigrations { get; set; } =
         ImmutableSortedDictionary<ResourceId, Leaving>.Empty;
 
     /// <summary>CLOCK_BOOTTIME, which runs a little faster or slower on each machine.</summary>
@@ -197,7 +197,7 @@ internal sealed class Machine
         LeaseUntil = TimeSpan.Zero;
         LeaseFreeSince = null;
         FreezeStore.Clear();
-        Departures = Departures.Clear();
+        OutgoingMigrations = OutgoingMigrations.Clear();
         IsRestarting = false;
         World.Network.PowerOn(Name.Value);
         World.Oracles.TopologyChanged();
@@ -297,7 +297,7 @@ internal sealed class Machine
         World.Oracles.TopologyChanged();
         Daemon.Start();
         if (IsPaused)
-            Daemon.Freeze();
+            Daemon.Suspend();
     }
 
     /// <summary>Stops the daemon cleanly, and keeps it from restarting.</summary>
@@ -326,7 +326,7 @@ internal sealed class Machine
             return;
         }
 
-        _onDaemonEnded = GoDown;
+        _onDaemonExited = GoDown;
         daemon.Stop(restartAfter: null);
     }
 
@@ -345,7 +345,7 @@ internal sealed class Machine
     }
 
     /// <summary>Called when the daemon has exited by itself.</summary>
-    public void DaemonEnded(Daemon daemon, TimeSpan? restartAfter)
+    public void DaemonExited(Daemon daemon, TimeSpan? restartAfter)
     {
         if (Daemon != daemon)
             return;
@@ -356,24 +356,24 @@ internal sealed class Machine
         World.Oracles.TopologyChanged();
         if (restartAfter is { } pause)
             RestartDaemonAfter(pause);
-        var then = _onDaemonEnded;
-        _onDaemonEnded = null;
+        var then = _onDaemonExited;
+        _onDaemonExited = null;
         then?.Invoke();
     }
 
     /// <summary>Suspends the daemon's process.</summary>
-    public void Freeze()
+    public void SuspendDaemon()
     {
-        Daemon?.Freeze();
+        Daemon?.Suspend();
         World.Oracles.TopologyChanged();
     }
 
-    public void Thaw()
+    public void ResumeDaemon()
     {
-        if (IsPaused || Daemon is not { IsFrozen: true })
+        if (IsPaused || Daemon is not { IsSuspended: true })
             return;
-        World.Oracles.Thawed(Name);
-        Daemon.Thaw();
+        World.Oracles.Resumed(Name);
+        Daemon.Resume();
         World.Oracles.TopologyChanged();
     }
 
@@ -384,7 +384,7 @@ internal sealed class Machine
             return;
         IsPaused = true;
         Watchdog.HostChanged();
-        Freeze();
+        SuspendDaemon();
     }
 
     /// <summary>Resumes the host, unless its watchdog has reset it.</summary>
@@ -394,7 +394,7 @@ internal sealed class Machine
             return;
         IsPaused = false;
         Watchdog.HostChanged();
-        Thaw();
+        ResumeDaemon();
     }
 
     public Guest Spawn(VmDefinition definition, Token token)
@@ -418,20 +418,20 @@ internal sealed class Machine
         World.Loop.After(lasts, () => EndCall(guest));
     }
 
-    public void EndGuest(Guest guest, GuestExitReason reason, string detail)
+    public void ExitGuest(Guest guest, GuestExitReason reason, string detail)
     {
-        BreakStartOff(guest);
+        InterruptStart(guest);
         if (!Guests.Remove(guest.Id))
             return;
         World.Trace.Add(Name.Value, $"{guest.Id} ended: {detail}");
-        World.Oracles.GuestEnds(this, guest);
-        Daemon?.VmHost.Tell(new GuestExit(
+        World.Oracles.GuestExits(this, guest);
+        Daemon?.VmHost.ReportExit(new GuestExit(
             guest.Definition.GuestName, guest.Definition.Uuid, guest.ProcessId,
-            guest.HasLeft ? GuestExitReason.MigratedAway : reason, $"{guest.Id}: {detail}"));
+            guest.MayHaveMigrated ? GuestExitReason.MigratedAway : reason, $"{guest.Id}: {detail}"));
     }
 
     /// <summary>Kills every process that works on the start, not only the command.</summary>
-    private void BreakStartOff(Guest guest) => _startCalls.Remove(guest);
+    private void InterruptStart(Guest guest) => _startCalls.Remove(guest);
 
     private void EndCall(Guest guest)
     {
@@ -449,7 +449,7 @@ internal sealed class Machine
             Continue(guest);
     }
 
-    private void Turn(PowerState wanted)
+    private void SetPower(PowerState wanted)
     {
         if (wanted == PowerState.Off)
             PowerOff("its power device switched it off");
@@ -494,7 +494,7 @@ internal sealed class Machine
             return;
         IsOn = false;
         IsPaused = false;
-        Watchdog.End();
+        Watchdog.Stop();
         World.Trace.Add(Name.Value, $"power off: {why}");
         Daemon?.Kill();
         Daemon = null;
@@ -503,7 +503,7 @@ internal sealed class Machine
         _startCalls.Clear();
         AttachedDisks.Clear();
         foreach (var guest in Guests.Values)
-            World.Oracles.GuestEnds(this, guest);
+            World.Oracles.GuestExits(this, guest);
         Guests.Clear();
         World.Oracles.TopologyChanged();
     }

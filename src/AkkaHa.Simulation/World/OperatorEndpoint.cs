@@ -13,7 +13,7 @@ internal sealed class OperatorEndpoint : ReceiveActor
     private sealed class Call : ReceiveActor
     {
         // Longer than any gateway timeout. The gateway always answers, unless its node dies.
-        private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+        private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(30);
 
         private readonly Request _request;
 
@@ -30,7 +30,7 @@ internal sealed class OperatorEndpoint : ReceiveActor
 
         protected override void PreStart()
         {
-            Context.SetReceiveTimeout(Patience);
+            Context.SetReceiveTimeout(ReplyTimeout);
             Context.ActorSelection($"/user/{ActorNames.Gateway}").Tell(_request.Message);
         }
     }

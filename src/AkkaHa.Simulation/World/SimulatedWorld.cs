@@ -90,7 +90,7 @@ internal sealed class SimulatedWorld
         {
             return !EventLoop.RunUntil(IsOver, span);
         }
-        catch (BusyForEverException e)
+        catch (LivelockException e)
         {
             Oracles.Violated("L1", e.Message);
             return false;
@@ -116,15 +116,15 @@ internal sealed class SimulatedWorld
     /// Polls twice a second, as an operator would, until the condition holds or the time is up. Then calls back with
     /// its value.
     /// </summary>
-    public void When(Func<bool> isSo, TimeSpan patience, Action<bool> then)
+    public void When(Func<bool> condition, TimeSpan timeout, Action<bool> then)
     {
         var pause = TimeSpan.FromSeconds(0.5);
         Loop.After(pause, () =>
         {
-            if (isSo() || patience <= TimeSpan.Zero)
-                then(isSo());
+            if (condition() || timeout <= TimeSpan.Zero)
+                then(condition());
             else
-                When(isSo, patience - pause, then);
+                When(condition, timeout - pause, then);
         });
     }
 
@@ -135,7 +135,7 @@ internal sealed class SimulatedWorld
     private bool IsOver()
     {
         Oracles.Stepped();
-        Oracles.Availability.Look();
+        Oracles.Availability.Poll();
         return Oracles.Violation is not null || Settings.Stop.IsCancellationRequested;
     }
 }

@@ -55,7 +55,7 @@ internal sealed class WorldConfiguration
           actor {
             provider = {{Class<SimulatedActorRefProvider>()}}
             serializers.signpost = {{Class<SignpostSerializer>()}}
-            serialization-bindings { {{Class<ShortWay.Signpost>()}} = signpost }
+            serialization-bindings { {{Class<Shortcut.Signpost>()}} = signpost }
             default-dispatcher.executor = {{Class<LoopExecutorConfigurator>()}}
             internal-dispatcher.executor = {{Class<LoopExecutorConfigurator>()}}
             default-blocking-io-dispatcher.executor = {{Class<LoopExecutorConfigurator>()}}
@@ -87,7 +87,7 @@ internal sealed class WorldConfiguration
     public string SharedText { get; }
 
     public string NodeText(NodeName name, string shared) => $$"""
-        {{_world.OwnFile}}
+        {{_world.BaseConfiguration}}
         {{shared}}
         akkaha {
           node = {{name}}

@@ -71,7 +71,7 @@ internal sealed record WorldSettings
     public string NodeConfiguration { get; init; } = "";
 
     /// <summary>HOCON that is prepended to each node's settings file.</summary>
-    public string OwnFile { get; init; } = "";
+    public string BaseConfiguration { get; init; } = "";
 
     /// <summary>A live node's settings, used for everything that is not simulated; null for the defaults.</summary>
     public Hocon.Config? Live { get; init; }

@@ -75,7 +75,7 @@ public sealed class FencingSupervisorTests : ActorTests
     public void Without_the_CRMs_authority_no_device_is_asked_again()
     {
         var supervisor = Supervisor([[new FakeFenceDevice("dead", _calls) { Verdict = FenceVerdict.Failed }]]);
-        supervisor.Tell(new PursueFences([_order], default, TimeSpan.MaxValue));
+        supervisor.Tell(new OpenFences([_order], default, TimeSpan.MaxValue));
         _crm.FishForMessage<FenceProgress>(p => p.Text.StartsWith("every level failed", StringComparison.Ordinal), Patience);
 
         _crm.ExpectNoMsg(TimeSpan.FromMilliseconds(300));
@@ -89,8 +89,8 @@ public sealed class FencingSupervisorTests : ActorTests
         var supervisor = Pursue([[new FakeFenceDevice("dead", _calls) { Verdict = FenceVerdict.Failed }]]);
         Await(() => !_calls.IsEmpty);
 
-        supervisor.Tell(new PursueFences([], default, TimeSpan.MaxValue));
-        supervisor.Tell(new PursueFences([_order with { Attempt = _order.Attempt with { StartedIndex = 30 } }], default, TimeSpan.MaxValue));
+        supervisor.Tell(new OpenFences([], default, TimeSpan.MaxValue));
+        supervisor.Tell(new OpenFences([_order with { Attempt = _order.Attempt with { StartedIndex = 30 } }], default, TimeSpan.MaxValue));
 
         Await(() => _calls.Count > 1);
     }
@@ -99,7 +99,7 @@ public sealed class FencingSupervisorTests : ActorTests
     {
         var supervisor = Supervisor(levels);
         Sys.Scheduler.ScheduleTellRepeatedly(
-            TimeSpan.Zero, TimeSpan.FromMilliseconds(10), supervisor, new PursueFences([_order], default, TimeSpan.MaxValue), ActorRefs.NoSender);
+            TimeSpan.Zero, TimeSpan.FromMilliseconds(10), supervisor, new OpenFences([_order], default, TimeSpan.MaxValue), ActorRefs.NoSender);
         return supervisor;
     }
 
@@ -119,7 +119,7 @@ public sealed class FencingSupervisorTests : ActorTests
         public Parent(NodeContext node, IActorRef events, IActorRef crm)
         {
             var supervisor = Context.ActorOf(Props.Create(() => new FencingSupervisor(node, events)));
-            Receive<PursueFences>(supervisor.Tell);
+            Receive<OpenFences>(supervisor.Tell);
             ReceiveAny(crm.Tell);
         }
     }

@@ -50,7 +50,7 @@ public sealed class PowerActorTests : ActorTests
         var power = Sys.ActorOf(Props.Create(() => new Parent(node, crm)));
         var task = new PowerTask(TestNode.Pve2, new PowerRequest(on, 7, Open: true));
         Sys.Scheduler.ScheduleTellRepeatedly(
-            TimeSpan.Zero, TimeSpan.FromMilliseconds(10), power, new PursueFences([], default, TimeSpan.MaxValue) { Power = [task] }, ActorRefs.NoSender);
+            TimeSpan.Zero, TimeSpan.FromMilliseconds(10), power, new OpenFences([], default, TimeSpan.MaxValue) { Power = [task] }, ActorRefs.NoSender);
         var ended = _crm.FishForMessage<PowerEnded>(_ => true, Patience).Result;
         Assert.Equal(task, ended.Task);
         return ended.Result;
@@ -62,7 +62,7 @@ public sealed class PowerActorTests : ActorTests
         public Parent(NodeContext node, IActorRef crm)
         {
             var supervisor = Context.ActorOf(Props.Create(() => new FencingSupervisor(node, crm)));
-            Receive<PursueFences>(supervisor.Tell);
+            Receive<OpenFences>(supervisor.Tell);
             ReceiveAny(crm.Tell);
         }
     }

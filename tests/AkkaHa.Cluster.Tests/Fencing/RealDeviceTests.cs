@@ -102,7 +102,7 @@ public sealed class RealDeviceTests : ActorTests, IAsyncLifetime
         var parent = Sys.ActorOf(Props.Create(() => new Parent(node, crm.Ref)));
         var order = new FenceTask(new FenceAttempt(new Boot(TestNode.Pve2, new BootId("b")), 20, true), 19);
         Sys.Scheduler.ScheduleTellRepeatedly(
-            TimeSpan.Zero, TimeSpan.FromMilliseconds(50), parent, new PursueFences([order], default, TimeSpan.MaxValue), ActorRefs.NoSender);
+            TimeSpan.Zero, TimeSpan.FromMilliseconds(50), parent, new OpenFences([order], default, TimeSpan.MaxValue), ActorRefs.NoSender);
 
         var proof = crm.FishForMessage<FenceProven>(_ => true, Bound).Proof;
 
@@ -117,7 +117,7 @@ public sealed class RealDeviceTests : ActorTests, IAsyncLifetime
         public Parent(NodeContext node, IActorRef crm)
         {
             var supervisor = Context.ActorOf(Props.Create(() => new FencingSupervisor(node, crm)));
-            Receive<PursueFences>(supervisor.Tell);
+            Receive<OpenFences>(supervisor.Tell);
             ReceiveAny(crm.Tell);
         }
     }

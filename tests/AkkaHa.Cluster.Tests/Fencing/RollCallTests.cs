@@ -16,7 +16,7 @@ namespace AkkaHa.Cluster.Tests.Fencing;
 public sealed class RollCallTests : ActorTests
 {
     private static readonly NodeName _pve3 = new("pve3");
-    private static readonly FenceTask _order = new(new FenceAttempt(new Boot(TestNode.Pve2, new BootId("boot-2")), 20, true), 19) { Witnesses = [TestNode.Pve1, _pve3] };
+    private static readonly FenceTask _order = new(new FenceAttempt(new Boot(TestNode.Pve2, new BootId("boot-2")), 20, true), 19) { Observers = [TestNode.Pve1, _pve3] };
 
     private readonly ConcurrentQueue<string> _calls = new();
     private readonly TestProbe _crm;
@@ -58,7 +58,7 @@ public sealed class RollCallTests : ActorTests
     public void What_reads_off_may_be_another_node_that_is_lost_as_well()
     {
         var bmc3 = new FakeFenceDevice("bmc3", _calls) { ReadAgain = PowerState.On };
-        Pursue(new FakeFenceDevice("bmc2", _calls), bmc3, _order with { Witnesses = [TestNode.Pve1], Lost = [_pve3] });
+        Pursue(new FakeFenceDevice("bmc2", _calls), bmc3, _order with { Observers = [TestNode.Pve1], Lost = [_pve3] });
         _crm.FishForMessage<FenceProgress>(p => p.Text.Contains("but pve3 is also unreachable", StringComparison.Ordinal), Patience);
 
         bmc3.ReadAgain = PowerState.Off;
@@ -69,7 +69,7 @@ public sealed class RollCallTests : ActorTests
     public void What_reads_off_may_be_another_node_that_only_devices_of_another_kind_read_off()
     {
         var (bmc3, plug3) = (new FakeFenceDevice("bmc3", _calls) { ReadAgain = PowerState.On }, new FakeFenceDevice("plug3", _calls));
-        Pursue(new FakeFenceDevice("bmc2", _calls), [[bmc3], [plug3]], _order with { Witnesses = [TestNode.Pve1], Offline = [_pve3] });
+        Pursue(new FakeFenceDevice("bmc2", _calls), [[bmc3], [plug3]], _order with { Observers = [TestNode.Pve1], Offline = [_pve3] });
         _crm.FishForMessage<FenceProgress>(p => p.Text.Contains("but pve3 is also unreachable", StringComparison.Ordinal), Patience);
     }
 
@@ -77,7 +77,7 @@ public sealed class RollCallTests : ActorTests
     public void What_reads_off_may_be_a_node_that_is_offline_unless_the_device_has_read_on_while_that_one_was_off()
     {
         var (bmc2, bmc3) = (new FakeFenceDevice("bmc2", _calls), new FakeFenceDevice("bmc3", _calls) { ReadAgain = PowerState.On });
-        Pursue(bmc2, bmc3, _order with { Witnesses = [TestNode.Pve1], Offline = [_pve3] });
+        Pursue(bmc2, bmc3, _order with { Observers = [TestNode.Pve1], Offline = [_pve3] });
         _crm.FishForMessage<FenceProgress>(p => p.Text.Contains("but pve3 is also unreachable", StringComparison.Ordinal), Patience);
 
         // Both were on: it may have looked at either.
@@ -91,7 +91,7 @@ public sealed class RollCallTests : ActorTests
     [Fact]
     public void What_reads_off_may_be_a_node_that_was_never_admitted()
     {
-        Pursue(new FakeFenceDevice("bmc2", _calls), new FakeFenceDevice("bmc3", _calls) { ReadAgain = PowerState.On }, _order with { Witnesses = [TestNode.Pve1] });
+        Pursue(new FakeFenceDevice("bmc2", _calls), new FakeFenceDevice("bmc3", _calls) { ReadAgain = PowerState.On }, _order with { Observers = [TestNode.Pve1] });
         _crm.FishForMessage<FenceProgress>(p => p.Text.Contains("but pve3 is also unreachable", StringComparison.Ordinal), Patience);
     }
 
@@ -99,7 +99,7 @@ public sealed class RollCallTests : ActorTests
     public void A_controller_and_a_plug_that_read_off_may_be_of_one_machine_though_both_are_used_by_agents()
     {
         var plug3 = new FakeFenceDevice("plug3", _calls) { Means = "agent fence_apc_snmp" };
-        Pursue(new FakeFenceDevice("bmc2", _calls) { Means = "agent fence_idrac" }, plug3, _order with { Witnesses = [TestNode.Pve1], Lost = [_pve3] });
+        Pursue(new FakeFenceDevice("bmc2", _calls) { Means = "agent fence_idrac" }, plug3, _order with { Observers = [TestNode.Pve1], Lost = [_pve3] });
         _crm.FishForMessage<FenceProgress>(p => p.Text.Contains("but pve3 is also unreachable", StringComparison.Ordinal), Patience);
     }
 
@@ -109,7 +109,7 @@ public sealed class RollCallTests : ActorTests
         // bmc3 read off then, as pve3 is. Now it looks at pve2, which is on.
         var (bmc2, bmc3) = (new FakeFenceDevice("bmc2", _calls), new FakeFenceDevice("bmc3", _calls) { ReadAgain = PowerState.On });
         _owners.NoteOn(TestNode.Pve2, bmc2, Away(PowerState.Off));
-        Pursue(bmc2, bmc3, _order with { Witnesses = [TestNode.Pve1], Offline = [_pve3] });
+        Pursue(bmc2, bmc3, _order with { Observers = [TestNode.Pve1], Offline = [_pve3] });
         _crm.FishForMessage<FenceProgress>(p => p.Text.Contains("but pve3 is also unreachable", StringComparison.Ordinal), Patience);
     }
 
@@ -161,12 +161,12 @@ public sealed class RollCallTests : ActorTests
     {
         var relay = Relay();
         relay.Tell(new FenceRelay(1, TestNode.Pve2, ["bmc2"], IsReading: false, Permit: 5), TestActor);
-        var permit = ExpectMsg<FenceRelayed>();
+        var permit = ExpectMsg<FenceRelayReply>();
         Assert.NotEqual(0, permit.Permit);
         Assert.Empty(_calls);
 
         relay.Tell(new FenceRelay(1, TestNode.Pve2, ["bmc2"], IsReading: false, permit.Permit), TestActor);
-        Assert.True(ExpectMsg<FenceRelayed>().Words.Single().IsOff);
+        Assert.True(ExpectMsg<FenceRelayReply>().Readings.Single().IsOff);
     }
 
     [Fact]
@@ -177,14 +177,14 @@ public sealed class RollCallTests : ActorTests
         Sys.ActorOf(Props.Create(() => new Forwarder(relay.Ref)), ActorNames.FenceRelay);
         IFenceDevice Unreached(string name, bool readsMachine) => new FakeFenceDevice(name, []) { Verdict = FenceVerdict.Failed, ReadsMachine = readsMachine };
         Pursue([[Unreached("bmc2", readsMachine: true)], [Unreached("plug2", readsMachine: false)]], [[new FakeFenceDevice("bmc3", _calls)]], _order);
-        FenceRelay Answered(params ImmutableList<DeviceWord> words)
+        FenceRelay Answered(params ImmutableList<FenceReading> words)
         {
             var order = relay.ExpectMsg<FenceRelay>(Patience);
-            relay.Reply(new FenceRelayed(order.Number, 0, words));
+            relay.Reply(new FenceRelayReply(order.Number, 0, words));
             return order;
         }
 
-        var (off, on) = (new DeviceWord(IsOff: true, IsOn: false, "off"), new DeviceWord(IsOff: false, IsOn: true, "on"));
+        var (off, on) = (new FenceReading(IsOff: true, IsOn: false, "off"), new FenceReading(IsOff: false, IsOn: true, "on"));
         Assert.Equal(["bmc2"], Answered(on).Devices);
         Assert.Equal(["plug2"], Answered(off).Devices);
         Assert.Equal(["plug2", "bmc2"], Answered(off, on).Devices);
@@ -222,7 +222,7 @@ public sealed class RollCallTests : ActorTests
         var crm = _crm.Ref;
         var supervisor = Sys.ActorOf(Props.Create(() => new Parent(node, events, crm)));
         Sys.Scheduler.ScheduleTellRepeatedly(
-            TimeSpan.Zero, TimeSpan.FromMilliseconds(10), supervisor, new PursueFences([order], default, TimeSpan.MaxValue) { Doubted = [.. doubted] }, ActorRefs.NoSender);
+            TimeSpan.Zero, TimeSpan.FromMilliseconds(10), supervisor, new OpenFences([order], default, TimeSpan.MaxValue) { Distrusted = [.. doubted] }, ActorRefs.NoSender);
     }
 
     private sealed class Forwarder : ReceiveActor
@@ -235,7 +235,7 @@ public sealed class RollCallTests : ActorTests
         public Parent(NodeContext node, IActorRef events, IActorRef crm)
         {
             var supervisor = Context.ActorOf(Props.Create(() => new FencingSupervisor(node, events)));
-            Receive<PursueFences>(supervisor.Tell);
+            Receive<OpenFences>(supervisor.Tell);
             ReceiveAny(crm.Tell);
         }
     }

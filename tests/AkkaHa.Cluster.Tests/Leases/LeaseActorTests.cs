@@ -126,15 +126,15 @@ public sealed class LeaseActorTests : ActorTests
         grants.Tell(new LeaseRequest(TestNode.Session.Boot, 1), TestActor);
         Assert.Equal(LeaseRefusal.NoVote, ExpectMsg<LeaseAnswer>().Refusal);
         var entry = new RollEntry(TestNode.Session.Boot, null, _guard.Terms with { IsArmed = true, WatchdogTimeout = TimeSpan.FromSeconds(5) }, 2);
-        var roll = new LeaseRoll(
+        var roll = new LeaseRoster(
             new VoterIdentity(TestNode.Pve1, Id(TestNode.Pve1), 1), _configuration, Epoch.None, 9,
             ImmutableSortedDictionary<NodeName, RollEntry>.Empty.Add(TestNode.Pve1, entry));
 
-        grants.Tell(new RollChanged(roll));
+        grants.Tell(new LeaseRosterChanged(roll));
         grants.Tell(new LeaseRequest(TestNode.Session.Boot, 2), TestActor);
         Assert.True(ExpectMsg<LeaseAnswer>().IsGranted);
 
-        grants.Tell(new RollChanged(roll with { Nodes = roll.Nodes.SetItem(TestNode.Pve1, entry with { DenialIndex = 9 }) }));
+        grants.Tell(new LeaseRosterChanged(roll with { Nodes = roll.Nodes.SetItem(TestNode.Pve1, entry with { DenialIndex = 9 }) }));
         grants.Tell(new LeaseRequest(TestNode.Session.Boot, 3), TestActor);
         Assert.Equal(LeaseRefusal.Denied, ExpectMsg<LeaseAnswer>().Refusal);
         grants.Tell(new BoundQuestion(TestNode.Session.Boot, 9, _configuration.Version, Epoch.None), TestActor);

@@ -19,7 +19,7 @@ public sealed class FoundGuestsTests
     [InlineData("/mnt/vm/fast/1.raw", "fast")]
     public void A_guest_on_shared_storage_can_be_taken_over(string path, string storage)
     {
-        var judged = FoundGuests.Judge(Found(path), _storages);
+        var judged = FoundGuests.Assess(Found(path), _storages);
 
         Assert.Equal((storage, null), (Assert.Single(judged.Definition.Disks).Storage, judged.Obstacle));
     }
@@ -28,11 +28,11 @@ public sealed class FoundGuestsTests
     [InlineData("/srv/1.raw", "is on storage own, which is not shared")]
     [InlineData("/mnt/vm2/1.raw", "is not on a storage configured on this node (nfs, fast, own)")]
     public void One_whose_disk_no_other_node_reaches_is_not(string path, string reason) =>
-        Assert.Contains(reason, FoundGuests.Judge(Found(path), _storages).Obstacle, StringComparison.Ordinal);
+        Assert.Contains(reason, FoundGuests.Assess(Found(path), _storages).Obstacle, StringComparison.Ordinal);
 
     [Fact]
     public void Of_one_that_is_known_in_part_it_is_said_what_to_type() => Assert.Contains(
-        "akkaha add vm:100 --disk nfs:/mnt/vm/1.raw --memory-mib 64 --cpus 1", FoundGuests.Judge(Found("/mnt/vm/1.raw") with { IsPartial = true, HasId = true }, _storages).Obstacle, StringComparison.Ordinal);
+        "akkaha add vm:100 --disk nfs:/mnt/vm/1.raw --memory-mib 64 --cpus 1", FoundGuests.Assess(Found("/mnt/vm/1.raw") with { IsPartial = true, HasId = true }, _storages).Obstacle, StringComparison.Ordinal);
 
     [Theory]
     [InlineData("nfs", "vm-100.raw", "/mnt/vm/vm-100.raw")]
@@ -44,7 +44,7 @@ public sealed class FoundGuestsTests
     {
         var given = new AddResource(TestNode.Vm(100) with { Disks = [new DiskDefinition(storage, named)] }, RequestedState.Started);
 
-        var whole = Assert.IsType<AddResource>(DiskPlaces.Complete(given, _storages));
+        var whole = Assert.IsType<AddResource>(DiskPaths.Complete(given, _storages));
 
         Assert.Equal(path, Assert.Single(whole.Definition.Disks).Path);
     }

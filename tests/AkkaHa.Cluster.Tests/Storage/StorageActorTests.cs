@@ -51,7 +51,7 @@ public sealed class StorageActorTests : ActorTests
         var before = _nfs.Probes;
         Await(() => _nfs.Probes > before + 30);
         actor.Tell(WatchStorages.Instance, TestActor);
-        Assert.Equal(new StorageSight(IsUp: false), ExpectMsg<StoragesSeen>(Patience).Sights["nfs"]);
+        Assert.Equal(new StorageSight(IsUp: false), ExpectMsg<StorageStatuses>(Patience).ByName["nfs"]);
 
         _nfs.CannotBegin = false;
         Seen("nfs", s => s.IsUp);
@@ -100,7 +100,7 @@ public sealed class StorageActorTests : ActorTests
     }
 
     private void Seen(string storage, Func<StorageSight, bool> wanted) =>
-        _lrm.FishForMessage(m => m is StoragesSeen seen && seen.Sights.TryGetValue(storage, out var sight) && wanted(sight), Patience);
+        _lrm.FishForMessage(m => m is StorageStatuses seen && seen.ByName.TryGetValue(storage, out var sight) && wanted(sight), Patience);
 
     private void Event(string kind, string text) =>
         _events.FishForMessage(m => m is RecordEvent e && e.Kind == kind && e.Text.Contains(text, StringComparison.Ordinal), Patience);

@@ -77,7 +77,7 @@ public class GuestSearchTests
             : seen;
     }
 
-    private LogCommand? Unheard(Observations seen) => NextStep.Decide(_cluster.State, _cluster[3], seen, new NodeSights(_cluster.State, seen));
+    private LogCommand? Unheard(Observations seen) => NextStep.Decide(_cluster.State, _cluster[3], seen, new NodeViews(_cluster.State, seen));
 
     /// <summary>All nodes have been asked what runs there, and hide strangers.</summary>
     private Observations Asked(Observations seen, GuestReport? guest) => seen with

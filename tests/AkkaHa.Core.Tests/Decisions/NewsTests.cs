@@ -136,15 +136,15 @@ public sealed class NewsTests
     {
         var auditor = new Auditor();
         var seen = Both(_start, 1) with { Now = Second(5) };
-        Assert.Equal([_pve1, _pve2], auditor.Look(Running(), seen));
+        Assert.Equal([_pve1, _pve2], auditor.Audit(Running(), seen));
         seen = seen.WithReport(Report(_pve1, session: 1, sequence: 2, runs: 100), Second(5), auditor.IsSuspicious);
-        Assert.Empty(auditor.Look(Running(), seen with { Now = Second(6) }));
+        Assert.Empty(auditor.Audit(Running(), seen with { Now = Second(6) }));
 
         // What a migration by hand has left where the guest was may not have ended yet.
         seen = Both(seen, 3);
         Assert.Empty(auditor.Duplicated(Running(), seen.Reports));
 
-        Assert.Equal([_pve1, _pve2], auditor.Look(Running(), seen with { Now = Second(7) }));
+        Assert.Equal([_pve1, _pve2], auditor.Audit(Running(), seen with { Now = Second(7) }));
         Assert.Empty(auditor.Duplicated(Running(), seen.Reports));
         Assert.Equal([ResourceId.Vm(100)], auditor.Duplicated(Running(), Both(seen, 4).Reports));
     }
@@ -153,24 +153,24 @@ public sealed class NewsTests
     public void What_nodes_have_said_of_two_copies_while_the_cluster_was_disarmed_is_asked_anew_when_it_is_armed()
     {
         var (auditor, armed, disarmed) = (new Auditor(), Running(), Running() with { DisarmedSince = 9 });
-        auditor.Look(disarmed, Both(_start, 1) with { Now = Second(5) });
-        auditor.Look(disarmed, Both(_start, 2) with { Now = Second(6) });
+        auditor.Audit(disarmed, Both(_start, 1) with { Now = Second(5) });
+        auditor.Audit(disarmed, Both(_start, 2) with { Now = Second(6) });
         var seen = Both(_start, 3) with { Now = Second(60) };
 
         Assert.Equal([ResourceId.Vm(100)], auditor.Duplicated(disarmed, seen.Reports));
         Assert.Empty(auditor.Duplicated(armed, seen.Reports));
-        Assert.Equal([_pve1, _pve2], auditor.Look(armed, seen));
+        Assert.Equal([_pve1, _pve2], auditor.Audit(armed, seen));
     }
 
     [Fact]
     public void A_node_that_reports_its_copy_from_memory_is_asked_until_it_has_looked()
     {
         var auditor = new Auditor();
-        auditor.Look(Running(), Both(_start, 1, -1, -1) with { Now = Second(5) });
+        auditor.Audit(Running(), Both(_start, 1, -1, -1) with { Now = Second(5) });
 
-        Assert.Equal([_pve2], auditor.Look(Running(), Both(_start, 2, auditor.Round, -1) with { Now = Second(6) }));
+        Assert.Equal([_pve2], auditor.Audit(Running(), Both(_start, 2, auditor.Round, -1) with { Now = Second(6) }));
         var first = auditor.Round;
-        Assert.Equal([_pve1, _pve2], auditor.Look(Running(), Both(_start, 3, first, first) with { Now = Second(7) }));
+        Assert.Equal([_pve1, _pve2], auditor.Audit(Running(), Both(_start, 3, first, first) with { Now = Second(7) }));
 
         Assert.Empty(auditor.Duplicated(Running(), Both(_start, 4, auditor.Round, first).Reports));
         Assert.Empty(auditor.Duplicated(Running(), Both(_start, 4, auditor.Round, long.MaxValue).Reports));
@@ -184,7 +184,7 @@ public sealed class NewsTests
         for (var second = 5; second <= 15; second++)
         {
             Assert.Empty(auditor.Duplicated(Running(), Both(_start, second, auditor.Round, -1).Reports));
-            auditor.Look(Running(), Both(_start, second, auditor.Round, -1) with { Now = Second(second) });
+            auditor.Audit(Running(), Both(_start, second, auditor.Round, -1) with { Now = Second(second) });
         }
 
         Assert.Equal([ResourceId.Vm(100)], auditor.Duplicated(Running(), Both(_start, 16, auditor.Round, -1).Reports));

@@ -20,39 +20,39 @@ public class ConfirmationTests
     [Fact]
     public void A_majority_without_a_lease_in_force_lets_the_word_count()
     {
-        var heard = _word.Hear(From(1, TimeSpan.Zero));
-        Assert.False(heard.IsBelieved);
-        heard = heard.Hear(From(2, TimeSpan.Zero));
-        Assert.True(heard.IsBelieved);
+        var heard = _word.WithAnswer(From(1, TimeSpan.Zero));
+        Assert.False(heard.IsAccepted);
+        heard = heard.WithAnswer(From(2, TimeSpan.Zero));
+        Assert.True(heard.IsAccepted);
         Assert.Equal(new ProveBoot(new Proof(_boot, ProofKind.Operator, "the word of root@pve1", 9)) { AsksHosts = true }, heard.Command);
     }
 
     [Fact]
     public void One_voter_that_may_have_granted_a_lease_contradicts_it()
     {
-        var heard = _word.Hear(From(1, TimeSpan.Zero)).Hear(From(2, TimeSpan.Zero)).Hear(From(3, Seconds(3.2)));
-        Assert.False(heard.IsBelieved);
+        var heard = _word.WithAnswer(From(1, TimeSpan.Zero)).WithAnswer(From(2, TimeSpan.Zero)).WithAnswer(From(3, Seconds(3.2)));
+        Assert.False(heard.IsAccepted);
         Assert.True(heard.IsContradicted);
-        Assert.Contains("may have renewed its lease", heard.Doubt, StringComparison.Ordinal);
-        Assert.Contains("try again in 4 s", heard.Doubt, StringComparison.Ordinal);
+        Assert.Contains("may have renewed its lease", heard.RefusalReason, StringComparison.Ordinal);
+        Assert.Contains("try again in 4 s", heard.RefusalReason, StringComparison.Ordinal);
     }
 
     [Fact]
     public void Voters_that_cannot_tell_and_answers_to_another_question_do_not_count()
     {
         var other = new BoundAnswer(Voter(2), _word.Question with { DenialIndex = 8 }, null, null) { LeaseLeft = TimeSpan.Zero };
-        var heard = _word.Hear(From(1, TimeSpan.Zero)).Hear(other).Hear(From(2, null)).Hear(From(3, null));
-        Assert.False(heard.IsBelieved);
+        var heard = _word.WithAnswer(From(1, TimeSpan.Zero)).WithAnswer(other).WithAnswer(From(2, null)).WithAnswer(From(3, null));
+        Assert.False(heard.IsAccepted);
         Assert.True(heard.IsAnswered);
-        Assert.Contains("3 of 3 answered: it has no vote", heard.Doubt, StringComparison.Ordinal);
+        Assert.Contains("3 of 3 answered: it has no vote", heard.RefusalReason, StringComparison.Ordinal);
     }
 
     [Fact]
     public void One_device_that_reads_power_speaks_against_the_word_and_those_that_cannot_tell_do_not()
     {
-        Assert.Equal((true, "the BMC reads on"), Confirmation.Hold([(false, "the PDU is mute"), (true, "the BMC reads on")], 3));
-        Assert.Equal((false, null), Confirmation.Hold([(false, "the PDU is mute")], 2));
-        Assert.Equal((true, null), Confirmation.Hold([(false, "the PDU is mute"), (false, "the BMC reads off")], 2));
+        Assert.Equal((true, "the BMC reads on"), Confirmation.CheckReadings([(false, "the PDU is mute"), (true, "the BMC reads on")], 3));
+        Assert.Equal((false, null), Confirmation.CheckReadings([(false, "the PDU is mute")], 2));
+        Assert.Equal((true, null), Confirmation.CheckReadings([(false, "the PDU is mute"), (false, "the BMC reads off")], 2));
     }
 
     [Fact]
@@ -77,15 +77,15 @@ public class ConfirmationTests
     {
         var cluster = new Cluster(3);
         var seen = cluster.State.Nodes[Cluster.Node(3)].Admitted!.Value.Id;
-        Assert.False(Confirmation.IsHeldAgainstDevices(cluster.State, Cluster.Node(3), seen, isForced: false));
+        Assert.False(Confirmation.NeedsDeviceCheck(cluster.State, Cluster.Node(3), seen, isForced: false));
         cluster.Lose(3);
-        Assert.True(Confirmation.IsHeldAgainstDevices(cluster.State, Cluster.Node(3), seen, isForced: false));
-        Assert.False(Confirmation.IsHeldAgainstDevices(cluster.State, Cluster.Node(3), seen, isForced: true));
+        Assert.True(Confirmation.NeedsDeviceCheck(cluster.State, Cluster.Node(3), seen, isForced: false));
+        Assert.False(Confirmation.NeedsDeviceCheck(cluster.State, Cluster.Node(3), seen, isForced: true));
 
         var word = Confirmation.Of(cluster.State, Cluster.Node(3), "root@pve1", _epoch, Seconds(10));
         cluster.Give(word.Command);
         Assert.True(Confirmation.IsNeedless(cluster.State, Cluster.Node(3)));
-        Assert.False(Confirmation.IsHeldAgainstDevices(cluster.State, Cluster.Node(3), seen, isForced: false));
+        Assert.False(Confirmation.NeedsDeviceCheck(cluster.State, Cluster.Node(3), seen, isForced: false));
     }
 
     [Fact]

@@ -128,7 +128,7 @@ public class GrantLedgerTests
     private static TimeSpan? Bound(GrantLedger ledger, long denial, double at, long configuration = 0, Epoch? epoch = null) =>
         ledger.Ask(new BoundQuestion(_boot, denial, new ConfigurationVersion(1, configuration), epoch ?? _promised), _settings, Seconds(at)).Remaining;
 
-    private static LeaseRoll Roll(long? denial = null, long configuration = 0, long terms = 2, bool armed = true, long commit = 20) => new(
+    private static LeaseRoster Roll(long? denial = null, long configuration = 0, long terms = 2, bool armed = true, long commit = 20) => new(
         _identity,
         new Configuration(1, configuration, ImmutableSortedDictionary<NodeName, Voter>.Empty.Add(_self, new Voter(_self, _identity.Replica, 1))),
         _promised,

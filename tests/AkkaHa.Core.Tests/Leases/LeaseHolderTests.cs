@@ -15,10 +15,10 @@ public class LeaseHolderTests
     public void A_lease_counts_from_the_sending_of_the_round_that_a_majority_granted_not_from_the_answers()
     {
         var (holder, request) = _holder.Begin(At(100));
-        (holder, var first) = holder.Hear(Grant(request, "pve1"));
+        (holder, var first) = holder.OnAnswer(Grant(request, "pve1"));
         Assert.Null(first);
         (holder, _) = holder.Begin(At(104));
-        (holder, var granted) = holder.Hear(Grant(request, "pve2"));
+        (holder, var granted) = holder.OnAnswer(Grant(request, "pve2"));
         Assert.Equal(At(110), granted!.Until);
         Assert.True(holder.IsHeld(At(109.9)));
         Assert.False(holder.IsHeld(At(110)));
@@ -31,7 +31,7 @@ public class LeaseHolderTests
         var (holder, request) = _holder.Begin(At(100));
         Assert.Equal(["pve1", "pve3"], holder.Voters(configured).Select(node => node.Value));
 
-        (holder, _) = holder.Hear(Grant(request, "pve1"));
+        (holder, _) = holder.OnAnswer(Grant(request, "pve1"));
 
         Assert.Equal(["pve1", "pve2", "pve3"], holder.Voters(configured).Select(node => node.Value));
     }
@@ -42,9 +42,9 @@ public class LeaseHolderTests
         var (holder, one) = _holder.Begin(At(100));
         (holder, var two) = holder.Begin(At(101));
         Assert.NotEqual(one.Number, two.Number);
-        (holder, var a) = holder.Hear(Grant(one, "pve1"));
-        (holder, var b) = holder.Hear(Grant(two, "pve2"));
-        (_, var c) = holder.Hear(Grant(two, "pve2"));
+        (holder, var a) = holder.OnAnswer(Grant(one, "pve1"));
+        (holder, var b) = holder.OnAnswer(Grant(two, "pve2"));
+        (_, var c) = holder.OnAnswer(Grant(two, "pve2"));
         Assert.All([a, b, c], granted => Assert.Null(granted));
     }
 
@@ -62,9 +62,9 @@ public class LeaseHolderTests
     {
         var five = Configuration(7, "pve1", "pve2", "pve3", "pve4", "pve5");
         var (holder, request) = _holder.Begin(At(100));
-        (holder, _) = holder.Hear(Grant(request, "pve4", five));
-        (holder, var two) = holder.Hear(Grant(request, "pve1"));
-        (holder, var three) = holder.Hear(Grant(request, "pve2"));
+        (holder, _) = holder.OnAnswer(Grant(request, "pve4", five));
+        (holder, var two) = holder.OnAnswer(Grant(request, "pve1"));
+        (holder, var three) = holder.OnAnswer(Grant(request, "pve2"));
         Assert.Null(two);
         Assert.NotNull(three);
         Assert.Equal(five, holder.Configuration);
@@ -77,11 +77,11 @@ public class LeaseHolderTests
         var four = Configuration(0, "pve1", "pve2", "pve3", "pve4");
         var never = Configuration(52, "pve1", "pve2", "pve3", "pve4", "pve5");
         var (holder, request) = _holder.Begin(At(100));
-        (holder, var own) = holder.Hear(Grant(request, "pve3", four));
-        (holder, var leader) = holder.Hear(Grant(request, "pve4", never) with { Earlier = [four] });
-        (holder, var added) = holder.Hear(Grant(request, "pve5", never) with { Earlier = [four] });
+        (holder, var own) = holder.OnAnswer(Grant(request, "pve3", four));
+        (holder, var leader) = holder.OnAnswer(Grant(request, "pve4", never) with { Earlier = [four] });
+        (holder, var added) = holder.OnAnswer(Grant(request, "pve5", never) with { Earlier = [four] });
         Assert.All([own, leader, added], granted => Assert.Null(granted));
-        (_, var committed) = holder.Hear(Grant(request, "pve1", four));
+        (_, var committed) = holder.OnAnswer(Grant(request, "pve1", four));
         Assert.NotNull(committed);
     }
 
@@ -90,10 +90,10 @@ public class LeaseHolderTests
     {
         var five = Configuration(7, "pve2", "pve3", "pve4", "pve5", "pve6");
         var (holder, request) = _holder.Begin(At(100));
-        (holder, _) = holder.Hear(Grant(request, "pve3"));
-        (holder, _) = holder.Hear(Grant(request, "pve4", five));
-        (holder, _) = holder.Hear(Grant(request, "pve5", five));
-        (_, var granted) = holder.Hear(Grant(request, "pve6", five));
+        (holder, _) = holder.OnAnswer(Grant(request, "pve3"));
+        (holder, _) = holder.OnAnswer(Grant(request, "pve4", five));
+        (holder, _) = holder.OnAnswer(Grant(request, "pve5", five));
+        (_, var granted) = holder.OnAnswer(Grant(request, "pve6", five));
         Assert.NotNull(granted);
     }
 
@@ -101,8 +101,8 @@ public class LeaseHolderTests
     public void A_lease_lasts_no_longer_than_the_boot_was_admitted_with_whatever_its_daemon_is_set_to_now()
     {
         var (holder, request) = new LeaseHolder(_boot, TimeSpan.FromSeconds(20)).Begin(At(100));
-        (holder, _) = holder.Hear(Grant(request, "pve1"));
-        (_, var granted) = holder.Hear(Grant(request, "pve2"));
+        (holder, _) = holder.OnAnswer(Grant(request, "pve1"));
+        (_, var granted) = holder.OnAnswer(Grant(request, "pve2"));
         Assert.Equal(At(110), granted!.Until);
     }
 
@@ -110,10 +110,10 @@ public class LeaseHolderTests
     public void A_replica_that_the_configuration_does_not_name_does_not_count_nor_does_a_refusal()
     {
         var (holder, request) = _holder.Begin(At(100));
-        (holder, _) = holder.Hear(Grant(request, "pve1"));
+        (holder, _) = holder.OnAnswer(Grant(request, "pve1"));
         var other = Grant(request, "pve2");
-        (holder, var amnesiac) = holder.Hear(other with { From = other.From with { Replica = new Guid(99, 0, 0, new byte[8]) } });
-        (holder, var refused) = holder.Hear(Grant(request, "pve3") with { Refusal = LeaseRefusal.Denied });
+        (holder, var amnesiac) = holder.OnAnswer(other with { From = other.From with { Replica = new Guid(99, 0, 0, new byte[8]) } });
+        (holder, var refused) = holder.OnAnswer(Grant(request, "pve3") with { Refusal = LeaseRefusal.Denied });
         Assert.Null(amnesiac);
         Assert.Null(refused);
         Assert.Contains("pve3 denies this boot", holder.WaitsFor(), StringComparison.Ordinal);
@@ -123,9 +123,9 @@ public class LeaseHolderTests
     public void The_highest_promised_epoch_of_all_who_answered_is_told()
     {
         var (holder, request) = _holder.Begin(At(100));
-        (holder, _) = holder.Hear(Grant(request, "pve3") with { Refusal = LeaseRefusal.NotAdmitted, Promised = new Epoch(9, new NodeName("pve2"), 1) });
-        (holder, _) = holder.Hear(Grant(request, "pve1"));
-        (_, var granted) = holder.Hear(Grant(request, "pve2"));
+        (holder, _) = holder.OnAnswer(Grant(request, "pve3") with { Refusal = LeaseRefusal.NotAdmitted, Promised = new Epoch(9, new NodeName("pve2"), 1) });
+        (holder, _) = holder.OnAnswer(Grant(request, "pve1"));
+        (_, var granted) = holder.OnAnswer(Grant(request, "pve2"));
         Assert.Equal(9, granted!.Promised.Number);
     }
 
@@ -134,8 +134,8 @@ public class LeaseHolderTests
     {
         var one = Configuration(35, "pve1");
         var (holder, request) = _holder.Begin(At(100));
-        (holder, _) = holder.Hear(Grant(request, "pve2") with { Promised = new Epoch(9, new NodeName("pve2"), 1) });
-        (_, var granted) = holder.Hear(Grant(request, "pve1", one));
+        (holder, _) = holder.OnAnswer(Grant(request, "pve2") with { Promised = new Epoch(9, new NodeName("pve2"), 1) });
+        (_, var granted) = holder.OnAnswer(Grant(request, "pve1", one));
         Assert.Equal(5, granted!.Promised.Number);
     }
 
@@ -144,9 +144,9 @@ public class LeaseHolderTests
     {
         var two = Configuration(35, "pve1", "pve3");
         var (holder, request) = _holder.Begin(At(100));
-        (holder, _) = holder.Hear(Grant(request, "pve2") with { Promised = new Epoch(9, new NodeName("pve2"), 1) });
-        (holder, _) = holder.Hear(Grant(request, "pve1", two) with { Earlier = [_three] });
-        (_, var granted) = holder.Hear(Grant(request, "pve3"));
+        (holder, _) = holder.OnAnswer(Grant(request, "pve2") with { Promised = new Epoch(9, new NodeName("pve2"), 1) });
+        (holder, _) = holder.OnAnswer(Grant(request, "pve1", two) with { Earlier = [_three] });
+        (_, var granted) = holder.OnAnswer(Grant(request, "pve3"));
         Assert.Equal(9, granted!.Promised.Number);
     }
 
@@ -156,8 +156,8 @@ public class LeaseHolderTests
         var one = Configuration(35, "pve1");
         var added = Configuration(40, "pve1", "pve2");
         var (holder, request) = _holder.Begin(At(100));
-        (holder, _) = holder.Hear(Grant(request, "pve2", added) with { Earlier = [one], Promised = new Epoch(9, new NodeName("pve2"), 1) });
-        (_, var granted) = holder.Hear(Grant(request, "pve1", one));
+        (holder, _) = holder.OnAnswer(Grant(request, "pve2", added) with { Earlier = [one], Promised = new Epoch(9, new NodeName("pve2"), 1) });
+        (_, var granted) = holder.OnAnswer(Grant(request, "pve1", one));
         Assert.Equal(5, granted!.Promised.Number);
     }
 

@@ -42,7 +42,7 @@ internal sealed partial class LeaseWorld
             Members = [.. _hosts.Select(h => h.Name)],
             Reports = voter.Reports.ToImmutableSortedDictionary(),
         };
-        foreach (var rule in Disarming.ToBeTold(voter.Committed, seen))
+        foreach (var rule in Disarming.Unacknowledged(voter.Committed, seen))
             Send(rule.Session.Node.Value, rule, voter.Name.Value);
         foreach (var command in Disarming.Decide(voter.Committed, seen))
             Propose(voter, command);

@@ -19,11 +19,11 @@ internal sealed partial class LeaseWorld
     private void HearOfWord(VoterNode voter, BoundAnswer answer)
     {
         if (voter.Leader is not { Phase: LeaderPhase.Leading } leader || leader.Epoch != answer.Question.Epoch
-            || !_words.TryGetValue(answer.Question, out var word) || word.IsBelieved)
+            || !_words.TryGetValue(answer.Question, out var word) || word.IsAccepted)
             return;
-        _words[answer.Question] = word = word.Hear(answer);
+        _words[answer.Question] = word = word.WithAnswer(answer);
         var boot = answer.Question.Boot;
-        if (!word.IsBelieved || _hosts.FirstOrDefault(h => h.Boot == boot) is not { } host)
+        if (!word.IsAccepted || _hosts.FirstOrDefault(h => h.Boot == boot) is not { } host)
             return;
         Believed++;
         _believed[boot] = answer.Question.DenialIndex;

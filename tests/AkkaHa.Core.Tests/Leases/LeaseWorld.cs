@@ -361,7 +361,7 @@ internal sealed partial class LeaseWorld
                 HearOfWord(voter, answer);
                 foreach (var (key, bound) in voter.Bounds.ToList())
                 {
-                    voter.Bounds[key] = bound.Hear(answer);
+                    voter.Bounds[key] = bound.WithAnswer(answer);
                     if (voter.Bounds[key].IsProven && !bound.IsProven && voter.Leader is { Phase: LeaderPhase.Leading })
                         Propose(voter, new ProveBoot(bound.Proof));
                 }
@@ -375,7 +375,7 @@ internal sealed partial class LeaseWorld
         voter.Durable.AddRange(step.Persist);
         var before = voter.Replica!;
         voter.Replica = step.Next;
-        if (LeaseRoll.MayChange(before, step))
+        if (LeaseRoster.MayChange(before, step))
             TellRoll(voter);
         foreach (var reply in step.ThenSend)
             Send(reply.To.Value, reply.Reply, voter.Name.Value);
@@ -384,7 +384,7 @@ internal sealed partial class LeaseWorld
     private static void TellRoll(VoterNode voter)
     {
         voter.Tail = voter.Tail.Follow(voter.Replica!.Log, voter.Replica.CommitIndex);
-        voter.Mailbox.Enqueue(((object?)LeaseRoll.Of(voter.Replica, voter.Tail) ?? "no vote", ""));
+        voter.Mailbox.Enqueue(((object?)LeaseRoster.Of(voter.Replica, voter.Tail) ?? "no vote", ""));
     }
 
     /// <summary>The grant actor takes some of its mail.</summary>
@@ -395,7 +395,7 @@ internal sealed partial class LeaseWorld
             var now = voter.Clock.At(_now);
             switch (mail.Message)
             {
-                case LeaseRoll roll:
+                case LeaseRoster roll:
                     voter.Ledger = ledger.Follow(roll, now);
                     break;
                 case string:
@@ -416,7 +416,7 @@ internal sealed partial class LeaseWorld
     {
         if (answer.Boot != host.Boot)
             return;
-        (host.Holder, var granted) = host.Holder.Hear(answer);
+        (host.Holder, var granted) = host.Holder.OnAnswer(answer);
         if (granted is null)
             return;
         Leases++;

@@ -18,12 +18,12 @@ public sealed class ClusterStayTests
     [Fact]
     public void A_node_leaves_a_cluster_of_an_older_generation_unless_its_own_log_catches_up()
     {
-        var (stay, end) = new ClusterStay(Second(0)).Hear(Votes(2), Votes(1), Second(1));
+        var (stay, end) = new ClusterStay(Second(0)).OnVotersReported(Votes(2), Votes(1), Second(1));
         Assert.Null(end);
 
-        Assert.Null(stay.Hear(Votes(2), Votes(2), Second(9)).Next.Hear(Votes(3), Votes(2), Second(10)).End);
+        Assert.Null(stay.OnVotersReported(Votes(2), Votes(2), Second(9)).Next.OnVotersReported(Votes(3), Votes(2), Second(10)).End);
         Assert.Equal(
-            "is in a cluster of generation 1, but an operator forced generation 2; leaving to join the new one", stay.Hear(Votes(2), Votes(1), Second(6)).End);
+            "is in a cluster of generation 1, but an operator forced generation 2; leaving to join the new one", stay.OnVotersReported(Votes(2), Votes(1), Second(6)).End);
     }
 
     private static Electorate Votes(long generation) => new(new ConfigurationVersion(generation, 0), [new("pve1"), new("pve2"), new("pve3")]);

@@ -6,17 +6,17 @@ namespace AkkaHa.Core.Tests.Membership;
 public sealed class LeftOutVotersTests
 {
     private static readonly NodeName _pve2 = new("pve2");
-    private static readonly LevelReading _off = new(On: null, Doubt: null);
-    private static readonly LevelReading _mute = new(On: null, Doubt: "the BMC does not answer");
-    private static readonly LevelReading _on = new(On: "the PDU delivers power", Doubt: "the PDU delivers power");
+    private static readonly LevelReading _off = new(On: null, Uncertainty: null);
+    private static readonly LevelReading _mute = new(On: null, Uncertainty: "the BMC does not answer");
+    private static readonly LevelReading _on = new(On: "the PDU delivers power", Uncertainty: "the PDU delivers power");
 
     [Fact]
     public void A_host_that_answers_has_power_whatever_devices_and_operator_say_and_its_silence_proves_nothing()
     {
         Assert.Equal([_pve2], Asked(1, _off).AskHosts().Silent);
-        Assert.StartsWith("pve2 has power (it answers)", Asked(1, _off).AskHosts().HearHost(_pve2, "it answers").Refusal(isWordGiven: true), StringComparison.Ordinal);
-        Assert.Null(Asked(1, _off).AskHosts().HearHost(_pve2, on: null).Refusal(isWordGiven: false));
-        Assert.Contains("the BMC does not answer", Asked(1, _mute).AskHosts().HearHost(_pve2, on: null).Refusal(isWordGiven: false), StringComparison.Ordinal);
+        Assert.StartsWith("pve2 has power (it answers)", Asked(1, _off).AskHosts().WithHostProbe(_pve2, "it answers").Refusal(isConfirmed: true), StringComparison.Ordinal);
+        Assert.Null(Asked(1, _off).AskHosts().WithHostProbe(_pve2, on: null).Refusal(isConfirmed: false));
+        Assert.Contains("the BMC does not answer", Asked(1, _mute).AskHosts().WithHostProbe(_pve2, on: null).Refusal(isConfirmed: false), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -24,24 +24,24 @@ public sealed class LeftOutVotersTests
     {
         static LeftOutVoters Unknown(LevelReading reading) => Asked(1, reading).AskHosts() with { Unknown = [_pve2] };
 
-        Assert.Contains("may have joined the cluster", Unknown(_on).HearHost(_pve2, on: null).Refusal(isWordGiven: true), StringComparison.Ordinal);
-        Assert.Contains("is not proven off", Unknown(_mute).HearHost(_pve2, on: null).Refusal(isWordGiven: false), StringComparison.Ordinal);
-        Assert.Null(Unknown(_off).HearHost(_pve2, on: null).Refusal(isWordGiven: false));
-        Assert.Null(Unknown(_on).HearHost(_pve2, "it answers").Refusal(isWordGiven: false));
+        Assert.Contains("may have joined the cluster", Unknown(_on).WithHostProbe(_pve2, on: null).Refusal(isConfirmed: true), StringComparison.Ordinal);
+        Assert.Contains("is not proven off", Unknown(_mute).WithHostProbe(_pve2, on: null).Refusal(isConfirmed: false), StringComparison.Ordinal);
+        Assert.Null(Unknown(_off).WithHostProbe(_pve2, on: null).Refusal(isConfirmed: false));
+        Assert.Null(Unknown(_on).WithHostProbe(_pve2, "it answers").Refusal(isConfirmed: false));
     }
 
     [Fact]
     public void One_level_that_reads_off_proves_a_voter_off()
     {
-        Assert.Null(Asked(2, _mute, _off).Refusal(isWordGiven: false));
-        Assert.Null(Asked(2, _off, _mute).Refusal(isWordGiven: false));
+        Assert.Null(Asked(2, _mute, _off).Refusal(isConfirmed: false));
+        Assert.Null(Asked(2, _off, _mute).Refusal(isConfirmed: false));
     }
 
     [Fact]
     public void A_level_reads_off_only_if_all_of_its_devices_do_and_are_believed()
     {
-        Assert.Equal(_off, LevelReading.Of([(true, "one is off"), (true, "two is off")], disbelief: null));
-        Assert.Equal(new LevelReading(null, "two is mute"), LevelReading.Of([(true, "one is off"), (null, "two is mute")], disbelief: null));
+        Assert.Equal(_off, LevelReading.Of([(true, "one is off"), (true, "two is off")], distrust: null));
+        Assert.Equal(new LevelReading(null, "two is mute"), LevelReading.Of([(true, "one is off"), (null, "two is mute")], distrust: null));
         Assert.Equal(new LevelReading("two is on", "two is on; one has lied"), LevelReading.Of([(true, "one is off"), (false, "two is on")], "one has lied"));
         Assert.Equal(new LevelReading(null, "one has lied"), LevelReading.Of([(true, "one is off")], "one has lied"));
     }
@@ -49,36 +49,36 @@ public sealed class LeftOutVotersTests
     [Fact]
     public void Where_no_device_can_tell_the_word_of_the_operator_counts()
     {
-        Assert.Contains("pve2 is not proven off (the BMC does not answer)", Asked(1, _mute).Refusal(isWordGiven: false), StringComparison.Ordinal);
-        Assert.Null(Asked(1, _mute).Refusal(isWordGiven: true));
-        Assert.Contains("no fence device that can prove", Asked(0).Refusal(isWordGiven: false), StringComparison.Ordinal);
+        Assert.Contains("pve2 is not proven off (the BMC does not answer)", Asked(1, _mute).Refusal(isConfirmed: false), StringComparison.Ordinal);
+        Assert.Null(Asked(1, _mute).Refusal(isConfirmed: true));
+        Assert.Contains("no fence device that can prove", Asked(0).Refusal(isConfirmed: false), StringComparison.Ordinal);
     }
 
     [Fact]
     public void A_device_that_reads_power_counts_more_than_any_word_and_any_other_level()
     {
-        Assert.Contains("pve2 has power (the PDU delivers power)", Asked(2, _on, _off).Refusal(isWordGiven: true), StringComparison.Ordinal);
-        Assert.NotNull(Asked(2, _off, _on).Refusal(isWordGiven: true));
+        Assert.Contains("pve2 has power (the PDU delivers power)", Asked(2, _on, _off).Refusal(isConfirmed: true), StringComparison.Ordinal);
+        Assert.NotNull(Asked(2, _off, _on).Refusal(isConfirmed: true));
     }
 
     [Fact]
     public void Only_an_operator_who_has_seen_that_they_are_off_and_insists_goes_on_without_the_devices()
     {
-        Assert.False(LeftOutVoters.AreRead(isWordGiven: true, isForced: true));
-        Assert.True(LeftOutVoters.AreRead(isWordGiven: true, isForced: false));
-        Assert.True(LeftOutVoters.AreRead(isWordGiven: false, isForced: true));
+        Assert.False(LeftOutVoters.AreRead(isConfirmed: true, isForced: true));
+        Assert.True(LeftOutVoters.AreRead(isConfirmed: true, isForced: false));
+        Assert.True(LeftOutVoters.AreRead(isConfirmed: false, isForced: true));
     }
 
     [Fact]
     public void After_the_word_of_the_operator_a_silent_device_is_waited_for_no_longer_than_one_that_works_needs()
     {
-        Assert.Equal(TimeSpan.FromSeconds(3), LeftOutVoters.Patience(isWordGiven: true));
-        Assert.Null(LeftOutVoters.Patience(isWordGiven: false));
+        Assert.Equal(TimeSpan.FromSeconds(3), LeftOutVoters.Timeout(isConfirmed: true));
+        Assert.Null(LeftOutVoters.Timeout(isConfirmed: false));
     }
 
     [Fact]
     public void Who_is_silent_is_named() => Assert.Equal([_pve2], Asked(2, _off).Silent);
 
     private static LeftOutVoters Asked(int levels, params LevelReading[] readings) =>
-        readings.Aggregate(LeftOutVoters.Of(new Dictionary<NodeName, int> { [_pve2] = levels }), (voters, reading) => voters.Hear(_pve2, reading));
+        readings.Aggregate(LeftOutVoters.Of(new Dictionary<NodeName, int> { [_pve2] = levels }), (voters, reading) => voters.WithReading(_pve2, reading));
 }

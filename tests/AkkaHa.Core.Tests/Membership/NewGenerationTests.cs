@@ -83,7 +83,7 @@ public class NewGenerationTests
         Assert.All([4, 5], node => Assert.NotNull(Node(node).LeaseFreeSince));
         // Those that are left out are off: a device has said so, or the operator.
         Assert.All([1, 2, 3], node => Assert.Null(Node(node).LeaseFreeSince));
-        var rule = Assert.Single(Disarming.ToBeTold(_cluster.State, _cluster.Seen()), r => r.Session.Node == Cluster.Node(5));
+        var rule = Assert.Single(Disarming.Unacknowledged(_cluster.State, _cluster.Seen()), r => r.Session.Node == Cluster.Node(5));
         Assert.True(rule.IsArmed);
     }
 

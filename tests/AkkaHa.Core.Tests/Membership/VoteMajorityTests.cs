@@ -174,9 +174,9 @@ public class VoteMajorityTests
         Peer one = new(new NodeName("n1"), 1), two = new(new NodeName("n2"), 2), three = new(new NodeName("n3"), 3);
         var electorate = new Electorate(new ConfigurationVersion(1, 0), [one.Node, two.Node, three.Node]);
         Surroundings Seen(params Peer[] missing) => new() { Settled = [one, two, three], Hosts = [one, two, three], Hears = [two, three], Missing = [.. missing], Votes = true, Electorate = electorate };
-        var (watch, first) = new PowerWatch().Look(one, Seen(three), electorate, TimeSpan.FromSeconds(1));
-        (watch, _) = watch.Look(one, Seen(), electorate, TimeSpan.FromSeconds(2));
-        (watch, var second) = watch.Look(one, Seen(three), electorate, TimeSpan.FromSeconds(3));
+        var (watch, first) = new PowerWatch().Check(one, Seen(three), electorate, TimeSpan.FromSeconds(1));
+        (watch, _) = watch.Check(one, Seen(), electorate, TimeSpan.FromSeconds(2));
+        (watch, var second) = watch.Check(one, Seen(three), electorate, TimeSpan.FromSeconds(3));
         Assert.Equal([three], first);
         Assert.Equal([three], second);
 

@@ -58,11 +58,11 @@ public class DepartureTests
     {
         _state = _state with { Nodes = _state.Nodes.Remove(_nodes[2]) };
         Restart(1, at: 10);
-        var (stopped, mayGo) = Stop(1).Look(_state, _members, _round, Second(1));
+        var (stopped, mayGo) = Stop(1).Check(_state, _members, _round, Second(1));
 
         Assert.False(mayGo);
-        Assert.True(stopped.Look(_state, _members, _round, Second(3)).MayGo);
-        Assert.False(stopped.Look(_state, _members.Remove(_nodes[2]), _round, Second(3)).MayGo);
+        Assert.True(stopped.Check(_state, _members, _round, Second(3)).MayGo);
+        Assert.False(stopped.Check(_state, _members.Remove(_nodes[2]), _round, Second(3)).MayGo);
     }
 
     [Fact]
@@ -96,16 +96,16 @@ public class DepartureTests
         Restart(1, at: 10);
         Restart(2, at: 11);
         Assert.Equal(Departure.Free, Of(1));
-        var (stopped, mayGo) = Stop(2).Look(_state, _members, _round, Second(1));
-        (stopped, var mayGoLater) = stopped.Look(_state, _members, _round, Second(4));
+        var (stopped, mayGo) = Stop(2).Check(_state, _members, _round, Second(1));
+        (stopped, var mayGoLater) = stopped.Check(_state, _members, _round, Second(4));
         Assert.Equal((false, false), (mayGo, mayGoLater));
         Assert.Empty(stopped.Dependents);
 
         _state = _state.With(guarded with { Terms = guarded.Terms with { RestartsAt = Second(4) }, TermsIndex = 12 });
-        (stopped, mayGo) = stopped.Look(_state, _members, _round, Second(5));
+        (stopped, mayGo) = stopped.Check(_state, _members, _round, Second(5));
 
         Assert.False(mayGo);
-        Assert.True(stopped.Look(_state, _members, _round, Second(7)).MayGo);
+        Assert.True(stopped.Check(_state, _members, _round, Second(7)).MayGo);
     }
 
     [Fact]
@@ -121,11 +121,11 @@ public class DepartureTests
     {
         Restart(1, at: 10);
         Restart(2, at: 11);
-        var (stopped, mayGo) = Stop(2).Look(_state, _members, _round, Second(1));
+        var (stopped, mayGo) = Stop(2).Check(_state, _members, _round, Second(1));
         Assert.Equal((false, true), (mayGo, stopped.IsNeeded));
-        Assert.False(stopped.Look(_state, _members, _round, Second(59)).MayGo);
+        Assert.False(stopped.Check(_state, _members, _round, Second(59)).MayGo);
 
-        (stopped, mayGo) = stopped.Look(_state, _members, _round, Second(60));
+        (stopped, mayGo) = stopped.Check(_state, _members, _round, Second(60));
         Assert.True(mayGo);
         Assert.Equal([_nodes[2]], stopped.Dependents);
     }
@@ -134,10 +134,10 @@ public class DepartureTests
     public void A_daemon_stays_until_the_log_tells_that_it_goes()
     {
         var stopped = Stop(1);
-        Assert.False(stopped.Look(_state, _members, _round, Second(1)).MayGo);
-        Assert.True((stopped with { IsLogged = false }).Look(_state, _members, _round, Second(1)).MayGo);
+        Assert.False(stopped.Check(_state, _members, _round, Second(1)).MayGo);
+        Assert.True((stopped with { IsLogged = false }).Check(_state, _members, _round, Second(1)).MayGo);
         Restart(1, at: 10);
-        Assert.True(stopped.Look(_state, _members, _round, Second(1)).MayGo);
+        Assert.True(stopped.Check(_state, _members, _round, Second(1)).MayGo);
     }
 
     [Fact]
@@ -145,15 +145,15 @@ public class DepartureTests
     {
         foreach (var number in new[] { 1, 2, 3 })
             Restart(number, at: 9 + number);
-        var (stopped, mayGo) = Stop(3).Look(_state, _members, _round, Second(1));
+        var (stopped, mayGo) = Stop(3).Check(_state, _members, _round, Second(1));
         Assert.False(mayGo);
-        Assert.False(stopped.Look(_state, _members, _round, Second(2)).MayGo);
-        Assert.True(stopped.Look(_state, _members, _round, Second(3)).MayGo);
+        Assert.False(stopped.Check(_state, _members, _round, Second(2)).MayGo);
+        Assert.True(stopped.Check(_state, _members, _round, Second(3)).MayGo);
     }
 
     private static readonly TimeSpan _round = TimeSpan.FromSeconds(2);
 
-    private StoppedDaemon Stop(int number) => new(_nodes[number - 1], IsLogged: true, Second(0), Patience: Second(60));
+    private StoppedDaemon Stop(int number) => new(_nodes[number - 1], IsLogged: true, Second(0), Timeout: Second(60));
 
     private static TimeSpan Second(int number) => TimeSpan.FromSeconds(number);
 

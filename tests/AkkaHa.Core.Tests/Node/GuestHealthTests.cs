@@ -61,7 +61,7 @@ public sealed class GuestHealthTests
     [InlineData(Standstill.Watchdog, false)]
     [InlineData(Standstill.Asleep, false)]
     public void A_pause_excuses_a_guest_unless_the_guest_itself_has_caused_it(Standstill standstill, bool isExcused) =>
-        Assert.Equal(isExcused, GuestHealth.IsExcused(new RunningGuest("vm-101", Guid.Empty, 77, RunState.Paused) { Standstill = standstill }));
+        Assert.Equal(isExcused, GuestHealth.IsPausedExternally(new RunningGuest("vm-101", Guid.Empty, 77, RunState.Paused) { Standstill = standstill }));
 
     [Theory]
     [InlineData(true, 5, HealthStep.Booting)]
@@ -97,13 +97,13 @@ public sealed class GuestHealthTests
     [Fact]
     public void That_a_guest_cannot_be_asked_is_news_once_and_again_after_an_answer()
     {
-        var (excused, step) = new GuestHealth(TimeSpan.Zero).Excused(mayPass: true);
+        var (excused, step) = new GuestHealth(TimeSpan.Zero).Skipped(isTransient: true);
 
         Assert.Equal(HealthStep.Postponed, step);
-        Assert.Null(excused.Excused(mayPass: true).Step);
-        Assert.Equal(HealthStep.Unchecked, excused.Excused(mayPass: false).Step);
-        Assert.NotNull(excused.After(Check, true, TimeSpan.FromSeconds(1)).Next.Excused(mayPass: true).Step);
-        Assert.NotNull(excused.After(Check, false, TimeSpan.FromSeconds(1)).Next.Excused(mayPass: true).Step);
+        Assert.Null(excused.Skipped(isTransient: true).Step);
+        Assert.Equal(HealthStep.Unchecked, excused.Skipped(isTransient: false).Step);
+        Assert.NotNull(excused.After(Check, true, TimeSpan.FromSeconds(1)).Next.Skipped(isTransient: true).Step);
+        Assert.NotNull(excused.After(Check, false, TimeSpan.FromSeconds(1)).Next.Skipped(isTransient: true).Step);
     }
 
     [Theory]

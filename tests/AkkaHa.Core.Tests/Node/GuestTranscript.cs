@@ -26,12 +26,12 @@ public sealed class GuestTranscript
     {
         "order" => _guest.Take(LocalTranscript.Order(words[1], _id, LocalTranscript.Token(words[2]))),
         "answer" => Answer(words),
-        "exit" => _guest.End(new GuestExit("vm-100", default, LocalTranscript.Number(words[1]), Enum.Parse<GuestExitReason>(words[2]), $"it ended: {words[2]}")),
+        "exit" => _guest.OnExit(new GuestExit("vm-100", default, LocalTranscript.Number(words[1]), Enum.Parse<GuestExitReason>(words[2]), $"it ended: {words[2]}")),
         "found" => _guest.Find(new LocalEffect.Found(_id, default, LocalTranscript.Number(words[2]), Enum.Parse<GuestState>(words[1]))),
-        "still" => _guest.StandStill(new RunningGuest("vm-100", default, LocalTranscript.Number(words[1]), words[2] == "Unsaid" ? RunState.Paused : RunState.Stopped) { Standstill = Enum.Parse<Standstill>(words[2]) }),
-        "left-over" => _guest.EndLeftOver(),
+        "still" => _guest.OnHalted(new RunningGuest("vm-100", default, LocalTranscript.Number(words[1]), words[2] == "Unsaid" ? RunState.Paused : RunState.Stopped) { Standstill = Enum.Parse<Standstill>(words[2]) }),
+        "left-over" => _guest.KillLeftOver(),
         "copied" => _guest.Progress(new MigrationProgress(0, 100 - LocalTranscript.Number(words[1]), 100)),
-        "check" => _guest.Guard(new HealthCheck(HealthKind.GuestAgent, "")),
+        "check" => _guest.SetHealthCheck(new HealthCheck(HealthKind.GuestAgent, "")),
         "disarmed" => new(_guest with { IsDisarmed = true }, []),
         "ready" => _guest.Ready(LocalTranscript.Number(words[1])),
         "hangs" => _guest.Hang(LocalTranscript.Number(words[1]), words[2] == "again", "it does not answer"),
@@ -60,12 +60,12 @@ public sealed class GuestTranscript
 
     private static string Text(GuestEffect effect) => effect switch
     {
-        GuestEffect.Tell { Guest: var guest } => $"tells: {LocalTranscript.Text(guest)}{(guest.Cause == FailureCause.Guest ? "" : $" cause {guest.Cause}")}"
+        GuestEffect.Report { Guest: var guest } => $"tells: {LocalTranscript.Text(guest)}{(guest.Cause == FailureCause.Guest ? "" : $" cause {guest.Cause}")}"
             + $"{(guest.IsStartingUp ? " starting up" : "")}{(guest.Address is { } address ? $" at {address}" : "")}{(guest.SentPercent is { } sent ? $" {sent} %" : "")}",
         GuestEffect.Killed killed => $"records: {killed.Text}",
         GuestEffect.NotSent failure => $"records: {failure.Reason}",
         GuestEffect.Warn warn => $"warns: {warn.Text}",
-        GuestEffect.LookAfter look => look.Guest is var (process, _) ? $"looks after process {process}" : "looks after nothing",
+        GuestEffect.MonitorHealth look => look.Guest is var (process, _) ? $"looks after process {process}" : "looks after nothing",
         GuestEffect.AskAbout ask => $"-> ask whether {ask.Holder.Guest} may still run with the disk",
         GuestEffect.Forget forget => $"forgets that {forget.Holder.Guest} has the disk",
         GuestEffect.Wait wait => FormattableString.Invariant($"-> wait {wait.Pause.TotalSeconds} s"),

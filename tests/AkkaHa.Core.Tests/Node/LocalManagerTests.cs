@@ -16,16 +16,16 @@ public sealed class LocalManagerTests
     [Fact]
     public void A_node_leaves_once_no_guest_was_found_there_and_its_lease_has_ended_for_good()
     {
-        Assert.True(_manager.Heeds(_session));
-        Assert.False(_manager.Heeds(_session with { StartedAtNanos = 1 }));
+        Assert.True(_manager.Accepts(_session));
+        Assert.False(_manager.Accepts(_session with { StartedAtNanos = 1 }));
 
         var asks = _manager.Leave();
-        var search = Assert.IsType<LocalEffect.FindStrangers>(Assert.Single(asks.Effects));
-        Assert.False(asks.Next.Heeds(_session));
-        var retires = asks.Next.Met(search, []);
+        var search = Assert.IsType<LocalEffect.FindUnmanaged>(Assert.Single(asks.Effects));
+        Assert.False(asks.Next.Accepts(_session));
+        var retires = asks.Next.UnmanagedFound(search, []);
         Assert.IsType<LocalEffect.Retire>(Assert.Single(retires.Effects));
         var left = retires.Next.Retired(isEmpty: true);
-        Assert.IsType<LocalEffect.TellLeave>(Assert.Single(left.Effects));
+        Assert.IsType<LocalEffect.ReportLeave>(Assert.Single(left.Effects));
         Assert.True(left.Next.IsLeaving);
         Assert.Equal([new LocalEffect.EndLeave(IsCommitted: true)], left.Next.Left(_session).Effects);
         Assert.Empty(left.Next.Left(_session with { StartedAtNanos = 1 }).Effects);
@@ -40,20 +40,20 @@ public sealed class LocalManagerTests
 
         Assert.Empty(effects);
         var finished = waiting.Change(source with { State = GuestState.Departed });
-        Assert.Contains(finished.Effects, effect => effect is LocalEffect.FindStrangers { IsLeaving: true });
+        Assert.Contains(finished.Effects, effect => effect is LocalEffect.FindUnmanaged { IsLeaving: true });
     }
 
     [Fact]
     public void A_node_on_which_a_guest_lives_after_all_or_may_live_goes_on_as_before()
     {
         var (asked, asks) = _manager.Leave();
-        var search = (LocalEffect.FindStrangers)asks[0];
+        var search = (LocalEffect.FindUnmanaged)asks[0];
         var stranger = new RunningGuest("vm-101", Guid.Empty, 0, RunState.Running);
-        var met = asked.Met(search, [stranger]);
+        var met = asked.UnmanagedFound(search, [stranger]);
         Assert.Equal(GuestState.Running, met.Next.Guests[stranger.Id!.Value].State);
-        foreach (var (next, effects) in new[] { met, asked.MeetFailed(search, "the command hangs."), asked.Retired(isEmpty: false) })
+        foreach (var (next, effects) in new[] { met, asked.FindUnmanagedFailed(search, "the command hangs."), asked.Retired(isEmpty: false) })
         {
-            Assert.True(next.Heeds(_session));
+            Assert.True(next.Accepts(_session));
             Assert.False(next.IsLeaving);
             Assert.Contains(effects, effect => effect is LocalEffect.EndLeave { IsCommitted: false });
         }
@@ -69,11 +69,11 @@ public sealed class LocalManagerTests
         var guest = new RunningGuest("vm-101", Guid.Empty, 7, RunState.Running) { SecondCopy = 8 };
         var running = new LocalManager(_session).Begin([new Survivor(guest)]).Next;
 
-        var (next, effects) = running.EndSecondCopies([guest], isArmed).Next.EndSecondCopies([guest], isArmed);
+        var (next, effects) = running.KillSecondCopies([guest], isArmed).Next.KillSecondCopies([guest], isArmed);
 
         Assert.Equal([new SecondCopy(guest.Id!.Value, 8)], next.SecondCopies);
-        Assert.Equal(isArmed ? [new LocalEffect.EndSecondCopy(8)] : [], effects);
-        Assert.Empty(running.EndSecondCopies([guest with { State = RunState.Incoming }], isArmed).Effects);
+        Assert.Equal(isArmed ? [new LocalEffect.KillSecondCopy(8)] : [], effects);
+        Assert.Empty(running.KillSecondCopies([guest with { State = RunState.Incoming }], isArmed).Effects);
     }
 
     [Theory]
@@ -88,7 +88,7 @@ public sealed class LocalManagerTests
         var guest = new RunningGuest("vm-101", Guid.Empty, 7, state) { Standstill = standstill, SecondCopy = 8 };
         var manager = _manager.Change(new GuestReport(guest.Id!.Value, Guid.Empty, ordered, Token.None)).Next;
 
-        Assert.Contains(new LocalEffect.EndSecondCopy(8), manager.EndSecondCopies([guest], isArmed: true).Effects);
+        Assert.Contains(new LocalEffect.KillSecondCopy(8), manager.KillSecondCopies([guest], isArmed: true).Effects);
     }
 
     [Fact]
@@ -96,7 +96,7 @@ public sealed class LocalManagerTests
     {
         var waiting = new RunningGuest("vm-101", Guid.Empty, 7, RunState.Incoming) { SecondCopy = 8 };
 
-        Assert.Empty(_manager.Looking().Looked([waiting]).Next.EndSecondCopies([waiting], isArmed: true).Effects);
+        Assert.Empty(_manager.ScanStarted().Scanned([waiting]).Next.KillSecondCopies([waiting], isArmed: true).Effects);
     }
 
     [Fact]
@@ -104,7 +104,7 @@ public sealed class LocalManagerTests
     {
         var starting = new LocalManager(_session);
         Assert.Equal([new LocalEffect.EndLeave(IsCommitted: false)], starting.Leave().Effects);
-        Assert.True(starting.ListPatience > _manager.ListPatience);
+        Assert.True(starting.ListTimeout > _manager.ListTimeout);
     }
 
     [Fact]
@@ -120,13 +120,13 @@ public sealed class LocalManagerTests
     public void A_guest_that_was_started_by_hand_is_adopted_when_it_is_found_unless_an_order_came_first()
     {
         var stranger = new RunningGuest("vm-101", Guid.Empty, 0, RunState.Running);
-        var search = (LocalEffect.FindStrangers)_manager.Seek().Effects[0];
+        var search = (LocalEffect.FindUnmanaged)_manager.FindUnmanaged().Effects[0];
 
-        Assert.Equal(GuestState.Running, _manager.Met(search, [stranger]).Next.Guests[stranger.Id!.Value].State);
+        Assert.Equal(GuestState.Running, _manager.UnmanagedFound(search, [stranger]).Next.Guests[stranger.Id!.Value].State);
         var started = _manager.Change(new GuestReport(stranger.Id.Value, Guid.Empty, GuestState.Starting, Token.None)).Next;
-        Assert.Empty(started.Met(search, [stranger]).Effects);
-        Assert.Empty(_manager.Met(search, []).Effects);
-        Assert.Empty(_manager.Leave().Next.Seek().Effects);
+        Assert.Empty(started.UnmanagedFound(search, [stranger]).Effects);
+        Assert.Empty(_manager.UnmanagedFound(search, []).Effects);
+        Assert.Empty(_manager.Leave().Next.FindUnmanaged().Effects);
     }
 
     [Theory]
@@ -138,25 +138,25 @@ public sealed class LocalManagerTests
         var copy = new RunningGuest("vm-101", Guid.Empty, 7, RunState.Unknown);
         var waiting = new LocalManager(_session).Begin([new Survivor(copy with { State = RunState.Incoming })]).Next;
 
-        foreach (var silent in new[] { waiting.Looking().Looked([copy]).Next, new LocalManager(_session).Begin([new Survivor(copy)]).Next })
+        foreach (var silent in new[] { waiting.ScanStarted().Scanned([copy]).Next, new LocalManager(_session).Begin([new Survivor(copy)]).Next })
         {
             Assert.Equal(GuestState.Running, silent.Guests[copy.Id!.Value].State);
-            Assert.Equal(stand, silent.Looking().Looked([copy with { State = said }]).Next.Guests[copy.Id.Value].State);
+            Assert.Equal(stand, silent.ScanStarted().Scanned([copy with { State = said }]).Next.Guests[copy.Id.Value].State);
         }
     }
 
     [Fact]
     public void A_question_of_the_auditor_is_answered_only_by_a_look_that_has_begun_after_it()
     {
-        var asked = _manager.Look(isUnasked: true).Next.Looking().Answer(asOf: -1, auditRound: 5).Next;
+        var asked = _manager.Scan(isUnasked: true).Next.ScanStarted().Answer(asOf: -1, auditRound: 5).Next;
 
-        var (looked, effects) = asked.Looked([]);
+        var (looked, effects) = asked.Scanned([]);
         Assert.Equal(-1, looked.AuditRound);
-        Assert.Contains(new LocalEffect.Look(), effects);
+        Assert.Contains(new LocalEffect.Scan(), effects);
 
-        (looked, effects) = looked.Looking().Looked([]);
+        (looked, effects) = looked.ScanStarted().Scanned([]);
         Assert.Equal(5, looked.AuditRound);
-        Assert.DoesNotContain(new LocalEffect.Look(), effects);
+        Assert.DoesNotContain(new LocalEffect.Scan(), effects);
     }
 
     [Theory]
@@ -168,8 +168,8 @@ public sealed class LocalManagerTests
         var copy = new RunningGuest("vm-101", Guid.Empty, 7, found);
         var stopping = _manager.Change(new GuestReport(copy.Id!.Value, Guid.Empty, GuestState.Stopping, Token.None) { KnowsNoCopy = true }).Next;
 
-        Assert.False(Copies.IsAlive(stopping.Looking().Looked([]).Next.Guests[copy.Id.Value]));
-        Assert.Equal(isAlive, Copies.IsAlive(stopping.Looking().Looked([copy]).Next.Guests[copy.Id.Value]));
+        Assert.False(Copies.IsAlive(stopping.ScanStarted().Scanned([]).Next.Guests[copy.Id.Value]));
+        Assert.Equal(isAlive, Copies.IsAlive(stopping.ScanStarted().Scanned([copy]).Next.Guests[copy.Id.Value]));
     }
 
     [Fact]
@@ -177,45 +177,45 @@ public sealed class LocalManagerTests
     {
         var guest = new RunningGuest("vm-101", Guid.Empty, 0, RunState.Running);
         var id = guest.Id!.Value;
-        var gone = new LocalManager(_session).Begin([new Survivor(guest)]).Next.Looking().Looked([guest with { State = RunState.Unknown, SeemsGone = true }]).Next;
+        var gone = new LocalManager(_session).Begin([new Survivor(guest)]).Next.ScanStarted().Scanned([guest with { State = RunState.Unknown, SeemsGone = true }]).Next;
         var failed = gone.Change(new GuestReport(id, Guid.Empty, GuestState.StopFailed, Token.None)).Next;
 
         Assert.All([gone, failed], manager => Assert.Equal((false, false), (Copies.IsAlive(manager.Guests[id]), manager.Guests[id].IsReleased)));
-        Assert.True(Copies.IsAlive(failed.Looking().Looked([guest]).Next.Guests[id]));
+        Assert.True(Copies.IsAlive(failed.ScanStarted().Scanned([guest]).Next.Guests[id]));
     }
 
     [Fact]
     public void A_guest_is_reported_with_a_moved_disk_for_as_long_as_the_looks_find_one()
     {
         var guest = new RunningGuest("vm-101", Guid.Empty, 7, RunState.Running);
-        var moved = new LocalManager(_session).Begin([new Survivor(guest)]).Next.Looking().Looked([guest with { HasMovedDisk = true }]).Next;
+        var moved = new LocalManager(_session).Begin([new Survivor(guest)]).Next.ScanStarted().Scanned([guest with { HasMovedDisk = true }]).Next;
 
         Assert.True(moved.Guests[guest.Id!.Value].HasMovedDisk);
-        Assert.False(moved.Looking().Looked([guest]).Next.Guests[guest.Id.Value].HasMovedDisk);
+        Assert.False(moved.ScanStarted().Scanned([guest]).Next.Guests[guest.Id.Value].HasMovedDisk);
     }
 
     [Fact]
     public void A_node_is_struck_once_in_a_drill_but_its_storages_can_be_told_to_come_back()
     {
-        var (struck, isStruck) = _manager.Strike(Blow(DrillKind.Partition, drill: 7));
+        var (struck, isStruck) = _manager.InjectFault(Blow(DrillKind.Partition, drill: 7));
         Assert.True(isStruck);
-        Assert.False(struck.Strike(Blow(DrillKind.Partition, drill: 7)).IsStruck);
-        Assert.True(struck.Strike(Blow(DrillKind.Partition, drill: 8)).IsStruck);
-        Assert.True(struck.Strike(Blow(DrillKind.Storage, drill: 7)).IsStruck);
-        Assert.False(struck.Leave().Next.Strike(Blow(DrillKind.Partition, drill: 8)).IsStruck);
+        Assert.False(struck.InjectFault(Blow(DrillKind.Partition, drill: 7)).IsStruck);
+        Assert.True(struck.InjectFault(Blow(DrillKind.Partition, drill: 8)).IsStruck);
+        Assert.True(struck.InjectFault(Blow(DrillKind.Storage, drill: 7)).IsStruck);
+        Assert.False(struck.Leave().Next.InjectFault(Blow(DrillKind.Partition, drill: 8)).IsStruck);
     }
 
     [Fact]
     public void A_voter_goes_by_its_own_log_and_others_by_what_the_CRM_has_told_them()
     {
         var (pve1, voters) = (_session.Node, Voters.Configuration("pve1", "pve2"));
-        Assert.Equal((true, false), LocalManager.ListOfGuests(pve1, voters, isLearner: false, isLogged: true, isTold: true));
-        Assert.Equal((false, true), LocalManager.ListOfGuests(pve1, voters, isLearner: true, isLogged: true, isTold: true));
-        Assert.Equal((false, true), LocalManager.ListOfGuests(new NodeName("pve3"), voters, isLearner: false, isLogged: true, isTold: true));
+        Assert.Equal((true, false), LocalManager.ListOfGuests(pve1, voters, isLearner: false, isLogged: true, hasReceivedList: true));
+        Assert.Equal((false, true), LocalManager.ListOfGuests(pve1, voters, isLearner: true, isLogged: true, hasReceivedList: true));
+        Assert.Equal((false, true), LocalManager.ListOfGuests(new NodeName("pve3"), voters, isLearner: false, isLogged: true, hasReceivedList: true));
         // What it knows from the time when it had a vote is better than nothing.
-        Assert.Equal((true, true), LocalManager.ListOfGuests(pve1, voters, isLearner: true, isLogged: true, isTold: false));
-        Assert.Equal((false, true), LocalManager.ListOfGuests(pve1, null, isLearner: false, isLogged: false, isTold: false));
+        Assert.Equal((true, true), LocalManager.ListOfGuests(pve1, voters, isLearner: true, isLogged: true, hasReceivedList: false));
+        Assert.Equal((false, true), LocalManager.ListOfGuests(pve1, null, isLearner: false, isLogged: false, hasReceivedList: false));
     }
 
-    private static DrillBlow Blow(DrillKind kind, long drill) => new(_session, drill, kind, TimeSpan.FromSeconds(9));
+    private static DrillFault Blow(DrillKind kind, long drill) => new(_session, drill, kind, TimeSpan.FromSeconds(9));
 }

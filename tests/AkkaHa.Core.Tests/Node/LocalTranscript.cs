@@ -22,8 +22,8 @@ public sealed class LocalTranscript
         var lines = step.Effects.Select(Text).ToList();
         foreach (var search in step.Effects.OfType<LocalEffect.Search>())
             _searches[search.Wanted.Id] = search;
-        if (step.Effects.Contains(new LocalEffect.Look()))
-            _manager = _manager.Looking();
+        if (step.Effects.Contains(new LocalEffect.Scan()))
+            _manager = _manager.ScanStarted();
         return lines;
     }
 
@@ -32,13 +32,13 @@ public sealed class LocalTranscript
         "begin" => _manager.Begin([.. words[1..].Select(w => new Survivor(Guest(w), MigrationStage.None))]),
         "order" => _manager.Take(Order(words[1], Id(words[2]), Token(words[3])) with { Epoch = Epoch(Option(words, "epoch") ?? "1") }),
         "old-order" => _manager.Take(Order(words[1], Id(words[2]), Token(words[3])) with { Session = _session with { StartedAtNanos = 0 } }),
-        "lease" => _manager.GoOn(Id(words[1]), Token(words[2]), Epoch(Option(words, "promised") ?? "1"), Option(words, "problem")),
+        "lease" => _manager.OnLeaseRound(Id(words[1]), Token(words[2]), Epoch(Option(words, "promised") ?? "1"), Option(words, "problem")),
         "guest" => _manager.Change(new GuestReport(Id(words[1]), default, Enum.Parse<GuestState>(words[2]), Token(words[3]))),
-        "exit" => _manager.End(new GuestExit($"vm-{words[1]}", default, Number(words[2]), GuestExitReason.Crashed, "it crashed")),
+        "exit" => _manager.OnExit(new GuestExit($"vm-{words[1]}", default, Number(words[2]), GuestExitReason.Crashed, "it crashed")),
         "ask" => _manager.Answer(Number(words[1])),
-        "look" => _manager.Look(isUnasked: true),
-        "see" => _manager.Looked([.. words[1..].Select(Guest)]),
-        "see-nothing-for" => _manager.LookFailed(string.Join(' ', words[1..])),
+        "look" => _manager.Scan(isUnasked: true),
+        "see" => _manager.Scanned([.. words[1..].Select(Guest)]),
+        "see-nothing-for" => _manager.ScanFailed(string.Join(' ', words[1..])),
         "search" => _manager.Search(new GuestSearch(_session, [.. Option(words, "placed")?.Split(',').Select(Vm) ?? []], [.. Option(words, "unwatched")?.Split(',').Select(Vm) ?? []], Number(words[1]))),
         "found" => _manager.Searched(_searches[Guest(words[1]).Id!.Value], Guest(words[1])),
         "absent" => _manager.Searched(_searches[Id(words[1])], null),
@@ -50,14 +50,14 @@ public sealed class LocalTranscript
     {
         LocalEffect.Report => $"reports as of {_manager.AsOf}: {(_manager.Guests.IsEmpty ? "nothing" : string.Join(", ", _manager.Guests.Values.Select(Text)))}",
         LocalEffect.AskForLease ask => $"asks for a lease to {Text(ask.Order)}",
-        LocalEffect.Look look => look.IsSoon ? "looks again soon" : "looks at what runs",
+        LocalEffect.Scan look => look.IsSoon ? "looks again soon" : "looks at what runs",
         LocalEffect.Search search => $"searches for {search.Wanted.Id}{(search.IsPlaced ? ", and ends what may be left of it" : "")}",
-        LocalEffect.Say say => $"{(say.IsWarning ? "warns" : "says")}: {say.Text}",
+        LocalEffect.WriteLog say => $"{(say.IsWarning ? "warns" : "says")}: {say.Text}",
         LocalEffect.CarryOut order => $"{order.Id}: {Text(order.Order)}",
-        LocalEffect.Found found => $"{found.Id}: it stands as {found.Stand}{(found.Process is { } process ? $" in process {process}" : "")}",
-        LocalEffect.StandsStill still => $"{still.Id}: settle what stands still in process {still.Guest.ProcessId}",
+        LocalEffect.Found found => $"{found.Id}: it stands as {found.State}{(found.Process is { } process ? $" in process {process}" : "")}",
+        LocalEffect.Halted still => $"{still.Id}: settle what stands still in process {still.Guest.ProcessId}",
         LocalEffect.LeftOver left => $"{left.Id}: end what a start has left",
-        LocalEffect.Ended ended => $"{ended.Id}: process {ended.Exit.ProcessId} has ended",
+        LocalEffect.Exited ended => $"{ended.Id}: process {ended.Exit.ProcessId} has ended",
         _ => throw new InvariantViolation($"{effect} is not known"),
     };
 

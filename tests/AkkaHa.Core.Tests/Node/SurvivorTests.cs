@@ -15,7 +15,7 @@ public sealed class SurvivorTests
     {
         var guest = Guest(state) with { Stage = stage };
 
-        Assert.Equal((SurvivorStep.None, stand), (guest.Next, guest.Stand));
+        Assert.Equal((SurvivorStep.None, stand), (guest.Next, guest.State));
     }
 
     [Theory]
@@ -28,7 +28,7 @@ public sealed class SurvivorTests
 
         guest = guest with { IsGone = isGone };
 
-        Assert.Equal((SurvivorStep.None, stand), (guest.Next, guest.Stand));
+        Assert.Equal((SurvivorStep.None, stand), (guest.Next, guest.State));
     }
 
     [Theory]
@@ -44,7 +44,7 @@ public sealed class SurvivorTests
 
         guest = guest with { Stage = after, IsCancelled = true };
 
-        Assert.Equal((next, stand), (guest.Next, guest.Stand));
+        Assert.Equal((next, stand), (guest.Next, guest.State));
     }
 
     [Theory]

@@ -21,7 +21,7 @@ public sealed class AdmissionTests
         cluster.Give(new AdmitBoot(cluster.Seen().Reports[Cluster.Node(2)] with { LeaseFreeSince = 3 }));
 
         Assert.NotNull(cluster.State.Nodes[Cluster.Node(2)].LeaseFreeSince);
-        Assert.True(Assert.Single(Disarming.ToBeTold(cluster.State, cluster.Seen())).IsArmed);
+        Assert.True(Assert.Single(Disarming.Unacknowledged(cluster.State, cluster.Seen())).IsArmed);
     }
 
     [Fact]
@@ -35,7 +35,7 @@ public sealed class AdmissionTests
 
         cluster.Give(new SetArmed(true, "all is corrected"));
 
-        Assert.Contains(new LeaseRule(seen.Reports[pve2].Session, IsArmed: true, 1036), Disarming.ToBeTold(cluster.State, seen));
+        Assert.Contains(new LeaseRule(seen.Reports[pve2].Session, IsArmed: true, 1036), Disarming.Unacknowledged(cluster.State, seen));
     }
 
     [Fact]

@@ -43,7 +43,7 @@ public sealed class NodeFaultsTests
         using var process = Process.Start("sleep", "60");
         try
         {
-            Assert.True((await Real.Tools.RunAsync(NodeFaults.StandStill(process.Id, TimeSpan.FromSeconds(1)))).Succeeded);
+            Assert.True((await Real.Tools.RunAsync(NodeFaults.Suspend(process.Id, TimeSpan.FromSeconds(1)))).Succeeded);
             await Real.EventuallyAsync(() => ProcessStat.IsStopped(process.Id), stopped => stopped, "the standstill");
             await Real.EventuallyAsync(() => ProcessStat.IsStopped(process.Id), stopped => !stopped, "the end of the standstill");
         }

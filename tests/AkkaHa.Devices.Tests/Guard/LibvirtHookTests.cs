@@ -66,7 +66,7 @@ public sealed class LibvirtHookTests : IDisposable
 
         Assert.Null(await Prepare(_managed));
         Assert.Equal(_entry.Id, Assert.Single(await host.ListAsync()).Id);
-        Assert.True(LivingGuests.AnyIn(_files.RunDirectory));
+        Assert.True(LiveGuests.AnyIn(_files.RunDirectory));
         var killing = host.KillAsync(_entry.Id);
         Assert.True(await Hook("start", _managed));
         Assert.False(killing.IsCompleted);

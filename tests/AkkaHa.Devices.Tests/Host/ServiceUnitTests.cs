@@ -23,7 +23,7 @@ public sealed class ServiceUnitTests
     [InlineData("840 my-reboot.target.service stop running\n", null)]
     [InlineData("", null)]
     public async Task A_host_that_goes_down_is_told_from_a_daemon_that_is_restarted(string says, LeaveKind? kind) =>
-        Assert.Equal(kind, await ServiceUnit.HostGoesAsync(new Systemctl(says)));
+        Assert.Equal(kind, await ServiceUnit.HostShutdownKindAsync(new Systemctl(says)));
 
     [Theory]
     [InlineData("KillMode=process", "KillMode=control-group", "Set KillMode=process")]

@@ -11,7 +11,7 @@ public sealed class StateFileTests : IDisposable
 
     [Fact]
     public void A_new_journal_gets_a_write_ahead_log() =>
-        Assert.Null(StateFile.LogAhead(Path.Combine(_folder.Path, "journal.db")));
+        Assert.Null(StateFile.EnableWriteAheadLog(Path.Combine(_folder.Path, "journal.db")));
 
     [Fact]
     public void It_is_told_why_a_damaged_journal_gets_no_write_ahead_log()
@@ -19,14 +19,14 @@ public sealed class StateFileTests : IDisposable
         var file = Path.Combine(_folder.Path, "journal.db");
         File.WriteAllText(file, string.Concat(Enumerable.Repeat("This is no database. ", 100)));
 
-        Assert.Contains("not a database", StateFile.LogAhead(file), StringComparison.Ordinal);
+        Assert.Contains("not a database", StateFile.EnableWriteAheadLog(file), StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task A_journal_can_be_copied_while_others_open_write_and_close_it()
     {
         var file = Path.Combine(_folder.Path, "journal.db");
-        Assert.Null(StateFile.LogAhead(file));
+        Assert.Null(StateFile.EnableWriteAheadLog(file));
         Write(file, "CREATE TABLE entry (number INTEGER)");
         using var enough = new CancellationTokenSource();
         var writer = Task.Run(() =>

@@ -125,7 +125,7 @@ public sealed partial class CommandHypervisorTests : IAsyncLifetime
         // Long enough for the dead guest to be reaped, which its command waits for.
         await using var hasty = new CommandHypervisor(
             new ExecCommands([_folder["guest"]]),
-            new CommandSettings(_folder["run"]) { KillPatience = TimeSpan.FromMilliseconds(200), KillTimeout = TimeSpan.FromSeconds(5) }, Real.Tools, Real.Time);
+            new CommandSettings(_folder["run"]) { ForceKillAfter = TimeSpan.FromMilliseconds(200), KillTimeout = TimeSpan.FromSeconds(5) }, Real.Tools, Real.Time);
 
         Assert.Equal(StopVerdict.Killed, (await hasty.KillAsync(Id)).Verdict);
         File.Delete(_folder["stuck"]);
@@ -162,12 +162,12 @@ public sealed partial class CommandHypervisorTests : IAsyncLifetime
         await StartAsync();
         _folder.Write("mute", "");
 
-        var doubts = await Real.EventuallyAsync(() => _hypervisor.Doubts(Real.Pve1).ToList(), told => told.Count > 0, "the doubt");
+        var doubts = await Real.EventuallyAsync(() => _hypervisor.Warnings(Real.Pve1).ToList(), told => told.Count > 0, "the doubt");
 
         Assert.StartsWith(
             "pve1 cannot determine whether vm:101 is running", Assert.Single(doubts), StringComparison.Ordinal);
         File.Delete(_folder["mute"]);
-        await Real.EventuallyAsync(() => _hypervisor.Doubts(Real.Pve1).Any(), isTold => !isTold, "its end");
+        await Real.EventuallyAsync(() => _hypervisor.Warnings(Real.Pve1).Any(), isTold => !isTold, "its end");
     }
 
     [Fact]

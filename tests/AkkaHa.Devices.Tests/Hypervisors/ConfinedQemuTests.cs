@@ -201,7 +201,7 @@ public sealed class ConfinedQemuTests : IAsyncLifetime
     private QemuHypervisor Node(string name, string? tls = null, string user = QemuUser.Auto)
     {
         var plain = QemuHypervisorTests.Settings(_folder[name], name);
-        var settings = plain with { User = user, Sandbox = true, MigrationTlsFolder = tls };
+        var settings = plain with { User = user, Sandbox = true, MigrationTlsDirectory = tls };
         _nodes.Add(new QemuHypervisor(settings, Real.Tools, Real.Time));
         return _nodes[^1];
     }

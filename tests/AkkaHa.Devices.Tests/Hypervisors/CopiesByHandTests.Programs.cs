@@ -97,14 +97,14 @@ public sealed partial class CopiesByHandTests
         host.Know([new GuestTraits(Id, Uuid, [_folder["d.raw"]])]);
         StartShell($"exec qemu-system-i386 {NamedGuest}");
         await Real.EventuallyAsync(() => host.ListAsync(), guests => guests.Count > 0, "the copy");
-        feeder.Learn();
-        feeder.Notice(() => hadLease);
+        feeder.Reload();
+        feeder.TrackRespawning(() => hadLease);
 
         Assert.True((await host.KillAsync(Id)).IsGone);
         await Real.EventuallyAsync(() => KnownProcess.Of(_byHand[0].Process.Id), process => process is null, "the end of the copy");
-        feeder.Notice(() => hasLease);
+        feeder.TrackRespawning(() => hasLease);
 
-        Assert.Equal(countsAsAlive, feeder.AnyLives());
+        Assert.Equal(countsAsAlive, feeder.MayAnyBeAlive());
     }
 
     [Theory]

@@ -163,8 +163,8 @@ public sealed partial class CopiesByHandTests : IDisposable
     public async Task One_that_was_adopted_keeps_its_node_from_becoming_an_arbiter()
     {
         CanaryDisk.Create(_folder["d.raw"]);
-        var (place, boot) = (new GuestPlace(_folder["data"]), new BootId("b1"));
-        place.Enter(boot, "qemu", _folder["run"]);
+        var (place, boot) = (new GuestSettingsRecord(_folder["data"]), new BootId("b1"));
+        place.Record(boot, "qemu", _folder["run"]);
         await using var host = new VmHost(new NoHypervisor(Real.Pve1), Real.Time, known: new TraitFile(_folder["run"]));
         host.Know([new GuestTraits(Id, Uuid, [_folder["d.raw"]])]);
         await host.FindStrangersAsync();
@@ -186,13 +186,13 @@ public sealed partial class CopiesByHandTests : IDisposable
         host.Know([new GuestTraits(Id, Uuid, [_folder["link.raw"]])]);
         await host.FindStrangersAsync();
         var feeder = new KnownCopies(file);
-        feeder.Learn();
+        feeder.Reload();
 
         Start("-name", "web01", "-drive", "format=raw,if=ide,file={disk}");
         await WritesAsync(_byHand[0], _folder["d.raw"]);
 
         Assert.Equal(Id, Assert.Single(await host.ListAsync()).Id);
-        Assert.True(feeder.AnyLives());
+        Assert.True(feeder.MayAnyBeAlive());
     }
 
     [Fact]
@@ -214,10 +214,10 @@ public sealed partial class CopiesByHandTests : IDisposable
         next.Recall();
         next.Know([new GuestTraits(Id, Uuid, [_folder["d.raw"]])]);
         var feeder = new KnownCopies(file);
-        feeder.Learn();
+        feeder.Reload();
 
         Assert.Equal(_byHand[0].Process.Id, Assert.Single(await next.ListAsync()).ProcessId);
-        Assert.True(feeder.AnyLives());
+        Assert.True(feeder.MayAnyBeAlive());
     }
 
     [Fact]
@@ -235,8 +235,8 @@ public sealed partial class CopiesByHandTests : IDisposable
             first.Know([]);
         }
 
-        feeder.Learn();
-        Assert.True(feeder.AnyLives());
+        feeder.Reload();
+        Assert.True(feeder.MayAnyBeAlive());
         await using var next = Daemon();
         next.Recall();
         Assert.True((await next.CloseGateAsync("lease ended", Real.Patience)).AllDead);
@@ -245,7 +245,7 @@ public sealed partial class CopiesByHandTests : IDisposable
         Start("-name", "web01", "-drive", "format=raw,if=ide,file={disk}");
         await WritesAsync(_byHand[1], _folder["d.raw"]);
         Assert.Empty(await next.ListAsync());
-        Assert.False(feeder.AnyLives());
+        Assert.False(feeder.MayAnyBeAlive());
         await next.FindStrangersAsync();
         Assert.Empty(file.Read());
     }
@@ -270,7 +270,7 @@ public sealed partial class CopiesByHandTests : IDisposable
     [InlineData(false, "nbd://store/vm-4711", "-drive", "file=nbd://store/vm-47110,format=raw")]
     [InlineData(false, "nbd://store/vm-4711", "-blockdev", "{not JSON")]
     public void One_is_found_by_a_disk_on_the_network_that_it_writes_however_that_is_spelt(bool isCopy, string disk, params string[] arguments) =>
-        Assert.Equal(isCopy, new TraitBook([new GuestTraits(Id, Uuid, [disk])]).Of(Environment.ProcessId, ["qemu-system-x86_64", "-name", "web01", .. arguments]) is not null);
+        Assert.Equal(isCopy, new GuestMatcher([new GuestTraits(Id, Uuid, [disk])]).Of(Environment.ProcessId, ["qemu-system-x86_64", "-name", "web01", .. arguments]) is not null);
 
     [Theory]
     [InlineData("file:///vm/a.raw", "/vm/a.raw")]
@@ -403,7 +403,7 @@ public sealed partial class CopiesByHandTests : IDisposable
 
     // QEMU opens a disk for reading first.
     private static Task WritesAsync(ChildProcess process, string disk) => Real.EventuallyAsync(
-        () => TraitBook.WrittenBy(process.Process.Id).Contains(disk), isWritten => isWritten, "the disk that it writes");
+        () => GuestMatcher.WrittenBy(process.Process.Id).Contains(disk), isWritten => isWritten, "the disk that it writes");
 
     [Fact]
     public async Task The_next_daemon_and_its_watchdog_know_one_though_the_run_directory_was_emptied_and_the_log_is_behind()
@@ -419,9 +419,9 @@ public sealed partial class CopiesByHandTests : IDisposable
         Assert.True(next.KnowAlso([]));
 
         var feeder = new KnownCopies(new TraitFile(_folder["run"]));
-        feeder.Learn();
+        feeder.Reload();
         await Real.EventuallyAsync(() => next.ListAsync(), guests => guests.Count == 1, "the guest");
-        Assert.True(feeder.AnyLives());
+        Assert.True(feeder.MayAnyBeAlive());
     }
 
     [Network.NamespacesFact]
@@ -436,13 +436,13 @@ public sealed partial class CopiesByHandTests : IDisposable
             await File.WriteAllBytesAsync(_folder["run/fill"], new byte[8192]);
 
             host.Know([new GuestTraits(Id, Uuid, [_folder["d.raw"]])]);
-            feeder.Learn();
-            Assert.True(feeder.AnyLives());
+            feeder.Reload();
+            Assert.True(feeder.MayAnyBeAlive());
 
             File.Delete(_folder["run/fill"]);
             await host.FindStrangersAsync();
-            feeder.Learn();
-            Assert.False(feeder.AnyLives());
+            feeder.Reload();
+            Assert.False(feeder.MayAnyBeAlive());
         }
         finally
         {

@@ -66,5 +66,5 @@ public sealed class DeparturesTests : IDisposable
         Assert.Empty(departures.ByHand);
     }
 
-    private Departures Open() => DepartureFile.Open(_folder["run"]);
+    private Departures Open() => OutgoingMigrationFile.Open(_folder["run"]);
 }

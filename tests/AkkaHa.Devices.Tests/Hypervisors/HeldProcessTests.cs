@@ -56,12 +56,12 @@ public sealed class HeldProcessTests : IAsyncLifetime
         _process.Process.Kill();
 
         await Real.EventuallyAsync(() => ProcessStat.Read(_process.Process.Id), process => process is null or { HasMemory: false }, "the loss of its memory");
-        Assert.True(LivingGuests.AnyUntold(), "the watchdog's feeder does not see it");
+        Assert.True(LiveGuests.AnyUnidentified(), "the watchdog's feeder does not see it");
         Assert.Equal((Id, _process.Process.Id), Assert.Single((await _host.ListAsync()).Select(guest => (guest.Id!.Value, guest.ProcessId))));
 
         _storage.Hang(false);
         await _process.Process.Exited.WaitAsync(Real.Patience);
-        Assert.False(LivingGuests.AnyUntold());
+        Assert.False(LiveGuests.AnyUnidentified());
     }
 
     [Theory]
@@ -80,7 +80,7 @@ public sealed class HeldProcessTests : IAsyncLifetime
         var found = await WithoutDelayAsync(() => _host.ListAsync());
 
         Assert.Equal(isGuest ? [_process.Process.Id] : [], found.Select(guest => guest.ProcessId));
-        Assert.Equal(isGuest, await WithoutDelayAsync(() => Task.FromResult(LivingGuests.AnyUntold())));
+        Assert.Equal(isGuest, await WithoutDelayAsync(() => Task.FromResult(LiveGuests.AnyUnidentified())));
     }
 
     [Fact]
@@ -88,7 +88,7 @@ public sealed class HeldProcessTests : IAsyncLifetime
     {
         _host.Know([new GuestTraits(Id, Uuid, ["/elsewhere/d.raw"])]);
         Start("kvm", "qemu-system-i386", "-S", "-accel", "tcg,tb-size=8", "-m", "16", "-nodefaults", "-display", "none", "-drive", "format=raw,file=" + Disk);
-        await Real.EventuallyAsync(() => TraitBook.WrittenBy(_process.Process.Id).Contains(Disk), isOpen => isOpen, "the open disk");
+        await Real.EventuallyAsync(() => GuestMatcher.WrittenBy(_process.Process.Id).Contains(Disk), isOpen => isOpen, "the open disk");
         _storage.Hang(true);
 
         Assert.Empty(await WithoutDelayAsync(() => _host.ListAsync()));

@@ -142,7 +142,7 @@ public sealed class LibvirtHypervisorTests(LibvirtDaemons daemons) : HypervisorC
         Assert.True(started.Runs, started.Detail);
         await Real.FreezeAsync(daemons.ProcessOf("pve3"));
 
-        Assert.True(LivingGuests.AnyIn(folder["run"]), "the watchdog's feeder does not see it");
+        Assert.True(LiveGuests.AnyIn(folder["run"]), "the watchdog's feeder does not see it");
         Assert.Equal((RunState.Unknown, Real.Token(1)), ((await host.ListAsync()).Single() is var guest ? guest.State : default, guest.Token!.Value));
         Assert.Equal(AgentAnswer.NotAsked, await hypervisor.PingAgentAsync(guest.Id!.Value, TimeSpan.FromMilliseconds(200)));
         var closed = await host.CloseGateAsync("lease ended", Real.Patience);
@@ -150,7 +150,7 @@ public sealed class LibvirtHypervisorTests(LibvirtDaemons daemons) : HypervisorC
         Assert.True(closed.AllDead, closed.Detail);
         Assert.Equal(["vm-102"], closed.Killed);
         // Other tests may have guests of libvirt's, too.
-        await Real.EventuallyAsync(() => LivingGuests.AnyIn(folder["run"]), anyLives => !anyLives, "the end of every guest");
+        await Real.EventuallyAsync(() => LiveGuests.AnyIn(folder["run"]), anyLives => !anyLives, "the end of every guest");
         await Real.RunAsync("kill", "-CONT", daemons.ProcessOf("pve3").ToString());
     }
 

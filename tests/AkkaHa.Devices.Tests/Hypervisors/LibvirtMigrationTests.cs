@@ -84,7 +84,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
         await RunsAsync();
         var source = Assert.Single(await _source.ListAsync()).ProcessId;
         var resumed = new TaskCompletionSource<Task<StartOutcome>>();
-        var limits = new MigrationLimits { OnLeft = () => resumed.SetResult(_target.ContinueAsync(Id)) };
+        var limits = new MigrationLimits { OnMigratedAway = () => resumed.SetResult(_target.ContinueAsync(Id)) };
 
         var copied = await _source.CopyToSwitchOverAsync(Id, await AwaitedAsync(5), limits, _ => { });
 
@@ -452,7 +452,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     [InlineData("2026-01-01 10:00:00.000+0000: initiating migration\n2026-01-01 10:00:01.000+0000: shutting down, reason=crashed\n", "crashed")]
     [InlineData("2025-12-31 10:00:00.000+0000: shutting down, reason=destroyed\n", null)]
     [InlineData("", null)]
-    public void Only_the_newest_run_in_the_log_of_a_domain_tells_how_it_ended(string log, string? reason) => Assert.Equal(reason, DomainLog.ReasonOfEnd(log, startedAt: "2026-01-01 09:00:00.000"));
+    public void Only_the_newest_run_in_the_log_of_a_domain_tells_how_it_ended(string log, string? reason) => Assert.Equal(reason, DomainLog.ExitReason(log, startedAt: "2026-01-01 09:00:00.000"));
 
     [Theory]
     [InlineData(12)]

@@ -19,7 +19,7 @@ public sealed class MigrationTunerTests
     {
         var tuner = new MigrationTuner(ResourceId.Vm(1), limits);
         var steps = new List<double>();
-        for (var second = 0; tuner.ReasonToGiveUp(TimeSpan.FromSeconds(second)) is null; second++)
+        for (var second = 0; tuner.ReasonToAbort(TimeSpan.FromSeconds(second)) is null; second++)
         {
             tuner.Observe(new(1, 1, 2) { Pass = 1 + (second / secondsPerPass) }, TimeSpan.FromSeconds(second));
             steps.Add(tuner.Downtime.TotalMilliseconds);

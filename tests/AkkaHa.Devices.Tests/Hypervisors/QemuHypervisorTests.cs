@@ -25,7 +25,7 @@ public sealed class QemuHypervisorTests : HypervisorContract
         File.WriteAllBytes(files.Serial, new byte[5 * 1024 * 1024]);
         File.WriteAllText(files.Log, "its last words");
 
-        files.KeepShort();
+        files.TruncateLogs();
 
         Assert.Equal((0, "its last words"), (new FileInfo(files.Serial).Length, File.ReadAllText(files.Log)));
     }

@@ -39,7 +39,7 @@ public sealed partial class QemuMigrationTests : IAsyncLifetime
 
     private QemuHypervisor Node(string name, string? tls = null)
     {
-        _nodes.Add(new QemuHypervisor(QemuHypervisorTests.Settings(_folder[name], name) with { MigrationTlsFolder = tls }, Real.Tools, Real.Time));
+        _nodes.Add(new QemuHypervisor(QemuHypervisorTests.Settings(_folder[name], name) with { MigrationTlsDirectory = tls }, Real.Tools, Real.Time));
         return _nodes[^1];
     }
 

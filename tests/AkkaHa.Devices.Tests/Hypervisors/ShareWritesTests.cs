@@ -97,7 +97,7 @@ public sealed class ShareWritesTests : IAsyncLifetime
         await using var next = Host();
         next.Recall();
         Assert.Equal(GuestReport.KernelAsWriter, (await next.SearchAsync(Guest, isPlaced: false))?.Name);
-        Assert.False(LivingGuests.AreWritesOver(new TraitFile(_folder["run"]).Read()));
+        Assert.False(LiveGuests.AreWritesOver(new TraitFile(_folder["run"]).Read()));
     }
 
     [NamespacesFact]
@@ -126,7 +126,7 @@ public sealed class ShareWritesTests : IAsyncLifetime
 
         host.Know([]);
 
-        Assert.False(LivingGuests.AreWritesOver(new TraitFile(_folder["run"]).Read()));
+        Assert.False(LiveGuests.AreWritesOver(new TraitFile(_folder["run"]).Read()));
         Assert.Equal(GuestReport.KernelAsWriter, (await host.SearchAsync(heir, isPlaced: false))?.Name);
         await using var next = Host();
         next.Recall();
@@ -207,9 +207,9 @@ public sealed class ShareWritesTests : IAsyncLifetime
         var guests = new TraitFile(_folder["run"]).Read();
 
         await using (await ServeAsync("127.0.0.2"))
-            Assert.False(LivingGuests.AreWritesOver(guests));
+            Assert.False(LiveGuests.AreWritesOver(guests));
         await using (await ServeAsync("127.0.0.1"))
-            await Real.EventuallyAsync(() => LivingGuests.AreWritesOver(guests), areOver => areOver, "the answer");
+            await Real.EventuallyAsync(() => LiveGuests.AreWritesOver(guests), areOver => areOver, "the answer");
     }
 
     [NamespacesFact]

@@ -61,7 +61,7 @@ public sealed class UnsentWritesTests : IDisposable
         using var storage = new StalledStorage(listener);
 
         // As the watchdog's feeder does it.
-        Assert.True(LivingGuests.AreWritesOver(new TraitFile(_folder["run"]).Read()));
+        Assert.True(LiveGuests.AreWritesOver(new TraitFile(_folder["run"]).Read()));
 
         Assert.False(await storage.GetsAllAsync());
     }

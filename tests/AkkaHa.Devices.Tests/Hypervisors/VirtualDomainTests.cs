@@ -59,7 +59,7 @@ public sealed class VirtualDomainTests(LibvirtDaemons daemons) : IDisposable
                 var start = hypervisor.ContinueAsync(Id);
                 await Real.EventuallyAsync(() => File.Exists(_folder["probed"]), isProbed => isProbed, "libvirt's probe of QEMU");
 
-                WatchedProcess.Open(Assert.Single(LibvirtStarts.Open(new GuestRecord(Definition, Real.Token(5)), _folder["run"])).Id)!.Kill();
+                WatchedProcess.Open(Assert.Single(LibvirtStarts.Unanswered(new GuestRecord(Definition, Real.Token(5)), _folder["run"])).Id)!.Kill();
 
                 Assert.Equal(RunState.Unknown, (await start).Guest?.State);
             }
@@ -74,14 +74,14 @@ public sealed class VirtualDomainTests(LibvirtDaemons daemons) : IDisposable
             Assert.Equal(RunState.Unknown, Assert.Single(await restarted.ListAsync()).State);
             Assert.StartsWith(
                 "libvirt on pve1 has not answered the start request for vm:107",
-                Assert.Single(restarted.Doubts(new NodeName("pve1"))),
+                Assert.Single(restarted.Warnings(new NodeName("pve1"))),
                 StringComparison.Ordinal);
 
             File.Delete(_folder["slow"]);
 
             await Real.EventuallyAsync(() => restarted.KillAsync(Id), killed => killed.IsGone, "the end of the late guest");
             Assert.DoesNotContain("vm-107", (await Real.RunAsync("virsh", "-c", daemons.UriOf("pve1"), "list", "--name")).Output, StringComparison.Ordinal);
-            Assert.Empty(restarted.Doubts(new NodeName("pve1")));
+            Assert.Empty(restarted.Warnings(new NodeName("pve1")));
         }
         finally
         {
@@ -195,11 +195,11 @@ public sealed class VirtualDomainTests(LibvirtDaemons daemons) : IDisposable
             host.Know([GuestTraits.Of(Definition)]);
             host.OpenGate(TimeSpan.MaxValue);
             Assert.Equal(StartVerdict.Started, (await host.StartAsync(Definition, Real.Token(5))).Verdict);
-            Assert.False(GuestHealth.IsExcused(Assert.Single(await host.ListAsync())));
+            Assert.False(GuestHealth.IsPausedExternally(Assert.Single(await host.ListAsync())));
 
             await Real.RunAsync("virsh", "-c", daemons.UriOf("pve1"), "suspend", "vm-107");
 
-            Assert.True(GuestHealth.IsExcused(Assert.Single(await host.ListAsync())));
+            Assert.True(GuestHealth.IsPausedExternally(Assert.Single(await host.ListAsync())));
         }
         finally
         {
@@ -238,7 +238,7 @@ public sealed class VirtualDomainTests(LibvirtDaemons daemons) : IDisposable
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => start.WaitAsync(Real.Patience));
         Assert.Equal(RunState.Unknown, Assert.Single(await hypervisor.ListAsync()).State);
-        Assert.Single(LibvirtStarts.Open(new GuestRecord(Definition, Real.Token(5)), _folder["run"]));
+        Assert.Single(LibvirtStarts.Unanswered(new GuestRecord(Definition, Real.Token(5)), _folder["run"]));
     }
 
     private CommandHypervisor Make(TimeSpan killTimeout, string afterStart = ":", TimeProvider? time = null)

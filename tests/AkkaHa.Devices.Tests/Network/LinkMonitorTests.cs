@@ -147,7 +147,7 @@ public sealed class LinkMonitorTests : IAsyncLifetime, IDisposable
     {
         string[] command =
         [
-            .. _network.At(host ?? self), .. Program.Command("link-monitor"),
+            .. _network.CommandPrefix(host ?? self), .. Program.Command("link-monitor"),
             _network.Address(LabLink.Cluster, self), _network.Address(LabLink.Second, self),
             _network.Address(LabLink.Cluster, peer), _network.Address(LabLink.Second, peer),
         ];
@@ -176,5 +176,5 @@ public sealed class LinkMonitorTests : IAsyncLifetime, IDisposable
     private Task<string> RoutesAsync(int node) => IpAsync(node, "route", "show", "proto", "176");
 
     private async Task<string> IpAsync(int node, params string[] arguments) =>
-        (await Real.RunAsync(_network.At(node)[0], [.. _network.At(node).Skip(1), "ip", .. arguments])).Output.Trim();
+        (await Real.RunAsync(_network.CommandPrefix(node)[0], [.. _network.CommandPrefix(node).Skip(1), "ip", .. arguments])).Output.Trim();
 }

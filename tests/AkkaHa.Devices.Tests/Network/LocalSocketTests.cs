@@ -16,7 +16,7 @@ public sealed class LocalSocketTests : IDisposable
     [UnsupportedOSPlatform("windows")]
     public void Only_owner_and_group_can_connect_and_the_kernel_tells_who_did()
     {
-        using var socket = LocalSocket.Make(_folder["api.sock"], group: null);
+        using var socket = LocalSocket.Create(_folder["api.sock"], group: null);
         Assert.Equal(OwnerAndGroup, File.GetUnixFileMode(_folder["api.sock"]));
         socket.Socket.Listen();
         using var client = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
@@ -31,10 +31,10 @@ public sealed class LocalSocketTests : IDisposable
     public void The_socket_of_a_living_daemon_is_left_to_it_and_that_of_a_dead_one_is_replaced()
     {
         var path = _folder["api.sock"];
-        using (LocalSocket.Make(path, group: null))
+        using (LocalSocket.Create(path, group: null))
             Assert.Equal(
                 "another daemon on this host is using it",
-                Assert.Throws<IOException>(() => LocalSocket.Make(path, group: null)).Message);
+                Assert.Throws<IOException>(() => LocalSocket.Create(path, group: null)).Message);
         Assert.False(File.Exists(path));
 
         using (var left = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified))
@@ -45,7 +45,7 @@ public sealed class LocalSocketTests : IDisposable
         }
 
         File.Move(path + ".left", path);
-        using var again = LocalSocket.Make(path, group: null);
+        using var again = LocalSocket.Create(path, group: null);
         Assert.True(File.Exists(path));
     }
 
@@ -55,7 +55,7 @@ public sealed class LocalSocketTests : IDisposable
         File.WriteAllText(_folder["notes"], "precious");
         Assert.Equal(
             "the path exists and is not a socket",
-            Assert.Throws<IOException>(() => LocalSocket.Make(_folder["notes"], group: null)).Message);
+            Assert.Throws<IOException>(() => LocalSocket.Create(_folder["notes"], group: null)).Message);
         Assert.Equal("precious", File.ReadAllText(_folder["notes"]));
     }
 
@@ -63,12 +63,12 @@ public sealed class LocalSocketTests : IDisposable
     public void A_path_that_the_kernel_would_cut_is_refused() =>
         Assert.EndsWith(
             "the limit for a socket is 107",
-            Assert.Throws<IOException>(() => LocalSocket.Make("/" + new string('a', 107), group: null)).Message,
+            Assert.Throws<IOException>(() => LocalSocket.Create("/" + new string('a', 107), group: null)).Message,
             StringComparison.Ordinal);
 
     [Fact]
     public void A_group_that_does_not_exist_is_named() =>
         Assert.Equal(
             "the group no-such-group does not exist",
-            Assert.Throws<IOException>(() => LocalSocket.Make(_folder["api.sock"], "no-such-group")).Message);
+            Assert.Throws<IOException>(() => LocalSocket.Create(_folder["api.sock"], "no-such-group")).Message);
 }

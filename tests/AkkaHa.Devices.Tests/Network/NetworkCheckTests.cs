@@ -7,7 +7,7 @@ public sealed class NetworkCheckTests
     [Fact]
     public void A_storage_on_the_clusters_interface_is_a_problem_also_through_a_VLAN()
     {
-        var findings = NetworkCheck.Judge(
+        var findings = NetworkCheck.Evaluate(
             [("cluster", "eth0.10", "10.0.0.1"), ("storage /mnt/vm", "eth0.20", "10.0.2.9"), ("migration", "eth1", "10.0.3.1")],
             Below(("eth0.10", "eth0"), ("eth0.20", "eth0")), hasSecondLink: true);
 
@@ -18,7 +18,7 @@ public sealed class NetworkCheckTests
     [Fact]
     public void A_second_link_on_the_same_cable_and_migrations_on_the_clusters_address_are_problems()
     {
-        var findings = NetworkCheck.Judge(
+        var findings = NetworkCheck.Evaluate(
             [("cluster", "eth0", "10.0.0.1"), ("second link", "eth0", "10.0.1.1"), ("migration", "eth0", "10.0.0.1")], Below(), hasSecondLink: true);
 
         Assert.Equal(2, findings.Count(f => f.IsProblem));
@@ -30,9 +30,9 @@ public sealed class NetworkCheckTests
     public void Networks_apart_are_no_problem_and_a_single_link_and_a_missing_address_are_told()
     {
         (string, string?, string)[] apart = [("cluster", "eth0", "10.0.0.1"), ("second link", "eth1", "10.0.1.1"), ("migration", "eth2", "10.0.2.1"), ("storage /vm", "eth2", "10.0.2.9")];
-        Assert.DoesNotContain(NetworkCheck.Judge(apart, Below(), hasSecondLink: true), f => f.IsProblem);
+        Assert.DoesNotContain(NetworkCheck.Evaluate(apart, Below(), hasSecondLink: true), f => f.IsProblem);
 
-        var findings = NetworkCheck.Judge([("cluster", null, "10.0.0.1")], Below(), hasSecondLink: false);
+        var findings = NetworkCheck.Evaluate([("cluster", null, "10.0.0.1")], Below(), hasSecondLink: false);
         Assert.Equal(2, findings.Count(f => f.IsProblem));
     }
 

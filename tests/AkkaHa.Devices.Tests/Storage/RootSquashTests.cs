@@ -27,7 +27,7 @@ public sealed class RootSquashTests : IDisposable
         string[] squash = ["--bounding-set=-dac_override,-dac_read_search,-fowner", "--inh-caps=-all"];
         await Real.RunAsync("setpriv", [.. squash, .. Program.Command(Command), _folder.Path]);
 
-        string[] files = ["probe-pve1", "vm-100.owner", $"disk-{FileNumbers.Of(_folder["disk"])!.Value.Number}.owner"];
+        string[] files = ["probe-pve1", "vm-100.owner", $"disk-{FileNumbers.Of(_folder["disk"])!.Value.Inode}.owner"];
         Assert.All(files, file => Assert.Equal((4711u, 4712u), FileNumbers.OwnerOf(_folder[$".akkaha/{file}"])));
     }
 

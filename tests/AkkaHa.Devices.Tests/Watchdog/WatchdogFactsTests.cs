@@ -21,16 +21,16 @@ public sealed class WatchdogFactsTests : IDisposable
         var facts = WatchdogFacts.Read("/dev/watchdog", null, _kernel.Path)!;
         Assert.Equal((identity, noWayOut == "1"), (facts.Identity, facts.NoWayOut));
         if (doubt is null)
-            Assert.Null(facts.Doubt(trustsSoftware: false));
+            Assert.Null(facts.Warning(trustsSoftware: false));
         else
-            Assert.Contains(doubt, facts.Doubt(trustsSoftware: false), StringComparison.Ordinal);
+            Assert.Contains(doubt, facts.Warning(trustsSoftware: false), StringComparison.Ordinal);
     }
 
     [Fact]
     public void Who_says_so_has_softdog_count()
     {
         Tell("watchdog1", "Software Watchdog", "0", "0x8180");
-        Assert.Null(WatchdogFacts.Read("/dev/watchdog1", null, _kernel.Path)!.Doubt(trustsSoftware: true));
+        Assert.Null(WatchdogFacts.Read("/dev/watchdog1", null, _kernel.Path)!.Warning(trustsSoftware: true));
         Assert.Null(WatchdogFacts.Read("/dev/watchdog0", null, _kernel.Path));
     }
 

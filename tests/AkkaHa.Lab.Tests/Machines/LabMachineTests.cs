@@ -108,7 +108,7 @@ public sealed class LabMachineTests : IAsyncLifetime
 
         await Task.WhenAll(Enumerable.Range(0, 5).Select(_ => machine.PowerOnAsync()));
 
-        Assert.Equal(["plugged"], File.ReadAllLines(Path.Combine(machine.Folder, "plugs")));
+        Assert.Equal(["plugged"], File.ReadAllLines(Path.Combine(machine.DirectoryPath, "plugs")));
     }
 
     [Fact]
@@ -117,11 +117,11 @@ public sealed class LabMachineTests : IAsyncLifetime
         var machine = Machine(MachineIsolation.PidNamespace, "(sh -c 'echo $$ > orphan; exit 0' &); exec sleep 100000");
         await machine.PowerOnAsync();
         await DaemonAsync(machine);
-        await Real.EventuallyAsync(() => File.Exists(Path.Combine(machine.Folder, "orphan")), there => there, "the orphan's end");
+        await Real.EventuallyAsync(() => File.Exists(Path.Combine(machine.DirectoryPath, "orphan")), there => there, "the orphan's end");
         await Real.EventuallyAsync(() => ProcessStat.ReadAll().Count(process => process.IsDead && IsChildOfMachine(process)), zombies => zombies == 0, "the reaping");
 
         bool IsChildOfMachine(ProcessStat process) =>
-            ProcessTree.Of(int.Parse(File.ReadAllText(Path.Combine(machine.Folder, "machine.pid")).Split(' ')[0])).Any(parent => parent.Id == process.ParentId);
+            ProcessTree.Of(int.Parse(File.ReadAllText(Path.Combine(machine.DirectoryPath, "machine.pid")).Split(' ')[0])).Any(parent => parent.Id == process.ParentId);
     }
 
     [Fact]
@@ -130,10 +130,10 @@ public sealed class LabMachineTests : IAsyncLifetime
         var machine = Machine(MachineIsolation.PidNamespace);
         await machine.PowerOnAsync();
         var daemon = await DaemonAsync(machine);
-        await machine.FreezeAsync();
+        await machine.SuspendAsync();
         Assert.Equal('T', ProcessStat.Read(daemon)!.State);
         Assert.Equal(PowerState.On, await machine.StatusAsync());
-        machine.Thaw();
+        machine.Resume();
         await Real.EventuallyAsync(() => ProcessStat.Read(daemon)!.State, state => state != 'T', "the daemon's going on");
     }
 

@@ -26,7 +26,7 @@ internal sealed class RunningReplica : IAsyncDisposable
 
     public static RunningReplica On(string file, NodeName self, LogSettings? log = null)
     {
-        Assert.Null(StateFile.LogAhead(file));
+        Assert.Null(StateFile.EnableWriteAheadLog(file));
         var system = StateJournal.StartLocalSystem(file);
         var node = Context(self, log ?? LogSettings.Default);
         return new RunningReplica(system, system.ActorOf(Props.Create(() => new ReplicaActor(node, ActorRefs.Nobody))), file);

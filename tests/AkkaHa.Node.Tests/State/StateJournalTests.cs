@@ -175,7 +175,7 @@ public sealed class StateJournalTests : IDisposable
     public async Task Power_cuts_during_commits_lose_no_acknowledged_event()
     {
         await using var disk = await PowerCutDisk.MountAsync(_folder);
-        Assert.Null(StateFile.LogAhead(File));
+        Assert.Null(StateFile.EnableWriteAheadLog(File));
         List<long> acknowledged = [];
         var next = 0L;
         for (var cuts = 0; cuts < 5; cuts++)

@@ -108,9 +108,9 @@ internal sealed class SimulatedNodes : IDisposable
         _systems.Remove(Name(number));
     }
 
-    public void Freeze(int number) => _machines[Name(number)].Freeze();
+    public void Freeze(int number) => _machines[Name(number)].Suspend();
 
-    public void Thaw(int number) => _machines[Name(number)].Thaw();
+    public void Thaw(int number) => _machines[Name(number)].Resume();
 
     public void Cut(int one, int other)
     {

@@ -28,10 +28,10 @@ namespace AkkaHa.Simulation.Tests.Mutations;
 internal static class Mistakes
 {
     /// <summary>A lost node is taken for dead without being fenced.</summary>
-    [HarmonyPatch(typeof(FencePursuit), nameof(FencePursuit.Proceed))]
+    [HarmonyPatch(typeof(FenceOperation), nameof(FenceOperation.Proceed))]
     public static class NoFencing
     {
-        public static void Postfix(ref (FencePursuit, ImmutableList<FenceStep>) __result)
+        public static void Postfix(ref (FenceOperation, ImmutableList<FenceStep>) __result)
         {
             if (__result.Item2.OfType<FenceStep.Switch>().FirstOrDefault() is { } due)
                 __result = TakeForDead(__result.Item1, due.Level);
@@ -39,30 +39,30 @@ internal static class Mistakes
     }
 
     /// <summary>A device's word that a node is off is taken without reading the state back.</summary>
-    [HarmonyPatch(typeof(FencePursuit), nameof(FencePursuit.Switched))]
+    [HarmonyPatch(typeof(FenceOperation), nameof(FenceOperation.Switched))]
     public static class OffWithoutReading
     {
-        public static void Postfix(FencePursuit __instance, int level, ref (FencePursuit, ImmutableList<FenceStep>) __result) => __result = TakeForDead(__instance, level);
+        public static void Postfix(FenceOperation __instance, int level, ref (FenceOperation, ImmutableList<FenceStep>) __result) => __result = TakeForDead(__instance, level);
     }
 
     /// <summary>A device's word that a node is off is taken though another node fell silent when it switched.</summary>
     [HarmonyPatch]
     public static class SilentNodeIgnored
     {
-        [HarmonyPatch(typeof(Orders), "Witnesses")]
+        [HarmonyPatch(typeof(Orders), "Observers")]
         [HarmonyPostfix]
         public static void Online(ref ImmutableSortedSet<NodeName> __result) => __result = [];
 
         // A node that was not switched off in truth is mostly heard, too.
-        [HarmonyPatch(typeof(FenceActor), "Sight")]
+        [HarmonyPatch(typeof(FenceActor), "CurrentView")]
         [HarmonyPostfix]
-        public static void Unheard(ref FenceSight __result) => __result = __result with { IsTargetHeard = false };
+        public static void Unheard(ref FenceView __result) => __result = __result with { IsTargetReachable = false };
 
-        [HarmonyPatch(typeof(HostAnswers), nameof(HostAnswers.Word))]
+        [HarmonyPatch(typeof(HostAnswers), nameof(HostAnswers.Reading))]
         [HarmonyPrefix]
         public static void Unasked(ref bool answers) => answers = false;
 
-        [HarmonyPatch(typeof(FencePursuit), nameof(FencePursuit.Begin))]
+        [HarmonyPatch(typeof(FenceOperation), nameof(FenceOperation.Begin))]
         [HarmonyPrefix]
         public static void Unlogged(ref IEnumerable<NodeName> configured) => configured = [];
     }
@@ -111,7 +111,7 @@ internal static class Mistakes
         [HarmonyPostfix]
         public static void AskNobody(ref IEnumerable<StartBlocker> __result) => __result = [];
 
-        [HarmonyPatch(typeof(MayRunTransitions), nameof(MayRunTransitions.Ended))]
+        [HarmonyPatch(typeof(MayRunTransitions), nameof(MayRunTransitions.Exited))]
         [HarmonyPrefix]
         public static bool Forget(ClusterState state, ResourceRecord resource, Boot boot, ref ResourceRecord __result)
         {
@@ -183,7 +183,7 @@ internal static class Mistakes
 
         // Else it finds them again a moment later.
         [HarmonyPrefix]
-        [HarmonyPatch(typeof(LrmActor), "LookAround")]
+        [HarmonyPatch(typeof(LrmActor), "Scan")]
         public static bool LookNoMore() => false;
 
         [HarmonyPostfix]
@@ -285,15 +285,15 @@ internal static class Mistakes
     }
 
     /// <summary>Of a source that died in the hand-over the destination is taken to have everything, as if the source could not have run on.</summary>
-    [HarmonyPatch(typeof(MayRunTransitions), "LeaveDead")]
+    [HarmonyPatch(typeof(MayRunTransitions), "RemoveDeadBoot")]
     public static class DeadSourceTakenForGone
     {
         public static void Postfix(ClusterState state, LogEntry entry, ResourceRecord resource, Boot boot, ref ResourceRecord __result) =>
-            __result = MayRunTransitions.Leave(state, entry, resource, boot, isWhole: true);
+            __result = MayRunTransitions.RemoveBoot(state, entry, resource, boot, isHandedOver: true);
     }
 
     /// <summary>A start is taken to have ended with its command, though a process of its own still works on it.</summary>
-    [HarmonyPatch(typeof(Machine), "BreakStartOff")]
+    [HarmonyPatch(typeof(Machine), "InterruptStart")]
     public static class BrokenStartGoesOn
     {
         public static bool Prefix() => false;
@@ -321,7 +321,7 @@ internal static class Mistakes
     }
 
     /// <summary>A device that reads off is believed though the host answers at its address.</summary>
-    [HarmonyPatch(typeof(HostAnswers), nameof(HostAnswers.Word))]
+    [HarmonyPatch(typeof(HostAnswers), nameof(HostAnswers.Reading))]
     public static class AnsweringHostIgnored
     {
         public static void Prefix(ref bool answers) => answers = false;
@@ -356,14 +356,14 @@ internal static class Mistakes
         public static void Prefix(LocalEffect.Search search, ref RunningGuest? guest) => guest = guest?.Id == search.Wanted.Id ? guest : null;
     }
 
-    private static (FencePursuit, ImmutableList<FenceStep>) TakeForDead(FencePursuit fence, int level) =>
-        Traverse.Create(fence).Method("Prove", level).GetValue<(FencePursuit, ImmutableList<FenceStep>)>();
+    private static (FenceOperation, ImmutableList<FenceStep>) TakeForDead(FenceOperation fence, int level) =>
+        Traverse.Create(fence).Method("Prove", level).GetValue<(FenceOperation, ImmutableList<FenceStep>)>();
 
     // The ledger does not remember such a grant, or the bound would wait for its end.
     private static bool GrantsThoughDenied(
-        GrantLedger ledger, LeaseRequest request, TimeSpan now, Func<LeaseRoll, long, bool> isIgnored, ref (GrantLedger Next, LeaseAnswer Answer) result)
+        GrantLedger ledger, LeaseRequest request, TimeSpan now, Func<LeaseRoster, long, bool> isIgnored, ref (GrantLedger Next, LeaseAnswer Answer) result)
     {
-        if (Traverse.Create(ledger).Property<LeaseRoll?>("Roll").Value is not { } roll
+        if (Traverse.Create(ledger).Property<LeaseRoster?>("Roster").Value is not { } roll
             || !roll.Nodes.TryGetValue(request.Boot.Node, out var entry) || entry.DenialIndex is not { } denial || !isIgnored(roll, denial))
             return false;
         var without = roll with { Nodes = roll.Nodes.SetItem(request.Boot.Node, entry with { DenialIndex = null }) };

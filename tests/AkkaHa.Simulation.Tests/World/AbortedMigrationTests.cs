@@ -36,13 +36,13 @@ public sealed class AbortedMigrationTests
         Assert.True(cluster.World.RunUntil(() => cluster.Guest.Stage == MigrationStage.Copying, TimeSpan.FromSeconds(10)));
         var crm = cluster.World.Machine(cluster.Resource.Token.Epoch.Node);
         Assert.NotSame(target, crm);
-        cluster.Guest.IsCopyHeldUp = true;
+        cluster.Guest.IsCopyStalled = true;
         cluster.World.RunFor(TimeSpan.FromSeconds(10));
-        target.Daemon!.Freeze();
+        target.Daemon!.Suspend();
         // Long enough to be missed, and not to be given up.
         cluster.World.RunFor(TimeSpan.FromSeconds(3.2));
 
-        cluster.Guest.IsCopyHeldUp = false;
+        cluster.Guest.IsCopyStalled = false;
 
         Assert.True(cluster.World.RunUntil(() => cluster.Guest.Stage == MigrationStage.AtSwitchOver, TimeSpan.FromSeconds(1)));
         Assert.True(cluster.World.RunUntil(() => cluster.Resource.Actual == ActualState.Started, TimeSpan.FromSeconds(60)));

@@ -43,7 +43,7 @@ public sealed class AwkwardFencingTests
         cluster.World.RunFor(TimeSpan.FromSeconds(30));
         var host = cluster.World.Machine(cluster.Resource.Owner!.Value.Node);
 
-        host.EndGuest(host.Guests[OneGuestCluster.Vm], GuestExitReason.Crashed, "it crashed");
+        host.ExitGuest(host.Guests[OneGuestCluster.Vm], GuestExitReason.Crashed, "it crashed");
 
         Assert.True(cluster.World.RunUntil(() => cluster.Runs, TimeSpan.FromSeconds(20)));
     }
@@ -55,10 +55,10 @@ public sealed class AwkwardFencingTests
         cluster.Home.CrashDaemon(restartAfter: TimeSpan.FromHours(1));
         Assert.True(cluster.World.RunUntil(() => cluster.Resource.Actual == ActualState.Fence, TimeSpan.FromMinutes(2)));
 
-        cluster.Home.Stranger = PowerState.Off;
+        cluster.Home.ForeignBmcPower = PowerState.Off;
         Assert.False(FailsOver(cluster, seconds: 7));
         Assert.True(cluster.Home.IsOn);
-        cluster.Home.Stranger = null;
+        cluster.Home.ForeignBmcPower = null;
 
         Assert.True(FailsOver(cluster, seconds: 30));
     }

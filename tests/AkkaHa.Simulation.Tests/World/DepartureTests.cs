@@ -15,7 +15,7 @@ public sealed class DepartureTests
     {
         var cluster = new OneGuestCluster(hasBmcs: false);
         cluster.CutOff(cluster.Home.Name);
-        cluster.Home.EndGuest(cluster.Guest, GuestExitReason.MigratedAway, "somebody has migrated it");
+        cluster.Home.ExitGuest(cluster.Guest, GuestExitReason.MigratedAway, "somebody has migrated it");
         cluster.World.RunFor(TimeSpan.FromSeconds(14));
         if (isDaemonRestarted)
             cluster.Home.CrashDaemon(TimeSpan.FromSeconds(1));
@@ -44,7 +44,7 @@ public sealed class DepartureTests
     public void A_guest_that_was_cleared_and_runs_there_again_is_started_anew_when_the_end_of_a_lease_has_killed_it()
     {
         var cluster = new OneGuestCluster(hasBmcs: false, shape: OneGuestCluster.WithoutFreeze);
-        cluster.Home.EndGuest(cluster.Guest, GuestExitReason.MigratedAway, "somebody has migrated it");
+        cluster.Home.ExitGuest(cluster.Guest, GuestExitReason.MigratedAway, "somebody has migrated it");
         AssertParked(cluster);
         cluster.Client.Submit(cluster.Other, new ClearError(OneGuestCluster.Vm));
         Assert.True(cluster.World.RunUntil(() => cluster.Home.Guests.ContainsKey(OneGuestCluster.Vm), TimeSpan.FromSeconds(20)));
@@ -67,10 +67,10 @@ public sealed class DepartureTests
         var host = cluster.World.Machine(cluster.Other);
         cluster.Client.Submit(cluster.Other, isDisarmed ? new SetArmed(false, "somebody moves guests") : new SetRequested(OneGuestCluster.Vm, RequestedState.Ignored));
         cluster.World.RunFor(TimeSpan.FromSeconds(5));
-        cluster.Home.EndGuest(cluster.Guest, GuestExitReason.Crashed, "somebody has destroyed it");
+        cluster.Home.ExitGuest(cluster.Guest, GuestExitReason.Crashed, "somebody has destroyed it");
         host.Continue(host.Spawn(cluster.Guest.Definition, Token.None));
         cluster.World.RunFor(TimeSpan.FromSeconds(12));
-        host.EndGuest(host.Guests[OneGuestCluster.Vm], GuestExitReason.MigratedAway, "somebody has migrated it");
+        host.ExitGuest(host.Guests[OneGuestCluster.Vm], GuestExitReason.MigratedAway, "somebody has migrated it");
         cluster.World.RunFor(TimeSpan.FromSeconds(5));
 
         cluster.Client.Submit(cluster.Other, isDisarmed ? new SetArmed(true, "") : new SetRequested(OneGuestCluster.Vm, RequestedState.Started));
@@ -88,7 +88,7 @@ public sealed class DepartureTests
         cluster.Client.Submit(cluster.Other, new MoveResource(OneGuestCluster.Vm, cluster.Other, MoveKind.Relocate, "an operator wants it"));
         cluster.World.RunFor(TimeSpan.FromSeconds(3));
 
-        cluster.Home.EndGuest(cluster.Guest, GuestExitReason.MigratedAway, "somebody has migrated it");
+        cluster.Home.ExitGuest(cluster.Guest, GuestExitReason.MigratedAway, "somebody has migrated it");
 
         AssertParked(cluster);
     }

@@ -50,7 +50,7 @@ public sealed class DisarmedRestoreTests
         world.RunFor(TimeSpan.FromSeconds(30));
         client.Submit(home.Name, new RemoveResource(OneGuestCluster.Vm));
         Await(IsRemoved);
-        home.EndGuest(Cluster.Guest, GuestExitReason.MigratedAway, "somebody has migrated it");
+        home.ExitGuest(Cluster.Guest, GuestExitReason.MigratedAway, "somebody has migrated it");
         home.PowerOff("it fails");
         world.Machine(Cluster.Third).PowerOff("it fails");
         world.Oracles.Rewind(known);
@@ -77,7 +77,7 @@ public sealed class DisarmedRestoreTests
         var backup = home.Disk.Copy(ReplicaActor.Id);
         client.Submit(home.Name, new RemoveResource(OneGuestCluster.Vm));
         Await(IsRemoved);
-        home.EndGuest(Cluster.Guest, GuestExitReason.MigratedAway, "somebody has migrated it");
+        home.ExitGuest(Cluster.Guest, GuestExitReason.MigratedAway, "somebody has migrated it");
         world.RunFor(TimeSpan.FromSeconds(10));
 
         home.Daemon!.Stop(TimeSpan.FromSeconds(1));
@@ -86,7 +86,7 @@ public sealed class DisarmedRestoreTests
             other.Unplug();
         new DiskRestore(world, world.Chance) { Disarms = true }.RollBack(backup, home);
         if (!hasOnlyVote)
-            new MajorityLoss(world, client, world.Chance).GoOnAlone(home.Name);
+            new MajorityLoss(world, client, world.Chance).ContinueAlone(home.Name);
 
         Await(() => client.Status(home.Name) is { IsStale: false, IsQuorate: true });
         AssertStaysOff();

@@ -96,7 +96,7 @@ public sealed class ForeignWriterTests
     {
         var cluster = new OneGuestCluster(hasBmcs: false, hasWatchdogs: true);
         var host = cluster.World.Machine(cluster.Other);
-        cluster.Home.EndGuest(cluster.Guest, GuestExitReason.Crashed, "somebody has destroyed it");
+        cluster.Home.ExitGuest(cluster.Guest, GuestExitReason.Crashed, "somebody has destroyed it");
         host.AttachedDisks.Add(cluster.Guest.Definition.Disks[0].Path);
         Assert.True(cluster.World.RunUntil(() => cluster.Resource.AwaitedHosts.Contains(host.Boot), TimeSpan.FromSeconds(5)));
 
@@ -120,7 +120,7 @@ public sealed class ForeignWriterTests
         Assert.False(world.RunUntil(IsStarted, TimeSpan.FromSeconds(90)), string.Join('\n', world.Trace.Tail));
         Assert.True(world.Oracles.State.Nodes[host.Name].HostMayBeOn, string.Join('\n', world.Trace.Tail));
         host.AttachedDisks.Clear();
-        ForEachLink(host, world.Links.Mend);
+        ForEachLink(host, world.Links.Restore);
         host.DaemonHeld = false;
         host.StartDaemon();
         Assert.True(world.RunUntil(IsStarted, TimeSpan.FromSeconds(120)), string.Join('\n', world.Trace.Tail));

@@ -199,7 +199,7 @@ public sealed class FreezeTests
     public void A_heartbeat_contradicts_a_device_that_switches_another_machine()
     {
         var cluster = new FreezeCluster(Fencing.Bmcs);
-        (cluster.Home.Stranger, cluster.Home.KillsHang) = (AkkaHa.Devices.Fencing.PowerState.On, true);
+        (cluster.Home.ForeignBmcPower, cluster.Home.KillsHang) = (AkkaHa.Devices.Fencing.PowerState.On, true);
 
         cluster.CutOff(cluster.Home);
         cluster.Run(45);

@@ -139,7 +139,7 @@ public sealed class HandStartTests
         world.RunFor(TimeSpan.FromSeconds(10));
         var home = Runner(world)!;
 
-        home.EndGuest(home.Guests[_vm], GuestExitReason.MigratedAway, "it was moved by hand");
+        home.ExitGuest(home.Guests[_vm], GuestExitReason.MigratedAway, "it was moved by hand");
 
         Assert.False(world.RunUntil(() => Runner(world) is not null, TimeSpan.FromSeconds(60)));
         Assert.True(world.RunUntil(() => client.Status(_nodes[0])?.Resources is [{ Actual: "error" }], TimeSpan.FromSeconds(5)));
@@ -163,7 +163,7 @@ public sealed class HandStartTests
         world.RunFor(TimeSpan.FromSeconds(5));
         var home = Runner(world)!;
 
-        home.EndGuest(home.Guests[_vm], GuestExitReason.MigratedAway, "it was moved by hand");
+        home.ExitGuest(home.Guests[_vm], GuestExitReason.MigratedAway, "it was moved by hand");
         world.RunFor(TimeSpan.FromSeconds(5));
         home.Daemon!.Stop(restartAfter: TimeSpan.FromSeconds(2));
         world.RunFor(TimeSpan.FromSeconds(30));
@@ -191,7 +191,7 @@ public sealed class HandStartTests
 
         var home = Runner(world)!;
         var guest = home.Guests[_vm];
-        home.EndGuest(guest, GuestExitReason.MigratedAway, "it was moved by hand");
+        home.ExitGuest(guest, GuestExitReason.MigratedAway, "it was moved by hand");
         dark.Continue(dark.Spawn(guest.Definition, Token.None));
         world.RunFor(TimeSpan.FromSeconds(3));
         client.Submit(asked, new BeginLeave(home.Name, LeaveKind.Shutdown));
@@ -226,9 +226,9 @@ public sealed class HandStartTests
             world.RunFor(TimeSpan.FromSeconds(1));
 
             var guest = home.Guests[_vm];
-            home.EndGuest(guest, GuestExitReason.MigratedAway, "it was moved by hand");
+            home.ExitGuest(guest, GuestExitReason.MigratedAway, "it was moved by hand");
             other.Continue(other.Spawn(guest.Definition, Token.None));
-            home.Bmc.Health = ControlHealth.Sound;
+            home.Bmc.Health = ControlHealth.Healthy;
             world.RunFor(TimeSpan.FromSeconds(30));
 
             Assert.True(world.Oracles.Violation is null, $"seed {seed}: {world.Oracles.Violation}");

@@ -18,9 +18,9 @@ public sealed class HealthyGuestTests
             machine.Storage = StorageState.Hanging;
         cluster.World.RunFor(TimeSpan.FromSeconds(60));
 
-        cluster.World.Machine(cluster.Other).Storage = StorageState.Sound;
+        cluster.World.Machine(cluster.Other).Storage = StorageState.Healthy;
         cluster.World.RunFor(TimeSpan.FromSeconds(lateSeconds));
-        cluster.Home.Storage = StorageState.Sound;
+        cluster.Home.Storage = StorageState.Healthy;
         cluster.World.RunFor(TimeSpan.FromSeconds(30));
 
         Assert.True(cluster.Runs);

@@ -50,7 +50,7 @@ internal sealed class OneGuestCluster
 
     public void CutOff(NodeName node) => LinksOf(node).ForEach(link => World.Links.Cut(link.From, link.To));
 
-    public void Reconnect(NodeName node) => LinksOf(node).ForEach(link => World.Links.Mend(link.From, link.To));
+    public void Reconnect(NodeName node) => LinksOf(node).ForEach(link => World.Links.Restore(link.From, link.To));
 
     private List<(NodeName From, NodeName To)> LinksOf(NodeName node) =>
         [.. from one in World.Machines.Keys from other in World.Machines.Keys where one != other && (one == node || other == node) select (one, other)];

@@ -79,11 +79,11 @@ public sealed class PausedSourceTests
         source.State = RunState.Paused;
         target.Continue(target.Spawn(source.Definition, Token.None));
         cluster.World.RunFor(TimeSpan.FromSeconds(15));
-        target.Daemon!.Freeze();
+        target.Daemon!.Suspend();
         cluster.CutOff(cluster.Other);
         cluster.World.RunFor(TimeSpan.FromSeconds(60));
 
-        cluster.Home.EndGuest(source, GuestExitReason.Crashed, "somebody has quit it");
+        cluster.Home.ExitGuest(source, GuestExitReason.Crashed, "somebody has quit it");
 
         cluster.World.RunFor(TimeSpan.FromSeconds(30));
         Assert.Null(cluster.World.Oracles.Violation);

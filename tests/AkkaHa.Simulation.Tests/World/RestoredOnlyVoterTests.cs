@@ -128,7 +128,7 @@ public sealed class RestoredOnlyVoterTests(ITestOutputHelper output)
         var backup = world.Machine(_n1).Disk.Copy(ReplicaActor.Id);
         node.RestoreMains();
         Await(world, () => world.Oracles.State.Nodes[_n3].IsOnline && Guests(world).Count == 3);
-        node.Bmc.Health = ControlHealth.Sound;
+        node.Bmc.Health = ControlHealth.Healthy;
         world.RunFor(TimeSpan.FromSeconds(30));
         var boot = node.Boot;
 

@@ -78,7 +78,7 @@ public sealed class SecondCopyTests
         var other = SuspendedCopy(cluster);
         Assert.True(cluster.World.RunUntil(() => other.Guests.Count == 0, TimeSpan.FromSeconds(20)));
         cluster.World.RunFor(TimeSpan.FromSeconds(5));
-        cluster.Home.EndGuest(cluster.Guest, GuestExitReason.Crashed, "somebody has ended it");
+        cluster.Home.ExitGuest(cluster.Guest, GuestExitReason.Crashed, "somebody has ended it");
         other.Continue(other.Spawn(cluster.Guest.Definition, Token.None));
         cluster.World.RunFor(TimeSpan.FromSeconds(seenForSeconds));
         cluster.CutOff(other.Name);

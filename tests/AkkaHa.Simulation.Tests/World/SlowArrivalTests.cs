@@ -46,7 +46,7 @@ public sealed class SlowArrivalTests
         var target = cluster.World.Machine(cluster.Other);
         var arrived = target.Guests[_vm];
 
-        target.Storage = StorageState.Sound;
+        target.Storage = StorageState.Healthy;
 
         Assert.True(cluster.World.RunUntil(() => cluster.Resource.Actual == ActualState.Started, TimeSpan.FromSeconds(5)));
         Assert.Equal(RunState.Running, arrived.State);
@@ -59,7 +59,7 @@ public sealed class SlowArrivalTests
         Assert.True(cluster.World.RunUntil(() => cluster.Guest.Stage == MigrationStage.Copying, TimeSpan.FromSeconds(10)));
         cluster.World.Machine(cluster.Other).Storage = StorageState.Hanging;
         // Otherwise the target resumes the guest at once, without its storage.
-        cluster.Guest.IsHandOverUntold = true;
+        cluster.Guest.OmitsSourceLeft = true;
         Assert.True(cluster.World.RunUntil(() => cluster.Resource.Migration?.Phase == MigrationPhase.Arriving, TimeSpan.FromSeconds(10)));
         cluster.World.RunFor(TimeSpan.FromSeconds(1));
         return cluster;

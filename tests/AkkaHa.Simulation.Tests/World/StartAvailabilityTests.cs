@@ -65,7 +65,7 @@ public sealed class StartAvailabilityTests
     {
         var cluster = WithStoppedDaemon(hasTools: false);
 
-        cluster.Home.EndGuest(cluster.Guest, GuestExitReason.Crashed, "it crashed");
+        cluster.Home.ExitGuest(cluster.Guest, GuestExitReason.Crashed, "it crashed");
 
         Assert.True(cluster.World.RunUntil(() => cluster.Home.Guests.ContainsKey(_vm), TimeSpan.FromSeconds(3)));
     }
@@ -87,7 +87,7 @@ public sealed class StartAvailabilityTests
     {
         var cluster = WithStoppedDaemon(hasTools: true);
 
-        cluster.Home.EndGuest(cluster.Guest, GuestExitReason.Crashed, "it crashed");
+        cluster.Home.ExitGuest(cluster.Guest, GuestExitReason.Crashed, "it crashed");
 
         Assert.False(cluster.World.RunUntil(() => cluster.Runs, TimeSpan.FromSeconds(40)));
         var blocker = Assert.Single(Ask<ClusterStatus>(cluster, StatusRequest.Instance).Resources[0].Blockers);

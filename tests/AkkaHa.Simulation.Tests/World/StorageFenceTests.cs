@@ -24,7 +24,7 @@ public sealed class StorageFenceTests
             SetStorage(cluster, StorageState.Failing);
             cluster.World.RunFor(TimeSpan.FromSeconds(40));
             Assert.Equal(ActualState.Fence, cluster.World.Oracles.State.Resources[_onCeph].Actual);
-            SetStorage(cluster, StorageState.Sound);
+            SetStorage(cluster, StorageState.Healthy);
         }
 
         Await(cluster, () => HasFailedOver(cluster), seconds: 25);

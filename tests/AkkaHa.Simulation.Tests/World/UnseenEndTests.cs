@@ -46,7 +46,7 @@ public sealed class UnseenEndTests
         var (cluster, host) = Moving(kind, nodes: 3);
         cluster.Home.CrashDaemon(restartAfter: TimeSpan.FromSeconds(70));
         cluster.World.Machine(cluster.Other).CrashDaemon(restartAfter: TimeSpan.FromSeconds(70));
-        cluster.Home.EndGuest(cluster.Guest, GuestExitReason.Crashed, "it crashed");
+        cluster.Home.ExitGuest(cluster.Guest, GuestExitReason.Crashed, "it crashed");
 
         StartByHandLater(cluster, host);
 

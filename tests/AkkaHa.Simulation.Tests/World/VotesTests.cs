@@ -116,7 +116,7 @@ public sealed class VotesTests(ITestOutputHelper output)
         world.RunFor(TimeSpan.FromSeconds(15));
 
         Assert.Contains("n3, which is unreachable", Assert.IsType<CommandRefused>(Call(world, _n1, new ForceExpected(1, [_n2], true))).Reason, StringComparison.Ordinal);
-        world.Links.Mend(_n1, _n3);
+        world.Links.Restore(_n1, _n3);
         Assert.IsType<CommandAccepted>(Call(world, _n1, new ForceExpected(1, [_n2], true)));
     }
 

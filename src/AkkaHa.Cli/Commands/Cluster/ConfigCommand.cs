@@ -15,11 +15,11 @@ internal static class ConfigCommand
 
     public static Command Create() => new("config", "Show and change the configuration of all nodes at once.")
     {
-        OperatorCommand.Asking("show", "Print the running cluster.conf, with secrets hidden.", [], [], _ => Show),
+        OperatorCommand.Create("show", "Print the running cluster.conf, with secrets hidden.", [], [], _ => Show),
         Change("diff", "Validate a file on all nodes and show what it would change.", isDryRun: true),
         Change("apply", "Validate a file on all nodes, and put it and its secrets into effect.", isDryRun: false),
-        OperatorCommand.Asking("edit", "Open cluster.conf in $EDITOR, then apply it.", [], [], _ => Edit),
-        OperatorCommand.Asking("reload", "Reload one node's configuration files, like 'systemctl reload'.", [], [],
+        OperatorCommand.Create("edit", "Open cluster.conf in $EDITOR, then apply it.", [], [], _ => Edit),
+        OperatorCommand.Create("reload", "Reload one node's configuration files, like 'systemctl reload'.", [], [],
             _ => async (client, node, _) => Print(await client.Ask(node, new ReloadConfig()).ConfigureAwait(false), Console.Out)),
     };
 
@@ -70,7 +70,7 @@ internal static class ConfigCommand
         {
             Description = "NAME=FILE: the new content of /etc/akkaha/secrets/NAME. May be repeated.",
         };
-        return OperatorCommand.Asking(name, description, [file], [secret], parsed => async (client, node, _) =>
+        return OperatorCommand.Create(name, description, [file], [secret], parsed => async (client, node, _) =>
         {
             // Read only now: the native program may first exec the .NET program, and a pipe can be read only once.
             ImmutableList<ConfigFile> secrets = [.. (parsed.GetValue(secret) ?? []).Select(ReadSecret)];
@@ -116,7 +116,7 @@ internal static class ConfigCommand
     {
         try
         {
-            return SourceFile.ReadIfThere(path) ?? throw new FormatException($"{path} does not exist.");
+            return SourceFile.ReadIfExists(path) ?? throw new FormatException($"{path} does not exist.");
         }
         catch (IOException e)
         {

@@ -10,8 +10,8 @@ namespace AkkaHa.Cli.Commands;
 /// <summary><c>akkaha events [SUBJECT] [--since TIME] [--follow]</c>.</summary>
 internal static class EventsCommand
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan Late = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan PollOverlap = TimeSpan.FromSeconds(30);
 
     public static Command Create()
     {
@@ -28,7 +28,7 @@ internal static class EventsCommand
         var follow = new Option<bool>("--follow") { Description = "Keep printing new events until interrupted." };
         var json = JsonOption.Create();
         const string Description = "Show the events of all nodes, oldest first.";
-        return OperatorCommand.Asking("events", Description, [subject], [since, follow, json], parsed =>
+        return OperatorCommand.Create("events", Description, [subject], [since, follow, json], parsed =>
         {
             var from = parsed.GetValue(since) is { } text
                 ? Time(text, SystemClock.Instance.GetUtcNow())
@@ -36,16 +36,16 @@ internal static class EventsCommand
             var about = parsed.GetValue(subject) is { } typed ? GuestNames.Subject(typed) : null;
             return async (client, endpoint, stop) =>
             {
-                var told = new HashSet<(NodeName, long)>();
+                var printed = new HashSet<(NodeName, long)>();
                 while (true)
                 {
                     var reply = await client.Ask(endpoint, new HistoryRequest(from, EventsRequest.MaxLimit))
                         .ConfigureAwait(false);
                     var matching = reply.Events.Where(e => about is null || e.Subject == about);
-                    foreach (var e in matching.Where(e => told.Add((e.Node, e.Sequence))))
+                    foreach (var e in matching.Where(e => printed.Add((e.Node, e.Sequence))))
                     {
                         if (parsed.GetValue(json))
-                            await JsonOption.Write(Shown.Of(e)).ConfigureAwait(false);
+                            await JsonOption.Write(StatusAnswers.Of(e)).ConfigureAwait(false);
                         else
                             await Console.Out.WriteLineAsync(EventText.Line(e, isLocal: !Console.IsOutputRedirected))
                                 .ConfigureAwait(false);
@@ -53,7 +53,7 @@ internal static class EventsCommand
 
                     if (!parsed.GetValue(follow))
                     {
-                        if (told.Count == 0)
+                        if (printed.Count == 0)
                         {
                             await Console.Error.WriteLineAsync(
                                 $"No events{(about is null ? "" : $" about {about}")} since "
@@ -63,8 +63,8 @@ internal static class EventsCommand
                     }
 
                     // Polls overlap, because a node can report an event late.
-                    from = reply.Events.IsEmpty || reply.Events[^1].At - Late < from ? from : reply.Events[^1].At - Late;
-                    await Task.Delay(Pause, SystemClock.Instance, stop).ConfigureAwait(false);
+                    from = reply.Events.IsEmpty || reply.Events[^1].At - PollOverlap < from ? from : reply.Events[^1].At - PollOverlap;
+                    await Task.Delay(PollInterval, SystemClock.Instance, stop).ConfigureAwait(false);
                 }
             };
         });
@@ -72,7 +72,7 @@ internal static class EventsCommand
 
     private static DateTimeOffset Time(string text, DateTimeOffset now)
     {
-        if (Words.Length(text) is { } ago)
+        if (Input.Length(text) is { } ago)
             return now - ago;
 
         // A time of day is local time, and means its most recent occurrence.

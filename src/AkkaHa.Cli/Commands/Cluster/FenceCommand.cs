@@ -17,7 +17,7 @@ internal static class FenceCommand
         Status(), Test(), Off(), On(), Confirm(), Approve(), History(),
     };
 
-    private static Command Status() => OperatorCommand.Asking(
+    private static Command Status() => OperatorCommand.Create(
         "status", "Show the fencing status of each node.", [], [], _ => async (client, endpoint, _) =>
         {
             var status = await client.Ask(endpoint, StatusRequest.Instance).ConfigureAwait(false);
@@ -43,10 +43,10 @@ internal static class FenceCommand
         var json = JsonOption.Create();
         const string Description =
             "Test the fence devices by reading the power status. Changes nothing; exit code 1 if a device fails.";
-        return OperatorCommand.Asking("test", Description, [target, device], [json], parsed =>
+        return OperatorCommand.Create("test", Description, [target, device], [json], parsed =>
         {
             var request = new FenceTestRequest(
-                parsed.GetValue(target) is { } name ? Words.Node(name) : null, parsed.GetValue(device));
+                parsed.GetValue(target) is { } name ? Input.Node(name) : null, parsed.GetValue(device));
             return async (client, endpoint, _) =>
             {
                 // Fails fast if the node is unreachable. The test itself has a long timeout.
@@ -61,7 +61,7 @@ internal static class FenceCommand
                 }
 
                 if (parsed.GetValue(json))
-                    await JsonOption.Write(Shown.Of(report)).ConfigureAwait(false);
+                    await JsonOption.Write(StatusAnswers.Of(report)).ConfigureAwait(false);
                 foreach (var r in parsed.GetValue(json) ? [] : report.Results)
                 {
                     await Console.Out.WriteLineAsync(string.Create(CultureInfo.InvariantCulture,
@@ -77,9 +77,9 @@ internal static class FenceCommand
     private static Command Approve()
     {
         var target = Target();
-        return OperatorCommand.Giving(
+        return OperatorCommand.Submitting(
             "approve", "Approve fencing a lost node after many nodes were lost at once.", [target], [],
-            parsed => new ApproveFencing(Words.Node(parsed.GetValue(target)!)));
+            parsed => new ApproveFencing(Input.Node(parsed.GetValue(target)!)));
     }
 
     private static Command Off() => Switch(
@@ -99,12 +99,12 @@ internal static class FenceCommand
             Description = "The reason, shown to other operators.",
             DefaultValueFactory = _ => "an operator asked for it",
         };
-        return OperatorCommand.Asking(name, description, [target], [why], parsed =>
+        return OperatorCommand.Create(name, description, [target], [why], parsed =>
         {
-            var order = new SwitchPower(Words.Node(parsed.GetValue(target)!), on, parsed.GetValue(why)!);
+            var order = new SwitchPower(Input.Node(parsed.GetValue(target)!), on, parsed.GetValue(why)!);
             return async (client, endpoint, _) =>
             {
-                await OperatorCommand.Give(client, endpoint, order).ConfigureAwait(false);
+                await OperatorCommand.Commit(client, endpoint, order).ConfigureAwait(false);
                 await Console.Out.WriteLineAsync("Run 'akkaha fence status' to see the progress.")
                     .ConfigureAwait(false);
                 return ExitCodes.Ok;
@@ -129,9 +129,9 @@ internal static class FenceCommand
                 + "Use only if you know that no guest runs there.",
         };
         const string Description = "Confirm that a lost node is powered off, so that its guests fail over.";
-        return OperatorCommand.Asking("confirm", Description, [target], [sure, boot, force], parsed =>
+        return OperatorCommand.Create("confirm", Description, [target], [sure, boot, force], parsed =>
         {
-            var name = Words.Node(parsed.GetValue(target)!);
+            var name = Input.Node(parsed.GetValue(target)!);
             if (!parsed.GetValue(sure))
             {
                 throw new FormatException(
@@ -159,7 +159,7 @@ internal static class FenceCommand
         });
     }
 
-    private static Command History() => OperatorCommand.Asking(
+    private static Command History() => OperatorCommand.Create(
         "history", "Show one node's log of lost nodes, fencing and fence tests, oldest first.", [], [],
         _ => async (client, endpoint, _) =>
         {

@@ -15,7 +15,7 @@ namespace AkkaHa.Cli.Commands;
 internal static class MaintenanceCommands
 {
     // Migrating a guest with a lot of memory takes minutes.
-    private const int UsualPatience = 3600;
+    private const int DefaultWaitSeconds = 3600;
 
     public static Command Maintenance()
     {
@@ -26,11 +26,11 @@ internal static class MaintenanceCommands
             Description = "End maintenance. Guests move back unless their failback is off.",
         };
         const string Description = "Drain a node for maintenance, or return it to service.";
-        return Emptying("maintenance", Description, target, [enable, disable], parsed =>
+        return DrainCommand("maintenance", Description, target, [enable, disable], parsed =>
         {
             if (parsed.GetValue(enable) == parsed.GetValue(disable))
                 throw new FormatException("Specify either --enable or --disable.");
-            var node = Words.Node(parsed.GetValue(target)!);
+            var node = Input.Node(parsed.GetValue(target)!);
             return (new SetMaintenance(node, parsed.GetValue(enable)), parsed.GetValue(enable) ? node : null);
         });
     }
@@ -48,11 +48,11 @@ internal static class MaintenanceCommands
         };
         const string Description = "Announce a node's reboot or shutdown, without performing it. "
             + "The shutdown policy decides whether its guests freeze, fail over or migrate.";
-        return Emptying("leave", Description, target, [reboot, shutdown], parsed =>
+        return DrainCommand("leave", Description, target, [reboot, shutdown], parsed =>
         {
             if (parsed.GetValue(reboot) == parsed.GetValue(shutdown))
                 throw new FormatException("Specify either --reboot or --shutdown.");
-            var node = Words.Node(parsed.GetValue(target)!);
+            var node = Input.Node(parsed.GetValue(target)!);
             return (new BeginLeave(node, parsed.GetValue(reboot) ? LeaveKind.Reboot : LeaveKind.Shutdown), node);
         });
     }
@@ -61,16 +61,16 @@ internal static class MaintenanceCommands
     {
         var target = Target();
         const string Description = "Cancel an announced reboot or shutdown.";
-        return OperatorCommand.Giving(
-            "stay", Description, [target], [], parsed => new CancelLeave(Words.Node(parsed.GetValue(target)!)));
+        return OperatorCommand.Submitting(
+            "stay", Description, [target], [], parsed => new CancelLeave(Input.Node(parsed.GetValue(target)!)));
     }
 
     public static Command Release()
     {
         var target = Target();
         const string Description = "Release a node from quarantine after repeated failures.";
-        return OperatorCommand.Giving(
-            "release", Description, [target], [], parsed => new ReleaseNode(Words.Node(parsed.GetValue(target)!)));
+        return OperatorCommand.Submitting(
+            "release", Description, [target], [], parsed => new ReleaseNode(Input.Node(parsed.GetValue(target)!)));
     }
 
     public static Command Replace()
@@ -78,19 +78,19 @@ internal static class MaintenanceCommands
         var target = Target();
         const string Description =
             "Replace a node with a new or reinstalled machine of the same name. The old machine must be off.";
-        return OperatorCommand.Asking("replace", Description, [target], [], parsed =>
+        return OperatorCommand.Create("replace", Description, [target], [], parsed =>
         {
-            var made = new ReplaceMachine(Words.Node(parsed.GetValue(target)!));
+            var command = new ReplaceMachine(Input.Node(parsed.GetValue(target)!));
             return async (client, endpoint, _) =>
             {
                 var status = await client.Ask(endpoint, StatusRequest.Instance).ConfigureAwait(false);
-                if (StillServing(status, made.Node) is { } refusal)
+                if (RunningGuestsRefusal(status, command.Node) is { } refusal)
                     throw new OperatorException(refusal);
-                await OperatorCommand.Give(client, endpoint, made).ConfigureAwait(false);
+                await OperatorCommand.Commit(client, endpoint, command).ConfigureAwait(false);
                 await Console.Out.WriteLineAsync(
-                    $"First point the fence devices of {made.Node} at the new machine, on all nodes. "
+                    $"First point the fence devices of {command.Node} at the new machine, on all nodes. "
                     + "A device that still controls the old machine lets guests run twice.\n"
-                    + $"Then run on the new machine: akkaha setup --join NODE --name {made.Node} (NODE holds "
+                    + $"Then run on the new machine: akkaha setup --join NODE --name {command.Node} (NODE holds "
                     + "/etc/akkaha/authority). Or copy the old /etc/akkaha to it and start the daemon. "
                     + "It receives its vote and the state log automatically.").ConfigureAwait(false);
                 return ExitCodes.Ok;
@@ -101,7 +101,7 @@ internal static class MaintenanceCommands
     /// <summary>
     /// Refuses to replace a reachable node that runs guests, since powering it off would kill them. Null otherwise.
     /// </summary>
-    internal static string? StillServing(ClusterStatus status, NodeName node)
+    internal static string? RunningGuestsRefusal(ClusterStatus status, NodeName node)
     {
         var guests = status.Resources
             .Count(r => r.Node == node && r.Actual is "started" or "starting" or "migrating" or "stopping");
@@ -117,7 +117,7 @@ internal static class MaintenanceCommands
     {
         var policy = new Argument<string>("policy") { Description = "conditional, freeze, failover or migrate." };
         const string Description = "Set what happens to guests on node reboot or shutdown.";
-        return OperatorCommand.Giving("shutdown-policy", Description, [policy], [], parsed =>
+        return OperatorCommand.Submitting("shutdown-policy", Description, [policy], [], parsed =>
             new SetShutdownPolicy(Policy(parsed.GetValue(policy)!)));
     }
 
@@ -130,49 +130,49 @@ internal static class MaintenanceCommands
         };
         const string Description =
             "Suspend HA, for example during network maintenance. Nothing is fenced, started, stopped or moved.";
-        return OperatorCommand.Giving("disarm", Description, [], [why], parsed =>
+        return OperatorCommand.Submitting("disarm", Description, [], [why], parsed =>
             new SetArmed(false, parsed.GetValue(why)!));
     }
 
     public static Command Arm() =>
-        OperatorCommand.Giving("arm", "Resume HA after 'disarm'.", [], [], _ => new SetArmed(true, ""));
+        OperatorCommand.Submitting("arm", "Resume HA after 'disarm'.", [], [], _ => new SetArmed(true, ""));
 
     public static Command Thaw()
     {
         var id = ResourceCommands.Id();
         const string Description = "Recover a frozen guest without waiting for its node.";
-        return OperatorCommand.Giving(
-            "thaw", Description, [id], [], parsed => new Thaw(Words.Resource(parsed.GetValue(id)!)));
+        return OperatorCommand.Submitting(
+            "thaw", Description, [id], [], parsed => new Thaw(Input.Resource(parsed.GetValue(id)!)));
     }
 
-    private static Command Emptying(
+    private static Command DrainCommand(
         string name, string description, Argument<string> target, Option[] options,
-        Func<ParseResult, (LogCommand Command, NodeName? Emptied)> make)
+        Func<ParseResult, (LogCommand Command, NodeName? Drained)> build)
     {
         var wait = new Option<bool>("--wait") { Description = "Show progress until the node is empty." };
         var limit = new Option<int?>("--wait-seconds")
         {
-            Description = $"Like --wait, with this timeout. --wait alone allows {UsualPatience} seconds.",
+            Description = $"Like --wait, with this timeout. --wait alone allows {DefaultWaitSeconds} seconds.",
         };
-        return OperatorCommand.Asking(name, description, [target], [.. options, wait, limit], parsed =>
+        return OperatorCommand.Create(name, description, [target], [.. options, wait, limit], parsed =>
         {
-            var (made, emptied) = make(parsed);
+            var (command, drained) = build(parsed);
             return async (client, endpoint, stop) =>
             {
-                await OperatorCommand.Give(client, endpoint, made).ConfigureAwait(false);
-                var waitSeconds = parsed.GetValue(limit) ?? (parsed.GetValue(wait) ? UsualPatience : null);
-                if (emptied is { } leaving && waitSeconds is { } seconds)
-                    await UntilEmpty(client, endpoint, leaving, TimeSpan.FromSeconds(seconds), stop).ConfigureAwait(false);
+                await OperatorCommand.Commit(client, endpoint, command).ConfigureAwait(false);
+                var waitSeconds = parsed.GetValue(limit) ?? (parsed.GetValue(wait) ? DefaultWaitSeconds : null);
+                if (drained is { } draining && waitSeconds is { } seconds)
+                    await UntilEmpty(client, endpoint, draining, TimeSpan.FromSeconds(seconds), stop).ConfigureAwait(false);
                 return ExitCodes.Ok;
             };
         });
     }
 
     private static async Task UntilEmpty(
-        OperatorClient client, NodeEndpoint endpoint, NodeName node, TimeSpan patience, CancellationToken stop)
+        OperatorClient client, NodeEndpoint endpoint, NodeName node, TimeSpan timeout, CancellationToken stop)
     {
         var last = "";
-        await new Waiting(client, endpoint, patience, SystemClock.Instance).Until(
+        await new StatusPoller(client, endpoint, timeout, SystemClock.Instance).Until(
             status =>
             {
                 var now = status.Nodes.FirstOrDefault(n => n.Name == node);

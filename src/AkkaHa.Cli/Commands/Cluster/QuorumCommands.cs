@@ -47,7 +47,7 @@ internal static class QuorumCommands
             Description =
                 "The voters to exclude, comma-separated. If omitted, list the unreachable voters and change nothing.",
         };
-        var word = new Option<bool>("--i-know-it-is-off")
+        var confirmed = new Option<bool>("--i-know-it-is-off")
         {
             Description =
                 "Confirm that all excluded voters are off and stay off. Otherwise a fence device must prove it.",
@@ -62,37 +62,37 @@ internal static class QuorumCommands
             Description = "Start disarmed, so that HA starts and stops nothing. "
                 + "Repeat any commands that the remaining voters missed, then run 'akkaha arm'.",
         };
-        return OperatorCommand.Asking(
+        return OperatorCommand.Create(
             "expected",
             "DANGEROUS: lower the expected votes after losing the majority. Starts a new generation. "
             + "Guests can run twice if an excluded voter is still running.",
-            [votes], [dead, word, force, disarm], parsed =>
+            [votes], [dead, confirmed, force, disarm], parsed =>
             {
                 var count = parsed.GetValue(votes);
-                var leftOut = parsed.GetValue(dead)
+                var excluded = parsed.GetValue(dead)
                     ?.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
-                    .Select(Words.Node).ToImmutableSortedSet();
+                    .Select(Input.Node).ToImmutableSortedSet();
                 return async (client, endpoint, _) =>
                 {
-                    if (leftOut is null)
+                    if (excluded is null)
                     {
                         var status = await client.Ask(endpoint, QuorumRequest.Instance).ConfigureAwait(false);
-                        throw new FormatException(WhoIsDead(status, parsed.GetValue(disarm)));
+                        throw new FormatException(MissingDeadOptionError(status, parsed.GetValue(disarm)));
                     }
                     // Warn before the change: the cluster cannot notify the excluded voters.
-                    foreach (var warning in VoteProblems.Unaware(leftOut))
+                    foreach (var warning in VoteProblems.Unaware(excluded))
                     {
                         await Console.Error.WriteLineAsync(
                             $"If this is accepted, {warning}. "
                             + "'akkaha status' shows this warning until they have learned of the change.")
                             .ConfigureAwait(false);
                     }
-                    var order = new ForceExpected(count, leftOut, parsed.GetValue(word))
+                    var order = new ForceExpected(count, excluded, parsed.GetValue(confirmed))
                     {
                         IsForced = parsed.GetValue(force),
                         Disarms = parsed.GetValue(disarm),
                     };
-                    await OperatorCommand.Tell(client.Ask(endpoint, order)).ConfigureAwait(false);
+                    await OperatorCommand.PrintCommit(client.Ask(endpoint, order)).ConfigureAwait(false);
                     return ExitCodes.Ok;
                 };
             });
@@ -102,20 +102,20 @@ internal static class QuorumCommands
     /// The error for a missing <c>--dead</c>. Unlike with <c>pvecm expected</c>, the excluded voters must be named,
     /// because one that is still running could run guests twice.
     /// </summary>
-    private static string WhoIsDead(QuorumStatus status, bool disarms)
+    private static string MissingDeadOptionError(QuorumStatus status, bool disarms)
     {
-        var silent = status.Voters.Where(v => !v.IsHeard).Select(v => v.Node.Value).ToList();
-        if (silent.Count == 0 && !status.IsQuorate)
+        var unreachable = status.Voters.Where(v => !v.IsHeard).Select(v => v.Node.Value).ToList();
+        if (unreachable.Count == 0 && !status.IsQuorate)
             return $"Nothing was changed: {status.WaitsFor}. Run 'akkaha status' for the next step.";
-        return silent.Count == 0
+        return unreachable.Count == 0
             ? "All voters are reachable, so nothing was changed. "
                 + "To remove a vote safely, run 'akkaha voter remove NODE'."
-            : $"Nothing was changed. {string.Join(" and ", silent)} {(silent.Count == 1 ? "is" : "are")} unreachable. "
+            : $"Nothing was changed. {string.Join(" and ", unreachable)} {(unreachable.Count == 1 ? "is" : "are")} unreachable. "
                 + (disarms ? "" : "Add --disarm if the remaining voters were down while the others ran: "
                     + "they missed commands, and would start guests that were removed or stopped. ")
                 + "Verify that each unreachable voter is powered off and stays off, then run: "
                 + FormattableString.Invariant(
-                    $"akkaha quorum expected {status.Voters.Count(v => v.IsHeard)} --dead {string.Join(',', silent)}{(disarms ? " --disarm" : "")}");
+                    $"akkaha quorum expected {status.Voters.Count(v => v.IsHeard)} --dead {string.Join(',', unreachable)}{(disarms ? " --disarm" : "")}");
     }
 
     private static Command Change(string name, string description, VoterChange change)
@@ -125,17 +125,17 @@ internal static class QuorumCommands
     }
 
     private static Command Order(
-        string name, string description, Argument[] arguments, Func<ParseResult, IOperatorRequest<CommandAccepted>> make) =>
-        OperatorCommand.Asking(name, description, arguments, [], parsed =>
+        string name, string description, Argument[] arguments, Func<ParseResult, IOperatorRequest<CommandAccepted>> build) =>
+        OperatorCommand.Create(name, description, arguments, [], parsed =>
         {
-            var made = make(parsed);
+            var request = build(parsed);
             return async (client, endpoint, _) =>
             {
-                var warning = made is ChangeVoter { Change: VoterChange.Remove, Node: var leaving }
-                    ? RosterCommands.SpareVoteWarning(
-                        await client.Ask(endpoint, QuorumRequest.Instance).ConfigureAwait(false), leaving)
+                var warning = request is ChangeVoter { Change: VoterChange.Remove, Node: var removed }
+                    ? MembershipCommands.SpareVoteWarning(
+                        await client.Ask(endpoint, QuorumRequest.Instance).ConfigureAwait(false), removed)
                     : null;
-                await OperatorCommand.Tell(client.Ask(endpoint, made)).ConfigureAwait(false);
+                await OperatorCommand.PrintCommit(client.Ask(endpoint, request)).ConfigureAwait(false);
                 if (warning is not null)
                     await Console.Error.WriteLineAsync(warning).ConfigureAwait(false);
                 return ExitCodes.Ok;
@@ -146,7 +146,7 @@ internal static class QuorumCommands
     {
         var json = new Option<bool>("--json") { Description = "Print JSON instead of a table." };
         const string Description = "Show the voters, their replicas and the split-brain resolver's status.";
-        return OperatorCommand.Asking("status", Description, [], [json], parsed => async (client, endpoint, _) =>
+        return OperatorCommand.Create("status", Description, [], [json], parsed => async (client, endpoint, _) =>
         {
             var status = await client.Ask(endpoint, QuorumRequest.Instance).ConfigureAwait(false);
             if (parsed.GetValue(json))

@@ -14,7 +14,7 @@ internal static class RollingCommand
     {
         Start(),
         Status(),
-        OperatorCommand.Giving(
+        OperatorCommand.Submitting(
             "stop", "Stop rolling maintenance. The current node stays in maintenance.", [], [], _ => StopRolling.ByOperator),
     };
 
@@ -36,13 +36,13 @@ internal static class RollingCommand
             Description = "Restart guests that cannot migrate live, and reboot hosts that run unmanaged guests.",
         };
         const string Description = "Start rolling maintenance. The cluster runs it, and stops at the first problem.";
-        return OperatorCommand.Asking("start", Description, [nodes], [run, reboot, timeout, downtime, detach], parsed =>
+        return OperatorCommand.Create("start", Description, [nodes], [run, reboot, timeout, downtime, detach], parsed =>
         {
-            var names = (parsed.GetValue(nodes) ?? []).SelectMany(list => list.Split(',')).Select(Words.Node);
+            var names = (parsed.GetValue(nodes) ?? []).SelectMany(list => list.Split(',')).Select(Input.Node);
             var request = new BeginRolling([.. names], parsed.GetValue(run) ?? "", parsed.GetValue(reboot));
             request = request with
             {
-                Timeout = Words.Duration(parsed, timeout) ?? request.Timeout,
+                Timeout = Input.Duration(parsed, timeout) ?? request.Timeout,
                 AllowsDowntime = parsed.GetValue(downtime),
             };
             return async (client, endpoint, stop) =>
@@ -61,7 +61,7 @@ internal static class RollingCommand
         var wait = new Option<bool>("--wait") { Description = "Show progress until it ends." };
         var json = JsonOption.Create();
         const string Description = "Show the current or last rolling maintenance. Exit code 1 if it stopped early.";
-        return OperatorCommand.Asking("status", Description, [], [wait, json], parsed => async (client, endpoint, stop) =>
+        return OperatorCommand.Create("status", Description, [], [wait, json], parsed => async (client, endpoint, stop) =>
         {
             var reply = await client.Ask(endpoint, new RollingQuery()).ConfigureAwait(false);
             var progress = parsed.GetValue(json) ? Console.Error : Console.Out;

@@ -8,7 +8,7 @@ namespace AkkaHa.Cli.Commands;
 /// <summary><c>akkaha status [--json | --check | --watch]</c>.</summary>
 internal static class StatusCommand
 {
-    private static readonly TimeSpan WatchPause = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan WatchInterval = TimeSpan.FromSeconds(2);
 
     public static Command Create()
     {
@@ -64,7 +64,7 @@ internal static class StatusCommand
                 await Console.Error.WriteLineAsync(e.Message).ConfigureAwait(false);
             }
 
-            await Task.Delay(WatchPause, SystemClock.Instance, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(WatchInterval, SystemClock.Instance, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         return ExitCodes.Ok;

@@ -16,14 +16,14 @@ internal static class StorageCommand
 
     public static Command Create() => new("storage", "Check that every node can reach its storages.") { Status() };
 
-    private static Command Status() => OperatorCommand.Asking(
+    private static Command Status() => OperatorCommand.Create(
         "status", "Show each storage's status on each node. Exit code 1 if one is unreachable.", [], [_json],
         parsed => async (client, endpoint, stop) =>
         {
             var report = await client.Ask(endpoint, StorageStatusRequest.Instance).ConfigureAwait(false);
             if (parsed.GetValue(_json))
             {
-                await JsonOption.Write(Shown.Of(report)).ConfigureAwait(false);
+                await JsonOption.Write(StatusAnswers.Of(report)).ConfigureAwait(false);
                 return report.Silent.IsEmpty && report.Storages.All(s => s.IsAvailable == true)
                     ? ExitCodes.Ok : ExitCodes.Failed;
             }

@@ -21,7 +21,7 @@ internal static class DoctorCommand
         const string Description =
             "Check networks, tools, fencing and spare capacity. Changes nothing; exit code 1 if there is a problem.";
         var doctor = new Command("doctor", Description) { config };
-        doctor.SetAction((parsed, _) => CommandRunner.Run(() => Look(parsed.GetValue(config)!)));
+        doctor.SetAction((parsed, _) => CommandRunner.Run(() => Run(parsed.GetValue(config)!)));
         return doctor;
     }
 
@@ -33,21 +33,21 @@ internal static class DoctorCommand
             $"Disks on '{storage.Name}' have no ownership records, so only fencing and the state log prevent a second writer. "
             + $"akkaha.storage.{storage.Name}.records-in can name a shared storage with files, or a Ceph pool, for them.");
 
-    private static async Task<int> Look(FileInfo config)
+    private static async Task<int> Run(FileInfo config)
     {
         var settings = SettingsReader.ReadFile(config.FullName);
         var networks = Networks(settings);
-        var fencing = await FenceCheck.Look(settings).ConfigureAwait(false);
-        var spare = await SpareCheck.Look(settings).ConfigureAwait(false);
+        var fencing = await FenceCheck.Run(settings).ConfigureAwait(false);
+        var spare = await SpareCheck.Run(settings).ConfigureAwait(false);
         IReadOnlyList<Finding> findings =
         [
             .. networks, .. Tools(settings), .. Node(settings), .. Records(settings),
             .. await Agent(settings).ConfigureAwait(false), .. fencing,
-            .. await QemuCheck.Look(settings).ConfigureAwait(false), .. spare,
+            .. await QemuCheck.Run(settings).ConfigureAwait(false), .. spare,
         ];
         findings = [.. findings, .. await LibvirtSetup.Check(settings).ConfigureAwait(false)];
-        findings = [.. findings, .. await ProxmoxCheck.Look(settings).ConfigureAwait(false)];
-        findings = [.. findings, .. ToleranceCheck.Look(settings), .. StorageFailoverCheck.Look(settings)];
+        findings = [.. findings, .. await ProxmoxCheck.Run(settings).ConfigureAwait(false)];
+        findings = [.. findings, .. ToleranceCheck.Run(settings), .. StorageFailoverCheck.Run(settings)];
         foreach (var finding in findings)
         {
             await Console.Out.WriteLineAsync(
@@ -109,7 +109,7 @@ internal static class DoctorCommand
             }
         }
 
-        return [.. NetworkCheck.Look(uses, settings.Nodes.Values.All(n => n.SecondAddress is not null)), .. missing];
+        return [.. NetworkCheck.Run(uses, settings.Nodes.Values.All(n => n.SecondAddress is not null)), .. missing];
     }
 
     private static IEnumerable<Finding> Tools(NodeSettings settings)

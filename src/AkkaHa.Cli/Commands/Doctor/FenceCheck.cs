@@ -11,17 +11,17 @@ namespace AkkaHa.Cli.Commands;
 /// <summary>Checks whether the fence devices and this node's watchdog could prove a failed node dead.</summary>
 internal static class FenceCheck
 {
-    public static async Task<IReadOnlyList<Finding>> Look(NodeSettings settings) =>
+    public static async Task<IReadOnlyList<Finding>> Run(NodeSettings settings) =>
         [.. Watchdog(settings), .. await Devices(settings).ConfigureAwait(false)];
 
     private static IEnumerable<Finding> Watchdog(NodeSettings settings)
     {
         if (settings.Self.IsArbiter || settings.Watchdog.Device is not { } device)
             yield break;
-        yield return settings.Watchdog.Doubt() is { } doubt
+        yield return settings.Watchdog.Doubt() is { } warning
             ? new Finding(
                 settings.FenceLevels.GetValueOrDefault(settings.Node, []).IsEmpty,
-                $"Watchdog {device} cannot be trusted to fence {settings.Node}: {doubt}.")
+                $"Watchdog {device} cannot be trusted to fence {settings.Node}: {warning}.")
             : new Finding(
                 false, $"Watchdog {device} self-fences {settings.Node}, so failover works without a fence device.");
     }
@@ -36,7 +36,7 @@ internal static class FenceCheck
             var report = await client.Ask(endpoint, new FenceTestRequest(null, null)).ConfigureAwait(false);
             return
             [
-                .. status.Problems.Where(problem => FalseProofs.IsAlarm(problem) || DeviceDoubts.IsProblem(problem))
+                .. status.Problems.Where(problem => FalseProofs.IsAlarm(problem) || DistrustedDevices.IsProblem(problem))
                     .Select(problem => new Finding(true, problem)),
                 .. report.Results.Select(r => new Finding(
                     !r.Works,

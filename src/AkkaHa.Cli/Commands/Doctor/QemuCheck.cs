@@ -9,7 +9,7 @@ namespace AkkaHa.Cli.Commands;
 /// <summary>Checks that guests can attach to this host's bridges, and lists those that would run as root.</summary>
 internal static class QemuCheck
 {
-    public static async Task<IReadOnlyList<Finding>> Look(NodeSettings settings)
+    public static async Task<IReadOnlyList<Finding>> Run(NodeSettings settings)
     {
         if (settings.Self.IsArbiter || !settings.Hypervisor.Has("qemu"))
             return [];

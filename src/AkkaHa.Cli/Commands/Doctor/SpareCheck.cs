@@ -13,7 +13,7 @@ namespace AkkaHa.Cli.Commands;
 /// </summary>
 internal static class SpareCheck
 {
-    public static async Task<IReadOnlyList<Finding>> Look(NodeSettings settings)
+    public static async Task<IReadOnlyList<Finding>> Run(NodeSettings settings)
     {
         var endpoint = NodeEndpoint.Of(settings);
         await using var client = OperatorClient.Start(endpoint);
@@ -23,16 +23,16 @@ internal static class SpareCheck
             if (status.IsStale)
                 return [new Finding(true, $"Spare capacity is unknown: {status.WaitsFor}.")];
             var quorum = await client.Ask(endpoint, QuorumRequest.Instance).ConfigureAwait(false);
-            var heard = status.Nodes.Where(n => n.IsReachable).Select(n => n.Name)
+            var reachable = status.Nodes.Where(n => n.IsReachable).Select(n => n.Name)
                 .Except(quorum.Voters.Where(v => !v.IsHeard).Select(v => v.Node)).ToImmutableSortedSet();
             var findings = status.Problems.Where(SilentVotes.IsProblem)
-                .Concat(VoteProblems.Of(quorum.Electorate.Voters, settings.Voters, heard))
+                .Concat(VoteProblems.Of(quorum.Electorate.Voters, settings.Voters, reachable))
                 .Select(problem => new Finding(true, $"{problem}.")).ToList();
-            findings.AddRange(Spare.Blocked(status).Select(problem => new Finding(true, problem)));
+            findings.AddRange(SpareCapacity.Blocked(status).Select(problem => new Finding(true, problem)));
             foreach (var node in status.Nodes.Where(n => n.IsMember).Select(n => n.Name))
             {
                 var plan = await client.Ask(endpoint, new PlanRequest([node])).ConfigureAwait(false);
-                if (Spare.Problem(node, plan) is { } problem)
+                if (SpareCapacity.Problem(node, plan) is { } problem)
                     findings.Add(new Finding(true, problem));
             }
 

@@ -7,7 +7,7 @@ namespace AkkaHa.Cli.Commands;
 /// <summary>Reports how much each storage delays a failover, and the options that avoid the delay.</summary>
 internal static class StorageFailoverCheck
 {
-    public static IEnumerable<Finding> Look(NodeSettings settings) => settings.Storages.Values
+    public static IEnumerable<Finding> Run(NodeSettings settings) => settings.Storages.Values
         .Where(storage => storage.IsOn(settings.Node) && storage.Definition.IsShared && !settings.Self.IsArbiter)
         .Select(storage => storage.Definition)
         .Select(storage => Of(storage, NfsMount.Of(storage.Path), settings.Hypervisor.Has("libvirt"))

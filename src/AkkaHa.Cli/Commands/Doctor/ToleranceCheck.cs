@@ -10,7 +10,7 @@ namespace AkkaHa.Cli.Commands;
 internal static class ToleranceCheck
 {
     /// <summary>The findings for the running node.</summary>
-    public static IEnumerable<Finding> Look(NodeSettings settings)
+    public static IEnumerable<Finding> Run(NodeSettings settings)
     {
         if (settings.Self.IsArbiter)
             return [];

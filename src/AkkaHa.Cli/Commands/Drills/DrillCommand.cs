@@ -30,7 +30,7 @@ internal static class DrillCommand
     {
         var kind = new Argument<string>("kind")
         {
-            Description = $"{string.Join(", ", Enum.GetValues<DrillKind>().Select(DrillWords.Name))}.",
+            Description = $"{string.Join(", ", Enum.GetValues<DrillKind>().Select(DrillTexts.Name))}.",
         };
         var name = new Argument<string?>("name")
         {
@@ -48,20 +48,20 @@ internal static class DrillCommand
             Description = "Run even if the cluster cannot tolerate losing the node. Prompts for the node's name.",
         };
         const string Description = "Run a drill and show its progress. The drill continues if this command exits.";
-        return OperatorCommand.Asking("run", Description, [kind, name], [rto, guests, force, _json], parsed =>
+        return OperatorCommand.Create("run", Description, [kind, name], [rto, guests, force, _json], parsed =>
         {
-            var what = DrillWords.Kind(parsed.GetValue(kind)!);
-            var node = parsed.GetValue(name) is { } given ? Words.Node(given) : (NodeName?)null;
+            var what = DrillTexts.Kind(parsed.GetValue(kind)!);
+            var node = parsed.GetValue(name) is { } given ? Input.Node(given) : (NodeName?)null;
             if (node is null && what != DrillKind.Crm)
-                throw new FormatException($"Specify a node: akkaha drill run {DrillWords.Name(what)} NODE");
-            var limit = Words.Duration(parsed.GetValue(rto)!, rto.Name);
+                throw new FormatException($"Specify a node: akkaha drill run {DrillTexts.Name(what)} NODE");
+            var limit = Input.Duration(parsed.GetValue(rto)!, rto.Name);
             return async (client, endpoint, stop) =>
             {
-                var struck = node ?? (await client.Ask(endpoint, StatusRequest.Instance).ConfigureAwait(false)).CrmNode
+                var target = node ?? (await client.Ask(endpoint, StatusRequest.Instance).ConfigureAwait(false)).CrmNode
                     ?? throw new OperatorException("No CRM is active. Try again in a moment.");
                 if (parsed.GetValue(force))
-                    Confirm(struck);
-                var drill = new BeginDrill(what, struck)
+                    Confirm(target);
+                var drill = new BeginDrill(what, target)
                 {
                     Rto = limit,
                     RisksAll = parsed.GetValue(guests) == "all",
@@ -69,7 +69,7 @@ internal static class DrillCommand
                 };
                 var begun = await client.Ask(endpoint, new Submit(drill)).ConfigureAwait(false);
                 var watch = new DrillWatch(client, endpoint, parsed.GetValue(_json) ? _ => { } : Console.Out.WriteLine);
-                var report = await watch.UntilOver(begun.Index, stop).ConfigureAwait(false);
+                var report = await watch.WaitForReport(begun.Index, stop).ConfigureAwait(false);
                 await Write(report, parsed.GetValue(_json)).ConfigureAwait(false);
                 return report.Result == "PASS" ? ExitCodes.Ok : ExitCodes.Failed;
             };
@@ -101,9 +101,9 @@ internal static class DrillCommand
         };
         var guests = Guests();
         const string Help = "Schedule a recurring drill, or list the schedules.";
-        return OperatorCommand.Asking("schedule", Help, [kind, name, cron], [window, rto, guests, _json], parsed =>
+        return OperatorCommand.Create("schedule", Help, [kind, name, cron], [window, rto, guests, _json], parsed =>
         {
-            LogCommand? made = null;
+            LogCommand? change = null;
             if (parsed.GetValue(kind) is { } what)
             {
                 if (parsed.GetValue(name) is not { } node || parsed.GetValue(cron) is not { } time)
@@ -111,26 +111,26 @@ internal static class DrillCommand
                     throw new FormatException(
                         $"Specify a node and a time: akkaha drill schedule {what} NODE '0 3 1 * *'");
                 }
-                made = time == "off"
-                    ? new UnscheduleDrill(DrillWords.Kind(what), Words.Node(node))
-                    : new ScheduleDrill(new DrillSchedule(DrillWords.Kind(what), Words.Node(node), time)
+                change = time == "off"
+                    ? new UnscheduleDrill(DrillTexts.Kind(what), Input.Node(node))
+                    : new ScheduleDrill(new DrillSchedule(DrillTexts.Kind(what), Input.Node(node), time)
                     {
-                        Window = Words.Duration(parsed.GetValue(window)!, window.Name),
-                        Rto = Words.Duration(parsed.GetValue(rto)!, rto.Name),
+                        Window = Input.Duration(parsed.GetValue(window)!, window.Name),
+                        Rto = Input.Duration(parsed.GetValue(rto)!, rto.Name),
                         RisksAll = parsed.GetValue(guests) == "all",
                     });
             }
 
             return async (client, endpoint, _) =>
             {
-                if (made is not null && parsed.GetValue(_json))
-                    await client.Ask(endpoint, new Submit(made)).ConfigureAwait(false);
-                else if (made is not null)
-                    await OperatorCommand.Give(client, endpoint, made).ConfigureAwait(false);
+                if (change is not null && parsed.GetValue(_json))
+                    await client.Ask(endpoint, new Submit(change)).ConfigureAwait(false);
+                else if (change is not null)
+                    await OperatorCommand.Commit(client, endpoint, change).ConfigureAwait(false);
                 var schedules = (await client.Ask(endpoint, DrillQuery.Instance).ConfigureAwait(false)).Schedules;
                 if (parsed.GetValue(_json))
                 {
-                    await JsonOption.Write(Drills.Shown(schedules)).ConfigureAwait(false);
+                    await JsonOption.Write(Drills.ToApi(schedules)).ConfigureAwait(false);
                     return ExitCodes.Ok;
                 }
 
@@ -138,7 +138,7 @@ internal static class DrillCommand
                 foreach (var s in schedules)
                 {
                     table.AddText(
-                        DrillWords.Name(s.Kind) + (s.RisksAll ? ", all guests" : ""), s.Node.Value, s.Cron,
+                        DrillTexts.Name(s.Kind) + (s.RisksAll ? ", all guests" : ""), s.Node.Value, s.Cron,
                         string.Create(CultureInfo.InvariantCulture, $"{DrillCalendar.Next(s):yyyy-MM-dd HH:mm}"),
                         s.Skipped is { } why ? $"last run skipped: {why}" : "");
                 }
@@ -169,10 +169,10 @@ internal static class DrillCommand
             DefaultValueFactory = _ => "stopped by an operator",
         };
         const string Description = "Stop the running drill and undo its fault.";
-        return OperatorCommand.Giving("stop", Description, [], [why], parsed => new StopDrill(parsed.GetValue(why)!));
+        return OperatorCommand.Submitting("stop", Description, [], [why], parsed => new StopDrill(parsed.GetValue(why)!));
     }
 
-    private static Command List() => OperatorCommand.Asking(
+    private static Command List() => OperatorCommand.Create(
         "list", "List the stored drills, newest first.", [], [_json], parsed => async (client, endpoint, _) =>
         {
             var reports = await Reports(client, endpoint).ConfigureAwait(false);
@@ -207,7 +207,7 @@ internal static class DrillCommand
             Arity = ArgumentArity.ZeroOrOne,
         };
         const string Description = "Print a drill report as Markdown.";
-        return OperatorCommand.Asking("show", Description, [id], [_json], parsed => async (client, endpoint, _) =>
+        return OperatorCommand.Create("show", Description, [id], [_json], parsed => async (client, endpoint, _) =>
         {
             var wanted = parsed.GetValue(id);
             var reports = await Reports(client, endpoint).ConfigureAwait(false);
@@ -222,14 +222,14 @@ internal static class DrillCommand
 
     private static Command Export()
     {
-        var folder = new Argument<DirectoryInfo>("folder")
+        var directory = new Argument<DirectoryInfo>("folder")
         {
             Description = "The output directory. Created if missing.",
         };
         const string Description = "Export all drill reports as Markdown and JSON files.";
-        return OperatorCommand.Asking("export", Description, [folder], [], parsed => async (client, endpoint, stop) =>
+        return OperatorCommand.Create("export", Description, [directory], [], parsed => async (client, endpoint, stop) =>
         {
-            var to = parsed.GetValue(folder)!.FullName;
+            var to = parsed.GetValue(directory)!.FullName;
             var reports = (await Reports(client, endpoint).ConfigureAwait(false)).Where(r => r.Result != "OPEN").ToList();
             Directory.CreateDirectory(to);
             foreach (var report in reports)
@@ -263,29 +263,29 @@ internal static class DrillCommand
         var wait = new WaitOption();
         const string Description = "Add a canary: a tiny guest that writes a counter to its disk, "
             + "so that drills can verify that it never runs twice.";
-        var command = OperatorCommand.Asking("canary", Description, [id], [disk, on], parsed =>
+        var command = OperatorCommand.Create("canary", Description, [id], [disk, on], parsed =>
         {
-            var (resource, place) = (Words.Resource(parsed.GetValue(id)!), Words.Disk(parsed.GetValue(disk)!));
-            NodeName? node = parsed.GetValue(on) is { } name ? Words.Node(name) : null;
+            var (resource, canaryDisk) = (Input.Resource(parsed.GetValue(id)!), Input.Disk(parsed.GetValue(disk)!));
+            NodeName? node = parsed.GetValue(on) is { } name ? Input.Node(name) : null;
             var waiting = wait.Read(parsed);
             return async (client, endpoint, stop) =>
             {
                 if (ProxmoxCanary.For(parsed.GetValue<FileInfo?>("--config")) is { } proxmox)
                 {
-                    await proxmox.Add(client, endpoint, resource, place.Storage, node).ConfigureAwait(false);
+                    await proxmox.Add(client, endpoint, resource, canaryDisk.Storage, node).ConfigureAwait(false);
                     return await WaitOption
                         .Until(waiting, client, endpoint, resource, Core.Model.RequestedState.Started, stop)
                         .ConfigureAwait(false);
                 }
 
-                place = CanaryPlace.Create(place, parsed.GetValue<FileInfo?>("--config"));
+                canaryDisk = NewCanaryDisk.Create(canaryDisk, parsed.GetValue<FileInfo?>("--config"));
                 var uuid = new Guid(RandomNumberGenerator.GetBytes(16));
-                var definition = new ResourceDefinition(resource, uuid, "canary", CanaryMemoryMib, 1, [place])
+                var definition = new ResourceDefinition(resource, uuid, "canary", CanaryMemoryMib, 1, [canaryDisk])
                 {
                     IsCanary = true,
                 };
                 var add = new AddResource(definition, Core.Model.RequestedState.Started) { Node = node };
-                await OperatorCommand.Give(client, endpoint, add).ConfigureAwait(false);
+                await OperatorCommand.Commit(client, endpoint, add).ConfigureAwait(false);
                 return await WaitOption
                     .Until(waiting, client, endpoint, resource, Core.Model.RequestedState.Started, stop)
                     .ConfigureAwait(false);
@@ -303,7 +303,7 @@ internal static class DrillCommand
     }
 
     private static async Task<IReadOnlyList<DrillReport>> Reports(OperatorClient client, NodeEndpoint endpoint) =>
-        Drills.Shown((await client.Ask(endpoint, DrillQuery.Instance).ConfigureAwait(false)).Drills);
+        Drills.ToApi((await client.Ask(endpoint, DrillQuery.Instance).ConfigureAwait(false)).Drills);
 
     private static Task Write(DrillReport report, bool json) =>
         json ? JsonOption.Write(report) : Console.Out.WriteLineAsync(DrillText.Markdown(report));

@@ -48,7 +48,7 @@ internal sealed class AddCommand
     public static Command Create()
     {
         var add = new AddCommand();
-        var command = OperatorCommand.Asking(
+        var command = OperatorCommand.Create(
             "add", "Make a guest highly available. Name an existing guest, or define a new one with --disk.",
             [add._guest],
             [add._state, add._on, add._id, add._driver, add._all, add._dryRun, add._replicated, add._json], add.Read);
@@ -67,14 +67,14 @@ internal sealed class AddCommand
                 : (client, endpoint, _) => List(client, endpoint, parsed.GetValue(_json));
         }
 
-        var isDescribed = _options.SayDisks(parsed) || driver is not null;
+        var isDescribed = _options.ChangesDisks(parsed) || driver is not null;
         var isId = wanted is not null
             && (isDescribed || wanted.Contains(':', StringComparison.Ordinal) || wanted.All(char.IsAsciiDigit));
-        ResourceId? id = (parsed.GetValue(_id) ?? (isId ? wanted : null)) is { } text ? Words.Resource(text) : null;
+        ResourceId? id = (parsed.GetValue(_id) ?? (isId ? wanted : null)) is { } text ? Input.Resource(text) : null;
         var request = new AddRequest(wanted, id, _options.Read(parsed))
         {
-            State = parsed.GetValue(_state) is { } state ? Words.Requested(state) : null,
-            Node = parsed.GetValue(_on) is { } node ? Words.Node(node) : null,
+            State = parsed.GetValue(_state) is { } state ? Input.Requested(state) : null,
+            Node = parsed.GetValue(_on) is { } node ? Input.Node(node) : null,
             IsDryRun = parsed.GetValue(_dryRun),
             AcceptsDataLoss = parsed.GetValue(_replicated),
         };
@@ -117,8 +117,8 @@ internal sealed class AddCommand
         }
 
         var command = new AddResource(definition, request.State ?? RequestedState.Started) { Node = request.Node };
-        await OperatorCommand.Give(client, endpoint, command).ConfigureAwait(false);
-        await MissingDisks.Tell(client, endpoint, definition.Id).ConfigureAwait(false);
+        await OperatorCommand.Commit(client, endpoint, command).ConfigureAwait(false);
+        await MissingDisks.Warn(client, endpoint, definition.Id).ConfigureAwait(false);
         return [command];
     }
 
@@ -127,7 +127,7 @@ internal sealed class AddCommand
         var report = await client.Ask(endpoint, FoundGuestsRequest.Instance).ConfigureAwait(false);
         if (isJson)
         {
-            await JsonOption.Write(Guests.Shown(report)).ConfigureAwait(false);
+            await JsonOption.Write(Guests.ToApi(report)).ConfigureAwait(false);
             return ExitCodes.Ok;
         }
 

@@ -25,7 +25,7 @@ internal static class ConsoleCommand
         {
             var file = parsed.GetValue(config)!;
             GuestNames.Use(() => NodeEndpoint.Of(SettingsReader.ReadFile(file.FullName)));
-            return Open(Words.Resource(parsed.GetValue(guest)!), file, stop);
+            return Open(Input.Resource(parsed.GetValue(guest)!), file, stop);
         }));
         return command;
     }

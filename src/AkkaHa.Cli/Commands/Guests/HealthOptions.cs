@@ -51,19 +51,19 @@ internal sealed class HealthOptions
         var check = parsed.GetValue(_health) is { } text ? Named(text, to) : to;
         if (check is null)
         {
-            return All.Skip(1).FirstOrDefault(o => parsed.GetResult(o) is { Implicit: false }) is { } stray
-                ? throw new FormatException($"{stray.Name} requires --health: the guest has no health check.")
+            return All.Skip(1).FirstOrDefault(o => parsed.GetResult(o) is { Implicit: false }) is { } unused
+                ? throw new FormatException($"{unused.Name} requires --health: the guest has no health check.")
                 : null;
         }
 
         return check with
         {
-            Interval = Words.Duration(parsed, _interval) ?? check.Interval,
-            Timeout = Words.Duration(parsed, _timeout) ?? check.Timeout,
-            Grace = Words.Duration(parsed, _grace) ?? check.Grace,
-            Failures = parsed.GetValue(_failures) is { } failures ? Words.AtLeast(1, failures, _failures.Name) : check.Failures,
-            Resets = parsed.GetValue(_resets) is { } resets ? Words.AtLeast(0, resets, _resets.Name) : check.Resets,
-            Window = Words.Duration(parsed, _window) ?? check.Window,
+            Interval = Input.Duration(parsed, _interval) ?? check.Interval,
+            Timeout = Input.Duration(parsed, _timeout) ?? check.Timeout,
+            Grace = Input.Duration(parsed, _grace) ?? check.Grace,
+            Failures = parsed.GetValue(_failures) is { } failures ? Input.AtLeast(1, failures, _failures.Name) : check.Failures,
+            Resets = parsed.GetValue(_resets) is { } resets ? Input.AtLeast(0, resets, _resets.Name) : check.Resets,
+            Window = Input.Duration(parsed, _window) ?? check.Window,
         };
     }
 

@@ -42,25 +42,25 @@ internal static class ImportCommand
             DefaultValueFactory = _ => "stopped",
         };
         const string Description = "Take a stopped guest out of Proxmox. To keep it in Proxmox, use 'akkaha add'.";
-        return OperatorCommand.Asking("import", Description, [file], [storages, ha, without, id, state], parsed =>
+        return OperatorCommand.Create("import", Description, [file], [storages, ha, without, id, state], parsed =>
         {
             var list = parsed.GetValue(storages)!;
-            var settings = parsed.GetValue(ha)?.FullName ?? HaFolder(list, parsed.GetValue(file)!);
-            var leftOut = (parsed.GetValue(without) ?? []).SelectMany(ProxmoxFile.List).ToList();
-            var guest = Read(parsed.GetValue(file)!, list, settings, leftOut, parsed.GetValue(id));
-            var requested = Words.Requested(parsed.GetValue(state)!);
+            var settings = parsed.GetValue(ha)?.FullName ?? HaDirectory(list, parsed.GetValue(file)!);
+            var skipped = (parsed.GetValue(without) ?? []).SelectMany(ProxmoxFile.List).ToList();
+            var guest = Read(parsed.GetValue(file)!, list, settings, skipped, parsed.GetValue(id));
+            var requested = Input.Requested(parsed.GetValue(state)!);
             return async (client, endpoint, _) =>
             {
                 foreach (var note in guest.Notes)
                     await Console.Out.WriteLineAsync(note).ConfigureAwait(false);
-                var there = await client.Resources(endpoint, null).ConfigureAwait(false);
+                var existing = await client.Resources(endpoint, null).ConfigureAwait(false);
                 if (guest.Group is { } group)
-                    await PutGroup(client, endpoint, group, there.Groups).ConfigureAwait(false);
-                await OperatorCommand.Give(client, endpoint, new AddResource(guest.Definition, requested)).ConfigureAwait(false);
-                await MissingDisks.Tell(client, endpoint, guest.Definition.Id).ConfigureAwait(false);
-                ImmutableSortedSet<ResourceId> managed = [.. there.Resources.Select(r => r.Id), guest.Definition.Id];
+                    await PutGroup(client, endpoint, group, existing.Groups).ConfigureAwait(false);
+                await OperatorCommand.Commit(client, endpoint, new AddResource(guest.Definition, requested)).ConfigureAwait(false);
+                await MissingDisks.Warn(client, endpoint, guest.Definition.Id).ConfigureAwait(false);
+                ImmutableSortedSet<ResourceId> managed = [.. existing.Resources.Select(r => r.Id), guest.Definition.Id];
                 foreach (var rule in guest.Rules)
-                    await PutRule(client, endpoint, rule, there.Rules, managed).ConfigureAwait(false);
+                    await PutRule(client, endpoint, rule, existing.Rules, managed).ConfigureAwait(false);
                 foreach (var (key, value) in ResourceText.Hardware(guest.Definition))
                     await Console.Out.WriteLineAsync($"{key}: {value}").ConfigureAwait(false);
                 var original = Path.GetFileNameWithoutExtension(parsed.GetValue(file)!.Name);
@@ -72,28 +72,28 @@ internal static class ImportCommand
     }
 
     // On a Proxmox host it is next to storage.cfg. A copy may be near the guest's file instead.
-    private static string HaFolder(FileInfo storages, FileInfo guest) =>
+    private static string HaDirectory(FileInfo storages, FileInfo guest) =>
         new[] { storages.DirectoryName, guest.DirectoryName, guest.Directory?.Parent?.FullName }
-            .OfType<string>().Select(folder => Path.Combine(folder, "ha")).FirstOrDefault(Directory.Exists) ?? "/etc/pve/ha";
+            .OfType<string>().Select(directory => Path.Combine(directory, "ha")).FirstOrDefault(Directory.Exists) ?? "/etc/pve/ha";
 
     // An existing group is left unchanged, since an operator may have edited it.
     private static async Task PutGroup(
-        OperatorClient client, NodeEndpoint endpoint, ResourceGroup group, ImmutableList<ResourceGroup> there)
+        OperatorClient client, NodeEndpoint endpoint, ResourceGroup group, ImmutableList<ResourceGroup> existing)
     {
         var status = await client.Ask(endpoint, StatusRequest.Instance).ConfigureAwait(false);
         var nodes = status.Nodes.Select(n => n.Name).ToHashSet();
-        var strange = group.Nodes.Keys.Where(n => !nodes.Contains(n)).ToList();
-        if (strange.Count > 0 && strange.Count < group.Nodes.Count)
+        var unknown = group.Nodes.Keys.Where(n => !nodes.Contains(n)).ToList();
+        if (unknown.Count > 0 && unknown.Count < group.Nodes.Count)
         {
             await Console.Out.WriteLineAsync(
-                $"group {group.Name}: skipped nodes that are not in this cluster: {string.Join(", ", strange)}.")
+                $"group {group.Name}: skipped nodes that are not in this cluster: {string.Join(", ", unknown)}.")
                 .ConfigureAwait(false);
-            var left = group.Nodes.RemoveRange(strange);
+            var left = group.Nodes.RemoveRange(unknown);
             group = group with { Nodes = left.ToImmutableSortedDictionary(n => n.Key, n => n.Value - left.Values.Min()) };
         }
 
-        if (there.Find(g => g.Name == group.Name) is not { } known)
-            await OperatorCommand.Give(client, endpoint, new PutGroup(group) { AllowOffline = true }).ConfigureAwait(false);
+        if (existing.Find(g => g.Name == group.Name) is not { } known)
+            await OperatorCommand.Commit(client, endpoint, new PutGroup(group) { AllowOffline = true }).ConfigureAwait(false);
         else if (!known.IsSameAs(group))
             await Console.Out.WriteLineAsync(
                 $"group {group.Name}: already exists as {known.Describe()} and is unchanged; "
@@ -102,10 +102,10 @@ internal static class ImportCommand
 
     // A rule includes only the guests imported so far, and grows with each import.
     private static async Task PutRule(
-        OperatorClient client, NodeEndpoint endpoint, AffinityRule rule, ImmutableList<AffinityRule> there,
+        OperatorClient client, NodeEndpoint endpoint, AffinityRule rule, ImmutableList<AffinityRule> existing,
         ImmutableSortedSet<ResourceId> resources)
     {
-        var known = there.Find(r => r.Name == rule.Name);
+        var known = existing.Find(r => r.Name == rule.Name);
         var missing = rule.Resources.Except(resources);
         var now = rule with { Resources = rule.Resources.Intersect(resources) };
         if (!missing.IsEmpty)
@@ -117,8 +117,8 @@ internal static class ImportCommand
         if (now.Resources.Count < 2 || known?.IsSameAs(now) == true)
             return;
         if (known is not null)
-            await OperatorCommand.Give(client, endpoint, new RemoveAffinity(rule.Name)).ConfigureAwait(false);
-        await OperatorCommand.Give(client, endpoint, new PutAffinity(now)).ConfigureAwait(false);
+            await OperatorCommand.Commit(client, endpoint, new RemoveAffinity(rule.Name)).ConfigureAwait(false);
+        await OperatorCommand.Commit(client, endpoint, new PutAffinity(now)).ConfigureAwait(false);
     }
 
     private static ImportedGuest Read(FileInfo file, FileInfo storages, string ha, List<string> without, string? id)

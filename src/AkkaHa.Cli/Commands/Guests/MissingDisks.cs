@@ -15,24 +15,24 @@ namespace AkkaHa.Cli.Commands;
 internal static class MissingDisks
 {
     // A hung storage must not block the command.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>Reports missing disks and unstable device names on standard error, with remedies.</summary>
-    public static async Task Tell(OperatorClient client, NodeEndpoint endpoint, ResourceId id)
+    public static async Task Warn(OperatorClient client, NodeEndpoint endpoint, ResourceId id)
     {
         try
         {
             var guest = (await client.Resources(endpoint, id).ConfigureAwait(false)).Resources[0];
-            foreach (var warning in CountedDevices.Warnings(guest.Definition))
+            foreach (var warning in UnstableDeviceNames.Warnings(guest.Definition))
                 await Console.Error.WriteLineAsync(warning).ConfigureAwait(false);
             if (!endpoint.IsThisHost)
                 return;
             var missing = await new DeviceThread("disks")
-                .RunAsync(() => Of(guest.Definition), Patience, SystemClock.Instance).ConfigureAwait(false);
+                .RunAsync(() => Of(guest.Definition), CheckTimeout, SystemClock.Instance).ConfigureAwait(false);
             if (missing.Count == 0)
                 return;
             var storages = await client.Ask(endpoint, StorageStatusRequest.Instance).ConfigureAwait(false);
-            foreach (var disk in missing.Where(use => ShouldBeThere(use.Disk, storages)))
+            foreach (var disk in missing.Where(use => ShouldExist(use.Disk, storages)))
                 await Console.Error.WriteLineAsync(Text(guest.Definition, disk, storages.AnsweredBy)).ConfigureAwait(false);
         }
         catch (Exception e) when (e is OperatorException or TimeoutException)
@@ -49,7 +49,7 @@ internal static class MissingDisks
     /// Whether the disk's storage is file-based and available on the answering node. A block volume can exist without
     /// being active on this host.
     /// </summary>
-    internal static bool ShouldBeThere(DiskDefinition disk, StorageStatusReport report) =>
+    internal static bool ShouldExist(DiskDefinition disk, StorageStatusReport report) =>
         report.Storages.IsEmpty || report.Storages.Any(storage =>
             storage.Node == report.AnsweredBy && storage.Storage == disk.Storage && storage.IsAvailable == true
             && Enum.TryParse<StorageType>(storage.Type, ignoreCase: true, out var type)
@@ -59,15 +59,15 @@ internal static class MissingDisks
     internal static string Text(ResourceDefinition guest, DiskUse missing, NodeName node)
     {
         var path = missing.Identity.Path!;
-        var folder = Path.GetDirectoryName(path)!;
-        var near = Directory.Exists(folder)
+        var directory = Path.GetDirectoryName(path)!;
+        var near = Directory.Exists(directory)
             ? Spelling.Nearest(
-                Path.GetFileName(path), Directory.EnumerateFiles(folder).Select(file => Path.GetFileName(file)))
+                Path.GetFileName(path), Directory.EnumerateFiles(directory).Select(file => Path.GetFileName(file)))
             : null;
-        var right = near is null ? "RIGHT-FILE" : Path.Combine(folder, near);
+        var right = near is null ? "RIGHT-FILE" : Path.Combine(directory, near);
         // --disk replaces all of the guest's disks, and cannot express everything that a --from file can.
         var fitsDiskOption = guest.Disks.Contains(missing.Disk)
-            && guest.Disks.All(disk => disk == Words.Disk($"{disk.Storage}:{disk.Path}"));
+            && guest.Disks.All(disk => disk == Input.Disk($"{disk.Storage}:{disk.Path}"));
         var disks = fitsDiskOption
             ? string.Join(' ', guest.Disks.Select(disk =>
                 $"--disk {disk.Storage}:{(disk == missing.Disk ? right : disk.Path)}"))

@@ -12,7 +12,7 @@ namespace AkkaHa.Cli.Commands;
 /// </summary>
 internal static class MoveCommands
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan BaseTimeout = TimeSpan.FromMinutes(5);
 
     public static Command Migrate() => Build(
         "migrate", "Live-migrate a guest to another node. A container is stopped and restarted instead.",
@@ -34,17 +34,17 @@ internal static class MoveCommands
                 + "Rules, storage checks and the check for other instances still apply.",
         };
         Option[] options = kind == MoveKind.Migrate ? [wait, force] : [wait];
-        return OperatorCommand.Asking(name, description, [id, target], options, parsed =>
+        return OperatorCommand.Create(name, description, [id, target], options, parsed =>
         {
-            var resource = Words.Resource(parsed.GetValue(id)!);
-            var move = new MoveResource(resource, Words.Node(parsed.GetValue(target)!), kind, "an operator asked for it")
+            var resource = Input.Resource(parsed.GetValue(id)!);
+            var move = new MoveResource(resource, Input.Node(parsed.GetValue(target)!), kind, "an operator asked for it")
             {
                 IsForced = kind == MoveKind.Migrate && parsed.GetValue(force),
                 IsLiveOnly = kind == MoveKind.Migrate,
             };
             return async (client, endpoint, stop) =>
             {
-                await OperatorCommand.Give(client, endpoint, move).ConfigureAwait(false);
+                await OperatorCommand.Commit(client, endpoint, move).ConfigureAwait(false);
                 return parsed.GetValue(wait) ? await Wait(client, endpoint, move, stop).ConfigureAwait(false) : ExitCodes.Ok;
             };
         });
@@ -55,7 +55,7 @@ internal static class MoveCommands
         var last = "";
         var known = await client.Ask(endpoint, new ResourceQuery(move.Id)).ConfigureAwait(false);
         var guest = known.Resources.FirstOrDefault()?.Running;
-        var progress = new Waiting(client, endpoint, Patience + LongestMove(guest), SystemClock.Instance);
+        var progress = new StatusPoller(client, endpoint, BaseTimeout + LongestMove(guest), SystemClock.Instance);
         var end = await progress.Until(
             status =>
             {

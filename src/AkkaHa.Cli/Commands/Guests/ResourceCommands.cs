@@ -39,13 +39,13 @@ internal static class ResourceCommands
         };
         var wait = new WaitOption();
         const string Description = "Start or stop a guest, or change its configuration.";
-        var command = OperatorCommand.Asking("set", Description, [id], [state, time, within, digest], parsed =>
+        var command = OperatorCommand.Create("set", Description, [id], [state, time, within, digest], parsed =>
         {
-            var resource = Words.Resource(parsed.GetValue(id)!);
-            RequestedState? requested = parsed.GetValue(state) is { } word ? Words.Requested(word) : null;
-            var until = SystemClock.Instance.GetUtcNow() + Words.Duration(parsed, time);
-            var stopWithin = Words.Duration(parsed, within);
-            long? seen = parsed.GetValue(digest) is { } text ? Digest(text) : null;
+            var resource = Input.Resource(parsed.GetValue(id)!);
+            RequestedState? requested = parsed.GetValue(state) is { } word ? Input.Requested(word) : null;
+            var until = SystemClock.Instance.GetUtcNow() + Input.Duration(parsed, time);
+            var stopWithin = Input.Duration(parsed, within);
+            long? expectedDigest = parsed.GetValue(digest) is { } text ? Digest(text) : null;
             var isDefined = options.AreGiven(parsed);
             if (requested is null && (until is not null || stopWithin is not null))
                 throw new FormatException("No state is given: expected --state with --for or --within.");
@@ -63,31 +63,31 @@ internal static class ResourceCommands
             var waiting = wait.Read(parsed);
             return async (client, endpoint, stop) =>
             {
-                LogCommand made = new SetRequested(resource, requested ?? RequestedState.Started)
+                LogCommand logCommand = new SetRequested(resource, requested ?? RequestedState.Started)
                 {
                     Until = until,
                     StopWithin = stopWithin,
-                    Digest = seen,
+                    Digest = expectedDigest,
                 };
                 if (isDefined)
                 {
                     var reply = await client.Resources(endpoint, resource).ConfigureAwait(false);
                     var known = reply.Resources[0];
                     // Based on the committed definition. The digest keeps it from undoing a concurrent change.
-                    made = new SetResource(change(known.Definition))
+                    logCommand = new SetResource(change(known.Definition))
                     {
                         Requested = requested,
                         Until = until,
                         StopWithin = stopWithin,
-                        Digest = seen ?? known.ChangedIndex,
+                        Digest = expectedDigest ?? known.ChangedIndex,
                     };
                 }
 
-                await OperatorCommand.Give(client, endpoint, made).ConfigureAwait(false);
-                if (options.SayDisks(parsed))
-                    await MissingDisks.Tell(client, endpoint, resource).ConfigureAwait(false);
-                if (options.SayPlace(parsed))
-                    await PreferCommand.TellPlace(client, endpoint, resource).ConfigureAwait(false);
+                await OperatorCommand.Commit(client, endpoint, logCommand).ConfigureAwait(false);
+                if (options.ChangesDisks(parsed))
+                    await MissingDisks.Warn(client, endpoint, resource).ConfigureAwait(false);
+                if (options.ChangesPlacement(parsed))
+                    await PreferCommand.ReportPlacement(client, endpoint, resource).ConfigureAwait(false);
                 return await WaitOption.Until(waiting, client, endpoint, resource, requested, stop).ConfigureAwait(false);
             };
         });
@@ -104,24 +104,24 @@ internal static class ResourceCommands
             Description = "Also remove references to it from rules and other guests.",
         };
         const string Description = "Stop managing a guest. A running guest keeps running.";
-        return OperatorCommand.Giving("remove", Description, [id], [purge], parsed =>
-            new RemoveResource(Words.Resource(parsed.GetValue(id)!)) { Purge = parsed.GetValue(purge) });
+        return OperatorCommand.Submitting("remove", Description, [id], [purge], parsed =>
+            new RemoveResource(Input.Resource(parsed.GetValue(id)!)) { Purge = parsed.GetValue(purge) });
     }
 
     public static Command Clear()
     {
         var id = Id();
         const string Description = "Clear a guest's error state and retry.";
-        return OperatorCommand.Giving(
-            "clear", Description, [id], [], parsed => new ClearError(Words.Resource(parsed.GetValue(id)!)));
+        return OperatorCommand.Submitting(
+            "clear", Description, [id], [], parsed => new ClearError(Input.Resource(parsed.GetValue(id)!)));
     }
 
     public static Argument<string> Id() => new("id") { Description = "The guest: its name, vm:N or ct:N." };
 
-    public static Option<string?> State(string? standard) => new("--state")
+    public static Option<string?> State(string? defaultValue) => new("--state")
     {
         Description = "started, stopped, disabled or ignored.",
-        DefaultValueFactory = _ => standard,
+        DefaultValueFactory = _ => defaultValue,
     };
 
     private static long Digest(string text) => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var digest)

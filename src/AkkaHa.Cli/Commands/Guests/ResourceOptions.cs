@@ -39,9 +39,9 @@ internal sealed class ResourceOptions
 
     public bool AreGiven(ParseResult parsed) => Given(parsed).Any();
 
-    public bool SayDisks(ParseResult parsed) => Given(parsed).Any(option => option == _disk || option == _from);
+    public bool ChangesDisks(ParseResult parsed) => Given(parsed).Any(option => option == _disk || option == _from);
 
-    public bool SayPlace(ParseResult parsed) => Given(parsed).Any(option => option.Name is "--group" or "--failback");
+    public bool ChangesPlacement(ParseResult parsed) => Given(parsed).Any(option => option.Name is "--group" or "--failback");
 
     /// <summary>Returns a function that applies the given options to a definition.</summary>
     public Func<ResourceDefinition, ResourceDefinition> Read(ParseResult parsed)
@@ -58,12 +58,12 @@ internal sealed class ResourceOptions
             guest = parsed.GetValue(option) is { } text ? property.Apply(guest, text) : guest;
         return guest with
         {
-            Disks = parsed.GetValue(_disk) is { Length: > 0 } disks ? [.. disks.Select(Words.Disk)] : guest.Disks,
+            Disks = parsed.GetValue(_disk) is { Length: > 0 } disks ? [.. disks.Select(Input.Disk)] : guest.Disks,
             Health = _health.Apply(parsed, guest.Health),
         };
     }
 
     // Not in the table, because resolving a guest's name needs the command's connection.
     private static ResourceDefinition After(ResourceDefinition guest, string text) =>
-        guest with { After = text == OptionValues.None ? [] : [.. text.Split(',').Select(Words.Resource)] };
+        guest with { After = text == OptionValues.None ? [] : [.. text.Split(',').Select(Input.Resource)] };
 }

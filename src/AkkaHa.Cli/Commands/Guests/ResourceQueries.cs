@@ -11,13 +11,13 @@ internal static class ResourceQueries
 {
     private static readonly Option<bool> _json = JsonOption.Create();
 
-    public static Command List() => OperatorCommand.Asking(
+    public static Command List() => OperatorCommand.Create(
         "list", "List the managed guests.", [], [_json], parsed => async (client, endpoint, _) =>
         {
             var reply = await client.Resources(endpoint, null).ConfigureAwait(false);
             if (parsed.GetValue(_json))
             {
-                await JsonOption.Write<IReadOnlyList<Client.Resource>>([.. reply.Resources.Select(Guests.Shown)])
+                await JsonOption.Write<IReadOnlyList<Client.Resource>>([.. reply.Resources.Select(Guests.ToApi)])
                     .ConfigureAwait(false);
                 return ExitCodes.Ok;
             }
@@ -38,15 +38,15 @@ internal static class ResourceQueries
     public static Command Show()
     {
         var id = ResourceCommands.Id();
-        return OperatorCommand.Asking("show", "Show a guest's configuration and digest.", [id], [_json], parsed =>
+        return OperatorCommand.Create("show", "Show a guest's configuration and digest.", [id], [_json], parsed =>
         {
-            var resource = Words.Resource(parsed.GetValue(id)!);
+            var resource = Input.Resource(parsed.GetValue(id)!);
             return async (client, endpoint, _) =>
             {
                 var reply = await client.Resources(endpoint, resource).ConfigureAwait(false);
                 if (parsed.GetValue(_json))
                 {
-                    await JsonOption.Write(Guests.Shown(reply.Resources[0])).ConfigureAwait(false);
+                    await JsonOption.Write(Guests.ToApi(reply.Resources[0])).ConfigureAwait(false);
                     return ExitCodes.Ok;
                 }
 

@@ -8,7 +8,7 @@ namespace AkkaHa.Cli.Commands;
 /// <summary><c>--wait</c>: prints progress until a committed change has taken effect.</summary>
 internal sealed class WaitOption
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(300);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(300);
 
     private readonly Option<bool> _wait = new("--wait") { Description = "Wait until the change has taken effect." };
 
@@ -26,26 +26,26 @@ internal sealed class WaitOption
 
     /// <summary>The timeout; null without <c>--wait</c>.</summary>
     public TimeSpan? Read(ParseResult parsed) =>
-        Words.Duration(parsed.GetValue(_timeout)!, _timeout.Name) is var limit && parsed.GetValue(_wait) ? limit : null;
+        Input.Duration(parsed.GetValue(_timeout)!, _timeout.Name) is var limit && parsed.GetValue(_wait) ? limit : null;
 
     /// <summary>Waits until the resource is started or stopped as requested. Other requests return at once.</summary>
     public static async Task<int> Until(
-        TimeSpan? waiting, OperatorClient client, NodeEndpoint endpoint, ResourceId id, RequestedState? requested,
+        TimeSpan? timeout, OperatorClient client, NodeEndpoint endpoint, ResourceId id, RequestedState? requested,
         CancellationToken stop)
     {
-        if (waiting is not { } limit || requested is not (RequestedState.Started or RequestedState.Stopped))
+        if (timeout is not { } limit || requested is not (RequestedState.Started or RequestedState.Stopped))
             return ExitCodes.Ok;
         var clock = SystemClock.Instance;
         var began = clock.GetTimestamp();
         var wanted = requested == RequestedState.Started ? "started" : "stopped";
-        var told = "";
+        var printed = "";
         while (true)
         {
             var status = await client.Ask(endpoint, StatusRequest.Instance).ConfigureAwait(false);
             var resource = status.Resources.FirstOrDefault(r => r.Id == id);
-            var standing = resource is null ? $"{id} is no longer managed" : Progress(resource);
-            if (standing != told)
-                await Console.Out.WriteLineAsync(told = standing).ConfigureAwait(false);
+            var progress = resource is null ? $"{id} is no longer managed" : Progress(resource);
+            if (progress != printed)
+                await Console.Out.WriteLineAsync(printed = progress).ConfigureAwait(false);
             if (resource is { Actual: "error" } && !status.IsStale)
             {
                 await Console.Error.WriteLineAsync($"Fix the cause, then run: akkaha clear {id}")
@@ -62,7 +62,7 @@ internal sealed class WaitOption
                 throw new OperatorException(FormattableString.Invariant(
                     $"{id} is not {wanted} after {limit.TotalSeconds:0} s; still pending. Run 'akkaha explain {id}'"));
             }
-            await Task.Delay(Pause, clock, stop).ConfigureAwait(false);
+            await Task.Delay(PollInterval, clock, stop).ConfigureAwait(false);
         }
     }
 

@@ -31,16 +31,16 @@ internal static class ApiCommand
             DefaultValueFactory = _ => "viewer",
         };
         role.AcceptOnlyFromAmong("viewer", "operator", "admin");
-        var usual = new SetupFiles("/etc/akkaha").Users;
+        var defaultFile = new SetupFiles("/etc/akkaha").Users;
         var file = new Option<FileInfo?>("--file")
         {
-            Description = $"Add or replace the user in this file. Without a value: {usual}.",
+            Description = $"Add or replace the user in this file. Without a value: {defaultFile}.",
             Arity = ArgumentArity.ZeroOrOne,
         };
         var command = new Command(
             "user",
             "Create a user for the web page and the API. Prompts for a password and prints a line for "
-            + $"akkaha.api.users ({usual} after 'akkaha setup'). With --file, saves the user on all nodes.")
+            + $"akkaha.api.users ({defaultFile} after 'akkaha setup'). With --file, saves the user on all nodes.")
         {
             name, role, file,
         };
@@ -57,7 +57,7 @@ internal static class ApiCommand
             var line = $"{who} {parsed.GetValue(role)} {PasswordHash.Of(password)}";
             if (parsed.GetResult(file) is { Implicit: false })
             {
-                var users = parsed.GetValue(file)?.FullName ?? usual;
+                var users = parsed.GetValue(file)?.FullName ?? defaultFile;
                 if (await PutOnAllNodes(users, who, line).ConfigureAwait(false) is { } exitCode)
                     return exitCode;
                 SecretFile.Replace(users, WithUser(users, who, line));

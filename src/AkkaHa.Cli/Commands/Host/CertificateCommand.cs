@@ -8,10 +8,10 @@ namespace AkkaHa.Cli.Commands;
 /// <summary><c>akkaha certificate authority | issue</c>: TLS certificates for nodes and operators.</summary>
 internal static class CertificateCommand
 {
-    private const string Everything = "admin";
+    private const string AdminRole = "admin";
     private const int AuthorityDays = 3650;
     private const int Days = 825;
-    private const int MostDays = 36_500;
+    private const int MaxDays = 36_500;
 
     public static Command Create() =>
         new("certificate", "Create TLS certificates for nodes and operators. See akkaha.tls.")
@@ -21,7 +21,7 @@ internal static class CertificateCommand
 
     private static Command Authority()
     {
-        var folder = Folder();
+        var directory = DirectoryOption();
         var name = new Option<string>("--name")
         {
             Description = "The name of the certificate authority.",
@@ -30,10 +30,10 @@ internal static class CertificateCommand
         var days = DaysOption(AuthorityDays);
         const string Description =
             "Create a certificate authority. Keep its key (ca-key.pem) off the nodes: they only need ca.pem.";
-        var command = new Command("authority", Description) { folder, name, days };
+        var command = new Command("authority", Description) { directory, name, days };
         command.SetAction((parsed, _) => CommandRunner.Run(async () =>
         {
-            var authority = new CertificateAuthority(parsed.GetValue(folder)!.FullName, SystemClock.Instance);
+            var authority = new CertificateAuthority(parsed.GetValue(directory)!.FullName, SystemClock.Instance);
             authority.Create(parsed.GetValue(name)!, Validity(parsed.GetValue(days)));
             await Console.Out.WriteLineAsync($"Set akkaha.tls.authority to {authority.CertificateFile} on every node.")
                 .ConfigureAwait(false);
@@ -45,7 +45,7 @@ internal static class CertificateCommand
     private static Command Issue()
     {
         var who = new Argument<string>("name") { Description = "The name of the node or operator." };
-        var folder = Folder();
+        var directory = DirectoryOption();
         var output = new Option<FileInfo>("--out")
         {
             Description = "Where to write the certificate with its key (PKCS#12, mode 0600).",
@@ -62,22 +62,22 @@ internal static class CertificateCommand
         var role = new Option<string>("--role")
         {
             Description = "A user's role: viewer, operator or admin. The cluster port accepts only admin.",
-            DefaultValueFactory = _ => Everything,
+            DefaultValueFactory = _ => AdminRole,
         };
-        role.AcceptOnlyFromAmong("viewer", "operator", Everything);
+        role.AcceptOnlyFromAmong("viewer", "operator", AdminRole);
         var days = DaysOption(Days);
         const string Description = "Issue a certificate for a node or a user.";
-        var command = new Command("issue", Description) { who, folder, output, hosts, password, role, days };
+        var command = new Command("issue", Description) { who, directory, output, hosts, password, role, days };
         command.SetAction((parsed, _) => CommandRunner.Run(async () =>
         {
             var secret = parsed.GetValue(password) is { } file ? SecretFile.Read(file.FullName) : null;
             var written = parsed.GetValue(output)!.FullName;
-            new CertificateAuthority(parsed.GetValue(folder)!.FullName, SystemClock.Instance).Issue(
+            new CertificateAuthority(parsed.GetValue(directory)!.FullName, SystemClock.Instance).Issue(
                 parsed.GetValue(who)!, parsed.GetValue(hosts) ?? [], written, secret, Validity(parsed.GetValue(days)),
-                parsed.GetValue(role) is var given and not Everything ? given : null);
+                parsed.GetValue(role) is var given and not AdminRole ? given : null);
             await Console.Out.WriteLineAsync($"Set akkaha.tls.certificate to {written} for {parsed.GetValue(who)}.")
                 .ConfigureAwait(false);
-            if (parsed.GetValue(role) == Everything && parsed.GetValue(hosts) is not { Length: > 0 })
+            if (parsed.GetValue(role) == AdminRole && parsed.GetValue(hosts) is not { Length: > 0 })
             {
                 await Console.Out.WriteLineAsync(
                     "This certificate grants full access. For read-only access, use --role viewer.")
@@ -88,13 +88,13 @@ internal static class CertificateCommand
         return command;
     }
 
-    private static Option<DirectoryInfo> Folder() =>
+    private static Option<DirectoryInfo> DirectoryOption() =>
         new("--folder") { Description = "The directory of the certificate authority.", Required = true };
 
     private static Option<int> DaysOption(int value) =>
         new("--days") { Description = "The validity period in days.", DefaultValueFactory = _ => value };
 
-    private static TimeSpan Validity(int days) => days is > 0 and <= MostDays
+    private static TimeSpan Validity(int days) => days is > 0 and <= MaxDays
         ? TimeSpan.FromDays(days)
-        : throw new FormatException(FormattableString.Invariant($"--days is {days}; expected 1 to {MostDays}."));
+        : throw new FormatException(FormattableString.Invariant($"--days is {days}; expected 1 to {MaxDays}."));
 }

@@ -22,16 +22,16 @@ internal static class NodeCommand
         const string RunDescription = "Run the node daemon in the foreground. Guests keep running when it stops.";
         var run = new Command("run", RunDescription) { config };
         run.SetAction((parsed, stop) => CommandRunner.Run(() => runNode(parsed.GetValue(config)!, stop)));
-        var looked = ConfigOption.Create();
+        var checkConfig = ConfigOption.Create();
         const string CheckDescription =
             "Validate a node's configuration against this host, its storages and its fence devices.";
-        var check = new Command("check", CheckDescription) { looked };
-        check.SetAction((parsed, _) => CommandRunner.Run(() => Check(parsed.GetValue(looked)!)));
+        var check = new Command("check", CheckDescription) { checkConfig };
+        check.SetAction((parsed, _) => CommandRunner.Run(() => Check(parsed.GetValue(checkConfig)!)));
         const string Description = "Run, check, add, remove or replace a node. Also announces reboots and shutdowns.";
         return new Command("node", Description)
         {
             run, check, MaintenanceCommands.Leave(), MaintenanceCommands.Stay(), MaintenanceCommands.Release(),
-            MaintenanceCommands.Replace(), RosterCommands.Add(), RosterCommands.Remove(),
+            MaintenanceCommands.Replace(), MembershipCommands.Add(), MembershipCommands.Remove(),
         };
     }
 

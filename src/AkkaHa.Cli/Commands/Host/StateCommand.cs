@@ -147,12 +147,12 @@ internal static class StateCommand
     {
         if (!System.IO.File.Exists(settings.BootIdFile))
             return [];
-        var journal = await StateStore.ReadIfSound(StateStore.JournalIn(settings.DataDirectory), settings.Node)
+        var journal = await StateStore.ReadIfIntact(StateStore.JournalIn(settings.DataDirectory), settings.Node)
             .ConfigureAwait(false);
         if (journal is { Configuration: not null })
             return [];
         var boot = HostFacts.ReadBootId(settings.BootIdFile);
-        var copy = new LeaseCopy(BootFolder.Of(settings.DataDirectory, boot), SystemClock.Instance);
+        var copy = new LeaseCopy(BootDirectory.Of(settings.DataDirectory, boot), SystemClock.Instance);
         var lease = new LeaseFile(settings.Hypervisor.RunDirectory, copy).Read(boot);
         return [.. lease.Grantor?.Voters.Remove(settings.Node) ?? []];
     }

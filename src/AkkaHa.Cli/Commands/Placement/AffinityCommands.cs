@@ -29,27 +29,27 @@ internal static class AffinityCommands
             Description = "Ignore the rule when it would prevent a guest from running.",
         };
         const string Description = "Add an affinity rule. Guests that violate it are moved.";
-        return OperatorCommand.Giving("add", Description, [name, kind, resources], [soft], parsed =>
+        return OperatorCommand.Submitting("add", Description, [name, kind, resources], [soft], parsed =>
             new PutAffinity(new AffinityRule(
                 new RuleName(parsed.GetValue(name)!), Kind(parsed.GetValue(kind)!), !parsed.GetValue(soft),
                 [.. parsed.GetValue(resources)!.SelectMany(r => r.Split(',', StringSplitOptions.RemoveEmptyEntries))
-                    .Select(Words.Resource)])));
+                    .Select(Input.Resource)])));
     }
 
     private static Command Remove()
     {
         var name = Name();
-        return OperatorCommand.Giving(
+        return OperatorCommand.Submitting(
             "remove", "Remove a rule.", [name], [], parsed => new RemoveAffinity(new RuleName(parsed.GetValue(name)!)));
     }
 
-    private static Command List() => OperatorCommand.Asking(
+    private static Command List() => OperatorCommand.Create(
         "list", "List the affinity rules.", [], [_json], parsed => async (client, endpoint, _) =>
         {
             var reply = await client.Resources(endpoint, null).ConfigureAwait(false);
             if (parsed.GetValue(_json))
             {
-                await JsonOption.Write(Shown.Rules(reply)).ConfigureAwait(false);
+                await JsonOption.Write(StatusAnswers.Rules(reply)).ConfigureAwait(false);
                 return ExitCodes.Ok;
             }
 

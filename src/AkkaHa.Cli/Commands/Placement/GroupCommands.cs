@@ -26,7 +26,7 @@ internal static class GroupCommands
         var (name, nodes, restricted, failback, force) = Parts();
         const string Description = "Create a node group. Assign guests with 'akkaha set vm:100 --group NAME'. "
             + "Running guests move to it only with --failback on.";
-        return OperatorCommand.Asking("add", Description, [name, nodes], [restricted, failback, force], parsed =>
+        return OperatorCommand.Create("add", Description, [name, nodes], [restricted, failback, force], parsed =>
         {
             var group = Group(parsed, name, nodes, restricted, failback);
             var command = new PutGroup(group) { MustBeNew = true, AllowOffline = parsed.GetValue(force) };
@@ -40,7 +40,7 @@ internal static class GroupCommands
 
     private static async Task<int> Put(OperatorClient client, NodeEndpoint endpoint, PutGroup command)
     {
-        await OperatorCommand.Give(client, endpoint, command).ConfigureAwait(false);
+        await OperatorCommand.Commit(client, endpoint, command).ConfigureAwait(false);
         if (command.Group.Nodes.Values.Distinct().Count() > 1)
             Console.WriteLine($"{command.Group.Name} prefers {Order(command.Group)}.");
         return ExitCodes.Ok;
@@ -50,7 +50,7 @@ internal static class GroupCommands
     {
         var (name, nodes, restricted, failback, force) = Parts();
         const string Description = "Change a group. Omitted settings are kept.";
-        return OperatorCommand.Asking("set", Description, [name, nodes], [restricted, failback, force], parsed =>
+        return OperatorCommand.Create("set", Description, [name, nodes], [restricted, failback, force], parsed =>
         {
             var given = Group(parsed, name, nodes, restricted, failback);
             return async (client, endpoint, _) =>
@@ -74,18 +74,18 @@ internal static class GroupCommands
     {
         var name = new Argument<string>("name") { Description = "The group." };
         const string Description = "Remove an unused group.";
-        return OperatorCommand.Giving(
+        return OperatorCommand.Submitting(
             "remove", Description, [name], [], parsed => new RemoveGroup(new GroupName(parsed.GetValue(name)!)));
     }
 
-    private static Command List() => OperatorCommand.Asking(
+    private static Command List() => OperatorCommand.Create(
         "list", "List the groups. The node with the lowest number is preferred.", [], [_json],
         parsed => async (client, endpoint, _) =>
         {
             var reply = await client.Resources(endpoint, null).ConfigureAwait(false);
             if (parsed.GetValue(_json))
             {
-                await JsonOption.Write(Shown.Groups(reply)).ConfigureAwait(false);
+                await JsonOption.Write(StatusAnswers.Groups(reply)).ConfigureAwait(false);
                 return ExitCodes.Ok;
             }
 
@@ -129,7 +129,7 @@ internal static class GroupCommands
     {
         var members = ImmutableSortedDictionary<NodeName, int>.Empty;
         var typed = (parsed.GetValue(nodes) ?? []).SelectMany(n => n.Split(',', StringSplitOptions.RemoveEmptyEntries));
-        foreach (var member in typed.Select(Words.Member))
+        foreach (var member in typed.Select(Input.Member))
         {
             if (members.ContainsKey(member.Key))
                 throw new FormatException($"{member.Key} is named twice: expected each node once.");
@@ -138,8 +138,8 @@ internal static class GroupCommands
 
         return new ResourceGroup(new GroupName(parsed.GetValue(name)!), members)
         {
-            Restricted = parsed.GetValue(restricted) is { } r && Words.OnOff(r, restricted.Name),
-            Failback = parsed.GetValue(failback) is { } f && Words.OnOff(f, failback.Name),
+            Restricted = parsed.GetValue(restricted) is { } r && Input.OnOff(r, restricted.Name),
+            Failback = parsed.GetValue(failback) is { } f && Input.OnOff(f, failback.Name),
         };
     }
 

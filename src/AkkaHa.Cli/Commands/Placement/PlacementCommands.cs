@@ -20,14 +20,14 @@ internal static class PlacementCommands
         var id = ResourceCommands.Id();
         const string Description =
             "Explain a guest's placement, or why it does not start. Shows a reason for each node.";
-        return OperatorCommand.Asking("explain", Description, [id], [_json], parsed =>
+        return OperatorCommand.Create("explain", Description, [id], [_json], parsed =>
         {
-            var resource = Words.Resource(parsed.GetValue(id)!);
+            var resource = Input.Resource(parsed.GetValue(id)!);
             return async (client, endpoint, _) =>
             {
                 var reply = await client.Ask(endpoint, new ExplainRequest(resource)).ConfigureAwait(false);
                 if (parsed.GetValue(_json))
-                    await JsonOption.Write(Shown.Of(reply)).ConfigureAwait(false);
+                    await JsonOption.Write(StatusAnswers.Of(reply)).ConfigureAwait(false);
                 else
                     Write(reply);
                 return ExitCodes.Ok;
@@ -44,14 +44,14 @@ internal static class PlacementCommands
         };
         const string Description =
             "Preview where guests would move if nodes failed. Also shows which would not fit. Changes nothing.";
-        return OperatorCommand.Asking("plan", Description, [], [fail, _json], parsed =>
+        return OperatorCommand.Create("plan", Description, [], [fail, _json], parsed =>
         {
-            var nodes = parsed.GetValue(fail)!.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(Words.Node).ToList();
+            var nodes = parsed.GetValue(fail)!.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(Input.Node).ToList();
             return async (client, endpoint, _) =>
             {
                 var reply = await client.Ask(endpoint, new PlanRequest([.. nodes])).ConfigureAwait(false);
                 if (parsed.GetValue(_json))
-                    await JsonOption.Write(Shown.Of(reply)).ConfigureAwait(false);
+                    await JsonOption.Write(StatusAnswers.Of(reply)).ConfigureAwait(false);
                 else
                     Write(reply);
                 return reply.KeepsQuorum && reply.Resources.All(r => r.To is not null) ? ExitCodes.Ok : ExitCodes.Failed;

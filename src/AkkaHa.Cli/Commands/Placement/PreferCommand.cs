@@ -25,10 +25,10 @@ internal static class PreferCommand
         };
         const string Description =
             "Set a guest's preferred node. The guest moves there now, and returns after a failure.";
-        return OperatorCommand.Asking("prefer", Description, [id, target], [], parsed =>
+        return OperatorCommand.Create("prefer", Description, [id, target], [], parsed =>
         {
-            var resource = Words.Resource(parsed.GetValue(id)!);
-            NodeName? node = parsed.GetValue(target) is var word && word == Nowhere ? null : Words.Node(word!);
+            var resource = Input.Resource(parsed.GetValue(id)!);
+            NodeName? node = parsed.GetValue(target) is var word && word == Nowhere ? null : Input.Node(word!);
             return async (client, endpoint, _) =>
             {
                 var reply = await client.Resources(endpoint, null).ConfigureAwait(false);
@@ -51,15 +51,15 @@ internal static class PreferCommand
                     Failback = node is null ? null : true,
                 };
                 var set = new SetResource(definition) { Digest = known.ChangedIndex };
-                await OperatorCommand.Give(client, endpoint, set).ConfigureAwait(false);
-                await TellPlace(client, endpoint, resource).ConfigureAwait(false);
+                await OperatorCommand.Commit(client, endpoint, set).ConfigureAwait(false);
+                await ReportPlacement(client, endpoint, resource).ConfigureAwait(false);
                 return ExitCodes.Ok;
             };
         });
     }
 
     /// <summary>If the guest now prefers another node, reports on standard error whether it moves there.</summary>
-    public static async Task TellPlace(OperatorClient client, NodeEndpoint endpoint, ResourceId id)
+    public static async Task ReportPlacement(OperatorClient client, NodeEndpoint endpoint, ResourceId id)
     {
         try
         {

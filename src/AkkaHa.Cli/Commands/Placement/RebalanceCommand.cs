@@ -15,7 +15,7 @@ internal static class RebalanceCommand
         var apply = new Option<bool>("--apply") { Description = "Carry out the migrations, and wait for them." };
         var json = JsonOption.Create();
         const string Description = "Plan live migrations that balance CPU and memory use. Respects all rules and N+1.";
-        return OperatorCommand.Asking("rebalance", Description, [], [apply, json], parsed => async (client, endpoint, stop) =>
+        return OperatorCommand.Create("rebalance", Description, [], [apply, json], parsed => async (client, endpoint, stop) =>
         {
             var reply = await client.Ask(endpoint, new RebalanceRequest(parsed.GetValue(apply))).ConfigureAwait(false);
             var plan = LoadAnswers.Of(reply);

@@ -49,6 +49,6 @@ internal sealed class ProxmoxCanary(NodeSettings settings)
             .FirstOrDefault(each => each.Id == id && each.Driver is not null)
             ?? throw new InvalidOperationException($"The node of {id} does not answer. Remove the VM: qm destroy {vmid}");
         var add = new AddResource(guest with { IsCanary = true }, RequestedState.Started) { Node = guest.Driver!.Source };
-        await OperatorCommand.Tell(client.Ask(endpoint, new Submit(add) { TakesOver = true })).ConfigureAwait(false);
+        await OperatorCommand.PrintCommit(client.Ask(endpoint, new Submit(add) { TakesOver = true })).ConfigureAwait(false);
     }
 }

@@ -12,7 +12,7 @@ namespace AkkaHa.Cli.Commands;
 /// <summary>The part of <c>akkaha doctor</c> for Proxmox. It covers all nodes.</summary>
 internal static class ProxmoxCheck
 {
-    public static async Task<IReadOnlyList<Finding>> Look(NodeSettings settings)
+    public static async Task<IReadOnlyList<Finding>> Run(NodeSettings settings)
     {
         var host = new ProxmoxHost();
         if (!NodeGuard.IsProxmox(settings) || !host.IsPresent)

@@ -15,11 +15,11 @@ internal static class ProxmoxCommand
         var replicated = ReplicatedOption();
         return new("proxmox", "Switch between Proxmox's ha-manager and AkkaHa. Guests keep running.")
         {
-            OperatorCommand.Asking(
+            OperatorCommand.Create(
                 "switch-over", "Take over the resources, groups and rules of ha-manager.", [], [dryRun, replicated],
                 parsed => (client, endpoint, stop) => new SwitchOver(client, endpoint, new(parsed.GetValue(dryRun)))
                     .Run(parsed.GetValue(replicated), stop)),
-            OperatorCommand.Asking(
+            OperatorCommand.Create(
                 "switch-back", "Hand all Proxmox guests to ha-manager, with their groups and rules.", [], [dryRun],
                 parsed => (client, endpoint, stop) =>
                     SwitchBack.Run(client, endpoint, new(parsed.GetValue(dryRun)), stop)),

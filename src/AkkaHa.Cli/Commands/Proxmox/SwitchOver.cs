@@ -15,12 +15,12 @@ internal sealed class SwitchOver(OperatorClient client, NodeEndpoint endpoint, P
     private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(45);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
-    private string Folder => steps.Host.Etc + "/ha";
+    private string HaDirectory => steps.Host.Etc + "/ha";
 
     public async Task<int> Run(bool acceptsDataLoss, CancellationToken stop)
     {
         var (view, policy) = (steps.ReadQuorate(), Policy());
-        var ha = ProxmoxHa.Read(Folder, await ProxmoxSteps.Nodes(client, endpoint).ConfigureAwait(false));
+        var ha = ProxmoxHa.Read(HaDirectory, await ProxmoxSteps.Nodes(client, endpoint).ConfigureAwait(false));
         var known = await client.Resources(endpoint, null).ConfigureAwait(false);
         var guests = await Plan(view, ha, acceptsDataLoss).ConfigureAwait(false);
         // ha-manager still lists the guests that an interrupted run has added, as ignored.
@@ -33,12 +33,12 @@ internal sealed class SwitchOver(OperatorClient client, NodeEndpoint endpoint, P
         var backup = FormattableString.Invariant(
             $"/var/backups/proxmox-ha-{SystemClock.Instance.GetUtcNow():yyyyMMdd-HHmmss}");
         if (all.Count > 0)
-            await steps.Run("cp", "-r", Folder, backup).ConfigureAwait(false);
+            await steps.Run("cp", "-r", HaDirectory, backup).ConfigureAwait(false);
         var groups = ha.Groups.Concat(all.Select(id => ha.Of(id).Group)).OfType<ResourceGroup>();
         foreach (var group in groups.DistinctBy(g => g.Name))
         {
             var put = new PutGroup(group) { AllowOffline = true };
-            await Give($"group {group.Name}: {GroupCommands.Order(group)}", put).ConfigureAwait(false);
+            await SubmitStep($"group {group.Name}: {GroupCommands.Order(group)}", put).ConfigureAwait(false);
         }
 
         await Transfer(guests, view, stop).ConfigureAwait(false);
@@ -48,11 +48,11 @@ internal sealed class SwitchOver(OperatorClient client, NodeEndpoint endpoint, P
             if (rule.Resources.Count < 2 || known.Rules.Exists(each => each.Name == rule.Name))
                 Console.WriteLine($"rule {rule.Name} is skipped: it exists already, or has fewer than two managed guests");
             else
-                await Give($"rule {rule.Name}: {string.Join(", ", rule.Resources)}", new PutAffinity(rule)).ConfigureAwait(false);
+                await SubmitStep($"rule {rule.Name}: {string.Join(", ", rule.Resources)}", new PutAffinity(rule)).ConfigureAwait(false);
         }
 
         if (policy is { } chosen)
-            await Give($"shutdown policy: {chosen.Word()}", new SetShutdownPolicy(chosen)).ConfigureAwait(false);
+            await SubmitStep($"shutdown policy: {chosen.Word()}", new SetShutdownPolicy(chosen)).ConfigureAwait(false);
         foreach (var id in all)
             await steps.Run("ha-manager", "remove", id.ToString()).ConfigureAwait(false);
         return await steps.Finish(client, endpoint, "akkaha proxmox watchdog", $"Guests switched to AkkaHa: {all.Count}.")
@@ -144,7 +144,7 @@ internal sealed class SwitchOver(OperatorClient client, NodeEndpoint endpoint, P
 
     private Dictionary<string, string> ManagerStates()
     {
-        var file = Folder + "/manager_status";
+        var file = HaDirectory + "/manager_status";
         using var status = JsonDocument.Parse(File.Exists(file) && File.ReadAllText(file) is [_, ..] text ? text : "{}");
         return status.RootElement.TryGetProperty("service_status", out var services)
             ? services.EnumerateObject().ToDictionary(each => each.Name, each => each.Value.GetProperty("state").ToString())
@@ -165,7 +165,7 @@ internal sealed class SwitchOver(OperatorClient client, NodeEndpoint endpoint, P
                     + "Reset it under Datacenter > Options > HA Settings, or upgrade AkkaHa.");
     }
 
-    private Task Give(string what, LogCommand command) =>
+    private Task SubmitStep(string what, LogCommand command) =>
         steps.Do(what, () => client.Ask(endpoint, new Submit(command)));
 
     private static ResourceId IdOf(ProxmoxSection resource) => ResourceId.Parse($"{resource.Type}:{resource.Name}");

@@ -1,7 +1,7 @@
 namespace AkkaHa.Cluster.Downing.SharedLeases;
 
 /// <summary>Runs blocking operations in order, on a dedicated thread that exists only while there is work.</summary>
-internal sealed class BlockingQueue(LeasePlace place)
+internal sealed class BlockingQueue(LeaseRuntime runtime)
 {
     private readonly Lock _lock = new();
     private readonly LinkedList<Action> _waiting = new();
@@ -20,11 +20,11 @@ internal sealed class BlockingQueue(LeasePlace place)
         }
 
         if (mustStart)
-            place.RunBlocking(RunAll);
-        return () => CallOff(node);
+            runtime.RunBlocking(RunAll);
+        return () => Cancel(node);
     }
 
-    private bool CallOff(LinkedListNode<Action> node)
+    private bool Cancel(LinkedListNode<Action> node)
     {
         lock (_lock)
         {

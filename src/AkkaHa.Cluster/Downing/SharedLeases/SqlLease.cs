@@ -11,7 +11,7 @@ internal sealed partial class SqlLease : StoredLease
 {
     /// <summary>Called by <see cref="LeaseProvider"/>.</summary>
     public SqlLease(LeaseSettings settings, ExtendedActorSystem system)
-        : base(settings, StoreOf(settings), LeasePlace.Machine) => system.RegisterOnTermination(Stop);
+        : base(settings, StoreOf(settings), LeaseRuntime.Default) => system.RegisterOnTermination(Stop);
 
     private static SqlLeaseStore StoreOf(LeaseSettings settings)
     {
@@ -25,7 +25,7 @@ internal sealed partial class SqlLease : StoredLease
                 $"The table-name of the SQL lease '{settings.LeaseName}' is '{table}'; expected letters, digits and underscores, perhaps with a schema before a dot.");
         return new SqlLeaseStore(
             SqlDialect.Named(config.GetString("provider", "postgresql")), connectionString, table, settings.LeaseName,
-            LeasePlace.Machine.Time, settings.TimeoutSettings.OperationTimeout);
+            LeaseRuntime.Default.Time, settings.TimeoutSettings.OperationTimeout);
     }
 
     [GeneratedRegex(@"\A[A-Za-z_][A-Za-z0-9_]*(\.[A-Za-z_][A-Za-z0-9_]*)?\z", RegexOptions.CultureInvariant)]

@@ -11,28 +11,28 @@ namespace AkkaHa.Cluster.Downing.SharedLeases;
 internal abstract class StoredLease : Lease
 {
     // Clock drift is far below 5 %. The rest of the margin covers the delay between waking up and acting.
-    private const double RelianceShare = 0.95;
+    private const double ValidityFraction = 0.95;
 
     private readonly Lock _lock = new();
     private readonly ILeaseStore _store;
-    private readonly LeasePlace _place;
+    private readonly LeaseRuntime _runtime;
     private readonly BlockingQueue _queue;
-    private readonly TimeSpan _reliance;
+    private readonly TimeSpan _validity;
     private Hold? _hold;
     private bool _isStopped;
 
-    protected StoredLease(LeaseSettings settings, ILeaseStore store, LeasePlace place)
+    protected StoredLease(LeaseSettings settings, ILeaseStore store, LeaseRuntime runtime)
         : base(settings)
     {
         _store = store;
-        _place = place;
-        _queue = new BlockingQueue(place);
-        _reliance = settings.TimeoutSettings.HeartbeatTimeout * RelianceShare;
+        _runtime = runtime;
+        _queue = new BlockingQueue(runtime);
+        _validity = settings.TimeoutSettings.HeartbeatTimeout * ValidityFraction;
         // If this read fails, the first acquisition repeats it and reports the error.
         _queue.Add(() => Attempt(store.Observe));
     }
 
-    private TimeProvider Time => _place.Time;
+    private TimeProvider Time => _runtime.Time;
 
     private TimeoutSettings Timeouts => Settings.TimeoutSettings;
 
@@ -51,9 +51,9 @@ internal abstract class StoredLease : Lease
         var answer = new LeaseAnswer(this, "acquired");
         answer.Run(() =>
         {
-            var hold = new Hold(_place.NewToken(), leaseLostCallback) { Until = End(Time.GetTimestamp()) };
+            var hold = new Hold(_runtime.NewToken(), leaseLostCallback) { Until = ExpiryFrom(Time.GetTimestamp()) };
             var isAcquired = _store.TryAcquire(Settings.OwnerName, hold.Token, Timeouts.HeartbeatTimeout);
-            if (isAcquired && answer.TryGive(true, () => Begin(hold)))
+            if (isAcquired && answer.TryComplete(true, () => Begin(hold)))
                 return;
             // The store no longer records the previous acquisition.
             Lose(
@@ -63,9 +63,9 @@ internal abstract class StoredLease : Lease
                         $"The lease '{Settings.LeaseName}' was reacquired too late and is being released.")
                     : null);
             if (isAcquired)
-                GiveBackLate(hold);
+                ReleaseAbandoned(hold);
             else
-                answer.TryGive(false);
+                answer.TryComplete(false);
         });
         return answer.Task;
     }
@@ -90,7 +90,7 @@ internal abstract class StoredLease : Lease
                 _store.Release(Settings.OwnerName, hold.Token);
             if (late is not null)
                 _store.Release(Settings.OwnerName, late.Token);
-            answer.TryGive(true);
+            answer.TryComplete(true);
         });
         return answer.Task;
     }
@@ -102,7 +102,7 @@ internal abstract class StoredLease : Lease
         TakeHold();
     }
 
-    private long End(long from) => from + (long)(_reliance.TotalSeconds * Time.TimestampFrequency);
+    private long ExpiryFrom(long from) => from + (long)(_validity.TotalSeconds * Time.TimestampFrequency);
 
     private Hold? CurrentHold()
     {
@@ -132,18 +132,18 @@ internal abstract class StoredLease : Lease
 
         _hold = hold;
         hold.Keep(Time.CreateTimer(_ => Renew(hold), null, Timeouts.HeartbeatInterval, Timeouts.HeartbeatInterval));
-        EndInTime(hold);
+        ScheduleExpiry(hold);
     }
 
     /// <summary>Expiry has its own timer, because the store may hang.</summary>
-    private void EndInTime(Hold hold)
+    private void ScheduleExpiry(Hold hold)
     {
         var left = Time.GetElapsedTime(Time.GetTimestamp(), hold.Until);
         hold.Keep(Time.CreateTimer(
-            _ => CheckEnd(hold), null, left > TimeSpan.Zero ? left : TimeSpan.Zero, Timeout.InfiniteTimeSpan));
+            _ => CheckExpiry(hold), null, left > TimeSpan.Zero ? left : TimeSpan.Zero, Timeout.InfiniteTimeSpan));
     }
 
-    private void CheckEnd(Hold hold)
+    private void CheckExpiry(Hold hold)
     {
         lock (_lock)
         {
@@ -151,13 +151,13 @@ internal abstract class StoredLease : Lease
                 return;
             if (Time.GetTimestamp() < hold.Until)
             {
-                EndInTime(hold);
+                ScheduleExpiry(hold);
                 return;
             }
         }
 
         Lose(hold, new LeaseTimeoutException(
-            $"The lease '{Settings.LeaseName}' of {Settings.OwnerName} could not be renewed for {_reliance} and has "
+            $"The lease '{Settings.LeaseName}' of {Settings.OwnerName} could not be renewed for {_validity} and has "
             + $"expired{(hold.LastFailure is { } failure ? $": {failure.Message}" : ".")}"));
     }
 
@@ -172,7 +172,7 @@ internal abstract class StoredLease : Lease
 
         _queue.Add(() =>
         {
-            var until = End(Time.GetTimestamp());
+            var until = ExpiryFrom(Time.GetTimestamp());
             var isRenewed = false;
             var failure = Attempt(() => isRenewed = _store.TryRenew(Settings.OwnerName, hold.Token, Timeouts.HeartbeatTimeout));
             lock (_lock)
@@ -187,14 +187,14 @@ internal abstract class StoredLease : Lease
             if (!isRenewed)
                 Lose(hold, null);
             else if (CurrentHold() != hold)
-                GiveBackLate(hold);
+                ReleaseAbandoned(hold);
         });
     }
 
     /// <summary>
     /// Releases a lease that was acquired or renewed after it was abandoned here. Nothing relies on it.
     /// </summary>
-    private void GiveBackLate(Hold hold) => Attempt(() => _store.Release(Settings.OwnerName, hold.Token));
+    private void ReleaseAbandoned(Hold hold) => Attempt(() => _store.Release(Settings.OwnerName, hold.Token));
 
     private void Lose(Hold? hold, Exception? reason)
     {
@@ -206,7 +206,7 @@ internal abstract class StoredLease : Lease
             hold.StopTimers();
         }
 
-        if (hold.WhenLost is { } tell) _place.Run(() => tell(reason));
+        if (hold.WhenLost is { } onLost) _runtime.Run(() => onLost(reason));
     }
 
     private static Exception? Attempt(Action operation)
@@ -228,14 +228,14 @@ internal abstract class StoredLease : Lease
         private readonly TaskCompletionSource<bool> _answer =
             new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        private bool _isGiven;
+        private bool _isCompleted;
         private ITimer? _timeout;
 
         public Task<bool> Task => _answer.Task;
 
         public void Run(Action operation)
         {
-            var callOff = lease._queue.Add(() =>
+            var cancel = lease._queue.Add(() =>
             {
                 if (Attempt(operation) is { } failure)
                     Fail(Describe(failure));
@@ -244,7 +244,7 @@ internal abstract class StoredLease : Lease
             var timeout = lease.Time.CreateTimer(
                 _ =>
                 {
-                    callOff();
+                    cancel();
                     Fail(new LeaseTimeoutException(
                         $"The lease '{lease.Settings.LeaseName}' could not be {what} by {lease.Settings.OwnerName} within {limit}."));
                 },
@@ -254,7 +254,7 @@ internal abstract class StoredLease : Lease
             lock (lease._lock)
             {
                 _timeout = timeout;
-                if (_isGiven)
+                if (_isCompleted)
                     timeout.Dispose();
             }
         }
@@ -263,13 +263,13 @@ internal abstract class StoredLease : Lease
         /// Sets the result unless it is too late. <paramref name="first"/> runs under the lock, before the result is
         /// visible.
         /// </summary>
-        public bool TryGive(bool value, Action? first = null)
+        public bool TryComplete(bool value, Action? first = null)
         {
             lock (lease._lock)
             {
-                if (_isGiven)
+                if (_isCompleted)
                     return false;
-                _isGiven = true;
+                _isCompleted = true;
                 _timeout?.Dispose();
                 first?.Invoke();
             }
@@ -282,9 +282,9 @@ internal abstract class StoredLease : Lease
         {
             lock (lease._lock)
             {
-                if (_isGiven)
+                if (_isCompleted)
                     return;
-                _isGiven = true;
+                _isCompleted = true;
                 _timeout?.Dispose();
             }
 

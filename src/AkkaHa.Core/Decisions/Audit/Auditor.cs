@@ -15,16 +15,16 @@ namespace AkkaHa.Core.Decisions.Audit;
 /// </remarks>
 internal sealed class Auditor
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     // After this, cached state counts: an unresponsive hypervisor must not hide a second copy forever.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ScanTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>
     /// A poll of all nodes. <c>Before</c> identifies the reports known when it was sent, and <c>Since</c> is the time
     /// of the first poll.
     /// </summary>
-    private sealed record Question(
+    private sealed record Poll(
         ImmutableSortedDictionary<NodeName, (Session Session, long Sequence)> Before,
         long Round, bool IsSecond, bool WasArmed, TimeSpan Since)
     {
@@ -38,8 +38,8 @@ internal sealed class Auditor
             || now.Session != first.Value.Session || now.Sequence > first.Value.Sequence);
     }
 
-    private readonly Dictionary<ResourceId, Question> _suspected = [];
-    private TimeSpan? _lookedAt;
+    private readonly Dictionary<ResourceId, Poll> _suspected = [];
+    private TimeSpan? _auditedAt;
 
     /// <summary>The resources that run on a node although HA has not started them.</summary>
     public ImmutableSortedSet<ResourceId> Unexpected { get; private set; } = [];
@@ -51,11 +51,11 @@ internal sealed class Auditor
     public bool IsSuspicious => _suspected.Count > 0;
 
     /// <summary>Audits the reports if due. Returns the nodes to poll with <see cref="Round"/>.</summary>
-    public ImmutableSortedSet<NodeName> Look(ClusterState committed, Observations seen)
+    public ImmutableSortedSet<NodeName> Audit(ClusterState committed, Observations seen)
     {
-        if (seen.Now - _lookedAt < Pause)
+        if (seen.Now - _auditedAt < Interval)
             return [];
-        _lookedAt = seen.Now;
+        _auditedAt = seen.Now;
         Unexpected = Copies.Unexpected(committed, seen);
         var twice = Copies.Twice(committed, seen);
         foreach (var id in _suspected.Keys.Where(id => !twice.Contains(id) || !_suspected[id].HoldsIn(committed)).ToList())
@@ -68,14 +68,14 @@ internal sealed class Auditor
             if (last is null || (!last.IsSecond && IsAnswered(id, last, seen.Reports)))
             {
                 var before = seen.Reports.ToImmutableSortedDictionary(r => r.Key, r => (r.Value.Session, r.Value.Sequence));
-                _suspected[id] = new Question(
+                _suspected[id] = new Poll(
                     before, Round, IsSecond: last is not null, committed.IsArmed, last?.Since ?? seen.Now);
                 ask = ask.Union(seen.Reports.Keys);
             }
             else
             {
                 // The request may have been lost.
-                ask = ask.Union(YetToLook(id, last, seen.Reports));
+                ask = ask.Union(YetToScan(id, last, seen.Reports));
             }
         }
 
@@ -89,17 +89,17 @@ internal sealed class Auditor
             .Where(s => s.Value.IsSecond && s.Value.HoldsIn(state) && IsAnswered(s.Key, s.Value, reports))
             .Select(s => s.Key)];
 
-    private bool IsAnswered(ResourceId id, Question question, IReadOnlyDictionary<NodeName, NodeReport> reports) =>
-        question.HaveAllReported(reports)
-        && (_lookedAt - question.Since >= Patience || !YetToLook(id, question, reports).Any());
+    private bool IsAnswered(ResourceId id, Poll poll, IReadOnlyDictionary<NodeName, NodeReport> reports) =>
+        poll.HaveAllReported(reports)
+        && (_auditedAt - poll.Since >= ScanTimeout || !YetToScan(id, poll, reports).Any());
 
     /// <summary>
     /// The nodes that report a copy from cached state: no event notifies them when a manual migration pauses it. A
     /// round above the newest is another CRM's. A node of an earlier version reports no round, and is trusted.
     /// </summary>
-    private IEnumerable<NodeName> YetToLook(ResourceId id, Question question, IReadOnlyDictionary<NodeName, NodeReport> reports) =>
+    private IEnumerable<NodeName> YetToScan(ResourceId id, Poll poll, IReadOnlyDictionary<NodeName, NodeReport> reports) =>
         from report in reports.Values
         where report.Of(id) is { } guest && Copies.IsAlive(guest)
-            && (report.AuditRound < question.Round || report.AuditRound > Round)
+            && (report.AuditRound < poll.Round || report.AuditRound > Round)
         select report.Session.Node;
 }

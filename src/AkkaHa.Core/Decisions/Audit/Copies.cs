@@ -46,12 +46,12 @@ public static class Copies
             yield return incident;
         if (seen.Unexpected.IsEmpty)
             yield break;
-        var nodes = new NodeSights(state, seen);
+        var nodes = new NodeViews(state, seen);
         foreach (var id in seen.Unexpected)
         {
             if (!state.Resources.TryGetValue(id, out var resource) || !IsUnowned(resource))
                 continue;
-            if (ByHand(resource, nodes) is [var adoption])
+            if (ManualAdoptions(resource, nodes) is [var adoption])
                 yield return adoption;
         }
     }
@@ -60,7 +60,7 @@ public static class Copies
     public static IEnumerable<string> Problems(ClusterState state, Observations seen) =>
         from resource in state.Resources.Values
         where resource.IsSplit
-        from session in Strays(state, resource)
+        from session in NonOwnerSessions(state, resource)
         let copy = seen.ReportOf(state.Nodes[session.Node])?.Of(resource.Id)
         where copy is not { IsReleased: true }
         let why = copy is { State: GuestState.StopFailed, Reason: { } reason } ? $" ({reason.TrimEnd('.')})" : ""
@@ -102,14 +102,14 @@ public static class Copies
     /// An adoption for each node that runs the resource without an order, after a manual start or migration. A single
     /// copy is adopted. If there are several, none is until the auditor has polled all nodes again.
     /// </summary>
-    internal static IReadOnlyList<AdoptGuest> ByHand(ResourceRecord resource, NodeSights nodes)
+    internal static IReadOnlyList<AdoptGuest> ManualAdoptions(ResourceRecord resource, NodeViews nodes)
     {
         List<AdoptGuest>? found = null;
-        foreach (var sight in nodes.Alive(resource.Id))
+        foreach (var view in nodes.Alive(resource.Id))
         {
             // A boot with an unanswered order stays in may-run. Only then does a lower token mean a stale report.
-            if (sight is { Node: { IsOnline: true, Session: { } session } }
-                && sight.Report!.Of(resource.Id) is { State: GuestState.Running } guest
+            if (view is { Node: { IsOnline: true, Session: { } session } }
+                && view.Report!.Of(resource.Id) is { State: GuestState.Running } guest
                 && (guest.Token >= resource.Token || !resource.MayRun.Contains(session.Boot))
                 && resource.MayStartOn(session.Boot))
                 (found ??= []).Add(nodes.Adoption(resource, session, guest));
@@ -148,9 +148,9 @@ public static class Copies
     /// <summary>Releases the next non-owner boot that has reported its copy gone; null if there is none.</summary>
     internal static LogCommand? Released(ClusterState state, ResourceRecord resource, Observations seen)
     {
-        if (HasNoStrays(resource))
+        if (HasNoNonOwnerCopies(resource))
             return null;
-        foreach (var session in Strays(state, resource))
+        foreach (var session in NonOwnerSessions(state, resource))
         {
             var guest = seen.ReportOf(state.Nodes[session.Node])?.Of(resource.Id);
             if (guest is { IsReleased: true } && guest.Token >= resource.Token && resource.Token > Token.None)
@@ -169,14 +169,14 @@ public static class Copies
     /// The orders for the non-owner boots in may-run: stop the copy if the resource is split or the copy is an orphaned
     /// migration target, otherwise report whether there is one.
     /// </summary>
-    internal static IEnumerable<Order> Orders(ClusterState state, ResourceRecord resource, NodeSights nodes)
+    internal static IEnumerable<Order> Orders(ClusterState state, ResourceRecord resource, NodeViews nodes)
     {
         List<Session> waiting = !resource.IsStartInDoubt ? [] :
-            [.. from sight in nodes.Alive(resource.Id)
-                let report = sight.Report!
-                where report.Session.Boot != resource.Owner?.Boot && WaitsInVain(resource, report)
+            [.. from view in nodes.Alive(resource.Id)
+                let report = view.Report!
+                where report.Session.Boot != resource.Owner?.Boot && IsOrphanedTarget(resource, report)
                 select report.Session];
-        foreach (var session in waiting.Union(Strays(state, resource)))
+        foreach (var session in waiting.Union(NonOwnerSessions(state, resource)))
         {
             yield return resource.IsSplit || waiting.Contains(session)
                 ? new Order.Stop(session, resource.Id, resource.Token) { Within = TimeSpan.Zero }
@@ -189,19 +189,19 @@ public static class Copies
     /// kill it. A target that HA ordered has an address until its daemon restarts; after that, the node's first report
     /// has listed it.
     /// </summary>
-    internal static bool WaitsInVain(ResourceRecord resource, NodeReport report) =>
+    internal static bool IsOrphanedTarget(ResourceRecord resource, NodeReport report) =>
         resource is { IsStartInDoubt: true, Migration: null } && resource.MayRun.Contains(report.Session.Boot)
         && report.Of(resource.Id) is { State: GuestState.Incoming } guest
         && (guest.Address is not null || !resource.Unheard.Contains(report.Session.Boot));
 
     // A fast path: this runs for thousands of resources, and is nearly always true.
-    private static bool HasNoStrays(ResourceRecord resource) =>
+    private static bool HasNoNonOwnerCopies(ResourceRecord resource) =>
         resource.MayRun.Count == resource.Unheard.Count || resource.Migration is not null
         || (resource.MayRun.Count == 1 && resource.MayRun[0] == resource.Owner?.Boot);
 
-    private static IEnumerable<Session> Strays(ClusterState state, ResourceRecord resource)
+    private static IEnumerable<Session> NonOwnerSessions(ClusterState state, ResourceRecord resource)
     {
-        if (HasNoStrays(resource))
+        if (HasNoNonOwnerCopies(resource))
             yield break;
         foreach (var boot in resource.MayRun)
         {
@@ -223,7 +223,7 @@ public static class Copies
     // for another reason counts: it would resume and overwrite what the other has written.
     internal static bool IsAlive(GuestReport guest) =>
         guest is not { State: GuestState.Sending, IsHandedOver: true }
-        && !guest.KnowsNoCopy && (!guest.IsStill || Standstills.GoesOn(guest.Standstill))
+        && !guest.KnowsNoCopy && (!guest.IsStill || PauseReasons.IsResumable(guest.Standstill))
         && guest.State is GuestState.Running or GuestState.Stopping or GuestState.StopFailed
             or GuestState.Sending or GuestState.AtSwitchOver;
 }

@@ -12,7 +12,7 @@ public static class Strangers
 {
     /// <summary>For each resource, the unadmitted nodes that run it.</summary>
     internal static ILookup<ResourceId, NodeName> Guests(ClusterState state, Observations seen) => Of(state, seen)
-        .SelectMany(Living, (report, id) => (Id: id, report.Session.Node))
+        .SelectMany(LiveGuests, (report, id) => (Id: id, report.Session.Node))
         .ToLookup(copy => copy.Id, copy => copy.Node);
 
     /// <summary>Messages about unadmitted nodes and about guests that are missing from the log.</summary>
@@ -20,7 +20,7 @@ public static class Strangers
     {
         foreach (var report in Of(state, seen))
         {
-            ImmutableList<ResourceId> known = [.. Living(report).Where(state.Resources.ContainsKey)];
+            ImmutableList<ResourceId> known = [.. LiveGuests(report).Where(state.Resources.ContainsKey)];
             if (!known.IsEmpty && ClusterStateMachine.Refusal(state, new AdmitBoot(report)) is { } refusal)
             {
                 yield return $"{report.Session.Node} is not admitted but is running {string.Join(", ", known)}. "
@@ -35,7 +35,7 @@ public static class Strangers
             yield break;
         foreach (var report in seen.Reports.Values)
         {
-            if (Living(report).Where(id => !state.Resources.ContainsKey(id)).ToList() is [var first, ..] unknown)
+            if (LiveGuests(report).Where(id => !state.Resources.ContainsKey(id)).ToList() is [var first, ..] unknown)
             {
                 yield return $"{report.Session.Node} runs {string.Join(", ", unknown)}, unknown to the state log (for "
                     + "example, after restoring an older backup). Do not reuse the disks. "
@@ -48,16 +48,16 @@ public static class Strangers
         from report in seen.Reports.Values
         where seen.Members.Contains(report.Session.Node) && !report.Guests.IsEmpty
             && !(state.Nodes.TryGetValue(report.Session.Node, out var node)
-                && (IsTaken(node, report) || IsLate(node, report)))
+                && (IsAdmitted(node, report) || IsStale(node, report)))
         select report;
 
-    private static bool IsTaken(NodeRecord node, NodeReport report) => node.IsOnline && node.Session == report.Session;
+    private static bool IsAdmitted(NodeRecord node, NodeReport report) => node.IsOnline && node.Session == report.Session;
 
     // A report from before its boot was proven dead is stale.
-    private static bool IsLate(NodeRecord node, NodeReport report) => node.Admitted == report.Session.Boot
+    private static bool IsStale(NodeRecord node, NodeReport report) => node.Admitted == report.Session.Boot
         ? node.Condition == NodeCondition.Offline && !node.IsProvenBefore(report)
         : node.EarlierBoots.Contains(report.Session.Boot.Id) && report.AsOf < node.AdmittedIndex;
 
-    private static IEnumerable<ResourceId> Living(NodeReport report) =>
+    private static IEnumerable<ResourceId> LiveGuests(NodeReport report) =>
         report.Guests.Values.Where(g => !g.IsReleased).Select(g => g.Id);
 }

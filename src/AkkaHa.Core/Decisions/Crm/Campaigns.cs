@@ -38,7 +38,7 @@ internal sealed record Campaigns(CampaignSettings Settings, TimeSpan StartedAt)
     // The highest epoch number that it has seen or tried.
     private long Highest { get; init; }
 
-    private TimeSpan ReplicaHeardAt { get; init; } = StartedAt;
+    private TimeSpan ReplicaRepliedAt { get; init; } = StartedAt;
 
     private TimeSpan TriedWithoutReplicaAt { get; init; }
 
@@ -48,12 +48,12 @@ internal sealed record Campaigns(CampaignSettings Settings, TimeSpan StartedAt)
     private Configuration? Known { get; init; }
 
     public (Campaigns Next, ImmutableList<CampaignStep> Steps) Tick(
-        Leader? leader, ImmutableSortedSet<NodeName> heard, TimeSpan now)
+        Leader? leader, ImmutableSortedSet<NodeName> reachable, TimeSpan now)
     {
         if (HasAuthority(leader, now))
             return (Led(now), []);
         ImmutableList<CampaignStep> steps = [new CampaignStep.AskReplica()];
-        if (ShouldResign(leader?.Configuration ?? Known, heard, now))
+        if (ShouldResign(leader?.Configuration ?? Known, reachable, now))
         {
             steps = steps.Insert(
                 0,
@@ -64,20 +64,20 @@ internal sealed record Campaigns(CampaignSettings Settings, TimeSpan StartedAt)
 
         // The leader works from memory, so a node whose replica hangs can lead with the others. It retries
         // periodically.
-        if (leader is not null || IsReplicaAwake(now) || now - TriedWithoutReplicaAt < SilentVotes.Limit)
+        if (leader is not null || IsReplicaResponsive(now) || now - TriedWithoutReplicaAt < SilentVotes.Limit)
             return (this, steps);
-        var (next, begins) = (this with { TriedWithoutReplicaAt = now }).Begin(Known, heard, Epoch.None);
+        var (next, begins) = (this with { TriedWithoutReplicaAt = now }).Begin(Known, reachable, Epoch.None);
         return (next, steps.AddRange(begins));
     }
 
     /// <summary>
     /// Handles the local replica's status. <paramref name="isUnderWay"/> means that the CRM already leads or campaigns.
     /// </summary>
-    public (Campaigns Next, ImmutableList<CampaignStep> Steps) ReplicaHeard(
-        Configuration? known, Epoch promised, bool isUnderWay, ImmutableSortedSet<NodeName> heard, TimeSpan now)
+    public (Campaigns Next, ImmutableList<CampaignStep> Steps) ReplicaReplied(
+        Configuration? known, Epoch promised, bool isUnderWay, ImmutableSortedSet<NodeName> reachable, TimeSpan now)
     {
-        var next = this with { ReplicaHeardAt = now, Known = known ?? Known };
-        return isUnderWay ? (next, []) : next.Begin(known, heard, promised);
+        var next = this with { ReplicaRepliedAt = now, Known = known ?? Known };
+        return isUnderWay ? (next, []) : next.Begin(known, reachable, promised);
     }
 
     /// <summary>Why the CRM has no authority yet; empty if it has.</summary>
@@ -98,7 +98,7 @@ internal sealed record Campaigns(CampaignSettings Settings, TimeSpan StartedAt)
     /// <summary>The epoch has ended. The next one will be above the one that deposed it.</summary>
     public Campaigns Deposed(DeposedReason reason, TimeSpan now) => this with
     {
-        ReplicaHeardAt = now,
+        ReplicaRepliedAt = now,
         Highest = reason is DeposedReason.HigherEpoch higher ? Math.Max(Highest, higher.Promised.Number) : Highest,
     };
 
@@ -107,9 +107,9 @@ internal sealed record Campaigns(CampaignSettings Settings, TimeSpan StartedAt)
     /// cluster would otherwise depose the majority's CRM.
     /// </summary>
     private (Campaigns Next, ImmutableList<CampaignStep> Steps) Begin(
-        Configuration? known, ImmutableSortedSet<NodeName> heard, Epoch promised)
+        Configuration? known, ImmutableSortedSet<NodeName> reachable, Epoch promised)
     {
-        if (!Votes(known).IsMajority(heard))
+        if (!Votes(known).IsMajority(reachable))
             return (this, []);
         var number = Math.Max(Highest, promised.Number) + 1;
         return (this with { Highest = number }, [new CampaignStep.Begin(number, known)]);
@@ -120,11 +120,11 @@ internal sealed record Campaigns(CampaignSettings Settings, TimeSpan StartedAt)
     /// could do no better. If the local disk hangs too, the node would leave, be unable to rejoin until the disk
     /// recovers, and lose its lease and its guests.
     /// </summary>
-    private bool ShouldResign(Configuration? known, ImmutableSortedSet<NodeName> heard, TimeSpan now) =>
-        now - LedAt > Settings.ResignAfter && IsReplicaAwake(now)
-        && known is not null && Votes(known).IsMajority(heard.Remove(Settings.Self));
+    private bool ShouldResign(Configuration? known, ImmutableSortedSet<NodeName> reachable, TimeSpan now) =>
+        now - LedAt > Settings.ResignAfter && IsReplicaResponsive(now)
+        && known is not null && Votes(known).IsMajority(reachable.Remove(Settings.Self));
 
     private Electorate Votes(Configuration? known) => Electorate.Of(known, Settings.Voters);
 
-    private bool IsReplicaAwake(TimeSpan now) => now - ReplicaHeardAt < SilentVotes.Limit;
+    private bool IsReplicaResponsive(TimeSpan now) => now - ReplicaRepliedAt < SilentVotes.Limit;
 }

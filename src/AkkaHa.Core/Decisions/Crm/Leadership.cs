@@ -10,7 +10,7 @@ namespace AkkaHa.Core.Decisions.Crm;
 /// </summary>
 internal sealed class Leadership(Leader leader)
 {
-    private readonly Queue<LogCommand> _unplaced = new();
+    private readonly Queue<LogCommand> _pending = new();
 
     public Leader Leader { get; set; } = leader;
 
@@ -40,14 +40,14 @@ internal sealed class Leadership(Leader leader)
     public void Expect(ImmutableArray<LogCommand> commands)
     {
         foreach (var command in commands)
-            _unplaced.Enqueue(command);
+            _pending.Enqueue(command);
     }
 
     /// <summary>The batch was appended at these indexes.</summary>
     public void Place(long firstIndex, long lastIndex)
     {
         for (var index = firstIndex; index <= lastIndex; index++)
-            Projected = ClusterStateMachine.Apply(Projected, new LogEntry(index, Leader.Epoch, _unplaced.Dequeue())).State;
+            Projected = ClusterStateMachine.Apply(Projected, new LogEntry(index, Leader.Epoch, _pending.Dequeue())).State;
     }
 
     /// <summary>The log appended an entry of its own after all proposals.</summary>
@@ -58,5 +58,5 @@ internal sealed class Leadership(Leader leader)
     }
 
     /// <summary>The batch was rejected.</summary>
-    public void Forget() => _unplaced.Clear();
+    public void Forget() => _pending.Clear();
 }

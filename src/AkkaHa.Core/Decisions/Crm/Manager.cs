@@ -43,7 +43,7 @@ public static class Manager
         {
             return [.. Admissions.Decide(projected, seen, settings)
                 .Concat(Copies.WhileDisarmed(projected, seen))
-                .Concat(MigrationsByHand.Decide(projected, seen))
+                .Concat(ManualMigrations.Decide(projected, seen))
                 .Concat(NextStep.WhileDisarmed(projected, seen))
                 .Concat(projected.Resources.Values.Where(r => r.Actual == ActualState.Migrating)
                     .Select(r => MigrationSteps.Decide(projected, r, seen)).OfType<LogCommand>())
@@ -64,16 +64,16 @@ public static class Manager
             .ToImmutableList();
         if (!nodes.IsEmpty)
             return nodes;
-        var findings = Copies.Decide(projected, seen).Concat(MigrationsByHand.Decide(projected, seen))
+        var findings = Copies.Decide(projected, seen).Concat(ManualMigrations.Decide(projected, seen))
             .Where(command => IsApplicable(projected, command)).ToImmutableList();
         if (!findings.IsEmpty)
             return findings;
-        var sights = new NodeSights(projected, seen);
+        var views = new NodeViews(projected, seen);
         var steps = ImmutableList.CreateBuilder<LogCommand>();
         foreach (var (_, resource) in projected.Resources)
         {
             // ReleaseUnheard was just checked against the same state. Rechecking thousands would double the cost.
-            if (NextStep.Decide(projected, resource, seen, sights) is { } step
+            if (NextStep.Decide(projected, resource, seen, views) is { } step
                 && (step is ReleaseUnheard || IsApplicable(projected, step)))
                 steps.Add(step);
         }

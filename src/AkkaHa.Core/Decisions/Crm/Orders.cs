@@ -18,8 +18,8 @@ internal static class Orders
     public static ImmutableList<Order> Outstanding(ClusterState committed, Observations seen)
     {
         var orders = ImmutableList.CreateBuilder<Order>();
-        var nodes = new NodeSights(committed, seen);
-        var strange = Strangers.Guests(committed, seen);
+        var nodes = new NodeViews(committed, seen);
+        var unadmitted = Strangers.Guests(committed, seen);
         foreach (var (_, resource) in committed.Resources)
         {
             // Disarmed, HA only finishes running migrations.
@@ -32,7 +32,7 @@ internal static class Orders
             foreach (var order in Asked(committed, seen, resource).Concat(Copies.Orders(committed, resource, nodes)))
             {
                 // The start was committed before an unadmitted node reported the guest.
-                if (order is Order.Start { IsConfirmation: false } && strange.Contains(order.Id))
+                if (order is Order.Start { IsConfirmation: false } && unadmitted.Contains(order.Id))
                     continue;
                 if (order.Token <= Token.None || !IsOpen(committed, seen, order.Session, out var node))
                     continue;
@@ -51,7 +51,7 @@ internal static class Orders
     }
 
     // After an aborted migration the guest may still be paused on its source.
-    private static bool IsBetweenNodes(ResourceRecord resource, NodeSights nodes) =>
+    private static bool IsBetweenNodes(ResourceRecord resource, NodeViews nodes) =>
         resource.Actual == ActualState.Migrating
         || (resource is { Actual: ActualState.Started, Owner: { } session }
             && nodes.Of(session)?.Report?.Of(resource.Id) is { State: GuestState.Sending or GuestState.AtSwitchOver });
@@ -159,7 +159,7 @@ internal static class Orders
             where committed.IsArmed && node is { Condition: NodeCondition.Lost, Fence.Open: true, DenialIndex: not null }
             select new FenceTask(node.Fence!, node.DenialIndex!.Value)
             {
-                Witnesses = Witnesses(committed, node),
+                Observers = Observers(committed, node),
                 Lost = Others(committed, node, NodeCondition.Lost),
                 Offline = Others(committed, node, NodeCondition.Offline),
             }];
@@ -167,7 +167,7 @@ internal static class Orders
     private static ImmutableSortedSet<NodeName> Others(ClusterState committed, NodeRecord fenced, NodeCondition condition) =>
         [.. from node in committed.Nodes.Values where node != fenced && node.Condition == condition select node.Name];
 
-    private static ImmutableSortedSet<NodeName> Witnesses(ClusterState committed, NodeRecord fenced) =>
+    private static ImmutableSortedSet<NodeName> Observers(ClusterState committed, NodeRecord fenced) =>
         [.. from node in committed.Nodes.Values
             where node != fenced && (node.Condition == NodeCondition.Online
                 || (node.DenialIndex > fenced.Fence!.StartedIndex && node.Proof is not { Kind: ProofKind.CleanLeave }))

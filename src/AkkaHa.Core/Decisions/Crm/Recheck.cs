@@ -8,37 +8,37 @@ namespace AkkaHa.Core.Decisions.Crm;
 /// </param>
 internal sealed class Recheck(TimeSpan pause)
 {
-    private readonly record struct Sight(ClusterState Projected, ClusterState Committed, Observations Seen, bool HasAuthority);
+    private readonly record struct Inputs(ClusterState Projected, ClusterState Committed, Observations Seen, bool HasAuthority);
 
-    private const int RestingPauses = 4;
+    private const int IdleFactor = 4;
 
     // Reports and commits arrive in bursts, one per node. A short delay lets one pass cover them all.
-    private static readonly TimeSpan Breath = TimeSpan.FromMilliseconds(4);
+    private static readonly TimeSpan BurstDelay = TimeSpan.FromMilliseconds(4);
 
-    private Sight? _last;
+    private Inputs? _last;
     private bool? _isIdle;
-    private TimeSpan _lookedAt;
+    private TimeSpan _decidedAt;
     private TimeSpan? _endedAt;
 
     /// <summary>Whether a pass is due. If so, the inputs are recorded as handled.</summary>
     public bool IsDue(ClusterState projected, ClusterState committed, Observations seen, bool hasAuthority, TimeSpan now)
     {
-        var sight = new Sight(projected, committed, seen.Timeless, hasAuthority);
+        var inputs = new Inputs(projected, committed, seen.Timeless, hasAuthority);
         if (_last is { } last
-            && ReferenceEquals(last.Projected, sight.Projected) && ReferenceEquals(last.Committed, sight.Committed)
-            && last.HasAuthority == hasAuthority && last.Seen == sight.Seen
-            && (now - _lookedAt < pause
-                || (now - _lookedAt < pause * RestingPauses && (_isIdle ??= IdleCheck.IsIdle(committed, seen)))))
+            && ReferenceEquals(last.Projected, inputs.Projected) && ReferenceEquals(last.Committed, inputs.Committed)
+            && last.HasAuthority == hasAuthority && last.Seen == inputs.Seen
+            && (now - _decidedAt < pause
+                || (now - _decidedAt < pause * IdleFactor && (_isIdle ??= IdleCheck.IsIdle(committed, seen)))))
             return false;
-        _last = sight;
+        _last = inputs;
         _isIdle = null;
-        _lookedAt = now;
+        _decidedAt = now;
         return true;
     }
 
     /// <summary>The pass that <see cref="IsDue"/> asked for has ended.</summary>
-    public void Rest(TimeSpan now) => _endedAt = now;
+    public void EndPass(TimeSpan now) => _endedAt = now;
 
     /// <summary>How long the next pass must wait to cover a whole burst; zero if it may begin now.</summary>
-    public TimeSpan Wait(TimeSpan now) => _endedAt is { } at && now - at < Breath ? at + Breath - now : TimeSpan.Zero;
+    public TimeSpan Wait(TimeSpan now) => _endedAt is { } at && now - at < BurstDelay ? at + BurstDelay - now : TimeSpan.Zero;
 }

@@ -13,24 +13,24 @@ internal sealed class SentChecks
         Session Session, ImmutableSortedDictionary<ResourceId, HealthCheck> Checks,
         ImmutableSortedSet<ResourceId> LeftAlone);
 
-    private static readonly TimeSpan Again = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RepeatInterval = TimeSpan.FromSeconds(10);
 
     private readonly Dictionary<NodeName, (Duty Duty, bool HadAny, TimeSpan At)> _sent = [];
     private ImmutableList<Duty> _duties = [];
-    private ClusterState? _lookedAt;
+    private ClusterState? _computedFor;
 
     /// <summary>The duties to send now. They are recorded as sent.</summary>
     public IEnumerable<Duty> Due(ClusterState committed, IReadOnlyDictionary<NodeName, NodeReport> reports, TimeSpan now)
     {
-        if (_lookedAt is null || !ReferenceEquals(_lookedAt.Resources, committed.Resources)
-            || !ReferenceEquals(_lookedAt.Nodes, committed.Nodes) || _lookedAt.IsArmed != committed.IsArmed)
+        if (_computedFor is null || !ReferenceEquals(_computedFor.Resources, committed.Resources)
+            || !ReferenceEquals(_computedFor.Nodes, committed.Nodes) || _computedFor.IsArmed != committed.IsArmed)
         {
             var alone = HealthDuties.LeftAlone(committed);
             _duties = [.. HealthDuties.Of(committed)
                 .Select(node => new Duty(committed.Nodes[node.Key].Session!.Value, node.Value, alone))];
         }
 
-        _lookedAt = committed;
+        _computedFor = committed;
         foreach (var all in _duties)
         {
             var duty = all.Checks.IsEmpty ? all : all with
@@ -42,7 +42,7 @@ internal sealed class SentChecks
             var isUnchanged = isKnown
                 && sent.Duty.Checks.SequenceEqual(duty.Checks) && sent.Duty.LeftAlone.SequenceEqual(duty.LeftAlone);
             // Only a node that never had a duty needs no repeat: the message that ends a duty can be lost too.
-            if (isUnchanged && (!hadAny || now - sent.At < Again))
+            if (isUnchanged && (!hadAny || now - sent.At < RepeatInterval))
                 continue;
             _sent[duty.Session.Node] = (duty, hadAny, now);
             yield return duty;

@@ -19,14 +19,14 @@ internal sealed record SlowRounds(Func<int, TimeSpan> StopTimeout)
 
     private static readonly TimeSpan _interval = TimeSpan.FromSeconds(1);
 
-    private readonly record struct Wait(TimeSpan Since, bool IsTold);
+    private readonly record struct Wait(TimeSpan Since, bool IsReported);
 
     private (long Index, Wait Wait)? Commit { get; init; }
 
     private ImmutableDictionary<(ResourceId Id, Token Token), Wait> Ordered { get; init; } =
         ImmutableDictionary<(ResourceId, Token), Wait>.Empty;
 
-    private TimeSpan? LookedAt { get; init; }
+    private TimeSpan? CheckedAt { get; init; }
 
     /// <summary>When the current start or stop was first observed; null if there is none.</summary>
     public TimeSpan? OrderedAt(ResourceRecord resource) =>
@@ -40,18 +40,18 @@ internal sealed record SlowRounds(Func<int, TimeSpan> StopTimeout)
             return (Commit is null ? this : this with { Commit = null }, null);
         if (Commit is not { } known || known.Index != next)
             return (this with { Commit = (next, new Wait(now, false)) }, null);
-        if (known.Wait.IsTold || now - known.Wait.Since < CommitLimit)
+        if (known.Wait.IsReported || now - known.Wait.Since < CommitLimit)
             return (this, null);
         var missing = leader.Voters.Values.Where(v => v.Match < next).Select(v => v.Voter.Node);
         var slow = new SlowRound(leader.Epoch.Node.Value, FormattableString.Invariant(
             $"the commit of entry {next} has taken {(now - known.Wait.Since).TotalSeconds:0} s so far: it waits for the replicas of {string.Join(", ", missing)}"));
-        return (this with { Commit = (next, known.Wait with { IsTold = true }) }, slow);
+        return (this with { Commit = (next, known.Wait with { IsReported = true }) }, slow);
     }
 
     /// <summary>Checks the guests that are starting or stopping.</summary>
     public (SlowRounds Next, ImmutableList<SlowRound> Slow) OfOrders(ClusterState committed, Observations seen)
     {
-        if (seen.Now - LookedAt < _interval)
+        if (seen.Now - CheckedAt < _interval)
             return (this, []);
         var ordered = ImmutableDictionary.CreateBuilder<(ResourceId, Token), Wait>();
         var slow = ImmutableList.CreateBuilder<SlowRound>();
@@ -64,25 +64,25 @@ internal sealed record SlowRounds(Func<int, TimeSpan> StopTimeout)
             var shutdown = resource.StopWithin ?? PlatformStartup.StopTimeoutOf(resource.Definition)
                 ?? StopTimeout(resource.Running.MemoryMib);
             var limit = resource.Actual == ActualState.Starting ? OrderLimit : OrderLimit + shutdown;
-            if (!wait.IsTold && seen.Now - wait.Since >= limit)
+            if (!wait.IsReported && seen.Now - wait.Since >= limit)
             {
                 slow.Add(new SlowRound(
                     resource.Id.ToString(), Describe(committed, resource, owner.Node, seen, seen.Now - wait.Since)));
-                wait = wait with { IsTold = true };
+                wait = wait with { IsReported = true };
             }
 
             ordered[(resource.Id, resource.Token)] = wait;
         }
 
-        return (this with { Ordered = ordered.ToImmutable(), LookedAt = seen.Now }, slow.ToImmutable());
+        return (this with { Ordered = ordered.ToImmutable(), CheckedAt = seen.Now }, slow.ToImmutable());
     }
 
     private static string Describe(ClusterState state, ResourceRecord resource, NodeName node, Observations seen, TimeSpan taken)
     {
         var guest = state.Nodes.TryGetValue(node, out var record) ? seen.ReportOf(record)?.Of(resource.Id) : null;
-        var stand = guest is null || guest.Token < resource.Token
+        var status = guest is null || guest.Token < resource.Token
             ? $"{node} has not acknowledged the order"
             : $"{node} reports it as {guest.State.Word()}{(guest.Reason is { } reason ? $" ({reason})" : "")}";
-        return FormattableString.Invariant($"{resource.Id} has been {resource.Actual.Word()} for {taken.TotalSeconds:0} s: {stand}");
+        return FormattableString.Invariant($"{resource.Id} has been {resource.Actual.Word()} for {taken.TotalSeconds:0} s: {status}");
     }
 }

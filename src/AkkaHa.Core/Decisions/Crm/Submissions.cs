@@ -16,7 +16,7 @@ namespace AkkaHa.Core.Decisions.Crm;
 /// </summary>
 internal static class Submissions
 {
-    public static bool MayBeGiven(LogCommand command) => command is
+    public static bool IsOperatorCommand(LogCommand command) => command is
         AddResource or RemoveResource or SetRequested or SetResource or ClearError
         or PutGroup or RemoveGroup or PutAffinity or RemoveAffinity
         or BeginRolling or StopRolling
@@ -25,24 +25,24 @@ internal static class Submissions
         or BeginDrill or StopDrill or ScheduleDrill or UnscheduleDrill;
 
     /// <summary>The disks that a node must inspect before the command can be validated; usually none.</summary>
-    public static IReadOnlyCollection<DiskUse> DisksToLookAt(ClusterState projected, LogCommand command) => command switch
+    public static IReadOnlyCollection<DiskUse> DisksToInspect(ClusterState projected, LogCommand command) => command switch
     {
-        AddResource c => DiskRefusals.ToLookAt(projected, c.Definition),
-        SetResource c => DiskRefusals.ToLookAt(projected, c.Definition),
+        AddResource c => DiskRefusals.ToInspect(projected, c.Definition),
+        SetResource c => DiskRefusals.ToInspect(projected, c.Definition),
         _ => [],
     };
 
     /// <summary>
     /// Whether another command has added a disk since the inspection began. It may be an alias of this command's disk.
     /// </summary>
-    public static bool MissesDisks(ClusterState projected, LogCommand command, IEnumerable<DiskUse> lookedAt) =>
-        DisksToLookAt(projected, command).Select(use => use.Identity.Place)
-            .Except(lookedAt.Select(use => use.Identity.Place)).Any();
+    public static bool MissesDisks(ClusterState projected, LogCommand command, IEnumerable<DiskUse> inspected) =>
+        DisksToInspect(projected, command).Select(use => use.Identity.Place)
+            .Except(inspected.Select(use => use.Identity.Place)).Any();
 
     /// <summary>The node that inspects those disks.</summary>
-    public static NodeName WhoLooksAtDisks(ClusterState projected, LogCommand command, Observations seen, NodeName self) =>
+    public static NodeName DiskInspector(ClusterState projected, LogCommand command, Observations seen, NodeName self) =>
         ((command as AddResource)?.Definition ?? (command as SetResource)?.Definition) is { } definition
-            ? DiskRefusals.WhoLooks(projected, definition, seen, self)
+            ? DiskRefusals.Inspector(projected, definition, seen, self)
             : self;
 
     /// <summary>Why a command is refused; null if it can be proposed.</summary>
@@ -55,7 +55,7 @@ internal static class Submissions
             ?? RequestRefusal(projected, c.Definition.Id, c.Requested) ?? ClusterStateMachine.Refusal(projected, c),
         SetRequested c => TimeRefusal(c.Id, c.Until, seen) ?? RequestRefusal(projected, c.Id, c.Requested)
             ?? ClusterStateMachine.Refusal(projected, c),
-        RemoveResource c => MoveRefusals.OfLettingGo(projected, c.Id) ?? ClusterStateMachine.Refusal(projected, c),
+        RemoveResource c => MoveRefusals.OfRelease(projected, c.Id) ?? ClusterStateMachine.Refusal(projected, c),
         MoveResource c => MoveChecks.Refusal(projected, c, seen, settings.Placement),
         BeginRolling c => RollingChecks.Refusal(projected, c, seen, settings.Placement),
         BeginDrill c => DrillRefusals.Of(projected, c, seen, settings),
@@ -76,7 +76,7 @@ internal static class Submissions
     /// <summary>
     /// Expands a move to the guests that strict rules tie to it, as one batch. The given command comes last.
     /// </summary>
-    public static ImmutableArray<LogCommand> Whole(ClusterState projected, LogCommand command)
+    public static ImmutableArray<LogCommand> WithUnit(ClusterState projected, LogCommand command)
     {
         if (command is not MoveResource move)
             return [command];
@@ -131,7 +131,7 @@ internal static class Submissions
     public static (ImmutableArray<LogCommand> Commands, string? Refusal) Decide(
         ClusterState projected, LogCommand given, Observations seen, ManagerSettings settings)
     {
-        if (!MayBeGiven(given))
+        if (!IsOperatorCommand(given))
             return ([], $"{given.Describe()} is not an operator command");
         var command = given switch
         {
@@ -148,7 +148,7 @@ internal static class Submissions
             return ([], ofDriver);
         return (Refusal(projected, command, seen, settings) ?? LostNodeRefusal(projected, command)) is { } refusal
             ? ([], refusal)
-            : ([.. Adoption(projected, command, seen), .. Whole(projected, command)], null);
+            : ([.. Adoption(projected, command, seen), .. WithUnit(projected, command)], null);
     }
 
     /// <summary>
@@ -156,12 +156,12 @@ internal static class Submissions
     /// so that it keeps them until it exits.
     /// </summary>
     private static IEnumerable<LogCommand> Adoption(ClusterState projected, LogCommand command, Observations seen) =>
-        GivesUpDisks(projected, command) is { Removed: false, IsAdoptable: true } resource
-        && Copies.ByHand(resource, new NodeSights(projected, seen)) is [var adoption] ? [adoption] : [];
+        ReleasingDisks(projected, command) is { Removed: false, IsAdoptable: true } resource
+        && Copies.ManualAdoptions(resource, new NodeViews(projected, seen)) is [var adoption] ? [adoption] : [];
 
     /// <summary>A lost node cannot report whether such a guest runs there, so its disks must not be released.</summary>
     private static string? LostNodeRefusal(ClusterState projected, LogCommand command) =>
-        GivesUpDisks(projected, command) is
+        ReleasingDisks(projected, command) is
             { Removed: false, Owner: null, Requested: RequestedState.Ignored or RequestedState.Disabled } resource
         && projected.Nodes.Values.FirstOrDefault(node =>
             node is { Condition: NodeCondition.Lost, HoldsStrangers: true } && node.DenialIndex > resource.Token.Index)
@@ -171,7 +171,7 @@ internal static class Submissions
                 + $"or make sure that it is off and run: akkaha fence confirm {lost.Name} --i-know-it-is-off"
             : null;
 
-    private static ResourceRecord? GivesUpDisks(ClusterState projected, LogCommand command) => command switch
+    private static ResourceRecord? ReleasingDisks(ClusterState projected, LogCommand command) => command switch
     {
         RemoveResource c => projected.Resources.GetValueOrDefault(c.Id),
         SetResource c when !DiskRefusals.IsKnown(projected, c.Definition) => projected.Resources.GetValueOrDefault(c.Definition.Id),
@@ -202,7 +202,7 @@ internal static class Submissions
         StorageRefusals.Of(definition, seen) ?? DiskRefusals.Of(projected, definition, seen.Disks);
 
     private static string? RequestRefusal(ClusterState projected, ResourceId id, RequestedState? requested) =>
-        requested is RequestedState.Ignored or RequestedState.Disabled ? MoveRefusals.OfLettingGo(projected, id) : null;
+        requested is RequestedState.Ignored or RequestedState.Disabled ? MoveRefusals.OfRelease(projected, id) : null;
 
     private static string? TimeRefusal(ResourceId id, DateTimeOffset? until, Observations seen) =>
         until <= seen.Clock ? $"{id}: the end time for 'ignored' is in the past; expected a duration above 0." : null;

@@ -18,20 +18,20 @@ internal sealed record WaitingGuests
     public static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 
     /// <summary>The same for a guest that is held for its node's planned reboot.</summary>
-    public static readonly TimeSpan FrozenLimit = TimeSpan.FromMinutes(10);
+    public static readonly TimeSpan RebootLimit = TimeSpan.FromMinutes(10);
 
     private static readonly TimeSpan _interval = TimeSpan.FromSeconds(5);
 
-    private readonly record struct Wait(TimeSpan Since, bool IsTold);
+    private readonly record struct Wait(TimeSpan Since, bool IsReported);
 
     private ImmutableDictionary<ResourceId, Wait> Waits { get; init; } = ImmutableDictionary<ResourceId, Wait>.Empty;
 
-    private TimeSpan? LookedAt { get; init; }
+    private TimeSpan? CheckedAt { get; init; }
 
-    public (WaitingGuests Next, ImmutableList<WaitingGuest> News) Look(
+    public (WaitingGuests Next, ImmutableList<WaitingGuest> News) Check(
         ClusterState committed, Observations seen, PlacementSettings settings)
     {
-        if (seen.Now - LookedAt < _interval)
+        if (seen.Now - CheckedAt < _interval)
             return (this, []);
         var waits = ImmutableDictionary.CreateBuilder<ResourceId, Wait>();
         foreach (var (id, resource) in committed.Resources)
@@ -40,10 +40,10 @@ internal sealed record WaitingGuests
                 waits[id] = Waits.TryGetValue(id, out var known) ? known : new Wait(seen.Now, false);
         }
 
-        var due = waits.Where(w => !w.Value.IsTold && seen.Now - w.Value.Since >= LimitOf(committed.Resources[w.Key]))
+        var due = waits.Where(w => !w.Value.IsReported && seen.Now - w.Value.Since >= LimitOf(committed.Resources[w.Key]))
             .Select(w => w.Key).Order().ToList();
         if (due.Count == 0)
-            return (this with { Waits = waits.ToImmutable(), LookedAt = seen.Now }, []);
+            return (this with { Waits = waits.ToImmutable(), CheckedAt = seen.Now }, []);
         var blockers = Plan.Check(committed, seen, settings)
             .Where(verdict => !verdict.Blockers.IsEmpty)
             .ToDictionary(verdict => verdict.Guest.Id, verdict => verdict.Blockers[0]);
@@ -52,10 +52,10 @@ internal sealed record WaitingGuests
             || blocker is { Kind: BlockerKind.StartOrder, TimeLeft: not null }
             || (committed.Resources[id] is { WaitsSince: not null, Unheard.IsEmpty: true } && blocker.Remedy is null));
         foreach (var id in due)
-            waits[id] = waits[id] with { IsTold = true };
+            waits[id] = waits[id] with { IsReported = true };
         var frozen = due.ToLookup(id => committed.Resources[id].Actual == ActualState.Frozen);
         return (
-            this with { Waits = waits.ToImmutable(), LookedAt = seen.Now },
+            this with { Waits = waits.ToImmutable(), CheckedAt = seen.Now },
             [
                 .. frozen[false].Select(id => new WaitingGuest(id, FormattableString.Invariant(
                     $"{id} should run and has waited for {Limit.TotalSeconds:0} s: {blockers[id].Describe()}"))),
@@ -63,7 +63,7 @@ internal sealed record WaitingGuests
             ]);
     }
 
-    private static TimeSpan LimitOf(ResourceRecord resource) => resource.Actual == ActualState.Frozen ? FrozenLimit : Limit;
+    private static TimeSpan LimitOf(ResourceRecord resource) => resource.Actual == ActualState.Frozen ? RebootLimit : Limit;
 
     // One alert per host, which may have many guests.
     private static WaitingGuest Frozen(NodeName? node, ImmutableList<ResourceId> guests) => new(
@@ -71,6 +71,6 @@ internal sealed record WaitingGuests
         string.Create(
             CultureInfo.InvariantCulture,
             $"{guests[0]}{(guests.Count == 1 ? "" : $" and {guests.Count - 1} more")} cannot start: "
-            + $"{node} has not returned from a planned shutdown or reboot for {FrozenLimit.TotalMinutes:0} minutes. ")
+            + $"{node} has not returned from a planned shutdown or reboot for {RebootLimit.TotalMinutes:0} minutes. ")
             + $"To start one elsewhere: akkaha thaw {guests[0]}");
 }

@@ -31,7 +31,7 @@ internal static class CanaryDuties
         from guest in drill is { StruckAt: not null, Interrupted: null } ? drill.Guests : []
         where seen.CanaryWrites is not null && guest.RunsAt is null && FirstWrite(drill, guest.Id, seen) is null
         join canary in Canaries(state) on guest.Id equals canary.Id
-        where DrillSights.HasRecovered(canary, drill)
+        where DrillProgress.HasRecovered(canary, drill)
         select canary;
 
     internal static CanaryWrite? FirstWrite(Drill drill, ResourceId canary, Observations seen) =>

@@ -21,14 +21,14 @@ internal static class DrillRefusals
             return $"{node.Name}: {impossible}";
         if (command.IsForced)
             return null;
-        var doubts = Illness(state, seen)
+        var warnings = ClusterProblems(state, seen)
             .Concat(command.Kind is DrillKind.Crm or DrillKind.Migrate
                 ? []
                 : Losses(state, command, node, seen, settings))
             .ToImmutableList();
-        return doubts.IsEmpty
+        return warnings.IsEmpty
             ? null
-            : $"{node.Name}: the drill was not started. {string.Join(" ", doubts)} Use --force to start it anyway.";
+            : $"{node.Name}: the drill was not started. {string.Join(" ", warnings)} Use --force to start it anyway.";
     }
 
     /// <summary>Whether the drill's fault would cost the cluster its quorum.</summary>
@@ -44,14 +44,14 @@ internal static class DrillRefusals
         if (drill.IsForced || !drill.TakesNodeDown)
             return null;
         var node = state.Nodes[drill.Node];
-        return Unwatched(state, node, seen).FirstOrDefault()?.TrimEnd('.')
-            ?? (Some(There(state, node, seen).Where(r => drill.KeepsOff(r, node.Name))) is { } left
+        return UnprotectedGuests(state, node, seen).FirstOrDefault()?.TrimEnd('.')
+            ?? (Summarize(GuestsOn(state, node, seen).Where(r => drill.KeepsOff(r, node.Name))) is { } left
                 ? $"{left} would go down there"
                 : null);
     }
 
     /// <summary>Why a migration or storage drill would pass without testing any guest; null if it has one.</summary>
-    internal static string? NothingToShow(ClusterState state, Drill drill) =>
+    internal static string? NothingToTest(ClusterState state, Drill drill) =>
         drill.Kind is DrillKind.Migrate or DrillKind.Storage
         && !state.Resources.Values.Any(
             r => r.IsWanted && IsOn(r, drill.Node) && (r.Definition.IsCanary || drill.RisksAll))
@@ -89,7 +89,7 @@ internal static class DrillRefusals
     private static bool IsMovable(ResourceRecord resource, BeginDrill command) =>
         resource.IsWanted && (resource.Definition.IsCanary || (command.RisksAll && IsOn(resource, command.Node)));
 
-    private static IEnumerable<string> Illness(ClusterState state, Observations seen)
+    private static IEnumerable<string> ClusterProblems(ClusterState state, Observations seen)
     {
         if (state.Rolling is { IsActive: true })
             yield return "Rolling maintenance is running.";
@@ -98,7 +98,7 @@ internal static class DrillRefusals
             yield return $"Voter {voter} is unreachable.";
         foreach (var node in state.Nodes.Values.Where(n => !n.IsOnline && heard.Contains(n.Name)))
             yield return $"{node.Name} is {node.Condition.ToString().ToLowerInvariant()}.";
-        if (Some(state.Resources.Values.Where(r => r.IsWanted && r.Actual != ActualState.Started)) is { } waiting)
+        if (Summarize(state.Resources.Values.Where(r => r.IsWanted && r.Actual != ActualState.Started)) is { } waiting)
             yield return $"Some guests are not running as requested: {waiting}.";
     }
 
@@ -108,30 +108,30 @@ internal static class DrillRefusals
     {
         var stuck = WhatIf.Fail(state, seen, settings.Placement, [node.Name]).Moves
             .Where(m => m.Decision.Chosen is null).Select(m => state.Resources[m.Resource]);
-        if (Some(stuck) is { } homeless)
-            yield return $"No other node has room for {homeless} (see 'akkaha plan --fail {node.Name}').";
+        if (Summarize(stuck) is { } unplaceable)
+            yield return $"No other node has room for {unplaceable} (see 'akkaha plan --fail {node.Name}').";
         if (!Drill.Empties(command.Kind))
             yield break;
         if (Drill.TakesDown(command.Kind) && !node.DoubtedDevices.IsEmpty)
             yield return $"Its fence device {string.Join(", ", node.DoubtedDevices)} is not trusted.";
-        foreach (var loss in Drill.TakesDown(command.Kind) ? Unwatched(state, node, seen) : [])
+        foreach (var loss in Drill.TakesDown(command.Kind) ? UnprotectedGuests(state, node, seen) : [])
             yield return loss;
-        var restarted = There(state, node, seen)
+        var restarted = GuestsOn(state, node, seen)
             .Where(r => r.IsWanted && !r.Definition.IsCanary && !MovesLive(r, node));
-        if (!command.RisksAll && Some(restarted) is { } still)
+        if (!command.RisksAll && Summarize(restarted) is { } still)
             yield return $"{still} cannot migrate live and would be restarted on another node.";
     }
 
-    private static IEnumerable<string> Unwatched(ClusterState state, NodeRecord node, Observations seen)
+    private static IEnumerable<string> UnprotectedGuests(ClusterState state, NodeRecord node, Observations seen)
     {
-        if (Some(There(state, node, seen).Where(r => !r.IsWanted)) is { } ignored)
+        if (Summarize(GuestsOn(state, node, seen).Where(r => !r.IsWanted)) is { } ignored)
             yield return $"{ignored} would go down there: HA does not recover ignored guests.";
-        if (seen.ReportOf(node) is { Foreign.Guests: > 0 and var strangers })
-            yield return FormattableString.Invariant($"{strangers} unmanaged guests would go down there.");
+        if (seen.ReportOf(node) is { Foreign.Guests: > 0 and var unmanaged })
+            yield return FormattableString.Invariant($"{unmanaged} unmanaged guests would go down there.");
     }
 
     // The log does not track an ignored guest: after a manual migration, only the node's report shows it.
-    private static IEnumerable<ResourceRecord> There(ClusterState state, NodeRecord node, Observations seen) =>
+    private static IEnumerable<ResourceRecord> GuestsOn(ClusterState state, NodeRecord node, Observations seen) =>
         state.Resources.Values.Where(r => IsOn(r, node.Name) || seen.ReportOf(node)?.Of(r.Id) is { IsReleased: false });
 
     private static bool MovesLive(ResourceRecord resource, NodeRecord node) =>
@@ -139,7 +139,7 @@ internal static class DrillRefusals
 
     private static bool IsOn(ResourceRecord resource, NodeName node) => !resource.MayRun.IsEmpty && resource.Occupies(node);
 
-    private static string? Some(IEnumerable<ResourceRecord> resources)
+    private static string? Summarize(IEnumerable<ResourceRecord> resources)
     {
         const int Shown = 5;
         var ids = resources.Select(r => r.Id.ToString()).ToList();

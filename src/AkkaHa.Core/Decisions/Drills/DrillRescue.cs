@@ -25,6 +25,6 @@ internal static class DrillRescue
             { Kind: DrillKind.PowerOff, StruckAt: { } struckAt, Phase: DrillPhase.Struck or DrillPhase.Healing } drill
         && drill.Node != self && !committed.LeftOut.Contains(drill.Node) && clock - struckAt < ValidFor
             ? (new PowerTask(drill.Node, new PowerRequest(IsOn: true, drill.Index, Open: true)),
-                drill.Lasts, DeviceDoubts.Of(committed))
+                drill.Lasts, DistrustedDevices.Of(committed))
             : null;
 }

@@ -32,21 +32,21 @@ internal static class DrillSteps
     {
         if (state.OpenDrill is not { } drill)
             return DrillCalendar.Decide(state, seen, settings);
-        var news = DrillSights.News(state, drill, seen);
+        var progress = DrillProgress.NewEvents(state, drill, seen);
         // Healing would power the node on, and it could form the old majority.
         if (drill is { TakesNodeDown: true, Phase: DrillPhase.Struck or DrillPhase.Healing }
             && state.LeftOut.Contains(drill.Node))
         {
             var why = $"{drill.Node} was named as dead by 'akkaha quorum expected', so the drill does not switch it on";
-            var interrupted = Interrupt(drill, news, why);
+            var interrupted = Interrupt(drill, progress, why);
             return [interrupted with { Phase = DrillPhase.Ended, Conflicts = CanaryDuties.Conflicts(drill, seen) }];
         }
 
         if (drill.Interrupted is null && Interruption(state, drill, seen) is { } interruption)
-            return [Interrupt(drill, news, interruption)];
+            return [Interrupt(drill, progress, interruption)];
         if (drill is { Phase: DrillPhase.Preparing, Interrupted: null }
-            && Invitation(state, drill, seen, settings) is { } invitation)
-            return [invitation];
+            && CanaryMove(state, drill, seen, settings) is { } canaryMove)
+            return [canaryMove];
         // A drill that is stopped early heals while its node is still online. The fault continues, and the node is
         // fenced later.
         if (drill is { Phase: DrillPhase.Healing, TakesNodeDown: true } && state.IsArmed
@@ -56,18 +56,18 @@ internal static class DrillSteps
         {
             // The evacuation takes minutes, so a voter may have failed since the drill began.
             if (next == DrillPhase.Struck && DrillRefusals.CostsMajority(state, drill.Kind, drill.Node, seen))
-                return [Interrupt(drill, news, $"without {drill.Node} the cluster would have no majority of the votes any more")];
+                return [Interrupt(drill, progress, $"without {drill.Node} the cluster would have no majority of the votes any more")];
             if (next == DrillPhase.Struck && DrillRefusals.Bystanders(state, drill, seen) is { } bystanders)
-                return [Interrupt(drill, news, bystanders)];
-            if (next == DrillPhase.Struck && DrillRefusals.NothingToShow(state, drill) is { } nothing)
-                return [Interrupt(drill, news, nothing)];
+                return [Interrupt(drill, progress, bystanders)];
+            if (next == DrillPhase.Struck && DrillRefusals.NothingToTest(state, drill) is { } nothing)
+                return [Interrupt(drill, progress, nothing)];
             // The state machine refuses to power the node on before it is proven off.
-            var step = Ending(state, drill, news, seen) with { Phase = next };
+            var step = Ending(state, drill, progress, seen) with { Phase = next };
             if (ClusterStateMachine.Refusal(state, step) is null)
-                return [step with { Moments = step.Moments.AddRange(DrillWords.Beginning(state, drill, next, seen.Clock)) }];
-            if (drill.Interrupted is null && seen.Clock - drill.PhaseSince > Patience(drill))
-                return [Interrupt(drill, news, DrillWords.NotRecovered(state, drill, Patience(drill)))];
-            if (seen.Clock - drill.PhaseSince > Patience(drill) + BackLimit)
+                return [step with { Moments = step.Moments.AddRange(DrillTexts.Beginning(state, drill, next, seen.Clock)) }];
+            if (drill.Interrupted is null && seen.Clock - drill.PhaseSince > RecoveryTimeout(drill))
+                return [Interrupt(drill, progress, DrillTexts.NotRecovered(state, drill, RecoveryTimeout(drill)))];
+            if (seen.Clock - drill.PhaseSince > RecoveryTimeout(drill) + BackLimit)
             {
                 var issue =
                     $"{drill.Node} was not proven off, and so was not switched on again; 'akkaha status' tells how it stands";
@@ -75,7 +75,7 @@ internal static class DrillSteps
             }
         }
 
-        return news.HasNews ? [news] : [];
+        return progress.HasNews ? [progress] : [];
     }
 
     /// <summary>The next phase; null while the current one continues.</summary>
@@ -90,13 +90,13 @@ internal static class DrillSteps
                     && CanaryDuties.IsRead(state, drill, seen) ? DrillPhase.Struck
                 : null,
             DrillPhase.Struck =>
-                isInterrupted || HasRecovered(state, drill, seen) || lasts > Patience(drill)
+                isInterrupted || HasRecovered(state, drill, seen) || lasts > RecoveryTimeout(drill)
                     ? DrillPhase.Healing
                     : null,
             // The drill cannot bring back a node that failed for another reason, but still reports on its guests.
             DrillPhase.Healing =>
-                (DrillSights.IsBack(state.Nodes[drill.Node], drill, seen) || lasts > BackLimit
-                    || HasGoneByItself(state, drill))
+                (DrillProgress.IsBack(state.Nodes[drill.Node], drill, seen) || lasts > BackLimit
+                    || HasFailedOtherwise(state, drill))
                 && (AreUp(state, drill) || lasts > drill.Rto + WatchLimit) ? DrillPhase.Returning : null,
             DrillPhase.Returning =>
                 (!Away(state, drill).Any() && CanaryDuties.IsRead(state, drill, seen)) || lasts > MoveLimit
@@ -107,9 +107,9 @@ internal static class DrillSteps
     }
 
     /// <summary>Adds the results of the ending phase to the step.</summary>
-    private static StepDrill Ending(ClusterState state, Drill drill, StepDrill news, Observations seen)
+    private static StepDrill Ending(ClusterState state, Drill drill, StepDrill progress, Observations seen)
     {
-        var step = news with { Conflicts = CanaryDuties.Conflicts(drill, seen) };
+        var step = progress with { Conflicts = CanaryDuties.Conflicts(drill, seen) };
         switch (drill.Phase)
         {
             case DrillPhase.Struck when HasRecovered(state, drill, seen):
@@ -117,14 +117,14 @@ internal static class DrillSteps
             case DrillPhase.Struck when drill.Interrupted is null:
                 var silent = CanaryDuties.AwaitedWriters(state, drill, seen)
                     .Select(canary => $"{canary.Id} runs, but has not written to its disk");
-                return step with { Issues = [DrillWords.NotRecovered(state, drill, Patience(drill)), .. silent] };
+                return step with { Issues = [DrillTexts.NotRecovered(state, drill, RecoveryTimeout(drill)), .. silent] };
             case DrillPhase.Healing:
                 var healed = drill is { RecoveredAt: null, Guests.IsEmpty: false } && AllRun(state, drill, seen)
                     ? Recovering(drill, step, seen)
                     : drill.Interrupted is null || AreUp(state, drill) ? step
-                    : step with { Issues = [DrillWords.NotRecovered(state, drill, seen.Clock - drill.StruckAt!.Value)] };
+                    : step with { Issues = [DrillTexts.NotRecovered(state, drill, seen.Clock - drill.StruckAt!.Value)] };
                 var isNodeAccountedFor =
-                    DrillSights.IsBack(state.Nodes[drill.Node], drill, seen) || HasGoneByItself(state, drill);
+                    DrillProgress.IsBack(state.Nodes[drill.Node], drill, seen) || HasFailedOtherwise(state, drill);
                 return isNodeAccountedFor ? healed : healed with
                 {
                     Issues = healed.Issues.Add(FormattableString.Invariant(
@@ -133,7 +133,7 @@ internal static class DrillSteps
             case DrillPhase.Returning:
                 var away = Away(state, drill).Select(r => r.Id).ToList();
                 var isLostAgain = drill.Timeline.Exists(m => m.Event == "node-admitted")
-                    && !DrillSights.IsBack(state.Nodes[drill.Node], drill, seen);
+                    && !DrillProgress.IsBack(state.Nodes[drill.Node], drill, seen);
                 return step with
                 {
                     Recovered = step.Recovered.AddRange(
@@ -152,24 +152,24 @@ internal static class DrillSteps
     }
 
     /// <summary>Adds the time at which all affected guests ran again.</summary>
-    private static StepDrill Recovering(Drill drill, StepDrill news, Observations seen)
+    private static StepDrill Recovering(Drill drill, StepDrill progress, Observations seen)
     {
         // An interruption is committed first, so the new CRM may have been active since before this step.
-        var recovered = drill.Guests.Select(g => news.Recovered.Find(r => r.Id == g.Id) ?? g).Max(g => g.RunsAt)
+        var recovered = drill.Guests.Select(g => progress.Recovered.Find(r => r.Id == g.Id) ?? g).Max(g => g.RunsAt)
             ?? drill.Timeline.Find(m => m.Event == "crm-active")?.At
             ?? seen.Clock;
         var took = recovered - drill.StruckAt!.Value;
-        return news with
+        return progress with
         {
             RecoveredAt = recovered,
-            Issues = drill.Interrupts && took > drill.Rto ? [DrillWords.Late(drill, took)] : [],
+            Issues = drill.Interrupts && took > drill.Rto ? [DrillTexts.Late(drill, took)] : [],
         };
     }
 
     /// <summary>
     /// A live migration gets longer: its duration depends on the guest's memory, and it causes no downtime.
     /// </summary>
-    private static TimeSpan Patience(Drill drill) => drill.Interrupts ? drill.Rto + WatchLimit : MoveLimit;
+    private static TimeSpan RecoveryTimeout(Drill drill) => drill.Interrupts ? drill.Rto + WatchLimit : MoveLimit;
 
     /// <summary>Why the drill must be interrupted, such as a real failure; null if it may continue.</summary>
     private static string? Interruption(ClusterState state, Drill drill, Observations seen)
@@ -194,17 +194,17 @@ internal static class DrillSteps
             : null;
     }
 
-    private static StepDrill Interrupt(Drill drill, StepDrill news, string why) => news with
+    private static StepDrill Interrupt(Drill drill, StepDrill progress, string why) => progress with
     {
         Interrupted = why,
-        Moments = news.Moments.Add(new DrillMoment(news.At, "drill", drill.Node.Value, $"interrupted: {why}")),
+        Moments = progress.Moments.Add(new DrillMoment(progress.At, "drill", drill.Node.Value, $"interrupted: {why}")),
     };
 
-    private static bool HasGoneByItself(ClusterState state, Drill drill) =>
+    private static bool HasFailedOtherwise(ClusterState state, Drill drill) =>
         !drill.TakesNodeDown && state.Nodes[drill.Node].Condition != NodeCondition.Online;
 
     /// <summary>Migrates a canary to the node if it has none, so that the drill has a guest to test.</summary>
-    private static MoveResource? Invitation(ClusterState state, Drill drill, Observations seen, ManagerSettings settings)
+    private static MoveResource? CanaryMove(ClusterState state, Drill drill, Observations seen, ManagerSettings settings)
     {
         if (!drill.EmptiesNode && drill.Kind != DrillKind.Migrate)
             return null;
@@ -235,7 +235,7 @@ internal static class DrillSteps
         DrillKind.Migrate or DrillKind.Storage => AllRun(state, drill, seen),
         DrillKind.PowerOff or DrillKind.Partition or DrillKind.ServiceStop =>
             (state.Nodes[drill.Node].Condition == NodeCondition.Offline
-                || DrillSights.IsBack(state.Nodes[drill.Node], drill, seen))
+                || DrillProgress.IsBack(state.Nodes[drill.Node], drill, seen))
             && AllRun(state, drill, seen),
         DrillKind.Crm => seen.Epoch != drill.StruckIn,
         _ => throw new InvariantViolation($"the drill of {drill.Node} is of the unknown kind {drill.Kind}"),
@@ -243,7 +243,7 @@ internal static class DrillSteps
 
     private static bool AllRun(ClusterState state, Drill drill, Observations seen) =>
         drill.Guests.All(g => !state.Resources.TryGetValue(g.Id, out var resource) || !resource.IsWanted
-            || DrillSights.HasRecovered(resource, drill))
+            || DrillProgress.HasRecovered(resource, drill))
         && !CanaryDuties.AwaitedWriters(state, drill, seen).Any();
 
     /// <summary>Whether no affected guest still waits to run, on any node.</summary>

@@ -57,8 +57,8 @@ internal static class Admissions
             else if (node is not null && FalseProofs.Of(state, node, report) is { } alarm)
             {
                 // The alarm is recorded before the admission, so that it cannot be missed.
-                foreach (var doubt in node.Admitted == report.Session.Boot ? DeviceDoubts.Behind(node) : [])
-                    yield return doubt;
+                foreach (var distrust in node.Admitted == report.Session.Boot ? DistrustedDevices.Behind(node) : [])
+                    yield return distrust;
                 yield return alarm;
             }
             else if (node?.Admitted != report.Session.Boot)

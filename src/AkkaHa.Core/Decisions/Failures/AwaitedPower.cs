@@ -23,7 +23,7 @@ internal sealed record AwaitedPower
     /// <summary>The number and interval of the readings. A sudden failure is read quickly.</summary>
     internal static (int Times, TimeSpan Pause) Readings(NodeRecord node, Observations seen) =>
         node is { IsOnline: true, Terms.IsRestarting: false } && seen.Absences.GetValueOrDefault(node.Name) is { Downed: true }
-            ? (PowerWatch.Times, PowerWatch.Pause)
+            ? (PowerWatch.RequiredReadings, PowerWatch.Pause)
             : (Times, Pause);
 
     /// <summary>
@@ -41,7 +41,7 @@ internal sealed record AwaitedPower
     /// <summary>
     /// Returns the nodes whose power must be read now. A node that responds on the network has power.
     /// </summary>
-    public (AwaitedPower Next, ImmutableList<NodeName> Read) Look(
+    public (AwaitedPower Next, ImmutableList<NodeName> Read) Poll(
         ClusterState committed, Observations seen, Func<NodeName, bool> answers, Func<NodeName, bool> isBeingRead, TimeSpan now)
     {
         ImmutableList<NodeName> due =

@@ -21,16 +21,16 @@ internal readonly record struct DeviceReading(DeviceUse Use, bool ProvesOff, boo
     public bool IsContradicted(ImmutableSortedSet<NodeName> alive) => IsOff && ProvesOff && alive.Contains(Use.Node);
 
     /// <summary>
-    /// Why the device is not used; null if it is. <paramref name="isMended"/> means that an operator requested the
+    /// Why the device is not used; null if it is. <paramref name="isFixed"/> means that an operator requested the
     /// test, which confirms a repair.
     /// </summary>
     public string? Objection(
-        string kind, ImmutableSortedSet<NodeName> alive, ImmutableSortedSet<(NodeName Node, string Device)> doubted,
-        bool isMended) =>
+        string kind, ImmutableSortedSet<NodeName> alive, ImmutableSortedSet<(NodeName Node, string Device)> distrusted,
+        bool isFixed) =>
         IsContradicted(alive)
             ? $"{Use.Node} responds, but {kind} device '{Use.Device}' reports it as off: "
                 + "the device controls another machine and cannot prove this node off."
-        : !isMended && doubted.Contains((Use.Node, Use.Device)) ? DeviceDoubts.Refusal(Use.Node, Use.Device) + "."
+        : !isFixed && distrusted.Contains((Use.Node, Use.Device)) ? DistrustedDevices.Refusal(Use.Node, Use.Device) + "."
         : null;
 
     /// <summary>Whether it reports a responding node as on.</summary>
@@ -54,14 +54,14 @@ internal sealed record DeviceReadings(ImmutableSortedSet<DeviceUse> Contradicted
     /// <param name="read">The test's readings.</param>
     public static bool Cover(
         TimeSpan away, bool mayBeOn, IEnumerable<DeviceUse> proving, IReadOnlyCollection<DeviceReading> read) =>
-        away >= TestedDevices.AgainSoon && proving.All(use => read.Any(r => r.Use == use && (r.IsOff || !mayBeOn)));
+        away >= TestedDevices.RetestInterval && proving.All(use => read.Any(r => r.Use == use && (r.IsOff || !mayBeOn)));
 
     /// <summary>The nodes that were neither proven off nor shut down cleanly.</summary>
     public static ImmutableSortedSet<NodeName> MayBeOn(ClusterState state) =>
         [.. from node in state.Nodes.Values where node.Condition != NodeCondition.Offline || node.HostMayBeOn select node.Name];
 
     /// <summary>Adds a test's readings. Also returns the commands that distrust devices.</summary>
-    public (DeviceReadings Next, ImmutableList<JudgeDevice> Wrong) Hear(
+    public (DeviceReadings Next, ImmutableList<JudgeDevice> Wrong) Add(
         IReadOnlyCollection<DeviceReading> readings, ImmutableSortedSet<NodeName> alive)
     {
         var contradicted = readings.Where(r => r.IsContradicted(alive)).Select(r => r.Use).ToImmutableSortedSet();

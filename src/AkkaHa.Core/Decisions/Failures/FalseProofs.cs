@@ -22,7 +22,7 @@ internal static class FalseProofs
         {
             // A boot ends when the next begins, so this host is a clone or was reverted to a snapshot.
             return node.EarlierBoots.Contains(boot.Id) && report.AsOf >= node.AdmittedIndex
-                ? Tell(
+                ? Incident(
                     state,
                     boot,
                     $"{boot} was taken for dead since {node.Name} had started again as {node.Admitted}",
@@ -33,7 +33,7 @@ internal static class FalseProofs
 
         return node is { Condition: NodeCondition.Offline, Proof: { } proof } && proof.Boot == boot
             && node.IsProvenBefore(report) && IsContradicted(proof, report)
-            ? Tell(
+            ? Incident(
                 state,
                 boot,
                 FormattableString.Invariant($"{boot} was proven off by {proof.By} (entry {node.ProvenIndex})"),
@@ -62,16 +62,16 @@ internal static class FalseProofs
         _ => throw new InvariantViolation($"{proof.Boot} is proven dead in the unknown way {proof.Kind}"),
     };
 
-    private static RecordIncident? Tell(ClusterState state, Boot boot, string proof, NodeReport report, string hint)
+    private static RecordIncident? Incident(ClusterState state, Boot boot, string proof, NodeReport report, string hint)
     {
-        var lead = $"{Alarm}{proof}, and answers all the same.";
+        var prefix = $"{Alarm}{proof}, and answers all the same.";
         // Record it only once, although the text changes as its guests exit.
-        if (state.Incidents.Any(i => i.Text.StartsWith(lead, StringComparison.Ordinal)))
+        if (state.Incidents.Any(i => i.Text.StartsWith(prefix, StringComparison.Ordinal)))
             return null;
         var guests = report.Guests.Values.Where(g => !g.IsReleased).Select(g => g.Id).ToList();
         return new RecordIncident(
             boot.Node.Value,
-            $"{lead} Its guests may have been started elsewhere, so their disks may have had two "
+            $"{prefix} Its guests may have been started elsewhere, so their disks may have had two "
             + $"writers{(guests.Count > 0 ? $"; it still runs {string.Join(", ", guests)}" : "")}. "
             + $"Stop those guests, check their disks, and find out why the proof was false: {hint}.");
     }

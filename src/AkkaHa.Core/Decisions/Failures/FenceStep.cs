@@ -4,7 +4,7 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Failures;
 
-/// <summary>What a <see cref="FencePursuit"/> does next.</summary>
+/// <summary>What a <see cref="FenceOperation"/> does next.</summary>
 internal abstract record FenceStep
 {
     private FenceStep()
@@ -25,7 +25,7 @@ internal abstract record FenceStep
     }
 
     /// <summary>Send these nodes a liveness poll, and report when it times out.</summary>
-    public sealed record Call(ImmutableSortedSet<NodeName> Nodes, int Round) : FenceStep;
+    public sealed record Poll(ImmutableSortedSet<NodeName> Nodes, int Round) : FenceStep;
 
     /// <summary>Ask the devices of a level which host they control.</summary>
     public sealed record Identify(int Level) : FenceStep;
@@ -40,7 +40,7 @@ internal abstract record FenceStep
     public sealed record Distrust(JudgeDevice Finding) : FenceStep;
 
     /// <summary>Report progress to operators.</summary>
-    public sealed record Tell(string Text) : FenceStep;
+    public sealed record Report(string Text) : FenceStep;
 
     /// <summary>Record that a level has failed, or that all have.</summary>
     public sealed record Record(string Text, bool IsExhausted) : FenceStep;
@@ -51,11 +51,11 @@ internal abstract record FenceStep
 /// <param name="Fence">The committed attempt, with the other nodes' conditions.</param>
 /// <param name="Refusals">For each level, why it must not be used; null if it may.</param>
 /// <param name="Apart">For each level, the offline nodes that it is known not to control.</param>
-internal sealed record FenceSight(
+internal sealed record FenceView(
     TimeSpan Now, FenceTask Fence, ImmutableList<string?> Refusals, ImmutableList<ImmutableSortedSet<NodeName>> Apart)
 {
     /// <summary>Whether the target responds on the network.</summary>
-    public bool IsTargetHeard { get; init; }
+    public bool IsTargetReachable { get; init; }
 }
 
 /// <summary>A fence level that another member operates for this node.</summary>
@@ -64,13 +64,13 @@ internal sealed record RelayedLevel(NodeName By, ImmutableList<string> Devices);
 /// <summary>
 /// A device's reading after a power-off or a status query. <c>IsOff</c> is set only if it proves the node off.
 /// </summary>
-internal sealed record DeviceWord(bool IsOff, bool IsOn, string Detail)
+internal sealed record FenceReading(bool IsOff, bool IsOn, string Detail)
 {
     /// <summary>
     /// The reading after a power-off. "On" counts only if the device reads the host's own power: an outlet may feed one
     /// of two power supplies.
     /// </summary>
-    public static DeviceWord OfSwitch(bool isDone, bool isProof, bool isOn, bool readsMachine, string detail) =>
+    public static FenceReading OfSwitch(bool isDone, bool isProof, bool isOn, bool readsMachine, string detail) =>
         new(isProof, isOn && readsMachine,
             isDone && !isProof ? $"{detail} (this device does not prove a node off)" : detail);
 }
@@ -80,11 +80,11 @@ internal sealed record DeviceWord(bool IsOff, bool IsOn, string Detail)
 /// <param name="Level">The device's fence level for that node; -1 for a probe of the host.</param>
 /// <param name="Means">The kind of switch that the device uses.</param>
 /// <param name="ReadsMachine">Whether it reads the host's own power.</param>
-/// <param name="Word">The reading.</param>
-internal sealed record PowerWord(NodeName Node, int Level, string Means, bool ReadsMachine, DeviceWord Word)
+/// <param name="Reading">The reading.</param>
+internal sealed record NodePowerReading(NodeName Node, int Level, string Means, bool ReadsMachine, FenceReading Reading)
 {
     /// <summary>
     /// Whether the host itself reads on. This outranks an outlet, which may feed one of two power supplies.
     /// </summary>
-    public bool IsMachineOn => ReadsMachine && Word.IsOn;
+    public bool IsMachineOn => ReadsMachine && Reading.IsOn;
 }

@@ -9,10 +9,10 @@ namespace AkkaHa.Core.Decisions.Failures;
 internal static class HostAnswers
 {
     /// <summary>The probe timeout during a failover. A host on the same network needs a millisecond.</summary>
-    public static readonly TimeSpan ShortPatience = TimeSpan.FromMilliseconds(100);
+    public static readonly TimeSpan ShortTimeout = TimeSpan.FromMilliseconds(100);
 
     /// <summary>The probe timeout otherwise. Linux retransmits a lost SYN after one second.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(1.5);
+    public static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(1.5);
 
     /// <summary>
     /// How long a host may run on stored energy after its outlets are off. A device that reads off for longer while the
@@ -25,14 +25,14 @@ internal static class HostAnswers
     public static readonly TimeSpan BmcSettling = TimeSpan.FromSeconds(8);
 
     /// <summary>A probe's result, as the reading of a device that reads the host's own power.</summary>
-    public static DeviceWord Word(NodeName node, bool answers) =>
+    public static FenceReading Reading(NodeName node, bool answers) =>
         new(IsOff: false, IsOn: answers, answers ? $"{node}: a host responds at its address, so it is on." : "");
 
     /// <summary>
     /// A connection was refused, but a BMC that names the node's UUID reads off. The BMC wins once that has lasted for
     /// <see cref="BmcSettling"/>: the reset then comes from a firewall.
     /// </summary>
-    public static DeviceWord DisputedReset(NodeName node) =>
+    public static FenceReading DisputedReset(NodeName node) =>
         new(
             IsOff: false,
             IsOn: true,

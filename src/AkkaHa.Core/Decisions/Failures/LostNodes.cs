@@ -46,7 +46,7 @@ internal static class LostNodes
     /// <summary>
     /// An operator's confirmation ends the grace of a node that was downed or never seen by this CRM.
     /// </summary>
-    internal static LoseNode? ByWord(ClusterState state, Boot boot, Observations seen, ManagerSettings settings) =>
+    internal static LoseNode? ByConfirmation(ClusterState state, Boot boot, Observations seen, ManagerSettings settings) =>
         state.IsArmed
             && state.Nodes.GetValueOrDefault(boot.Node) is { IsOnline: true } node && node.Admitted == boot
             && (seen.HasNeverSeen(boot.Node)
@@ -64,12 +64,12 @@ internal static class LostNodes
         : EndsByTime(node) ? "waits for its self-fence bound"
         : node.Terms.IsArmed
             ? $"{node.Name} has no fence device, and its watchdog is no proof because guests may run there without a "
-                + $"lease: {FencePursuit.WayOut(node.Name)}"
-        : $"{node.Name} has neither a fence device nor an armed watchdog: {FencePursuit.WayOut(node.Name)}";
+                + $"lease: {FenceOperation.Remedy(node.Name)}"
+        : $"{node.Name} has neither a fence device nor an armed watchdog: {FenceOperation.Remedy(node.Name)}";
 
     private static bool IsFenceDue(ClusterState state, NodeRecord node, Observations seen, ManagerSettings settings) =>
         CanFence(state, node, settings) && !IsBack(node, seen, settings)
-        && !MayBeOnItsWay(node, seen, settings) && !MayBeBooting(state, node, seen, settings);
+        && !MayBeRejoining(node, seen, settings) && !MayBeBooting(state, node, seen, settings);
 
     private static bool CanFence(ClusterState state, NodeRecord node, ManagerSettings settings) =>
         settings.Fenceable?.Contains(node.Name) != false || StorageFences.CanFenceAny(state, node, settings);
@@ -136,7 +136,7 @@ internal static class LostNodes
     }
 
     // It may have returned since the backup and run guests. It then gets as long to join as an online node.
-    private static bool MayBeOnItsWay(NodeRecord node, Observations seen, ManagerSettings settings) =>
+    private static bool MayBeRejoining(NodeRecord node, Observations seen, ManagerSettings settings) =>
         node.MayHaveReturned && seen.Now - seen.LeadingSince < settings.RejoinGrace + settings.QuorumTimeout;
 
     // After a site power cut some hosts boot later than others, and fencing them would leave them off. They are lost

@@ -30,10 +30,10 @@ internal enum PowerLossStep
 internal sealed record PowerLoss(int Levels, int Times)
 {
     /// <summary>The reading is abandoned after this long without an answer.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>The timeout if no fence follows that would ask again. A slow BMC needs two calls per reading.</summary>
-    public static readonly TimeSpan LongPatience = TimeSpan.FromSeconds(45);
+    public static readonly TimeSpan LongReadTimeout = TimeSpan.FromSeconds(45);
 
     // With two seconds between readings, these outlast HostAnswers.BmcSettling.
     private const int DisputedReadings = 6;
@@ -52,16 +52,16 @@ internal sealed record PowerLoss(int Levels, int Times)
 
     /// <summary>A level was read.</summary>
     /// <param name="number">The number of readings so far.</param>
-    /// <param name="words">Its devices' readings.</param>
+    /// <param name="readings">Its devices' readings.</param>
     /// <param name="othersAnswer">Whether all other nodes respond, which rules out crossed cables.</param>
     /// <param name="host">The result of probing the host; null if it was not probed.</param>
     public (PowerLoss Next, PowerLossStep Step) WasRead(
-        int number, IReadOnlyCollection<PowerWord> words, bool othersAnswer, DeviceWord? host = null)
+        int number, IReadOnlyCollection<NodePowerReading> readings, bool othersAnswer, FenceReading? host = null)
     {
-        var isDisputed = words.Any(w => host == HostAnswers.DisputedReset(w.Node));
-        if ((host is { IsOn: true } && !isDisputed) || words.Any(w => w.IsMachineOn))
+        var isDisputed = readings.Any(w => host == HostAnswers.DisputedReset(w.Node));
+        if ((host is { IsOn: true } && !isDisputed) || readings.Any(w => w.IsMachineOn))
             return (this, PowerLossStep.GiveUp);
-        if (words.Any(w => !w.Word.IsOff))
+        if (readings.Any(w => !w.Reading.IsOff))
             return Fail();
         if (number < Times || (isDisputed && number < DisputedReadings))
             return (this with { WasDisputed = isDisputed }, PowerLossStep.ReadAgain);

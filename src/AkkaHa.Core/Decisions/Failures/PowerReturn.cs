@@ -10,7 +10,7 @@ namespace AkkaHa.Core.Decisions.Failures;
 internal sealed record PowerReturn(int Awaited)
 {
     /// <summary>A BMC without mains power never answers, and must not keep guests from starting.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>The device that shows the host on, or <see cref="NoticePower.ByNetwork"/>; null if none does.</summary>
     public string? OnBy { get; private init; }
@@ -22,19 +22,19 @@ internal sealed record PowerReturn(int Awaited)
     /// Whether "on" from a device is meaningful. An outlet stays on when its host is shut down, so it counts only if it
     /// was off at the time of the proof.
     /// </summary>
-    public static bool Tells(Proof proof, string device, bool readsMachine) =>
+    public static bool IsMeaningful(Proof proof, string device, bool readsMachine) =>
         readsMachine || proof.Kind == ProofKind.Operator || (proof.Kind == ProofKind.Device && proof.Devices.Contains(device));
 
     /// <summary>A device has answered. The host's own BMC is decisive.</summary>
-    public PowerReturn Hear(string device, bool readsMachine, DeviceWord word) =>
-        readsMachine && (word.IsOn || word.IsOff)
-            ? new PowerReturn(0) { OnBy = word.IsOn ? device : null }
-            : new PowerReturn(Awaited - 1) { OnBy = word.IsOn ? device : OnBy };
+    public PowerReturn WithReading(string device, bool readsMachine, FenceReading reading) =>
+        readsMachine && (reading.IsOn || reading.IsOff)
+            ? new PowerReturn(0) { OnBy = reading.IsOn ? device : null }
+            : new PowerReturn(Awaited - 1) { OnBy = reading.IsOn ? device : OnBy };
 
     /// <summary>The host was probed. If it responds it is on, whatever its devices read.</summary>
-    public PowerReturn HearHost(bool answers) =>
+    public PowerReturn WithProbe(bool answers) =>
         answers ? new PowerReturn(0) { OnBy = NoticePower.ByNetwork } : this with { Awaited = Awaited - 1 };
 
     /// <summary>A connection was refused. The host is on unless the BMC that names its UUID reads off.</summary>
-    public PowerReturn HearReset() => new(Awaited - 1) { OnBy = NoticePower.ByNetwork };
+    public PowerReturn WithReset() => new(Awaited - 1) { OnBy = NoticePower.ByNetwork };
 }

@@ -14,12 +14,12 @@ internal static class StopFailures
     /// <summary>
     /// How long the evacuation may take. The remaining guests go down with the node and are recovered.
     /// </summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    public static readonly TimeSpan EvacuationTimeout = TimeSpan.FromMinutes(2);
 
     /// <summary>The next steps. Nodes are declared lost one at a time, since each costs a vote.</summary>
     public static IEnumerable<LogCommand> Decide(ClusterState state, Observations seen, ManagerSettings settings)
     {
-        var isGivenUp = false;
+        var hasDeclaredLoss = false;
         foreach (var node in state.Nodes.Values)
         {
             if (!node.IsOnline)
@@ -33,9 +33,9 @@ internal static class StopFailures
             {
                 yield return new PardonNode(node.Name);
             }
-            else if (!isGivenUp && IsTime(state, node, node.Condemned, seen) && CanBeFenced(state, node, seen, settings))
+            else if (!hasDeclaredLoss && IsTime(state, node, node.Condemned, seen) && CanBeFenced(state, node, seen, settings))
             {
-                isGivenUp = true;
+                hasDeclaredLoss = true;
                 yield return new LoseNode(
                     node.Admitted!.Value,
                     $"{node.Condemned.Id} could not be stopped on {node.Name} ({node.Condemned.Reason}), and its on-stop-failure is fence")
@@ -48,7 +48,7 @@ internal static class StopFailures
     }
 
     /// <summary>Whether a guest whose stop failed waits for its node's fence instead of an operator.</summary>
-    public static bool IsPursued(ResourceRecord resource, NodeRecord node) =>
+    public static bool AwaitsFence(ResourceRecord resource, NodeRecord node) =>
         resource.Definition.OnStopFailure == StopFailurePolicy.Fence && node.Condemned is not null;
 
     private static (ResourceRecord Resource, GuestReport Guest)? FirstStuck(ClusterState state, NodeRecord node, Observations seen)
@@ -72,7 +72,7 @@ internal static class StopFailures
             || (guest.State == GuestState.StopFailed && guest.Token >= resource.Token));
 
     private static bool IsTime(ClusterState state, NodeRecord node, Condemnation condemned, Observations seen) =>
-        seen.Clock - condemned.Since >= Patience || seen.Clock < condemned.Since
+        seen.Clock - condemned.Since >= EvacuationTimeout || seen.Clock < condemned.Since
         || Evacuations.Left(state, node).All(id => id == condemned.Id || IsStuck(state, node, id, seen));
 
     // If the fence would cost quorum or could never be proven, the resource goes into error instead.

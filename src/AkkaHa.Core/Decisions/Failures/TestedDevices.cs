@@ -23,7 +23,7 @@ internal sealed record TestedDevices
     /// The retest interval while something is wrong. A node that has been away this long has finished any clean
     /// shutdown.
     /// </summary>
-    public static readonly TimeSpan AgainSoon = TimeSpan.FromMinutes(1);
+    public static readonly TimeSpan RetestInterval = TimeSpan.FromMinutes(1);
 
     /// <summary>The delay of the test after a node has joined.</summary>
     public static readonly TimeSpan AfterNewNode = TimeSpan.FromSeconds(10);
@@ -40,21 +40,21 @@ internal sealed record TestedDevices
         new() { Failing = [.. Failing.Where(isConfigured)], Suspected = [.. Suspected.Where(isConfigured)] };
 
     /// <summary>The delay of the next test; null if the regular one suffices.</summary>
-    /// <param name="afterDoubt">The delay after a first failure.</param>
+    /// <param name="afterFirstFailure">The delay after a first failure.</param>
     /// <param name="isAnyAway">Whether a node is away. Crossed devices show only then.</param>
-    public TimeSpan? Again(TimeSpan afterDoubt, bool isAnyAway) =>
+    public TimeSpan? NextTestIn(TimeSpan afterFirstFailure, bool isAnyAway) =>
         // An SBD disk gets its slots only when the daemons start, and an operator who fixes a device wants feedback.
-        !Suspected.IsEmpty ? afterDoubt : !Failing.IsEmpty || isAnyAway ? AgainSoon : null;
+        !Suspected.IsEmpty ? afterFirstFailure : !Failing.IsEmpty || isAnyAway ? RetestInterval : null;
 
     /// <summary>The delay of the next test if another node is now away; otherwise null.</summary>
     public static TimeSpan? AfterLoss(IEnumerable<NodeName> before, IEnumerable<NodeName> away) =>
-        away.Except(before).Any() ? AgainSoon : null;
+        away.Except(before).Any() ? RetestInterval : null;
 
     /// <summary>
     /// Adds the results of an automatic or manual test; untested devices keep their status. Also returns the devices
     /// that have begun to fail, and those that work again.
     /// </summary>
-    public (TestedDevices Next, ImmutableSortedSet<DeviceUse> Broken, ImmutableSortedSet<DeviceUse> Mended) Hear(
+    public (TestedDevices Next, ImmutableSortedSet<DeviceUse> Broken, ImmutableSortedSet<DeviceUse> Mended) Add(
         IReadOnlyDictionary<DeviceUse, bool> works)
     {
         var bad = works.Where(use => !use.Value).Select(use => use.Key).ToImmutableSortedSet();

@@ -11,17 +11,17 @@ namespace AkkaHa.Core.Decisions.Lifecycle;
 internal static class NextStep
 {
     /// <summary>The next command for a resource; null if it stays as it is or waits for a node.</summary>
-    public static LogCommand? Decide(ClusterState state, ResourceRecord resource, Observations seen, NodeSights nodes)
+    public static LogCommand? Decide(ClusterState state, ResourceRecord resource, Observations seen, NodeViews nodes)
     {
         if (resource.RequestEnd is { } end && end.Until <= seen.Clock)
             return new EndRequest(resource.Id, end.Until);
-        if (!resource.Unheard.IsEmpty && Unheard.Decide(resource, nodes) is { } heard)
-            return heard;
+        if (!resource.Unheard.IsEmpty && Unheard.Decide(resource, nodes) is { } resolved)
+            return resolved;
         if (Copies.Released(state, resource, seen) is { } settled)
             return settled;
-        var sight = resource.Owner is { } session ? nodes.Of(session) : null;
-        var owner = sight?.Node;
-        var guest = sight?.Report?.Of(resource.Id);
+        var view = resource.Owner is { } session ? nodes.Of(session) : null;
+        var owner = view?.Node;
+        var guest = view?.Report?.Of(resource.Id);
         var answered = guest is not null && guest.Token >= resource.Token;
         return resource.Actual switch
         {
@@ -54,7 +54,7 @@ internal static class NextStep
             ActualState.Stopping when answered && guest!.State == GuestState.Running =>
                 new OrderStop(resource.Id) { IsAgain = true },
             ActualState.Stopping or ActualState.Relocating when answered && guest!.State == GuestState.StopFailed
-                && StopFailures.IsPursued(resource, owner!) => null,
+                && StopFailures.AwaitsFence(resource, owner!) => null,
             ActualState.Stopping or ActualState.Relocating when answered && guest!.State == GuestState.StopFailed =>
                 new ParkResource(
                     resource.Id,
@@ -65,11 +65,11 @@ internal static class NextStep
                     resource.Id,
                     $"{resource.Id} failed to start on {owner!.Name} and could not be killed: "
                     + $"{guest.Reason?.TrimEnd('.') ?? "no reason given"}. Kill it manually, then clear the error."),
-            ActualState.Starting or ActualState.Started when answered && Copies.WaitsInVain(resource, sight!.Report!) =>
+            ActualState.Starting or ActualState.Started when answered && Copies.IsOrphanedTarget(resource, view!.Report!) =>
                 new OrderStop(resource.Id),
             // While a start waits for a slow hypervisor, an operator may start the guest elsewhere.
-            ActualState.Starting when owner is not null && RunsByHand(resource, nodes) => new OrderStop(resource.Id),
-            ActualState.Started when answered && RecoveryPromises.HasBecomeHealthy(resource, guest!) =>
+            ActualState.Starting when owner is not null && WasStartedManually(resource, nodes) => new OrderStop(resource.Id),
+            ActualState.Started when answered && RtoViolations.HasBecomeHealthy(resource, guest!) =>
                 new ConfirmHealthy(resource.Id, owner!.Session!.Value, seen.Clock),
             ActualState.Starting or ActualState.Started or ActualState.Stopping or ActualState.Relocating => null,
             ActualState.Recovery
@@ -88,7 +88,7 @@ internal static class NextStep
     /// </summary>
     public static IEnumerable<ReleaseGuest> WhileDisarmed(ClusterState state, Observations seen)
     {
-        var nodes = new NodeSights(state, seen);
+        var nodes = new NodeViews(state, seen);
         return from resource in state.Resources.Values
                where resource is { Owner: { } owner, Migration: null }
                    && nodes.Of(owner)?.Report?.Of(resource.Id) is { IsMovedByHand: true }
@@ -112,9 +112,9 @@ internal static class NextStep
             LostLately = cause is ReleaseCause.StartFailed ? [] : seen.LostLately(state, guest.EndedEarlier),
         };
 
-    private static bool RunsByHand(ResourceRecord resource, NodeSights nodes) => nodes.Alive(resource.Id).Any(sight =>
-        sight.Node is { IsOnline: true, Admitted: { } boot } && !resource.MayRun.Contains(boot)
-        && sight.Report!.Of(resource.Id) is { State: GuestState.Running });
+    private static bool WasStartedManually(ResourceRecord resource, NodeViews nodes) => nodes.Alive(resource.Id).Any(view =>
+        view.Node is { IsOnline: true, Admitted: { } boot } && !resource.MayRun.Contains(boot)
+        && view.Report!.Of(resource.Id) is { State: GuestState.Running });
 
     private static bool StaysOff(ResourceRecord resource, GuestReport guest) =>
         guest.IsShutDown && resource is { IsWanted: true, Definition.OnShutdown: GuestShutdownPolicy.Stop };
@@ -122,5 +122,5 @@ internal static class NextStep
     private static bool MustWait(ResourceDefinition definition) => !definition.After.IsEmpty || definition.StartDelay > TimeSpan.Zero;
 
     /// <summary>A clock that was set back must not make a resource wait longer than the longest pause.</summary>
-    private static bool IsDue(DateTimeOffset due, DateTimeOffset clock) => due <= clock || due - clock > StartFailures.LongestPause;
+    private static bool IsDue(DateTimeOffset due, DateTimeOffset clock) => due <= clock || due - clock > StartFailures.MaxRetryDelay;
 }

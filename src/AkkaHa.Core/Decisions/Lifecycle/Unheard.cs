@@ -12,7 +12,7 @@ namespace AkkaHa.Core.Decisions.Lifecycle;
 /// </summary>
 internal static class Unheard
 {
-    public static LogCommand? Decide(ResourceRecord resource, NodeSights nodes)
+    public static LogCommand? Decide(ResourceRecord resource, NodeViews nodes)
     {
         if (nodes.AnswersOf(resource.Unheard) is not { } answers || answers.AsOf < resource.UnheardSince)
             return null;
@@ -26,7 +26,7 @@ internal static class Unheard
         var with = alive.LastOrDefault(answers.Nodes.Contains);
         var without = with is null && !resource.IsElsewhere
             ? answers.Sessions
-            : [.. answers.Nodes.Where(n => !alive.Contains(n) && (!resource.IsElsewhere || WouldSee(n.Report!)))
+            : [.. answers.Nodes.Where(n => !alive.Contains(n) && (!resource.IsElsewhere || WouldFindCopy(n.Report!)))
                 .Select(n => n.Report!.Session)];
         if (!without.IsEmpty)
         {
@@ -34,7 +34,7 @@ internal static class Unheard
             var isLast = resource.Owner is null && without.Length == resource.MayRun.Count;
             return new ReleaseUnheard(resource.Id, without, resource.UnheardSince)
             {
-                MayLiveOn = isLast && !nodes.AreAllTakingIn(resource),
+                MayLiveOn = isLast && !nodes.CoversAllTargets(resource),
             };
         }
 
@@ -49,5 +49,5 @@ internal static class Unheard
     /// An earlier version finds copies that look like the result of HA's own migrations. Without live migration it
     /// finds none that came from another node.
     /// </summary>
-    private static bool WouldSee(NodeReport report) => report.FindsCopies || report.MigratesLive;
+    private static bool WouldFindCopy(NodeReport report) => report.FindsCopies || report.MigratesLive;
 }

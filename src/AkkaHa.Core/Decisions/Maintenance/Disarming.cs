@@ -23,7 +23,7 @@ internal static class Disarming
     public static bool IsInForce(string problem) => problem.StartsWith(Disarmed, StringComparison.Ordinal);
 
     /// <summary>The rules that members have not acknowledged yet.</summary>
-    public static ImmutableList<LeaseRule> ToBeTold(ClusterState committed, Observations seen)
+    public static ImmutableList<LeaseRule> Unacknowledged(ClusterState committed, Observations seen)
     {
         var rules = ImmutableList.CreateBuilder<LeaseRule>();
         foreach (var node in committed.Nodes.Values)
@@ -55,11 +55,11 @@ internal static class Disarming
         if (!state.IsArmed)
         {
             var free = online.Where(n => seen?.ReportOf(n)?.LeaseFreeSince >= state.DisarmedSince).ToList();
-            var unheard = online.Except(free).Where(n => seen?.ReportOf(n) is null).ToList();
-            var bound = online.Except(free).Except(unheard).ToList();
+            var unreachable = online.Except(free).Where(n => seen?.ReportOf(n) is null).ToList();
+            var bound = online.Except(free).Except(unreachable).ToList();
             yield return $"{Disarmed}: HA takes no action, and guests on {Names(free)} run without leases"
                 + (bound.Count == 0 ? "" : $"; not yet disarmed: {Names(bound)}, whose guests still depend on leases")
-                + (unheard.Count == 0 ? "" : $"; unreachable: {Names(unheard)}, whose guests may depend on leases");
+                + (unreachable.Count == 0 ? "" : $"; unreachable: {Names(unreachable)}, whose guests may depend on leases");
             foreach (var node in bound.Where(n => seen!.ReportOf(n)!.ArmedAt > state.DisarmedSince))
                 yield return $"{node.Name} is still armed by an entry newer than this state log (for example, "
                     + "after a restore). Restart its daemon; its guests keep running: systemctl restart akkaha";

@@ -51,7 +51,7 @@ internal sealed class MigrationSteps
         where node.IsOnline && node.Name != migration.Target.Node
             && (node.Name != migration.Source.Node || migration.Phase == MigrationPhase.Arriving)
             && seen.ReportOf(node)?.Of(resource.Id) is { State: GuestState.Running } copy
-            && (!copy.IsStill || Standstills.GoesOn(copy.Standstill))
+            && (!copy.IsStill || PauseReasons.IsResumable(copy.Standstill))
         select (NodeName?)node.Name).FirstOrDefault();
 
     private LogCommand? Preparing()
@@ -116,7 +116,7 @@ internal sealed class MigrationSteps
 
     private bool? Reaches(Side side, string storage) =>
         _state.Nodes.TryGetValue(side.Session.Node, out var node) && _seen.ReportOf(node) is { } report
-        && report.Storages.TryGetValue(storage, out var sight) ? sight.IsReachable : null;
+        && report.Storages.TryGetValue(storage, out var status) ? status.IsReachable : null;
 
     private RecordIncident? CopyOnTarget() => SplitBrain(
         $"ran there already. That copy is stopped, and may have written its disks: stop {_resource.Id}, and check them.");
@@ -128,7 +128,7 @@ internal sealed class MigrationSteps
     private RecordIncident? SplitBrain(string what)
     {
         var text = $"split-brain: {_resource.Id} was to move from {_source.Session.Node} to {_target.Session.Node} (by entry {_resource.Token.Index}), and {what}";
-        return _state.Incidents.Any(told => told.Text == text) ? null : new RecordIncident(_resource.Id.ToString(), text);
+        return _state.Incidents.Any(recorded => recorded.Text == text) ? null : new RecordIncident(_resource.Id.ToString(), text);
     }
 
     private AbortMigration Abort(string reason, Token token = default) => new(_resource.Id, token, reason);

@@ -34,10 +34,10 @@ internal static class Explain
             WaitsFor = blockers.FirstOrDefault(blocker => blocker.IsQueued)?.Text,
         };
         ImmutableList<string> rules = [.. Rules(state, resource), .. Away(state, resource, decision)];
-        return new Explanation(resource, Standing(resource), rules, decision) { Blockers = blockers };
+        return new Explanation(resource, Status(resource), rules, decision) { Blockers = blockers };
     }
 
-    private static string Standing(ResourceRecord resource)
+    private static string Status(ResourceRecord resource)
     {
         var id = resource.Id;
         var requested = resource.Requested.Word();

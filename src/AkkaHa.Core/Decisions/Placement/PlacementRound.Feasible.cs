@@ -45,9 +45,9 @@ internal sealed partial class PlacementRound
             return Obstacle.None;
         foreach (var disk in resource.Definition.Disks)
         {
-            if (!report.Storages.TryGetValue(disk.Storage, out var sight))
+            if (!report.Storages.TryGetValue(disk.Storage, out var status))
                 return Obstacle.StorageMissing;
-            if (!sight.IsUp)
+            if (!status.IsUp)
                 return Obstacle.StorageDown;
         }
 

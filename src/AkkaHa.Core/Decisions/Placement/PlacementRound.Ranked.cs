@@ -36,5 +36,5 @@ internal sealed partial class PlacementRound
 
     private bool HasFailedOn(ResourceRecord resource, NodeSlot slot) =>
         !resource.FailedNodes.IsEmpty && resource.FailedNodes.Contains(slot.Name)
-        && !StartFailures.IsForgotten(resource.FailedAt, _seen.Clock);
+        && !StartFailures.IsExpired(resource.FailedAt, _seen.Clock);
 }

@@ -73,5 +73,5 @@ internal sealed partial class PlacementRound
     };
 
     private static string Storage(ResourceRecord resource, NodeSlot slot) => resource.Definition.Storages.First(
-        s => !slot.Report!.Storages.TryGetValue(s, out var sight) || !sight.IsUp);
+        s => !slot.Report!.Storages.TryGetValue(s, out var status) || !status.IsUp);
 }

@@ -35,7 +35,7 @@ internal sealed partial class PlacementRound
         {
             // Manually started guests are counted first. A guest that waits for a node is searched for in its turn.
             if (resource.Owner is null && resource.Actual != ActualState.Recovery)
-                ReserveWhereItLives(resource);
+                ReserveWhereItRuns(resource);
             if (resource.Owner is { } owner && _byName.TryGetValue(owner.Node, out var slot))
             {
                 slot.Add(resource.Definition);
@@ -212,7 +212,7 @@ internal sealed partial class PlacementRound
     private static bool HasSecondCopy(NodeSlot slot, ResourceRecord resource) =>
         resource.Owner is not null && slot.Report?.Of(resource.Id) is { IsReleased: false };
 
-    private void ReserveWhereItLives(ResourceRecord resource)
+    private void ReserveWhereItRuns(ResourceRecord resource)
     {
         foreach (var slot in _slots)
         {

@@ -74,7 +74,7 @@ public sealed class Plan
     private CheckedStart? Judge(ResourceRecord guest)
     {
         var placement = _isFull ? _round.Choose(guest) : null;
-        var copies = Copies.ByHand(guest, _check.Nodes);
+        var copies = Copies.ManualAdoptions(guest, _check.Nodes);
         var early = _check.BeforePlacement(guest);
         if (copies.Count > 0)
         {

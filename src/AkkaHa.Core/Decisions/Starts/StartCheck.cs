@@ -13,7 +13,7 @@ internal sealed class StartCheck(ClusterState state, Observations seen)
     private readonly long _newestProof = GuestSearch.NewestProof(state);
     private readonly ILookup<ResourceId, NodeName> _unadmittedCopies = Strangers.Guests(state, seen);
 
-    public NodeSights Nodes { get; } = new(state, seen);
+    public NodeViews Nodes { get; } = new(state, seen);
 
     /// <summary>The blockers that the log alone shows. A node without a CRM knows these, too.</summary>
     public static IEnumerable<StartBlocker> InLog(ClusterState state, ResourceRecord guest)

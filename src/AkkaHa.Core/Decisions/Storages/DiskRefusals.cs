@@ -12,7 +12,7 @@ internal static class DiskRefusals
     /// <summary>
     /// The disks that a node must inspect before the definition can be validated; none if the names suffice.
     /// </summary>
-    public static IReadOnlyCollection<DiskUse> ToLookAt(ClusterState state, ResourceDefinition definition)
+    public static IReadOnlyCollection<DiskUse> ToInspect(ClusterState state, ResourceDefinition definition)
     {
         if (IsKnown(state, definition))
             return [];
@@ -35,7 +35,7 @@ internal static class DiskRefusals
     /// The node that reaches most of the definition's storages, and so can resolve its disk names. The CRM's node wins
     /// a tie.
     /// </summary>
-    public static NodeName WhoLooks(ClusterState state, ResourceDefinition definition, Observations seen, NodeName self)
+    public static NodeName Inspector(ClusterState state, ResourceDefinition definition, Observations seen, NodeName self)
     {
         var storages = DiskUse.Of(definition).Select(use => use.Disk.Storage).Distinct().ToList();
         int Reached(NodeReport report) => storages.Count(storage => report.Storages.GetValueOrDefault(storage) is { IsUp: true });

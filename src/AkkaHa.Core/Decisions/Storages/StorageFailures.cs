@@ -30,7 +30,7 @@ internal static class StorageFailures
 
             // Nodes notice a storage's return one by one, and the first would otherwise get everyone's guests.
             if (seen.Reports.Values.Select(report => report.Storages.GetValueOrDefault(storage))
-                .All(sight => !sight.IsUp || sight.IsJustBack))
+                .All(status => !status.IsUp || status.IsJustBack))
                 continue;
             round ??= new PlacementRound(state, seen, settings);
             if (round.Best(MoveChecks.Placeable(resource), out _) is not { } slot || slot.Name == resource.Owner!.Value.Node)
@@ -43,7 +43,7 @@ internal static class StorageFailures
     /// <summary>Cancels the starts that wait for a lost storage, if another node can run the guest.</summary>
     public static IEnumerable<OrderStop> StuckStarts(ClusterState state, Observations seen, PlacementSettings settings)
     {
-        if (!seen.Reports.Values.Any(report => report.Storages.Values.Any(sight => sight.HasFailed)))
+        if (!seen.Reports.Values.Any(report => report.Storages.Values.Any(status => status.HasFailed)))
             return [];
         var round = new Lazy<PlacementRound>(() => new PlacementRound(state, seen, settings));
         return
@@ -93,9 +93,9 @@ internal static class StorageFailures
         {
             if (seen.ReportOf(node) is not { Storages.IsEmpty: false } report)
                 continue;
-            foreach (var (name, sight) in report.Storages)
+            foreach (var (name, status) in report.Storages)
             {
-                if (!sight.HasFailed)
+                if (!status.HasFailed)
                     continue;
                 lost ??= [];
                 if (!lost.TryGetValue(node.Name, out var names))

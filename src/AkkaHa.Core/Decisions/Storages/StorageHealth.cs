@@ -5,7 +5,7 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Core.Decisions.Storages;
 
 /// <summary>An event about a storage. <c>IsGood</c> marks a recovery.</summary>
-internal sealed record StorageNews(bool IsGood, string Text);
+internal sealed record StorageEvent(bool IsGood, string Text);
 
 /// <summary>
 /// Tracks a storage's availability on one node, with hysteresis: one slow probe moves no guests, and one good probe
@@ -26,7 +26,7 @@ internal sealed record StorageHealth(NodeName Node, string Storage, bool IsShare
     /// The status that the node reports. It is down before the first probe, so that no guest is placed on a storage
     /// that may be missing.
     /// </summary>
-    public StorageSight Sight => new(IsAvailable == true && RecordProblem is null, IsShared, HasFailed)
+    public StorageSight Status => new(IsAvailable == true && RecordProblem is null, IsShared, HasFailed)
     {
         IsJustBack = BackSince is not null,
         RecordsFail = IsAvailable == true && RecordProblem is not null,
@@ -47,7 +47,7 @@ internal sealed record StorageHealth(NodeName Node, string Storage, bool IsShare
     private TimeSpan? BackSince { get; init; }
 
     /// <summary>Applies a probe's result.</summary>
-    public (StorageHealth Next, ImmutableList<StorageNews> News) After(ProbeResult probe, ProbeSettings settings, TimeSpan now)
+    public (StorageHealth Next, ImmutableList<StorageEvent> News) After(ProbeResult probe, ProbeSettings settings, TimeSpan now)
     {
         var successes = probe.Succeeded ? Successes + 1 : 0;
         var failures = probe.Succeeded ? 0 : Failures + 1;
@@ -73,36 +73,36 @@ internal sealed record StorageHealth(NodeName Node, string Storage, bool IsShare
             DownSince = downSince,
             BackSince = now - backSince < settings.FailAfter ? backSince : null,
         };
-        return (next, [.. next.NewsSince(this, settings)]);
+        return (next, [.. next.EventsSince(this, settings)]);
     }
 
     /// <summary>
     /// The probe could not run. A node that is out of processes or file descriptors knows as little as before its first
     /// probe: it accepts no new guest, and abandons none.
     /// </summary>
-    public (StorageHealth Next, ImmutableList<StorageNews> News) NotProbed(string why) => (
+    public (StorageHealth Next, ImmutableList<StorageEvent> News) NotProbed(string why) => (
         HasFailed ? this : new StorageHealth(Node, Storage, IsShared),
         IsAvailable == true
-            ? [new StorageNews(
+            ? [new StorageEvent(
                 IsGood: false,
                 $"{Node} cannot probe the storage {Storage}; no guest that uses it is placed there until it can: {why}")]
             : []);
 
-    private IEnumerable<StorageNews> NewsSince(StorageHealth before, ProbeSettings settings)
+    private IEnumerable<StorageEvent> EventsSince(StorageHealth before, ProbeSettings settings)
     {
         if (IsAvailable == false && before.IsAvailable != false)
-            yield return new StorageNews(
+            yield return new StorageEvent(
                 IsGood: false,
                 $"{Node} cannot access storage {Storage}; no guest that uses it is placed there: {LastError}");
-        else if (Sight.RecordsFail && !before.Sight.RecordsFail)
-            yield return new StorageNews(IsGood: false, $"{Node} starts no guest on storage {Storage}: {RecordProblem}");
-        else if (Sight.IsUp && before.Sight.RecordsFail)
-            yield return new StorageNews(IsGood: true, $"{Node} can start guests on storage {Storage} again");
+        else if (Status.RecordsFail && !before.Status.RecordsFail)
+            yield return new StorageEvent(IsGood: false, $"{Node} starts no guest on storage {Storage}: {RecordProblem}");
+        else if (Status.IsUp && before.Status.RecordsFail)
+            yield return new StorageEvent(IsGood: true, $"{Node} can start guests on storage {Storage} again");
         else if (IsAvailable == true && before.IsAvailable == false)
-            yield return new StorageNews(IsGood: true, $"{Node} can access storage {Storage} again");
+            yield return new StorageEvent(IsGood: true, $"{Node} can access storage {Storage} again");
         if (HasFailed && !before.HasFailed)
         {
-            yield return new StorageNews(
+            yield return new StorageEvent(
                 IsGood: false,
                 string.Create(
                     CultureInfo.InvariantCulture,

@@ -11,8 +11,8 @@ internal static class StorageRefusals
         var known = new SortedDictionary<string, bool>(StringComparer.Ordinal);
         foreach (var report in seen.Reports.Values)
         {
-            foreach (var (name, sight) in report.Storages)
-                known[name] = known.GetValueOrDefault(name, true) && sight.IsShared;
+            foreach (var (name, status) in report.Storages)
+                known[name] = known.GetValueOrDefault(name, true) && status.IsShared;
         }
 
         // If no node monitors a storage, there is nothing to check against.

@@ -42,14 +42,14 @@ internal static class BlockOptions
     {
         var options = QemuOptions.Of(arguments).Where(option => option.Value.Length <= LongestOption).ToList();
         // libvirt sets "read-only" on the format node, which refers to the disk's own node.
-        var onlyRead = options.Where(o => o.Name == "blockdev").Select(o => Node(o.Value)).Where(IsReadOnly)
+        var readOnly = options.Where(o => o.Name == "blockdev").Select(o => Node(o.Value)).Where(IsReadOnly)
             .Select(node => Text(node, "file")).Where(name => name.Length > 0).ToHashSet();
         var isSnapshot = arguments.Any(argument => argument is "-snapshot" or "--snapshot");
         return from option in options
                let node = option.Name is "blockdev" or "drive" ? Node(option.Value) : []
                let isWritten = option.Name == "blockdev"
-                   ? !onlyRead.Contains(Text(node, "node-name"))
-                   : !(Switch(node, "snapshot") ?? isSnapshot)
+                   ? !readOnly.Contains(Text(node, "node-name"))
+                   : !(Flag(node, "snapshot") ?? isSnapshot)
                where isWritten
                let name = NameOf(option.Name, option.Value)
                where name is not null
@@ -74,10 +74,10 @@ internal static class BlockOptions
     }
 
     private static bool IsReadOnly(JsonObject node) =>
-        Switch(node, "read-only", "readonly") == true || Text(node, "media") == "cdrom";
+        Flag(node, "read-only", "readonly") == true || Text(node, "media") == "cdrom";
 
     // The spellings that QEMU accepts.
-    private static bool? Switch(JsonObject node, params string[] keys) => Text(node, keys) switch
+    private static bool? Flag(JsonObject node, params string[] keys) => Text(node, keys) switch
     {
         "on" or "yes" or "true" or "y" => true,
         "off" or "no" or "false" or "n" => false,
@@ -89,14 +89,14 @@ internal static class BlockOptions
         "hda" or "hdb" or "hdc" or "hdd" or "fda" or "fdb" or "sd" or "pflash" or "mtdblock" => value,
         // drive.ID.KEY=VALUE; commas are not doubled here.
         "set" when value.Split('=', 2) is [var key, var set] && key.Split('.', 3) is ["drive", _, var option] =>
-            Named(Drive(new JsonObject { [option] = set }).ToJsonString()),
-        "drive" => Named(Drive(Options(value)).ToJsonString()),
-        "blockdev" => Named(value.StartsWith('{') ? value : Options(value).ToJsonString()),
+            JsonName(Drive(new JsonObject { [option] = set }).ToJsonString()),
+        "drive" => JsonName(Drive(Options(value)).ToJsonString()),
+        "blockdev" => JsonName(value.StartsWith('{') ? value : Options(value).ToJsonString()),
         _ => null,
     };
 
     // Many nodes are not disks and only refer to their child node.
-    private static string? Named(string json) => Read("", json).Any(disk => disk.IsKnown) ? "json:" + json : null;
+    private static string? JsonName(string json) => Read("", json).Any(disk => disk.IsKnown) ? "json:" + json : null;
 
     // In -drive, "file" is a file name. Elsewhere it names another node.
     private static JsonObject Drive(JsonObject options)
@@ -119,16 +119,16 @@ internal static class BlockOptions
     // "file.driver" is "driver" within "file".
     private static JsonObject Nested(JsonObject flat)
     {
-        var whole = new JsonObject();
+        var root = new JsonObject();
         foreach (var (key, value) in flat)
         {
-            var at = whole;
+            var at = root;
             var parts = key.Split('.');
             foreach (var part in parts[..^1])
-                at = Below(at, part);
+                at = Child(at, part);
             if (value is JsonObject inner)
             {
-                var below = Below(at, parts[^1]);
+                var below = Child(at, parts[^1]);
                 foreach (var (name, option) in Nested(inner).ToList())
                     below[name] = option?.DeepClone();
             }
@@ -138,10 +138,10 @@ internal static class BlockOptions
             }
         }
 
-        return whole;
+        return root;
     }
 
-    private static JsonObject Below(JsonObject node, string key)
+    private static JsonObject Child(JsonObject node, string key)
     {
         if (node[key] is JsonObject known)
             return known;
@@ -153,7 +153,7 @@ internal static class BlockOptions
     private static IEnumerable<DiskIdentity> Find(string storage, JsonObject node, bool isBelow)
     {
         isBelow |= IsReadOnly(node);
-        IEnumerable<DiskIdentity> found = Driven(node) is { } disk ? [disk]
+        IEnumerable<DiskIdentity> found = ProtocolDisk(node) is { } disk ? [disk]
             : Text(node, "filename") is { Length: > 0 } name ? DiskNames.Read(storage, name)
             : [];
         foreach (var identity in found)
@@ -168,7 +168,7 @@ internal static class BlockOptions
         }
     }
 
-    private static DiskIdentity? Driven(JsonObject node)
+    private static DiskIdentity? ProtocolDisk(JsonObject node)
     {
         var servers = (node[Server] as JsonArray)?.OfType<JsonObject>().ToList() ?? (node[Server] is JsonObject one ? [one] : []);
         var server = servers.FirstOrDefault() ?? node;

@@ -32,7 +32,7 @@ public sealed record DiskIdentity(string Key, ImmutableArray<string> Servers)
     /// <summary>Whether two guests with these disks would conflict. True if that is uncertain.</summary>
     public bool ClashesWith(DiskIdentity other) =>
         Key == other.Key && !(IsBelow && other.IsBelow)
-        && (Servers.IsEmpty || other.Servers.IsEmpty || Servers.Any(one => other.Servers.Any(two => MayBeOne(one, two))));
+        && (Servers.IsEmpty || other.Servers.IsEmpty || Servers.Any(one => other.Servers.Any(two => MayBeSameServer(one, two))));
 
     /// <summary>Normalizes a server's letter case, trailing dot and address notation.</summary>
     internal static string Server(string host)
@@ -44,7 +44,7 @@ public sealed record DiskIdentity(string Key, ImmutableArray<string> Servers)
     }
 
     // A name may resolve to any address, and a short name may stand for a qualified one.
-    private static bool MayBeOne(string one, string other) =>
+    private static bool MayBeSameServer(string one, string other) =>
         one == other || IPAddress.TryParse(one, out _) != IPAddress.TryParse(other, out _)
         || one.StartsWith(other + ".", StringComparison.Ordinal) || other.StartsWith(one + ".", StringComparison.Ordinal);
 }

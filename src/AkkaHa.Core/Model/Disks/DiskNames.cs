@@ -41,7 +41,7 @@ internal static partial class DiskNames
     }
 
     public static DiskIdentity NbdSocket(string socket, string export) =>
-        new($"nbd:{Clean(socket)}/{export.TrimStart('/')}", []) { Socket = (socket, export) };
+        new($"nbd:{Normalize(socket)}/{export.TrimStart('/')}", []) { Socket = (socket, export) };
 
     public static DiskIdentity Rbd(string pool, string space, string image, string monitors) => new(
         $"rbd:{(pool.Length == 0 ? RbdName.DefaultPool : pool)}/{space}/{image}",
@@ -52,17 +52,17 @@ internal static partial class DiskNames
         new($"iscsi:{target.ToLowerInvariant()}/{(unit.TrimStart('0') is { Length: > 0 } number ? number : "0")}", []);
 
     /// <summary>A file on a Gluster volume. All of the volume's servers provide it.</summary>
-    public static DiskIdentity Gluster(string volume, string path) => new($"gluster:{volume}/{Clean(path)}", []);
+    public static DiskIdentity Gluster(string volume, string path) => new($"gluster:{volume}/{Normalize(path)}", []);
 
     public static DiskIdentity Remote(string driver, string host, string path) =>
-        new($"{driver}:{Clean(path)}", [DiskIdentity.Server(host)]);
+        new($"{driver}:{Normalize(path)}", [DiskIdentity.Server(host)]);
 
     /// <summary>A local file or device.</summary>
     public static DiskIdentity File(string storage, string path)
     {
-        var isWhole = path.StartsWith('/');
-        var clean = Clean(path);
-        var named = !isWhole ? new DiskIdentity($"./{storage}/{clean}", [])
+        var isAbsolute = path.StartsWith('/');
+        var clean = Normalize(path);
+        var named = !isAbsolute ? new DiskIdentity($"./{storage}/{clean}", [])
             : !clean.StartsWith("dev/", StringComparison.Ordinal) ? new DiskIdentity("/" + clean, [])
             : Device(clean);
         return named with { Path = path };
@@ -71,7 +71,7 @@ internal static partial class DiskNames
     private static DiskIdentity Device(string clean)
     {
         if (Mapped().Match(clean) is { Success: true } volume)
-            return new DiskIdentity($"/dev/{Single(volume.Groups["group"].Value)}/{Single(volume.Groups["volume"].Value)}", []);
+            return new DiskIdentity($"/dev/{UnescapeDashes(volume.Groups["group"].Value)}/{UnescapeDashes(volume.Groups["volume"].Value)}", []);
         if (RbdDevice().Match(clean) is { Success: true } image)
             return Rbd(image.Groups["pool"].Value, image.Groups["space"].Value, image.Groups["image"].Value, "");
         return IscsiDevice().Match(clean) is { Success: true } unit
@@ -125,7 +125,7 @@ internal static partial class DiskNames
         return colon > address.LastIndexOf(']') ? (address[..colon], address[(colon + 1)..]) : (address, "");
     }
 
-    private static string Clean(string path)
+    private static string Normalize(string path)
     {
         // Fast path: most paths are normal already, and each new resource is compared with all others.
         var isNormal = !path.Contains("//", StringComparison.Ordinal) && !path.Contains("/.", StringComparison.Ordinal)
@@ -145,7 +145,7 @@ internal static partial class DiskNames
     }
 
     // The device mapper doubles dashes within names, to distinguish them from the separator.
-    private static string Single(string mapped) => mapped.Replace("--", "-", StringComparison.Ordinal);
+    private static string UnescapeDashes(string mapped) => mapped.Replace("--", "-", StringComparison.Ordinal);
 
     [GeneratedRegex(
         @"\A[^:/]+://(?<server>[^/?#]*)/?(?<path>[^?#]*)(\?(?<query>[^#]*))?",

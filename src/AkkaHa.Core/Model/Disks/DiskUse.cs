@@ -6,10 +6,10 @@ namespace AkkaHa.Core.Model;
 public sealed record DiskUse(DiskDefinition Disk, DiskIdentity Identity)
 {
     // Cached, because each new definition is compared with all others.
-    private static readonly ConditionalWeakTable<ResourceDefinition, DiskUse[]> _known = [];
+    private static readonly ConditionalWeakTable<ResourceDefinition, DiskUse[]> _cache = [];
 
     /// <summary>A guest's defined disks, firmware variables and disks in its extra arguments.</summary>
-    public static IReadOnlyList<DiskUse> Of(ResourceDefinition definition) => _known.GetValue(definition, Find);
+    public static IReadOnlyList<DiskUse> Of(ResourceDefinition definition) => _cache.GetValue(definition, Find);
 
     /// <summary>The disks that one name stands for.</summary>
     public static IEnumerable<DiskUse> Of(DiskDefinition disk) =>

@@ -7,7 +7,7 @@ public readonly record struct GroupName : IComparable<GroupName>
 
     /// <summary>Wraps a checked name.</summary>
     /// <exception cref="FormatException">The text cannot name a group.</exception>
-    public GroupName(string value) => _value = RuleWord.Check(value, "group");
+    public GroupName(string value) => _value = RuleNameSyntax.Check(value, "group");
 
     /// <summary>The name as text; empty for the default value, which names none.</summary>
     public string Value => _value ?? "";
@@ -26,7 +26,7 @@ public readonly record struct RuleName : IComparable<RuleName>
 
     /// <summary>Wraps a checked name.</summary>
     /// <exception cref="FormatException">The text cannot name a rule.</exception>
-    public RuleName(string value) => _value = RuleWord.Check(value, "affinity rule");
+    public RuleName(string value) => _value = RuleNameSyntax.Check(value, "affinity rule");
 
     /// <summary>The name as text; empty for the default value, which names none.</summary>
     public string Value => _value ?? "";
@@ -39,7 +39,7 @@ public readonly record struct RuleName : IComparable<RuleName>
 }
 
 /// <summary>Validates the names of groups and rules.</summary>
-internal static class RuleWord
+internal static class RuleNameSyntax
 {
     private const int MaxLength = 63;
 

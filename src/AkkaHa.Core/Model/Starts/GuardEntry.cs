@@ -12,14 +12,14 @@ namespace AkkaHa.Core.Model;
 /// <param name="Disks">The disks that no other guest may write.</param>
 internal sealed record GuardEntry(ResourceId Id, Guid Uuid, ImmutableArray<string> Disks)
 {
-    private static readonly ConditionalWeakTable<ResourceDefinition, GuardEntry> _known = [];
+    private static readonly ConditionalWeakTable<ResourceDefinition, GuardEntry> _cache = [];
 
     /// <summary>Identifies this version of the entry. It is stored in the log: do not change the formula.</summary>
     public long Fingerprint { get; } = BinaryPrimitives.ReadInt64LittleEndian(
         SHA256.HashData(Encoding.UTF8.GetBytes($"{Id}\0{Uuid}\0{string.Join('\0', Disks)}")));
 
     /// <summary>The entry for a definition.</summary>
-    public static GuardEntry Of(ResourceDefinition definition) => _known.GetValue(definition, static guest =>
+    public static GuardEntry Of(ResourceDefinition definition) => _cache.GetValue(definition, static guest =>
         new GuardEntry(guest.Id, guest.Uuid, [.. guest.AllDisks.Where(IsExclusive).Select(disk => disk.Path)]));
 
     /// <summary>Identifies a list of entries; 0 for the empty list.</summary>

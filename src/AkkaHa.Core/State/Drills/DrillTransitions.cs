@@ -73,7 +73,7 @@ internal static class DrillTransitions
         if (state.OpenDrill is not { } drill || drill.Index != command.Drill || command.Phase < drill.Phase)
             return new Applied(state, FormattableString.Invariant(
                 $"The drill of entry {command.Drill} has finished or is past that phase."));
-        var next = Noted(drill, command);
+        var next = WithObservations(drill, command);
         if (next.Interrupted is not null)
             state = Withdraw(state, drill);
         if (command.Phase == drill.Phase)
@@ -88,11 +88,11 @@ internal static class DrillTransitions
                     StruckIn = entry.Epoch,
                     StruckSession = state.Nodes[drill.Node].Session,
                     ConflictsBefore = command.Conflicts,
-                    Guests = [.. state.Resources.Values.Where(r => Hits(drill, r)).Select(r => new DrillGuest(r.Id, drill.Node))],
+                    Guests = [.. state.Resources.Values.Where(r => Affects(drill, r)).Select(r => new DrillGuest(r.Id, drill.Node))],
                 };
-                return After(Strike(state, entry, drill), next);
+                return After(InjectFault(state, entry, drill), next);
             case DrillPhase.Healing when drill.StruckAt is not null:
-                return After(Heal(state, entry, drill), next);
+                return After(RevertFault(state, entry, drill), next);
             case DrillPhase.Ended:
                 return With(state, next with { Conflicts = command.Conflicts - drill.ConflictsBefore });
             case DrillPhase.Preparing or DrillPhase.Healing or DrillPhase.Returning:
@@ -103,7 +103,7 @@ internal static class DrillTransitions
     }
 
     /// <summary>Whether the guest runs on the target node and the fault affects it.</summary>
-    private static bool Hits(Drill drill, ResourceRecord resource) =>
+    private static bool Affects(Drill drill, ResourceRecord resource) =>
         resource is { IsWanted: true, Actual: ActualState.Started, Owner: { } owner } && owner.Node == drill.Node
         && drill.Kind switch
         {
@@ -113,7 +113,7 @@ internal static class DrillTransitions
             _ => throw new InvariantViolation($"the drill of {drill.Node} is of the unknown kind {drill.Kind}"),
         };
 
-    private static Applied Strike(ClusterState state, LogEntry entry, Drill drill) => drill.Kind switch
+    private static Applied InjectFault(ClusterState state, LogEntry entry, Drill drill) => drill.Kind switch
     {
         DrillKind.Maintenance => MaintenanceTransitions.Apply(state, new SetMaintenance(drill.Node, true)),
         DrillKind.PowerOff =>
@@ -123,7 +123,7 @@ internal static class DrillTransitions
         _ => throw new InvariantViolation($"the drill of {drill.Node} is of the unknown kind {drill.Kind}"),
     };
 
-    private static Applied Heal(ClusterState state, LogEntry entry, Drill drill) => drill.Kind switch
+    private static Applied RevertFault(ClusterState state, LogEntry entry, Drill drill) => drill.Kind switch
     {
         DrillKind.Maintenance => MaintenanceTransitions.Apply(state, new SetMaintenance(drill.Node, false)),
         // Powers on a node that was fenced. A node that is back, or was never lost, is unchanged.
@@ -152,7 +152,7 @@ internal static class DrillTransitions
     private static Applied After(Applied effect, Drill next) =>
         effect.Refusal is null ? With(effect.State, next) : effect;
 
-    private static Drill Noted(Drill drill, StepDrill command)
+    private static Drill WithObservations(Drill drill, StepDrill command)
     {
         var timeline = drill.Timeline.AddRange(command.Moments);
         return drill with

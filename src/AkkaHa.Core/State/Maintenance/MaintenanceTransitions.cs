@@ -71,7 +71,7 @@ internal static class MaintenanceTransitions
         // An operator who thaws a guest while its node is still away may have tried a manual start first.
         var thawed = (WaitsForItsNode(state, resource) ? resource.LongUnseen() : resource)
             with { Reason = null, ReturnTo = null, AwaitsEveryAnswer = true };
-        return MayRunTransitions.Keep(state, thawed with { Actual = MayRunTransitions.Standing(state, thawed) });
+        return MayRunTransitions.Store(state, thawed with { Actual = MayRunTransitions.UnorderedState(state, thawed) });
     }
 
     /// <summary>Whether a <c>Frozen</c> guest is held until its node is back or an operator thaws it.</summary>

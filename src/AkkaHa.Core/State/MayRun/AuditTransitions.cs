@@ -10,8 +10,8 @@ internal static class AuditTransitions
     {
         if (!state.Resources.TryGetValue(command.Id, out var resource))
             return new Applied(state, $"{command.Id}: there is no such resource.");
-        if (command.EndsMigration && resource.Migration is { Phase: MigrationPhase.Aborting } givenUp)
-            resource = resource with { Owner = givenUp.Source, Migration = null, PreferredNode = null };
+        if (command.EndsMigration && resource.Migration is { Phase: MigrationPhase.Aborting } aborted)
+            resource = resource with { Owner = aborted.Source, Migration = null, PreferredNode = null };
         if (resource.Migration is not null)
             return new Applied(state, $"{command.Id}: it is being migrated, so two copies are expected.");
         if (command.Copies.Count < 2 || !command.Copies.All(s => IsOpen(state, s)))

@@ -12,11 +12,11 @@ internal static class LiveBoots
 {
     private static readonly
         ConditionalWeakTable<ImmutableSortedDictionary<NodeName, NodeRecord>, ImmutableSortedSet<Boot>>
-        _known = [], _online = [], _taking = [], _silent = [];
+        _live = [], _online = [], _migrationTargets = [], _silent = [];
 
     /// <summary>The boots that may run a guest that HA did not monitor.</summary>
     public static ImmutableSortedSet<Boot> Of(ImmutableSortedDictionary<NodeName, NodeRecord> nodes) =>
-        _known.GetValue(
+        _live.GetValue(
             nodes, static all => Find(all, node => node.Condition != NodeCondition.Offline || node.HostMayBeOn));
 
     /// <summary>The boots that can be asked.</summary>
@@ -27,8 +27,8 @@ internal static class LiveBoots
     /// The boots that can have received a manual migration. This includes a host whose daemon is stopped, but no lost
     /// node.
     /// </summary>
-    public static ImmutableSortedSet<Boot> TakingIn(ImmutableSortedDictionary<NodeName, NodeRecord> nodes) =>
-        _taking.GetValue(
+    public static ImmutableSortedSet<Boot> MigrationTargets(ImmutableSortedDictionary<NodeName, NodeRecord> nodes) =>
+        _migrationTargets.GetValue(
             nodes, static all => Find(all, node => node.TakesMovedGuests && (node.IsOnline || IsDaemonStopped(node))));
 
     /// <summary>
@@ -49,6 +49,6 @@ internal static class LiveBoots
         node is { HostMayBeOn: true, Proof.Kind: ProofKind.CleanLeave, Leaving: null, Power: null };
 
     private static ImmutableSortedSet<Boot> Find(
-        ImmutableSortedDictionary<NodeName, NodeRecord> nodes, Func<NodeRecord, bool> isMeant) =>
-        [.. from node in nodes.Values where node.Admitted is not null && isMeant(node) select node.Admitted!.Value];
+        ImmutableSortedDictionary<NodeName, NodeRecord> nodes, Func<NodeRecord, bool> predicate) =>
+        [.. from node in nodes.Values where node.Admitted is not null && predicate(node) select node.Admitted!.Value];
 }

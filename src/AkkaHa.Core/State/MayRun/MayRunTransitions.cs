@@ -58,7 +58,7 @@ internal static class MayRunTransitions
     /// HA did not know or monitor the guest, so every live boot may run it until that boot answers again or is proven
     /// dead.
     /// </summary>
-    public static ResourceRecord Unwatched(ClusterState state, ResourceRecord resource, long index) =>
+    public static ResourceRecord Unmonitored(ClusterState state, ResourceRecord resource, long index) =>
         Ask(Unseen(resource), LiveBoots.Of(state.Nodes), index);
 
     /// <summary>
@@ -73,7 +73,7 @@ internal static class MayRunTransitions
                 continue;
             var isAskedTwice = resource.IsAskedTwice || (arming.AsksTwice && resource.Owner is null);
             var unseen = resource.LongUnseen() with { IsAskedTwice = isAskedTwice };
-            state = state.With(Settle(state, Unwatched(state, unseen, index)));
+            state = state.With(Settle(state, Unmonitored(state, unseen, index)));
         }
 
         return state;
@@ -124,7 +124,7 @@ internal static class MayRunTransitions
     }
 
     /// <summary>Before a late start, the hosts that may be on must confirm that they do not run the guest.</summary>
-    public static ResourceRecord Sought(
+    public static ResourceRecord AskBeforeLateStart(
         ClusterState state, ResourceRecord resource, ImmutableSortedSet<Boot> hosts, long index) =>
         Settle(state, Ask(resource, hosts, index));
 
@@ -176,17 +176,17 @@ internal static class MayRunTransitions
     /// time proves no boot dead until it confirms that it obeys its lease. <paramref name="off"/> holds the excluded
     /// voters, which are off according to a device or the operator.
     /// </summary>
-    public static ClusterState Doubt(ClusterState state, long index, ImmutableSortedSet<NodeName> off)
+    public static ClusterState AfterLogGap(ClusterState state, long index, ImmutableSortedSet<NodeName> off)
     {
         foreach (var node in state.Nodes.Values.Where(n => n.Admitted is not null && !off.Contains(n.Name)))
-            state = state.With(NodeTransitions.Doubt(node, index));
+            state = state.With(NodeTransitions.AfterLogGap(node, index));
 
         var left = state with { Nodes = state.Nodes.RemoveRange(off) };
         foreach (var (_, resource) in state.Resources)
         {
-            var doubted = resource with { IsStartInDoubt = true };
+            var unverified = resource with { IsStartInDoubt = true };
             var isManaged = resource is { Removed: false, Requested: RequestedState.Started or RequestedState.Stopped };
-            state = state.With(isManaged ? Settle(state, Unwatched(left, doubted, index)) : doubted);
+            state = state.With(isManaged ? Settle(state, Unmonitored(left, unverified, index)) : unverified);
         }
 
         return state;
@@ -216,9 +216,9 @@ internal static class MayRunTransitions
     /// possible destination has answered. <paramref name="isAskedTwice"/> is false for entries of earlier versions,
     /// which asked the nodes once.
     /// </summary>
-    public static ResourceRecord MovedAway(
+    public static ResourceRecord MigratedAway(
         ClusterState state, LogEntry entry, ResourceRecord resource, Boot boot, bool isAskedTwice) =>
-        Settle(state, Unwatched(state, ReleaseTo(resource, boot), entry.Index))
+        Settle(state, Unmonitored(state, ReleaseKeepingDisks(resource, boot), entry.Index))
             with { IsElsewhere = true, MayHaveMoved = true, IsAskedTwice = isAskedTwice };
 
     /// <summary>
@@ -226,26 +226,26 @@ internal static class MayRunTransitions
     /// destinations are asked before a restart. A node that was lost long before is not asked: it cannot have received
     /// the guest, and its proof may need an operator.
     /// </summary>
-    public static ResourceRecord Ended(
+    public static ResourceRecord Exited(
         ClusterState state,
         LogEntry entry,
         ResourceRecord resource,
         Boot boot,
-        ImmutableArray<Boot> lostLately = default) =>
-        AskAgain(state, entry, ReleaseTo(resource, boot), lostLately) with { IsAskedTwice = true };
+        ImmutableArray<Boot> recentlyLost = default) =>
+        AskAgain(state, entry, ReleaseKeepingDisks(resource, boot), recentlyLost) with { IsAskedTwice = true };
 
     /// <summary>
     /// No node is known to run the guest. It may have been migrated meanwhile, so its possible destinations are asked
     /// again.
     /// </summary>
     public static ResourceRecord AskAgain(
-        ClusterState state, LogEntry entry, ResourceRecord resource, ImmutableArray<Boot> lostLately = default)
+        ClusterState state, LogEntry entry, ResourceRecord resource, ImmutableArray<Boot> recentlyLost = default)
     {
-        var taking = LiveBoots.TakingIn(state.Nodes);
-        if (!lostLately.IsDefaultOrEmpty)
-            taking = taking.Union(lostLately.Where(b => IsLost(state, b) && state.Nodes[b.Node].TakesMovedGuests));
+        var targets = LiveBoots.MigrationTargets(state.Nodes);
+        if (!recentlyLost.IsDefaultOrEmpty)
+            targets = targets.Union(recentlyLost.Where(b => IsLost(state, b) && state.Nodes[b.Node].TakesMovedGuests));
         var ended = resource with { IsAskedTwice = false, MayHaveMoved = resource.Owner is null };
-        var asked = Ask(ended, ManualStarts.Suspects(state, resource, taking), entry.Index);
+        var asked = Ask(ended, ManualStarts.Suspects(state, resource, targets), entry.Index);
         // With no node to ask, no copy can hold the disks that it was started with.
         return Settle(state, asked.MayRun.IsEmpty ? asked with { StartedAs = null } : asked);
     }
@@ -254,36 +254,36 @@ internal static class MayRunTransitions
     /// Follows a boot's removal from may-run. If it was the last one and a second round is required, the nodes are
     /// asked again.
     /// </summary>
-    public static ResourceRecord Left(
+    public static ResourceRecord AfterRemoval(
         ClusterState state, LogEntry entry, ResourceRecord before, ResourceRecord released) =>
         released is { IsAskedTwice: true, Owner: null, MayRun.IsEmpty: true }
             ? AskAgain(state, entry, released with { StartedAs = before.StartedAs })
             : Settle(state, released);
 
     // Wherever the guest may run now, it has the disks that it was started with.
-    private static ResourceRecord ReleaseTo(ResourceRecord resource, Boot boot) =>
+    private static ResourceRecord ReleaseKeepingDisks(ResourceRecord resource, Boot boot) =>
         Release(resource, boot) with { StartedAs = resource.StartedAs };
 
     /// <summary>
-    /// Removes a boot from may-run and updates the resource's state. <paramref name="isWhole"/> says that a migration's
+    /// Removes a boot from may-run and updates the resource's state. <paramref name="isHandedOver"/> says that a migration's
     /// source has reported a complete hand-over.
     /// </summary>
-    public static ResourceRecord Leave(
-        ClusterState state, LogEntry entry, ResourceRecord resource, Boot boot, bool isWhole)
+    public static ResourceRecord RemoveBoot(
+        ClusterState state, LogEntry entry, ResourceRecord resource, Boot boot, bool isHandedOver)
     {
         if (resource.Migration is null)
-            return Left(state, entry, resource, Release(resource, boot));
-        return MoveTransitions.Released(state, entry, Without(resource, boot), boot, isWhole);
+            return AfterRemoval(state, entry, resource, Release(resource, boot));
+        return MoveTransitions.Released(state, entry, Without(resource, boot), boot, isHandedOver);
     }
 
     private static ResourceRecord Without(ResourceRecord resource, Boot boot)
     {
-        var left = resource.MayRun.Remove(boot);
+        var remaining = resource.MayRun.Remove(boot);
         return resource with
         {
-            MayRun = left,
+            MayRun = remaining,
             Unheard = resource.Unheard.Remove(boot),
-            StartedAs = left.IsEmpty ? null : resource.StartedAs,
+            StartedAs = remaining.IsEmpty ? null : resource.StartedAs,
         };
     }
 
@@ -296,20 +296,20 @@ internal static class MayRunTransitions
             var mayRun = resource.MayRun;
             if (mayRun.IsEmpty || (mayRun.Count == 1 ? !isDead(mayRun[0]) : !mayRun.Any(isDead)))
                 continue;
-            var released = mayRun.Where(isDead).Aggregate(resource, (next, boot) => LeaveDead(state, entry, next, boot));
-            state = Keep(state, released);
+            var released = mayRun.Where(isDead).Aggregate(resource, (next, boot) => RemoveDeadBoot(state, entry, next, boot));
+            state = Store(state, released);
         }
 
         return state;
     }
 
-    private static ResourceRecord LeaveDead(ClusterState state, LogEntry entry, ResourceRecord resource, Boot boot)
+    private static ResourceRecord RemoveDeadBoot(ClusterState state, LogEntry entry, ResourceRecord resource, Boot boot)
     {
         if (IsUnanswered(resource, boot))
             resource = resource with { AwaitedHosts = resource.AwaitedHosts.Add(boot) };
         // A migration source that never answered may have resumed and written after sending its memory. The target's
         // memory would then be older than the disks.
-        return Leave(state, entry, UnseenEnds.WithBoot(resource, boot, entry), boot, isWhole: false);
+        return RemoveBoot(state, entry, UntimedExits.WithBoot(resource, boot, entry), boot, isHandedOver: false);
     }
 
     // The node may never have learned of a newly requested guest, so neither its lease nor its watchdog has killed a
@@ -338,7 +338,7 @@ internal static class MayRunTransitions
                 continue;
             }
 
-            var migrating = UnseenEnds.IsMovedThrough(resource, boot)
+            var migrating = UntimedExits.MoveDependsOn(resource, boot)
                 ? resource with { UnseenSince = resource.UnseenSince ?? since }
                 : resource;
             state = state.With(MoveTransitions.Lost(state, entry, migrating, boot.Node));
@@ -351,7 +351,7 @@ internal static class MayRunTransitions
     /// Applies a new session's full report. Reported guests join may-run, and are adopted if that is safe. All others
     /// are released from the boot, since it refuses orders to its older sessions.
     /// </summary>
-    public static ClusterState TakeReport(ClusterState state, LogEntry entry, NodeReport report)
+    public static ClusterState ApplyReport(ClusterState state, LogEntry entry, NodeReport report)
     {
         var session = report.Session;
         // A guest may have exited at any time while the daemon was down, so it may have migrated to any lost node.
@@ -369,7 +369,7 @@ internal static class MayRunTransitions
                 state = state.With(moved with { IsMovedByHand = false });
         }
 
-        state = NoteEarlierMoves(state, report);
+        state = NoteEarlierMigrations(state, report);
         foreach (var (_, resource) in state.Resources)
         {
             var guest = report.Of(resource.Id);
@@ -385,20 +385,20 @@ internal static class MayRunTransitions
                 if (hasMigrated && isOwner)
                 {
                     var away = resource with { IsMovedByHand = resource.IsMovedByHand || guest!.IsMovedByHand };
-                    state = state.With(MovedAway(state, entry, away, session.Boot, report.FindsCopies));
+                    state = state.With(MigratedAway(state, entry, away, session.Boot, report.FindsCopies));
                 }
                 else if (report.FindsCopies && resource.Actual == ActualState.Started && isOwner)
                 {
-                    state = state.With(Ended(state, entry, resource.LongUnseen(), session.Boot, lost));
+                    state = state.With(Exited(state, entry, resource.LongUnseen(), session.Boot, lost));
                 }
                 else if (report.FindsCopies && !isOld && IsLastUnheard(state, resource, session.Boot))
                 {
-                    state = state.With(Ended(state, entry, resource, session.Boot, lost));
+                    state = state.With(Exited(state, entry, resource, session.Boot, lost));
                 }
                 else if (resource.MayRun.Contains(session.Boot) && !isOld)
                 {
-                    var exited = UnseenEnds.WithReport(resource, report);
-                    state = Keep(state, Leave(state, entry, exited, session.Boot, hasMigrated));
+                    var exited = UntimedExits.WithReport(resource, report);
+                    state = Store(state, RemoveBoot(state, entry, exited, session.Boot, hasMigrated));
                 }
 
                 continue;
@@ -453,7 +453,7 @@ internal static class MayRunTransitions
     }
 
     // An earlier session of the boot saw these guests migrate away, and no CRM has learned of it.
-    private static ClusterState NoteEarlierMoves(ClusterState state, NodeReport report) =>
+    private static ClusterState NoteEarlierMigrations(ClusterState state, NodeReport report) =>
         report.MovedByHand.Aggregate(state, (next, id) =>
             next.Resources.GetValueOrDefault(id) is { Migration: null } resource
             && resource.Owner?.Boot == report.Session.Boot
@@ -461,16 +461,16 @@ internal static class MayRunTransitions
                 : next);
 
     /// <summary>Applies a session's last report, so that manually migrated guests do not count as stopped.</summary>
-    public static ClusterState TakeMoves(ClusterState state, LogEntry entry, NodeReport report)
+    public static ClusterState ApplyManualMigrations(ClusterState state, LogEntry entry, NodeReport report)
     {
-        state = NoteEarlierMoves(state, report);
+        state = NoteEarlierMigrations(state, report);
         foreach (var guest in report.Guests.Values.Where(guest => guest.IsMovedByHand))
         {
             if (state.Resources.GetValueOrDefault(guest.Id) is not { Migration: null } resource
                 || resource.Owner != report.Session)
                 continue;
             var away = resource with { IsMovedByHand = true };
-            state = Keep(state, MovedAway(state, entry, away, report.Session.Boot, isAskedTwice: true));
+            state = Store(state, MigratedAway(state, entry, away, report.Session.Boot, isAskedTwice: true));
         }
 
         return state;
@@ -483,7 +483,7 @@ internal static class MayRunTransitions
     /// Applies the report of an unadmitted boot. Each reported guest that the log does not place there waits for that
     /// boot's answer or a proof.
     /// </summary>
-    public static ClusterState LivesOn(ClusterState state, LogEntry entry, NodeReport report)
+    public static ClusterState ApplyUnadmittedReport(ClusterState state, LogEntry entry, NodeReport report)
     {
         var boot = report.Session.Boot;
         foreach (var guest in report.Guests.Values)
@@ -498,7 +498,7 @@ internal static class MayRunTransitions
     // The others answered while a copy was alive here, and it may have migrated to one of them since.
     private static bool IsLastUnheard(ClusterState state, ResourceRecord resource, Boot boot) =>
         resource is { Owner: null, Migration: null, MayRun.Count: 1 } && resource.Unheard.Contains(boot)
-        && !ManualStarts.Suspects(state, resource, LiveBoots.TakingIn(state.Nodes)).IsSubsetOf(resource.MayRun);
+        && !ManualStarts.Suspects(state, resource, LiveBoots.MigrationTargets(state.Nodes)).IsSubsetOf(resource.MayRun);
 
     /// <summary>A boot's denial was lifted before fencing began, so its guests no longer wait for a proof.</summary>
     public static ClusterState LiftDenial(ClusterState state, Boot boot)
@@ -518,7 +518,7 @@ internal static class MayRunTransitions
         if (resource.Actual is ActualState.Error or ActualState.Frozen || resource.Migration is not null)
             return resource;
         if (resource.Owner is null)
-            return resource with { Actual = Standing(state, resource) };
+            return resource with { Actual = UnorderedState(state, resource) };
         // The owner is back, or another boot's proof has arrived. The reply to the latest order shows whether it runs.
         return resource.Actual == ActualState.Fence && !resource.MayRun.Any(boot => IsLost(state, boot))
             ? resource with { AwaySince = null, Actual = ActualState.Started }
@@ -526,7 +526,7 @@ internal static class MayRunTransitions
     }
 
     /// <summary>The actual state of a resource without an order.</summary>
-    public static ActualState Standing(ClusterState state, ResourceRecord resource)
+    public static ActualState UnorderedState(ClusterState state, ResourceRecord resource)
     {
         if (resource.MayRun.Any(boot => IsLost(state, boot)))
             return ActualState.Fence;
@@ -538,9 +538,9 @@ internal static class MayRunTransitions
         state.Nodes.TryGetValue(boot.Node, out var node) && node.Admitted == boot && node.Condition == NodeCondition.Lost;
 
     /// <summary>Stores the resource, or drops a tombstone of which no copy can be alive.</summary>
-    public static ClusterState Keep(ClusterState state, ResourceRecord resource) =>
+    public static ClusterState Store(ClusterState state, ResourceRecord resource) =>
         resource.IsSplit && resource.MayRun.All(boot => boot == resource.Owner?.Boot)
-            ? Keep(state, resource with { IsSplit = false })
+            ? Store(state, resource with { IsSplit = false })
         : resource is { Removed: true, MayRun.IsEmpty: true }
             ? state with { Resources = state.Resources.Remove(resource.Id) }
             : state.With(resource);

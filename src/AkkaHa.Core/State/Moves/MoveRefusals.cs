@@ -38,7 +38,7 @@ internal static class MoveRefusals
     /// Why HA cannot release a resource now; null if it can. Releasing must not stop a guest, but one that is stopped
     /// for a start elsewhere would stay off.
     /// </summary>
-    public static string? OfLettingGo(ClusterState state, ResourceId id) =>
+    public static string? OfRelease(ClusterState state, ResourceId id) =>
         state.Resources.TryGetValue(id, out var resource) && resource.IsWanted
         && (resource.PreferredNode ?? RecoversOn(resource)) is { } target
             && resource.Actual is ActualState.Relocating or ActualState.Recovery or ActualState.Starting

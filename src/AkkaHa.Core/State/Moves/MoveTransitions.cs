@@ -73,24 +73,24 @@ internal static class MoveTransitions
 
     /// <summary>
     /// Updates a migrating resource after the boot <paramref name="gone"/> was removed from its may-run.
-    /// <paramref name="isWhole"/> says that the source has reported a complete hand-over.
+    /// <paramref name="isHandedOver"/> says that the source has reported a complete hand-over.
     /// </summary>
     public static ResourceRecord Released(
-        ClusterState state, LogEntry entry, ResourceRecord resource, Boot gone, bool isWhole)
+        ClusterState state, LogEntry entry, ResourceRecord resource, Boot gone, bool isHandedOver)
     {
         var migration = resource.Migration!;
         if (!migration.Involves(gone))
             return resource;
         var token = new Token(entry.Epoch, entry.Index);
         // An unheard boot has released the guest, and is only asked again because HA was not monitoring.
-        var left = resource.MayRun.Except(resource.Unheard).Where(migration.Involves).ToList();
-        if (left.Count == 0)
+        var remaining = resource.MayRun.Except(resource.Unheard).Where(migration.Involves).ToList();
+        if (remaining.Count == 0)
             return MayRunTransitions.Settle(state, resource with { Migration = null, Owner = null });
-        if (left.Count == 2)
+        if (remaining.Count == 2)
             return resource;
-        if (left[0] == migration.Source.Boot)
+        if (remaining[0] == migration.Source.Boot)
         {
-            return Land(state, resource with
+            return Finish(state, resource with
             {
                 Owner = migration.Source,
                 Token = token,
@@ -105,14 +105,14 @@ internal static class MoveTransitions
             });
         }
 
-        if (migration.Phase == MigrationPhase.HandingOver && gone == migration.Source.Boot && isWhole)
+        if (migration.Phase == MigrationPhase.HandingOver && gone == migration.Source.Boot && isHandedOver)
         {
             var arriving = migration with { Phase = MigrationPhase.Arriving };
             return resource with { Owner = migration.Target, Token = token, Migration = arriving };
         }
 
         // The source exited without handing over, so the destination's copy never ran. It is stopped like any guest.
-        return Land(state, resource with { Owner = migration.Target, Token = token, Actual = ActualState.Stopping });
+        return Finish(state, resource with { Owner = migration.Target, Token = token, Actual = ActualState.Stopping });
     }
 
     /// <summary>Updates a migration while one of its nodes is lost and its proof is pending.</summary>
@@ -122,7 +122,7 @@ internal static class MoveTransitions
         return migration.Phase switch
         {
             MigrationPhase.Preparing => Abort(resource, migration, entry, $"{node} was lost"),
-            MigrationPhase.Arriving => Land(state, resource),
+            MigrationPhase.Arriving => Finish(state, resource),
             MigrationPhase.HandingOver or MigrationPhase.Aborting => resource,
             _ => throw new InvariantViolation($"{resource.Id}: its migration is in the unknown phase {migration.Phase}"),
         };
@@ -148,11 +148,11 @@ internal static class MoveTransitions
     };
 
     /// <summary>Ends the migration on the remaining boot. If that is lost, the resource waits for a proof.</summary>
-    private static ResourceRecord Land(ClusterState state, ResourceRecord resource)
+    private static ResourceRecord Finish(ClusterState state, ResourceRecord resource)
     {
-        var landed = resource with { Migration = null, PreferredNode = null };
-        var awaitsProof = landed.MayRun.Any(boot => MayRunTransitions.IsLost(state, boot));
-        return awaitsProof ? landed with { Actual = ActualState.Fence } : landed;
+        var finished = resource with { Migration = null, PreferredNode = null };
+        var awaitsProof = finished.MayRun.Any(boot => MayRunTransitions.IsLost(state, boot));
+        return awaitsProof ? finished with { Actual = ActualState.Fence } : finished;
     }
 
     private static bool IsOpen(ClusterState state, Session session) =>

@@ -12,7 +12,7 @@ internal sealed record FenceTask(FenceAttempt Attempt, long DenialIndex)
     /// The nodes that were online when the attempt began, or joined since. If one stops responding, a device may have
     /// powered off the wrong host.
     /// </summary>
-    public ImmutableSortedSet<NodeName> Witnesses { get; init; } = [];
+    public ImmutableSortedSet<NodeName> Observers { get; init; } = [];
 
     /// <summary>The other lost nodes without a proof. A device may have powered off one of them instead.</summary>
     public ImmutableSortedSet<NodeName> Lost { get; init; } = [];

@@ -13,19 +13,19 @@ internal static class NodeTransitions
         var boot = report.Session.Boot;
         state.Nodes.TryGetValue(boot.Node, out var known);
         if (Refusal(state, known, report) is { } refusal)
-            return known is not null && Survive(state, entry, known, report) is { } next ? next : new Applied(state, refusal);
+            return known is not null && RecordSurvivors(state, entry, known, report) is { } next ? next : new Applied(state, refusal);
         var sameBoot = known?.Admitted == boot;
         if (sameBoot && known!.Session == report.Session)
         {
             // The CRM lost contact with a live session, and nothing was done yet. Its orders and answers still hold.
-            var heard = state.With(known with
+            var readmitted = state.With(known with
             {
                 Condition = NodeCondition.Online,
                 DenialIndex = null,
                 Reason = null,
                 LeaseFreeSince = LeaseFree(state, entry, known, report),
             });
-            return MayRunTransitions.LiftDenial(heard, boot);
+            return MayRunTransitions.LiftDenial(readmitted, boot);
         }
 
         var earlier = known?.Admitted is { } old && old != boot
@@ -58,7 +58,7 @@ internal static class NodeTransitions
         // A node records the current voters on disk before it is admitted.
         var admitted = state.With(node) with { LeftOut = state.LeftOut.Remove(boot.Node) };
         admitted = MayRunTransitions.ReleaseBoots(admitted, entry, b => b.Node == boot.Node && b != boot);
-        return MayRunTransitions.TakeReport(admitted, entry, report);
+        return MayRunTransitions.ApplyReport(admitted, entry, report);
     }
 
     public static Applied Apply(ClusterState state, LogEntry entry, OpenSession command)
@@ -82,7 +82,7 @@ internal static class NodeTransitions
             MigratesLive = report.MigratesLive,
             TakesMovedGuests = report.TakesMovedGuests,
         });
-        return MayRunTransitions.TakeReport(next, entry, report);
+        return MayRunTransitions.ApplyReport(next, entry, report);
     }
 
     public static Applied Apply(ClusterState state, LogEntry entry, LoseNode command)
@@ -100,7 +100,7 @@ internal static class NodeTransitions
             IsQuarantined = node.IsQuarantined || (command.Quarantines && !isDrill),
         };
         var lost = Lose(state, entry, marked, command.Reason, losses, command.Fences, command.GoneSince, command.At);
-        return command.IsUntimed ? UnseenEnds.WithLoss(state, lost, command.Boot) : lost;
+        return command.IsUntimed ? UntimedExits.WithLoss(state, lost, command.Boot) : lost;
     }
 
     /// <summary>Declares an online node lost and denies its boot.</summary>
@@ -150,7 +150,7 @@ internal static class NodeTransitions
             Fence = null,
             Reason = "its daemon was stopped with no running guests",
         });
-        next = MayRunTransitions.TakeMoves(next, entry, command.Report);
+        next = MayRunTransitions.ApplyManualMigrations(next, entry, command.Report);
         var released = MayRunTransitions.ReleaseBoots(next, entry, b => b == session.Boot);
         // After an announced reboot, the guests have only just been stopped, and start elsewhere without waiting.
         return command.At is { } now && node.Leaving is null && released.Nodes[node.Name].HostMayBeOn
@@ -253,7 +253,7 @@ internal static class NodeTransitions
     /// <summary>
     /// The log may lack entries about the node: it may have returned, and run guests without a lease.
     /// </summary>
-    public static NodeRecord Doubt(NodeRecord node, long index)
+    public static NodeRecord AfterLogGap(NodeRecord node, long index)
     {
         if (node.Condition != NodeCondition.Offline)
             return node with { LeaseFreeSince = index };
@@ -295,7 +295,7 @@ internal static class NodeTransitions
             return $"{boot.Node}: this boot is admitted again only with a new session of its daemon.";
         if (known.Fence is { Open: true })
             return $"{boot.Node}: this boot is being fenced and cannot be admitted before the attempt ends.";
-        return known.Condition != NodeCondition.Online && WasGivenUp(known) && runsSomething
+        return known.Condition != NodeCondition.Online && WasFenced(known) && runsSomething
             ? $"{boot.Node}: this boot was denied and is admitted again only when it runs no guests."
             : null;
     }
@@ -305,10 +305,10 @@ internal static class NodeTransitions
     /// they have stopped there or the boot is proven dead, again if it already was. Returns null if the report adds
     /// nothing.
     /// </summary>
-    private static ClusterState? Survive(ClusterState state, LogEntry entry, NodeRecord known, NodeReport report)
+    private static ClusterState? RecordSurvivors(ClusterState state, LogEntry entry, NodeRecord known, NodeReport report)
     {
         if (known.Admitted != report.Session.Boot || !known.IsMachine(report.Identity)
-            || known.Condition == NodeCondition.Online || !IsLaterThanItsEnd(known, report))
+            || known.Condition == NodeCondition.Online || !IsNewerThanLoss(known, report))
             return null;
         var lost = known.Condition == NodeCondition.Lost ? known : known with
         {
@@ -325,11 +325,11 @@ internal static class NodeTransitions
             Power = known.Power is { IsOn: false } off ? off with { Open = false } : null,
             Reason = "it was considered off but runs guests; it is admitted again when they have stopped",
         };
-        var next = MayRunTransitions.LivesOn(state.With(lost), entry, report);
+        var next = MayRunTransitions.ApplyUnadmittedReport(state.With(lost), entry, report);
         return ReferenceEquals(next.Resources, state.Resources) ? null : next;
     }
 
-    private static bool IsLaterThanItsEnd(NodeRecord node, NodeReport report) => node switch
+    private static bool IsNewerThanLoss(NodeRecord node, NodeReport report) => node switch
     {
         { Condition: NodeCondition.Lost } => report.AsOf >= node.DenialIndex,
         { ProvenIndex: 0 } => node.Session is not { } last || report.Session.IsNewerThan(last),
@@ -353,7 +353,7 @@ internal static class NodeTransitions
     }
 
     // A boot that itself reported no guests, and accepted no order since, can only have guests from manual actions.
-    private static bool WasGivenUp(NodeRecord node) => node.Proof is { } proof && proof.Boot == node.Admitted
+    private static bool WasFenced(NodeRecord node) => node.Proof is { } proof && proof.Boot == node.Admitted
         ? proof.Kind is not (ProofKind.CleanLeave or ProofKind.EmptyBoot)
         : node.Fence is not null;
 }

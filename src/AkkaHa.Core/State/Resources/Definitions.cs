@@ -44,16 +44,16 @@ internal static class Definitions
         }
 
         // Depth-first search: any new cycle must pass through this resource.
-        var ways = new Stack<ResourceId>(definition.After);
+        var pending = new Stack<ResourceId>(definition.After);
         var seen = new HashSet<ResourceId>();
-        while (ways.TryPop(out var id))
+        while (pending.TryPop(out var id))
         {
             if (id == definition.Id)
                 return $"{definition.Id}: its start dependencies would form a cycle.";
             if (!seen.Add(id) || !state.Resources.TryGetValue(id, out var other))
                 continue;
             foreach (var next in other.Definition.After)
-                ways.Push(next);
+                pending.Push(next);
         }
 
         return null;

@@ -33,9 +33,9 @@ internal static class OperatorTransitions
         var added = known is null
             ? new ResourceRecord(definition, command.Requested, ActualState.Stopped)
             // The tombstone keeps the may-run and the UUID of a copy that may be alive.
-            : MayRunTransitions.Redefine(Fresh(known), definition with { Uuid = known.Definition.Uuid })
+            : MayRunTransitions.Redefine(WithoutFailures(known), definition with { Uuid = known.Definition.Uuid })
                 with { Requested = command.Requested, Removed = false };
-        added = MayRunTransitions.Unwatched(state, added, entry.Index) with
+        added = MayRunTransitions.Unmonitored(state, added, entry.Index) with
         {
             LastNode = command.Node ?? known?.LastNode,
             ChangedIndex = entry.Index,
@@ -43,7 +43,7 @@ internal static class OperatorTransitions
             IsNewlyWanted = added.Owner is null,
             IsAskedTwice = added.IsAskedTwice || (command.AsksTwice && added.Owner is null),
         };
-        added = added.Owner is null ? added with { Actual = MayRunTransitions.Standing(state, added) } : added;
+        added = added.Owner is null ? added with { Actual = MayRunTransitions.UnorderedState(state, added) } : added;
         return RuleTransitions.Checked(state, state.With(added), [id], id.ToString());
     }
 
@@ -52,15 +52,15 @@ internal static class OperatorTransitions
         if (Find(state, command.Id, out var resource) is { } refusal)
             return new Applied(state, refusal);
         var rules = state.Affinity.Of(command.Id);
-        var followers = state.Resources.Values.Where(r => !r.Removed && r.Definition.After.Contains(command.Id)).ToList();
+        var dependents = state.Resources.Values.Where(r => !r.Removed && r.Definition.After.Contains(command.Id)).ToList();
         if (!command.Purge && rules.Length > 0)
             return new Applied(
                 state,
                 $"{command.Id}: the affinity rule {rules[0].Name} refers to it; "
                 + "remove the rule first, or use --purge.");
-        if (!command.Purge && followers.Count > 0)
+        if (!command.Purge && dependents.Count > 0)
             return new Applied(
-                state, $"{command.Id}: {followers[0].Id} is started after it; change that first, or use --purge.");
+                state, $"{command.Id}: {dependents[0].Id} is started after it; change that first, or use --purge.");
         foreach (var rule in rules)
         {
             var rest = rule with { Resources = rule.Resources.Remove(command.Id) };
@@ -68,14 +68,14 @@ internal static class OperatorTransitions
             state = state with { Affinity = affinity };
         }
 
-        foreach (var follower in followers)
-            state = state.With(follower with
+        foreach (var dependent in dependents)
+            state = state.With(dependent with
             {
-                Definition = follower.Definition with { After = follower.Definition.After.Remove(command.Id) },
+                Definition = dependent.Definition with { After = dependent.Definition.After.Remove(command.Id) },
             });
         var removed = resource with { Removed = true, Requested = RequestedState.Ignored, RequestEnd = null };
         // A removed resource's error cannot be cleared, so the tombstone goes back to waiting for its last answer.
-        return MayRunTransitions.Keep(state, removed.Actual == ActualState.Error ? Recall(state, removed) : removed);
+        return MayRunTransitions.Store(state, removed.Actual == ActualState.Error ? OutOfError(state, removed) : removed);
     }
 
     public static Applied Apply(ClusterState state, LogEntry entry, SetRequested command)
@@ -113,7 +113,7 @@ internal static class OperatorTransitions
         // The operator has checked where the nodes cannot, and that confirmation is sufficient.
         if (resource.Actual == ActualState.Error)
         {
-            var cleared = Recall(state, Fresh(resource), entry);
+            var cleared = OutOfError(state, WithoutFailures(resource), entry);
             return state.With(cleared with { IsElsewhere = false, IsMovedByHand = false });
         }
 
@@ -138,9 +138,9 @@ internal static class OperatorTransitions
         if (stopWithin < TimeSpan.Zero)
             return new Applied(state, $"{resource.Id}: the shutdown timeout is negative; expected 0 or more.");
         var before = resource.Requested;
-        var wasWatched = before is RequestedState.Started or RequestedState.Stopped;
+        var wasManaged = before is RequestedState.Started or RequestedState.Stopped;
         var afterwards = before == RequestedState.Ignored ? resource.RequestEnd?.Then ?? RequestedState.Started : before;
-        var next = Fresh(resource) with
+        var next = WithoutFailures(resource) with
         {
             Requested = requested,
             AwaySince = requested == RequestedState.Started ? resource.AwaySince : null,
@@ -151,17 +151,17 @@ internal static class OperatorTransitions
         };
         if (before != RequestedState.Started && requested == RequestedState.Started)
             next = next with { IsNewlyWanted = next.Owner is null };
-        if (!wasWatched && requested is RequestedState.Started or RequestedState.Stopped)
+        if (!wasManaged && requested is RequestedState.Started or RequestedState.Stopped)
             // Nodes of earlier versions do not report whether they accept manual migrations, and were asked once.
-            next = MayRunTransitions.Unwatched(state, next, entry.Index)
+            next = MayRunTransitions.Unmonitored(state, next, entry.Index)
                 with { IsAskedTwice = state.Nodes.Values.Any(node => node.TakesMovedGuests) };
         else if (before == RequestedState.Stopped && requested == RequestedState.Started)
             next = MayRunTransitions.WantedAgain(state, next, resource.Token.Index, entry.Index);
         return state.With(next.Actual switch
         {
-            ActualState.Error => Recall(state, next, entry),
+            ActualState.Error => OutOfError(state, next, entry),
             ActualState.Stopped or ActualState.Recovery or ActualState.Fence when next.Owner is null =>
-                next with { Actual = MayRunTransitions.Standing(state, next) },
+                next with { Actual = MayRunTransitions.UnorderedState(state, next) },
             _ => next,
         });
     }
@@ -171,9 +171,9 @@ internal static class OperatorTransitions
     /// <paramref name="entry"/> makes the owner check again, since its old answer would cause the same error. Without
     /// an entry, its answer is only awaited.
     /// </summary>
-    public static ResourceRecord Recall(ClusterState state, ResourceRecord resource, LogEntry? entry = null) =>
+    public static ResourceRecord OutOfError(ClusterState state, ResourceRecord resource, LogEntry? entry = null) =>
         resource.Owner is not { } owner || !state.Nodes[owner.Node].IsOnline
-            ? resource with { Actual = MayRunTransitions.Standing(state, resource), AwaitsEveryAnswer = true }
+            ? resource with { Actual = MayRunTransitions.UnorderedState(state, resource), AwaitsEveryAnswer = true }
             : resource with
             {
                 AwaySince = null,
@@ -181,7 +181,7 @@ internal static class OperatorTransitions
                 Token = entry is null || !resource.IsWanted ? resource.Token : new Token(entry.Epoch, entry.Index),
             };
 
-    public static ResourceRecord Fresh(ResourceRecord resource) => resource with
+    public static ResourceRecord WithoutFailures(ResourceRecord resource) => resource with
     {
         FailedStarts = 0,
         EarlyEnds = 0,

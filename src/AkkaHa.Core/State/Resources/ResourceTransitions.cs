@@ -109,20 +109,20 @@ internal static class ResourceTransitions
         if (resource.Migration is not null)
         {
             var noted = resource with { Reason = resource.Reason ?? command.Reason, IsMovedByHand = isMovedByHand };
-            var released = MayRunTransitions.Leave(
+            var released = MayRunTransitions.RemoveBoot(
                 state, entry, noted, command.Session.Boot, command.Cause == ReleaseCause.Departed);
             if (command.MayLiveOn)
                 released = MayRunTransitions.AskAgain(
                     state, entry, released with { StartedAs = resource.StartedAs }, command.LostLately);
-            return MayRunTransitions.Keep(state, released);
+            return MayRunTransitions.Store(state, released);
         }
 
         var wasOwner = resource.Owner?.Boot == command.Session.Boot;
         if (wasOwner && (command.Cause == ReleaseCause.Departed || command.IsMovedByHand))
-            return state.With(MayRunTransitions.MovedAway(
+            return state.With(MayRunTransitions.MigratedAway(
                 state, entry, resource with { IsMovedByHand = isMovedByHand }, command.Session.Boot, command.MayLiveOn));
         var next = command.MayLiveOn && (wasOwner || resource.Owner is null)
-            ? MayRunTransitions.Ended(state, entry, resource, command.Session.Boot, command.LostLately)
+            ? MayRunTransitions.Exited(state, entry, resource, command.Session.Boot, command.LostLately)
             : MayRunTransitions.Settle(state, MayRunTransitions.Release(resource, command.Session.Boot));
         if (wasOwner && command.Cause != ReleaseCause.Stopped)
             next = StartFailures.Count(next with { AwaySince = resource.Gone(command.At).AwaySince }, command);
@@ -134,7 +134,7 @@ internal static class ResourceTransitions
         // Keep how it stopped until it runs again.
         if (command is { Cause: ReleaseCause.Stopped, Reason: not null } && next.Actual == ActualState.Stopped)
             next = next with { Reason = command.Reason };
-        return MayRunTransitions.Keep(state, next);
+        return MayRunTransitions.Store(state, next);
     }
 
     public static string? Refusal(ClusterState state, ReleaseUnheard command)
@@ -167,8 +167,8 @@ internal static class ResourceTransitions
         var next = command.Sessions.Aggregate(resource, (r, session) => MayRunTransitions.Release(r, session.Boot));
         next = command.MayLiveOn
             ? MayRunTransitions.AskAgain(state, entry, next)
-            : MayRunTransitions.Left(state, entry, resource, next);
-        return MayRunTransitions.Keep(state, next);
+            : MayRunTransitions.AfterRemoval(state, entry, resource, next);
+        return MayRunTransitions.Store(state, next);
     }
 
     public static string? Refusal(ClusterState state, AdoptGuest command)
@@ -191,7 +191,7 @@ internal static class ResourceTransitions
         // After a manual start the node lacks the latest token. It gets this entry's, which voids earlier orders.
         var token = command.Token >= resource.Token ? command.Token : new Token(entry.Epoch, entry.Index);
         // Its exit on the previous node was not a failure of the guest.
-        return state.With(MayRunTransitions.Adopt(OperatorTransitions.Fresh(resource), command.Session, token));
+        return state.With(MayRunTransitions.Adopt(OperatorTransitions.WithoutFailures(resource), command.Session, token));
     }
 
     public static Applied Apply(ClusterState state, ParkResource command) =>
@@ -206,7 +206,7 @@ internal static class ResourceTransitions
         if (resource.Actual != ActualState.Error || resource.RetryAt != command.Due)
             return new Applied(state, $"{command.Id}: it does not wait for that retry.");
         // Nodes that were not tried come first now.
-        var next = OperatorTransitions.Fresh(resource) with
+        var next = OperatorTransitions.WithoutFailures(resource) with
         {
             FailedNodes = resource.FailedNodes,
             FailedAt = resource.FailedAt,
@@ -214,7 +214,7 @@ internal static class ResourceTransitions
             EarlyEnds = resource.EarlyEnds,
             Reason = resource.Reason,
         };
-        return state.With(OperatorTransitions.Recall(state, next));
+        return state.With(OperatorTransitions.OutOfError(state, next));
     }
 
     public static Applied Apply(ClusterState state, LogEntry entry, EndRequest command)
@@ -233,7 +233,7 @@ internal static class ResourceTransitions
         var hosts = ManualStarts.Suspects(state, resource, LiveBoots.Silent(state.Nodes))
             .Union(command.AsksAwaited ? LiveBoots.Awaited(state.Nodes, resource) : []);
         return resource is { Owner: null, MayRun.IsEmpty: true } && !hosts.IsEmpty
-            ? state.With(MayRunTransitions.Sought(state, resource, hosts, entry.Index))
+            ? state.With(MayRunTransitions.AskBeforeLateStart(state, resource, hosts, entry.Index))
             : new Applied(state, $"{command.Id}: no unresponsive host needs to be checked for it.");
     }
 

@@ -9,12 +9,12 @@ namespace AkkaHa.Core.State;
 internal static class StartFailures
 {
     /// <summary>The first delay before a transient error is retried. It doubles with each retry.</summary>
-    public static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan FirstRetryDelay = TimeSpan.FromSeconds(10);
 
-    public static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(10);
+    public static readonly TimeSpan MaxRetryDelay = TimeSpan.FromMinutes(10);
 
     /// <summary>How long a node is avoided after a resource failed to start there.</summary>
-    public static readonly TimeSpan Memory = TimeSpan.FromMinutes(10);
+    public static readonly TimeSpan FailureExpiry = TimeSpan.FromMinutes(10);
 
     /// <summary>
     /// How long a guest must run for its start to count as a success. The command driver polls its guests only every
@@ -34,13 +34,13 @@ internal static class StartFailures
         if (failure.Failure == FailureCause.SelfFence)
             return resource with { Reason = failure.Reason };
         if (failure.Cause == ReleaseCause.Died)
-            resource = failure.IsEarly ? EndedEarly(resource, failure.At) : resource with { EarlyEnds = 0 };
+            resource = failure.IsEarly ? CountEarlyExit(resource, failure.At) : resource with { EarlyEnds = 0 };
         var node = failure.Session.Node;
         var reason = failure.Reason ?? "it exited for an unknown reason";
         var failed = resource with
         {
             FailedStarts = resource.FailedStarts + 1,
-            FailedNodes = IsForgotten(resource.FailedAt, failure.At) ? [] : resource.FailedNodes,
+            FailedNodes = IsExpired(resource.FailedAt, failure.At) ? [] : resource.FailedNodes,
             FailedAt = failure.At ?? resource.FailedAt,
             Reason = $"{node}: {reason}",
         };
@@ -58,25 +58,25 @@ internal static class StartFailures
             return failed;
         // A crash loop may have an external cause, such as a host that is short of memory.
         var isLoop = failed.EarlyEnds > 1;
-        var canPass = failure.Failure != FailureCause.Guest || isLoop;
+        var isTransient = failure.Failure != FailureCause.Guest || isLoop;
         return failed with
         {
             Actual = ActualState.Error,
-            RetryAt = canPass && failure.At is { } at ? at + Pause(failed.Retries) : null,
-            Retries = canPass ? failed.Retries + 1 : failed.Retries,
+            RetryAt = isTransient && failure.At is { } at ? at + RetryDelay(failed.Retries) : null,
+            Retries = isTransient ? failed.Retries + 1 : failed.Retries,
             Reason = $"{(isLoop ? "it exited right after each start" : "its start failed")} on "
                 + $"{string.Join(", ", failed.FailedNodes)}; the last reason: {reason}",
         };
     }
 
     /// <summary>Whether a failure has expired, or lies that far ahead of a clock that was set back.</summary>
-    public static bool IsForgotten(DateTimeOffset? failedAt, DateTimeOffset? now) =>
-        failedAt is { } at && now is { } then && (then - at >= Memory || at - then >= Memory);
+    public static bool IsExpired(DateTimeOffset? failedAt, DateTimeOffset? now) =>
+        failedAt is { } at && now is { } then && (then - at >= FailureExpiry || at - then >= FailureExpiry);
 
     /// <summary>Each confirmed start resets the counters, so they are rebuilt from the number of early exits.</summary>
-    private static ResourceRecord EndedEarly(ResourceRecord resource, DateTimeOffset? now)
+    private static ResourceRecord CountEarlyExit(ResourceRecord resource, DateTimeOffset? now)
     {
-        var before = now - resource.FailedAt < LongestPause + Memory ? resource.EarlyEnds : 0;
+        var before = now - resource.FailedAt < MaxRetryDelay + FailureExpiry ? resource.EarlyEnds : 0;
         var (nodes, tries) = Math.DivRem(before, resource.Definition.MaxRestart + 1L);
         var (series, relocations) = Math.DivRem(nodes, resource.Definition.MaxRelocate + 1L);
         return resource with
@@ -88,6 +88,6 @@ internal static class StartFailures
         };
     }
 
-    private static TimeSpan Pause(int retries) =>
-        retries < 6 ? FirstPause * (1 << retries) : LongestPause;
+    private static TimeSpan RetryDelay(int retries) =>
+        retries < 6 ? FirstRetryDelay * (1 << retries) : MaxRetryDelay;
 }

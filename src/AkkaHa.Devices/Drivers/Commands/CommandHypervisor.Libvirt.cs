@@ -9,7 +9,7 @@ internal sealed partial class CommandHypervisor
         "Restart libvirt there (libvirtd or virtqemud); running guests are not affected.";
 
     private bool AwaitsLibvirt(GuestRecord record) =>
-        !record.HasStarted && (LibvirtStarts.Open(record, _settings.RunDirectory).Count > 0 || IsUnanswered(record));
+        !record.HasStarted && (LibvirtStarts.Unanswered(record, _settings.RunDirectory).Count > 0 || IsUnanswered(record));
 
     /// <summary>
     /// Whether a start request is still open. It is over once its domain was seen, since a stop finds the domain from
@@ -17,10 +17,10 @@ internal sealed partial class CommandHypervisor
     /// </summary>
     private bool IsUnanswered(GuestRecord record)
     {
-        var turn = Turn(record.Definition.Id);
-        var isOpen = !record.HasStarted && turn.CameUp != record.Token && CallLogOf(record)?.MayLackAnswer() == true;
+        var slot = SlotOf(record.Definition.Id);
+        var isOpen = !record.HasStarted && slot.CameUp != record.Token && CallLogOf(record)?.MayLackAnswer() == true;
         // Not the log's timestamp: a wall clock that steps forward would make libvirt look restarted.
-        var since = turn.UnansweredSince = isOpen ? turn.UnansweredSince ?? _time.GetTimestamp() : null;
+        var since = slot.UnansweredSince = isOpen ? slot.UnansweredSince ?? _time.GetTimestamp() : null;
         if (since is not { } noticed)
             return false;
         // Measured before the ages are read, so that the delay cannot make a daemon look younger than the call.
@@ -31,7 +31,7 @@ internal sealed partial class CommandHypervisor
     private LibvirtCallLog? CallLogOf(GuestRecord record) =>
         LibvirtCallLog.Of(StartOf(record), record, _settings.RunDirectory);
 
-    private static StopOutcome LibvirtGoesOn(GuestRecord record) =>
+    private static StopOutcome LibvirtStillStarting(GuestRecord record) =>
         new(
             StopVerdict.Failed,
             $"{record.Definition.Id} is treated as running: libvirt has not answered the start request and may still "

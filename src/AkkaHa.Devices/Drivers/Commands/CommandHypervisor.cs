@@ -14,17 +14,17 @@ namespace AkkaHa.Devices.Hypervisors.Commands;
 internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
 {
     // A single status call may time out on a busy host.
-    private const int DoubtsToTell = 3;
+    private const int FailuresBeforeWarning = 3;
 
     // Long enough for a transient error to pass, and short compared with a guest's start on another node.
-    private static readonly TimeSpan AskAgain = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan RecheckDelay = TimeSpan.FromMilliseconds(200);
 
     private readonly GuestCommands _commands;
     private readonly CommandSettings _settings;
     private readonly IToolRunner _tools;
     private readonly TimeProvider _time;
     private readonly GuestRecords _records;
-    private readonly ConcurrentDictionary<ResourceId, Turn> _turns = new();
+    private readonly ConcurrentDictionary<ResourceId, GuestSlot> _slots = new();
     private readonly CancellationTokenSource _disposed = new();
     private readonly Task _monitoring;
     private readonly ExitWatchers _watchers = new();
@@ -49,19 +49,19 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
     public async Task<StartOutcome> SpawnPausedAsync(
         VmDefinition definition, Token token, CancellationToken cancellationToken = default)
     {
-        using var turn = await TurnAsync(definition.Id, cancellationToken).ConfigureAwait(false);
+        using var slot = await LockAsync(definition.Id, cancellationToken).ConfigureAwait(false);
         var known = _records.Find(definition.Id);
         var record = known ?? new GuestRecord(definition, token);
-        if (known is not null && !await EndInheritedStartAsync(known, turn).ConfigureAwait(false))
+        if (known is not null && !await AbortInheritedStartAsync(known, slot).ConfigureAwait(false))
             return new StartOutcome(
                 StartVerdict.Failed,
                 $"{definition.Id} was not started: an earlier start cannot be aborted.",
                 Guest(record, RunState.Unknown));
         var (status, problem) = known is null
             ? await StatusAsync(record, cancellationToken).ConfigureAwait(false)
-            : await SureStatusAsync(record, cancellationToken).ConfigureAwait(false);
+            : await ConfirmedStatusAsync(record, cancellationToken).ConfigureAwait(false);
         var mayStillStart = status == GuestStatus.NotRunning && known is not null
-            && (!await EndRestOfStartAsync(known).ConfigureAwait(false) || AwaitsLibvirt(known));
+            && (!await KillStartRemainsAsync(known).ConfigureAwait(false) || AwaitsLibvirt(known));
         if (mayStillStart)
             return new StartOutcome(
                 StartVerdict.Failed,
@@ -104,11 +104,11 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
                 _commands.Call(GuestAction.Stop, record, _settings.KillTimeout),
                 _commands.Call(GuestAction.Kill, record, _settings.KillTimeout),
             ];
-            InheritedStop.End(record, stops, _settings.RunDirectory);
+            InheritedStop.Kill(record, stops, _settings.RunDirectory);
             record = record with { StartArguments = StartOf(record).Arguments, Command = _commands.Origin };
             CallLogOf(record)?.Begin();
-            (turn.IsOwn, turn.IsLeftToLibvirt, turn.AwaitsLibvirt) = (true, false, false);
-            (turn.CameUp, turn.UnansweredSince) = (null, null);
+            (slot.IsOwn, slot.IsLeftToLibvirt, slot.AwaitsLibvirt) = (true, false, false);
+            (slot.CameUp, slot.UnansweredSince) = (null, null);
             await _records.WriteAsync(record, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or TimeoutException)
@@ -118,35 +118,35 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
                 $"{definition.Id} was not started: its record cannot be written ({e.Message}).");
         }
 
-        (turn.IsPrepared, turn.IsUnstarted) = (true, true);
+        (slot.IsPrepared, slot.IsUnstarted) = (true, true);
         return new StartOutcome(
             StartVerdict.Started, $"{definition.Id} is ready to be started.", Guest(record, RunState.Paused));
     }
 
     public async Task<StartOutcome> ContinueAsync(ResourceId id, CancellationToken cancellationToken = default)
     {
-        using var turn = await TurnAsync(id, cancellationToken).ConfigureAwait(false);
+        using var slot = await LockAsync(id, cancellationToken).ConfigureAwait(false);
         if (_records.Find(id) is not { } record)
             return new StartOutcome(StartVerdict.Failed, $"{id} was not started: this node has no record of it.");
-        (turn.IsPrepared, turn.IsUnstarted) = (false, false);
-        var start = turn.BeginStart(cancellationToken);
+        (slot.IsPrepared, slot.IsUnstarted) = (false, false);
+        var start = slot.BeginStart(cancellationToken);
         string failure;
         try
         {
             var (result, problem) =
                 await CallAsync(GuestAction.Start, record, StartLimit(record), start).ConfigureAwait(false);
-            turn.IsUnstarted = result is null or { TimedOut: false, Exit.Code: > 0 };
-            var (status, doubt) = await StatusAsync(record with { HasStarted = true }, start).ConfigureAwait(false);
+            slot.IsUnstarted = result is null or { TimedOut: false, Exit.Code: > 0 };
+            var (status, statusProblem) = await StatusAsync(record with { HasStarted = true }, start).ConfigureAwait(false);
             if (result is { Succeeded: true } && status == GuestStatus.Running)
             {
-                turn.Runs = true;
+                slot.Runs = true;
                 await _records.KeepAsync(record with { HasStarted = true }).ConfigureAwait(false);
                 CallLogOf(record)?.End();
                 return new StartOutcome(StartVerdict.Started, $"{id} runs.", Guest(record, RunState.Running));
             }
 
             failure = result is { Succeeded: true }
-                ? $"The start command succeeded, but the guest is not running. {doubt}".TrimEnd()
+                ? $"The start command succeeded, but the guest is not running. {statusProblem}".TrimEnd()
                 : problem;
         }
         catch (OperationCanceledException)
@@ -156,8 +156,8 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
 
         // A partial start may have left it running. Do not wait for libvirt here: while a start is in progress, the
         // node sends no report to a new session and gets no restart lease.
-        turn.IsLeftToLibvirt = AwaitsLibvirt(record);
-        var gone = turn.IsLeftToLibvirt ? LibvirtGoesOn(record) : await RunKillAsync(record).ConfigureAwait(false);
+        slot.IsLeftToLibvirt = AwaitsLibvirt(record);
+        var gone = slot.IsLeftToLibvirt ? LibvirtStillStarting(record) : await RunKillAsync(record).ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
         return gone.IsGone
             ? new StartOutcome(StartVerdict.Failed, $"{id} did not start. {failure}")
@@ -170,42 +170,42 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
     public async Task<StopOutcome> StopAsync(
         ResourceId id, TimeSpan timeout, CancellationToken cancellationToken = default)
     {
-        using var turn = await TurnAsync(id, cancellationToken).ConfigureAwait(false);
+        using var slot = await LockAsync(id, cancellationToken).ConfigureAwait(false);
         if (_records.Find(id) is not { } record)
             return new StopOutcome(StopVerdict.NotRunning, $"{id} does not run here.");
-        if (!await EndInheritedStartAsync(record, turn).ConfigureAwait(false))
-            return StartGoesOn(id);
-        if (IsInherited(record, turn))
+        if (!await AbortInheritedStartAsync(record, slot).ConfigureAwait(false))
+            return StartNotAborted(id);
+        if (IsInherited(record, slot))
         {
             var (status, _) = await StatusAsync(record, cancellationToken).ConfigureAwait(false);
-            record = await NoteStartedAsync(record, turn, status).ConfigureAwait(false);
+            record = await NoteStartedAsync(record, slot, status).ConfigureAwait(false);
         }
 
-        var wasRunning = turn.Runs;
+        var wasRunning = slot.Runs;
         var began = _time.GetTimestamp();
         // A guest that comes up after its start was aborted may run next to a copy that was started elsewhere.
-        var isAbortedStart = turn.IsOwn && !record.HasStarted;
-        var stopped = await (isAbortedStart ? RunKillAsync(record) : EndAsync(record, GuestAction.Stop, timeout))
+        var isAbortedStart = slot.IsOwn && !record.HasStarted;
+        var stopped = await (isAbortedStart ? RunKillAsync(record) : RunStopAsync(record, GuestAction.Stop, timeout))
             .ConfigureAwait(false);
         var isLate = _time.GetElapsedTime(began) >= timeout;
         if (!stopped.IsGone && await KillAsync(record).ConfigureAwait(false) is { IsGone: true } killed)
             stopped = isLate
                 ? killed.After(id, timeout)
                 : killed with { Detail = $"{id} was killed because its stop command failed: {stopped.Detail}" };
-        return Ended(record, turn, wasRunning, stopped);
+        return NoteStopped(record, slot, wasRunning, stopped);
     }
 
     public async Task<StopOutcome> KillAsync(ResourceId id, CancellationToken cancellationToken = default)
     {
-        if (_turns.TryGetValue(id, out var starting))
-            starting.BreakStart();
-        using var turn = await TurnAsync(id, cancellationToken).ConfigureAwait(false);
+        if (_slots.TryGetValue(id, out var starting))
+            starting.AbortStart();
+        using var slot = await LockAsync(id, cancellationToken).ConfigureAwait(false);
         if (_records.Find(id) is not { } record)
             return new StopOutcome(StopVerdict.NotRunning, $"{id} does not run here.");
-        if (!await EndInheritedStartAsync(record, turn).ConfigureAwait(false))
-            return StartGoesOn(id);
-        var wasRunning = turn.Runs;
-        return Ended(record, turn, wasRunning, await KillAsync(record).ConfigureAwait(false));
+        if (!await AbortInheritedStartAsync(record, slot).ConfigureAwait(false))
+            return StartNotAborted(id);
+        var wasRunning = slot.Runs;
+        return NoteStopped(record, slot, wasRunning, await KillAsync(record).ConfigureAwait(false));
     }
 
     public async Task<IReadOnlyList<RunningGuest>> ListAsync(CancellationToken cancellationToken = default)
@@ -216,12 +216,12 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
         var guests = new List<RunningGuest>();
         foreach (var (record, status) in states)
         {
-            var turn = Turn(record.Definition.Id);
+            var slot = SlotOf(record.Definition.Id);
             // Even if it is reported as not running: one answer is not enough, so the monitor must confirm it.
-            turn.Runs |= record.HasStarted || status == GuestStatus.Running;
-            turn.AwaitsLibvirt = status != GuestStatus.Running && !turn.IsStarting && AwaitsLibvirt(record);
-            if (StateOf(record, status, turn) is { } state)
-                guests.Add(Guest(record, state) with { SeemsGone = status == GuestStatus.NotRunning && !turn.AwaitsLibvirt });
+            slot.Runs |= record.HasStarted || status == GuestStatus.Running;
+            slot.AwaitsLibvirt = status != GuestStatus.Running && !slot.IsStarting && AwaitsLibvirt(record);
+            if (StateOf(record, status, slot) is { } state)
+                guests.Add(Guest(record, state) with { SeemsGone = status == GuestStatus.NotRunning && !slot.AwaitsLibvirt });
         }
 
         return guests;
@@ -231,17 +231,17 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
     /// A warning for each guest whose status has been unknown for a while. Such a guest counts as running, but may be
     /// dead.
     /// </summary>
-    public IEnumerable<string> Doubts(NodeName node) =>
-        from turn in _turns.OrderBy(turn => turn.Key)
-        let doubt = turn.Value.Doubt
-        let awaitsLibvirt = turn.Value.AwaitsLibvirt
-            && _records.Known().Any(record => record.Definition.Id == turn.Key && !record.HasStarted)
-        where awaitsLibvirt || (turn.Value.Runs && doubt?.Times >= DoubtsToTell)
+    public IEnumerable<string> Warnings(NodeName node) =>
+        from slot in _slots.OrderBy(slot => slot.Key)
+        let failures = slot.Value.Failures
+        let awaitsLibvirt = slot.Value.AwaitsLibvirt
+            && _records.Known().Any(record => record.Definition.Id == slot.Key && !record.HasStarted)
+        where awaitsLibvirt || (slot.Value.Runs && failures?.Count >= FailuresBeforeWarning)
         select awaitsLibvirt
-            ? $"libvirt on {node} has not answered the start request for {turn.Key}, "
+            ? $"libvirt on {node} has not answered the start request for {slot.Key}, "
                 + $"which is treated as running there until it does. {RestartLibvirt}"
-            : $"{node} cannot determine whether {turn.Key} is running, so it will not be restarted if it stops. "
-                + $"Fix its status command there: {doubt!.Problem}";
+            : $"{node} cannot determine whether {slot.Key} is running, so it will not be restarted if it stops. "
+                + $"Fix its status command there: {failures!.Problem}";
 
     public bool HidesStrangers => true;
 
@@ -249,40 +249,40 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
         VmDefinition definition, bool isPlaced, CancellationToken cancellationToken = default)
     {
         // Checked before taking the guest's lock, which a kill holds while it waits for libvirt.
-        if (!Turn(definition.Id).IsStarting && _records.Find(definition.Id) is { } awaited && AwaitsLibvirt(awaited))
+        if (!SlotOf(definition.Id).IsStarting && _records.Find(definition.Id) is { } awaited && AwaitsLibvirt(awaited))
             return Guest(awaited, RunState.Unknown);
-        using var turn = await TurnAsync(definition.Id, cancellationToken).ConfigureAwait(false);
+        using var slot = await LockAsync(definition.Id, cancellationToken).ConfigureAwait(false);
         var known = _records.Find(definition.Id);
         if (known is null && !isPlaced)
         {
             var sought = new GuestRecord(definition, Token.None) { Command = _commands.Origin };
-            return await SearchStrangerAsync(sought, turn, cancellationToken).ConfigureAwait(false);
+            return await SearchUnmanagedAsync(sought, slot, cancellationToken).ConfigureAwait(false);
         }
 
         var record = known ?? new GuestRecord(definition, Token.None) { HasStarted = true, Command = _commands.Origin };
-        if (!await EndInheritedStartAsync(record, turn).ConfigureAwait(false))
+        if (!await AbortInheritedStartAsync(record, slot).ConfigureAwait(false))
             return Guest(record, RunState.Unknown);
-        var (status, _) = await SureStatusAsync(record, cancellationToken).ConfigureAwait(false);
+        var (status, _) = await ConfirmedStatusAsync(record, cancellationToken).ConfigureAwait(false);
         // There is nothing to kill, and the prepared start needs its record.
-        if (status == GuestStatus.NotRunning && turn.IsPrepared && !isPlaced && !record.HasStarted)
+        if (status == GuestStatus.NotRunning && slot.IsPrepared && !isPlaced && !record.HasStarted)
             return null;
         if (status is GuestStatus.NotRunning or GuestStatus.Failed
             && (await RunKillAsync(record).ConfigureAwait(false)).IsGone)
         {
-            turn.Runs = false;
+            slot.Runs = false;
             return null;
         }
 
         return AwaitsLibvirt(record)
             ? Guest(record, RunState.Unknown)
-            : await AdoptAsync(record, turn, status).ConfigureAwait(false);
+            : await TrackAsync(record, slot, status).ConfigureAwait(false);
     }
 
     public bool HasDiskOf(ResourceId living, VmDefinition other) =>
         _records.Find(living)?.Definition.SharesDiskWith(other) == true;
 
-    private async Task<RunningGuest?> SearchStrangerAsync(
-        GuestRecord record, Turn turn, CancellationToken cancellationToken)
+    private async Task<RunningGuest?> SearchUnmanagedAsync(
+        GuestRecord record, GuestSlot slot, CancellationToken cancellationToken)
     {
         var (first, problem) = await CallAsync(GuestAction.Status, record, _settings.StatusTimeout, cancellationToken)
             .ConfigureAwait(false);
@@ -292,30 +292,30 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
         // A program that was never installed cannot have started the guest. One that was installed may have disappeared
         // since the start, as during an upgrade.
         if (isMissing)
-            return turn.WasInstalled
+            return slot.WasInstalled
                 ? throw new IOException(
                     $"cannot determine whether {record.Definition.Id} was started manually. "
                     + $"{problem} If this is intended, restart the daemon.")
                 : null;
         var status = StatusOf(record, first);
         if (status is GuestStatus.NotRunning or GuestStatus.Failed)
-            (status, problem) = await AskAgainAsync(record, cancellationToken).ConfigureAwait(false);
+            (status, problem) = await RecheckAsync(record, cancellationToken).ConfigureAwait(false);
         return status switch
         {
-            GuestStatus.Running => await AdoptAsync(record, turn, status).ConfigureAwait(false),
+            GuestStatus.Running => await TrackAsync(record, slot, status).ConfigureAwait(false),
             GuestStatus.Unknown =>
                 throw new IOException(
                     $"cannot determine whether {record.Definition.Id} was started manually. {problem}"),
             // A failed guest may still write, so it is stopped. It is not reported as running, or a stale pidfile would
             // look like a split brain.
-            GuestStatus.Failed when await EndFailedAsync(record).ConfigureAwait(false) is { } reason =>
+            GuestStatus.Failed when await StopFailedAsync(record).ConfigureAwait(false) is { } reason =>
                 throw new IOException(reason),
             _ => null,
         };
     }
 
     /// <summary>Stops a guest that its agent reports as failed. Returns why it may still run, or null.</summary>
-    private async Task<string?> EndFailedAsync(GuestRecord record) =>
+    private async Task<string?> StopFailedAsync(GuestRecord record) =>
         _isLeftAlone(record.Definition.Id)
             ? $"{record.Definition.Id} has failed here according to its status command, "
                 + "and HA is not allowed to stop it."
@@ -323,10 +323,10 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
             ? left.Detail
             : null;
 
-    private async Task<RunningGuest> AdoptAsync(GuestRecord record, Turn turn, GuestStatus status)
+    private async Task<RunningGuest> TrackAsync(GuestRecord record, GuestSlot slot, GuestStatus status)
     {
         await _records.KeepAsync(record with { HasStarted = true }).ConfigureAwait(false);
-        turn.Runs = true;
+        slot.Runs = true;
         return Guest(record, status == GuestStatus.Running ? RunState.Running : RunState.Unknown);
     }
 
@@ -348,13 +348,13 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
         {
             await Task.Delay(_settings.MonitorInterval, _time, _disposed.Token)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            foreach (var (id, turn) in _turns)
+            foreach (var (id, slot) in _slots)
             {
                 // A hung poll keeps its guest's lock, and delays no other guest.
-                if (turn.Runs && turn.TryTake())
-                    _ = LookAfterAsync(id, turn);
+                if (slot.Runs && slot.TryTake())
+                    _ = PollAsync(id, slot);
                 // The earlier an unanswered call is noticed, the more reliably a later libvirt restart is detected.
-                else if (turn.IsStarting
+                else if (slot.IsStarting
                     && _records.Known().FirstOrDefault(record => record.Definition.Id == id) is { } starting)
                     _ = IsUnanswered(starting);
             }
@@ -365,29 +365,29 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
     /// Polls a guest. Its exit is reported only after two status calls agree and its command has stopped any remains:
     /// the answers may be wrong, and the guest is then started elsewhere.
     /// </summary>
-    private async Task LookAfterAsync(ResourceId id, Turn turn)
+    private async Task PollAsync(ResourceId id, GuestSlot slot)
     {
-        using var ended = turn;
+        using var ended = slot;
         try
         {
-            if (!turn.Runs || _records.Find(id) is not { } record)
+            if (!slot.Runs || _records.Find(id) is not { } record)
                 return;
-            var (status, problem) = await SureStatusAsync(record, _disposed.Token).ConfigureAwait(false);
-            turn.Doubt = status == GuestStatus.Unknown
-                ? new Doubt((turn.Doubt?.Times ?? 0) + 1, turn.Doubt?.Problem ?? problem)
+            var (status, problem) = await ConfirmedStatusAsync(record, _disposed.Token).ConfigureAwait(false);
+            slot.Failures = status == GuestStatus.Unknown
+                ? new StatusFailures((slot.Failures?.Count ?? 0) + 1, slot.Failures?.Problem ?? problem)
                 : null;
-            record = await NoteStartedAsync(record, turn, status).ConfigureAwait(false);
-            turn.IsStuck &= status != GuestStatus.Running;
+            record = await NoteStartedAsync(record, slot, status).ConfigureAwait(false);
+            slot.IsStuck &= status != GuestStatus.Running;
             // Agents report a failure while an operator works on the guest or on its host.
-            var mayKeepRunning = status is GuestStatus.Running or GuestStatus.Unknown || turn.IsStuck
+            var mayKeepRunning = status is GuestStatus.Running or GuestStatus.Unknown || slot.IsStuck
                 || (status == GuestStatus.Failed && _isLeftAlone(id));
             if (mayKeepRunning)
                 return;
             var gone = await RunKillAsync(record).ConfigureAwait(false);
-            turn.IsStuck = !gone.IsGone;
-            turn.Runs = !gone.IsGone;
+            slot.IsStuck = !gone.IsGone;
+            slot.Runs = !gone.IsGone;
             if (gone.IsGone)
-                Tell(
+                ReportExit(
                     record,
                     GuestExitReason.Crashed,
                     status == GuestStatus.Failed
@@ -400,29 +400,29 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
         }
     }
 
-    private RunState? StateOf(GuestRecord record, GuestStatus status, Turn turn) => status switch
+    private RunState? StateOf(GuestRecord record, GuestStatus status, GuestSlot slot) => status switch
     {
         GuestStatus.Running => RunState.Running,
         GuestStatus.Unknown => RunState.Unknown,
         // Not Prelaunch: such a guest is killed before the node's first report, and this one cannot be killed.
-        _ when turn.AwaitsLibvirt => RunState.Unknown,
-        _ when IsInherited(record, turn) || (turn.IsLeftToLibvirt && !record.HasStarted) => RunState.Prelaunch,
+        _ when slot.AwaitsLibvirt => RunState.Unknown,
+        _ when IsInherited(record, slot) || (slot.IsLeftToLibvirt && !record.HasStarted) => RunState.Prelaunch,
         // Only a stop order can remove its remains now, and that order reports why it fails.
-        _ when turn.IsStuck => RunState.Stopped,
-        _ when record.HasStarted || turn.IsStarting || status == GuestStatus.Failed => RunState.Unknown,
+        _ when slot.IsStuck => RunState.Stopped,
+        _ when record.HasStarted || slot.IsStarting || status == GuestStatus.Failed => RunState.Unknown,
         _ => null,
     };
 
     // A start that an earlier daemon began but did not see finish.
-    private static bool IsInherited(GuestRecord record, Turn turn) => !record.HasStarted && !turn.IsOwn;
+    private static bool IsInherited(GuestRecord record, GuestSlot slot) => !record.HasStarted && !slot.IsOwn;
 
     /// <summary>
     /// Marks an inherited start as successful once its command has exited and the guest runs. Otherwise a stop would
     /// kill the guest as the remains of a start.
     /// </summary>
-    private async Task<GuestRecord> NoteStartedAsync(GuestRecord record, Turn turn, GuestStatus status)
+    private async Task<GuestRecord> NoteStartedAsync(GuestRecord record, GuestSlot slot, GuestStatus status)
     {
-        var hasSucceeded = status == GuestStatus.Running && IsInherited(record, turn)
+        var hasSucceeded = status == GuestStatus.Running && IsInherited(record, slot)
             && InheritedStart.Commands(record, StartOf(record)).Count == 0;
         if (!hasSucceeded)
             return record;
@@ -430,8 +430,8 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
         return record with { HasStarted = true };
     }
 
-    private Task<bool> EndInheritedStartAsync(GuestRecord record, Turn turn) => IsInherited(record, turn)
-        ? InheritedStart.EndAsync(
+    private Task<bool> AbortInheritedStartAsync(GuestRecord record, GuestSlot slot) => IsInherited(record, slot)
+        ? InheritedStart.AbortAsync(
             record, StartOf(record), _settings.RunDirectory, Spared(record), _settings.KillTimeout, _time)
         : Task.FromResult(true);
 
@@ -445,7 +445,7 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
     /// Kills the processes that an aborted start has left. They could start the guest after it was reported as not
     /// running.
     /// </summary>
-    private Task<bool> EndRestOfStartAsync(GuestRecord record) => record.HasStarted
+    private Task<bool> KillStartRemainsAsync(GuestRecord record) => record.HasStarted
         ? Task.FromResult(true)
         : InheritedStart.KillAllAsync(record, _settings.RunDirectory, Spared(record), _settings.KillTimeout, _time);
 
@@ -464,51 +464,51 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
     private GuestCommands CommandsOf(GuestRecord record) =>
         record.Command is { } origin ? _commands.With(origin) : _commands;
 
-    private static StopOutcome StartGoesOn(ResourceId id) =>
+    private static StopOutcome StartNotAborted(ResourceId id) =>
         new(StopVerdict.Failed, $"{id} is treated as running: processes left by its start cannot be killed.")
         {
             IsExiting = true,
         };
 
     private Task<StopOutcome> RunKillAsync(GuestRecord record) =>
-        EndAsync(record, GuestAction.Kill, _settings.KillTimeout);
+        RunStopAsync(record, GuestAction.Kill, _settings.KillTimeout);
 
-    private async Task<StopOutcome> EndAsync(GuestRecord record, GuestAction action, TimeSpan timeout)
+    private async Task<StopOutcome> RunStopAsync(GuestRecord record, GuestAction action, TimeSpan timeout)
     {
-        if (!await EndRestOfStartAsync(record).ConfigureAwait(false))
-            return StartGoesOn(record.Definition.Id);
+        if (!await KillStartRemainsAsync(record).ConfigureAwait(false))
+            return StartNotAborted(record.Definition.Id);
         var answerTimeout = timeout < _settings.KillTimeout ? timeout : _settings.KillTimeout;
         var isAnswered = await LibvirtStarts.AwaitAsync(record, _settings.RunDirectory, answerTimeout, _time)
             .ConfigureAwait(false);
         // If the stop destroyed the domain before it was ever seen, its start would stay unanswered forever.
         if (IsUnanswered(record)
             && (await StatusAsync(record, CancellationToken.None).ConfigureAwait(false)).Status == GuestStatus.NotRunning)
-            return LibvirtGoesOn(record);
+            return LibvirtStillStarting(record);
         isAnswered &= !IsUnanswered(record);
         // The guest is stopped even without libvirt's answer: its domain may run already.
         var (result, problem) = await CallAsync(action, record, timeout, CancellationToken.None).ConfigureAwait(false);
-        var hasEnded = result is { Succeeded: true };
+        var hasStopped = result is { Succeeded: true };
         // Before the status call, so that no launcher can start the guest after the answer.
-        if (!await Launchers.EndAsync(record, _settings.RunDirectory, _settings.KillTimeout, _time).ConfigureAwait(false))
-            return StartGoesOn(record.Definition.Id);
+        if (!await Launchers.KillAsync(record, _settings.RunDirectory, _settings.KillTimeout, _time).ConfigureAwait(false))
+            return StartNotAborted(record.Definition.Id);
         // A launcher may have called virsh again during the stop.
-        if (!isAnswered || LibvirtStarts.Open(record, _settings.RunDirectory).Count > 0)
-            return LibvirtGoesOn(record);
+        if (!isAnswered || LibvirtStarts.Unanswered(record, _settings.RunDirectory).Count > 0)
+            return LibvirtStillStarting(record);
         // An agent without its configuration answers a stop with "done" and a probe with "not running", and checks
         // nothing. Only the status call for a started guest reveals that.
-        var asked = Turn(record.Definition.Id).IsUnstarted ? record : record with { HasStarted = true };
+        var asked = SlotOf(record.Definition.Id).IsUnstarted ? record : record with { HasStarted = true };
         // The effect of a failed call is unknown. An exec command may fail just because nothing runs.
-        var (status, doubt) = hasEnded
+        var (status, statusProblem) = hasStopped
             ? await StatusAsync(asked, CancellationToken.None).ConfigureAwait(false)
-            : await SureStatusAsync(asked, CancellationToken.None).ConfigureAwait(false);
-        if (hasEnded && status == GuestStatus.Failed)
+            : await ConfirmedStatusAsync(asked, CancellationToken.None).ConfigureAwait(false);
+        if (hasStopped && status == GuestStatus.Failed)
             problem = "Its agent reported a successful stop, but still reports it as failed. "
                 + "Check that the agent's configuration and programs exist on this node.";
-        if (status != GuestStatus.NotRunning || (!hasEnded && _commands.StopsWhatDoesNotRun))
+        if (status != GuestStatus.NotRunning || (!hasStopped && _commands.HasIdempotentStop))
         {
-            var detail = $"{record.Definition.Id} is treated as running. {problem} {doubt}".TrimEnd();
+            var detail = $"{record.Definition.Id} is treated as running. {problem} {statusProblem}".TrimEnd();
             // A command that reports a failure has finished. One that is slow, or reports success early, has not.
-            var isExiting = result is { TimedOut: true } || (hasEnded && status == GuestStatus.Running);
+            var isExiting = result is { TimedOut: true } || (hasStopped && status == GuestStatus.Running);
             return new StopOutcome(StopVerdict.Failed, detail) { IsExiting = isExiting };
         }
 
@@ -525,8 +525,8 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
     /// </summary>
     private async Task<StopOutcome> KillAsync(GuestRecord record)
     {
-        var timeout = _settings.KillPatience < _settings.KillTimeout ? _settings.KillPatience : _settings.KillTimeout;
-        var killed = await EndAsync(record, GuestAction.Kill, timeout).ConfigureAwait(false);
+        var timeout = _settings.ForceKillAfter < _settings.KillTimeout ? _settings.ForceKillAfter : _settings.KillTimeout;
+        var killed = await RunStopAsync(record, GuestAction.Kill, timeout).ConfigureAwait(false);
         if (killed.IsGone)
             return killed;
         var spared = Spared(record, ofAnyStart: true);
@@ -536,34 +536,34 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
         return await RunKillAsync(record).ConfigureAwait(false);
     }
 
-    private StopOutcome Ended(GuestRecord record, Turn turn, bool wasRunning, StopOutcome outcome)
+    private StopOutcome NoteStopped(GuestRecord record, GuestSlot slot, bool wasRunning, StopOutcome outcome)
     {
         if (!outcome.IsGone)
             return outcome;
-        (turn.Runs, turn.IsStuck, turn.IsPrepared, turn.Doubt) = (false, false, false, null);
+        (slot.Runs, slot.IsStuck, slot.IsPrepared, slot.Failures) = (false, false, false, null);
         var reason = outcome.Verdict == StopVerdict.Killed ? GuestExitReason.Killed : GuestExitReason.Stopped;
         if (wasRunning)
-            Tell(record, reason, outcome.Detail);
+            ReportExit(record, reason, outcome.Detail);
         return outcome;
     }
 
-    private void Tell(GuestRecord record, GuestExitReason reason, string detail) =>
-        _watchers.Tell(new GuestExit(record.Name, record.Definition.Uuid, 0, reason, detail));
+    private void ReportExit(GuestRecord record, GuestExitReason reason, string detail) =>
+        _watchers.Notify(new GuestExit(record.Name, record.Definition.Uuid, 0, reason, detail));
 
     /// <summary>Queries the status. An answer of "not running" or "failed" is checked with a second call.</summary>
-    private async Task<(GuestStatus Status, string Problem)> SureStatusAsync(
+    private async Task<(GuestStatus Status, string Problem)> ConfirmedStatusAsync(
         GuestRecord record, CancellationToken cancellationToken)
     {
         var first = await StatusAsync(record, cancellationToken).ConfigureAwait(false);
         return first.Status is GuestStatus.Running or GuestStatus.Unknown
             ? first
-            : await AskAgainAsync(record, cancellationToken).ConfigureAwait(false);
+            : await RecheckAsync(record, cancellationToken).ConfigureAwait(false);
     }
 
-    private async Task<(GuestStatus Status, string Problem)> AskAgainAsync(
+    private async Task<(GuestStatus Status, string Problem)> RecheckAsync(
         GuestRecord record, CancellationToken cancellationToken)
     {
-        await Task.Delay(AskAgain, _time, cancellationToken).ConfigureAwait(false);
+        await Task.Delay(RecheckDelay, _time, cancellationToken).ConfigureAwait(false);
         return await StatusAsync(record, cancellationToken).ConfigureAwait(false);
     }
 
@@ -580,9 +580,9 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
     {
         var status = result is null ? GuestStatus.Unknown : _commands.StatusOf(result);
         if (status != GuestStatus.Unknown)
-            Turn(record.Definition.Id).WasInstalled = true;
+            SlotOf(record.Definition.Id).WasInstalled = true;
         if (status == GuestStatus.Running && !record.HasStarted)
-            Turn(record.Definition.Id).CameUp = record.Token;
+            SlotOf(record.Definition.Id).CameUp = record.Token;
         return status;
     }
 
@@ -618,12 +618,12 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
     private static RunningGuest Guest(GuestRecord record, RunState state) =>
         new(record.Name, record.Definition.Uuid, 0, state) { Token = record.Token };
 
-    private Turn Turn(ResourceId id) => _turns.GetOrAdd(id, _ => new Turn());
+    private GuestSlot SlotOf(ResourceId id) => _slots.GetOrAdd(id, _ => new GuestSlot());
 
-    private async Task<Turn> TurnAsync(ResourceId id, CancellationToken cancellationToken)
+    private async Task<GuestSlot> LockAsync(ResourceId id, CancellationToken cancellationToken)
     {
-        var turn = Turn(id);
-        await turn.TakeAsync(cancellationToken).ConfigureAwait(false);
-        return turn;
+        var slot = SlotOf(id);
+        await slot.TakeAsync(cancellationToken).ConfigureAwait(false);
+        return slot;
     }
 }

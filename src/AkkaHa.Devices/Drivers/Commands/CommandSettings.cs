@@ -16,7 +16,7 @@ internal sealed record CommandSettings(string RunDirectory)
     public TimeSpan KillTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
     /// <summary>How long to wait for the kill command before the guest's known processes are killed directly.</summary>
-    public TimeSpan KillPatience { get; init; } = TimeSpan.FromSeconds(3);
+    public TimeSpan ForceKillAfter { get; init; } = TimeSpan.FromSeconds(3);
 
     public TimeSpan StatusTimeout { get; init; } = TimeSpan.FromSeconds(5);
 

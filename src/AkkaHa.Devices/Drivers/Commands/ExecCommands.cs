@@ -17,7 +17,7 @@ internal sealed class ExecCommands(IReadOnlyList<string> command) : GuestCommand
 
     public override string Description => $"guests run by {string.Join(' ', command)}";
 
-    public override bool StopsWhatDoesNotRun => false;
+    public override bool HasIdempotentStop => false;
 
     public override IReadOnlyList<string> Origin => command;
 

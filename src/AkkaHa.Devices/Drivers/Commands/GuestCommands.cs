@@ -41,7 +41,7 @@ internal abstract class GuestCommands
     public abstract string Description { get; }
 
     /// <summary>Whether a stop succeeds if nothing runs. A failed stop then means that something may run.</summary>
-    public abstract bool StopsWhatDoesNotRun { get; }
+    public abstract bool HasIdempotentStop { get; }
 
     /// <summary>Its configuration, from which <see cref="With"/> recreates it.</summary>
     public abstract IReadOnlyList<string> Origin { get; }

@@ -18,34 +18,34 @@ internal sealed class GuestRecords
     private const string Suffix = ".guest.json";
 
     // A timeout fails a start, so a start waits longer for a busy disk. Other operations go on without the copy.
-    private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
-    private readonly string _folder;
+    private readonly string _directory;
     private readonly string? _second;
     private readonly CopyRounds<List<ResourceId>> _copies;
     private readonly TimeProvider _time;
-    private readonly Lock _turn = new();
+    private readonly Lock _lock = new();
     private readonly Dictionary<ResourceId, GuestRecord> _known = [];
 
     // Guests that are known not to run but whose files could not be deleted, as on a read-only disk.
-    private readonly Dictionary<ResourceId, Token> _ended = [];
+    private readonly Dictionary<ResourceId, Token> _stopped = [];
 
     // Guests whose copies are still to be written or deleted.
     private readonly HashSet<ResourceId> _changed = [];
 
     // Includes the second directory until everything that an earlier daemon left there has been read.
-    private string[] _foldersToRead;
+    private string[] _directoriesToRead;
 
     /// <summary>
     /// Loads an earlier daemon's records. <paramref name="second"/> is an optional directory that service managers do
     /// not empty.
     /// </summary>
-    public GuestRecords(string folder, string? second, TimeProvider time)
+    public GuestRecords(string directory, string? second, TimeProvider time)
     {
-        (_folder, _second, _time) = (folder, second, time);
+        (_directory, _second, _time) = (directory, second, time);
         _copies = new("the copies of the guests' records", Copy, time);
-        _foldersToRead = second is null ? [folder] : [folder, second];
+        _directoriesToRead = second is null ? [directory] : [directory, second];
         try
         {
             ReadAll();
@@ -57,8 +57,8 @@ internal sealed class GuestRecords
     }
 
     /// <summary>Whether a directory has any record, so that a guest may be alive.</summary>
-    public static bool HasAny(string folder) =>
-        Directory.Exists(folder) && Directory.EnumerateFiles(folder, "*" + Suffix).Any();
+    public static bool HasAny(string directory) =>
+        Directory.Exists(directory) && Directory.EnumerateFiles(directory, "*" + Suffix).Any();
 
     /// <summary>Records a stopped guest that is about to start. If this throws, no record is kept.</summary>
     /// <exception cref="IOException">No copy can be written, so a later daemon would not find the guest.</exception>
@@ -69,9 +69,9 @@ internal sealed class GuestRecords
         try
         {
             var copying = _copies.UpdateAsync();
-            if (!await copying.IsCompletedWithinAsync(StartPatience, _time, cancellationToken).ConfigureAwait(false))
+            if (!await copying.IsCompletedWithinAsync(StartTimeout, _time, cancellationToken).ConfigureAwait(false))
                 throw new TimeoutException(
-                    FormattableString.Invariant($"{_second} did not answer within {StartPatience.TotalSeconds:0} s"));
+                    FormattableString.Invariant($"{_second} did not answer within {StartTimeout.TotalSeconds:0} s"));
             if ((await copying.ConfigureAwait(false)).Contains(record.Definition.Id) && problem is not null)
                 throw new IOException(problem.Message, problem);
         }
@@ -89,7 +89,7 @@ internal sealed class GuestRecords
     public Task KeepAsync(GuestRecord record)
     {
         Note(record);
-        return _copies.UpdateAsync().IsCompletedWithinAsync(Patience, _time);
+        return _copies.UpdateAsync().IsCompletedWithinAsync(Timeout, _time);
     }
 
     /// <summary>
@@ -98,28 +98,28 @@ internal sealed class GuestRecords
     /// </summary>
     public Task RemoveAsync(ResourceId id)
     {
-        lock (_turn)
+        lock (_lock)
         {
             _known.Remove(id, out var record);
             _changed.Add(id);
             // A remaining file means that the guest may be alive, and the next daemon queries it again.
-            var mayHaveFile = Problem(() => Delete(_folder, id)) is not null || _foldersToRead.Contains(_second);
+            var mayHaveFile = Problem(() => Delete(_directory, id)) is not null || _directoriesToRead.Contains(_second);
             if (mayHaveFile && record is not null)
-                _ended[id] = record.Token;
+                _stopped[id] = record.Token;
         }
 
-        return _copies.UpdateAsync().IsCompletedWithinAsync(Patience, _time);
+        return _copies.UpdateAsync().IsCompletedWithinAsync(Timeout, _time);
     }
 
     /// <summary>Waits briefly for the copies that are being written.</summary>
-    public Task SettleAsync() => _copies.Done.IsCompletedWithinAsync(Patience, _time);
+    public Task SettleAsync() => _copies.Done.IsCompletedWithinAsync(Timeout, _time);
 
     public GuestRecord? Find(ResourceId id)
     {
-        lock (_turn)
+        lock (_lock)
         {
             if (!_known.TryGetValue(id, out var record)
-                && Read([.. PathsOf(id).Where(File.Exists)]) is { } stored && !HasEnded(stored))
+                && Read([.. PathsOf(id).Where(File.Exists)]) is { } stored && !IsStopped(stored))
                 _known[id] = record = stored;
             return record;
         }
@@ -128,17 +128,17 @@ internal sealed class GuestRecords
     /// <summary>The records in memory. No file is read, so it cannot fail.</summary>
     public IReadOnlyList<GuestRecord> Known()
     {
-        lock (_turn)
+        lock (_lock)
             return [.. _known.Values];
     }
 
     public IReadOnlyList<GuestRecord> All()
     {
-        lock (_turn)
+        lock (_lock)
         {
             ReadAll();
-            foreach (var record in _known.Values.Where(record => !File.Exists(PathIn(_folder, record.Definition.Id))))
-                Problem(() => Write(_folder, record));
+            foreach (var record in _known.Values.Where(record => !File.Exists(PathIn(_directory, record.Definition.Id))))
+                Problem(() => Write(_directory, record));
             _ = _copies.UpdateAsync();
             return [.. _known.Values.OrderBy(record => record.Name, StringComparer.Ordinal)];
         }
@@ -146,26 +146,26 @@ internal sealed class GuestRecords
 
     private void ReadAll()
     {
-        var files = _foldersToRead.Where(Directory.Exists)
-            .SelectMany(folder => Directory.GetFiles(folder, "*" + Suffix)).ToLookup(Path.GetFileName);
+        var files = _directoriesToRead.Where(Directory.Exists)
+            .SelectMany(directory => Directory.GetFiles(directory, "*" + Suffix)).ToLookup(Path.GetFileName);
         foreach (var copies in files)
         {
-            if (Read([.. copies]) is { } stored && !HasEnded(stored))
+            if (Read([.. copies]) is { } stored && !IsStopped(stored))
                 _known.TryAdd(stored.Definition.Id, stored);
         }
 
-        _foldersToRead = [_folder];
+        _directoriesToRead = [_directory];
     }
 
     /// <returns>The error of writing it to the run directory; null on success.</returns>
     private Exception? Note(GuestRecord record)
     {
-        lock (_turn)
+        lock (_lock)
         {
             _known[record.Definition.Id] = record;
-            _ended.Remove(record.Definition.Id);
+            _stopped.Remove(record.Definition.Id);
             _changed.Add(record.Definition.Id);
-            return Problem(() => Write(_folder, record));
+            return Problem(() => Write(_directory, record));
         }
     }
 
@@ -174,7 +174,7 @@ internal sealed class GuestRecords
     {
         Dictionary<ResourceId, GuestRecord> known;
         List<ResourceId> changed;
-        lock (_turn)
+        lock (_lock)
         {
             known = new(_known);
             changed = [.. _changed];
@@ -187,17 +187,17 @@ internal sealed class GuestRecords
             known.TryGetValue(id, out var record) ? () => Write(second, record) : () => Delete(second, id);
         var failed = changed.Union(known.Keys.Where(id => !File.Exists(PathIn(second, id))))
             .Where(id => Problem(Update(id)) is not null).ToList();
-        lock (_turn)
+        lock (_lock)
             _changed.UnionWith(failed);
         return failed;
     }
 
-    private bool HasEnded(GuestRecord stored) =>
-        _ended.TryGetValue(stored.Definition.Id, out var last) && !(stored.Token > last);
+    private bool IsStopped(GuestRecord stored) =>
+        _stopped.TryGetValue(stored.Definition.Id, out var last) && !(stored.Token > last);
 
-    private static string PathIn(string folder, ResourceId id) => Path.Combine(folder, VmDefinition.NameOf(id) + Suffix);
+    private static string PathIn(string directory, ResourceId id) => Path.Combine(directory, VmDefinition.NameOf(id) + Suffix);
 
-    private IEnumerable<string> PathsOf(ResourceId id) => _foldersToRead.Select(folder => PathIn(folder, id));
+    private IEnumerable<string> PathsOf(ResourceId id) => _directoriesToRead.Select(directory => PathIn(directory, id));
 
     private static Exception? Problem(Action write)
     {
@@ -212,20 +212,20 @@ internal sealed class GuestRecords
         }
     }
 
-    private static void Delete(string folder, ResourceId id)
+    private static void Delete(string directory, ResourceId id)
     {
-        if (File.Exists(PathIn(folder, id)))
-            File.Delete(PathIn(folder, id));
+        if (File.Exists(PathIn(directory, id)))
+            File.Delete(PathIn(directory, id));
     }
 
-    private static void Write(string folder, GuestRecord record)
+    private static void Write(string directory, GuestRecord record)
     {
-        Directory.CreateDirectory(folder);
+        Directory.CreateDirectory(directory);
         var stored = new Stored(
             record.Definition.Id.ToString(), record.Definition.Uuid, record.Definition.MemoryMib, record.Definition.Cpus,
             [.. record.Definition.Disks.Select(d => d.Path)], GuestToken.Format(record.Token), record.HasStarted,
             record.StartArguments?.ToArray(), record.Command?.ToArray());
-        WholeFile.Write(PathIn(folder, record.Definition.Id), JsonSerializer.Serialize(stored));
+        AtomicFile.Write(PathIn(directory, record.Definition.Id), JsonSerializer.Serialize(stored));
     }
 
     /// <summary>The newest readable copy; null if there is none.</summary>

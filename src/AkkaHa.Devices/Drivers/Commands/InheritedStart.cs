@@ -11,7 +11,7 @@ namespace AkkaHa.Devices.Hypervisors.Commands;
 internal static class InheritedStart
 {
     private const string Variable = "AKKAHA_START";
-    private const string PlaceVariable = "AKKAHA_RUN_DIRECTORY";
+    private const string RunDirectoryVariable = "AKKAHA_RUN_DIRECTORY";
 
     /// <summary>Marks a start command's environment, so that it is recognized even if the settings change.</summary>
     public static ToolCommand Marked(
@@ -20,7 +20,7 @@ internal static class InheritedStart
         Environment = new Dictionary<string, string?>(start.Environment)
         {
             [Variable] = MarkOf(record),
-            [PlaceVariable] = runDirectory,
+            [RunDirectoryVariable] = runDirectory,
         },
         Spares = spares,
     };
@@ -35,19 +35,19 @@ internal static class InheritedStart
     /// </summary>
     /// <returns>False if a process cannot be killed.</returns>
     public static async Task<bool> KillAllAsync(
-        GuestRecord record, string runDirectory, Predicate<ProcessStat> spares, TimeSpan patience, TimeProvider time,
+        GuestRecord record, string runDirectory, Predicate<ProcessStat> spares, TimeSpan timeout, TimeProvider time,
         bool ofAnyStart = false)
     {
         var started = time.GetTimestamp();
         // Two clean scans are needed: a process that exits during a scan may have forked just before.
         for (var isClean = false; ;)
         {
-            var left = Left(record, runDirectory, ofAnyStart).FindAll(process => !spares(process));
+            var left = MarkedProcesses(record, runDirectory, ofAnyStart).FindAll(process => !spares(process));
             if (left.Count == 0 && isClean)
                 return true;
             isClean = left.Count == 0;
-            if (!await KillTreesAsync(left, spares, patience, time).ConfigureAwait(false)
-                || time.GetElapsedTime(started) > patience)
+            if (!await KillTreesAsync(left, spares, timeout, time).ConfigureAwait(false)
+                || time.GetElapsedTime(started) > timeout)
                 return false;
         }
     }
@@ -57,14 +57,14 @@ internal static class InheritedStart
     /// and is left alone.
     /// </summary>
     /// <returns>False if a process cannot be killed.</returns>
-    public static async Task<bool> EndAsync(
-        GuestRecord record, ToolCommand start, string runDirectory, Predicate<ProcessStat> spares, TimeSpan patience,
+    public static async Task<bool> AbortAsync(
+        GuestRecord record, ToolCommand start, string runDirectory, Predicate<ProcessStat> spares, TimeSpan timeout,
         TimeProvider time)
     {
         var commands = Commands(record, start);
         return commands.Count == 0
-            || (await KillTreesAsync(commands, spares, patience, time).ConfigureAwait(false)
-                && await KillAllAsync(record, runDirectory, spares, patience, time).ConfigureAwait(false));
+            || (await KillTreesAsync(commands, spares, timeout, time).ConfigureAwait(false)
+                && await KillAllAsync(record, runDirectory, spares, timeout, time).ConfigureAwait(false));
     }
 
     /// <summary>
@@ -87,27 +87,27 @@ internal static class InheritedStart
     public static IEnumerable<string> RunDirectories() => (
         from process in ProcessStat.ReadAll()
         where !process.IsDead
-        let folder = ProcessStat.VariableOf(process.Id, PlaceVariable)
-        where folder is not null && !MachineMark.IsOfAnother(process.Id)
-        select folder).Distinct();
+        let directory = ProcessStat.VariableOf(process.Id, RunDirectoryVariable)
+        where directory is not null && !MachineMark.IsOfAnother(process.Id)
+        select directory).Distinct();
 
     /// <summary>The processes that have the mark of a guest's start.</summary>
-    public static List<ProcessStat> Left(GuestRecord record, string runDirectory, bool ofAnyStart)
+    public static List<ProcessStat> MarkedProcesses(GuestRecord record, string runDirectory, bool ofAnyStart)
     {
         bool IsMeant(string? mark) => mark == MarkOf(record)
             || (ofAnyStart && mark?.StartsWith(record.Name + " ", StringComparison.Ordinal) == true);
         bool HasMark(int pid) =>
-            ProcessStat.VariableOf(pid, PlaceVariable) == runDirectory && IsMeant(ProcessStat.VariableOf(pid, Variable));
+            ProcessStat.VariableOf(pid, RunDirectoryVariable) == runDirectory && IsMeant(ProcessStat.VariableOf(pid, Variable));
         return [.. ProcessStat.ReadAll().Where(p => !p.IsDead && HasMark(p.Id))];
     }
 
     private static async Task<bool> KillTreesAsync(
-        List<ProcessStat> roots, Predicate<ProcessStat> spares, TimeSpan patience, TimeProvider time)
+        List<ProcessStat> roots, Predicate<ProcessStat> spares, TimeSpan timeout, TimeProvider time)
     {
         foreach (var process in roots.SelectMany(root => ProcessTree.Kill(root.Id, spares)).ToList())
         {
             if (WatchedProcess.Open(process) is { } left
-                && !await left.KillAndWaitAsync(patience, time).ConfigureAwait(false))
+                && !await left.KillAndWaitAsync(timeout, time).ConfigureAwait(false))
                 return false;
         }
 
@@ -130,7 +130,7 @@ internal static class InheritedStart
             return ProcessMemory.Read(string.Create(CultureInfo.InvariantCulture, $"/proc/{processId}/{file}"))
                 ?.Split('\0', StringSplitOptions.RemoveEmptyEntries);
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsBehind(e))
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsCauseOf(e))
         {
             return null;
         }

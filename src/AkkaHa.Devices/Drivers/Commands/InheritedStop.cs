@@ -20,7 +20,7 @@ internal static class InheritedStop
     /// Kills a guest's hung stop and kill commands, and their children. What a finished stop has left, such as a
     /// server, is left alone.
     /// </summary>
-    public static void End(GuestRecord record, IReadOnlyCollection<ToolCommand> stops, string runDirectory)
+    public static void Kill(GuestRecord record, IReadOnlyCollection<ToolCommand> stops, string runDirectory)
     {
         var mark = new Dictionary<string, string?> { [Variable] = MarkOf(record, runDirectory) };
         bool IsStop(int pid) => stops.Any(stop => InheritedStart.IsCallOf(pid, stop with { Environment = mark }));

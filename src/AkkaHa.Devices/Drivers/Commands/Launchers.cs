@@ -10,22 +10,22 @@ namespace AkkaHa.Devices.Hypervisors.Commands;
 internal static class Launchers
 {
     // A script may clean up after its guest.
-    private static readonly TimeSpan LastSteps = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan GracePeriod = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Kills those that do not exit by themselves; false if one cannot be killed.</summary>
-    public static async Task<bool> EndAsync(GuestRecord record, string runDirectory, TimeSpan patience, TimeProvider time)
+    public static async Task<bool> KillAsync(GuestRecord record, string runDirectory, TimeSpan timeout, TimeProvider time)
     {
-        if (Find(record, runDirectory) is not { Count: > 0 } tidying)
+        if (Find(record, runDirectory) is not { Count: > 0 } exiting)
             return true;
-        await Task.WhenAll(tidying.Select(script => script.Exited))
-            .IsCompletedWithinAsync(LastSteps, time).ConfigureAwait(false);
+        await Task.WhenAll(exiting.Select(script => script.Exited))
+            .IsCompletedWithinAsync(GracePeriod, time).ConfigureAwait(false);
         var began = time.GetTimestamp();
         // A script may fork during the scan.
         while (Find(record, runDirectory) is { Count: > 0 } scripts)
         {
-            if (time.GetElapsedTime(began) > patience)
+            if (time.GetElapsedTime(began) > timeout)
                 return false;
-            var kills = scripts.Select(script => script.KillAndWaitAsync(patience, time));
+            var kills = scripts.Select(script => script.KillAndWaitAsync(timeout, time));
             if (!(await Task.WhenAll(kills).ConfigureAwait(false)).All(isGone => isGone))
                 return false;
         }
@@ -35,7 +35,7 @@ internal static class Launchers
 
     private static List<WatchedProcess> Find(GuestRecord record, string runDirectory)
     {
-        var marked = InheritedStart.Left(record, runDirectory, ofAnyStart: true);
+        var marked = InheritedStart.MarkedProcesses(record, runDirectory, ofAnyStart: true);
         if (marked.Count == 0)
             return [];
         var all = ProcessStat.ReadAll();

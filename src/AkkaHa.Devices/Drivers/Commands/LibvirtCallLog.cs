@@ -11,7 +11,7 @@ namespace AkkaHa.Devices.Hypervisors.Commands;
 internal sealed partial class LibvirtCallLog
 {
     // A call of virsh writes about 3 KiB, and a start makes a few.
-    private const int Room = 256 * 1024;
+    private const int ReservedBytes = 256 * 1024;
 
     private readonly string _path;
 
@@ -34,7 +34,7 @@ internal sealed partial class LibvirtCallLog
     public void Begin()
     {
         Directory.CreateDirectory(Path.GetDirectoryName(_path)!);
-        File.OpenHandle(_path, FileMode.Create, FileAccess.Write, FileShare.ReadWrite, preallocationSize: Room).Dispose();
+        File.OpenHandle(_path, FileMode.Create, FileAccess.Write, FileShare.ReadWrite, preallocationSize: ReservedBytes).Dispose();
     }
 
     /// <summary>

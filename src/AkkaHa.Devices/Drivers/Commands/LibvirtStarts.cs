@@ -23,8 +23,8 @@ internal static class LibvirtStarts
         && words.Exists(word => word is "create" or "start" or "restore")
         && !words.Exists(word => word is "--console" or "--autodestroy");
 
-    public static List<ProcessStat> Open(GuestRecord record, string runDirectory) =>
-        InheritedStart.Left(record, runDirectory, ofAnyStart: true).FindAll(IsCall);
+    public static List<ProcessStat> Unanswered(GuestRecord record, string runDirectory) =>
+        InheritedStart.MarkedProcesses(record, runDirectory, ofAnyStart: true).FindAll(IsCall);
 
     /// <summary>The uptimes of the libvirt daemons that this process can see.</summary>
     public static List<TimeSpan> DaemonAges() =>
@@ -43,9 +43,9 @@ internal static class LibvirtStarts
         daemonAges.Count > 0 && daemonAges.TrueForAll(age => age + Tick < sinceCall);
 
     /// <summary>Waits for the replies; false on a timeout.</summary>
-    public static Task<bool> AwaitAsync(GuestRecord record, string runDirectory, TimeSpan patience, TimeProvider time)
+    public static Task<bool> AwaitAsync(GuestRecord record, string runDirectory, TimeSpan timeout, TimeProvider time)
     {
-        var calls = Open(record, runDirectory).Select(call => WatchedProcess.Open(call.Id)).OfType<WatchedProcess>();
-        return Task.WhenAll(calls.Select(call => call.Exited)).IsCompletedWithinAsync(patience, time);
+        var calls = Unanswered(record, runDirectory).Select(call => WatchedProcess.Open(call.Id)).OfType<WatchedProcess>();
+        return Task.WhenAll(calls.Select(call => call.Exited)).IsCompletedWithinAsync(timeout, time);
     }
 }

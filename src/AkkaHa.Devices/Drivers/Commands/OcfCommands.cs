@@ -27,13 +27,13 @@ internal sealed class OcfCommands(
     private const int DegradedPromoted = 191;
 
     // Agents spend most of their timeout on a graceful shutdown, and use force only then.
-    private static readonly TimeSpan KillPatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan KillTimeout = TimeSpan.FromSeconds(2);
 
     public override string Kind => "ocf";
 
     public override string Description => $"guests run by the OCF agent {agent}";
 
-    public override bool StopsWhatDoesNotRun => true;
+    public override bool HasIdempotentStop => true;
 
     public override IReadOnlyList<string> Origin =>
         [agent, root, .. parameters.SelectMany(parameter => new[] { parameter.Key, parameter.Value })];
@@ -58,14 +58,14 @@ internal sealed class OcfCommands(
             ["OCF_RESOURCE_TYPE"] = Path.GetFileName(agent),
             ["OCF_RESOURCE_PROVIDER"] = Path.GetFileName(Path.GetDirectoryName(agent)),
             ["OCF_RESKEY_CRM_meta_timeout"] = Number(
-                (int)(action == GuestAction.Kill && KillPatience < timeout ? KillPatience : timeout).TotalMilliseconds),
+                (int)(action == GuestAction.Kill && KillTimeout < timeout ? KillTimeout : timeout).TotalMilliseconds),
             // Many agents treat a monitor without an interval as a probe, which checks less thoroughly.
             ["OCF_RESKEY_CRM_meta_interval"] = Number(
                 action == GuestAction.Status && guest.HasStarted ? (int)MonitorInterval.TotalMilliseconds : 0),
         };
         foreach (var (name, value) in parameters)
             environment["OCF_RESKEY_" + name] = Filled(value, guest);
-        return new ToolCommand(agent, [Word(action)], timeout) { Environment = environment };
+        return new ToolCommand(agent, [ActionName(action)], timeout) { Environment = environment };
     }
 
     public override GuestStatus StatusOf(ToolResult result) => result switch
@@ -80,7 +80,7 @@ internal sealed class OcfCommands(
     public override bool IsNotInstalled(ToolResult result) => result.Exit.Code == NotInstalled;
 
     // The API has no kill action. An agent's stop must stop the resource, by force if necessary.
-    private static string Word(GuestAction action) => action switch
+    private static string ActionName(GuestAction action) => action switch
     {
         GuestAction.Start => "start",
         GuestAction.Status => "monitor",

@@ -19,7 +19,7 @@ internal static class SharedServers
         if (others.Count == 0)
             return [];
         var all = ProcessStat.ReadAll();
-        var left = InheritedStart.Left(record, runDirectory, ofAnyStart).SelectMany(root => ProcessTree.Of(root.Id, all))
+        var left = InheritedStart.MarkedProcesses(record, runDirectory, ofAnyStart).SelectMany(root => ProcessTree.Of(root.Id, all))
             .DistinctBy(process => process.Id).ToDictionary(process => process.Id);
         IEnumerable<int> Served(ProcessStat branch) =>
             !left.TryGetValue(branch.ParentId, out var parent) ? []

@@ -44,7 +44,7 @@ internal sealed class EmbeddedProgram(EmbeddedSettings settings) : IGuestProgram
         },
     };
 
-    public StartVerdict Judge(string lastWords) => StartTrouble.Judge(lastWords);
+    public StartVerdict Judge(string lastWords) => StartErrors.Classify(lastWords);
 
     public Task<HypervisorCapabilities> CapabilitiesAsync(CancellationToken cancellationToken) =>
         Task.FromResult(

@@ -34,7 +34,7 @@ internal sealed class GuardSocket : IDisposable
     public GuardSocket(string path, Func<string, Task<string?>> answer)
     {
         _path = path;
-        _socket = LocalSocket.Make(path, group: null);
+        _socket = LocalSocket.Create(path, group: null);
         _socket.Socket.Listen();
         _accepting = AcceptAsync(answer);
     }

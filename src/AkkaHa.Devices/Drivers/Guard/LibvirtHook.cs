@@ -79,7 +79,7 @@ internal sealed partial class LibvirtHook(
         #!/bin/sh
         # AkkaHa's start guard. Written by 'akkaha guard install'; remove it with 'akkaha guard uninstall'.
         list={{Quoted(files.List)}}
-        pending={{Quoted(new PendingStarts(files.RunDirectory).Folder)}}
+        pending={{Quoted(new PendingStarts(files.RunDirectory).DirectoryPath)}}
         umask 077
         # AppArmor lets libvirtd run only some programs, but the shell is one of them and runs unconfined.
         run() { /bin/sh -c 'exec "$@"' sh "$@"; }

@@ -34,7 +34,7 @@ internal sealed class LibvirtPrepare(GuardFiles files, TimeProvider time, string
     // but then saves a definition instead of going on to 'prepare'.
     private bool TakeIncomingMarker(string name)
     {
-        var marker = Path.Combine(new PendingStarts(files.RunDirectory).Folder, name + LibvirtHook.IncomingSuffix);
+        var marker = Path.Combine(new PendingStarts(files.RunDirectory).DirectoryPath, name + LibvirtHook.IncomingSuffix);
         if (!File.Exists(marker))
             return false;
         var marked = File.GetLastWriteTimeUtc(marker);

@@ -18,19 +18,19 @@ public sealed class PendingStarts(string runDirectory)
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan EndTimeout = TimeSpan.FromSeconds(30);
 
-    internal string Folder { get; } = Path.Combine(runDirectory, "guard");
+    internal string DirectoryPath { get; } = Path.Combine(runDirectory, "guard");
 
     /// <summary>The pending starts, as copies that have not run yet.</summary>
-    public IReadOnlyList<RunningGuest> List() => Directory.Exists(Folder)
-        ? [.. Directory.GetFiles(Folder, "*" + Suffix).Select(Read).OfType<RunningGuest>()]
+    public IReadOnlyList<RunningGuest> List() => Directory.Exists(DirectoryPath)
+        ? [.. Directory.GetFiles(DirectoryPath, "*" + Suffix).Select(Read).OfType<RunningGuest>()]
         : [];
 
     internal void Add(string name, GuardEntry guest, int starter)
     {
         var process = ProcessStat.Read(starter) ?? throw new IOException($"The process that starts {name} has ended.");
-        Directory.CreateDirectory(Folder);
+        Directory.CreateDirectory(DirectoryPath);
         var record = FormattableString.Invariant($"{guest.Id} {guest.Uuid} {starter} {process.StartTicks}");
-        WholeFile.Write(FileOf(name), record);
+        AtomicFile.Write(FileOf(name), record);
     }
 
     internal void Remove(string name) => File.Delete(FileOf(name));
@@ -49,7 +49,7 @@ public sealed class PendingStarts(string runDirectory)
         return true;
     }
 
-    private string FileOf(string name) => Path.Combine(Folder, name + Suffix);
+    private string FileOf(string name) => Path.Combine(DirectoryPath, name + Suffix);
 
     private static RunningGuest? Read(string file)
     {

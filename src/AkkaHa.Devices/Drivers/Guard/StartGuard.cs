@@ -42,7 +42,7 @@ internal static class StartGuard
         from disk in attempt.Disks
         from written in Identities(disk, LibC.RealPath(disk) ?? disk)
         from guest in list
-        where guest.Disks.Any(own => Identities(own, TraitBook.Resolved(own)).Any(written.ClashesWith))
+        where guest.Disks.Any(own => Identities(own, GuestMatcher.Resolved(own)).Any(written.ClashesWith))
         select $"AkkaHa refuses to start {attempt.Name}: its disk {disk} belongs to the managed guest {guest.Id}. "
             + $"Use a copy of the disk, or release it: akkaha remove {guest.Id}").FirstOrDefault();
 

@@ -68,10 +68,10 @@ public sealed class GuestChecker(
         ResourceId id, HealthCheck check, CancellationToken cancellationToken = default) => check.Kind switch
     {
         HealthKind.GuestAgent => AgentAsync(id, check, cancellationToken),
-        HealthKind.Tcp => AnswersAsync(
+        HealthKind.Tcp => NetworkCheckAsync(
             id, check, check.Target[..check.Target.LastIndexOf(':')].Trim('[', ']'),
             stop => ConnectAsync(check.Target, stop), cancellationToken),
-        HealthKind.Http => AnswersAsync(
+        HealthKind.Http => NetworkCheckAsync(
             id, check, new Uri(check.Target).DnsSafeHost, stop => FetchAsync(check.Target, stop), cancellationToken),
         HealthKind.Command => RunAsync(id, check, cancellationToken),
         _ => Task.FromResult(
@@ -105,7 +105,7 @@ public sealed class GuestChecker(
     /// Runs a network check. A failed name lookup says nothing about the guest: the name server may be down, and may be
     /// a guest itself.
     /// </summary>
-    private async Task<CheckOutcome> AnswersAsync(
+    private async Task<CheckOutcome> NetworkCheckAsync(
         ResourceId id, HealthCheck check, string host, Func<CancellationToken, Task<CheckOutcome>> ask,
         CancellationToken cancellationToken)
     {
@@ -117,7 +117,7 @@ public sealed class GuestChecker(
         }
 
         var outcome = await WithinAsync(check, ask, cancellationToken).ConfigureAwait(false);
-        return outcome.Verdict != CheckVerdict.Postponed && _network.IsAway(id, check, !outcome.IsSilent)
+        return outcome.Verdict != CheckVerdict.Postponed && _network.IsOutage(id, check, !outcome.IsSilent)
             ? new CheckOutcome(
                 CheckVerdict.Postponed,
                 $"no guest on this node is reachable, so the node's network is suspected first: {outcome.Detail}")
@@ -163,7 +163,7 @@ public sealed class GuestChecker(
                 $"{check.Target} responds, but the TLS handshake failed: {refusal.Message.TrimEnd('.')}. "
                 + "Make the nodes trust its certificate, or use a tcp: or command: check");
         }
-        catch (Exception e) when (e is SocketException or HttpRequestException or IOException && !FileShortage.IsBehind(e))
+        catch (Exception e) when (e is SocketException or HttpRequestException or IOException && !FileShortage.IsCauseOf(e))
         {
             var isSilent = SocketErrorOf(e) is SocketError.HostUnreachable or SocketError.TimedOut;
             return new CheckOutcome(

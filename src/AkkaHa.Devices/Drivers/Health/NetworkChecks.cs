@@ -14,7 +14,7 @@ internal sealed class NetworkChecks(TimeProvider time)
 
     /// <summary>Records whether a guest was reachable.</summary>
     /// <returns>Whether its silence points to the network rather than to the guest.</returns>
-    public bool IsAway(ResourceId id, HealthCheck check, bool answers)
+    public bool IsOutage(ResourceId id, HealthCheck check, bool answers)
     {
         if (answers || _last.ContainsKey(id))
             _last[id] = (answers, time.GetTimestamp(), 2 * (check.Interval + check.Timeout));

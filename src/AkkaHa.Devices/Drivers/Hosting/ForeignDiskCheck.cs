@@ -16,11 +16,11 @@ internal sealed class ForeignDiskCheck(
 
     /// <summary>Resumes a spawned guest, unless it has such a disk. A command starts its QEMU only then.</summary>
     public async Task<StartOutcome> WithOwnDisksAsync(
-        VmDefinition definition, StartOutcome spawned, Func<Task<StartOutcome>> letRun)
+        VmDefinition definition, StartOutcome spawned, Func<Task<StartOutcome>> resume)
     {
         if (spawned.Guest is { ProcessId: > 0 and var waiting } && definition.ExtraArguments.Count > 0)
         {
-            await catalog.LearnAliasesAsync().ConfigureAwait(false);
+            await catalog.ScanAliasesAsync().ConfigureAwait(false);
             if (OwnerOfForeignDisk(definition, [waiting]) is { } named)
                 return await FailAsync(
                     spawned,
@@ -29,7 +29,7 @@ internal sealed class ForeignDiskCheck(
         }
 
         var began = time.GetTimestamp();
-        var started = await letRun().ConfigureAwait(false);
+        var started = await resume().ConfigureAwait(false);
         // A scan in between may have seen its QEMU before the disks were open.
         catalog.NoteWriter(definition);
         if (started is not { Verdict: StartVerdict.Started, Guest.ProcessId: 0 })
@@ -58,8 +58,8 @@ internal sealed class ForeignDiskCheck(
     /// </summary>
     private async Task<List<int>> ProcessesOfCommandAsync(ResourceId id, long began)
     {
-        await catalog.LearnAliasesAsync().ConfigureAwait(false);
-        var copies = catalog.Strays.Look().ToLookup(copy => copy.Guest.Id, copy => copy.Process);
+        await catalog.ScanAliasesAsync().ConfigureAwait(false);
+        var copies = catalog.Unmanaged.Scan().ToLookup(copy => copy.Guest.Id, copy => copy.Process);
         if (copies.Contains(id) || copies.Count == 0)
             return [.. copies[id]];
         // Listed after the scan, so that the guests of concurrent starts are included.
@@ -71,7 +71,7 @@ internal sealed class ForeignDiskCheck(
                let processes = guest.Select(ProcessStat.Read).OfType<ProcessStat>().ToList()
                from process in processes
                where IsNew(process) && (!listed.Contains(guest.Key) || !processes.TrueForAll(IsNew))
-                   && TraitBook.After(process.Arguments() ?? [], "-incoming") is null
+                   && GuestMatcher.ValueOf(process.Arguments() ?? [], "-incoming") is null
                select process.Id,
         ];
 
@@ -81,13 +81,13 @@ internal sealed class ForeignDiskCheck(
     private ResourceId? OwnerOfForeignDisk(VmDefinition definition, IEnumerable<int> processes)
     {
         // This node's list may be outdated, and still assign one of these disks to its previous guest.
-        var own = catalog.TraitsOf(definition).Paths().ToHashSet(StringComparer.Ordinal);
-        var others = catalog.Traits()
+        var own = catalog.FingerprintOf(definition).Paths().ToHashSet(StringComparer.Ordinal);
+        var others = catalog.Fingerprints()
             .FindAll(guest => guest.Id != definition.Id && !guest.IsRemoved && !own.Overlaps(guest.Paths()));
         return (from process in processes
                 let arguments = ProcessStat.Read(process)?.Arguments()
                 where arguments is not null
-                from other in others.Where(TraitBook.Writes(process, arguments))
+                from other in others.Where(GuestMatcher.Writes(process, arguments))
                 select (ResourceId?)other.Id).FirstOrDefault();
     }
 }

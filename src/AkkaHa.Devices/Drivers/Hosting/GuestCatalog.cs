@@ -24,21 +24,21 @@ internal sealed class GuestCatalog
 
     // The disk moves of each guest's last instance here, whose unsent writes outlive it.
     private readonly ConcurrentDictionary<ResourceId, DiskMove> _moves = new();
-    private List<GuestTraits> _traits = [];
+    private List<GuestTraits> _managed = [];
     private List<GuestTraits>? _aliased;
     private volatile bool _isUnpublished;
 
     public GuestCatalog(
-        IHypervisor hypervisor, TimeProvider time, Departures departures, TraitFile? file, SharedVolumes? volumes)
+        IHypervisor hypervisor, TimeProvider time, Departures outgoing, TraitFile? file, SharedVolumes? volumes)
     {
         (_hypervisor, _file, _volumes) = (hypervisor, file, volumes);
         _aliases = new DiskAliases(time);
         var libvirt = DriverSet.Find<LibvirtHypervisor>(hypervisor)?.Uri ?? "qemu:///system";
-        Strays = new StrayGuests(time, libvirt, departures, Publish);
+        Unmanaged = new UnmanagedInstances(time, libvirt, outgoing, Publish);
         Shares = new ShareWrites(time, Publish);
     }
 
-    public StrayGuests Strays { get; }
+    public UnmanagedInstances Unmanaged { get; }
 
     public ShareWrites Shares { get; }
 
@@ -48,12 +48,12 @@ internal sealed class GuestCatalog
         get
         {
             lock (_lock)
-                return _traits;
+                return _managed;
         }
     }
 
     /// <summary>A guest's fingerprint, with every path that its disks have on this host.</summary>
-    public GuestTraits TraitsOf(VmDefinition definition) => _aliases.Complete(GuestTraits.Of(definition));
+    public GuestTraits FingerprintOf(VmDefinition definition) => _aliases.WithAliases(GuestTraits.Of(definition));
 
     public bool IsKnown(VmDefinition guest) => Managed.Any(known =>
         known.Id == guest.Id && known.Uuid == guest.Uuid && GuestTraits.Of(guest).Disks.All(known.Disks.Contains));
@@ -62,12 +62,12 @@ internal sealed class GuestCatalog
     public bool IsCurrent(OwnershipRecord record) =>
         Managed.Any(guest => guest.Id == record.Guest && guest.Disks.Contains(record.Disk));
 
-    public List<GuestTraits> Traits()
+    public List<GuestTraits> Fingerprints()
     {
         lock (_lock)
             return
             [
-                .. Shares.Complete(_traits.Select(_aliases.Complete).Concat(_removed.Values))
+                .. Shares.WithMarks(_managed.Select(_aliases.WithAliases).Concat(_removed.Values))
                     .Select(guest => guest with { MovedToPorts = MoveOf(guest.Id).Ports }),
             ];
     }
@@ -75,17 +75,17 @@ internal sealed class GuestCatalog
     /// <summary>
     /// Restores the previous daemon's catalog. This node's replica may know less if it has lost its vote.
     /// </summary>
-    public void Recall()
+    public void Restore()
     {
         try
         {
-            if (_file?.Recall() is not { } traits)
+            if (_file?.Recall() is not { } fingerprints)
                 return;
-            _aliases.Recall(traits);
-            RecallWrites(traits);
-            Strays.Recall(traits);
-            RecallRemoved(traits);
-            Know(traits.Where(guest => !guest.IsRemoved));
+            _aliases.Restore(fingerprints);
+            RestoreWrites(fingerprints);
+            Unmanaged.Restore(fingerprints);
+            RestoreRemoved(fingerprints);
+            Register(fingerprints.Where(guest => !guest.IsRemoved));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -93,36 +93,36 @@ internal sealed class GuestCatalog
         }
     }
 
-    public void Know(IEnumerable<GuestTraits> guests)
+    public void Register(IEnumerable<GuestTraits> guests)
     {
         lock (_lock)
         {
-            List<GuestTraits> traits = [.. guests];
-            NoteRemoved(traits);
-            _traits = traits;
-            (_hypervisor as ICopyFinder)?.Know(_traits);
-            _volumes?.Know(_traits);
+            List<GuestTraits> fingerprints = [.. guests];
+            NoteRemoved(fingerprints);
+            _managed = fingerprints;
+            (_hypervisor as ICopyFinder)?.Know(_managed);
+            _volumes?.Know(_managed);
             Publish();
         }
     }
 
-    public bool KnowAlso(IReadOnlyList<GuestTraits> guests)
+    public bool RegisterAlso(IReadOnlyList<GuestTraits> guests)
     {
         var listed = guests.Select(guest => guest.Id).ToHashSet();
         lock (_lock)
         {
-            var others = _traits.FindAll(guest => !listed.Contains(guest.Id));
-            Know([.. others, .. guests]);
+            var others = _managed.FindAll(guest => !listed.Contains(guest.Id));
+            Register([.. others, .. guests]);
             return others.Count > 0;
         }
     }
 
-    public void KnowAlso(VmDefinition definition)
+    public void RegisterAlso(VmDefinition definition)
     {
         lock (_lock)
         {
             if (!IsKnown(definition))
-                KnowAlso([GuestTraits.Of(definition)]);
+                RegisterAlso([GuestTraits.Of(definition)]);
         }
     }
 
@@ -130,30 +130,30 @@ internal sealed class GuestCatalog
     /// Scans all guests' disks for aliases, if the guests have changed or a QEMU may have a disk open by an unknown
     /// path.
     /// </summary>
-    public async Task LearnAliasesAsync()
+    public async Task ScanAliasesAsync()
     {
-        var isNeeded = Strays.TakeNeedOfAliases();
-        List<GuestTraits> traits;
+        var isNeeded = Unmanaged.TakeNeedOfAliases();
+        List<GuestTraits> fingerprints;
         lock (_lock)
         {
-            if (!isNeeded && ReferenceEquals(_aliased, _traits))
+            if (!isNeeded && ReferenceEquals(_aliased, _managed))
                 return;
-            traits = _aliased = _traits;
+            fingerprints = _aliased = _managed;
         }
 
-        var disks = traits.SelectMany(guest => guest.Disks).Select(path => new VmDisk(path));
-        await LearnAliasesAsync(disks).ConfigureAwait(false);
+        var disks = fingerprints.SelectMany(guest => guest.Disks).Select(path => new VmDisk(path));
+        await ScanAliasesAsync(disks).ConfigureAwait(false);
     }
 
-    public async Task LearnAliasesAsync(IEnumerable<VmDisk> disks)
+    public async Task ScanAliasesAsync(IEnumerable<VmDisk> disks)
     {
-        if (await _aliases.LearnAsync(disks).ConfigureAwait(false))
+        if (await _aliases.ScanAsync(disks).ConfigureAwait(false))
             Publish();
     }
 
     public void NoteWriter(VmDefinition definition)
     {
-        var guest = _aliases.Complete(GuestTraits.Of(definition));
+        var guest = _aliases.WithAliases(GuestTraits.Of(definition));
         Shares.Note(guest.Disks.Concat(guest.Aliases).Select(file => (guest.Id, file)));
     }
 
@@ -162,19 +162,19 @@ internal sealed class GuestCatalog
         var isNewPort = false;
         foreach (var guest in copies.GroupBy(copy => copy.Guest, copy => copy.Process))
         {
-            var closed = OpenDisks.Closed(guest.Key, [.. guest], _aliases.Complete);
+            var closed = OpenDisks.Closed(guest.Key, [.. guest], _aliases.WithAliases);
             if (closed is [])
                 _moves.TryRemove(guest.Key.Id, out _);
             if (closed is null or [])
                 continue;
             var known = MoveOf(guest.Key.Id);
-            var move = _moves[guest.Key.Id] = known.Seen(
-                closed, [.. guest.SelectMany(OpenDisks.WrittenBy)], [.. guest.SelectMany(ProcessSockets.Calls)]);
+            var move = _moves[guest.Key.Id] = known.Update(
+                closed, [.. guest.SelectMany(OpenDisks.WrittenBy)], [.. guest.SelectMany(ProcessSockets.OutgoingConnections)]);
             isNewPort |= move.Ports.Count > known.Ports.Count;
         }
 
         // A waiting migration target has its disks open for writing. Once it has arrived, the listing records them.
-        Shares.Note(OpenDisks.WrittenOnShares(Traits(), incoming));
+        Shares.Note(OpenDisks.WrittenOnShares(Fingerprints(), incoming));
         if (isNewPort)
             Publish();
     }
@@ -186,7 +186,7 @@ internal sealed class GuestCatalog
         var running = guests.Where(guest => guest.State != RunState.Incoming).Select(guest => guest.Id).ToHashSet();
         lock (_lock)
         {
-            Shares.Note(Traits().Where(g => running.Contains(g.Id)).SelectMany(WrittenBy, (g, file) => (g.Id, file)));
+            Shares.Note(Fingerprints().Where(g => running.Contains(g.Id)).SelectMany(WrittenBy, (g, file) => (g.Id, file)));
             return [.. guests.Select(g => g.Id is { } id && _moves.ContainsKey(id) ? g with { HasMovedDisk = true } : g)];
         }
 
@@ -204,10 +204,10 @@ internal sealed class GuestCatalog
     /// <summary>Forgets removed guests whose processes have exited and whose last writes have finished.</summary>
     public void ForgetRemoved()
     {
-        var over = Traits().FindAll(guest =>
+        var over = Fingerprints().FindAll(guest =>
             guest is { IsRemoved: true, WrittenOnShares.Count: 0 }
             && guest.Processes.All(process => KnownProcess.Of(process.Id) != process)
-            && LivingGuests.AreWritesOver([guest]));
+            && LiveGuests.AreWritesOver([guest]));
         if (over.Count == 0)
             return;
         lock (_lock)
@@ -230,16 +230,16 @@ internal sealed class GuestCatalog
     {
         lock (_lock)
         {
-            var processes = Strays.Remembered();
-            var traits = Traits().ConvertAll(guest => guest.IsRemoved ? guest : guest with
+            var processes = Unmanaged.Remembered();
+            var fingerprints = Fingerprints().ConvertAll(guest => guest.IsRemoved ? guest : guest with
             {
                 Processes = [.. processes[guest.Id]],
-                MayRespawn = [.. processes[guest.Id].Where(Strays.MayRespawn)],
+                MayRespawn = [.. processes[guest.Id].Where(Unmanaged.MayRespawn)],
             });
-            Strays.Know(traits);
+            Unmanaged.Register(fingerprints);
             try
             {
-                _file?.Write(traits);
+                _file?.Write(fingerprints);
                 _isUnpublished = false;
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -260,19 +260,19 @@ internal sealed class GuestCatalog
         var listed = remaining.Select(guest => guest.Id).ToHashSet();
         foreach (var id in _removed.Keys.Where(listed.Contains).ToList())
             _removed.Remove(id);
-        if (_traits.FindAll(guest => !listed.Contains(guest.Id)) is not { Count: > 0 } gone)
+        if (_managed.FindAll(guest => !listed.Contains(guest.Id)) is not { Count: > 0 } gone)
             return;
-        var copies = Strays.Look().ToLookup(copy => copy.Guest.Id, copy => KnownProcess.Of(copy.Process));
+        var copies = Unmanaged.Scan().ToLookup(copy => copy.Guest.Id, copy => KnownProcess.Of(copy.Process));
         bool HasRemains(GuestTraits guest) => copies.Contains(guest.Id) || guest.WrittenOnShares.Count > 0;
-        foreach (var guest in Shares.Complete(gone).Where(HasRemains))
-            _removed[guest.Id] = _aliases.Complete(guest) with
+        foreach (var guest in Shares.WithMarks(gone).Where(HasRemains))
+            _removed[guest.Id] = _aliases.WithAliases(guest) with
             {
                 IsRemoved = true,
                 Processes = [.. copies[guest.Id].OfType<KnownProcess>()],
             };
     }
 
-    private void RecallRemoved(IEnumerable<GuestTraits> guests)
+    private void RestoreRemoved(IEnumerable<GuestTraits> guests)
     {
         lock (_lock)
         {
@@ -281,9 +281,9 @@ internal sealed class GuestCatalog
         }
     }
 
-    private void RecallWrites(IReadOnlyList<GuestTraits> guests)
+    private void RestoreWrites(IReadOnlyList<GuestTraits> guests)
     {
-        Shares.Recall(guests);
+        Shares.Restore(guests);
         foreach (var guest in guests.Where(guest => guest.MovedToPorts.Count > 0))
             _moves[guest.Id] = DiskMove.None with { Ports = guest.MovedToPorts };
     }

@@ -5,17 +5,17 @@ using AkkaHa.Devices.Hypervisors.ByHand;
 namespace AkkaHa.Devices.Hypervisors;
 
 /// <summary>Lists what runs on this host: the drivers' guests, unmanaged instances, and pending starts.</summary>
-internal sealed class GuestInventory(IHypervisor hypervisor, GuestCatalog catalog, Departures departures)
+internal sealed class GuestInventory(IHypervisor hypervisor, GuestCatalog catalog, Departures outgoing)
 {
     private volatile int[] _incomingProcesses = [];
 
     public PendingStarts? PendingStarts { get; set; }
 
     public HostMigration? Migration { get; } =
-        hypervisor is ILiveMigration driver ? new HostMigration(driver, catalog.Strays, departures) : null;
+        hypervisor is ILiveMigration driver ? new HostMigration(driver, catalog.Unmanaged, outgoing) : null;
 
     public async Task<IReadOnlyList<RunningGuest>> ListAsync(CancellationToken cancellationToken) =>
-        await ListAsync(catalog.Strays.Look(), cancellationToken).ConfigureAwait(false);
+        await ListAsync(catalog.Unmanaged.Scan(), cancellationToken).ConfigureAwait(false);
 
     /// <summary>
     /// Records the files that are open for writing here, and waits briefly for the last writes to all other files that
@@ -38,12 +38,12 @@ internal sealed class GuestInventory(IHypervisor hypervisor, GuestCatalog catalo
     {
         // Read first: a start that stops being pending has a process by then.
         var pending = PendingStarts?.List() ?? [];
-        var found = departures.Look();
-        var guests = catalog.Strays.Join(await hypervisor.ListAsync(cancellationToken).ConfigureAwait(false), copies);
-        await catalog.Strays.EndsToldAsync().ConfigureAwait(false);
+        var found = outgoing.Look();
+        var guests = catalog.Unmanaged.Merge(await hypervisor.ListAsync(cancellationToken).ConfigureAwait(false), copies);
+        await catalog.Unmanaged.ExitsHandledAsync().ConfigureAwait(false);
         found(guests);
         if (Migration is { } sender)
-            guests = await sender.JudgeAsync(guests, cancellationToken).ConfigureAwait(false);
+            guests = await sender.ReconcileAsync(guests, cancellationToken).ConfigureAwait(false);
         if (pending.Count > 0)
             guests = [.. guests, .. pending.ExceptBy(guests.Select(guest => guest.Id), start => start.Id)];
         _incomingProcesses = [.. guests.Where(guest => guest.State == RunState.Incoming).Select(g => g.ProcessId)];

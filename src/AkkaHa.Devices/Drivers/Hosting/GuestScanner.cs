@@ -6,7 +6,7 @@ namespace AkkaHa.Devices.Hypervisors;
 
 /// <summary>Finds instances of a guest that no driver lists, and other writers of its disks.</summary>
 internal sealed class GuestScanner(
-    IHypervisor hypervisor, GuestCatalog catalog, GuestInventory inventory, Departures departures)
+    IHypervisor hypervisor, GuestCatalog catalog, GuestInventory inventory, Departures outgoing)
 {
     // Each query is a process. More at once would only run into their timeouts.
     private static readonly int ParallelQueries = 2 * Environment.ProcessorCount;
@@ -24,12 +24,12 @@ internal sealed class GuestScanner(
         if (isPlaced)
             catalog.NoteWriter(definition);
         else
-            departures.Forget(definition.Id);
+            outgoing.Forget(definition.Id);
         try
         {
             if (hypervisor is IGuestSearch search
                 && await search.SearchAsync(definition, isPlaced, cancellationToken).ConfigureAwait(false) is { } found)
-                return catalog.Strays.ByItsProcess(found, catalog.Strays.Look());
+                return catalog.Unmanaged.WithProcessState(found, catalog.Unmanaged.Scan());
         }
         catch (IOException) when (!isPlaced)
         {
@@ -42,14 +42,14 @@ internal sealed class GuestScanner(
         return await SearchProcessesAsync(definition).ConfigureAwait(false);
     }
 
-    public async Task<IReadOnlyList<RunningGuest>> FindStrangersAsync(CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<RunningGuest>> FindUnmanagedAsync(CancellationToken cancellationToken)
     {
-        await catalog.LearnAliasesAsync().ConfigureAwait(false);
+        await catalog.ScanAliasesAsync().ConfigureAwait(false);
         catalog.RetryPublish();
         if (catalog.Shares.IsAnyWritten)
-            await inventory.SettleSharesAsync(catalog.Strays.Look(), cancellationToken).ConfigureAwait(false);
+            await inventory.SettleSharesAsync(catalog.Unmanaged.Scan(), cancellationToken).ConfigureAwait(false);
         else
-            inventory.NoteOpenDisks(catalog.Strays.Look());
+            inventory.NoteOpenDisks(catalog.Unmanaged.Scan());
         catalog.ForgetRemoved();
         if (hypervisor is not IGuestSearch { HidesStrangers: true } search)
             return [];
@@ -58,16 +58,16 @@ internal sealed class GuestScanner(
         var unlisted = catalog.Managed.Where(guest => !listed.Contains(guest.Id));
         var errors = new ConcurrentQueue<string>();
         var found = new ConcurrentQueue<RunningGuest>();
-        using var turns = new SemaphoreSlim(ParallelQueries);
+        using var slots = new SemaphoreSlim(ParallelQueries);
         await Task.WhenAll(unlisted.Select(async guest =>
         {
-            await turns.WaitAsync(cancellationToken).ConfigureAwait(false);
+            await slots.WaitAsync(cancellationToken).ConfigureAwait(false);
             try
             {
                 var alive = await search.SearchAsync(GuestCatalog.DefinitionOf(guest), isPlaced: false, cancellationToken)
                     .ConfigureAwait(false);
                 if (alive is not null)
-                    found.Enqueue(catalog.Strays.ByItsProcess(alive, catalog.Strays.Look()));
+                    found.Enqueue(catalog.Unmanaged.WithProcessState(alive, catalog.Unmanaged.Scan()));
             }
             catch (IOException e)
             {
@@ -75,7 +75,7 @@ internal sealed class GuestScanner(
             }
             finally
             {
-                turns.Release();
+                slots.Release();
             }
         })).ConfigureAwait(false);
         return errors.IsEmpty || !found.IsEmpty ? [.. found] : throw new IOException(string.Join(" ", errors));
@@ -85,13 +85,13 @@ internal sealed class GuestScanner(
     {
         while (true)
         {
-            catalog.KnowAlso(definition);
+            catalog.RegisterAlso(definition);
             var scan = await NextScanAsync(definition).ConfigureAwait(false);
             // The replica's list may have replaced the fingerprint before the scan began. An instance under another
             // name was then missed.
             if (!catalog.IsKnown(definition))
                 continue;
-            var sought = catalog.TraitsOf(definition);
+            var sought = catalog.FingerprintOf(definition);
             return scan.Guests.FirstOrDefault(guest => guest.Id == definition.Id)
                 ?? scan.Guests.FirstOrDefault(guest =>
                     guest.Id is { } id && (hypervisor as IGuestSearch)?.HasDiskOf(id, definition) == true)
@@ -131,13 +131,13 @@ internal sealed class GuestScanner(
 
         async Task<Scan> ScanAsync(List<VmDisk> disks)
         {
-            await catalog.LearnAliasesAsync(disks).ConfigureAwait(false);
-            var writers = catalog.Strays.Writers(out var copies);
+            await catalog.ScanAliasesAsync(disks).ConfigureAwait(false);
+            var writers = catalog.Unmanaged.Writers(out var copies);
             var guests = await inventory.SettleSharesAsync(copies, CancellationToken.None).ConfigureAwait(false);
             // After the listing: a guest that is not listed can queue no further writes.
             var isSent = !disks.Exists(disk => UnsentWrites.IsOnNetwork(disk.Path))
-                || UnsentWrites.Drop(catalog.Traits());
-            return new Scan(guests, [.. writers, .. OtherWriters.Of(catalog.Traits()), (Kernel, KernelHoldsWrites)]);
+                || UnsentWrites.Drop(catalog.Fingerprints());
+            return new Scan(guests, [.. writers, .. OtherWriters.Of(catalog.Fingerprints()), (Kernel, KernelHoldsWrites)]);
 
             bool KernelHoldsWrites(GuestTraits guest) => catalog.Shares.AnyOf(guest)
                 || QueuedWrites.AnyOf(guest)

@@ -12,7 +12,7 @@ internal sealed class GuestStarter(
     GuestCatalog catalog,
     GuestInventory inventory,
     ForeignDiskCheck disks,
-    Departures departures,
+    Departures outgoing,
     IDiskOwnership? ownership,
     SharedVolumes? volumes)
 {
@@ -33,12 +33,12 @@ internal sealed class GuestStarter(
         if (admission is null)
             return new StartOutcome(
                 StartVerdict.GateClosed, $"{definition.Id} was not started: this node's start gate is closed.");
-        departures.Forget(definition.Id);
+        outgoing.Forget(definition.Id);
         try
         {
             if (await NotOwnedAsync(definition, token, arrives: false, admission.Abort).ConfigureAwait(false)
                 is { } refused)
-                return refused with { Guest = await LivingAsync(definition.Id).ConfigureAwait(false) };
+                return refused with { Guest = await FindLiveAsync(definition.Id).ConfigureAwait(false) };
             return await WithVolumesAsync(definition, SpawnAsync, outcome => outcome, outcome => outcome, admission.Abort)
                 .ConfigureAwait(false);
         }
@@ -62,7 +62,7 @@ internal sealed class GuestStarter(
                 or { Verdict: StartVerdict.AlreadyRunning, Guest.State: RunState.Prelaunch };
             return isWaiting
                 ? await disks.WithOwnDisksAsync(
-                        definition, spawned, () => LetRunAsync(definition.Id, admission, spawned, cancellationToken))
+                        definition, spawned, () => ResumeAsync(definition.Id, admission, spawned, cancellationToken))
                     .ConfigureAwait(false)
                 : spawned;
         }
@@ -123,7 +123,7 @@ internal sealed class GuestStarter(
             if (token is { } ordered
                 && await NotOwnedAsync(definition, ordered, arrives: true, admission.Abort).ConfigureAwait(false)
                     is { } refused)
-                return await EndCopyAsync(definition, refused).ConfigureAwait(false);
+                return await KillCopyAsync(definition, refused).ConfigureAwait(false);
             // A stop may have been ordered while the storage hung.
             cancellationToken.ThrowIfCancellationRequested();
             catalog.NoteWriter(definition);
@@ -141,24 +141,24 @@ internal sealed class GuestStarter(
     private void Recognize(VmDefinition guest)
     {
         if (guest.Driver is { IsFollowed: true })
-            catalog.KnowAlso(guest);
+            catalog.RegisterAlso(guest);
     }
 
     /// <summary>Activates a guest's volumes and creates its instance. The volumes are released if that fails.</summary>
     private async Task<T> WithVolumesAsync<T>(
-        VmDefinition definition, Func<Task<T>> make, Func<StartOutcome, T> refuse, Func<T, StartOutcome> outcomeOf,
+        VmDefinition definition, Func<Task<T>> create, Func<StartOutcome, T> refuse, Func<T, StartOutcome> outcomeOf,
         CancellationToken cancellationToken)
     {
         if (volumes is null)
-            return await make().ConfigureAwait(false);
+            return await create().ConfigureAwait(false);
         var mayLive = false;
         try
         {
             if (await volumes.ActivateAsync(definition, cancellationToken).ConfigureAwait(false) is { } missing)
                 return refuse(new StartOutcome(StartVerdict.DiskMissing, $"{definition.Id} was not started: {missing}"));
-            var made = await make().ConfigureAwait(false);
-            mayLive = outcomeOf(made) is { Runs: true } or { Guest: not null };
-            return made;
+            var created = await create().ConfigureAwait(false);
+            mayLive = outcomeOf(created) is { Runs: true } or { Guest: not null };
+            return created;
         }
         finally
         {
@@ -179,17 +179,17 @@ internal sealed class GuestStarter(
             }
             : null;
 
-    private async Task<StartOutcome> EndCopyAsync(VmDefinition definition, StartOutcome refused)
+    private async Task<StartOutcome> KillCopyAsync(VmDefinition definition, StartOutcome refused)
     {
-        var guest = await LivingAsync(definition.Id).ConfigureAwait(false);
+        var guest = await FindLiveAsync(definition.Id).ConfigureAwait(false);
         var killed = await hypervisor.KillAsync(definition.Id, CancellationToken.None).ConfigureAwait(false);
         return killed.IsGone ? refused : refused with { Detail = $"{refused.Detail} {killed.Detail}", Guest = guest };
     }
 
-    private async Task<RunningGuest?> LivingAsync(ResourceId id) =>
+    private async Task<RunningGuest?> FindLiveAsync(ResourceId id) =>
         (await hypervisor.ListAsync(CancellationToken.None).ConfigureAwait(false)).FirstOrDefault(g => g.Id == id);
 
-    private async Task<StartOutcome> LetRunAsync(
+    private async Task<StartOutcome> ResumeAsync(
         ResourceId id, HostGate.Admission admission, StartOutcome spawned, CancellationToken cancellationToken)
     {
         if (gate.Begin(admission, _ => hypervisor.ContinueAsync(id, cancellationToken)) is { } running)

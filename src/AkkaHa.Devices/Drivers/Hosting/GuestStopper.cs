@@ -9,7 +9,7 @@ internal sealed class GuestStopper(
     IHypervisor hypervisor,
     GuestCatalog catalog,
     GuestInventory inventory,
-    Departures departures,
+    Departures outgoing,
     SharedVolumes? volumes,
     TimeProvider time)
 {
@@ -17,11 +17,11 @@ internal sealed class GuestStopper(
     private static readonly TimeSpan FailedKillPause = TimeSpan.FromMilliseconds(250);
 
     public Task<StopOutcome> StopAsync(ResourceId id, TimeSpan timeout, CancellationToken cancellationToken) =>
-        EndAsync(id, () => hypervisor.StopAsync(id, timeout, cancellationToken), timeout, cancellationToken);
+        StopOrKillAsync(id, () => hypervisor.StopAsync(id, timeout, cancellationToken), timeout, cancellationToken);
 
     public async Task<StopOutcome> KillAsync(ResourceId id, CancellationToken cancellationToken)
     {
-        var killed = await EndAsync(id, () => hypervisor.KillAsync(id, cancellationToken), TimeSpan.Zero, cancellationToken)
+        var killed = await StopOrKillAsync(id, () => hypervisor.KillAsync(id, cancellationToken), TimeSpan.Zero, cancellationToken)
             .ConfigureAwait(false);
         // An incoming guest that never arrived has no process whose exit would release its volumes.
         if (killed.IsGone && volumes is not null)
@@ -41,8 +41,8 @@ internal sealed class GuestStopper(
             var outcomes = await Task.WhenAll(guests.Where(guest => guest.Id is not null)
                 .Select(guest => KillAsync(guest.Id!.Value, CancellationToken.None))).ConfigureAwait(false);
             var starting = gate.Starting();
-            var haveEnded = guests.Count == 0 && starting.Length == 0;
-            if (haveEnded && LivingGuests.AreWritesOver(catalog.Traits()))
+            var haveExited = guests.Count == 0 && starting.Length == 0;
+            if (haveExited && LiveGuests.AreWritesOver(catalog.Fingerprints()))
                 return new GateClosed(
                     true,
                     [.. killed],
@@ -60,7 +60,7 @@ internal sealed class GuestStopper(
                         ? string.Join(" ", left)
                         : starting.Length > 0 ? "a start is still in progress." : HeldWrites()))
                 {
-                    HaveGuestsEnded = haveEnded,
+                    HaveGuestsEnded = haveExited,
                 };
             }
             var pause = outcomes.All(outcome => outcome.IsGone) ? SweepPause : FailedKillPause;
@@ -68,7 +68,7 @@ internal sealed class GuestStopper(
         }
     }
 
-    private async Task<StopOutcome> EndAsync(
+    private async Task<StopOutcome> StopOrKillAsync(
         ResourceId id, Func<Task<StopOutcome>> byDriver, TimeSpan timeout, CancellationToken cancellationToken)
     {
         if (inventory.PendingStarts is { } pending && pending.List().Any(start => start.Id == id))
@@ -83,34 +83,34 @@ internal sealed class GuestStopper(
             }
         }
 
-        catalog.Strays.NoteEnding(id);
+        catalog.Unmanaged.NoteStopping(id);
         var outcome = await byDriver().ConfigureAwait(false) is { Verdict: not StopVerdict.NotRunning } ended
             ? ended
-            : await EndStraysAsync(id, timeout, cancellationToken).ConfigureAwait(false);
-        await catalog.Strays.EndsToldAsync().ConfigureAwait(false);
+            : await StopUnmanagedAsync(id, timeout, cancellationToken).ConfigureAwait(false);
+        await catalog.Unmanaged.ExitsHandledAsync().ConfigureAwait(false);
         // An operator may unmount the share right after an evacuation, so the files are flushed now. This is not
         // awaited, because it would add to a migration's downtime.
         if (outcome.IsGone)
             _ = catalog.Shares.SettleAsync(id);
-        return departures.Note(id, outcome);
+        return outgoing.Note(id, outcome);
     }
 
-    private async Task<StopOutcome> EndStraysAsync(ResourceId id, TimeSpan timeout, CancellationToken cancellationToken)
+    private async Task<StopOutcome> StopUnmanagedAsync(ResourceId id, TimeSpan timeout, CancellationToken cancellationToken)
     {
         // A guest that was started manually with the configured command is shut down by that command.
         var isCommandGuest = timeout > TimeSpan.Zero
             && hypervisor is IGuestSearch { HidesStrangers: true } search
-            && catalog.Strays.Of(id) is { } copied
-            && await search.SearchAsync(GuestCatalog.DefinitionOf(copied), isPlaced: false, cancellationToken)
+            && catalog.Unmanaged.Of(id) is { } fingerprint
+            && await search.SearchAsync(GuestCatalog.DefinitionOf(fingerprint), isPlaced: false, cancellationToken)
                 .ConfigureAwait(false) is not null;
         if (isCommandGuest)
             return await hypervisor.StopAsync(id, timeout, cancellationToken).ConfigureAwait(false);
-        return await catalog.Strays.EndAsync(id, timeout, cancellationToken).ConfigureAwait(false)
+        return await catalog.Unmanaged.StopAsync(id, timeout, cancellationToken).ConfigureAwait(false)
             ?? new StopOutcome(StopVerdict.NotRunning, $"{id} is not active on this node.");
     }
 
     private string HeldWrites() => "the kernel has not flushed a guest's writes to its storage."
-        + (catalog.Traits().SelectMany(guest => guest.WrittenOnShares).Distinct().ToList() is { Count: > 0 } files
+        + (catalog.Fingerprints().SelectMany(guest => guest.WrittenOnShares).Distinct().ToList() is { Count: > 0 } files
             ? " Writes to these files count as pending until their share is mounted from the same server and "
                 + $"responds, or the host reboots: {string.Join(", ", files)}."
             : "");

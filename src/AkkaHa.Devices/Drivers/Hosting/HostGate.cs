@@ -62,11 +62,11 @@ internal sealed class HostGate(Func<TimeSpan> bootTime)
         // Not under the lock, because cancellation callbacks run the waiters' code. Nor on the caller's thread, which
         // may hold a lock of its own.
         await closed.CancelAsync().ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        var haveEnded = false;
+        var haveExited = false;
         try
         {
             var result = await killGuests().ConfigureAwait(false);
-            haveEnded = result.HaveGuestsEnded;
+            haveExited = result.HaveGuestsEnded;
             return result;
         }
         finally
@@ -74,7 +74,7 @@ internal sealed class HostGate(Func<TimeSpan> bootTime)
             lock (_gate)
             {
                 _closings--;
-                _leftAlive = !haveEnded;
+                _leftAlive = !haveExited;
             }
         }
     }

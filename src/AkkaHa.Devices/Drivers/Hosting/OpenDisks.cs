@@ -21,15 +21,15 @@ internal static class OpenDisks
         return
             from process in owners.Count > 0 ? ProcessStat.ReadAll() : []
             where !exceptProcesses.Contains(process.Id)
-            from file in OpenFile.Of(process.Id, told => owners.Contains(OpenFile.WithoutMark(told)))
+            from file in OpenFile.Of(process.Id, reported => owners.Contains(OpenFile.WithoutDeletedSuffix(reported)))
             where file.IsWritten && OtherWriters.WritesForThisNode(process.Id)
-            let path = OpenFile.WithoutMark(file.Path)
+            let path = OpenFile.WithoutDeletedSuffix(file.Path)
             from guest in owners[path]
             select (guest, path);
     }
 
     public static IEnumerable<string> WrittenBy(int process) =>
-        TraitBook.WrittenDisks(process, ProcessStat.Read(process)?.Arguments() ?? []).Select(OpenFile.WithoutMark);
+        GuestMatcher.WrittenDisks(process, ProcessStat.Read(process)?.Arguments() ?? []).Select(OpenFile.WithoutDeletedSuffix);
 
     /// <summary>
     /// All paths of a guest's files and devices that its processes have closed, as after a mirror and a pivot.
@@ -38,7 +38,7 @@ internal static class OpenDisks
     public static string[]? Closed(GuestTraits guest, List<int> processes, Func<GuestTraits, GuestTraits> complete)
     {
         var hasOpen = processes.ConvertAll(
-            process => TraitBook.HasOpen(process, ProcessStat.Read(process)?.Arguments() ?? []));
+            process => GuestMatcher.HasOpen(process, ProcessStat.Read(process)?.Arguments() ?? []));
         // A process that has exited meanwhile, or is unreadable, appears to have nothing open.
         if (!processes.TrueForAll(process => OpenFile.Descriptors(process).Any()))
             return null;

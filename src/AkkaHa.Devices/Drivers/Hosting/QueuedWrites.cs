@@ -20,32 +20,32 @@ internal static class QueuedWrites
     // pages, so a dead path alone blocks no guest.
     private const uint WriteAndWait = 7;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
     private static readonly ConcurrentDictionary<string, DeviceThread> Threads = new(StringComparer.Ordinal);
 
     /// <summary>
     /// The sysfs directory of the block device behind a path; null if it is no block device. For a path outside
     /// <c>/dev</c>, it may hang with the storage.
     /// </summary>
-    public static string? FolderOf(string path) => FileNumbers.Of(path)?.Device is { } device ? Devices + device : null;
+    public static string? DirectoryOf(string path) => FileNumbers.Of(path)?.Device is { } device ? Devices + device : null;
 
     /// <summary>
     /// Whether a disk of the guest has pending writes. For a disk outside <c>/dev</c>, its aliases name the device.
     /// </summary>
     public static bool AnyOf(GuestTraits guest) => guest.Disks
-        .Where(disk => disk.StartsWith("/dev/", StringComparison.Ordinal)).Select(FolderOf).OfType<string>()
+        .Where(disk => disk.StartsWith("/dev/", StringComparison.Ordinal)).Select(DirectoryOf).OfType<string>()
         .Concat(guest.Aliases.Where(alias => alias.StartsWith(Devices, StringComparison.Ordinal)))
         // Checked twice: a read that completes between the two sysfs reads looks like a pending write.
-        .Any(folder => (AnyIn(folder) && AnyIn(folder)) || !IsWrittenOut(folder));
+        .Any(directory => (AnyIn(directory) && AnyIn(directory)) || !IsFlushed(directory));
 
     // The last close of a device also flushes it, but a backup or a partition mapping may hold it open.
-    private static bool IsWrittenOut(string folder) =>
-        Words(folder + "/uevent").FirstOrDefault(word => word.StartsWith(DeviceName, StringComparison.Ordinal))
+    private static bool IsFlushed(string directory) =>
+        Words(directory + "/uevent").FirstOrDefault(word => word.StartsWith(DeviceName, StringComparison.Ordinal))
             is not { } name
-        || Threads.GetOrAdd(folder, _ => new DeviceThread("write-out"))
-            .EndsWithin(() => WriteOut("/dev/" + name[DeviceName.Length..]), Patience);
+        || Threads.GetOrAdd(directory, _ => new DeviceThread("write-out"))
+            .EndsWithin(() => Flush("/dev/" + name[DeviceName.Length..]), Timeout);
 
-    private static int WriteOut(string path)
+    private static int Flush(string path)
     {
         var device = LibC.Open(path, LibC.OReadOnly | LibC.OCloseOnExec, 0);
         if (device < 0)
@@ -57,9 +57,9 @@ internal static class QueuedWrites
 
     // 'inflight' separates reads from writes, but counts only requests that reached the device driver, and multipath
     // queues more. 'stat' counts all requests, but without their direction.
-    private static bool AnyIn(string folder) =>
-        Numbers(folder + "/stat") is [_, _, _, _, var written, _, _, _, var unfinished, ..]
-        && Numbers(folder + "/inflight") is [var reads, var writes]
+    private static bool AnyIn(string directory) =>
+        Numbers(directory + "/stat") is [_, _, _, _, var written, _, _, _, var unfinished, ..]
+        && Numbers(directory + "/inflight") is [var reads, var writes]
         && (writes > 0 || (unfinished > reads && written > 0));
 
     private static ulong[] Numbers(string file) =>
@@ -71,7 +71,7 @@ internal static class QueuedWrites
         {
             return File.ReadAllText(file).Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
         }
-        catch (IOException e) when (!FileShortage.IsBehind(e))
+        catch (IOException e) when (!FileShortage.IsCauseOf(e))
         {
             // The device is gone, and its writes with it.
             return [];

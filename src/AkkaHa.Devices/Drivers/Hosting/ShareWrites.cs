@@ -16,7 +16,7 @@ namespace AkkaHa.Devices.Hypervisors;
 /// <param name="changed">Called when the set of marked files changes.</param>
 internal sealed class ShareWrites(TimeProvider time, Action changed)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
     // One thread per share, so that a hung share blocks no guest on another.
     private static readonly ConcurrentDictionary<string, DeviceThread> Threads = new(StringComparer.Ordinal);
@@ -32,7 +32,7 @@ internal sealed class ShareWrites(TimeProvider time, Action changed)
 
     public bool IsAnyWritten => !_marks.IsEmpty;
 
-    public IEnumerable<GuestTraits> Complete(IEnumerable<GuestTraits> guests)
+    public IEnumerable<GuestTraits> WithMarks(IEnumerable<GuestTraits> guests)
     {
         var marks = _marks.ToArray().OrderBy(mark => mark.Key.File, StringComparer.Ordinal)
             .ToLookup(mark => mark.Key.Guest, mark => (mark.Key.File, mark.Value.Server));
@@ -54,7 +54,7 @@ internal sealed class ShareWrites(TimeProvider time, Action changed)
         return path => ShareOf(path, shares) is not null;
     }
 
-    public void Recall(IEnumerable<GuestTraits> guests)
+    public void Restore(IEnumerable<GuestTraits> guests)
     {
         foreach (var (guest, file) in guests.SelectMany(guest => guest.WrittenOnShares, (guest, file) => (guest, file)))
             _marks[(guest.Id, file)] = new Mark(guest.ShareServers.GetValueOrDefault(file));
@@ -112,7 +112,7 @@ internal sealed class ShareWrites(TimeProvider time, Action changed)
         {
             try
             {
-                await ThreadOf(share.Key).RunAsync(() => Forget(share), Patience, time).ConfigureAwait(false);
+                await ThreadOf(share.Key).RunAsync(() => Forget(share), Timeout, time).ConfigureAwait(false);
             }
             catch (TimeoutException)
             {
@@ -125,7 +125,7 @@ internal sealed class ShareWrites(TimeProvider time, Action changed)
     private int Forget(IEnumerable<KeyValuePair<(ResourceId Guest, string File), Mark>> ended)
     {
         var forgotten = ended.Count(
-            mark => AreWrittenOut([(mark.Key.File, mark.Value.Server)]) && _marks.TryRemove(mark));
+            mark => AreFlushed([(mark.Key.File, mark.Value.Server)]) && _marks.TryRemove(mark));
         if (forgotten > 0)
             changed();
         return forgotten;
@@ -138,7 +138,7 @@ internal sealed class ShareWrites(TimeProvider time, Action changed)
             .SelectMany(guest => guest.WrittenOnShares, (guest, file) => (file, guest.ShareServers.GetValueOrDefault(file)))
             .ToList();
         var areOver = false;
-        return files.Count == 0 || (ThreadOf("").EndsWithin(() => areOver = AreWrittenOut(files), Patience) && areOver);
+        return files.Count == 0 || (ThreadOf("").EndsWithin(() => areOver = AreFlushed(files), Timeout) && areOver);
     }
 
     private static DeviceThread ThreadOf(string share) => Threads.GetOrAdd(share, _ => new DeviceThread("write-out"));
@@ -149,16 +149,16 @@ internal sealed class ShareWrites(TimeProvider time, Action changed)
 
     // 'umount --lazy' hides a share but keeps its pending writes. After a remount the kernel reuses the same files, but
     // a mount from another address is a separate client.
-    private static bool AreWrittenOut(IEnumerable<(string Path, string? Server)> files)
+    private static bool AreFlushed(IEnumerable<(string Path, string? Server)> files)
     {
         var shares = NetworkMount.All();
         return files.All(file => ShareOf(file.Path, shares) is { } share
             && share.Address == (file.Server ?? share.Address)
-            && IsWrittenOut(file.Path));
+            && IsFlushed(file.Path));
     }
 
     // An error is also a response from the share, and a failed write cannot land later.
-    private static bool IsWrittenOut(string path)
+    private static bool IsFlushed(string path)
     {
         using var owner = ShareOwner.ForReading(path);
         try

@@ -14,7 +14,7 @@ public sealed class VmHost
         IAsyncDisposable
 {
     private readonly IHypervisor _hypervisor;
-    private readonly Departures _departures;
+    private readonly Departures _outgoing;
     private readonly HostGate _gate;
     private readonly GuestCatalog _catalog;
     private readonly GuestInventory _inventory;
@@ -33,16 +33,16 @@ public sealed class VmHost
         Departures? departures = null)
     {
         _hypervisor = hypervisor;
-        _departures = departures ?? new Departures(ImmutableSortedDictionary<ResourceId, Leaving>.Empty, _ => { });
+        _outgoing = departures ?? new Departures(ImmutableSortedDictionary<ResourceId, Leaving>.Empty, _ => { });
         // The watch ends with the driver.
-        _ = hypervisor.Watch(_departures.Note);
+        _ = hypervisor.Watch(_outgoing.Note);
         _gate = new HostGate(bootTime ?? HostClock.BootTime);
-        _catalog = new GuestCatalog(hypervisor, time, _departures, known, volumes);
-        _inventory = new GuestInventory(hypervisor, _catalog, _departures);
-        _scanner = new GuestScanner(hypervisor, _catalog, _inventory, _departures);
-        _stopper = new GuestStopper(hypervisor, _catalog, _inventory, _departures, volumes, time);
+        _catalog = new GuestCatalog(hypervisor, time, _outgoing, known, volumes);
+        _inventory = new GuestInventory(hypervisor, _catalog, _outgoing);
+        _scanner = new GuestScanner(hypervisor, _catalog, _inventory, _outgoing);
+        _stopper = new GuestStopper(hypervisor, _catalog, _inventory, _outgoing, volumes, time);
         var disks = new ForeignDiskCheck(hypervisor, _catalog, _stopper, time);
-        _starter = new GuestStarter(hypervisor, _gate, _catalog, _inventory, disks, _departures, ownership, volumes);
+        _starter = new GuestStarter(hypervisor, _gate, _catalog, _inventory, disks, _outgoing, ownership, volumes);
     }
 
     /// <summary>The starts that have reached the start guard; null on a host without one.</summary>
@@ -61,7 +61,7 @@ public sealed class VmHost
     public ILiveMigration? Migration => _inventory.Migration;
 
     /// <inheritdoc />
-    public IEnumerable<ResourceId> MovedByHand => _departures.ByHand;
+    public IEnumerable<ResourceId> MovedByHand => _outgoing.ByHand;
 
     /// <inheritdoc />
     public IEnumerable<string> Drivers => DriverSet.Members(_hypervisor).Select(driver => driver.Kind);
@@ -81,7 +81,7 @@ public sealed class VmHost
     public bool IsSpawning(ResourceId id) => _starter.IsSpawning(id);
 
     /// <summary>Loads the guests that the previous daemon knew.</summary>
-    public void Recall() => _catalog.Recall();
+    public void Recall() => _catalog.Restore();
 
     /// <inheritdoc />
     public bool OpenGate(TimeSpan until) => _gate.Open(until);
@@ -132,16 +132,16 @@ public sealed class VmHost
 
     /// <inheritdoc />
     public Task<IReadOnlyList<RunningGuest>> FindStrangersAsync(CancellationToken cancellationToken = default) =>
-        _scanner.FindStrangersAsync(cancellationToken);
+        _scanner.FindUnmanagedAsync(cancellationToken);
 
     /// <inheritdoc />
-    public void EndSecondCopy(int processId) => _catalog.Strays.EndSecondCopy(processId);
+    public void EndSecondCopy(int processId) => _catalog.Unmanaged.KillSecondCopy(processId);
 
     /// <inheritdoc />
-    public void Know(IEnumerable<GuestTraits> guests) => _catalog.Know(guests);
+    public void Know(IEnumerable<GuestTraits> guests) => _catalog.Register(guests);
 
     /// <inheritdoc />
-    public bool KnowAlso(IReadOnlyList<GuestTraits> guests) => _catalog.KnowAlso(guests);
+    public bool KnowAlso(IReadOnlyList<GuestTraits> guests) => _catalog.RegisterAlso(guests);
 
     /// <inheritdoc />
     public async Task<ImmutableSortedDictionary<ResourceId, string>> CheckAsync(
@@ -186,18 +186,18 @@ public sealed class VmHost
 
     /// <inheritdoc />
     public IDisposable Watch(Action<GuestExit> onExit) =>
-        new Watching(_hypervisor.Watch(exit => onExit(WithDeparture(exit))), _catalog.Strays.Watch(onExit));
+        new Subscriptions(_hypervisor.Watch(exit => onExit(WithManualMigration(exit))), _catalog.Unmanaged.Watch(onExit));
 
     /// <summary>Disposes the driver; the guests keep running.</summary>
     public ValueTask DisposeAsync() => _hypervisor.DisposeAsync();
 
     // A command does not know why its guest is gone.
-    private GuestExit WithDeparture(GuestExit exit) =>
-        exit is { ProcessId: 0, Reason: GuestExitReason.Crashed, Id: { } id } && _departures.ByHand.Contains(id)
+    private GuestExit WithManualMigration(GuestExit exit) =>
+        exit is { ProcessId: 0, Reason: GuestExitReason.Crashed, Id: { } id } && _outgoing.ByHand.Contains(id)
             ? exit with { Reason = GuestExitReason.MigratedAway, Detail = $"{exit.Detail} It was migrated manually." }
             : exit;
 
-    private sealed class Watching(params IDisposable[] watches) : IDisposable
+    private sealed class Subscriptions(params IDisposable[] watches) : IDisposable
     {
         public void Dispose()
         {

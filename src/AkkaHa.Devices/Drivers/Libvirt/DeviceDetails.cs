@@ -8,7 +8,7 @@ namespace AkkaHa.Devices.Hypervisors.Libvirt;
 internal static class DeviceDetails
 {
     // Each is either translated or safe to ignore for the guest and its data. libvirt has no equivalent of the rest.
-    private static readonly string[] _known =
+    private static readonly string[] _supported =
         [
             "readonly", "snapshot", "size", "discard", "detect-zeroes", "werror", "rerror", "serial", "wwn", "vendor",
             "product", "rotation_rate", "bootindex", "addr", "bus", "host_mtu",
@@ -18,8 +18,8 @@ internal static class DeviceDetails
         [("discard", "discard"), ("detect-zeroes", "detect_zeroes"), ("werror", "error_policy"), ("rerror", "rerror_policy")];
 
     /// <summary>The first option that libvirt cannot express; null if there is none.</summary>
-    public static string? Unknown(string options) =>
-        DeviceOptions.Names(options).FirstOrDefault(name => !_known.Contains(name));
+    public static string? FirstUnsupported(string options) =>
+        DeviceOptions.Names(options).FirstOrDefault(name => !_supported.Contains(name));
 
     /// <summary>The options of a disk's image, as attributes of its <c>driver</c> element.</summary>
     public static IEnumerable<XAttribute> Driver(string options) =>
@@ -42,7 +42,7 @@ internal static class DeviceDetails
         }
     }
 
-    public static IEnumerable<XElement> Card(NicDefinition nic)
+    public static IEnumerable<XElement> Nic(NicDefinition nic)
     {
         if (nic.IsUnplugged)
             yield return new XElement("link", new XAttribute("state", "down"));
@@ -58,14 +58,14 @@ internal static class DeviceDetails
     {
         if (DeviceOptions.Value(options, "bootindex") is not { } own)
             return null;
-        var place = Order(definition).Count(other =>
+        var position = BootIndexes(definition).Count(other =>
             int.Parse(other, CultureInfo.InvariantCulture) < int.Parse(own, CultureInfo.InvariantCulture)) + 1;
-        return new XElement("boot", new XAttribute("order", place.ToString(CultureInfo.InvariantCulture)));
+        return new XElement("boot", new XAttribute("order", position.ToString(CultureInfo.InvariantCulture)));
     }
 
-    public static bool HasOrder(VmDefinition definition) => Order(definition).Any();
+    public static bool HasBootOrder(VmDefinition definition) => BootIndexes(definition).Any();
 
-    private static IEnumerable<string> Order(VmDefinition definition) =>
+    private static IEnumerable<string> BootIndexes(VmDefinition definition) =>
         definition.Disks.Select(disk => disk.Options).Concat(definition.Nics.Select(nic => nic.Options))
             .Select(options => DeviceOptions.Value(options, "bootindex")).OfType<string>();
 }

@@ -12,18 +12,18 @@ namespace AkkaHa.Devices.Hypervisors.Libvirt;
 /// </summary>
 internal sealed partial class DomainLog : IDisposable
 {
-    /// <summary>The explanation for operators when <see cref="IsSilent"/> is true.</summary>
-    public const string Silence = "libvirt could not log the reason, so it may have been migrated";
+    /// <summary>The explanation for operators when <see cref="MayLackReason"/> is true.</summary>
+    public const string MissingReasonText = "libvirt could not log the reason, so it may have been migrated";
 
     private const int TailBytes = 16 * 1024;
 
     // The log directory and its parents, because a cleanup may delete and recreate them.
-    private const int HeldFolders = 3;
+    private const int HeldDirectories = 3;
 
     private readonly List<SafeFileHandle> _held = [];
-    private readonly List<string> _ways = [];
+    private readonly List<string> _directories = [];
     private readonly string _name;
-    private readonly bool _wasThere;
+    private readonly bool _existed;
     private readonly string _startedAt;
 
     /// <summary>
@@ -32,23 +32,23 @@ internal sealed partial class DomainLog : IDisposable
     /// </summary>
     public DomainLog(int process, string domain, string uri)
     {
-        var folder = new Uri(uri).AbsolutePath == "/session"
-            ? Path.Combine(CacheOfUser, "libvirt/qemu/log")
+        var directory = new Uri(uri).AbsolutePath == "/session"
+            ? Path.Combine(UserCacheDirectory, "libvirt/qemu/log")
             : "/var/log/libvirt/qemu";
-        for (var above = folder; above is not null && _held.Count < HeldFolders; above = Path.GetDirectoryName(above))
+        for (var ancestor = directory; ancestor is not null && _held.Count < HeldDirectories; ancestor = Path.GetDirectoryName(ancestor))
         {
-            var path = FormattableString.Invariant($"/proc/{process}/root{above}");
+            var path = FormattableString.Invariant($"/proc/{process}/root{ancestor}");
             if (LibC.Open(path, LibC.OReadOnly | LibC.OCloseOnExec, 0) is not (>= 0 and var held))
                 continue;
             _held.Add(new SafeFileHandle(held, ownsHandle: true));
-            _ways.Add(FormattableString.Invariant($"/proc/self/fd/{held}/{Path.GetRelativePath(above, folder)}"));
+            _directories.Add(FormattableString.Invariant($"/proc/self/fd/{held}/{Path.GetRelativePath(ancestor, directory)}"));
         }
 
-        if (_ways.Count == 0)
-            _ways.Add(folder);
+        if (_directories.Count == 0)
+            _directories.Add(directory);
         _name = domain + ".log";
         var tails = Tails().ToList();
-        _wasThere = tails.Count > 0;
+        _existed = tails.Count > 0;
         _startedAt = tails.Select(StartOfOpenRun).Max(StringComparer.Ordinal) ?? "";
     }
 
@@ -56,12 +56,12 @@ internal sealed partial class DomainLog : IDisposable
     /// Whether the log shows no exit and libvirt may be unable to write one, because the disk is full or the log or its
     /// directory was removed. A writable log would already show a migration, so a crash need not wait for libvirt.
     /// </summary>
-    public bool IsSilent => _wasThere && !Reasons().Any() && !_ways.Exists(way => TakesLines(Path.Combine(way, _name)));
+    public bool MayLackReason => _existed && !Reasons().Any() && !_directories.Exists(directory => CanLogExit(Path.Combine(directory, _name)));
 
     /// <summary>Why the last run in the log stopped; null if no reason is logged.</summary>
     /// <param name="text">The tail of the log.</param>
     /// <param name="startedAt">When the run began, in the log's format. An earlier exit is another run's.</param>
-    public static string? ReasonOfEnd(string text, string startedAt)
+    public static string? ExitReason(string text, string startedAt)
     {
         if (StartOrEnd().Matches(text) is not [.., { Groups: var last }] || !last["reason"].Success)
             return null;
@@ -70,31 +70,31 @@ internal sealed partial class DomainLog : IDisposable
     }
 
     /// <summary>Whether the guest migrated away; false if the log cannot be read.</summary>
-    public bool TellsOfMigration() => Reasons().Contains("migrated");
+    public bool ShowsMigration() => Reasons().Contains("migrated");
 
     /// <summary>Whether libvirt has logged the exit of this run, or there is no log to wait for.</summary>
-    public bool IsComplete => !_wasThere || Reasons().Any();
+    public bool IsComplete => !_existed || Reasons().Any();
 
     /// <summary>Whether the guest powered itself off. libvirt also logs anyone else's SIGTERM as a shutdown.</summary>
-    public bool TellsOfShutdown() =>
-        Tails().Any(tail => ReasonOfEnd(tail, _startedAt) == "shutdown" && IsSignalOfLibvirt(tail) != false);
+    public bool ShowsShutdown() =>
+        Tails().Any(tail => ExitReason(tail, _startedAt) == "shutdown" && IsSignalFromLibvirt(tail) != false);
 
     /// <summary>Whether libvirt has signaled QEMU to exit, as it does after a shutdown.</summary>
-    public bool WasEndedByLibvirt() => Tails().Any(tail => IsSignalOfLibvirt(tail) == true);
+    public bool WasSignaledByLibvirt() => Tails().Any(tail => IsSignalFromLibvirt(tail) == true);
 
-    public void Dispose() => _held.ForEach(folder => folder.Dispose());
+    public void Dispose() => _held.ForEach(directory => directory.Dispose());
 
-    private IEnumerable<string> Reasons() => Tails().Select(tail => ReasonOfEnd(tail, _startedAt)).OfType<string>();
+    private IEnumerable<string> Reasons() => Tails().Select(tail => ExitReason(tail, _startedAt)).OfType<string>();
 
     // The paths may lead to different files: a directory that was renamed or mounted over still has the old log.
-    private IEnumerable<string> Tails() => _ways.Select(way => Tail(Path.Combine(way, _name))).OfType<string>();
+    private IEnumerable<string> Tails() => _directories.Select(directory => Tail(Path.Combine(directory, _name))).OfType<string>();
 
     /// <summary>When the last run began; null if the log shows no run, or shows its exit.</summary>
     private static string? StartOfOpenRun(string text) =>
         StartOrEnd().Matches(text) is [.., { Groups: var last }] && !last["reason"].Success ? last["at"].Value : null;
 
     /// <summary>Whether libvirt has sent the signal that QEMU exited on; null if there was none.</summary>
-    private static bool? IsSignalOfLibvirt(string tail)
+    private static bool? IsSignalFromLibvirt(string tail)
     {
         var run = tail[Math.Max(0, tail.LastIndexOf(": starting up ", StringComparison.Ordinal))..];
         if (Signal().Match(run) is not { Success: true } signal)
@@ -103,7 +103,7 @@ internal sealed partial class DomainLog : IDisposable
             && ProcessStat.Read(sender)?.Name is "libvirtd" or "virtqemud";
     }
 
-    private static bool TakesLines(string path)
+    private static bool CanLogExit(string path)
     {
         try
         {
@@ -134,7 +134,7 @@ internal sealed partial class DomainLog : IDisposable
         }
     }
 
-    private static string CacheOfUser =>
+    private static string UserCacheDirectory =>
         Environment.GetEnvironmentVariable("XDG_CACHE_HOME") is { Length: > 0 } cache
             ? cache
             : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".cache");

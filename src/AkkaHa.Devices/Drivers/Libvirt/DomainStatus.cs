@@ -12,7 +12,7 @@ internal sealed partial class DomainStatus : IDisposable
     // The file starts with a comment of a few lines.
     private const int HeadLines = 16;
 
-    private readonly SafeFileHandle? _folder;
+    private readonly SafeFileHandle? _directory;
     private readonly string? _file;
 
     /// <summary>
@@ -24,7 +24,7 @@ internal sealed partial class DomainStatus : IDisposable
         var path = FormattableString.Invariant($"/proc/{process}/root/run/libvirt/qemu");
         if (LibC.Open(path, LibC.OReadOnly | LibC.OCloseOnExec, 0) is >= 0 and var held)
         {
-            _folder = new SafeFileHandle(held, ownsHandle: true);
+            _directory = new SafeFileHandle(held, ownsHandle: true);
             _file = FormattableString.Invariant($"/proc/self/fd/{held}/{domain}.xml");
         }
     }
@@ -33,24 +33,24 @@ internal sealed partial class DomainStatus : IDisposable
     public bool IsRemoved => _file is not null && !File.Exists(_file);
 
     /// <summary>Whether the domain is paused on either side of a migration; false if the file is unreadable.</summary>
-    public bool IsPausedByMigration() => Says(PausedByMigration().IsMatch);
+    public bool IsPausedByMigration() => HasLine(PausedByMigration().IsMatch);
 
     /// <summary>Whether the domain is paused for a reason other than a failure of the guest itself.</summary>
-    public bool IsPaused() => Says(Paused().IsMatch);
+    public bool IsPaused() => HasLine(Paused().IsMatch);
 
-    public bool IsRunning() => Says(line => line.StartsWith("<domstatus state='running'", StringComparison.Ordinal));
+    public bool IsRunning() => HasLine(line => line.StartsWith("<domstatus state='running'", StringComparison.Ordinal));
 
     /// <summary>Whether QEMU has reported a shutdown, and libvirt has not finished its cleanup.</summary>
     public bool IsShuttingDown() =>
-        Says(line => line.StartsWith("<domstatus state='shutdown'", StringComparison.Ordinal));
+        HasLine(line => line.StartsWith("<domstatus state='shutdown'", StringComparison.Ordinal));
 
-    public void Dispose() => _folder?.Dispose();
+    public void Dispose() => _directory?.Dispose();
 
-    private bool Says(Func<string, bool> isMeant)
+    private bool HasLine(Func<string, bool> matches)
     {
         try
         {
-            return _file is not null && File.ReadLines(_file).Take(HeadLines).Any(isMeant);
+            return _file is not null && File.ReadLines(_file).Take(HeadLines).Any(matches);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

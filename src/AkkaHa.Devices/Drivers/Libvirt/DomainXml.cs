@@ -13,10 +13,10 @@ internal static class DomainXml
     public static string? Refusal(VmDefinition definition) =>
         definition.Disks.Count == 0 ? "it has no disk."
         : definition.ExtraArguments.Count > 0 ? "it has extra QEMU arguments, which require the hypervisor type qemu."
-        : definition.Disks.FirstOrDefault(d => d.IsRemote && Network(d.Path) is null) is { } strange
-            ? $"libvirt can reach its disk {strange.Path} only as rbd:POOL/IMAGE or nbd://HOST:PORT/EXPORT."
+        : definition.Disks.FirstOrDefault(d => d.IsRemote && Network(d.Path) is null) is { } unsupported
+            ? $"libvirt can reach its disk {unsupported.Path} only as rbd:POOL/IMAGE or nbd://HOST:PORT/EXPORT."
         : definition.Disks.Select(d => d.Options).Concat(definition.Nics.Select(n => n.Options))
-            .Select(DeviceDetails.Unknown).FirstOrDefault(o => o is not null) is { } option
+            .Select(DeviceDetails.FirstUnsupported).FirstOrDefault(o => o is not null) is { } option
             ? $"it has a device with the option {option}, which requires the hypervisor type qemu."
         : null;
 
@@ -33,7 +33,7 @@ internal static class DomainXml
             "os",
             new XElement("type", new XAttribute("machine", definition.Machine ?? settings.Machine), "hvm"),
             Firmware(definition),
-            DeviceDetails.HasOrder(definition) ? null : new XElement("boot", new XAttribute("dev", "hd"))),
+            DeviceDetails.HasBootOrder(definition) ? null : new XElement("boot", new XAttribute("dev", "hd"))),
         definition.GenerationId is { } generation ? new XElement("genid", generation) : null,
         definition.HasLocalTime ? new XElement("clock", new XAttribute("offset", "localtime")) : null,
         Topology(definition.Cpus, definition.Sockets ?? 1),
@@ -107,7 +107,7 @@ internal static class DomainXml
         _ => "lsilogic",
     };
 
-    private static string Video(string? card) => card switch
+    private static string Video(string? display) => display switch
     {
         null => "none",
         "cirrus-vga" => "cirrus",
@@ -180,5 +180,5 @@ internal static class DomainXml
         new XElement("mac", new XAttribute("address", nic.Mac)),
         new XElement("model", new XAttribute("type", nic.Model)),
         DeviceDetails.Boot(definition, nic.Options),
-        DeviceDetails.Card(nic));
+        DeviceDetails.Nic(nic));
 }

@@ -14,7 +14,7 @@ internal sealed class GuestLifecycle(
     private static readonly TimeSpan _killPoll = TimeSpan.FromMilliseconds(250);
 
     // When a lease expires, there is no more time than this to wait for a hung libvirt.
-    private static readonly TimeSpan _lastQuery = TimeSpan.FromMilliseconds(300);
+    private static readonly TimeSpan _queryBeforeKillTimeout = TimeSpan.FromMilliseconds(300);
 
     private readonly SlowCalls _slow = new(virsh, settings.Timeouts, time);
     private readonly ConcurrentDictionary<ResourceId, VirshSession> _sessions = new();
@@ -58,22 +58,22 @@ internal sealed class GuestLifecycle(
         var isGenerated = definition.Driver is not { IsFollowed: true };
         if (isGenerated && DomainXml.Refusal(definition) is { } refusal)
             return Failed(refusal);
-        if (table.Find(definition.Id) is { } there)
+        if (table.Find(definition.Id) is { } existing)
         {
             async Task<RunState> StateAsync() => (await monitor.ListAsync(cancellationToken).ConfigureAwait(false))
-                .FirstOrDefault(guest => guest.ProcessId == there.Process.Id)?.State ?? RunState.Unknown;
-            return await there.StartedAgainAsync(definition, StateAsync).ConfigureAwait(false);
+                .FirstOrDefault(guest => guest.ProcessId == existing.Process.Id)?.State ?? RunState.Unknown;
+            return await existing.AlreadyStartedAsync(definition, StateAsync).ConfigureAwait(false);
         }
 
         if (!isGenerated)
             return null;
         // A list of all domains would wait for each one that is in a slow hook.
-        var namesakes = await virsh.RunAsync(
+        var sameNamed = await virsh.RunAsync(
             settings.Timeouts.Spawn, cancellationToken, $"dominfo {definition.GuestName}; dominfo {definition.Uuid}")
             .ConfigureAwait(false);
-        if (!namesakes.IsHeard)
-            return Failed(namesakes.Problem + ".") with { Verdict = StartVerdict.Unreachable };
-        return DomainClient.Info(namesakes.Output)["Autostart"].Contains("enable")
+        if (!sameNamed.IsAnswered)
+            return Failed(sameNamed.Problem + ".") with { Verdict = StartVerdict.Unreachable };
+        return DomainClient.Info(sameNamed.Output)["Autostart"].Contains("enable")
             ? Failed(
                 "libvirt autostarts it when this host boots. "
                 + $"Run 'virsh -c {settings.Uri} autostart --disable {definition.GuestName}'.")
@@ -99,7 +99,7 @@ internal sealed class GuestLifecycle(
                 .ConfigureAwait(false);
             if (resumed.Problem?.Contains("already running", StringComparison.Ordinal) != false || IsRunning(guest))
                 return new StartOutcome(StartVerdict.Started, $"{id} runs (process {guest.Process.Id}).",
-                    guest.Report(monitor.HasRun(guest)));
+                    guest.Report(monitor.MarkRunning(guest)));
 
             // The guest may be running, and a failed start must leave no process: the caller may start it elsewhere.
             var killed = await KillAsync(guest, CancellationToken.None).ConfigureAwait(false);
@@ -125,9 +125,9 @@ internal sealed class GuestLifecycle(
             virsh.RunAsync(within, cancellationToken, "shutdown", guest.Domain, "--mode", "acpi");
         if (await guest.ShutDownAsync(timeout, settings.Timeouts, Press, time, cancellationToken).ConfigureAwait(false))
         {
-            await table.ForgottenAsync(guest, cancellationToken).ConfigureAwait(false);
+            await table.AwaitInactiveAsync(guest, cancellationToken).ConfigureAwait(false);
             await store.FlushAsync(guest.Uuid).ConfigureAwait(false);
-            var wasMoved = await WasMovedAsync(guest).ConfigureAwait(false);
+            var wasMoved = await WasMigratedManuallyAsync(guest).ConfigureAwait(false);
             return new StopOutcome(StopVerdict.Stopped, $"{id} shut down cleanly.") { WasLeaving = wasMoved };
         }
 
@@ -149,7 +149,7 @@ internal sealed class GuestLifecycle(
     public async Task<string?> ResetAsync(ResourceId id, CancellationToken cancellationToken = default) =>
         table.Find(id) is not { } guest ? $"{id} is not active on this node"
         // A reset would hide the migration from the next daemon.
-        : await monitor.IsLeavingAsync(guest, settings.Timeouts.Command).ConfigureAwait(false)
+        : await monitor.IsPausedByManualMigrationAsync(guest, settings.Timeouts.Command).ConfigureAwait(false)
             ? $"{id} was not reset: it is paused by a manual migration"
         : (await virsh.RunAsync(settings.Timeouts.Command, cancellationToken, "reset", guest.Domain)
             .ConfigureAwait(false)).Problem is { } problem ? $"{id} cannot be reset: {problem}"
@@ -179,8 +179,8 @@ internal sealed class GuestLifecycle(
             var created = definition.Driver is { IsFollowed: true }
                 ? await store.StartAsync(definition, token, Create, cancellationToken).ConfigureAwait(false)
                 : await Create(DomainXml.Of(definition, token, settings)).ConfigureAwait(false);
-            if (!created.IsHeard)
-                starts.GiveUp(definition.GuestName, token);
+            if (!created.IsAnswered)
+                starts.Abandon(definition.GuestName, token);
             cancellationToken.ThrowIfCancellationRequested();
             if (created.Problem is null && table.Find(definition.Id) is { } guest)
                 return new StartOutcome(
@@ -188,7 +188,7 @@ internal sealed class GuestLifecycle(
                     guest.Report(RunState.Prelaunch));
             var failed = await NotSpawnedAsync(definition, created).ConfigureAwait(false);
             var isUnreachable = failed is { Verdict: StartVerdict.Failed, Guest: null }
-                && created is { IsHeard: false, IsOverdue: false };
+                && created is { IsAnswered: false, IsOverdue: false };
             return isUnreachable ? failed with { Verdict = StartVerdict.Unreachable } : failed;
         }
         catch (OperationCanceledException)
@@ -207,7 +207,7 @@ internal sealed class GuestLifecycle(
         {
             var answer = await CreateOnceAsync(definition.Id, xml, limit, cancellationToken).ConfigureAwait(false);
             if (answer.IsOverdue)
-                return answer with { Problem = $"it {StartTrouble.Overdue(definition.Id, limit)}" };
+                return answer with { Problem = $"it {StartErrors.Overdue(definition.Id, limit)}" };
             if (answer.Problem?.Contains("already active", StringComparison.Ordinal) != true
                 || time.GetElapsedTime(started) >= settings.Timeouts.Death)
                 return answer;
@@ -234,7 +234,7 @@ internal sealed class GuestLifecycle(
             if (time.GetElapsedTime(cancelled) >= settings.Timeouts.Spawn)
             {
                 await abandon.CancelAsync().ConfigureAwait(false);
-                return new VirshAnswer("", "it was cancelled") { IsHeard = false };
+                return new VirshAnswer("", "it was cancelled") { IsAnswered = false };
             }
         }
 
@@ -248,35 +248,35 @@ internal sealed class GuestLifecycle(
         var killed = await KillAsync(definition.Id, CancellationToken.None).ConfigureAwait(false);
         if (!killed.IsGone && table.Find(definition.Id) is { } left)
             return new StartOutcome(StartVerdict.Failed, killed.Detail, left.Report(RunState.Unknown));
-        var verdict = StartTrouble.Judge(problem);
+        var verdict = StartErrors.Classify(problem);
         return new StartOutcome(verdict, verdict == StartVerdict.DiskLocked
             ? $"{definition.Id} was not started: a disk is held by another process, here or on another node. {problem}."
             : $"{definition.Id} did not start: {problem}.")
         {
-            WasKilled = !created.IsHeard && killed.Verdict == StopVerdict.Killed,
+            WasKilled = !created.IsAnswered && killed.Verdict == StopVerdict.Killed,
         };
     }
 
     private async Task<StopOutcome> KillAsync(LibvirtGuest guest, CancellationToken cancellationToken)
     {
-        await monitor.IsLeavingAsync(guest, _lastQuery).ConfigureAwait(false);
+        await monitor.IsPausedByManualMigrationAsync(guest, _queryBeforeKillTimeout).ConfigureAwait(false);
         if (!guest.Process.HasExited)
             guest.KillSent = true;
         if (!await guest.Process.KillAndWaitAsync(settings.Timeouts.Death, time).ConfigureAwait(false))
             return StopOutcome.Exiting($"The process {guest.Process.Id} of {guest.Name}");
-        await table.ForgottenAsync(guest, cancellationToken).ConfigureAwait(false);
+        await table.AwaitInactiveAsync(guest, cancellationToken).ConfigureAwait(false);
         return new StopOutcome(StopVerdict.Killed, $"The process {guest.Process.Id} of {guest.Name} is gone.")
         {
-            WasLeaving = await WasMovedAsync(guest).ConfigureAwait(false),
+            WasLeaving = await WasMigratedManuallyAsync(guest).ConfigureAwait(false),
         };
     }
 
     /// <summary>
     /// Whether a guest that has exited was migrated manually, perhaps while this node waited for its exit.
     /// </summary>
-    private static async Task<bool> WasMovedAsync(LibvirtGuest guest) =>
-        guest.Departure.IsCompleted
-            ? !await guest.Departure.ConfigureAwait(false)
-                && await guest.EndTold.Task.ConfigureAwait(false) == GuestExitReason.MigratedAway
-            : guest.Standstill == Standstill.Leaving;
+    private static async Task<bool> WasMigratedManuallyAsync(LibvirtGuest guest) =>
+        guest.OutgoingMigration.IsCompleted
+            ? !await guest.OutgoingMigration.ConfigureAwait(false)
+                && await guest.ExitReported.Task.ConfigureAwait(false) == GuestExitReason.MigratedAway
+            : guest.PauseReason == Standstill.Leaving;
 }

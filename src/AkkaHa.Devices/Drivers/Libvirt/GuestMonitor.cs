@@ -33,36 +33,36 @@ internal sealed class GuestMonitor(
             : AgentAnswer.NotAsked;
     }
 
-    public RunState HasRun(LibvirtGuest guest)
+    public RunState MarkRunning(LibvirtGuest guest)
     {
         marks.ForgetArrival(guest.Name);
-        (guest.Standstill, guest.WasSeenRunning) = (Standstill.None, true);
+        (guest.PauseReason, guest.WasSeenRunning) = (Standstill.None, true);
         return RunState.Running;
     }
 
     /// <summary>
     /// Whether a manual migration has paused the guest. No event reports that, and the last poll may be 10 s old.
     /// </summary>
-    public async Task<bool> IsLeavingAsync(LibvirtGuest guest, TimeSpan patience)
+    public async Task<bool> IsPausedByManualMigrationAsync(LibvirtGuest guest, TimeSpan timeout)
     {
-        if (guest is { WasSeenRunning: true, Standstill: not Standstill.Leaving, Process.HasExited: false }
+        if (guest is { WasSeenRunning: true, PauseReason: not Standstill.Leaving, Process.HasExited: false }
             && !marks.IsSending(guest.Name))
         {
-            var stats = await virsh.RunAsync(patience, CancellationToken.None, "domstats", "--state", guest.Domain)
+            var stats = await virsh.RunAsync(timeout, CancellationToken.None, "domstats", "--state", guest.Domain)
                 .ConfigureAwait(false);
             var state = DomainStates.Of(stats.Output).GetValueOrDefault(guest.Domain);
             if (state == RunState.Incoming)
-                guest.Standstill = Standstill.Leaving;
+                guest.PauseReason = Standstill.Leaving;
             else if (state == RunState.Paused)
-                await AskQemuAsync(guest, patience, CancellationToken.None).ConfigureAwait(false);
+                await AskQemuAsync(guest, timeout, CancellationToken.None).ConfigureAwait(false);
         }
 
-        return guest.Standstill == Standstill.Leaving;
+        return guest.PauseReason == Standstill.Leaving;
     }
 
     private async Task<IReadOnlyList<RunningGuest>> PollAsync(CancellationToken cancellationToken)
     {
-        var arrived = table.Adopt();
+        var arrived = table.Discover();
 
         // A managed domain's token is readable only a moment after its process appears.
         foreach (var refused in table.Guests.Values.Where(guest => !guest.WasSeenRunning && marks.IsRefused(guest)))
@@ -75,7 +75,7 @@ internal sealed class GuestMonitor(
         // Lab nodes may share a process table, so guests of another libvirt are skipped. While this libvirt does not
         // answer, all are tracked.
         foreach (var guest in arrived.Where(guest => stats.Problem is not null || states.ContainsKey(guest.Domain)))
-            table.Take(guest);
+            table.Track(guest);
         var reports = await Task.WhenAll(table.Guests.Values.Select(ReportAsync)).ConfigureAwait(false);
         return [.. reports.Where(IsAlive).OrderBy(report => report.Name, StringComparer.Ordinal)];
 
@@ -90,9 +90,9 @@ internal sealed class GuestMonitor(
                 RunState.Paused or RunState.Stopped =>
                     await AskQemuAsync(guest, settings.Timeouts.Command, cancellationToken).ConfigureAwait(false),
                 RunState.Incoming when marks.IsSending(guest.Name) => RunState.Paused,
-                RunState.Incoming => await AskWhichEndAsync(guest, cancellationToken).ConfigureAwait(false),
-                RunState.Running => await RunsAsync(guest).ConfigureAwait(false),
-                RunState.Unknown => StateByItsFile(guest),
+                RunState.Incoming => await MigrationSideStateAsync(guest, cancellationToken).ConfigureAwait(false),
+                RunState.Running => await OnRunningAsync(guest).ConfigureAwait(false),
+                RunState.Unknown => StateFromStatusFile(guest),
                 var other => other,
             };
             return guest.Report(starts.Judge(guest, state));
@@ -105,7 +105,7 @@ internal sealed class GuestMonitor(
         string[] all = ["domstats", "--state", "--list-active"];
         string[] named = ["domstats", "--state", .. domains.Select(uuid => $"{uuid}")];
         var stats = await virsh.RunAsync(settings.Timeouts.Command, cancellationToken, named).ConfigureAwait(false);
-        return stats is { IsHeard: true, Problem: not null }
+        return stats is { IsAnswered: true, Problem: not null }
             ? await virsh.RunAsync(settings.Timeouts.Command, cancellationToken, all).ConfigureAwait(false)
             : stats;
     }
@@ -114,21 +114,21 @@ internal sealed class GuestMonitor(
     /// libvirt reports a guest that never ran as paused, and a panicked one as stopped. QEMU is more precise.
     /// </summary>
     private async Task<RunState> AskQemuAsync(
-        LibvirtGuest guest, TimeSpan patience, CancellationToken cancellationToken)
+        LibvirtGuest guest, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var answer = await virsh.RunAsync(patience, cancellationToken, "qemu-monitor-command", guest.Domain,
+        var answer = await virsh.RunAsync(timeout, cancellationToken, "qemu-monitor-command", guest.Domain,
             """{"execute":"query-status"}""").ConfigureAwait(false);
         try
         {
-            var (state, standstill) = QemuStatus.Of(answer.Problem is null
+            var (state, pauseReason) = QemuStatus.Of(answer.Problem is null
                 ? (string?)JsonNode.Parse(answer.Output)?["return"]?["status"]
                 : null);
             // For a guest that was paused before its migration, libvirt keeps the earlier reason. The guest counts as a
             // migration source until it runs again, whatever is done to it.
-            if (guest.Standstill == Standstill.Leaving
-                || (standstill == Standstill.MovedAway && !marks.IsSending(guest.Name)))
-                (state, standstill) = (RunState.Paused, Standstill.Leaving);
-            guest.Standstill = standstill;
+            if (guest.PauseReason == Standstill.Leaving
+                || (pauseReason == Standstill.MovedAway && !marks.IsSending(guest.Name)))
+                (state, pauseReason) = (RunState.Paused, Standstill.Leaving);
+            guest.PauseReason = pauseReason;
             return state == RunState.Paused && marks.IsArrival(guest) ? RunState.Arrived : state;
         }
         catch (JsonException)
@@ -141,31 +141,31 @@ internal sealed class GuestMonitor(
     /// One of HA's migrations may have ended while libvirt was unreachable. Its stale mark would make HA resume the
     /// source of the next migration, which may be a manual one.
     /// </summary>
-    private async Task<RunState> RunsAsync(LibvirtGuest guest)
+    private async Task<RunState> OnRunningAsync(LibvirtGuest guest)
     {
-        var departure = guest.Departure;
-        if (departure.IsCompleted && marks.IsSending(guest.Name)
-            && await migration.HasEndedAsync(guest).ConfigureAwait(false) && departure == guest.Departure)
+        var outgoing = guest.OutgoingMigration;
+        if (outgoing.IsCompleted && marks.IsSending(guest.Name)
+            && await migration.HasEndedAsync(guest).ConfigureAwait(false) && outgoing == guest.OutgoingMigration)
             marks.ForgetSending(guest.Name);
-        return HasRun(guest);
+        return MarkRunning(guest);
     }
 
     /// <summary>
     /// libvirt reports the same pause reason on both sides of a migration. A source whose <c>virsh</c> has died stays
     /// paused without a job, since nobody knows whether the destination runs. In that case QEMU can be queried.
     /// </summary>
-    private async Task<RunState> AskWhichEndAsync(LibvirtGuest guest, CancellationToken cancellationToken)
+    private async Task<RunState> MigrationSideStateAsync(LibvirtGuest guest, CancellationToken cancellationToken)
     {
         var job = await migration.JobAsync(guest).ConfigureAwait(false);
-        var isSource = job == DomainJob.Sending || guest.Standstill == Standstill.Leaving;
+        var isSource = job == DomainJob.Sending || guest.PauseReason == Standstill.Leaving;
         if (!isSource && job == DomainJob.None)
         {
             var state = await AskQemuAsync(guest, settings.Timeouts.Command, cancellationToken).ConfigureAwait(false);
-            isSource = guest.Standstill == Standstill.Leaving
-                || (state, guest.Standstill) is (RunState.Paused, Standstill.Unsaid);
+            isSource = guest.PauseReason == Standstill.Leaving
+                || (state, guest.PauseReason) is (RunState.Paused, Standstill.Unsaid);
         }
 
-        guest.Standstill = isSource ? Standstill.Leaving : guest.Standstill;
+        guest.PauseReason = isSource ? Standstill.Leaving : guest.PauseReason;
         return isSource ? RunState.Paused : RunState.Incoming;
     }
 
@@ -174,14 +174,14 @@ internal sealed class GuestMonitor(
     /// not be kept instead of the guest that runs elsewhere, and a source that someone has resumed is a second
     /// instance.
     /// </summary>
-    private RunState StateByItsFile(LibvirtGuest guest)
+    private RunState StateFromStatusFile(LibvirtGuest guest)
     {
         using var status = new DomainStatus(guest.Process.Id, guest.Domain);
-        if (guest.Standstill == Standstill.Leaving && status.IsRunning())
-            return HasRun(guest);
+        if (guest.PauseReason == Standstill.Leaving && status.IsRunning())
+            return MarkRunning(guest);
         if (!guest.WasSeenRunning || !status.IsPausedByMigration())
             return RunState.Unknown;
-        guest.Standstill = marks.IsSending(guest.Name) ? guest.Standstill : Standstill.Leaving;
+        guest.PauseReason = marks.IsSending(guest.Name) ? guest.PauseReason : Standstill.Leaving;
         return RunState.Paused;
     }
 }

@@ -42,16 +42,16 @@ internal sealed class GuestTable(
     /// <summary>Waits briefly for exits to be reported, so that no listing shows a shutdown as a crash.</summary>
     public Task AwaitExitReportsAsync() => Task.WhenAll(
         from guest in _unreported.Keys
-        where guest is { Process.HasExited: true, KillSent: false, Departure.IsCompleted: true }
-        select guest.EndTold.Task.IsCompletedWithinAsync(_reportTimeout, time));
+        where guest is { Process.HasExited: true, KillSent: false, OutgoingMigration.IsCompleted: true }
+        select guest.ExitReported.Task.IsCompletedWithinAsync(_reportTimeout, time));
 
-    public void Know(IReadOnlyDictionary<Guid, string> resources)
+    public void Register(IReadOnlyDictionary<Guid, string> resources)
     {
         var isFirst = _resources is null;
         _resources = resources;
-        var living = isFirst ? LibvirtProcess.FindAll(resources) : null;
+        var running = isFirst ? LibvirtProcess.FindAll(resources) : null;
         // A guest that an earlier daemon was migrating has gone since. Its mark must not apply to the next instance.
-        foreach (var name in living is null ? [] : resources.Values.Except(living.Select(process => process.Name)))
+        foreach (var name in running is null ? [] : resources.Values.Except(running.Select(process => process.Name)))
             marks.ForgetSending(name);
     }
 
@@ -60,7 +60,7 @@ internal sealed class GuestTable(
         var name = VmDefinition.NameOf(id);
         if (!_guests.TryGetValue(name, out var guest) || guest.Process.HasExited)
         {
-            Adopt();
+            Discover();
             _guests.TryGetValue(name, out guest);
         }
 
@@ -69,17 +69,17 @@ internal sealed class GuestTable(
 
     /// <summary>Starts tracking the guests that are new on this host.</summary>
     /// <returns>Those that another node started, which are not tracked yet. They may have been migrated here.</returns>
-    public List<LibvirtProcess> Adopt()
+    public List<LibvirtProcess> Discover()
     {
         var found = LibvirtProcess.FindAll(_resources)
             .Where(process => !_guests.TryGetValue(process.Name, out var known) || known.Process.Id != process.Id)
             .ToLookup(process => process.IsFromElsewhere(settings.Node) && !store.IsManaged(process.Uuid));
         foreach (var process in found[false])
-            Take(process);
+            Track(process);
         return [.. found[true].Where(process => ProcessStat.IsOfThisHost(process.Id))];
     }
 
-    public void Take(LibvirtProcess found)
+    public void Track(LibvirtProcess found)
     {
         if (WatchedProcess.Open(found.Id) is not { } process)
             return;
@@ -90,7 +90,7 @@ internal sealed class GuestTable(
             return;
         }
 
-        marks.Departed.TryRemove(found.Name, out _);
+        marks.MigratedAway.TryRemove(found.Name, out _);
         if (!_guests.TryAdd(found.Name, guest))
             return;
         _unreported[guest] = true;
@@ -103,7 +103,7 @@ internal sealed class GuestTable(
     /// Waits briefly until libvirt has noticed an exit, so that the next start does not find the domain active.
     /// </summary>
     /// <returns>Whether libvirt has noticed it.</returns>
-    public async Task<bool> ForgottenAsync(LibvirtGuest guest, CancellationToken cancellationToken)
+    public async Task<bool> AwaitInactiveAsync(LibvirtGuest guest, CancellationToken cancellationToken)
     {
         var started = time.GetTimestamp();
         while (time.GetElapsedTime(started) < settings.Timeouts.Command)
@@ -112,7 +112,7 @@ internal sealed class GuestTable(
             var answer = await virsh.RunAsync(settings.Timeouts.Command, cancellationToken, "domid", $"{guest.Uuid}")
                 .ConfigureAwait(false);
             if (answer.Problem is not null || answer.Output.Trim() == "-")
-                return answer.IsHeard;
+                return answer.IsAnswered;
             await Task.Delay(_poll, time, cancellationToken).ConfigureAwait(false);
         }
 
@@ -126,41 +126,41 @@ internal sealed class GuestTable(
         var exit = await guest.Process.Exited.ConfigureAwait(false);
         _guests.TryRemove(KeyValuePair.Create(guest.Name, guest));
         // libvirt kills the source before it reports that the migration is complete.
-        var hasLeft = await guest.Departure.IsCompletedWithinAsync(settings.Timeouts.Command, time)
-            .ConfigureAwait(false) && await guest.Departure.ConfigureAwait(false);
-        var cause = hasLeft ? ExitCause.Migration : await CauseAsync(guest, log, status).ConfigureAwait(false);
+        var hasMigrated = await guest.OutgoingMigration.IsCompletedWithinAsync(settings.Timeouts.Command, time)
+            .ConfigureAwait(false) && await guest.OutgoingMigration.ConfigureAwait(false);
+        var cause = hasMigrated ? ExitCause.Migration : await CauseAsync(guest, log, status).ConfigureAwait(false);
         var (reason, why) = guest switch
         {
-            _ when hasLeft => (GuestExitReason.MigratedAway, "the guest migrated to another node"),
+            _ when hasMigrated => (GuestExitReason.MigratedAway, "the guest migrated to another node"),
             // An unordered kill would be mistaken for the expiry of the node's lease.
             { IsLeftOver: true } =>
                 (GuestExitReason.Crashed, "it was left paused by a start that libvirt did not answer, and never ran"),
             // If the result of one of HA's own migrations was lost, the nodes are queried for it instead.
             _ when !marks.IsSending(guest.Name) && cause == ExitCause.Migration =>
                 (GuestExitReason.MigratedAway, "it was migrated manually"),
-            { Standstill: Standstill.Leaving } =>
+            { PauseReason: Standstill.Leaving } =>
                 (GuestExitReason.MigratedAway, "it was paused by a manual migration"),
             { KillSent: true } => (GuestExitReason.Killed, "this node killed it"),
             { StopAsked: true } => (GuestExitReason.Stopped, "it was asked to shut down"),
             _ when cause == ExitCause.Shutdown => (GuestExitReason.GuestShutdown, "the guest shut down"),
-            _ when cause == ExitCause.Unrecorded => (GuestExitReason.MigratedAway, DomainLog.Silence),
+            _ when cause == ExitCause.Unrecorded => (GuestExitReason.MigratedAway, DomainLog.MissingReasonText),
             _ => (GuestExitReason.Crashed, "it crashed or was killed; see libvirt's log of the domain"),
         };
         marks.ForgetSending(guest.Name);
         store.NoteShutdown(guest.Uuid, reason == GuestExitReason.GuestShutdown);
-        Watchers.Tell(new GuestExit(guest.Name, guest.Uuid, guest.Process.Id, reason,
+        Watchers.Notify(new GuestExit(guest.Name, guest.Uuid, guest.Process.Id, reason,
             $"The process {guest.Process.Id} of {guest.Name} {exit}: {why}."));
-        guest.EndTold.TrySetResult(reason);
+        guest.ExitReported.TrySetResult(reason);
         _unreported.TryRemove(guest, out _);
     }
 
-    private void OnEvent(LifecycleEvent happened)
+    private void OnEvent(LifecycleEvent lifecycleEvent)
     {
         // Finds the process before the migration's downtime, and kills a refused guest before the copy completes.
-        if (happened is { Kind: "Started", Detail: "Migrated" })
-            Adopt();
-        foreach (var guest in _unreported.Keys.Where(guest => guest.Domain == happened.Domain))
-            guest.Note(happened);
+        if (lifecycleEvent is { Kind: "Started", Detail: "Migrated" })
+            Discover();
+        foreach (var guest in _unreported.Keys.Where(guest => guest.Domain == lifecycleEvent.Domain))
+            guest.OnEvent(lifecycleEvent);
     }
 
     /// <summary>
@@ -176,10 +176,10 @@ internal sealed class GuestTable(
         if (guest.Stopped.IsCompleted)
             return await guest.Stopped.ConfigureAwait(false);
         // libvirt logs a crash only after it has noticed it. A libvirt that is down cannot have migrated the guest.
-        var isUnrecorded = isUnexpected && log.IsSilent
-            && await ForgottenAsync(guest, CancellationToken.None).ConfigureAwait(false) && log.IsSilent;
-        return log.TellsOfMigration() ? ExitCause.Migration
-            : log.TellsOfShutdown() ? ExitCause.Shutdown
+        var isUnrecorded = isUnexpected && log.MayLackReason
+            && await AwaitInactiveAsync(guest, CancellationToken.None).ConfigureAwait(false) && log.MayLackReason;
+        return log.ShowsMigration() ? ExitCause.Migration
+            : log.ShowsShutdown() ? ExitCause.Shutdown
             : isUnrecorded ? ExitCause.Unrecorded
             : ExitCause.Failure;
     }
@@ -189,7 +189,7 @@ internal sealed class GuestTable(
     private async Task AwaitReasonAsync(DomainLog log, DomainStatus status)
     {
         var started = time.GetTimestamp();
-        TimeSpan Limit() => log.WasEndedByLibvirt() || status.IsShuttingDown() ? settings.Timeouts.Spawn : _logDelay;
+        TimeSpan Limit() => log.WasSignaledByLibvirt() || status.IsShuttingDown() ? settings.Timeouts.Spawn : _logDelay;
         while (!log.IsComplete && time.GetElapsedTime(started) < Limit())
             await Task.Delay(_logPoll, time).ConfigureAwait(false);
     }

@@ -58,9 +58,9 @@ internal sealed class GuestTransfer(
         var described = await migration.PrepareAsync(guest, limits).ConfigureAwait(false);
         if (described.Problem is { } refusal)
             return new MigrationOutcome(MigrationStage.Failed, $"{id} was not migrated: {refusal}. It stays here.");
-        var departure = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
-        guest.Departure = departure.Task;
-        var hasLeft = false;
+        var outgoing = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        guest.OutgoingMigration = outgoing.Task;
+        var hasMigrated = false;
         try
         {
             if (target.KeepsDomain)
@@ -70,10 +70,10 @@ internal sealed class GuestTransfer(
             marks.NoteSending(guest.Name, address);
             var outcome = await migration.SendAsync(
                 guest, id, described.Output, target, limits, onProgress, cancellationToken).ConfigureAwait(false);
-            hasLeft = outcome.Stage == MigrationStage.AtSwitchOver;
-            if (hasLeft)
-                marks.Departed[guest.Name] = true;
-            if (hasLeft || outcome.Stage == MigrationStage.Failed)
+            hasMigrated = outcome.Stage == MigrationStage.AtSwitchOver;
+            if (hasMigrated)
+                marks.MigratedAway[guest.Name] = true;
+            if (hasMigrated || outcome.Stage == MigrationStage.Failed)
                 marks.ForgetSending(guest.Name);
             return outcome;
         }
@@ -85,10 +85,10 @@ internal sealed class GuestTransfer(
         finally
         {
             store.EndMigration(guest.Uuid);
-            departure.SetResult(hasLeft);
+            outgoing.SetResult(hasMigrated);
             // The exit must be reported before anyone queries the migration's result.
-            if (hasLeft && await guest.Process.KillAndWaitAsync(settings.Timeouts.Death, time).ConfigureAwait(false))
-                await guest.EndTold.Task.ConfigureAwait(false);
+            if (hasMigrated && await guest.Process.KillAndWaitAsync(settings.Timeouts.Death, time).ConfigureAwait(false))
+                await guest.ExitReported.Task.ConfigureAwait(false);
         }
     }
 
@@ -99,7 +99,7 @@ internal sealed class GuestTransfer(
             return await MigrationAsync(id, cancellationToken).ConfigureAwait(false);
         // The timeout is short: a new daemon reports nothing until this returns, and would be fenced if libvirt stays
         // down here or on the destination. The caller retries.
-        var outcome = await migration.RunOnAsync(
+        var outcome = await migration.AbortAndResumeAsync(
             guest, id, marks.DestinationOf(guest), "it was cancelled", settings.Timeouts.Command).ConfigureAwait(false);
         if (outcome.Stage == MigrationStage.Failed)
             marks.ForgetSending(guest.Name);
@@ -110,7 +110,7 @@ internal sealed class GuestTransfer(
     {
         var name = VmDefinition.NameOf(id);
         return Task.FromResult(
-            marks.Departed.ContainsKey(name) ? new MigrationOutcome(MigrationStage.Completed, $"{id} was handed over.")
+            marks.MigratedAway.ContainsKey(name) ? new MigrationOutcome(MigrationStage.Completed, $"{id} was handed over.")
             : table.Find(id) is null
                 ? new MigrationOutcome(MigrationStage.Unknown, $"{id} is not active on this node.")
             : marks.IsSending(name) ? new MigrationOutcome(MigrationStage.Copying, $"{id} is being copied.")

@@ -23,29 +23,29 @@ internal sealed class LibvirtGuest(string name, string domain, Guid uuid, Watche
     public bool WasSeenRunning { get; set; }
 
     /// <summary>Whether it was reported while libvirt could not tell if it had ever run.</summary>
-    public bool WasInDoubt { get; set; }
+    public bool WasStateUnknown { get; set; }
 
     /// <summary>Whether it was killed because it had never run.</summary>
     public bool IsLeftOver { get; set; }
 
     /// <summary>The migration that this daemon started. The result is whether the guest migrated away.</summary>
-    public Task<bool> Departure { get; set; } = Task.FromResult(false);
+    public Task<bool> OutgoingMigration { get; set; } = Task.FromResult(false);
 
     /// <summary>Completes when all watchers have been notified of its exit.</summary>
-    public TaskCompletionSource<GuestExitReason> EndTold { get; } =
+    public TaskCompletionSource<GuestExitReason> ExitReported { get; } =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Completes when libvirt's events have reported why its process exited.</summary>
     public Task<ExitCause> Stopped => _stopped.Task;
 
-    public void Note(LifecycleEvent happened)
+    public void OnEvent(LifecycleEvent lifecycleEvent)
     {
-        if (happened.Kind == "Shutdown")
-            _shutdown = happened.Detail;
+        if (lifecycleEvent.Kind == "Shutdown")
+            _shutdown = lifecycleEvent.Detail;
         // While the process is alive, the event is a late one from the domain's previous run.
-        if (happened.Kind != "Stopped" || (!Process.HasExited && ProcessStat.Read(Process.Id) is { IsDead: false }))
+        if (lifecycleEvent.Kind != "Stopped" || (!Process.HasExited && ProcessStat.Read(Process.Id) is { IsDead: false }))
             return;
-        _stopped.TrySetResult(happened.Detail switch
+        _stopped.TrySetResult(lifecycleEvent.Detail switch
         {
             "Migrated" => ExitCause.Migration,
             // libvirt also reports anyone else's SIGTERM as a shutdown.

@@ -45,7 +45,7 @@ public sealed class LibvirtHypervisor
         _newCheck = () => new HostCheck(client, files, disks, guest => _table.Guests.ContainsKey(guest.GuestName), time);
         Definitions = store;
         Directory.CreateDirectory(settings.RunDirectory);
-        LibvirtProcess.Note(settings.RunDirectory, settings.Node);
+        LibvirtProcess.WriteMarker(settings.RunDirectory, settings.Node);
     }
 
     /// <inheritdoc />
@@ -158,7 +158,7 @@ public sealed class LibvirtHypervisor
         // A domain that is added again under another id is listed twice for a moment, the new entry last.
         var names = guests.GroupBy(guest => guest.Uuid)
             .ToDictionary(same => same.Key, same => VmDefinition.NameOf(same.Last().Id));
-        _table.Know(names);
+        _table.Register(names);
         _autostart.Watch([.. names.Keys]);
     }
 

@@ -22,7 +22,7 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Li
     private static readonly TimeSpan AbortInterval = TimeSpan.FromMilliseconds(100);
 
     // libvirt's keepalive takes 30 s to detect that its peer is gone.
-    private static readonly TimeSpan LongestEnd = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan FinishTimeout = TimeSpan.FromMinutes(1);
 
     /// <summary>
     /// Returns the guest's XML if it can be migrated. It cannot while someone else migrates it: that destination may be
@@ -40,7 +40,7 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Li
                 ?? (await JobAsync(guest).ConfigureAwait(false) != DomainJob.None
                     ? $"libvirt does not report it as idle; check 'virsh domjobinfo {guest.Domain}'"
                     : null)
-                ?? (guest.Standstill == Standstill.Leaving
+                ?? (guest.PauseReason == Standstill.Leaving
                     || await StateAsync(guest).ConfigureAwait(false) is null or RunState.Incoming
                     ? "a manual migration may have left it paused, and it may be running on another host"
                     : null)
@@ -71,15 +71,15 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Li
         LibvirtGuest guest, ResourceId id, string described, LibvirtDestination target, MigrationLimits limits,
         Action<MigrationProgress> onProgress, CancellationToken cancellationToken)
     {
-        using var source = new SourceWatch(files, guest.Domain, limits.OnLeft);
+        using var source = new SourceWatch(files, guest.Domain, limits.OnMigratedAway);
         var migrating = virsh.RunAsync(
-            ArrivingDomain.Of(described, target), limits.Timeout + LongestEnd, CancellationToken.None,
+            ArrivingDomain.Of(described, target), limits.Timeout + FinishTimeout, CancellationToken.None,
             Command(guest, described, target, limits));
-        var sending = Task.WhenAny(migrating, source.Left);
+        var sending = Task.WhenAny(migrating, source.MigratedAway);
         var started = time.GetTimestamp();
         var tuner = new MigrationTuner(id, limits);
         var tuning = new LibvirtTuning(virsh, guest.Domain, tuner, settings.Timeouts.Command);
-        string? Overdue() => tuner.ReasonToGiveUp(time.GetElapsedTime(started));
+        string? Overdue() => tuner.ReasonToAbort(time.GetElapsedTime(started));
         while (!sending.IsCompleted && !cancellationToken.IsCancellationRequested && Overdue() is null)
         {
             // Cancellation must not throw here. The loop condition handles it.
@@ -91,7 +91,7 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Li
                 onProgress(progress);
         }
 
-        var givenUp = sending.IsCompleted ? null
+        var abortReason = sending.IsCompleted ? null
             : cancellationToken.IsCancellationRequested ? "it was cancelled"
             : Overdue();
         // libvirt does not accept an abort in every phase, so it is repeated.
@@ -101,10 +101,10 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Li
         if (problem is null)
             source.Confirm();
         source.Dispose();
-        if (!source.Left.IsCompletedSuccessfully)
-            return await RunOnAsync(guest, id, target, givenUp ?? problem!, LongestEnd).ConfigureAwait(false);
+        if (!source.MigratedAway.IsCompletedSuccessfully)
+            return await AbortAndResumeAsync(guest, id, target, abortReason ?? problem!, FinishTimeout).ConfigureAwait(false);
         // libvirt is stopping the source. After a kill, Ceph would keep the source's lock on a disk for about 30 s.
-        await migrating.IsCompletedWithinAsync(LongestEnd, time, CancellationToken.None).ConfigureAwait(false);
+        await migrating.IsCompletedWithinAsync(FinishTimeout, time, CancellationToken.None).ConfigureAwait(false);
         return new MigrationOutcome(MigrationStage.AtSwitchOver, $"{id} has been fully transferred to {target.Node}.");
     }
 
@@ -112,14 +112,14 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Li
     /// Aborts what remains of one of HA's migrations, and resumes the guest: it may be paused with nobody left to
     /// resume it. <paramref name="target"/> is null if unknown, and <paramref name="reason"/> has no full stop.
     /// </summary>
-    public async Task<MigrationOutcome> RunOnAsync(
-        LibvirtGuest guest, ResourceId id, LibvirtDestination? target, string reason, TimeSpan patience)
+    public async Task<MigrationOutcome> AbortAndResumeAsync(
+        LibvirtGuest guest, ResourceId id, LibvirtDestination? target, string reason, TimeSpan jobTimeout)
     {
         var started = time.GetTimestamp();
-        while (!guest.Process.HasExited && time.GetElapsedTime(started) < LongestEnd)
+        while (!guest.Process.HasExited && time.GetElapsedTime(started) < FinishTimeout)
         {
             var job = await JobAsync(guest).ConfigureAwait(false);
-            var limit = job == DomainJob.Unknown ? settings.Timeouts.Command : patience;
+            var limit = job == DomainJob.Unknown ? settings.Timeouts.Command : jobTimeout;
             if (job != DomainJob.None && time.GetElapsedTime(started) >= limit)
                 break;
             if (job is DomainJob.Sending or DomainJob.Other)

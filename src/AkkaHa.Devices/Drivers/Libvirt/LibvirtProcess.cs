@@ -45,22 +45,22 @@ internal sealed record LibvirtProcess(int Id, string Name, string Domain, Guid U
     /// Records in the run directory that this node's guests run under libvirt. The watchdog feeder and a daemon with
     /// other settings know only that directory.
     /// </summary>
-    public static void Note(string runDirectory, NodeName node)
+    public static void WriteMarker(string runDirectory, NodeName node)
     {
         // If the marker exists already, a full run directory must not keep the daemon from starting.
-        if (File.Exists(NoteIn(runDirectory)) && File.ReadAllText(NoteIn(runDirectory)) == node.Value)
+        if (File.Exists(MarkerPath(runDirectory)) && File.ReadAllText(MarkerPath(runDirectory)) == node.Value)
             return;
         // The feeder must never read a partial file.
-        WholeFile.Write(NoteIn(runDirectory), node.Value);
+        AtomicFile.Write(MarkerPath(runDirectory), node.Value);
     }
 
     /// <summary>
     /// Whether the run directory has the marker and any guest is alive, including one from another node.
     /// </summary>
-    public static bool AnyOf(string runDirectory) =>
-        File.Exists(NoteIn(runDirectory)) && FindAll(new TraitFile(runDirectory).Names()).Count > 0;
+    public static bool AnyAlive(string runDirectory) =>
+        File.Exists(MarkerPath(runDirectory)) && FindAll(new TraitFile(runDirectory).Names()).Count > 0;
 
-    private static string NoteIn(string runDirectory) => Path.Combine(runDirectory, "libvirt.node");
+    private static string MarkerPath(string runDirectory) => Path.Combine(runDirectory, "libvirt.node");
 
     private static LibvirtProcess? Of(ProcessStat process, IReadOnlyDictionary<Guid, string>? known)
     {

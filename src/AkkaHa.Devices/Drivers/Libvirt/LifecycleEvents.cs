@@ -81,8 +81,8 @@ internal sealed class LifecycleEvents(string uri, Action<LifecycleEvent> onEvent
         _isListening = true;
         while (await lines.ReadLineAsync(stop).ConfigureAwait(false) is { } line)
         {
-            if (LifecycleEvent.Parse(line) is { } happened)
-                onEvent(happened);
+            if (LifecycleEvent.Parse(line) is { } lifecycleEvent)
+                onEvent(lifecycleEvent);
         }
     }
 }

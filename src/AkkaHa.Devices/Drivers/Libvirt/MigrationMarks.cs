@@ -11,7 +11,7 @@ internal sealed class MigrationMarks(string runDirectory)
     private readonly ConcurrentDictionary<string, Token> _refused = new(StringComparer.Ordinal);
 
     /// <summary>The guests that this daemon has migrated away.</summary>
-    public ConcurrentDictionary<string, bool> Departed { get; } = new(StringComparer.Ordinal);
+    public ConcurrentDictionary<string, bool> MigratedAway { get; } = new(StringComparer.Ordinal);
 
     public void NoteSending(string name, string address) => File.WriteAllText(SendingOf(name), address);
 
@@ -24,7 +24,7 @@ internal sealed class MigrationMarks(string runDirectory)
     public void ForgetArrival(string name) => Forget(ArrivalOf(name));
 
     /// <summary>Whether a paused guest arrived by migration and has never run here.</summary>
-    public bool IsArrival(LibvirtGuest guest) => AwaitedAs(guest.Name) is { } token && guest.Token == token;
+    public bool IsArrival(LibvirtGuest guest) => ExpectedToken(guest.Name) is { } token && guest.Token == token;
 
     /// <summary>Whether it arrived by a migration that was cancelled.</summary>
     public bool IsRefused(LibvirtGuest guest) =>
@@ -37,7 +37,7 @@ internal sealed class MigrationMarks(string runDirectory)
     public void RefuseArrival(ResourceId id)
     {
         var name = VmDefinition.NameOf(id);
-        if (AwaitedAs(name) is not { } token)
+        if (ExpectedToken(name) is not { } token)
             return;
         _refused[name] = token;
         Forget(ArrivalOf(name));
@@ -59,7 +59,7 @@ internal sealed class MigrationMarks(string runDirectory)
 
     private string SendingOf(string name) => Path.Combine(runDirectory, name + ".sending");
 
-    private Token? AwaitedAs(string name)
+    private Token? ExpectedToken(string name)
     {
         try
         {

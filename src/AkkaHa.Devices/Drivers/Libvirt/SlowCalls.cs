@@ -23,7 +23,7 @@ internal sealed class SlowCalls(Virsh virsh, QmpTimeouts timeouts, TimeProvider 
         {
             var probe = ProbeAsync();
             if (await Task.WhenAny(call, probe).ConfigureAwait(false) == probe
-                && await probe.ConfigureAwait(false) is { IsHeard: false } silence)
+                && await probe.ConfigureAwait(false) is { IsAnswered: false } silence)
             {
                 await abandon.CancelAsync().ConfigureAwait(false);
                 return silence with { Problem = $"{silence.Problem}, during 'virsh {command[0]}'" };
@@ -31,7 +31,7 @@ internal sealed class SlowCalls(Virsh virsh, QmpTimeouts timeouts, TimeProvider 
         }
 
         var answer = await call.ConfigureAwait(false);
-        return answer with { IsOverdue = !answer.IsHeard && time.GetElapsedTime(started) >= limit };
+        return answer with { IsOverdue = !answer.IsAnswered && time.GetElapsedTime(started) >= limit };
     }
 
     // All waiting calls share one probe. libvirt answers it with a priority worker, even if the others are all busy.

@@ -9,15 +9,15 @@ namespace AkkaHa.Devices.Hypervisors.Libvirt;
 /// </summary>
 internal sealed class SourceWatch : IDisposable
 {
-    private readonly TaskCompletionSource _left = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _migratedAway = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _confirming = new();
-    private readonly Action? _onLeft;
+    private readonly Action? _onMigratedAway;
     private readonly FileSystemWatcher? _watcher;
 
-    /// <summary>Starts watching. <paramref name="onLeft"/> is called once, on any thread.</summary>
-    public SourceWatch(LibvirtFiles files, string domain, Action? onLeft)
+    /// <summary>Starts watching. <paramref name="onMigratedAway"/> is called once, on any thread.</summary>
+    public SourceWatch(LibvirtFiles files, string domain, Action? onMigratedAway)
     {
-        _onLeft = onLeft;
+        _onMigratedAway = onMigratedAway;
         try
         {
             var file = files.Local(files.Status(domain));
@@ -33,7 +33,7 @@ internal sealed class SourceWatch : IDisposable
     }
 
     /// <summary>Completes when the guest has migrated away.</summary>
-    public Task Left => _left.Task;
+    public Task MigratedAway => _migratedAway.Task;
 
     /// <summary>Whether a status file shows that phase. The domain XML that follows is not read.</summary>
     public static bool IsConfirmed(IEnumerable<string> lines) => lines
@@ -46,19 +46,19 @@ internal sealed class SourceWatch : IDisposable
     {
         lock (_confirming)
         {
-            if (Left.IsCompleted)
+            if (MigratedAway.IsCompleted)
                 return;
-            _onLeft?.Invoke();
-            _left.SetResult();
+            _onMigratedAway?.Invoke();
+            _migratedAway.SetResult();
         }
     }
 
-    /// <summary>Stops watching the file. <see cref="Left"/> is final afterwards.</summary>
+    /// <summary>Stops watching the file. <see cref="MigratedAway"/> is final afterwards.</summary>
     public void Dispose()
     {
         _watcher?.Dispose();
         lock (_confirming)
-            _left.TrySetCanceled();
+            _migratedAway.TrySetCanceled();
     }
 
     private void Read(string? file)

@@ -7,7 +7,7 @@ namespace AkkaHa.Devices.Hypervisors.Libvirt;
 internal sealed record VirshAnswer(string Output, string? Problem)
 {
     /// <summary>Whether libvirt answered at all, if only with a refusal.</summary>
-    public bool IsHeard { get; init; } = true;
+    public bool IsAnswered { get; init; } = true;
 
     /// <summary>Whether libvirt answered other commands, but did not finish this one within its limit.</summary>
     public bool IsOverdue { get; init; }
@@ -46,20 +46,20 @@ internal sealed class Virsh(string uri, IToolRunner tools)
             var result = await tools.RunAsync(command, cancellationToken).ConfigureAwait(false);
             if (result.Succeeded)
                 return new VirshAnswer(result.Output, null);
-            var told = string.Join(' ', result.Error.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            var error = string.Join(' ', result.Error.Split('\n', StringSplitOptions.RemoveEmptyEntries)
                 .Select(line => line.Replace("error: ", "", StringComparison.Ordinal).Trim()));
             return new VirshAnswer(result.Output, result.TimedOut
                 ? FormattableString.Invariant(
                     $"libvirt ({uri}) did not answer 'virsh {arguments[0]}' within {timeout.TotalSeconds:0.#} s")
-                : $"libvirt ({uri}) refused 'virsh {arguments[0]}': {told}")
+                : $"libvirt ({uri}) refused 'virsh {arguments[0]}': {error}")
             {
-                IsHeard = !result.TimedOut
-                    && !told.Contains("failed to connect to the hypervisor", StringComparison.Ordinal),
+                IsAnswered = !result.TimedOut
+                    && !error.Contains("failed to connect to the hypervisor", StringComparison.Ordinal),
             };
         }
         catch (Exception e) when (e is ToolMissingException or Win32Exception)
         {
-            return new VirshAnswer("", e.Message) { IsHeard = false };
+            return new VirshAnswer("", e.Message) { IsAnswered = false };
         }
     }
 }

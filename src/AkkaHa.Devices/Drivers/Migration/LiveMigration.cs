@@ -30,7 +30,7 @@ public sealed record MigrationLimits
     /// Called once by a driver whose platform stops the source by itself, as soon as the destination has the whole
     /// guest and the source can never run again. The copy must then end with <see cref="MigrationStage.AtSwitchOver"/>.
     /// </summary>
-    internal Action? OnLeft { get; init; }
+    internal Action? OnMigratedAway { get; init; }
 
     /// <summary>Whether <see cref="Timeout"/> grows with the guest's memory.</summary>
     internal bool IsTimeoutAuto { get; init; }

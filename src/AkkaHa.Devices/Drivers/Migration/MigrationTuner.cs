@@ -34,7 +34,7 @@ internal sealed class MigrationTuner(ResourceId id, MigrationLimits limits)
     }
 
     /// <summary>Why the migration must be cancelled, without a full stop; null while it may go on.</summary>
-    public string? ReasonToGiveUp(TimeSpan elapsed)
+    public string? ReasonToAbort(TimeSpan elapsed)
     {
         if (limits.Deadline is { HasExpired: true })
             return "its host is shutting down and cannot wait any longer";

@@ -32,7 +32,7 @@ internal sealed class GuestRun(int firstPid)
     public string? Status { get; private set; }
 
     /// <summary>Set when this node stops, kills or migrates it.</summary>
-    public GuestExitReason? OrderedEnd { get; set; }
+    public GuestExitReason? OrderedExit { get; set; }
 
     /// <summary>The backup task that has held the guest since its process exited.</summary>
     public ProxmoxTask? Backup { get; set; }
@@ -93,9 +93,9 @@ internal sealed class GuestRun(int firstPid)
     /// <summary>
     /// Why the run ended, judged by the tasks that began during its last process and are still recent.
     /// </summary>
-    public (GuestExitReason Reason, string Text) Ending(List<ProxmoxTask> tasks, bool isElsewhere, DateTimeOffset now)
+    public (GuestExitReason Reason, string Text) ExitReason(List<ProxmoxTask> tasks, bool isElsewhere, DateTimeOffset now)
     {
-        if (OrderedEnd is { } ordered)
+        if (OrderedExit is { } ordered)
             return (ordered, ordered == GuestExitReason.MigratedAway ? "was migrated" : "was stopped by this node");
         if (IsWaiting)
             return (GuestExitReason.Stopped, "had a paused process for a migration or backup, which has ended");

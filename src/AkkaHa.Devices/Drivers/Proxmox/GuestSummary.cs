@@ -11,7 +11,7 @@ internal sealed class GuestSummary
     private readonly ProxmoxConfig _config;
     private readonly ProxmoxView _view;
     private readonly List<DiskDefinition> _disks = [];
-    private readonly List<string> _bonds = [];
+    private readonly List<string> _hostTies = [];
 
     public GuestSummary(ProxmoxConfig config, ProxmoxView view)
     {
@@ -29,7 +29,7 @@ internal sealed class GuestSummary
                     break;
                 case "hostpci" or "usb" when value.Option("mapping") is null
                     && (value.Option("host") ?? value.Main) != "spice":
-                    _bonds.Add($"Its {key} is a device of one host. Use a resource mapping, or detach it.");
+                    _hostTies.Add($"Its {key} is a device of one host. Use a resource mapping, or detach it.");
                     break;
                 default:
                     break;
@@ -69,7 +69,7 @@ internal sealed class GuestSummary
             {
                 Source = node,
                 Content = acceptsDataLoss ? DriverDefinition.Replicated : "",
-                BoundBecause = _bonds.FirstOrDefault() ?? unaccepted,
+                BoundBecause = _hostTies.FirstOrDefault() ?? unaccepted,
                 Startup = Startup(),
             },
         };
@@ -82,7 +82,7 @@ internal sealed class GuestSummary
         if (volume.Split(':', 2) is not [var name, var image] || !_view.Storages.TryGetValue(name, out var storage))
         {
             if (!isCd && volume != "none" && !value.Has("shared"))
-                _bonds.Add($"Its {key} ({volume}) is on no storage. If all nodes have it, mark it with shared=1.");
+                _hostTies.Add($"Its {key} ({volume}) is on no storage. If all nodes have it, mark it with shared=1.");
             return;
         }
 
@@ -104,7 +104,7 @@ internal sealed class GuestSummary
         else if (!storage.IsShared && !ProxmoxFile.IsOn(storage.Property("shared")))
         {
             var remedy = storage.Type == "zfspool" ? ", or replicate it" : "";
-            _bonds.Add($"Its {key} is on the local storage {name}. Move it to a shared storage{remedy}.");
+            _hostTies.Add($"Its {key} is on the local storage {name}. Move it to a shared storage{remedy}.");
         }
     }
 

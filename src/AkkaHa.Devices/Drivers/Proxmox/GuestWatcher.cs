@@ -56,22 +56,22 @@ internal sealed class GuestWatcher(ResourceId id, ProxmoxCluster cluster, Action
         {
             if (Refresh() is not { } run)
                 return IsExpected ? guest : null;
-            var (state, standstill) = run.StateOf(Migration is not null, run.IsWaiting && MayBeInBackup);
+            var (state, pauseReason) = run.StateOf(Migration is not null, run.IsWaiting && MayBeInBackup);
             return guest with
             {
                 ProcessId = run.FirstPid,
                 // A guest that is reported as running before its requested state is updated would be stopped.
                 State = IsExpected && !run.IsWaiting ? RunState.Arrived : IsNewlyStarted ? RunState.Prelaunch : state,
-                Standstill = standstill,
+                Standstill = pauseReason,
                 Uptime = run.Process?.Uptime() ?? TimeSpan.Zero,
             };
         }
     }
 
-    public void ExpectEnd(GuestExitReason? reason) => Refresh()?.OrderedEnd = reason;
+    public void ExpectExit(GuestExitReason? reason) => Refresh()?.OrderedExit = reason;
 
     /// <summary>Reports the exit of a guest that this node has stopped. False while it still has a process.</summary>
-    public bool TryFinish() => Refresh() is not { } run || TryFinish(run, run.Ending([], false, default));
+    public bool TryFinish() => Refresh() is not { } run || TryFinish(run, run.ExitReason([], false, default));
 
     /// <summary>Returns the guest to Proxmox. It no longer depends on this node's lease.</summary>
     public void Release()
@@ -118,7 +118,7 @@ internal sealed class GuestWatcher(ResourceId id, ProxmoxCluster cluster, Action
             return;
         if (run.Process is not { } process)
         {
-            await JudgeEndAsync(run).ConfigureAwait(false);
+            await HandleExitAsync(run).ConfigureAwait(false);
             return;
         }
 
@@ -142,7 +142,7 @@ internal sealed class GuestWatcher(ResourceId id, ProxmoxCluster cluster, Action
         }
     }
 
-    private async Task JudgeEndAsync(GuestRun run)
+    private async Task HandleExitAsync(GuestRun run)
     {
         var now = cluster.Time.GetUtcNow();
         var view = await cluster.TryReadAsync().ConfigureAwait(false);
@@ -152,12 +152,12 @@ internal sealed class GuestWatcher(ResourceId id, ProxmoxCluster cluster, Action
         var isRebooting = File.Exists(cluster.Host.RebootMarker(id)) && IsWithin(_aliveAt, RebootTimeout);
         if (holders.Count > 0 || isRebooting || MayRestart(run.Backup, view))
             _heldAt = cluster.Time.GetTimestamp();
-        var ending = run.Ending(tasks, view?.IsElsewhere(id) != false, now);
-        if (ending.Reason == GuestExitReason.Crashed && run.HasOpenShutdown(id, ProxmoxTask.History(cluster.Host), now))
-            ending = (GuestExitReason.GuestShutdown, "powered off after its shutdown in Proxmox had timed out");
-        var mayReturn = ending.Reason is GuestExitReason.Crashed or GuestExitReason.GuestShutdown;
+        var exit = run.ExitReason(tasks, view?.IsElsewhere(id) != false, now);
+        if (exit.Reason == GuestExitReason.Crashed && run.HasOpenShutdown(id, ProxmoxTask.History(cluster.Host), now))
+            exit = (GuestExitReason.GuestShutdown, "powered off after its shutdown in Proxmox had timed out");
+        var mayReturn = exit.Reason is GuestExitReason.Crashed or GuestExitReason.GuestShutdown;
         if (!mayReturn || !IsWithin(_heldAt, GapBetweenTasks))
-            TryFinish(run, ending);
+            TryFinish(run, exit);
     }
 
     // vzdump unlocks a container before it restarts it. A job is done with the guest once it locks the next one.
@@ -189,7 +189,7 @@ internal sealed class GuestWatcher(ResourceId id, ProxmoxCluster cluster, Action
         }
     }
 
-    private bool TryFinish(GuestRun run, (GuestExitReason, string) ending)
+    private bool TryFinish(GuestRun run, (GuestExitReason, string) exit)
     {
         lock (_lock)
         {
@@ -198,12 +198,12 @@ internal sealed class GuestWatcher(ResourceId id, ProxmoxCluster cluster, Action
             (_run, _startedAt) = (null, null);
         }
 
-        Report(run, ending);
+        Report(run, exit);
         return true;
     }
 
-    private void Report(GuestRun run, (GuestExitReason Reason, string Text) ending) => onExit(
-        new(VmDefinition.NameOf(id), ProxmoxHost.UuidOf(id), run.FirstPid, ending.Reason, $"{id} {ending.Text}."));
+    private void Report(GuestRun run, (GuestExitReason Reason, string Text) exit) => onExit(
+        new(VmDefinition.NameOf(id), ProxmoxHost.UuidOf(id), run.FirstPid, exit.Reason, $"{id} {exit.Text}."));
 
     private bool IsWithin(long? since, TimeSpan span) => since is { } at && cluster.Time.GetElapsedTime(at) < span;
 }

@@ -36,7 +36,7 @@ internal sealed class ProxmoxDefinitions(
         hook.Provide(view.Guests.GetValueOrDefault(id)?.Hookscript, view);
         // Only this node can tell that the lock is from its earlier boot, and Proxmox migrates no locked guest.
         if (requested == RequestedState.Started && view.IsQuorate && view.Local(id) is { MayBeIncomplete: false }
-            && ProxmoxOperation.HasDeadLock(cluster, id, view))
+            && ProxmoxOperation.HasStaleLock(cluster, id, view))
         {
             if (await cluster.RunAsync(id, "unlock", [], cancellationToken).ConfigureAwait(false) is { } error)
                 throw new IOException($"the lock from before the reboot could not be removed: {error}");

@@ -32,8 +32,8 @@ internal sealed class ProxmoxHook(ProxmoxHost host, GuardFiles files, string pro
     {
         if (vmid == GuardSocket.Probe)
             return GuardSocket.AskAsync(files.Socket, GuardSocket.Probe);
-        bool IsMeant(GuardEntry entry) => ProxmoxHost.Vmid(entry.Id) == vmid && entry.Uuid == ProxmoxHost.UuidOf(entry.Id);
-        if (files.ReadList().Find(IsMeant) is not { } guest)
+        bool Matches(GuardEntry entry) => ProxmoxHost.Vmid(entry.Id) == vmid && entry.Uuid == ProxmoxHost.UuidOf(entry.Id);
+        if (files.ReadList().Find(Matches) is not { } guest)
             return Task.FromResult<string?>(null);
         if (variable("PVE_LOG_ID") == "pve-guests")
             return Task.FromResult<string?>($"AkkaHa decides when {guest.Id} starts. Switch off its 'Start at boot'.");
@@ -103,7 +103,7 @@ internal sealed class ProxmoxHook(ProxmoxHost host, GuardFiles files, string pro
                     exit 1
             fi ;;
         post-start)
-            rm -f {Quoted(new PendingStarts(files.RunDirectory).Folder)}/"$1{PendingStarts.Suffix}" ;;
+            rm -f {Quoted(new PendingStarts(files.RunDirectory).DirectoryPath)}/"$1{PendingStarts.Suffix}" ;;
         esac
         {last}
 

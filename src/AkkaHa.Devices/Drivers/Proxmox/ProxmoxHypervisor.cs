@@ -35,7 +35,7 @@ internal sealed class ProxmoxHypervisor
         _migration = new(_cluster, _lifecycle, runDirectory);
         _definitions = new(node, _cluster, mover, hook, id => _guests.GetValueOrDefault(id));
         Directory.CreateDirectory(runDirectory);
-        WholeFile.Write(
+        AtomicFile.Write(
             Path.Combine(runDirectory, NodeNameFile), string.Concat(node.Value.Take(Canary.CanaryState.WriterLength)));
     }
 
@@ -59,7 +59,7 @@ internal sealed class ProxmoxHypervisor
         var managed = guests.Where(guest => guest.Uuid == ProxmoxHost.UuidOf(guest.Id)).Select(g => g.Id).ToList();
         foreach (var id in managed)
         {
-            var created = new GuestWatcher(id, _cluster, _exits.Tell);
+            var created = new GuestWatcher(id, _cluster, _exits.Notify);
             if (_guests.TryAdd(id, created))
                 _ = created.RunAsync(_stop.Token);
         }

@@ -69,7 +69,7 @@ internal sealed class ProxmoxLifecycle(
         var orderedAt = cluster.Time.GetTimestamp();
         bool HasTime() => cluster.Time.GetElapsedTime(orderedAt) / TaskTimeoutFactor < timeout;
         await AwaitTasksAsync(guest, HasTime, cancellationToken).ConfigureAwait(false);
-        guest.ExpectEnd(GuestExitReason.Stopped);
+        guest.ExpectExit(GuestExitReason.Stopped);
         var began = cluster.Time.GetTimestamp();
         if (guest.HasProcess)
             await ShutDownAsync(guest, timeout, cancellationToken).ConfigureAwait(false);
@@ -94,7 +94,7 @@ internal sealed class ProxmoxLifecycle(
         var began = cluster.Time.GetTimestamp();
         while (cluster.Time.GetElapsedTime(began) is var elapsed && elapsed < KillTimeout)
         {
-            guest.ExpectEnd(GuestExitReason.Killed);
+            guest.ExpectExit(GuestExitReason.Killed);
             new ProxmoxProcesses(host).Kill(id, sparesMonitor: elapsed < MonitorGrace);
             if (File.Exists(host.RebootMarker(id)))
                 File.Delete(host.RebootMarker(id));

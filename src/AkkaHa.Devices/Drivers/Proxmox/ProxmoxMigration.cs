@@ -65,7 +65,7 @@ internal sealed class ProxmoxMigration(ProxmoxCluster cluster, ProxmoxLifecycle 
         if (!hasMoved)
             return new(MigrationStage.Failed, $"qm migrate failed: {ProxmoxCluster.Errors(ProxmoxHost.Lines(log))}");
         _sent[id] = true;
-        guest.ExpectEnd(GuestExitReason.MigratedAway);
+        guest.ExpectExit(GuestExitReason.MigratedAway);
         guest.TryFinish();
         return new(MigrationStage.AtSwitchOver, $"Proxmox has moved {id} to {node}.");
 

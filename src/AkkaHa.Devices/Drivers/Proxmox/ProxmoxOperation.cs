@@ -41,7 +41,7 @@ internal sealed record ProxmoxOperation(string Text, bool IsActive)
     }
 
     /// <summary>Whether the guest is on this node and has a lock left over from an earlier boot.</summary>
-    public static bool HasDeadLock(ProxmoxCluster cluster, ResourceId id, ProxmoxView view) =>
+    public static bool HasStaleLock(ProxmoxCluster cluster, ResourceId id, ProxmoxView view) =>
         view.Local(id) is { IsLocked: true } && Find(cluster, id, view) is null;
 
     private static bool IsFromEarlierBoot(ProxmoxConfig config, TimeProvider time) =>

@@ -21,8 +21,8 @@ internal static class ProxmoxOutcomes
         : new(
             Has(error, "storage '") || Has(error, "volume '") ? StartVerdict.DiskMissing
             : Has(error, "hookscript error") ? StartVerdict.HostLacks
-            : StartTrouble.Judge(error),
+            : StartErrors.Classify(error),
             $"Proxmox could not start {id}: {error}");
 
-    private static bool Has(string error, string words) => error.Contains(words, StringComparison.Ordinal);
+    private static bool Has(string error, string text) => error.Contains(text, StringComparison.Ordinal);
 }

@@ -12,10 +12,10 @@ internal sealed class ProxmoxProcesses(ProxmoxHost host)
 
     /// <summary>Whether Proxmox has started the QEMU with this command line.</summary>
     public static bool IsProxmox(string[] arguments) =>
-        TraitBook.After(arguments, "-pidfile")?.Contains(RunDirectory, StringComparison.Ordinal) == true;
+        GuestMatcher.ValueOf(arguments, "-pidfile")?.Contains(RunDirectory, StringComparison.Ordinal) == true;
 
     public static Guid? UuidOf(string[] arguments) => IsProxmox(arguments)
-        && FoundGuest.IdOf(Path.GetFileNameWithoutExtension(TraitBook.After(arguments, "-pidfile")!)) is { } id
+        && FoundGuest.IdOf(Path.GetFileNameWithoutExtension(GuestMatcher.ValueOf(arguments, "-pidfile")!)) is { } id
             ? ProxmoxHost.UuidOf(id)
             : null;
 
@@ -44,8 +44,8 @@ internal sealed class ProxmoxProcesses(ProxmoxHost host)
 
     // A killed QEMU loses its command line before its last write, and a stale pidfile may name any process.
     private static bool IsQemuOf(ProcessStat process, ResourceId id) =>
-        process.Arguments() is { } arguments && TraitBook.IsQemu(process.Id, arguments)
-        && (ProcessStat.IsNameAlone(arguments) || TraitBook.After(arguments, "-pidfile")
+        process.Arguments() is { } arguments && GuestMatcher.IsQemu(process.Id, arguments)
+        && (ProcessStat.IsNameAlone(arguments) || GuestMatcher.ValueOf(arguments, "-pidfile")
             ?.EndsWith($"{RunDirectory}{ProxmoxHost.Vmid(id)}.pid", StringComparison.Ordinal) == true);
 
     private IEnumerable<ProcessStat> Members(string cgroup) =>

@@ -19,10 +19,10 @@ internal sealed record ProxmoxStorage(string Name, string Type, ImmutableSortedD
     /// <exception cref="FormatException">The storage's settings do not determine it.</exception>
     public string PathOf(string volume) => Type switch
     {
-        "nfs" or "cifs" or "dir" or "cephfs" or "glusterfs" => $"{Folder}/{ImageOf(volume)}",
+        "nfs" or "cifs" or "dir" or "cephfs" or "glusterfs" => $"{ImageDirectory}/{ImageOf(volume)}",
         "btrfs" => FormatOf(volume) == DiskFormat.Raw
-            ? $"{Folder}/{Path.ChangeExtension(ImageOf(volume), null)}/disk.raw"
-            : $"{Folder}/{ImageOf(volume)}",
+            ? $"{ImageDirectory}/{Path.ChangeExtension(ImageOf(volume), null)}/disk.raw"
+            : $"{ImageDirectory}/{ImageOf(volume)}",
         "rbd" => Rbd(Own(volume)),
         "lvm" => $"/dev/{Required("vgname")}/{volume}",
         // The volume is CHANNEL.ID.LUN.NAME, and only NAME identifies the device.
@@ -43,7 +43,7 @@ internal sealed record ProxmoxStorage(string Name, string Type, ImmutableSortedD
         Type is "nfs" or "cifs" or "cephfs" or "glusterfs" or "rbd" or "iscsi" or "iscsidirect" or "zfs"
         || (Type is "dir" or "lvm" or "btrfs" && ProxmoxFile.IsOn(Property("shared")));
 
-    private string Folder => DirectoryOf(Images, Images);
+    private string ImageDirectory => DirectoryOf(Images, Images);
 
     internal bool IsOn(string node) =>
         !ProxmoxFile.IsOn(Property("disable")) && ProxmoxFile.List(Property("nodes") ?? node).Contains(node);

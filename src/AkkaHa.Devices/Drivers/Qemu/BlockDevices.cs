@@ -6,7 +6,7 @@ namespace AkkaHa.Devices.Hypervisors.Qemu;
 /// <summary>Reads QEMU's answer to <c>query-block</c>.</summary>
 internal static class BlockDevices
 {
-    private const string Described = "json:";
+    private const string JsonPrefix = "json:";
 
     /// <summary>
     /// A file that the guest writes but that its command line does not name; null if there is none. A migration's
@@ -35,8 +35,8 @@ internal static class BlockDevices
             RegexOptions.None, TimeSpan.FromSeconds(5));
 
     // QEMU uses JSON for an image whose options a file name cannot express.
-    private static string? FileOf(string? name) => name?.StartsWith(Described, StringComparison.Ordinal) == true
-        ? FileOf(JsonNode.Parse(name[Described.Length..]))
+    private static string? FileOf(string? name) => name?.StartsWith(JsonPrefix, StringComparison.Ordinal) == true
+        ? FileOf(JsonNode.Parse(name[JsonPrefix.Length..]))
         : name;
 
     private static string? FileOf(JsonNode? image) =>

@@ -6,7 +6,7 @@ namespace AkkaHa.Devices.Hypervisors.Qemu;
 /// <summary>The defaults that this host's QEMU gives a new guest.</summary>
 internal static partial class QemuDefaults
 {
-    private const string ProcessorFile = "/proc/cpuinfo";
+    private const string CpuInfoFile = "/proc/cpuinfo";
 
     // From this version on, QEMU emulates AVX2 and the rest of x86-64-v3.
     private static readonly Version _emulatesAvx2 = new(7, 2);
@@ -33,8 +33,8 @@ internal static partial class QemuDefaults
             return CpuModel.Level(found.Success && Version.Parse(found.Value) >= _emulatesAvx2 ? 3 : 2) + CpuModel.Aes;
         }
 
-        var flags = File.Exists(ProcessorFile)
-            ? File.ReadLines(ProcessorFile).FirstOrDefault(l => l.StartsWith("flags", StringComparison.Ordinal))
+        var flags = File.Exists(CpuInfoFile)
+            ? File.ReadLines(CpuInfoFile).FirstOrDefault(l => l.StartsWith("flags", StringComparison.Ordinal))
             : null;
         return flags is null ? null : CpuModel.LevelOf(flags.Split(' ').ToHashSet(StringComparer.Ordinal));
     }

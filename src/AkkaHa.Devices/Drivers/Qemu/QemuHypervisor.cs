@@ -59,7 +59,7 @@ internal sealed class QemuHypervisor(QemuSettings settings, IToolRunner tools, T
         WithAsync(id, guest => _migration.CompleteAsync(guest, id, cancellationToken));
 
     public Task<MigrationOutcome> CancelMigrationAsync(ResourceId id, CancellationToken cancellationToken = default) =>
-        WithAsync(id, guest => _migration.GiveUpAsync(guest, id, "it was cancelled"));
+        WithAsync(id, guest => _migration.AbortAsync(guest, id, "it was cancelled"));
 
     public Task<MigrationOutcome> MigrationAsync(ResourceId id, CancellationToken cancellationToken = default) =>
         WithAsync(id, guest => _migration.StageAsync(guest, id, cancellationToken));

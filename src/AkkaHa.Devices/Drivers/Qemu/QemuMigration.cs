@@ -58,15 +58,15 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
         }
 
         var moved = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        void OnEvent(QmpEvent happening)
+        void OnEvent(QmpEvent qmpEvent)
         {
-            if (happening.Name is not ("MIGRATION" or "STOP"))
+            if (qmpEvent.Name is not ("MIGRATION" or "STOP"))
                 return;
             var fresh = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             Interlocked.Exchange(ref moved, fresh).TrySetResult();
         }
 
-        guest.Happened += OnEvent;
+        guest.EventReceived += OnEvent;
         var (isOrdered, isBegun) = (false, false);
         try
         {
@@ -110,12 +110,12 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
                     onProgress(tuner.Observe(progress, elapsed));
                 if (outcome.Stage is MigrationStage.AtSwitchOver
                     && await WrittenSinceStartAsync(guest, cancellationToken).ConfigureAwait(false) is { } since)
-                    return await GiveUpAsync(
+                    return await AbortAsync(
                         guest, id, $"it started writing to {since} during the migration").ConfigureAwait(false);
                 if (outcome.Stage is not MigrationStage.Copying)
                     return outcome;
-                if (tuner.ReasonToGiveUp(elapsed) is { } reason)
-                    return await GiveUpAsync(guest, id, reason).ConfigureAwait(false);
+                if (tuner.ReasonToAbort(elapsed) is { } reason)
+                    return await AbortAsync(guest, id, reason).ConfigureAwait(false);
                 if (tuner.Downtime != downtime)
                     await SetDowntimeAsync(guest, tuner.Downtime, cancellationToken).ConfigureAwait(false);
                 await next.IsCompletedWithinAsync(ProgressInterval, time, cancellationToken).ConfigureAwait(false);
@@ -124,7 +124,7 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
         catch (OperationCanceledException)
         {
             if (isOrdered)
-                await GiveUpAsync(guest, id, "it was cancelled").ConfigureAwait(false);
+                await AbortAsync(guest, id, "it was cancelled").ConfigureAwait(false);
             throw;
         }
         // QEMU has not started HA's migration. Any migration that it reports now is someone else's.
@@ -138,7 +138,7 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
         }
         finally
         {
-            guest.Happened -= OnEvent;
+            guest.EventReceived -= OnEvent;
         }
     }
 
@@ -172,7 +172,7 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
         return await SettledAsync(guest, id).ConfigureAwait(false);
     }
 
-    public async Task<MigrationOutcome> GiveUpAsync(LiveGuest guest, ResourceId id, string reason)
+    public async Task<MigrationOutcome> AbortAsync(LiveGuest guest, ResourceId id, string reason)
     {
         var before = await StageAsync(guest, id, CancellationToken.None).ConfigureAwait(false);
         if (before.Stage == MigrationStage.Unknown)
@@ -302,7 +302,7 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
 
     private async Task SetUpTlsAsync(LiveGuest guest, string endpoint, CancellationToken cancellationToken)
     {
-        if (settings.MigrationTlsFolder is not { } folder)
+        if (settings.MigrationTlsDirectory is not { } directory)
             return;
         // A guest that arrived by migration still has the TLS object from that migration.
         var known = await guest.ExecuteAsync(
@@ -315,7 +315,7 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
                 .ConfigureAwait(false);
         }
 
-        using var certificates = Certificates(guest, folder, endpoint);
+        using var certificates = Certificates(guest, directory, endpoint);
         var credentials = new JsonObject
         {
             ["qom-type"] = "tls-creds-x509",

@@ -37,7 +37,7 @@ internal sealed class QemuProgram(QemuSettings settings, IToolRunner tools) : IG
         var problem = definition.Disks.Select(disk => (Device: disk.Path, Problem: DeviceOptions.DiskProblem(disk.Options)))
             .Concat(
                 definition.Nics.Select(
-                    nic => (Device: $"NIC {nic.Mac}", Problem: DeviceOptions.CardProblem(nic.Options))))
+                    nic => (Device: $"NIC {nic.Mac}", Problem: DeviceOptions.NicProblem(nic.Options))))
             .FirstOrDefault(found => found.Problem is not null);
         if (problem.Problem is not null)
             return $"its {problem.Device} has invalid options: {problem.Problem}.";
@@ -80,7 +80,7 @@ internal sealed class QemuProgram(QemuSettings settings, IToolRunner tools) : IG
             .. _confinement.Arguments(definition),
         ];
         if (definition.Cpu is { } cpu)
-            arguments.AddRange(["-cpu", Processor(cpu)]);
+            arguments.AddRange(["-cpu", CpuArgument(cpu)]);
         if (definition.HasLocalTime)
             arguments.AddRange(["-rtc", "base=localtime"]);
         if (definition.GenerationId is { } generation)
@@ -118,15 +118,15 @@ internal sealed class QemuProgram(QemuSettings settings, IToolRunner tools) : IG
         return new ChildOptions(settings.Program, arguments) { Inherited = inherited };
     }
 
-    public string? Advice(string lastWords) =>
-        lastWords.Contains("unsupported machine type", StringComparison.Ordinal)
+    public string? Advice(string lastOutput) =>
+        lastOutput.Contains("unsupported machine type", StringComparison.Ordinal)
             ? $"QEMU on {settings.Node} does not support that machine type. Upgrade QEMU, or choose a type from "
                 + $"'{settings.Program} -M help' and run 'akkaha resource set ID --machine TYPE'."
-        : lastWords.Contains("acl file", StringComparison.Ordinal)
+        : lastOutput.Contains("acl file", StringComparison.Ordinal)
             ? $"Add the line 'allow BRIDGE' to {BridgeAccess.RulesFile} on {settings.Node}."
         : null;
 
-    public StartVerdict Judge(string lastWords) => StartTrouble.Judge(lastWords);
+    public StartVerdict Judge(string lastOutput) => StartErrors.Classify(lastOutput);
 
     public async Task<HypervisorCapabilities> CapabilitiesAsync(CancellationToken cancellationToken)
     {
@@ -152,7 +152,7 @@ internal sealed class QemuProgram(QemuSettings settings, IToolRunner tools) : IG
     private static string Escape(string value) => value.Replace(",", ",,", StringComparison.Ordinal);
 
     // The model "host" needs KVM. Under emulation, "max" replaces it.
-    private string Processor(string model) => settings.Accelerator != "kvm" && model.Split(',')[0] == "host"
+    private string CpuArgument(string model) => settings.Accelerator != "kvm" && model.Split(',')[0] == "host"
         ? "max" + model["host".Length..]
         : CpuModel.ForQemu(model);
 

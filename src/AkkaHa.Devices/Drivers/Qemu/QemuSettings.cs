@@ -51,7 +51,7 @@ internal sealed record QemuSettings(NodeName Node, string RunDirectory)
     /// <c>client-key.pem</c> for encrypted, mutually authenticated migrations; null for plain text. An additional
     /// <c>dh-params.pem</c> (a named group, <c>openssl genpkey -genparam</c>) saves seconds per incoming migration.
     /// </summary>
-    public string? MigrationTlsFolder { get; init; }
+    public string? MigrationTlsDirectory { get; init; }
 
     /// <summary>Limits the guests' memory and CPU time; null for no limits.</summary>
     public GuestCgroup? Cgroup { get; init; }

@@ -55,7 +55,7 @@ internal static class GuestAgent
             return false;
         }
         catch (Exception e) when (e is IOException or SocketException or JsonException or OperationCanceledException
-            && !FileShortage.IsBehind(e))
+            && !FileShortage.IsCauseOf(e))
         {
             return false;
         }

@@ -24,7 +24,7 @@ internal sealed class GuestCgroup(string root, string name, long memoryOverheadB
 
     /// <summary>Moves a guest's process into its own group, with the limits of its definition.</summary>
     /// <returns>Null on success. Otherwise the reason why the guest runs without limits.</returns>
-    public string? Bound(VmDefinition definition, int processId)
+    public string? Limit(VmDefinition definition, int processId)
     {
         // One extra CPU for the hypervisor's own work.
         var quota = (long)(definition.Cpus + 1) * PeriodMicroseconds;

@@ -9,7 +9,7 @@ internal sealed record GuestFiles(string RunDirectory, string Name)
     // sockaddr_un holds 108 bytes, including the terminating zero.
     private const int SocketPathLimit = 107;
 
-    private const int LongestText = 4 * 1024 * 1024;
+    private const int MaxLogBytes = 4 * 1024 * 1024;
 
     /// <summary>Locked by the guest's process.</summary>
     public string PidFile => Path.Combine(RunDirectory, Name + ".pid");
@@ -43,13 +43,13 @@ internal sealed record GuestFiles(string RunDirectory, string Name)
     /// Truncates both logs once they are too long. The run directory is usually in memory, and no guest can start on
     /// the node while it is full. Both logs are opened for appending, so writers continue at the new end.
     /// </summary>
-    public void KeepShort()
+    public void TruncateLogs()
     {
         foreach (var path in new[] { Serial, Log })
         {
             try
             {
-                if (new FileInfo(path) is { Exists: true, Length: > LongestText })
+                if (new FileInfo(path) is { Exists: true, Length: > MaxLogBytes })
                     File.WriteAllText(path, "");
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)

@@ -14,9 +14,9 @@ internal sealed record GuestProcess(int Id, string Name, Guid Uuid)
     public static IReadOnlyList<GuestProcess> FindAll(string runDirectory)
     {
         // The path is normalized, because a running guest that is not found would be treated as dead.
-        var folder = Path.TrimEndingDirectorySeparator(Path.GetFullPath(runDirectory));
+        var directory = Path.TrimEndingDirectorySeparator(Path.GetFullPath(runDirectory));
         return [.. ProcessStat.ReadAll().Where(process => !process.IsDead)
-            .Select(process => Of(process, folder)).OfType<GuestProcess>()];
+            .Select(process => Of(process, directory)).OfType<GuestProcess>()];
     }
 
     /// <summary>
@@ -25,7 +25,7 @@ internal sealed record GuestProcess(int Id, string Name, Guid Uuid)
     /// </summary>
     public static string? OtherDirectory(string runDirectory, NodeName node)
     {
-        var folder = Path.TrimEndingDirectorySeparator(Path.GetFullPath(runDirectory));
+        var directory = Path.TrimEndingDirectorySeparator(Path.GetFullPath(runDirectory));
         var machine = Environment.GetEnvironmentVariable(MachineMark.Variable);
         foreach (var process in ProcessStat.ReadAll().Where(process => !process.IsDead))
         {
@@ -33,7 +33,7 @@ internal sealed record GuestProcess(int Id, string Name, Guid Uuid)
                 || ProcessStat.ValueOf(arguments, "-pidfile") is not { } pidFile
                 || ProcessStat.ValueOf(arguments, "-uuid") is null)
                 continue;
-            if (Path.GetDirectoryName(pidFile) is { } other && other != folder && IsOfThisNode(process, arguments))
+            if (Path.GetDirectoryName(pidFile) is { } other && other != directory && IsOfThisNode(process, arguments))
                 return other;
         }
 

@@ -29,10 +29,10 @@ internal interface IGuestProgram
     IEnumerable<(string Command, JsonObject Arguments)> FirstCommands(VmDefinition definition) => [];
 
     /// <summary>A remedy for the program's last output before an early exit; null if that output is enough.</summary>
-    string? Advice(string lastWords) => null;
+    string? Advice(string lastOutput) => null;
 
     /// <summary>Classifies the program's last output before an early exit.</summary>
-    StartVerdict Judge(string lastWords);
+    StartVerdict Judge(string lastOutput);
 
     Task<HypervisorCapabilities> CapabilitiesAsync(CancellationToken cancellationToken);
 }

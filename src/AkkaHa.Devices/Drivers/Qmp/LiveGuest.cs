@@ -12,7 +12,7 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
     // Between connection attempts. If the guest exits meanwhile, its pidfd reports that within milliseconds.
     private static readonly TimeSpan ConnectPause = TimeSpan.FromMilliseconds(10);
 
-    private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan PauseQueryTimeout = TimeSpan.FromSeconds(5);
 
     private readonly SemaphoreSlim _connecting = new(1);
     private readonly Lock _stopping = new();
@@ -23,7 +23,7 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
     private volatile bool _wasSent;
     private volatile bool _isSending;
     private volatile bool _isHandedOver;
-    private volatile bool _isMigrationHeard;
+    private volatile bool _isMigrationReported;
     private volatile bool _isStopUnexplained;
     private volatile int _stopsAndResumes;
     private long _rebootedAt;
@@ -60,14 +60,14 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
     /// <summary>
     /// Whether it is only the source of a migration, HA's or anyone else's. The guest may be running on the other host.
     /// </summary>
-    public bool HasLeft => _wasSent || (_wasStopped && _isSending);
+    public bool MayHaveMigrated => _wasSent || (_wasStopped && _isSending);
 
     /// <summary>Whether it is the stopped source of a completed migration.</summary>
     public bool IsSent => _wasSent || (MovedAway && _wasStopped);
 
     /// <summary>Why the process exited, derived from the preceding events.</summary>
     public GuestExitReason ExitReason =>
-        MovedAway || HasLeft ? GuestExitReason.MigratedAway
+        MovedAway || MayHaveMigrated ? GuestExitReason.MigratedAway
         : KillSent ? GuestExitReason.Killed
         : StopAsked ? GuestExitReason.Stopped
         : _guestPanicked ? GuestExitReason.Panicked
@@ -79,7 +79,7 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
     protected override TimeSpan? SinceReboot => Volatile.Read(ref _rebootedAt) is not 0 and var at ? time.GetElapsedTime(at) : null;
 
     /// <summary>Raised for each QMP event, so that a migration can follow them.</summary>
-    public event Action<QmpEvent>? Happened;
+    public event Action<QmpEvent>? EventReceived;
 
     /// <summary>Returns the connection, and connects if necessary. The peer must be the guest's own process.</summary>
     /// <exception cref="QmpException">There is no answer, or the process has exited.</exception>
@@ -115,30 +115,30 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
     {
         try
         {
-            var told = _stopsAndResumes;
+            var countBefore = _stopsAndResumes;
             var status = await ExecuteAsync("query-status", null, timeout, cancellationToken).ConfigureAwait(false);
-            (var state, Standstill) = QemuStatus.Of(status?["status"]?.GetValue<string>());
+            (var state, PauseReason) = QemuStatus.Of(status?["status"]?.GetValue<string>());
             // No event reports a pause that began while no daemon was listening.
             lock (_stopping)
             {
-                if (state is not (RunState.Incoming or RunState.Unknown) && told == _stopsAndResumes)
+                if (state is not (RunState.Incoming or RunState.Unknown) && countBefore == _stopsAndResumes)
                     (_wasStopped, _wasSent) = (state != RunState.Running, _wasSent && state != RunState.Running);
             }
 
-            var isInMigration = (state, Standstill) is (RunState.Paused, Standstill.Unsaid);
-            if (!HasLeft && (isInMigration || Standstill == Standstill.MovedAway))
+            var isInMigration = (state, PauseReason) is (RunState.Paused, Standstill.Unsaid);
+            if (!MayHaveMigrated && (isInMigration || PauseReason == Standstill.MovedAway))
             {
                 var info = await ExecuteAsync("query-migrate", null, timeout, cancellationToken).ConfigureAwait(false);
                 NoteMigration(info?["status"]?.GetValue<string>());
             }
 
             lock (_stopping)
-                _isStopUnexplained &= told != _stopsAndResumes;
-            Standstill = isInMigration && HasLeft ? Standstill.Leaving : Standstill;
+                _isStopUnexplained &= countBefore != _stopsAndResumes;
+            PauseReason = isInMigration && MayHaveMigrated ? Standstill.Leaving : PauseReason;
             return state switch
             {
-                RunState.Running => HasRun(),
-                RunState.Paused when Standstill == Standstill.Paused && File.Exists(files.Arrival) => RunState.Arrived,
+                RunState.Running => MarkRunning(),
+                RunState.Paused when PauseReason == Standstill.Paused && File.Exists(files.Arrival) => RunState.Arrived,
                 _ => state,
             };
         }
@@ -149,7 +149,7 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
     }
 
     /// <summary>Records that the guest has run here, so that a later pause is not taken for an arrival.</summary>
-    public RunState HasRun()
+    public RunState MarkRunning()
     {
         try
         {
@@ -186,7 +186,7 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
                 // A guest that is being spawned has not created its socket yet.
                 using var socket = IsAnnounced ? SocketName.Find(Process, files.Socket) : null;
                 var qmp = await QmpClient.ConnectAsync(
-                    socket?.Path ?? files.Socket, timeout, time, Take, cancellationToken).ConfigureAwait(false);
+                    socket?.Path ?? files.Socket, timeout, time, OnEvent, cancellationToken).ConfigureAwait(false);
                 if (qmp.PeerId == Process.Id)
                     return qmp;
                 qmp.Dispose();
@@ -203,36 +203,36 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
         }
     }
 
-    private void Take(QmpEvent happening)
+    private void OnEvent(QmpEvent qmpEvent)
     {
-        if (happening.Name == "SHUTDOWN" && happening.Data["guest"]?.GetValue<bool>() == true)
+        if (qmpEvent.Name == "SHUTDOWN" && qmpEvent.Data["guest"]?.GetValue<bool>() == true)
             _guestShutDown = true;
         // A guest may be configured to keep running after a panic, so only the resulting shutdown counts.
-        if (happening.Name == "SHUTDOWN" && happening.Data["reason"]?.GetValue<string>() == "guest-panic")
+        if (qmpEvent.Name == "SHUTDOWN" && qmpEvent.Data["reason"]?.GetValue<string>() == "guest-panic")
             _guestPanicked = true;
-        if (happening.Name == "RESET")
+        if (qmpEvent.Name == "RESET")
             Volatile.Write(ref _rebootedAt, time.GetTimestamp());
         // A migration also completes on its destination, but only the source pauses for it.
-        if (happening.Name is "STOP" or "RESUME")
+        if (qmpEvent.Name is "STOP" or "RESUME")
         {
             lock (_stopping)
             {
-                (_wasStopped, _wasSent, _stopsAndResumes) = (happening.Name == "STOP", false, _stopsAndResumes + 1);
-                _isStopUnexplained = _wasStopped && !_isMigrationHeard;
+                (_wasStopped, _wasSent, _stopsAndResumes) = (qmpEvent.Name == "STOP", false, _stopsAndResumes + 1);
+                _isStopUnexplained = _wasStopped && !_isMigrationReported;
             }
         }
 
-        if (happening.Name == "MIGRATION")
+        if (qmpEvent.Name == "MIGRATION")
         {
-            var status = happening.Data["status"]?.GetValue<string>();
-            _isMigrationHeard = status is not ("completed" or "failed" or "cancelled");
+            var status = qmpEvent.Data["status"]?.GetValue<string>();
+            _isMigrationReported = status is not ("completed" or "failed" or "cancelled");
             NoteMigration(status);
         }
 
         // A manual migration may have disabled these events, and may kill the source before the next poll.
-        if (happening.Name == "STOP" && _isStopUnexplained)
-            _ = StateAsync(StopPatience, CancellationToken.None);
-        Happened?.Invoke(happening);
+        if (qmpEvent.Name == "STOP" && _isStopUnexplained)
+            _ = StateAsync(PauseQueryTimeout, CancellationToken.None);
+        EventReceived?.Invoke(qmpEvent);
     }
 
     // The destination may run before the source knows that the migration is complete, with post-copy long before.

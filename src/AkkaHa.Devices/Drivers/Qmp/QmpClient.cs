@@ -156,7 +156,7 @@ internal sealed class QmpClient : IDisposable
             while (await reader.ReadLineAsync().ConfigureAwait(false) is { } line)
             {
                 if (JsonNode.Parse(line) is JsonObject message)
-                    Take(message);
+                    Dispatch(message);
             }
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException or JsonException)
@@ -173,7 +173,7 @@ internal sealed class QmpClient : IDisposable
         }
     }
 
-    private void Take(JsonObject message)
+    private void Dispatch(JsonObject message)
     {
         if (message.ContainsKey("QMP"))
             _greeted.TrySetResult();

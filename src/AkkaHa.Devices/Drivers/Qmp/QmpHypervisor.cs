@@ -32,7 +32,7 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl
         _runDirectory = Path.TrimEndingDirectorySeparator(Path.GetFullPath(runDirectory));
         _timeouts = timeouts;
         _time = time;
-        MakeRunDirectory();
+        CreateRunDirectory();
     }
 
     public string Kind => _program.Kind;
@@ -60,12 +60,12 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl
             return Failed(definition, problem + ".");
         if (_program.Refusal(definition) is { } refusal)
             return Failed(definition, refusal);
-        if (Find(definition.Id) is { } there)
-            return there.StartedAgainAsync(definition, () => there.StateAsync(_timeouts.Command, cancellationToken));
+        if (Find(definition.Id) is { } existing)
+            return existing.AlreadyStartedAsync(definition, () => existing.StateAsync(_timeouts.Command, cancellationToken));
         ChildOptions? command = null;
         try
         {
-            MakeRunDirectory();
+            CreateRunDirectory();
             var logged = File.Exists(files.Log) ? new FileInfo(files.Log).Length : 0;
             // A socket left by an earlier guest would look like an unresponsive agent.
             File.Delete(files.Agent);
@@ -83,8 +83,8 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl
             GuestGroup.Enter("guests", child.Process.Id);
             // The limits are set while the guest is paused, so that it never runs without them. A failure goes to its
             // log.
-            if (_cgroup?.Bound(definition, child.Process.Id) is { } unbound)
-                File.AppendAllText(files.Log, unbound + "\n");
+            if (_cgroup?.Limit(definition, child.Process.Id) is { } limitProblem)
+                File.AppendAllText(files.Log, limitProblem + "\n");
             var guest = new LiveGuest(files, definition.Uuid, child.Process, _time);
             return SpawnedAsync(definition, guest, logged, cancellationToken);
         }
@@ -110,7 +110,7 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl
             await guest.ExecuteAsync("cont", null, GuestTimeouts.Start(memoryMib: 0), cancellationToken)
                 .ConfigureAwait(false);
             return new StartOutcome(
-                StartVerdict.Started, $"{id} runs (process {guest.Process.Id}).", guest.Report(guest.HasRun()));
+                StartVerdict.Started, $"{id} runs (process {guest.Process.Id}).", guest.Report(guest.MarkRunning()));
         }
         catch (OperationCanceledException)
         {
@@ -137,15 +137,15 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl
         if (Find(id) is not { } guest)
             return new StopOutcome(StopVerdict.NotRunning, $"{id} is not active on this node.");
         if (await guest.ShutDownAsync(timeout, _timeouts, PressAsync, _time, cancellationToken).ConfigureAwait(false))
-            return new StopOutcome(StopVerdict.Stopped, $"{id} shut down cleanly.") { WasLeaving = guest.HasLeft };
+            return new StopOutcome(StopVerdict.Stopped, $"{id} shut down cleanly.") { WasLeaving = guest.MayHaveMigrated };
         var killed = await KillAsync(guest, cancellationToken).ConfigureAwait(false);
         return killed.After(id, timeout);
 
-        async Task PressAsync(TimeSpan patience)
+        async Task PressAsync(TimeSpan commandTimeout)
         {
             try
             {
-                await guest.ExecuteAsync("system_powerdown", null, patience, cancellationToken).ConfigureAwait(false);
+                await guest.ExecuteAsync("system_powerdown", null, commandTimeout, cancellationToken).ConfigureAwait(false);
             }
             catch (QmpException)
             {
@@ -164,7 +164,7 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl
         if (Find(id) is not { } guest)
             return $"{id} is not active on this node";
         // A reset would hide the migration from the next daemon.
-        if (guest.HasLeft)
+        if (guest.MayHaveMigrated)
             return $"{id} was not reset: it was migrated away manually";
         try
         {
@@ -188,9 +188,9 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl
 
     public async Task<IReadOnlyList<RunningGuest>> ListAsync(CancellationToken cancellationToken = default)
     {
-        Adopt();
+        Discover();
         foreach (var guest in _guests.Values)
-            guest.Files.KeepShort();
+            guest.Files.TruncateLogs();
         var reports = await Task.WhenAll(_guests.Values.Select(async guest =>
             guest.Report(await guest.StateAsync(_timeouts.Command, cancellationToken).ConfigureAwait(false))))
             .ConfigureAwait(false);
@@ -224,7 +224,7 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl
     }
 
     // The directory may have been removed since the daemon started.
-    private void MakeRunDirectory()
+    private void CreateRunDirectory()
     {
         if (!OperatingSystem.IsWindows())
             Directory.CreateDirectory(
@@ -271,27 +271,27 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl
         {
             // The process has exited, and its last output gives the reason.
         }
-        var endedByItself = guest.Process.HasExited
+        var exitedByItself = guest.Process.HasExited
             || await guest.Process.Exited
                 .IsCompletedWithinAsync(TimeSpan.FromMilliseconds(200), _time, CancellationToken.None)
                 .ConfigureAwait(false);
         var killed = await KillAsync(guest, CancellationToken.None).ConfigureAwait(false);
         if (!killed.IsGone)
             return new StartOutcome(StartVerdict.Failed, killed.Detail, LeftBehind(guest, killed));
-        var words = LastWords(guest.Files, logged);
-        if (!endedByItself)
+        var output = LastOutput(guest.Files, logged);
+        if (!exitedByItself)
             return new StartOutcome(
                 StartVerdict.DiskMissing,
-                $"{definition.Id} {StartTrouble.Overdue(definition.Id, limit)}. {words}".TrimEnd())
+                $"{definition.Id} {StartErrors.Overdue(definition.Id, limit)}. {output}".TrimEnd())
             {
                 WasKilled = true,
             };
-        var verdict = guest.KillSent && words.Length == 0 ? StartVerdict.Failed : _program.Judge(words);
+        var verdict = guest.KillSent && output.Length == 0 ? StartVerdict.Failed : _program.Judge(output);
         return new StartOutcome(verdict, verdict == StartVerdict.DiskLocked
-            ? $"{definition.Id} was not started: a disk is held by another process, here or on another node. {words}"
+            ? $"{definition.Id} was not started: a disk is held by another process, here or on another node. {output}"
             : $"{definition.Id} did not start: "
-                + (words.Length > 0 ? words : "its process exited without output.")
-                + (_program.Advice(words) is { } advice ? " " + advice : ""));
+                + (output.Length > 0 ? output : "its process exited without output.")
+                + (_program.Advice(output) is { } advice ? " " + advice : ""));
     }
 
     private async Task<StopOutcome> KillAsync(LiveGuest guest, CancellationToken cancellationToken)
@@ -307,7 +307,7 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl
         return hasExited
             ? new StopOutcome(StopVerdict.Killed, $"The process {guest.Process.Id} of {id} is gone.")
             {
-                WasLeaving = guest.HasLeft,
+                WasLeaving = guest.MayHaveMigrated,
             }
             : StopOutcome.Exiting(
                 $"The process {guest.Process.Id} of {id} (kernel state {ProcessStat.Read(guest.Process.Id)?.State})");
@@ -340,13 +340,13 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl
         var name = VmDefinition.NameOf(id);
         if (!_guests.TryGetValue(name, out var guest) || guest.Process.HasExited)
         {
-            Adopt();
+            Discover();
             _guests.TryGetValue(name, out guest);
         }
         return guest is { Process.HasExited: false } ? guest : null;
     }
 
-    private void Adopt()
+    private void Discover()
     {
         foreach (var found in GuestProcess.FindAll(_runDirectory))
         {
@@ -372,7 +372,7 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl
         guest.Dispose();
         if (!guest.IsAnnounced)
             return;
-        var words = reason == GuestExitReason.Crashed ? LastWords(guest.Files, logged) : "";
+        var output = reason == GuestExitReason.Crashed ? LastOutput(guest.Files, logged) : "";
         var detail = $"The process {guest.Process.Id} of {guest.Files.Name} {exit}" + reason switch
         {
             GuestExitReason.Killed => ": this node killed it.",
@@ -382,13 +382,13 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl
             GuestExitReason.MigratedAway => ": the guest migrated to another node.",
             // A destination exits by itself whenever its source cancels.
             _ when File.Exists(guest.Files.Arrival) =>
-                $": the migration to this node did not finish. {words}".TrimEnd(),
-            _ => words.Length > 0 ? $" unexpectedly: {words}" : " unexpectedly.",
+                $": the migration to this node did not finish. {output}".TrimEnd(),
+            _ => output.Length > 0 ? $" unexpectedly: {output}" : " unexpectedly.",
         };
-        _watchers.Tell(new GuestExit(guest.Files.Name, guest.Uuid, guest.Process.Id, reason, detail));
+        _watchers.Notify(new GuestExit(guest.Files.Name, guest.Uuid, guest.Process.Id, reason, detail));
     }
 
-    private static string LastWords(GuestFiles files, long from)
+    private static string LastOutput(GuestFiles files, long from)
     {
         try
         {

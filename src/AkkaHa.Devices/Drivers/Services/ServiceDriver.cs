@@ -107,7 +107,7 @@ public abstract class ServiceDriver(DriverContext context) : IHypervisor
 
         _runs.TryRemove(instance.Id, out _);
         var reason = stop.IsCancellationRequested ? GuestExitReason.Stopped : GuestExitReason.Crashed;
-        _watchers.Tell(new GuestExit(run.Guest.Name, run.Guest.Uuid, ProcessId: 0, reason, detail));
+        _watchers.Notify(new GuestExit(run.Guest.Name, run.Guest.Uuid, ProcessId: 0, reason, detail));
         run.Ended.SetResult();
     }
 

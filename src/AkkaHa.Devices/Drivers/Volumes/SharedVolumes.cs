@@ -26,7 +26,7 @@ public sealed class SharedVolumes(IEnumerable<StorageDefinition> storages, ITool
     private readonly Lock _changing = new();
     private readonly Dictionary<ResourceId, string[]> _volumes = [];
     private readonly HashSet<ResourceId> _starting = [];
-    private readonly ConcurrentDictionary<ResourceId, SemaphoreSlim> _turns = new();
+    private readonly ConcurrentDictionary<ResourceId, SemaphoreSlim> _locks = new();
 
     /// <summary>
     /// Activates a guest's volumes. They stay active at least until <see cref="StartedAsync"/> is called.
@@ -44,8 +44,8 @@ public sealed class SharedVolumes(IEnumerable<StorageDefinition> storages, ITool
         }
 
         // A deactivation in progress would undo this activation.
-        var turn = TurnOf(definition.Id);
-        await turn.WaitAsync(cancellationToken).ConfigureAwait(false);
+        var guestLock = LockOf(definition.Id);
+        await guestLock.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
             foreach (var volume in volumes)
@@ -59,7 +59,7 @@ public sealed class SharedVolumes(IEnumerable<StorageDefinition> storages, ITool
         }
         finally
         {
-            turn.Release();
+            guestLock.Release();
         }
     }
 
@@ -76,8 +76,8 @@ public sealed class SharedVolumes(IEnumerable<StorageDefinition> storages, ITool
     /// </summary>
     public async Task EndedAsync(ResourceId id)
     {
-        var turn = TurnOf(id);
-        await turn.WaitAsync().ConfigureAwait(false);
+        var guestLock = LockOf(id);
+        await guestLock.WaitAsync().ConfigureAwait(false);
         try
         {
             string[] volumes;
@@ -89,7 +89,7 @@ public sealed class SharedVolumes(IEnumerable<StorageDefinition> storages, ITool
         }
         finally
         {
-            turn.Release();
+            guestLock.Release();
         }
     }
 
@@ -106,7 +106,7 @@ public sealed class SharedVolumes(IEnumerable<StorageDefinition> storages, ITool
     private IEnumerable<string> Groups() => storages.Where(s => s is { Type: StorageType.Lvm, IsShared: true })
         .Select(s => Path.TrimEndingDirectorySeparator(s.Path) + "/");
 
-    private SemaphoreSlim TurnOf(ResourceId id) => _turns.GetOrAdd(id, _ => new SemaphoreSlim(1));
+    private SemaphoreSlim LockOf(ResourceId id) => _locks.GetOrAdd(id, _ => new SemaphoreSlim(1));
 
     private string[] VolumesOf(IEnumerable<string> disks) =>
         [.. disks.Where(disk => Groups().Any(group => disk.StartsWith(group, StringComparison.Ordinal))).Distinct()];

@@ -16,15 +16,15 @@ internal sealed class AgentDevice : IFenceDevice
     private readonly AgentSettings _settings;
     private readonly IToolRunner _tools;
     private readonly PowerSwitch _switch;
-    private readonly DeviceQuestions _questions;
+    private readonly DeviceQueryQueue _queries;
     private AgentMetadata? _metadata;
 
     public AgentDevice(AgentSettings settings, IToolRunner tools, TimeProvider time)
     {
         _settings = settings;
         _tools = tools;
-        _switch = new PowerSwitch(this, settings.Timing, time, OrderAsync);
-        _questions = new DeviceQuestions(time);
+        _switch = new PowerSwitch(this, settings.Timing, time, SendCommandAsync);
+        _queries = new DeviceQueryQueue(time);
     }
 
     /// <inheritdoc />
@@ -53,25 +53,25 @@ internal sealed class AgentDevice : IFenceDevice
         if (metadata is null)
             return [problem];
         var given = _settings.Parameters.Keys.Concat(_settings.SecretFiles.Keys).ToHashSet(StringComparer.Ordinal);
-        var problems = metadata.Problems(given).Select(Told).ToList();
+        var problems = metadata.Problems(given).Select(FormatProblem).ToList();
         var hasCommonPlug = given.Contains("plug") || given.Contains("port");
         if (metadata.Plug is { IsRequired: true })
             problems.AddRange(nodes.Where(node => !_settings.Plugs.ContainsKey(node) && !hasCommonPlug)
-                .Select(node => Told($"no plug is configured for {node}")));
+                .Select(node => FormatProblem($"no plug is configured for {node}")));
         // SNMP before version 3 has no password, and agents then fall back to the community "private".
         if (metadata.Parameters.ContainsKey("community") && !given.Contains("community") && given.Contains("password")
             && !UsesSnmp3())
-            problems.Add(Told(
+            problems.Add(FormatProblem(
                 "the SNMP community is missing: set secret-files.community to a file that contains it (a password "
                 + "applies only to snmp_version = 3)"));
-        problems.AddRange(_settings.SecretFiles.Values.Select(SecretFile.Problem).OfType<string>().Select(Told));
+        problems.AddRange(_settings.SecretFiles.Values.Select(SecretFile.Problem).OfType<string>().Select(FormatProblem));
         return problems;
     }
 
     /// <inheritdoc />
     public async Task<PowerReading> StatusAsync(NodeName node, CancellationToken cancellationToken = default)
     {
-        var (result, problem) = await _questions.AskAsync(
+        var (result, problem) = await _queries.AskAsync(
             () => CallAsync(node, "status", cancellationToken),
             answer => answer.Result is { TimedOut: false, Exit.Code: 0 or StatusOff },
             cancellationToken).ConfigureAwait(false);
@@ -103,7 +103,7 @@ internal sealed class AgentDevice : IFenceDevice
     private bool UsesSnmp3() =>
         _settings.Parameters.Any(given => (AgentMetadata.NameOf(given.Key), given.Value) is ("snmp_version", "3"));
 
-    private string Told(string problem) => $"Agent device '{Name}' ({_settings.Agent}): {problem}.";
+    private string FormatProblem(string problem) => $"Agent device '{Name}' ({_settings.Agent}): {problem}.";
 
     private async Task<(AgentMetadata? Metadata, string Problem)> MetadataAsync(CancellationToken cancellationToken)
     {
@@ -118,16 +118,16 @@ internal sealed class AgentDevice : IFenceDevice
             };
             var result = await _tools.RunAsync(command, cancellationToken).ConfigureAwait(false);
             if (!result.Succeeded)
-                return (null, Told($"its metadata could not be read ({Cause(result)})"));
+                return (null, FormatProblem($"its metadata could not be read ({Cause(result)})"));
             return (_metadata = AgentMetadata.Parse(result.Output), "");
         }
         catch (Exception e) when (e is ToolMissingException or Win32Exception or FormatException)
         {
-            return (null, Told(e.Message.TrimEnd('.')));
+            return (null, FormatProblem(e.Message.TrimEnd('.')));
         }
     }
 
-    private async Task<PowerReply> OrderAsync(NodeName node, PowerState wanted, CancellationToken cancellationToken)
+    private async Task<PowerReply> SendCommandAsync(NodeName node, PowerState wanted, CancellationToken cancellationToken)
     {
         var action = wanted == PowerState.Off ? "off" : "on";
         var (result, problem) = await CallAsync(node, action, cancellationToken).ConfigureAwait(false);

@@ -9,7 +9,7 @@ internal static class PowerlessAgents
     // Unless this parameter is false, the agent reports a plug that it cannot find as off.
     private const string MissingAsOff = "missing_as_off";
 
-    private static readonly string[] _nos = ["", "0", "no", "off", "false"];
+    private static readonly string[] _falseValues = ["", "0", "no", "off", "false"];
 
     private static readonly HashSet<string> _names = new(StringComparer.Ordinal)
     {
@@ -30,5 +30,5 @@ internal static class PowerlessAgents
     public static bool Contains(string agent, IReadOnlyDictionary<string, string> parameters) =>
         _names.Contains(Path.GetFileNameWithoutExtension(agent).ToLowerInvariant())
         || parameters.Any(parameter => AgentMetadata.NameOf(parameter.Key) == MissingAsOff
-            && !_nos.Contains(parameter.Value.Trim(), StringComparer.OrdinalIgnoreCase));
+            && !_falseValues.Contains(parameter.Value.Trim(), StringComparer.OrdinalIgnoreCase));
 }

@@ -11,7 +11,7 @@ internal sealed class ExecDevice : IFenceDevice
 
     // Shells, interpreters and tools also exit with 2 for a missing file, a usage error or an unreachable device. They
     // then print one of these.
-    private static readonly string[] _complaints =
+    private static readonly string[] _errorPhrases =
     [
         "usage:", "no such file", "not found", "can't open", "cannot open", "can't read", "permission denied", "unrecognized",
         "error", "unable to", "failed", "timed out", "timeout", "refused", "unreachable", "no route", "could not",
@@ -36,7 +36,7 @@ internal sealed class ExecDevice : IFenceDevice
         _settings = settings;
         _tools = tools;
         _time = time;
-        _switch = new PowerSwitch(this, settings.Timing, time, OrderAsync);
+        _switch = new PowerSwitch(this, settings.Timing, time, SendCommandAsync);
     }
 
     /// <inheritdoc />
@@ -69,14 +69,14 @@ internal sealed class ExecDevice : IFenceDevice
             null => PowerReading.Unknown(problem),
             { TimedOut: false, Exit.Code: 0 } =>
                 new PowerReading(PowerState.On, $"{node} is on, according to exec device '{Name}'."),
-            { TimedOut: false, Exit.Code: StatusOff } when !Complains(result) =>
+            { TimedOut: false, Exit.Code: StatusOff } when !HasErrorMessage(result) =>
                 new PowerReading(PowerState.Off, $"{node} is off, according to exec device '{Name}'."),
             _ => PowerReading.Unknown(Failure(node, "status", result)),
         };
     }
 
-    private static bool Complains(ToolResult result) =>
-        _complaints.Any(complaint => result.Error.Contains(complaint, StringComparison.OrdinalIgnoreCase));
+    private static bool HasErrorMessage(ToolResult result) =>
+        _errorPhrases.Any(phrase => result.Error.Contains(phrase, StringComparison.OrdinalIgnoreCase));
 
     /// <inheritdoc />
     public Task<FenceOutcome> OffAsync(NodeName node, CancellationToken cancellationToken = default) =>
@@ -93,8 +93,8 @@ internal sealed class ExecDevice : IFenceDevice
         var started = _time.GetTimestamp();
         if (wanted == PowerState.Off)
             await _settings.Timing.WaitAsync(_time, cancellationToken).ConfigureAwait(false);
-        var answer = await OrderAsync(node, wanted, cancellationToken).ConfigureAwait(false);
-        return answer.Taken
+        var answer = await SendCommandAsync(node, wanted, cancellationToken).ConfigureAwait(false);
+        return answer.IsAccepted
             ? new FenceOutcome(
                 wanted,
                 FenceVerdict.Claimed,
@@ -104,7 +104,7 @@ internal sealed class ExecDevice : IFenceDevice
             : new FenceOutcome(wanted, FenceVerdict.Failed, false, answer.Detail, _time.GetElapsedTime(started));
     }
 
-    private async Task<PowerReply> OrderAsync(NodeName node, PowerState wanted, CancellationToken cancellationToken)
+    private async Task<PowerReply> SendCommandAsync(NodeName node, PowerState wanted, CancellationToken cancellationToken)
     {
         var action = wanted == PowerState.Off ? "off" : "on";
         var (result, problem) = await CallAsync(node, action, cancellationToken).ConfigureAwait(false);

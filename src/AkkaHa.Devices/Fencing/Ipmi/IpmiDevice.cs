@@ -14,7 +14,7 @@ internal sealed class IpmiDevice : IFenceDevice
     private readonly IToolRunner _tools;
     private readonly IpmitoolHome? _home;
     private readonly PowerSwitch _switch;
-    private readonly DeviceQuestions _questions;
+    private readonly DeviceQueryQueue _queries;
     private readonly BmcRestart _restart;
     private volatile SessionOptions _session;
 
@@ -23,10 +23,10 @@ internal sealed class IpmiDevice : IFenceDevice
         _settings = settings;
         _home = home;
         _tools = tools;
-        _switch = new PowerSwitch(this, settings.Timing, time, OrderAsync);
-        _questions = new DeviceQuestions(time);
+        _switch = new PowerSwitch(this, settings.Timing, time, SendCommandAsync);
+        _queries = new DeviceQueryQueue(time);
         _restart = new BmcRestart(time);
-        _session = new SessionOptions(settings.Cipher, IsPatient: false);
+        _session = new SessionOptions(settings.Cipher, WaitsLonger: false);
     }
 
     /// <inheritdoc />
@@ -106,7 +106,7 @@ internal sealed class IpmiDevice : IFenceDevice
     public Task<FenceOutcome> OnAsync(NodeName node, CancellationToken cancellationToken = default) =>
         _switch.ToAsync(node, PowerState.On, cancellationToken);
 
-    private async Task<PowerReply> OrderAsync(NodeName node, PowerState wanted, CancellationToken cancellationToken)
+    private async Task<PowerReply> SendCommandAsync(NodeName node, PowerState wanted, CancellationToken cancellationToken)
     {
         var action = wanted == PowerState.Off ? "off" : "on";
         var (result, problem) = await RunAsync(node, action, ["chassis", "power", action], cancellationToken).ConfigureAwait(false);
@@ -120,20 +120,20 @@ internal sealed class IpmiDevice : IFenceDevice
     }
 
     private Task<(ToolResult? Result, string Problem)> AskAsync(
-        NodeName node, string question, string[] order, CancellationToken cancellationToken) =>
-        _questions.AskAsync(
-            () => RunAsync(node, question, order, cancellationToken),
+        NodeName node, string action, string[] arguments, CancellationToken cancellationToken) =>
+        _queries.AskAsync(
+            () => RunAsync(node, action, arguments, cancellationToken),
             answer => answer.Result is not null || answer.Problem.Contains(UnknownCommand, StringComparison.Ordinal),
             cancellationToken);
 
     private async Task<(ToolResult? Result, string Problem)> RunAsync(
-        NodeName node, string action, string[] order, CancellationToken cancellationToken)
+        NodeName node, string action, string[] arguments, CancellationToken cancellationToken)
     {
         if (SecretFile.Problem(_settings.PasswordFile) is { } problem)
             return (null, $"{node}: the BMC of device '{Name}' ({Address}) was not contacted: {problem}.");
         try
         {
-            var result = await CallAsync(order, cancellationToken).ConfigureAwait(false);
+            var result = await CallAsync(arguments, cancellationToken).ConfigureAwait(false);
             // A BMC that is busy with another node refuses at once.
             if (!result.Succeeded && result.Elapsed >= TimeSpan.FromSeconds(_settings.PacketSeconds))
                 _restart.NoteSilence();
@@ -145,14 +145,14 @@ internal sealed class IpmiDevice : IFenceDevice
         }
     }
 
-    private async Task<ToolResult> CallAsync(string[] order, CancellationToken cancellationToken)
+    private async Task<ToolResult> CallAsync(string[] arguments, CancellationToken cancellationToken)
     {
         var session = _session;
-        var result = await _tools.RunAsync(Command(session, order), cancellationToken).ConfigureAwait(false);
+        var result = await _tools.RunAsync(Command(session, arguments), cancellationToken).ConfigureAwait(false);
         var next = session.After(result, _settings);
         if (next.Cipher != session.Cipher)
         {
-            result = await _tools.RunAsync(Command(next, order), cancellationToken).ConfigureAwait(false);
+            result = await _tools.RunAsync(Command(next, arguments), cancellationToken).ConfigureAwait(false);
             // A BMC without a free session refuses as well. Only success shows that the cipher was the cause.
             next = result.Succeeded ? next : session;
         }
@@ -161,13 +161,13 @@ internal sealed class IpmiDevice : IFenceDevice
         return result;
     }
 
-    private ToolCommand Command(SessionOptions session, string[] order) => new(
+    private ToolCommand Command(SessionOptions session, string[] arguments) => new(
         _settings.Program,
         [
             "-I", _settings.Interface, "-H", _settings.Host, "-p", Number(_settings.Port),
             "-U", _settings.User, "-f", _settings.PasswordFile, "-L", _settings.Privilege,
             .. session.Arguments(_settings),
-            .. order,
+            .. arguments,
         ],
         _settings.Timing.CallTimeout)
     {

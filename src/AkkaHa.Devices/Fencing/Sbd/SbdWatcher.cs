@@ -21,28 +21,28 @@ public abstract record SbdSight
 /// Polls this node's mailbox on every disk. A command from before this boot is cleared at the start, unless guests are
 /// already running, as after a daemon restart. In that case it is obeyed.
 /// </summary>
-internal sealed class SbdWatcher(SbdSettings settings, TimeProvider time, Action<SbdSight> onSight)
+internal sealed class SbdWatcher(SbdSettings settings, TimeProvider time, Action<SbdSight> onObservation)
 {
     private static readonly TimeSpan PauseWithoutHeader = TimeSpan.FromSeconds(1);
 
-    private readonly Lock _telling = new();
+    private readonly Lock _reportLock = new();
     private readonly Dictionary<string, string?> _problems = new(StringComparer.Ordinal);
-    private string? _told;
+    private string? _lastReported;
 
     /// <summary>
     /// Polls until cancelled. The callback runs on the watcher's own tasks, and must only forward the observation.
     /// </summary>
-    /// <param name="guestsLive">
+    /// <param name="hasLiveGuests">
     /// Whether guests were running when polling began. It also applies to a disk that becomes readable later, whose
     /// content is as old as that of the others.
     /// </param>
     /// <param name="cancellationToken">Stops polling.</param>
-    public Task RunAsync(Task<bool> guestsLive, CancellationToken cancellationToken) =>
+    public Task RunAsync(Task<bool> hasLiveGuests, CancellationToken cancellationToken) =>
         // Disks are polled independently, so that a hung one does not delay a message on another.
         Task.WhenAll(settings.Disks.Select(
-            path => WatchAsync(new SbdDisk(path, settings.IoTimeout, time), guestsLive, cancellationToken)));
+            path => WatchAsync(new SbdDisk(path, settings.IoTimeout, time), hasLiveGuests, cancellationToken)));
 
-    private async Task WatchAsync(SbdDisk disk, Task<bool> guestsLive, CancellationToken cancellationToken)
+    private async Task WatchAsync(SbdDisk disk, Task<bool> hasLiveGuests, CancellationToken cancellationToken)
     {
         var pause = PauseWithoutHeader;
         int? slotIndex = null;
@@ -56,14 +56,14 @@ internal sealed class SbdWatcher(SbdSettings settings, TimeProvider time, Action
                 var slot = await OwnSlotAsync(disk, slotIndex, cancellationToken).ConfigureAwait(false);
                 slotIndex = slot.Index;
                 var act = Sentry.Judge(
-                    slot.Message.Command, isFirst, isFirst && await guestsLive.ConfigureAwait(false));
+                    slot.Message.Command, isFirst, isFirst && await hasLiveGuests.ConfigureAwait(false));
                 await ActAsync(disk, slot, act, cancellationToken).ConfigureAwait(false);
                 isFirst = false;
-                Tell(disk, null);
+                ReportHealth(disk, null);
             }
             catch (Exception e) when (e is IOException or TimeoutException)
             {
-                Tell(disk, e.Message);
+                ReportHealth(disk, e.Message);
             }
             catch (OperationCanceledException)
             {
@@ -83,26 +83,26 @@ internal sealed class SbdWatcher(SbdSettings settings, TimeProvider time, Action
     private async Task ActAsync(SbdDisk disk, SbdSlot slot, SentryAct act, CancellationToken cancellationToken)
     {
         if (act is SentryAct.Mention or SentryAct.Obey)
-            onSight(new SbdSight.Ordered(slot.Message, disk.Path));
+            onObservation(new SbdSight.Ordered(slot.Message, disk.Path));
         if (act is SentryAct.Mention or SentryAct.Forget)
             await disk.SendAsync(slot.Index, new SbdMessage(SbdCommand.Clear, settings.Self.Value), cancellationToken)
                 .ConfigureAwait(false);
     }
 
-    private void Tell(SbdDisk disk, string? problem)
+    private void ReportHealth(SbdDisk disk, string? problem)
     {
         SbdSight.Health health;
-        lock (_telling)
+        lock (_reportLock)
         {
             _problems[disk.Path] = problem;
             var problems = _problems.Values.OfType<string>().ToList();
             var all = string.Join('\n', problems);
-            if (_problems.Count < settings.Disks.Count || all == _told)
+            if (_problems.Count < settings.Disks.Count || all == _lastReported)
                 return;
-            _told = all;
+            _lastReported = all;
             var readable = settings.Disks.Count - problems.Count;
             health = new SbdSight.Health(readable, readable >= settings.Majority, problems);
         }
-        onSight(health);
+        onObservation(health);
     }
 }

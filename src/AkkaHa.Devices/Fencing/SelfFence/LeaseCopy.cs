@@ -10,12 +10,12 @@ namespace AkkaHa.Devices.SelfFence;
 /// <param name="time">The clock.</param>
 public sealed class LeaseCopy(string folder, TimeProvider time)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(1);
 
     // One write at a time, so that an older lease cannot overwrite a newer one.
     private readonly DeviceThread _thread = new("the copy of the lease", abandonedLimit: 1);
 
-    internal string Folder => folder;
+    internal string DirectoryPath => folder;
 
     /// <summary>
     /// Starts a write, or skips it if the previous one is still running. The next renewal writes again.
@@ -33,6 +33,6 @@ public sealed class LeaseCopy(string folder, TimeProvider time)
             write(folder);
             return true;
         },
-        Patience,
+        WriteTimeout,
         time);
 }

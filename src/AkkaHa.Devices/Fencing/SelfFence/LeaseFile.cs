@@ -24,7 +24,7 @@ public sealed class LeaseFile(string folder, LeaseCopy? copy = null)
     public LeaseLeft Read(BootId boot)
     {
         var left = Read(folder, boot);
-        var copied = copy is null ? default : Read(copy.Folder, boot);
+        var copied = copy is null ? default : Read(copy.DirectoryPath, boot);
         return copied.Until > left.Until ? copied : left;
     }
 
@@ -80,7 +80,7 @@ public sealed class LeaseFile(string folder, LeaseCopy? copy = null)
         var path = Path.Combine(folder, Name);
         try
         {
-            WholeFile.Write(path, text);
+            AtomicFile.Write(path, text);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException && File.Exists(path))
         {

@@ -3,7 +3,7 @@ namespace AkkaHa.Devices.SelfFence;
 /// <summary>While the cluster is disarmed, guests run without a lease from the voters.</summary>
 public sealed partial class LeaseGuard
 {
-    private readonly Lock _fileTurn = new();
+    private readonly Lock _fileLock = new();
     private long? _leaseFree;
     private long _armedAt = -1;
 
@@ -34,7 +34,7 @@ public sealed partial class LeaseGuard
         {
             if (_retired)
                 return Task.FromResult<string?>($"{Boot.Node} has released its lease because its daemon is stopping.");
-            if (_whyOtherClusterWaits is { } why)
+            if (_otherClusterRefusal is { } why)
                 return Task.FromResult<string?>(why);
             if (disarming < _armedAt)
                 return Task.FromResult<string?>($"{Boot.Node} ignores that disarm command: it has been armed since.");
@@ -42,7 +42,7 @@ public sealed partial class LeaseGuard
                 _leaseFree = disarming;
         }
 
-        return GiveItselfOne();
+        return SelfGrantAsync();
     }
 
     /// <inheritdoc />
@@ -62,7 +62,7 @@ public sealed partial class LeaseGuard
             // A later daemon must not find the disarm command, so arming is confirmed only after both files are
             // written.
             Task written;
-            lock (_fileTurn)
+            lock (_fileLock)
                 written = _file.WriteAllAsync(Boot.Id, until, grantor: _grantor);
             await written.ConfigureAwait(false);
         }
@@ -82,7 +82,7 @@ public sealed partial class LeaseGuard
     }
 
     // No longer than a normal lease, so that the bound that voters count from this node's reply covers the last one.
-    private async Task<string?> GiveItselfOne()
+    private async Task<string?> SelfGrantAsync()
     {
         TimeSpan until;
         lock (_state)
@@ -125,7 +125,7 @@ public sealed partial class LeaseGuard
 
     private void Write(TimeSpan until)
     {
-        lock (_fileTurn)
+        lock (_fileLock)
             _file.Write(Boot.Id, until, LeaseFreeSince, _grantor);
     }
 }

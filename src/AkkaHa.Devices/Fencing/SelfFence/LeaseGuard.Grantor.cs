@@ -9,33 +9,33 @@ namespace AkkaHa.Devices.SelfFence;
 public sealed partial class LeaseGuard
 {
     private volatile LeaseGrantor? _grantor;
-    private volatile string? _whyOtherClusterWaits;
+    private volatile string? _otherClusterRefusal;
 
     /// <inheritdoc />
     public async Task<string?> HoldAsync(TimeSpan until, Configuration grantedBy)
     {
-        await _turn.WaitAsync().ConfigureAwait(false);
+        await _expiryLock.WaitAsync().ConfigureAwait(false);
         try
         {
             var next = grantedBy.ClusterId == Guid.Empty
                 ? null
                 : new LeaseGrantor(grantedBy.ClusterId, [.. grantedBy.Voters.Keys]);
             // A disarmed cluster does not rely on leases.
-            _whyOtherClusterWaits = next is not null && LeaseFreeSince is null
+            _otherClusterRefusal = next is not null && LeaseFreeSince is null
                 && _grantor?.LeftBehind(Boot.Node, next) is { IsEmpty: false } left
                 ? $"{Boot.Node} was in another cluster. It takes no new lease until the old one and its guests have ended: {string.Join(", ", left)} may start them elsewhere."
                 : null;
-            if (_whyOtherClusterWaits is { } why
+            if (_otherClusterRefusal is { } why
                 && (_bootTime() < Until
                     || !(await CloseAsync("this node is in another cluster now").ConfigureAwait(false)).AllDead))
                 return why;
-            _whyOtherClusterWaits = null;
+            _otherClusterRefusal = null;
             _grantor = next ?? _grantor;
-            return await PutIntoForceAsync(until).ConfigureAwait(false);
+            return await ApplyLeaseAsync(until).ConfigureAwait(false);
         }
         finally
         {
-            _turn.Release();
+            _expiryLock.Release();
         }
     }
 }

@@ -14,24 +14,24 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
     private readonly Lock _state = new();
 
     // Serializes changes of the expiry. Otherwise a longer lease in progress could undo a shortening.
-    private readonly SemaphoreSlim _turn = new(1, 1);
+    private readonly SemaphoreSlim _expiryLock = new(1, 1);
     private readonly IVmHost _vmHost;
     private readonly LeaseFile _file;
     private readonly IDeadlineFeeder? _feeder;
     private readonly Func<TimeSpan> _bootTime;
-    private readonly Action<string> _tell;
+    private readonly Action<string> _report;
     private readonly ITimer _timer;
     private readonly TimeSpan _ttl;
     private readonly SortedSet<string> _killedBeforeFirstLease = new(StringComparer.Ordinal);
 
     // The expiry of a lease that had already expired when this daemon started; null if it inherited a valid one.
-    private readonly TimeSpan? _endedBefore;
+    private readonly TimeSpan? _expiredAtStart;
     private LeaseTerms _terms;
     private TimeSpan _until;
     private readonly TimeProvider _time;
     private readonly CancellationTokenSource _disposed = new();
     private bool _enforced;
-    private int _ends;
+    private int _expiryCount;
     private bool _retired;
 
     /// <summary>
@@ -58,16 +58,16 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
         _file = file;
         _feeder = feeder;
         _bootTime = bootTime;
-        _tell = tell;
+        _report = tell;
         _time = time;
         (_until, _leaseFree, _grantor) = file.Read(boot.Id);
         // Only a grant shows which cluster this daemon is in.
-        _whyOtherClusterWaits = _grantor is not null && _leaseFree is null
+        _otherClusterRefusal = _grantor is not null && _leaseFree is null
             ? $"{Boot.Node} can be disarmed only after its first lease from the voters."
             : null;
-        _endedBefore = _until <= bootTime() ? _until : null;
+        _expiredAtStart = _until <= bootTime() ? _until : null;
         // The callback uses the field, so the timer must not fire before it is assigned.
-        _timer = time.CreateTimer(_ => Look(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _timer = time.CreateTimer(_ => CheckExpiry(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _timer.Change(TimeSpan.Zero, Timeout.InfiniteTimeSpan);
     }
 
@@ -102,14 +102,14 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
     /// <returns>Null if the gate is now open; otherwise the reason, as a sentence.</returns>
     public async Task<string?> HoldAsync(TimeSpan until)
     {
-        await _turn.WaitAsync().ConfigureAwait(false);
+        await _expiryLock.WaitAsync().ConfigureAwait(false);
         try
         {
-            return await PutIntoForceAsync(until).ConfigureAwait(false);
+            return await ApplyLeaseAsync(until).ConfigureAwait(false);
         }
         finally
         {
-            _turn.Release();
+            _expiryLock.Release();
         }
     }
 
@@ -117,7 +117,7 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
     public async Task ExtendAsync(TimeSpan until)
     {
         // If another deadline is being sent, the next heartbeat follows soon enough.
-        if (_feeder is null || !await _turn.WaitAsync(FrozenSleep).ConfigureAwait(false))
+        if (_feeder is null || !await _expiryLock.WaitAsync(FrozenSleep).ConfigureAwait(false))
             return;
         try
         {
@@ -125,25 +125,25 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
         }
         finally
         {
-            _turn.Release();
+            _expiryLock.Release();
         }
     }
 
     /// <inheritdoc />
     public async Task<string?> TakeOverAsync()
     {
-        await _turn.WaitAsync().ConfigureAwait(false);
+        await _expiryLock.WaitAsync().ConfigureAwait(false);
         try
         {
-            return await CutAsync().ConfigureAwait(false);
+            return await ShortenToTermsAsync().ConfigureAwait(false);
         }
         finally
         {
-            _turn.Release();
+            _expiryLock.Release();
         }
     }
 
-    private async Task<string?> PutIntoForceAsync(TimeSpan until)
+    private async Task<string?> ApplyLeaseAsync(TimeSpan until)
     {
         lock (_state)
         {
@@ -186,13 +186,13 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
         }
     }
 
-    private async Task<string?> CutAsync()
+    private async Task<string?> ShortenToTermsAsync()
     {
         var until = _bootTime() + _ttl;
         if (Until <= until)
             return null;
         // Update the feeder and the file first, so that after a crash neither holds a longer lease than this process.
-        if (await ShortenAsync(until).ConfigureAwait(false) is { } problem)
+        if (await PersistShorterLeaseAsync(until).ConfigureAwait(false) is { } problem)
             return $"{Boot.Node}: the previous daemon's longer lease cannot be shortened ({problem}).";
         lock (_state)
         {
@@ -243,7 +243,7 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
     public async Task DisarmAsync()
     {
         if (_feeder is not null && await _feeder.DisarmAsync().ConfigureAwait(false) is { } problem)
-            _tell(
+            _report(
                 $"{Boot.Node}: the watchdog could not be disarmed: {problem}. "
                 + "It is still fed as long as no guest runs here.");
     }
@@ -253,18 +253,18 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
     {
         _disposed.Cancel();
         _timer.Dispose();
-        _turn.Dispose();
+        _expiryLock.Dispose();
         _disposed.Dispose();
     }
 
-    private async Task<string?> ShortenAsync(TimeSpan until)
+    private async Task<string?> PersistShorterLeaseAsync(TimeSpan until)
     {
         if (_feeder is not null && !await _feeder.SendDeadlineAsync(until.Ticks * NanosPerTick).ConfigureAwait(false))
             return "the watchdog feeder did not accept the new deadline";
         try
         {
             Task written;
-            lock (_fileTurn)
+            lock (_fileLock)
                 written = _file.WriteAllAsync(Boot.Id, until, LeaseFreeSince, _grantor);
             await written.ConfigureAwait(false);
             return null;
@@ -275,13 +275,13 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
         }
     }
 
-    private void Look()
+    private void CheckExpiry()
     {
         lock (_state)
         {
             if (_leaseFree is not null && !_retired)
             {
-                _ = GiveItselfOne();
+                _ = SelfGrantAsync();
                 return;
             }
 
@@ -307,27 +307,27 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
     private async Task Enforce()
     {
         _enforced = true;
-        var end = ++_ends;
-        await EndAllAsync(CloseAsync("the lease of this node has expired")).ConfigureAwait(false);
-        while (!_disposed.IsCancellationRequested && IsWithoutLeaseSince(end))
+        var expiry = ++_expiryCount;
+        await KillAllAsync(CloseAsync("the lease of this node has expired")).ConfigureAwait(false);
+        while (!_disposed.IsCancellationRequested && IsWithoutLeaseSince(expiry))
         {
             await Task.Delay(LongestSleep, _time, _disposed.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (await LivesAnythingAsync().ConfigureAwait(false) && CloseAgain(end) is { } closing)
-                await EndAllAsync(closing).ConfigureAwait(false);
+            if (await IsAnyGuestAliveAsync().ConfigureAwait(false) && CloseAgain(expiry) is { } closing)
+                await KillAllAsync(closing).ConfigureAwait(false);
         }
     }
 
     // Repeats until all guests are dead, even if the lease returns: a kill cannot be undone, so it is completed.
-    private async Task EndAllAsync(Task<GateClosed> closing)
+    private async Task KillAllAsync(Task<GateClosed> closing)
     {
-        var isBeforeFirstLease = Until == _endedBefore;
+        var isBeforeFirstLease = Until == _expiredAtStart;
         var reason = Freeze?.StopReason;
         var reported = new HashSet<string>(StringComparer.Ordinal);
         while (true)
         {
             var closed = await closing.ConfigureAwait(false);
             if (closed.Killed.Count > 0 || !closed.AllDead)
-                _tell($"{Boot.Node}: {closed.Detail}{(closed.Killed.Count > 0 ? $" ({string.Join(", ", closed.Killed)})" : "")}");
+                _report($"{Boot.Node}: {closed.Detail}{(closed.Killed.Count > 0 ? $" ({string.Join(", ", closed.Killed)})" : "")}");
             lock (_state)
                 _killedBeforeFirstLease.UnionWith(isBeforeFirstLease ? closed.Killed : []);
             foreach (var guest in isBeforeFirstLease ? [] : closed.Killed.Where(reported.Add))
@@ -338,20 +338,20 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
         }
     }
 
-    private bool IsWithoutLeaseSince(int end)
+    private bool IsWithoutLeaseSince(int expiry)
     {
         lock (_state)
-            return _enforced && _ends == end;
+            return _enforced && _expiryCount == expiry;
     }
 
     // Under the lock, so that a new lease cannot open the gate for guests that would then be killed.
-    private Task<GateClosed>? CloseAgain(int end)
+    private Task<GateClosed>? CloseAgain(int expiry)
     {
         lock (_state)
-            return _enforced && _ends == end ? CloseAsync("a guest was started here though this node has no lease") : null;
+            return _enforced && _expiryCount == expiry ? CloseAsync("a guest was started here though this node has no lease") : null;
     }
 
-    private async Task<bool> LivesAnythingAsync()
+    private async Task<bool> IsAnyGuestAliveAsync()
     {
         try
         {

@@ -24,10 +24,10 @@ public sealed class SbdSentry : ISentry, IAsyncDisposable
 {
     private static readonly TimeSpan KillTimeout = TimeSpan.FromSeconds(5);
 
-    private readonly Lock _telling = new();
+    private readonly Lock _listenerLock = new();
     private readonly IVmHost _vmHost;
-    private readonly SysRq _machine;
-    private readonly Action<string> _tell;
+    private readonly SysRq _sysRq;
+    private readonly Action<string> _report;
     private readonly CancellationTokenSource _stopped = new();
     private readonly Task _watching;
     private readonly SbdSight.Health?[] _health;
@@ -42,18 +42,18 @@ public sealed class SbdSentry : ISentry, IAsyncDisposable
     public SbdSentry(IReadOnlyList<SbdSettings> devices, IVmHost vmHost, SysRq machine, TimeProvider time, Action<string> tell)
     {
         _vmHost = vmHost;
-        _machine = machine;
-        _tell = tell;
+        _sysRq = machine;
+        _report = tell;
         _health = new SbdSight.Health?[devices.Count];
-        var guestsLive = GuestsLive();
+        var hasLiveGuests = HasLiveGuestsAsync();
         _watching = Task.WhenAll(devices.Select((device, i) =>
-            new SbdWatcher(device, time, sight => OnSight(i, sight)).RunAsync(guestsLive, _stopped.Token)));
+            new SbdWatcher(device, time, observation => OnObservation(i, observation)).RunAsync(hasLiveGuests, _stopped.Token)));
     }
 
     /// <inheritdoc />
     public IDisposable Watch(Action<SbdSight> onSight)
     {
-        lock (_telling)
+        lock (_listenerLock)
         {
             _listeners = _listeners.Add(onSight);
             foreach (var health in _health.OfType<SbdSight.Health>())
@@ -71,26 +71,26 @@ public sealed class SbdSentry : ISentry, IAsyncDisposable
         _stopped.Dispose();
     }
 
-    private void OnSight(int device, SbdSight sight)
+    private void OnObservation(int device, SbdSight observation)
     {
-        if (sight is SbdSight.Ordered { Message: var message, Disk: var disk } && Sentry.IsDeadly(message.Command))
+        if (observation is SbdSight.Ordered { Message: var message, Disk: var disk } && Sentry.IsDeadly(message.Command))
             Obey(message, disk);
-        lock (_telling)
+        lock (_listenerLock)
         {
-            if (sight is SbdSight.Health health)
+            if (observation is SbdSight.Health health)
                 _health[device] = health;
             foreach (var listener in _listeners)
-                listener(sight);
+                listener(observation);
         }
     }
 
     private void Obey(SbdMessage message, string disk)
     {
-        _tell(
+        _report(
             $"{message.Sender} sent '{message.Command.ToString().ToLowerInvariant()}' to this host's "
             + $"SBD mailbox on {disk}");
-        if (_machine.Give(message.Command == SbdCommand.Off ? SysRq.Off : SysRq.Reset) is { } problem)
-            _tell(
+        if (_sysRq.Give(message.Command == SbdCommand.Off ? SysRq.Off : SysRq.Reset) is { } problem)
+            _report(
                 $"this host failed to self-fence as requested: {problem}. Its guests are being killed; "
                 + "power it off manually.");
         // In case the kernel does not halt at once, kill the guests. This repeats at each poll until the mailbox is
@@ -103,10 +103,10 @@ public sealed class SbdSentry : ISentry, IAsyncDisposable
         var closed =
             await _vmHost.CloseGateAsync("this host received an SBD fence request", KillTimeout).ConfigureAwait(false);
         if (!closed.AllDead)
-            _tell(closed.Detail);
+            _report(closed.Detail);
     }
 
-    private async Task<bool> GuestsLive()
+    private async Task<bool> HasLiveGuestsAsync()
     {
         try
         {
@@ -123,7 +123,7 @@ public sealed class SbdSentry : ISentry, IAsyncDisposable
     {
         public void Dispose()
         {
-            lock (sentry._telling)
+            lock (sentry._listenerLock)
                 sentry._listeners = sentry._listeners.Remove(listener);
         }
     }

@@ -58,11 +58,11 @@ internal sealed class SshDevice(SshSettings settings, IToolRunner tools, TimePro
         await settings.Timing.WaitAsync(time, cancellationToken).ConfigureAwait(false);
         var (result, problem) = await RunAsync(node, settings.OffCommand, cancellationToken).ConfigureAwait(false);
         // A node that powers off at once drops the connection, so losing an established one counts as acceptance.
-        var taken = result is { TimedOut: false, Exit.Code: 0 }
+        var isAccepted = result is { TimedOut: false, Exit.Code: 0 }
             || (result is { Exit.Code: NoConnection }
                 && result.Error.Contains("closed by remote host", StringComparison.Ordinal));
         var elapsed = time.GetElapsedTime(started);
-        return taken
+        return isAccepted
             ? new FenceOutcome(
                 PowerState.Off,
                 FenceVerdict.Claimed,
@@ -99,7 +99,7 @@ internal sealed class SshDevice(SshSettings settings, IToolRunner tools, TimePro
             await RunAsync(boot.Node, $"cat {HostFacts.KernelBootIdFile}", cancellationToken).ConfigureAwait(false);
         if (result is null or { TimedOut: true } or { Exit.Code: NoConnection })
             return problem;
-        return Guid.TryParse(result.Output, out var told) && told.ToString() != boot.Id.Value
+        return Guid.TryParse(result.Output, out var currentBootId) && currentBootId.ToString() != boot.Id.Value
             ? $"{boot.Node} was not powered off over SSH (device '{Name}'): the host has a different boot ID. "
                 + $"If {boot.Node} has rebooted, its daemon provides the proof when it joins."
             : null;

@@ -30,11 +30,11 @@ internal sealed class EmulatedWatchdog : IWatchdog
 
     public static EmulatedWatchdog Open(string file, TimeSpan timeout)
     {
-        var folder = Path.GetDirectoryName(file)!;
+        var directory = Path.GetDirectoryName(file)!;
         // Like a kernel device, it can have only one holder.
         var held = LockFile.TryTake(file + ".lock")
             ?? throw new IOException($"The watchdog {file} is held by another process.");
-        var boot = HostFacts.ReadBootId(Path.Combine(folder, "boot-id"));
+        var boot = HostFacts.ReadBootId(Path.Combine(directory, "boot-id"));
         var watchdog = new EmulatedWatchdog(file, timeout, boot.Value, held);
         watchdog.Feed();
         return watchdog;
@@ -48,5 +48,5 @@ internal sealed class EmulatedWatchdog : IWatchdog
 
     public void Dispose() => _held.Dispose();
 
-    private void Write(string text) => WholeFile.Write(_file, text);
+    private void Write(string text) => AtomicFile.Write(_file, text);
 }

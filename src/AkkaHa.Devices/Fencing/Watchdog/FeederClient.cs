@@ -38,7 +38,7 @@ public sealed class FeederClient(FeederSettings settings, IReadOnlyList<string> 
     public async Task<FeederStatus> EnsureRunningAsync(CancellationToken cancellationToken = default)
     {
         if (await TryStatusAsync(cancellationToken).ConfigureAwait(false) is { } running)
-            return await AgreedAsync(running, cancellationToken).ConfigureAwait(false);
+            return await AttachAsync(running, cancellationToken).ConfigureAwait(false);
         Directory.CreateDirectory(settings.Folder);
         var logged = File.Exists(settings.Log) ? new FileInfo(settings.Log).Length : 0;
         using var child = ChildProcess.Start(new ChildOptions(command[0], [.. command.Skip(1), .. settings.ToArguments()])
@@ -48,14 +48,14 @@ public sealed class FeederClient(FeederSettings settings, IReadOnlyList<string> 
         });
         var started = time.GetTimestamp();
         // A running feeder whose socket was deleted with the run directory recreates it after its next feed.
-        var back = settings.FeedInterval + settings.FeedInterval;
-        while (time.GetElapsedTime(started) is var waited && (child.Process.HasExited ? waited < back : waited < StartTimeout))
+        var socketReturnTimeout = settings.FeedInterval + settings.FeedInterval;
+        while (time.GetElapsedTime(started) is var waited && (child.Process.HasExited ? waited < socketReturnTimeout : waited < StartTimeout))
         {
             if (await TryStatusAsync(cancellationToken).ConfigureAwait(false) is { } status)
-                return await AgreedAsync(status, cancellationToken).ConfigureAwait(false);
+                return await AttachAsync(status, cancellationToken).ConfigureAwait(false);
             await Task.Delay(StartPause, time, cancellationToken).ConfigureAwait(false);
         }
-        throw new InvalidOperationException($"The watchdog feeder did not start: {LastWords(logged)}");
+        throw new InvalidOperationException($"The watchdog feeder did not start: {LastLogLine(logged)}");
     }
 
     /// <summary>
@@ -100,7 +100,7 @@ public sealed class FeederClient(FeederSettings settings, IReadOnlyList<string> 
     }
 
     // A feeder started by an earlier daemon still has that daemon's limit, and would refuse longer leases.
-    private async Task<FeederStatus> AgreedAsync(FeederStatus status, CancellationToken cancellationToken)
+    private async Task<FeederStatus> AttachAsync(FeederStatus status, CancellationToken cancellationToken)
     {
         await AllowAsync(settings.LeaseLimit, cancellationToken).ConfigureAwait(false);
         ArmedTimeout = status.Timeout;
@@ -109,16 +109,16 @@ public sealed class FeederClient(FeederSettings settings, IReadOnlyList<string> 
 
     private async Task<string?> AskAsync(string request, CancellationToken cancellationToken)
     {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        using var timer = time.CreateTimer(_ => patience.Cancel(), null, AnswerTimeout, Timeout.InfiniteTimeSpan);
+        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        using var timer = time.CreateTimer(_ => cancellation.Cancel(), null, AnswerTimeout, Timeout.InfiniteTimeSpan);
         try
         {
             using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-            await socket.ConnectAsync(new UnixDomainSocketEndPoint(settings.Socket), patience.Token).ConfigureAwait(false);
+            await socket.ConnectAsync(new UnixDomainSocketEndPoint(settings.Socket), cancellation.Token).ConfigureAwait(false);
             await using var stream = new NetworkStream(socket);
-            await stream.WriteAsync(Encoding.ASCII.GetBytes(request + "\n"), patience.Token).ConfigureAwait(false);
+            await stream.WriteAsync(Encoding.ASCII.GetBytes(request + "\n"), cancellation.Token).ConfigureAwait(false);
             using var reader = new StreamReader(stream, Encoding.ASCII);
-            return await reader.ReadLineAsync(patience.Token).ConfigureAwait(false);
+            return await reader.ReadLineAsync(cancellation.Token).ConfigureAwait(false);
         }
         catch (Exception e) when (e is SocketException or IOException or OperationCanceledException)
         {
@@ -127,7 +127,7 @@ public sealed class FeederClient(FeederSettings settings, IReadOnlyList<string> 
         }
     }
 
-    private string LastWords(long from)
+    private string LastLogLine(long from)
     {
         try
         {

@@ -9,29 +9,29 @@ namespace AkkaHa.Devices.Watchdog;
 /// </summary>
 internal sealed class KnownCopies(TraitFile file)
 {
-    private TraitBook _book = TraitBook.Empty;
-    private DateTime? _learnedAt;
-    private bool _isBehind;
+    private GuestMatcher _fingerprints = GuestMatcher.Empty;
+    private DateTime? _loadedAt;
+    private bool _isStale;
     private volatile bool _mayRespawn;
 
     /// <summary>All HA guests, wherever they run.</summary>
     public IReadOnlyList<GuestTraits> Guests { get; private set; } = [];
 
     /// <summary>Reloads the fingerprints if the daemon has changed them.</summary>
-    public void Learn()
+    public void Reload()
     {
         try
         {
-            if (file.WrittenAt is not { } writtenAt || writtenAt == _learnedAt)
+            if (file.WrittenAt is not { } writtenAt || writtenAt == _loadedAt)
                 return;
             Guests = file.Read();
-            _book = new TraitBook(Guests);
-            (_learnedAt, _isBehind) = (writtenAt, false);
+            _fingerprints = new GuestMatcher(Guests);
+            (_loadedAt, _isStale) = (writtenAt, false);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             // The daemon may have adopted a guest since.
-            _isBehind = true;
+            _isStale = true;
         }
     }
 
@@ -42,16 +42,16 @@ internal sealed class KnownCopies(TraitFile file)
     /// <param name="hasLease">
     /// Called after the scan, because the daemon kills guests as soon as the lease expires.
     /// </param>
-    public void Notice(Func<bool> hasLease)
+    public void TrackRespawning(Func<bool> hasLease)
     {
-        var lives = Guests.SelectMany(guest => guest.MayRespawn).Any(process => KnownProcess.Of(process.Id) == process);
+        var isAlive = Guests.SelectMany(guest => guest.MayRespawn).Any(process => KnownProcess.Of(process.Id) == process);
         if (hasLease())
-            _mayRespawn = lives;
+            _mayRespawn = isAlive;
     }
 
     /// <summary>Whether any copy may be alive on this node.</summary>
-    public bool AnyLives() => _isBehind || _mayRespawn || (!_book.IsEmpty && ProcessStat.ReadAll().Any(IsLiveCopy));
+    public bool MayAnyBeAlive() => _isStale || _mayRespawn || (!_fingerprints.IsEmpty && ProcessStat.ReadAll().Any(IsLiveCopy));
 
     private bool IsLiveCopy(ProcessStat process) =>
-        !process.IsDead && _book.Of(process.Id, process.Arguments()) is not null;
+        !process.IsDead && _fingerprints.Of(process.Id, process.Arguments()) is not null;
 }

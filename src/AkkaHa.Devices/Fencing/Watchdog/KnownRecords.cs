@@ -16,7 +16,7 @@ internal sealed class KnownRecords(string runDirectory, string? secondDirectory)
     // rewritten their records.
     private const long RelearnedAfterNanos = 60_000_000_000;
 
-    private static readonly TimeSpan RemovalTakes = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan RemovalDuration = TimeSpan.FromMilliseconds(250);
 
     private volatile bool _sawAny;
     private volatile bool _isMarked;
@@ -43,11 +43,11 @@ internal sealed class KnownRecords(string runDirectory, string? secondDirectory)
     }
 
     /// <summary>Scans the run directory during the lease, because both directories may be gone by its expiry.</summary>
-    public void Notice()
+    public void Scan()
     {
         try
         {
-            _sawAny = _sawAny || LivingGuests.AnyRecorded(runDirectory);
+            _sawAny = _sawAny || LiveGuests.AnyRecorded(runDirectory);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -56,7 +56,7 @@ internal sealed class KnownRecords(string runDirectory, string? secondDirectory)
     }
 
     /// <summary>Called when the daemon has sent a deadline.</summary>
-    public void Leased()
+    public void OnDeadline()
     {
         var now = HostClock.BoottimeNanos();
         if (secondDirectory is null || now - _checkedAtNanos < RelearnedAfterNanos || !_checking.IsCompleted)
@@ -74,26 +74,26 @@ internal sealed class KnownRecords(string runDirectory, string? secondDirectory)
     }
 
     /// <summary>Whether any guest may be alive. Throws if the records cannot be read.</summary>
-    public bool MayAnyLive()
+    public bool MayAnyBeAlive()
     {
-        if (LivingGuests.AnyRecorded(runDirectory)
-            || (secondDirectory is not null && LivingGuests.AnyRecorded(secondDirectory)))
+        if (LiveGuests.AnyRecorded(runDirectory)
+            || (secondDirectory is not null && LiveGuests.AnyRecorded(secondDirectory)))
             _sawAny = true;
-        else if (_sawAny && (secondDirectory is null || StaysWhole()))
+        else if (_sawAny && (secondDirectory is null || StaysIntact()))
             _sawAny = false;
         return _sawAny;
     }
 
     // A directory is deleted file by file, so its records may disappear before its marker does.
-    private bool StaysWhole()
+    private bool StaysIntact()
     {
-        if (!IsWhole())
+        if (!IsIntact())
             return false;
 #pragma warning disable RS0030 // This is the feeder's own thread, which has nothing to do until it has the answer.
-        Thread.Sleep(RemovalTakes);
+        Thread.Sleep(RemovalDuration);
 #pragma warning restore RS0030
-        return IsWhole();
+        return IsIntact();
     }
 
-    private bool IsWhole() => _isMarked ? File.Exists(MarkFile) : Directory.Exists(secondDirectory);
+    private bool IsIntact() => _isMarked ? File.Exists(MarkFile) : Directory.Exists(secondDirectory);
 }

@@ -18,7 +18,7 @@ internal sealed unsafe class LinuxWatchdog : IWatchdog
     private const int IdentityLength = 32;
 
     // Hardware does not accept every timeout: iTCO_wdt refuses less than 4 or 5 s, depending on its version.
-    private const int MostSecondsAdded = 5;
+    private const int MaxSecondsAdded = 5;
 
     private readonly string _path;
     private int _descriptor;
@@ -112,10 +112,10 @@ internal sealed unsafe class LinuxWatchdog : IWatchdog
 
         var seconds = (int)Math.Round(timeout.TotalSeconds);
         if ((options & HasSetTimeout) != 0)
-            Take(seconds);
+            NegotiateTimeout(seconds);
         Control(GetTimeout, &seconds, "report its timeout");
         Timeout = TimeSpan.FromSeconds(seconds);
-        if (Timeout < timeout || Timeout > timeout + TimeSpan.FromSeconds(MostSecondsAdded))
+        if (Timeout < timeout || Timeout > timeout + TimeSpan.FromSeconds(MaxSecondsAdded))
         {
             throw new IOException(string.Create(
                 CultureInfo.InvariantCulture,
@@ -124,9 +124,9 @@ internal sealed unsafe class LinuxWatchdog : IWatchdog
         }
     }
 
-    private void Take(int seconds)
+    private void NegotiateTimeout(int seconds)
     {
-        for (var longer = seconds; longer < seconds + MostSecondsAdded; longer++)
+        for (var longer = seconds; longer < seconds + MaxSecondsAdded; longer++)
         {
             var tried = longer;
             if (LibC.Ioctl(_descriptor, SetTimeout, &tried) == 0)

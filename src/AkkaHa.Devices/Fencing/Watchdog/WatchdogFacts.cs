@@ -10,7 +10,7 @@ namespace AkkaHa.Devices.Watchdog;
 internal sealed record WatchdogFacts(string Identity, bool? NoWayOut, bool StopsWhenClosed)
 {
     /// <summary>See Documentation/ABI/testing/sysfs-class-watchdog.</summary>
-    public const string KernelFolder = "/sys/class/watchdog";
+    public const string SysfsDirectory = "/sys/class/watchdog";
 
     private const string Softdog = "Software Watchdog";
     private const uint HasMagicClose = 0x0100;
@@ -20,7 +20,7 @@ internal sealed record WatchdogFacts(string Identity, bool? NoWayOut, bool Stops
 
     /// <summary>Why time cannot prove the node dead; null if it can.</summary>
     /// <param name="trustsSoftware">Whether the administrator accepts a software watchdog.</param>
-    public string? Doubt(bool trustsSoftware) =>
+    public string? Warning(bool trustsSoftware) =>
         IsSoftware && !trustsSoftware
             ? $"its watchdog ({Identity}) is a kernel timer, which does not fire if the kernel hangs; "
                 + "load a hardware watchdog driver, or accept the risk with akkaha.watchdog.proves-with-softdog"
@@ -29,17 +29,17 @@ internal sealed record WatchdogFacts(string Identity, bool? NoWayOut, bool Stops
         : null;
 
     /// <summary>Reads a device's properties from sysfs, without opening or arming it; null if it is unknown.</summary>
-    public static WatchdogFacts? Read(string device, string? identity = null, string kernelFolder = KernelFolder)
+    public static WatchdogFacts? Read(string device, string? identity = null, string sysfsDirectory = SysfsDirectory)
     {
-        var folder = Path.Combine(kernelFolder, NameOf(device));
+        var directory = Path.Combine(sysfsDirectory, NameOf(device));
         identity ??= device.StartsWith(Watchdogs.EmulatedPrefix, StringComparison.Ordinal)
             ? Watchdogs.EmulatedPrefix
-            : Text(folder, "identity");
-        var options = Text(folder, "options")?.Replace("0x", "", StringComparison.Ordinal) is { } hex
+            : Text(directory, "identity");
+        var options = Text(directory, "options")?.Replace("0x", "", StringComparison.Ordinal) is { } hex
             && uint.TryParse(hex, NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var bits)
             ? bits
             : HasMagicClose;
-        bool? noWayOut = Text(folder, "nowayout") is { } flag ? flag != "0" : null;
+        bool? noWayOut = Text(directory, "nowayout") is { } flag ? flag != "0" : null;
         var stopsWhenClosed = noWayOut != true && (options & HasMagicClose) == 0;
         return identity is null ? null : new WatchdogFacts(identity, noWayOut, stopsWhenClosed);
     }
@@ -50,15 +50,15 @@ internal sealed record WatchdogFacts(string Identity, bool? NoWayOut, bool Stops
     /// </summary>
     public static string? HolderOf(string device)
     {
-        var target = FirstDoor(Target(device));
-        return Directory.GetDirectories("/proc").Select(folder => Path.GetFileName(folder))
+        var target = ResolveAlias(Target(device));
+        return Directory.GetDirectories("/proc").Select(directory => Path.GetFileName(directory))
             .Where(id => char.IsAsciiDigit(id[0]))
-            .Where(id => TraitBook.WrittenBy(int.Parse(id, CultureInfo.InvariantCulture))
-                .Any(open => FirstDoor(open) == target))
+            .Where(id => GuestMatcher.WrittenBy(int.Parse(id, CultureInfo.InvariantCulture))
+                .Any(open => ResolveAlias(open) == target))
             .Select(id => $"{Text(Path.Combine("/proc", id), "comm")}, process {id}").FirstOrDefault();
     }
 
-    private static string FirstDoor(string device) => device == "/dev/watchdog" ? "/dev/watchdog0" : device;
+    private static string ResolveAlias(string device) => device == "/dev/watchdog" ? "/dev/watchdog0" : device;
 
     // /dev/watchdog is an alias of the first watchdog. A path outside /dev has no sysfs entry.
     private static string NameOf(string device) => Target(device) switch
@@ -80,11 +80,11 @@ internal sealed record WatchdogFacts(string Identity, bool? NoWayOut, bool Stops
         }
     }
 
-    private static string? Text(string folder, string file)
+    private static string? Text(string directory, string file)
     {
         try
         {
-            return File.ReadAllText(Path.Combine(folder, file)).Trim();
+            return File.ReadAllText(Path.Combine(directory, file)).Trim();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

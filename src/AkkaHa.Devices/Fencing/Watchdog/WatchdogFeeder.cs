@@ -22,7 +22,7 @@ internal sealed class WatchdogFeeder : IDisposable
 
     private readonly FeederSettings _settings;
     private readonly IWatchdog _watchdog;
-    private readonly CancellationTokenSource _ending = new();
+    private readonly CancellationTokenSource _stopping = new();
     private readonly Lock _feeding = new();
     private readonly KnownCopies _copies;
     private readonly KnownRecords _records;
@@ -60,7 +60,7 @@ internal sealed class WatchdogFeeder : IDisposable
         }
         try
         {
-            using var one = Lock(settings);
+            using var feederLock = Lock(settings);
             ProtectFromMemoryShortage();
             GuestGroup.Enter("feeder", Environment.ProcessId);
             using var watchdog = Watchdogs.Open(settings.Device, settings.Timeout);
@@ -78,7 +78,7 @@ internal sealed class WatchdogFeeder : IDisposable
     public void Dispose()
     {
         _lock?.Dispose();
-        _ending.Dispose();
+        _stopping.Dispose();
     }
 
     private static LockFile Lock(FeederSettings settings) =>
@@ -106,7 +106,7 @@ internal sealed class WatchdogFeeder : IDisposable
         thread.Start();
         _ = StandInAsync();
         await ListenAsync(Listen()).ConfigureAwait(false);
-        while (!_ending.IsCancellationRequested)
+        while (!_stopping.IsCancellationRequested)
         {
             try
             {
@@ -119,7 +119,7 @@ internal sealed class WatchdogFeeder : IDisposable
             catch (Exception e) when (e is IOException or UnauthorizedAccessException or SocketException)
             {
                 await Console.Error.WriteLineAsync(e.Message).ConfigureAwait(false);
-                _ending.Token.WaitHandle.WaitOne(_settings.FeedInterval);
+                _stopping.Token.WaitHandle.WaitOne(_settings.FeedInterval);
             }
         }
     }
@@ -140,7 +140,7 @@ internal sealed class WatchdogFeeder : IDisposable
             });
         while (true)
         {
-            await Task.Delay(FreezeKeeper.Interval, time, _ending.Token).ConfigureAwait(false);
+            await Task.Delay(FreezeKeeper.Interval, time, _stopping.Token).ConfigureAwait(false);
             TimeSpan? heardAt;
             lock (_feeding)
                 heardAt = _daemonHeardAt;
@@ -164,7 +164,7 @@ internal sealed class WatchdogFeeder : IDisposable
     private async Task ListenAsync(Socket listener)
     {
         using var socket = listener;
-        using var listening = CancellationTokenSource.CreateLinkedTokenSource(_ending.Token);
+        using var listening = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
         Volatile.Write(ref _listening, listening);
         try
         {
@@ -179,13 +179,13 @@ internal sealed class WatchdogFeeder : IDisposable
 
     private void FeedForEver()
     {
-        while (!_ending.Token.WaitHandle.WaitOne(_settings.FeedInterval))
+        while (!_stopping.Token.WaitHandle.WaitOne(_settings.FeedInterval))
         {
             FeedOnce();
             // These follow the feed, so that a hung directory does not delay it on a node with a valid lease.
-            _copies.Learn();
-            _copies.Notice(HasLease);
-            _records.Notice();
+            _copies.Reload();
+            _copies.TrackRespawning(HasLease);
+            _records.Scan();
             if (!File.Exists(_settings.Socket))
                 StopListening();
         }
@@ -214,7 +214,7 @@ internal sealed class WatchdogFeeder : IDisposable
     {
         lock (_feeding)
         {
-            if (_ending.IsCancellationRequested)
+            if (_stopping.IsCancellationRequested)
                 return;
             var decision = FeedDecision.Of(HostClock.BoottimeNanos(), Math.Max(_deadlineNanos, _extensionNanos), NoGuests);
             // Feed before logging, so that a hung log cannot separate the decision from the feed.
@@ -245,12 +245,12 @@ internal sealed class WatchdogFeeder : IDisposable
         {
             // Records come first: they must remember a guest that prevents feeding, because its directories may be
             // deleted before the next scan.
-            return !_records.MayAnyLive()
-                && !LivingGuests.AnyIn(_settings.RunDirectory, _settings.LibvirtNode)
-                && !GuestGroup.AnyLivesIn(_settings.Cgroups)
-                && !_copies.AnyLives()
-                && !LivingGuests.AnyUntold()
-                && LivingGuests.AreWritesOver(_copies.Guests);
+            return !_records.MayAnyBeAlive()
+                && !LiveGuests.AnyIn(_settings.RunDirectory, _settings.LibvirtNode)
+                && !GuestGroup.IsAnyAliveIn(_settings.Cgroups)
+                && !_copies.MayAnyBeAlive()
+                && !LiveGuests.AnyUnidentified()
+                && LiveGuests.AreWritesOver(_copies.Guests);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -265,10 +265,10 @@ internal sealed class WatchdogFeeder : IDisposable
         using var reader = new StreamReader(stream, Encoding.ASCII, false, RequestLimitBytes, leaveOpen: true);
         try
         {
-            while (await reader.ReadLineAsync(_ending.Token).ConfigureAwait(false) is { Length: <= RequestLimitBytes } line)
+            while (await reader.ReadLineAsync(_stopping.Token).ConfigureAwait(false) is { Length: <= RequestLimitBytes } line)
             {
                 await stream.WriteAsync(Encoding.ASCII.GetBytes(Answer(line) + "\n")).ConfigureAwait(false);
-                if (_ending.IsCancellationRequested)
+                if (_stopping.IsCancellationRequested)
                     return;
             }
         }
@@ -289,7 +289,7 @@ internal sealed class WatchdogFeeder : IDisposable
                     return "refused: the deadline is further ahead than a lease can be";
                 lock (_feeding)
                     (_deadlineNanos, _daemonHeardAt) = (deadline, HostClock.BootTime());
-                _records.Leased();
+                _records.OnDeadline();
                 return "ok";
             case ["limit", var text]
                 when double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds)
@@ -316,7 +316,7 @@ internal sealed class WatchdogFeeder : IDisposable
     {
         // The daemon requests this only after its report that nothing runs here is committed.
         _records.Mark();
-        _copies.Notice(HasLease);
+        _copies.TrackRespawning(HasLease);
         lock (_feeding)
         {
             if (!NoGuests())
@@ -324,7 +324,7 @@ internal sealed class WatchdogFeeder : IDisposable
             if (!_watchdog.CanDisarm)
                 return "refused: the driver cannot be disarmed (nowayout)";
             _watchdog.Disarm();
-            _ending.Cancel();
+            _stopping.Cancel();
             return "ok";
         }
     }

@@ -4,7 +4,7 @@ namespace AkkaHa.Devices.Host;
 
 /// <summary>
 /// A file in the run directory that a later daemon of the same boot must find. If <c>copy</c> is given, it has a copy
-/// in the <see cref="BootFolder"/>, which service managers do not empty.
+/// in the <see cref="BootDirectory"/>, which service managers do not empty.
 /// </summary>
 internal sealed class BootFile(string name, string runDirectory, (string Folder, TimeProvider Time)? copy)
 {
@@ -14,9 +14,9 @@ internal sealed class BootFile(string name, string runDirectory, (string Folder,
     public string Path => System.IO.Path.Combine(runDirectory, name);
 
     /// <summary>The path of the previous daemon's file, or else of its copy; null if it left neither.</summary>
-    public string? Left =>
+    public string? InheritedPath =>
         ((string?[])[runDirectory, copy?.Folder]).OfType<string>()
-            .Select(folder => System.IO.Path.Combine(folder, name))
+            .Select(directory => System.IO.Path.Combine(directory, name))
             .FirstOrDefault(file => new FileInfo(file) is { Exists: true, Length: > 0 });
 
     private CopyRounds<bool> Copies =>
@@ -32,7 +32,7 @@ internal sealed class BootFile(string name, string runDirectory, (string Folder,
         Directory.CreateDirectory(runDirectory);
         try
         {
-            WholeFile.Write(Path, text);
+            AtomicFile.Write(Path, text);
         }
         catch (IOException)
         {
@@ -46,7 +46,7 @@ internal sealed class BootFile(string name, string runDirectory, (string Folder,
     {
         try
         {
-            WholeFile.Write(System.IO.Path.Combine(copy!.Value.Folder, name), _text);
+            AtomicFile.Write(System.IO.Path.Combine(copy!.Value.Folder, name), _text);
             return true;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

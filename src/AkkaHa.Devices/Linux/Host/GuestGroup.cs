@@ -14,21 +14,21 @@ internal static class GuestGroup
     private const string Name = "akkaha";
 
     // Processes left behind by a command are not guests. Guests run by commands are tracked by their records.
-    private static readonly string[] _others = ["feeder", "commands"];
+    private static readonly string[] _nonGuestGroups = ["feeder", "commands"];
 
     /// <summary>Moves a process into the named group.</summary>
     public static void Enter(string group, int processId)
     {
-        foreach (var file in Make(group))
+        foreach (var file in Create(group))
             Problem(() => File.WriteAllText(file, processId.ToString(CultureInfo.InvariantCulture)));
     }
 
     /// <summary>Wraps a command so that it first enters the named group. All its children then start there.</summary>
     /// <exception cref="ToolMissingException">The program is not installed.</exception>
-    public static ToolCommand Within(ToolCommand command, string group) => Within(command, Make(group));
+    public static ToolCommand Within(ToolCommand command, string group) => Within(command, Create(group));
 
     /// <summary>The parent directories of the guests' groups, one for each hierarchy that may have any.</summary>
-    public static IReadOnlyList<string> Places =>
+    public static IReadOnlyList<string> ParentDirectories =>
         [.. (IsVersion2 ? [Root] : new[] { "systemd", "unified", "memory", "cpu" }.Select(own => Path.Combine(Root, own)))
             .Select(hierarchy => Path.Combine(hierarchy, Name))];
 
@@ -36,9 +36,9 @@ internal static class GuestGroup
 
     /// <summary>Whether a guest is alive in any group below these directories.</summary>
     /// <exception cref="IOException">A group cannot be read.</exception>
-    public static bool AnyLivesIn(IEnumerable<string> places) =>
-        places.Where(Directory.Exists).SelectMany(Directory.EnumerateDirectories)
-            .Where(group => !_others.Contains(Path.GetFileName(group)))
+    public static bool IsAnyAliveIn(IEnumerable<string> parents) =>
+        parents.Where(Directory.Exists).SelectMany(Directory.EnumerateDirectories)
+            .Where(group => !_nonGuestGroups.Contains(Path.GetFileName(group)))
             .SelectMany(group => Directory.EnumerateFiles(group, "cgroup.procs", SearchOption.AllDirectories))
             .SelectMany(File.ReadLines)
             .Any(line => int.TryParse(line, NumberStyles.None, CultureInfo.InvariantCulture, out var pid)
@@ -58,7 +58,7 @@ internal static class GuestGroup
     }
 
     // systemd tracks units in the single hierarchy of cgroup v2, or in two hierarchies of its own under v1.
-    private static List<string> Make(string group)
+    private static List<string> Create(string group)
     {
         if (ServiceUnit.OwnName() is null)
             return [];
@@ -66,8 +66,8 @@ internal static class GuestGroup
             ? [Root]
             : new[] { "systemd", "unified" }.Select(own => Path.Combine(Root, own)).Where(Directory.Exists);
         return [.. hierarchies.Select(hierarchy => Path.Combine(hierarchy, Name, group))
-            .Where(folder => Problem(() => Directory.CreateDirectory(folder)) is null)
-            .Select(folder => Path.Combine(folder, "cgroup.procs"))];
+            .Where(directory => Problem(() => Directory.CreateDirectory(directory)) is null)
+            .Select(directory => Path.Combine(directory, "cgroup.procs"))];
     }
 
     private static Exception? Problem(Action action)

@@ -16,11 +16,11 @@ internal static class HostFacts
     /// time must not prove it dead. A host counts as physical only if its CPUs list flags, as on x86, and
     /// <c>hypervisor</c> is not among them.
     /// </summary>
-    public static bool MayBeVirtual(string processors = "/proc/cpuinfo")
+    public static bool MayBeVirtual(string cpuInfoFile = "/proc/cpuinfo")
     {
         try
         {
-            var flags = File.ReadLines(processors).Where(line => line.StartsWith("flags", StringComparison.Ordinal)).ToList();
+            var flags = File.ReadLines(cpuInfoFile).Where(line => line.StartsWith("flags", StringComparison.Ordinal)).ToList();
             return flags.Count == 0 || flags.Any(line => line.Split(' ').Contains("hypervisor"));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -32,11 +32,11 @@ internal static class HostFacts
     public static bool HasKvm => File.Exists("/dev/kvm");
 
     /// <summary>This host's memory in MiB; null if it is unknown.</summary>
-    public static int? MemoryMib(string memory = "/proc/meminfo")
+    public static int? MemoryMib(string memInfoFile = "/proc/meminfo")
     {
         try
         {
-            var total = File.ReadLines(memory).FirstOrDefault(line => line.StartsWith("MemTotal:", StringComparison.Ordinal));
+            var total = File.ReadLines(memInfoFile).FirstOrDefault(line => line.StartsWith("MemTotal:", StringComparison.Ordinal));
             return total?.Split(' ', StringSplitOptions.RemoveEmptyEntries) is [_, var kib, "kB"]
                 && long.TryParse(kib, CultureInfo.InvariantCulture, out var count)
                     ? (int)(count / 1024)

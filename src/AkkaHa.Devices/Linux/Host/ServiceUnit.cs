@@ -13,7 +13,7 @@ internal static class ServiceUnit
     private const string RuntimeRoot = "/run";
     private const string GuestTarget = "virt-guest-shutdown.target";
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
-    private static readonly string[] Asked =
+    private static readonly string[] QueriedProperties =
         ["KillMode", "Delegate", "RuntimeDirectory", "RuntimeDirectoryPreserve", "After", "Wants"];
 
     /// <summary>The service that a process belongs to; null if it belongs to none.</summary>
@@ -35,7 +35,7 @@ internal static class ServiceUnit
             return [];
         try
         {
-            var show = new ToolCommand("systemctl", ["show", "--property=" + string.Join(',', Asked), unit], Timeout);
+            var show = new ToolCommand("systemctl", ["show", "--property=" + string.Join(',', QueriedProperties), unit], Timeout);
             var result = await tools.RunAsync(show, cancellationToken).ConfigureAwait(false);
             return result.Succeeded
                 ? Problems(unit, result.Output, runDirectory, usesLibvirt)
@@ -55,7 +55,7 @@ internal static class ServiceUnit
     /// Whether the host is shutting down or rebooting, which stops its guests; null if only the daemon is stopping.
     /// systemd has a job for the target that it is entering (systemd.special(7)).
     /// </summary>
-    public static async Task<LeaveKind?> HostGoesAsync(IToolRunner tools)
+    public static async Task<LeaveKind?> HostShutdownKindAsync(IToolRunner tools)
     {
         try
         {
@@ -86,7 +86,7 @@ internal static class ServiceUnit
                 + "stops or restarts, and the watchdog then resets the node. Set KillMode=process.");
         var emptiesRunDirectory = Of("RuntimeDirectoryPreserve") is "no" or "restart"
             && Of("RuntimeDirectory").Split(' ', StringSplitOptions.RemoveEmptyEntries)
-                .Any(folder => IsIn(runDirectory, Path.Combine(RuntimeRoot, folder)));
+                .Any(directory => IsIn(runDirectory, Path.Combine(RuntimeRoot, directory)));
         if (emptiesRunDirectory)
             problems.Add(
                 $"{unit}: systemd empties {runDirectory} when the daemon stops, so running guests can no longer be "
@@ -119,7 +119,7 @@ internal static class ServiceUnit
         }
     }
 
-    private static bool IsIn(string path, string folder) =>
+    private static bool IsIn(string path, string directory) =>
         (Path.TrimEndingDirectorySeparator(path) + "/")
-            .StartsWith(Path.TrimEndingDirectorySeparator(folder) + "/", StringComparison.Ordinal);
+            .StartsWith(Path.TrimEndingDirectorySeparator(directory) + "/", StringComparison.Ordinal);
 }

@@ -8,14 +8,14 @@ public sealed class StateException(string message) : Exception(message);
 /// <summary>Copies, checks and renames the SQLite database that holds a node's state log.</summary>
 internal static class StateFile
 {
-    private const int PatienceMilliseconds = 30_000;
+    private const int BusyTimeoutMilliseconds = 30_000;
 
     /// <summary>
     /// Enables write-ahead logging, and creates the database if it is missing. In SQLite's default mode a power cut can
     /// undo a commit, because the commit is the deletion of the rollback journal, which is not flushed.
     /// </summary>
     /// <returns>Null on success; otherwise the reason.</returns>
-    public static string? LogAhead(string file)
+    public static string? EnableWriteAheadLog(string file)
     {
         try
         {
@@ -46,9 +46,9 @@ internal static class StateFile
             target.Open();
             // Commands wait while another process briefly holds an exclusive lock. A backup waits only with this
             // pragma.
-            using var patience = source.CreateCommand();
-            patience.CommandText = $"PRAGMA busy_timeout = {PatienceMilliseconds}";
-            patience.ExecuteNonQuery();
+            using var busyTimeout = source.CreateCommand();
+            busyTimeout.CommandText = $"PRAGMA busy_timeout = {BusyTimeoutMilliseconds}";
+            busyTimeout.ExecuteNonQuery();
             source.BackupDatabase(target);
             using var check = target.CreateCommand();
             check.CommandText = "PRAGMA integrity_check";
@@ -59,7 +59,7 @@ internal static class StateFile
         {
             throw new StateException(
                 $"{from} cannot be copied: another process has held an exclusive lock for "
-                + $"{PatienceMilliseconds / 1000} s. Run 'fuser {from}' to find it.");
+                + $"{BusyTimeoutMilliseconds / 1000} s. Run 'fuser {from}' to find it.");
         }
         catch (SqliteException e)
         {
@@ -82,17 +82,17 @@ internal static class StateFile
     /// <exception cref="StateException">There is none, or it is damaged.</exception>
     public static async Task<T> ReadCopyAsync<T>(string file, Func<string, Task<T>> read)
     {
-        var folder = Directory.CreateTempSubdirectory("akkaha-state").FullName;
+        var directory = Directory.CreateTempSubdirectory("akkaha-state").FullName;
         try
         {
-            var copy = Path.Combine(folder, "journal.db");
+            var copy = Path.Combine(directory, "journal.db");
             Copy(file, copy);
             return await read(copy).ConfigureAwait(false);
         }
         finally
         {
             SqliteConnection.ClearAllPools();
-            Directory.Delete(folder, recursive: true);
+            Directory.Delete(directory, recursive: true);
         }
     }
 

@@ -13,7 +13,7 @@ namespace AkkaHa.Devices.Network;
 /// <param name="time">The clock.</param>
 public sealed class HostProbe(ILookup<NodeName, ProbeAddress> nodes, TimeProvider time) : IHostProbe
 {
-    private static readonly TimeSpan NamePatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan DnsTimeout = TimeSpan.FromSeconds(1);
 
     /// <inheritdoc />
     public async Task<bool> AnswersAsync(NodeName node, TimeSpan patience, CancellationToken cancellationToken = default) =>
@@ -24,7 +24,7 @@ public sealed class HostProbe(ILookup<NodeName, ProbeAddress> nodes, TimeProvide
         NodeName node, TimeSpan timeout, CancellationToken cancellationToken = default)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var probes = nodes[node].Select(place => ConnectAsync(place, timeout, stop.Token));
+        var probes = nodes[node].Select(target => ConnectAsync(target, timeout, stop.Token));
         var result = HostReply.Silent;
         await foreach (var probe in Task.WhenEach(probes).ConfigureAwait(false))
         {
@@ -39,18 +39,18 @@ public sealed class HostProbe(ILookup<NodeName, ProbeAddress> nodes, TimeProvide
             {
                 // The host may still accept on its other link.
                 result = reply;
-                stop.CancelAfter(HostAnswers.ShortPatience);
+                stop.CancelAfter(HostAnswers.ShortTimeout);
             }
         }
 
         return result;
     }
 
-    private async Task<HostReply> ConnectAsync(ProbeAddress place, TimeSpan patience, CancellationToken stop)
+    private async Task<HostReply> ConnectAsync(ProbeAddress target, TimeSpan timeout, CancellationToken stop)
     {
         try
         {
-            var addresses = await Dns.GetHostAddressesAsync(place.Host, stop).WaitAsync(NamePatience, time, stop)
+            var addresses = await Dns.GetHostAddressesAsync(target.Host, stop).WaitAsync(DnsTimeout, time, stop)
                 .ConfigureAwait(false);
             // This host's own kernel would answer for nodes that share its network stack, as in a lab.
             static bool IsLocal(IPAddress ip) => IPAddress.IsLoopback(ip) || Interfaces.With(ip) is not null;
@@ -58,7 +58,7 @@ public sealed class HostProbe(ILookup<NodeName, ProbeAddress> nodes, TimeProvide
                 return HostReply.Silent;
             using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
             var first = addresses.MinBy(address => address.AddressFamily != AddressFamily.InterNetwork)!;
-            await socket.ConnectAsync(first, place.Port, stop).AsTask().WaitAsync(patience, time, stop).ConfigureAwait(false);
+            await socket.ConnectAsync(first, target.Port, stop).AsTask().WaitAsync(timeout, time, stop).ConfigureAwait(false);
             return HostReply.Accepted;
         }
         catch (SocketException e)

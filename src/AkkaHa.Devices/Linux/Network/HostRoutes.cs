@@ -45,7 +45,7 @@ internal sealed class HostRoutes(IToolRunner tools)
     /// Routes traffic for a node's first address over the second link. This node's address is pinned first, because the
     /// network may have come up or been reloaded since the start.
     /// </summary>
-    public async Task<string?> LeadOverSecondAsync(LinkPair self, LinkPair peer, CancellationToken cancellationToken) =>
+    public async Task<string?> RouteOverSecondAsync(LinkPair self, LinkPair peer, CancellationToken cancellationToken) =>
         Interfaces.With(self.Second) is not { } device
             ? $"no interface of this host has the address {self.Second}"
             : await PinAsync(self, cancellationToken).ConfigureAwait(false) ?? await IpAsync(peer.First,
@@ -56,7 +56,7 @@ internal sealed class HostRoutes(IToolRunner tools)
                 cancellationToken).ConfigureAwait(false);
 
     /// <summary>The destinations of these routes in the kernel's table; empty if it cannot be read.</summary>
-    public async Task<IReadOnlyCollection<IPAddress>> LedAsync(IPAddress family, CancellationToken cancellationToken)
+    public async Task<IReadOnlyCollection<IPAddress>> ListDestinationsAsync(IPAddress family, CancellationToken cancellationToken)
     {
         var (output, _) =
             await RunAsync(family, ["route", "show", "proto", Protocol], cancellationToken).ConfigureAwait(false);
@@ -66,7 +66,7 @@ internal sealed class HostRoutes(IToolRunner tools)
     }
 
     /// <summary>Removes the route to a node over the second link.</summary>
-    public Task<string?> LeadOverFirstAsync(LinkPair peer, CancellationToken cancellationToken) =>
+    public Task<string?> RouteOverFirstAsync(LinkPair peer, CancellationToken cancellationToken) =>
         FlushAsync(peer.First, [Host(peer.First)], cancellationToken);
 
     /// <summary>Removes all these routes, including those of an earlier daemon.</summary>

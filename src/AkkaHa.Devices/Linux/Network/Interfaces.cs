@@ -24,9 +24,9 @@ internal static class Interfaces
     /// The devices underlying a VLAN, bond or bridge, or else the interface itself. Interfaces that share one fail
     /// together.
     /// </summary>
-    public static IReadOnlySet<string> Below(string name) => Below(name, Classes);
+    public static IReadOnlySet<string> UnderlyingDevices(string name) => UnderlyingDevices(name, Classes);
 
-    internal static IReadOnlySet<string> Below(string name, string classes)
+    internal static IReadOnlySet<string> UnderlyingDevices(string name, string classes)
     {
         var found = new SortedSet<string>(StringComparer.Ordinal);
         var seen = new HashSet<string>(StringComparer.Ordinal);
@@ -35,9 +35,9 @@ internal static class Interfaces
         {
             if (!seen.Add(next))
                 continue;
-            var folder = Path.Combine(classes, next);
-            var lower = Directory.Exists(folder)
-                ? Directory.GetFileSystemEntries(folder, "lower_*")
+            var directory = Path.Combine(classes, next);
+            var lower = Directory.Exists(directory)
+                ? Directory.GetFileSystemEntries(directory, "lower_*")
                     .Select(entry => Path.GetFileName(entry)["lower_".Length..]).ToList()
                 : [];
             if (lower.Count == 0)

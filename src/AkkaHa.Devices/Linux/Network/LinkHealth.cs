@@ -9,24 +9,24 @@ namespace AkkaHa.Devices.Network;
 internal sealed record LinkHealth(TimeSpan Since, LinkChoice Choice)
 {
     /// <summary>When the first link answered last; null if never.</summary>
-    public TimeSpan? FirstHeard { get; private init; }
+    public TimeSpan? FirstAnsweredAt { get; private init; }
 
     /// <summary>When the second link answered last; null if never.</summary>
-    public TimeSpan? SecondHeard { get; private init; }
+    public TimeSpan? SecondAnsweredAt { get; private init; }
 
     /// <summary>Since when the first link has answered without a break.</summary>
     public TimeSpan? FirstUpSince { get; private init; }
 
     /// <summary>A round trip over a link was completed.</summary>
-    public LinkHealth Heard(bool isFirst, TimeSpan now, TimeSpan linkTimeout) => isFirst
-        ? this with { FirstHeard = now, FirstUpSince = IsUp(FirstHeard, now, linkTimeout) ? FirstUpSince : now }
-        : this with { SecondHeard = now };
+    public LinkHealth WithAnswer(bool isFirst, TimeSpan now, TimeSpan linkTimeout) => isFirst
+        ? this with { FirstAnsweredAt = now, FirstUpSince = IsUp(FirstAnsweredAt, now, linkTimeout) ? FirstUpSince : now }
+        : this with { SecondAnsweredAt = now };
 
     /// <summary>Chooses the link to use now.</summary>
     public LinkHealth Decide(TimeSpan now, LinkSettings settings)
     {
-        var isFirstUp = IsUp(FirstHeard, now, settings.LinkTimeout);
-        var isSecondUp = IsUp(SecondHeard, now, settings.LinkTimeout);
+        var isFirstUp = IsUp(FirstAnsweredAt, now, settings.LinkTimeout);
+        var isSecondUp = IsUp(SecondAnsweredAt, now, settings.LinkTimeout);
         var choice = Choice switch
         {
             LinkChoice.First when !isFirstUp && isSecondUp && now - Since >= settings.LinkTimeout => LinkChoice.Second,
@@ -38,8 +38,8 @@ internal sealed record LinkHealth(TimeSpan Since, LinkChoice Choice)
 
     /// <summary>Which links answer.</summary>
     public (bool First, bool Second) Up(TimeSpan now, TimeSpan linkTimeout) =>
-        (IsUp(FirstHeard, now, linkTimeout), IsUp(SecondHeard, now, linkTimeout));
+        (IsUp(FirstAnsweredAt, now, linkTimeout), IsUp(SecondAnsweredAt, now, linkTimeout));
 
-    private static bool IsUp(TimeSpan? heard, TimeSpan now, TimeSpan linkTimeout) =>
-        heard is { } at && now - at < linkTimeout;
+    private static bool IsUp(TimeSpan? answeredAt, TimeSpan now, TimeSpan linkTimeout) =>
+        answeredAt is { } at && now - at < linkTimeout;
 }

@@ -16,10 +16,10 @@ public sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
 
     private readonly HostRoutes _routes;
     private readonly TimeProvider _time;
-    private readonly Action<string> _tell;
+    private readonly Action<string> _report;
     private readonly Lock _state = new();
     private readonly SortedDictionary<NodeName, LinkHealth> _health = [];
-    private readonly SortedDictionary<NodeName, (bool First, bool Second)> _told = [];
+    private readonly SortedDictionary<NodeName, (bool First, bool Second)> _reported = [];
     private readonly LinkProbe[] _probes;
     private readonly CancellationTokenSource _stop = new();
     private readonly long _origin;
@@ -34,7 +34,7 @@ public sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
         _settings = settings;
         _routes = new HostRoutes(tools);
         _time = time;
-        _tell = tell;
+        _report = tell;
         _origin = time.GetTimestamp();
         _pace = new ProbePace(settings.ProbeInterval, settings.LinkTimeout);
         foreach (var peer in settings.Peers.Keys)
@@ -88,7 +88,7 @@ public sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
     {
         lock (_state)
             return _health.TryGetValue(node, out var health)
-                && (health.FirstHeard ?? health.SecondHeard) is not null
+                && (health.FirstAnsweredAt ?? health.SecondAnsweredAt) is not null
                 && health.Up(Now, _pace.MissingAfter) is (false, false);
     }
 
@@ -112,7 +112,7 @@ public sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
             lock (_state)
             {
                 if (_health.TryGetValue(peer, out var health))
-                    _health[peer] = health.Heard(isFirst, Now, _settings.LinkTimeout);
+                    _health[peer] = health.WithAnswer(isFirst, Now, _settings.LinkTimeout);
             }
 
             return;
@@ -142,7 +142,7 @@ public sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
                 }
 
                 foreach (var peer in _settings.Peers.Keys)
-                    await LookAsync(peer).ConfigureAwait(false);
+                    await CheckLinksAsync(peer).ConfigureAwait(false);
                 await Task.Delay(NextPause(), _time, _stop.Token).ConfigureAwait(false);
             }
         }
@@ -164,14 +164,14 @@ public sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
         }
 
         foreach (var (_, pair) in removed)
-            await _routes.LeadOverFirstAsync(pair, _stop.Token).ConfigureAwait(false);
+            await _routes.RouteOverFirstAsync(pair, _stop.Token).ConfigureAwait(false);
     }
 
     private TimeSpan NextPause()
     {
         lock (_state)
             return _pace.Next(
-                Now, _health.Values.SelectMany<LinkHealth, TimeSpan?>(health => [health.FirstHeard, health.SecondHeard]));
+                Now, _health.Values.SelectMany<LinkHealth, TimeSpan?>(health => [health.FirstAnsweredAt, health.SecondAnsweredAt]));
     }
 
     private void Open()
@@ -179,7 +179,7 @@ public sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
         foreach (var probe in _probes)
             probe.EnsureOpen();
         var problem = string.Join("; ", _probes.Select(p => p.Problem).OfType<string>());
-        Tell(problem);
+        ReportProblem(problem);
     }
 
     /// <summary>
@@ -188,21 +188,21 @@ public sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
     /// </summary>
     private async Task ForgetLostRoutesAsync()
     {
-        List<NodeName> led;
+        List<NodeName> rerouted;
         lock (_state)
-            led = [.. _health.Where(peer => peer.Value.Choice == LinkChoice.Second).Select(peer => peer.Key)];
-        if (led.Count == 0)
+            rerouted = [.. _health.Where(peer => peer.Value.Choice == LinkChoice.Second).Select(peer => peer.Key)];
+        if (rerouted.Count == 0)
             return;
-        var present = await _routes.LedAsync(_settings.Self.First, _stop.Token).ConfigureAwait(false);
-        foreach (var peer in led.Where(peer => !present.Contains(_settings.Peers[peer].First)))
+        var present = await _routes.ListDestinationsAsync(_settings.Self.First, _stop.Token).ConfigureAwait(false);
+        foreach (var peer in rerouted.Where(peer => !present.Contains(_settings.Peers[peer].First)))
         {
-            _tell($"The route to {peer} over the second link is gone.");
+            _report($"The route to {peer} over the second link is gone.");
             lock (_state)
                 _health[peer] = _health[peer] with { Choice = LinkChoice.First };
         }
     }
 
-    private async Task LookAsync(NodeName peer)
+    private async Task CheckLinksAsync(NodeName peer)
     {
         LinkHealth before, after;
         (bool First, bool Second) up;
@@ -213,24 +213,24 @@ public sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
             up = after.Up(Now, _settings.LinkTimeout);
         }
 
-        if (Now - after.Since >= _settings.LinkTimeout && (!_told.TryGetValue(peer, out var told) || told != up))
+        if (Now - after.Since >= _settings.LinkTimeout && (!_reported.TryGetValue(peer, out var reported) || reported != up))
         {
-            var isNews = _told.ContainsKey(peer) || up != (true, true);
-            _told[peer] = up;
+            var isNews = _reported.ContainsKey(peer) || up != (true, true);
+            _reported[peer] = up;
             if (isNews)
-                _tell(Sentence(peer, up));
+                _report(Sentence(peer, up));
         }
 
         if (after.Choice == before.Choice)
             return;
         var pair = _settings.Peers[peer];
         var problem = after.Choice == LinkChoice.Second
-            ? await _routes.LeadOverSecondAsync(_settings.Self, pair, _stop.Token).ConfigureAwait(false)
-            : await _routes.LeadOverFirstAsync(pair, _stop.Token).ConfigureAwait(false);
+            ? await _routes.RouteOverSecondAsync(_settings.Self, pair, _stop.Token).ConfigureAwait(false)
+            : await _routes.RouteOverFirstAsync(pair, _stop.Token).ConfigureAwait(false);
         if (problem is not null)
         {
             // The choice is not stored, so the next check retries.
-            Tell(
+            ReportProblem(
                 $"cannot route traffic to {peer} over the {(after.Choice == LinkChoice.Second ? "second" : "first")} "
                 + $"link: {problem}");
             return;
@@ -238,7 +238,7 @@ public sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
 
         lock (_state)
             _health[peer] = _health[peer] with { Choice = after.Choice };
-        _tell($"Traffic to {peer} now uses the {(after.Choice == LinkChoice.Second ? "second" : "first")} link.");
+        _report($"Traffic to {peer} now uses the {(after.Choice == LinkChoice.Second ? "second" : "first")} link.");
     }
 
     private static string Sentence(NodeName peer, (bool First, bool Second) up) => up switch
@@ -249,10 +249,10 @@ public sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
         (false, false) => $"Both links to {peer} are down.",
     };
 
-    private void Tell(string problem)
+    private void ReportProblem(string problem)
     {
         if (problem != _lastProblem && problem.Length > 0)
-            _tell($"Cluster links: {problem}.");
+            _report($"Cluster links: {problem}.");
         _lastProblem = problem;
     }
 }

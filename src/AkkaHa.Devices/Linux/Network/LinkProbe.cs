@@ -102,7 +102,7 @@ internal sealed class LinkProbe(IPAddress own, int port, ulong nonce, Action<IPE
             try
             {
                 var received = await socket.ReceiveFromAsync(buffer, SocketFlags.None, anyone).ConfigureAwait(false);
-                Take(socket, buffer.AsSpan(0, received.ReceivedBytes), (IPEndPoint)received.RemoteEndPoint);
+                HandlePacket(socket, buffer.AsSpan(0, received.ReceivedBytes), (IPEndPoint)received.RemoteEndPoint);
             }
             catch (SocketException e) when (e.SocketErrorCode
                 is SocketError.MessageSize or SocketError.ConnectionReset or SocketError.ConnectionRefused)
@@ -119,7 +119,7 @@ internal sealed class LinkProbe(IPAddress own, int port, ulong nonce, Action<IPE
         }
     }
 
-    private void Take(Socket socket, Span<byte> packet, IPEndPoint from)
+    private void HandlePacket(Socket socket, Span<byte> packet, IPEndPoint from)
     {
         if (packet.Length != Size || BinaryPrimitives.ReadUInt32BigEndian(packet) != Magic)
             return;

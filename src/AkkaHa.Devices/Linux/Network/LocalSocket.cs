@@ -12,8 +12,8 @@ internal sealed class LocalSocket : IDisposable
     private const int PathLimit = 107;
     private const UnixFileMode OwnerAndGroup =
         UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.GroupWrite;
-    private const UnixFileMode OwnFolder = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
-    private const UnixFileMode GroupFolder = OwnFolder | UnixFileMode.GroupRead | UnixFileMode.GroupExecute;
+    private const UnixFileMode OwnerDirectoryMode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+    private const UnixFileMode GroupDirectoryMode = OwnerDirectoryMode | UnixFileMode.GroupRead | UnixFileMode.GroupExecute;
 
     private readonly LockFile _lock;
 
@@ -26,7 +26,7 @@ internal sealed class LocalSocket : IDisposable
     /// <param name="path">Its file. A socket left by a dead daemon is replaced, but no other file is.</param>
     /// <param name="group">The group; null for that of the process.</param>
     /// <exception cref="IOException">It cannot be created. The message is a phrase.</exception>
-    public static LocalSocket Make(string path, string? group)
+    public static LocalSocket Create(string path, string? group)
     {
         ArgumentNullException.ThrowIfNull(path);
         if (!OperatingSystem.IsLinux())
@@ -36,11 +36,11 @@ internal sealed class LocalSocket : IDisposable
         var groupId = group is null ? null : LibC.GroupId(group);
         try
         {
-            var folder = Path.GetDirectoryName(path)!;
-            if (!Directory.Exists(folder))
+            var directory = Path.GetDirectoryName(path)!;
+            if (!Directory.Exists(directory))
             {
-                Directory.CreateDirectory(folder, groupId is null ? OwnFolder : GroupFolder);
-                Give(folder, groupId);
+                Directory.CreateDirectory(directory, groupId is null ? OwnerDirectoryMode : GroupDirectoryMode);
+                SetGroup(directory, groupId);
             }
 
             var held = LockFile.TryTake(path + ".lock")
@@ -127,7 +127,7 @@ internal sealed class LocalSocket : IDisposable
             socket.Bind(new UnixDomainSocketEndPoint(path));
             if (!OperatingSystem.IsWindows())
                 File.SetUnixFileMode(path, OwnerAndGroup);
-            Give(path, group);
+            SetGroup(path, group);
             return socket;
         }
         catch
@@ -137,7 +137,7 @@ internal sealed class LocalSocket : IDisposable
         }
     }
 
-    private static void Give(string path, uint? group)
+    private static void SetGroup(string path, uint? group)
     {
         if (group is { } id && LibC.Chown(path, LibC.Unchanged, id) != 0)
             throw new IOException(

@@ -22,16 +22,16 @@ internal static class NetworkCheck
     /// The purpose of each local address: <c>cluster</c>, <c>second link</c>, <c>migration</c>.
     /// </param>
     /// <param name="hasSecondLink">Whether a second cluster link is configured.</param>
-    public static IReadOnlyList<Finding> Look(IReadOnlyList<(string Use, string Host)> uses, bool hasSecondLink) =>
-        Judge([.. uses.Select(u => (u.Use, DeviceOf(u.Host), u.Host)), .. Storages()], Interfaces.Below, hasSecondLink);
+    public static IReadOnlyList<Finding> Run(IReadOnlyList<(string Use, string Host)> uses, bool hasSecondLink) =>
+        Evaluate([.. uses.Select(u => (u.Use, DeviceOf(u.Host), u.Host)), .. Storages()], Interfaces.UnderlyingDevices, hasSecondLink);
 
     /// <summary>Evaluates which networks share an interface.</summary>
     /// <param name="uses">Each network's purpose, interface (null if none), and local or remote address.</param>
-    /// <param name="below">Returns the devices underlying an interface.</param>
+    /// <param name="underlyingDevices">Returns the devices underlying an interface.</param>
     /// <param name="hasSecondLink">Whether a second cluster link is configured.</param>
-    internal static IReadOnlyList<Finding> Judge(
+    internal static IReadOnlyList<Finding> Evaluate(
         IReadOnlyList<(string Use, string? Device, string Where)> uses,
-        Func<string, IReadOnlySet<string>> below,
+        Func<string, IReadOnlySet<string>> underlyingDevices,
         bool hasSecondLink)
     {
         var findings = new List<Finding>();
@@ -50,7 +50,7 @@ internal static class NetworkCheck
             foreach (var other in uses.Where(
                 u => u.Use is not NetworkUses.Cluster && u.Device is not null && !SharesAddress(u.Use, u.Where)))
             {
-                var shared = below(cluster.Device!).Intersect(below(other.Device!)).ToList();
+                var shared = underlyingDevices(cluster.Device!).Intersect(underlyingDevices(other.Device!)).ToList();
                 if (shared.Count > 0)
                     findings.Add(new Finding(
                         true,

@@ -10,11 +10,11 @@ namespace AkkaHa.Devices.Network;
 /// </summary>
 internal static class NetworkNamespaces
 {
-    private const string Folder = "/run/netns";
+    private const string NetnsDirectory = "/run/netns";
     private const int CloneNewNet = 0x40000000;
 
     /// <summary>Their files.</summary>
-    public static string[] Named() => Directory.Exists(Folder) ? Directory.GetFiles(Folder) : [];
+    public static string[] Named() => Directory.Exists(NetnsDirectory) ? Directory.GetFiles(NetnsDirectory) : [];
 
     /// <summary>Runs an action in a namespace. Does nothing if it is gone, or this process may not enter it.</summary>
     public static void Within(string file, Action action)

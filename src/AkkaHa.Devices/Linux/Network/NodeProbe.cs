@@ -26,7 +26,7 @@ public sealed class NodeProbe : ILinkWitness, IAsyncDisposable
 
     private readonly TimeProvider _time;
     private readonly ulong _nonce;
-    private readonly ConcurrentDictionary<NodeName, IPEndPoint> _places = new();
+    private readonly ConcurrentDictionary<NodeName, IPEndPoint> _endpoints = new();
     private readonly ConcurrentDictionary<IPEndPoint, long> _answeredAt = new();
     private readonly CancellationTokenSource _stop = new();
     private readonly ProbePace _pace;
@@ -59,14 +59,14 @@ public sealed class NodeProbe : ILinkWitness, IAsyncDisposable
     public void SetPeers(IReadOnlyDictionary<NodeName, ProbeAddress> peers)
     {
         _settings = _settings with { Peers = peers };
-        foreach (var removed in _places.Keys.Except(peers.Keys))
-            _places.TryRemove(removed, out _);
+        foreach (var removed in _endpoints.Keys.Except(peers.Keys))
+            _endpoints.TryRemove(removed, out _);
     }
 
     /// <inheritdoc />
     public bool Answers(NodeName node) =>
-        _places.TryGetValue(node, out var place)
-        && _answeredAt.TryGetValue(place, out var at)
+        _endpoints.TryGetValue(node, out var endpoint)
+        && _answeredAt.TryGetValue(endpoint, out var at)
         && _time.GetElapsedTime(at) < _settings.SilentAfter;
 
     /// <inheritdoc />
@@ -95,8 +95,8 @@ public sealed class NodeProbe : ILinkWitness, IAsyncDisposable
                     repairedAt = _time.GetTimestamp();
                 }
 
-                foreach (var place in _places.Values)
-                    _probe?.Ask(place);
+                foreach (var endpoint in _endpoints.Values)
+                    _probe?.Ask(endpoint);
                 var pause = _pace.Next(_time.GetElapsedTime(_started), _settings.Peers.Keys.Select(AnsweredAt));
                 await Task.Delay(pause, _time, _stop.Token).ConfigureAwait(false);
             }
@@ -108,13 +108,13 @@ public sealed class NodeProbe : ILinkWitness, IAsyncDisposable
     }
 
     private TimeSpan? AnsweredAt(NodeName node) =>
-        _places.TryGetValue(node, out var place) && _answeredAt.TryGetValue(place, out var at)
+        _endpoints.TryGetValue(node, out var endpoint) && _answeredAt.TryGetValue(endpoint, out var at)
             ? _time.GetElapsedTime(_started, at)
             : null;
 
     private async Task RepairAsync()
     {
-        if (_probe is null && await FindAsync(_settings.Self).ConfigureAwait(false) is { } own)
+        if (_probe is null && await ResolveAsync(_settings.Self).ConfigureAwait(false) is { } own)
             _probe = new LinkProbe(own.Address, own.Port, _nonce, from => _answeredAt[from] = _time.GetTimestamp())
             {
                 IsBoundToInterface = false,
@@ -122,12 +122,12 @@ public sealed class NodeProbe : ILinkWitness, IAsyncDisposable
         _probe?.EnsureOpen();
         foreach (var (node, address) in _settings.Peers)
         {
-            if (!_places.ContainsKey(node) && await FindAsync(address).ConfigureAwait(false) is { } place)
-                _places[node] = place;
+            if (!_endpoints.ContainsKey(node) && await ResolveAsync(address).ConfigureAwait(false) is { } endpoint)
+                _endpoints[node] = endpoint;
         }
     }
 
-    private async Task<IPEndPoint?> FindAsync(ProbeAddress address)
+    private async Task<IPEndPoint?> ResolveAsync(ProbeAddress address)
     {
         if (IPAddress.TryParse(address.Host, out var known))
             return new IPEndPoint(known, address.Port);

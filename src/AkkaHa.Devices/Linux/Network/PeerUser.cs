@@ -12,7 +12,7 @@ internal sealed record PeerUser(uint Id, string Name)
 {
     private const int SolSocket = 1;
     private const int SoPeerCred = 17;
-    private const int NameSpace = 16 * 1024;
+    private const int BufferSize = 16 * 1024;
 
     /// <summary>
     /// Whether this is root or the process's own user. Both already have all the process's privileges.
@@ -33,9 +33,9 @@ internal sealed record PeerUser(uint Id, string Name)
 
     private static unsafe string? NameOf(uint id)
     {
-        var (entry, space) = (default(LibC.UserEntry), new byte[NameSpace]);
-        fixed (byte* pointer = space)
-            return LibC.GetUser(id, &entry, pointer, NameSpace, out var found) == 0 && found != 0
+        var (entry, buffer) = (default(LibC.UserEntry), new byte[BufferSize]);
+        fixed (byte* pointer = buffer)
+            return LibC.GetUser(id, &entry, pointer, BufferSize, out var found) == 0 && found != 0
                 ? Marshal.PtrToStringUTF8(entry.Name)
                 : null;
     }

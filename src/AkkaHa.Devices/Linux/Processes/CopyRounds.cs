@@ -10,7 +10,7 @@ namespace AkkaHa.Devices.Processes;
 /// <param name="time">The clock.</param>
 internal sealed class CopyRounds<T>(string name, Func<T> round, TimeProvider time)
 {
-    private readonly Lock _turn = new();
+    private readonly Lock _lock = new();
     private readonly DeviceThread _thread = new(name, abandonedLimit: int.MaxValue);
     private Task<T> _last = Task.FromResult(default(T)!);
     private bool _isWaiting;
@@ -21,7 +21,7 @@ internal sealed class CopyRounds<T>(string name, Func<T> round, TimeProvider tim
     /// <summary>Completes when a round that starts after this call has finished.</summary>
     public Task<T> UpdateAsync()
     {
-        lock (_turn)
+        lock (_lock)
         {
             if (_isWaiting)
                 return _last;
@@ -33,7 +33,7 @@ internal sealed class CopyRounds<T>(string name, Func<T> round, TimeProvider tim
     private async Task<T> AfterAsync(Task before)
     {
         await before.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        lock (_turn)
+        lock (_lock)
             _isWaiting = false;
         return await _thread.RunAsync(round, Timeout.InfiniteTimeSpan, time).ConfigureAwait(false);
     }

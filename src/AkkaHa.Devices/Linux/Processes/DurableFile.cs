@@ -18,26 +18,26 @@ internal static class DurableFile
         }
 
         File.Move(fresh, path, overwrite: true);
-        SyncFolderOf(path);
+        SyncDirectoryOf(path);
     }
 
     public static void Remove(string path)
     {
         File.Delete(path);
-        SyncFolderOf(path);
+        SyncDirectoryOf(path);
     }
 
     // A rename or deletion is durable only after its directory is synced.
-    public static void SyncFolderOf(string path)
+    public static void SyncDirectoryOf(string path)
     {
-        var folder = Path.GetDirectoryName(path)!;
-        var descriptor = LibC.Open(folder, LibC.OReadOnly | LibC.OCloseOnExec, 0);
+        var directory = Path.GetDirectoryName(path)!;
+        var descriptor = LibC.Open(directory, LibC.OReadOnly | LibC.OCloseOnExec, 0);
         if (descriptor < 0 || LibC.Fsync(descriptor) != 0)
         {
             var errno = Marshal.GetLastPInvokeError();
             if (descriptor >= 0)
                 LibC.Close(descriptor);
-            throw new IOException($"{folder} cannot be synced: {LibC.Describe(errno)}");
+            throw new IOException($"{directory} cannot be synced: {LibC.Describe(errno)}");
         }
 
         LibC.Close(descriptor);

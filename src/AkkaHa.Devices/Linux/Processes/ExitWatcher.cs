@@ -60,18 +60,18 @@ internal sealed unsafe class ExitWatcher
 
     private void WaitForEver()
     {
-        var happenings = new byte[EventsAtOnce * EventSize];
+        var events = new byte[EventsAtOnce * EventSize];
         while (true)
         {
             int count;
-            fixed (byte* pointer = happenings)
+            fixed (byte* pointer = events)
                 count = LibC.EpollWait(_epoll, pointer, EventsAtOnce, -1);
             for (var i = 0; i < count; i++)
-                Ended((int)BinaryPrimitives.ReadInt64LittleEndian(happenings.AsSpan((i * EventSize) + DataOffset)));
+                OnExited((int)BinaryPrimitives.ReadInt64LittleEndian(events.AsSpan((i * EventSize) + DataOffset)));
         }
     }
 
-    private void Ended(int pidfd)
+    private void OnExited(int pidfd)
     {
         if (!_watched.TryRemove(pidfd, out var watched))
             return;

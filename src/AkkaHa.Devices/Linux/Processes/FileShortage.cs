@@ -7,8 +7,8 @@ namespace AkkaHa.Devices.Processes;
 /// </summary>
 internal static class FileShortage
 {
-    public static bool IsBehind(Exception e) =>
+    public static bool IsCauseOf(Exception e) =>
         e is SocketException { SocketErrorCode: SocketError.TooManyOpenSockets }
             or IOException { HResult: LibC.EMFile or LibC.ENFile }
-        || (e.InnerException is { } cause && IsBehind(cause));
+        || (e.InnerException is { } cause && IsCauseOf(cause));
 }

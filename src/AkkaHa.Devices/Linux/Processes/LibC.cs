@@ -83,7 +83,7 @@ internal static unsafe partial class LibC
     }
 
     [LibraryImport(Library, EntryPoint = "getpwuid_r")]
-    public static partial int GetUser(uint id, UserEntry* entry, byte* space, nuint length, out nint found);
+    public static partial int GetUser(uint id, UserEntry* entry, byte* buffer, nuint length, out nint found);
 
     // struct group: name, password, number, members
     [StructLayout(LayoutKind.Sequential)]
@@ -96,15 +96,15 @@ internal static unsafe partial class LibC
     }
 
     [LibraryImport(Library, EntryPoint = "getgrnam_r", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int GetGroup(string name, GroupEntry* entry, byte* space, nuint length, out nint found);
+    private static partial int GetGroup(string name, GroupEntry* entry, byte* buffer, nuint length, out nint found);
 
     /// <summary>The number of a group; null if this host has none of that name.</summary>
     public static uint? GroupId(string name)
     {
         // A group's entry holds the names of all its members.
-        var (entry, space) = (default(GroupEntry), new byte[1024 * 1024]);
-        fixed (byte* pointer = space)
-            return GetGroup(name, &entry, pointer, (nuint)space.Length, out var found) == 0 && found != 0 ? entry.Id : null;
+        var (entry, buffer) = (default(GroupEntry), new byte[1024 * 1024]);
+        fixed (byte* pointer = buffer)
+            return GetGroup(name, &entry, pointer, (nuint)buffer.Length, out var found) == 0 && found != 0 ? entry.Id : null;
     }
 
     [LibraryImport(Library, EntryPoint = "setsid", SetLastError = true)]
@@ -145,7 +145,7 @@ internal static unsafe partial class LibC
 
     /// <summary>Its result has the same layout on every architecture.</summary>
     [LibraryImport(Library, EntryPoint = "statx", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    public static partial int Statx(int folder, string path, int flags, uint mask, void* answer);
+    public static partial int Statx(int directory, string path, int flags, uint mask, void* answer);
 
     [LibraryImport(Library, EntryPoint = "fcntl", SetLastError = true)]
     public static partial int Fcntl(int descriptor, int command, void* argument);
@@ -167,10 +167,10 @@ internal static unsafe partial class LibC
     public static partial int EpollCreate(int flags);
 
     [LibraryImport(Library, EntryPoint = "epoll_ctl", SetLastError = true)]
-    public static partial int EpollCtl(int epoll, int operation, int descriptor, void* happening);
+    public static partial int EpollCtl(int epoll, int operation, int descriptor, void* epollEvent);
 
     [LibraryImport(Library, EntryPoint = "epoll_wait", SetLastError = true)]
-    public static partial int EpollWait(int epoll, void* happenings, int count, int timeoutMs);
+    public static partial int EpollWait(int epoll, void* events, int count, int timeoutMs);
 
     [LibraryImport(Library, EntryPoint = "posix_spawn", StringMarshalling = StringMarshalling.Utf8)]
     public static partial int PosixSpawn(

@@ -29,21 +29,21 @@ internal sealed record OpenFile(string Path, string Link, FileAccess Access)
     /// unmount, the kernel reports only the part below the mount. It also marks a name as deleted if another node
     /// removed it briefly.
     /// </summary>
-    public static bool MayBeOpenedAs(string told, string path) =>
-        path.EndsWith(WithoutMark(told), StringComparison.Ordinal);
+    public static bool MayBeOpenedAs(string reported, string path) =>
+        path.EndsWith(WithoutDeletedSuffix(reported), StringComparison.Ordinal);
 
-    public static string WithoutMark(string told) =>
-        told.EndsWith(Deleted, StringComparison.Ordinal) ? told[..^Deleted.Length] : told;
+    public static string WithoutDeletedSuffix(string reported) =>
+        reported.EndsWith(Deleted, StringComparison.Ordinal) ? reported[..^Deleted.Length] : reported;
 
     /// <summary>All files of a process; none if it is gone or unreadable.</summary>
     public static IEnumerable<OpenFile> Of(int pid) => Of(pid, _ => true);
 
     /// <summary>The files of a process whose paths match a filter.</summary>
-    public static IEnumerable<OpenFile> Of(int pid, Func<string, bool> isMeant)
+    public static IEnumerable<OpenFile> Of(int pid, Func<string, bool> filter)
     {
         foreach (var (info, link, target) in Links(pid))
         {
-            if (target is ['/', ..] && isMeant(target) && AccessOf(info) is { } access)
+            if (target is ['/', ..] && filter(target) && AccessOf(info) is { } access)
                 yield return new OpenFile(target, link, access);
         }
     }
@@ -57,7 +57,7 @@ internal sealed record OpenFile(string Path, string Link, FileAccess Access)
 
     private static IEnumerable<(string Info, string Link, string Target)> Links(int pid)
     {
-        if (ProcessStat.Read(pid) is not { Folder: var folder })
+        if (ProcessStat.Read(pid) is not { ProcDirectory: var folder })
             yield break;
         string[] open;
         try
@@ -65,7 +65,7 @@ internal sealed record OpenFile(string Path, string Link, FileAccess Access)
             // Not fd/: .NET stats the target of each link that it lists, which would block on a hung storage.
             open = Directory.GetFiles(folder + "fdinfo");
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsBehind(e))
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsCauseOf(e))
         {
             yield break;
         }
@@ -104,7 +104,7 @@ internal sealed record OpenFile(string Path, string Link, FileAccess Access)
                 _ => FileAccess.ReadWrite,
             };
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or FormatException && !FileShortage.IsBehind(e))
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or FormatException && !FileShortage.IsCauseOf(e))
         {
             return null;
         }

@@ -11,7 +11,7 @@ internal static class PidFile
     public static void Write(string path, int pid)
     {
         var start = ProcessStat.Read(pid)?.StartTicks ?? 0;
-        WholeFile.Write(path, string.Create(CultureInfo.InvariantCulture, $"{pid} {start}\n"));
+        AtomicFile.Write(path, string.Create(CultureInfo.InvariantCulture, $"{pid} {start}\n"));
     }
 
     /// <summary>The process that the file names; null if there is no file, or the process has exited.</summary>

@@ -9,11 +9,11 @@ namespace AkkaHa.Devices.Processes;
 /// </summary>
 internal sealed class ProcessMemory
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(1);
     private static readonly ConcurrentBag<ProcessMemory> _idle = [];
     private static readonly ConcurrentDictionary<string, Task> _hanging = new(StringComparer.Ordinal);
 
-    private readonly BlockingCollection<Task> _asked = [];
+    private readonly BlockingCollection<Task> _requests = [];
     private volatile string? _thread;
 
     private ProcessMemory()
@@ -25,7 +25,7 @@ internal sealed class ProcessMemory
     }
 
     // A timeout alone does not show a hang: on a busy host, a thread may wait long for a CPU.
-    private bool IsHeld =>
+    private bool IsBlocked =>
         _thread is { } thread && ProcessStat.Parse(File.ReadAllText($"/proc/{thread}/stat")) is { State: 'D' };
 
     /// <summary>Reads <c>cmdline</c> or <c>environ</c> in <c>/proc</c>.</summary>
@@ -39,13 +39,13 @@ internal sealed class ProcessMemory
         if (Take() is not { } reader)
             return File.ReadAllText(path);
         var read = new Task<string>(() => File.ReadAllText(path));
-        reader._asked.Add(read);
+        reader._requests.Add(read);
         // A hung storage may block many processes, so the timeout shrinks with their number.
-        while (Task.WaitAny([read], Patience / (_hanging.Count + 1)) < 0)
+        while (Task.WaitAny([read], ReadTimeout / (_hanging.Count + 1)) < 0)
         {
-            if (!reader.IsHeld)
+            if (!reader.IsBlocked)
                 continue;
-            reader._asked.CompleteAdding();
+            reader._requests.CompleteAdding();
             _hanging[path] = read;
             _ = read.ContinueWith(
                 _ => _hanging.TryRemove(path, out var _),
@@ -75,7 +75,7 @@ internal sealed class ProcessMemory
     private void Serve()
     {
         _thread = new FileInfo("/proc/thread-self").LinkTarget;
-        foreach (var read in _asked.GetConsumingEnumerable())
+        foreach (var read in _requests.GetConsumingEnumerable())
             read.RunSynchronously();
     }
 }

@@ -20,7 +20,7 @@ internal static class ProcessSockets
     }
 
     /// <summary>The TCP connections that a process has opened itself.</summary>
-    public static IEnumerable<TcpSocket> Calls(int pid)
+    public static IEnumerable<TcpSocket> OutgoingConnections(int pid)
     {
         var sockets = Tcp(pid, Open(pid)).ToList();
         var served = sockets.Where(socket => socket.Listens).Select(socket => socket.LocalPort).ToHashSet();
@@ -41,7 +41,7 @@ internal static class ProcessSockets
         {
             return File.ReadAllLines(FormattableString.Invariant($"/proc/{pid}/net/{name}"));
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsBehind(e))
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsCauseOf(e))
         {
             return [];
         }

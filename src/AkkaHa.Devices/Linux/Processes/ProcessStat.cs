@@ -29,7 +29,7 @@ public sealed record ProcessStat(int Id, char State, int ParentId, int SessionId
     public bool HasMemory { get; init; }
 
     /// <summary>Its directory in <c>/proc</c>, or that of a surviving thread if the main thread has exited.</summary>
-    internal string Folder => FormattableString.Invariant($"/proc/{Id}/{Thread}");
+    internal string ProcDirectory => FormattableString.Invariant($"/proc/{Id}/{Thread}");
 
     private string Thread { get; init; } = "";
 
@@ -41,7 +41,7 @@ public sealed record ProcessStat(int Id, char State, int ParentId, int SessionId
         {
             text = File.ReadAllText(string.Create(CultureInfo.InvariantCulture, $"/proc/{pid}/stat"));
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsBehind(e))
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsCauseOf(e))
         {
             return null;
         }
@@ -64,7 +64,7 @@ public sealed record ProcessStat(int Id, char State, int ParentId, int SessionId
             return Directory.EnumerateDirectories(string.Create(CultureInfo.InvariantCulture, $"/proc/{pid}/task"))
                 .Select(task => Parse(File.ReadAllText(task + "/stat"))).FirstOrDefault(thread => thread is { IsDead: false });
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsBehind(e))
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsCauseOf(e))
         {
             // The last thread exited during the scan.
             return null;
@@ -79,9 +79,9 @@ public sealed record ProcessStat(int Id, char State, int ParentId, int SessionId
     {
         try
         {
-            return HasMemory && ProcessMemory.Read(Folder + "cmdline") is { Length: > 0 } text ? text.Split('\0') : [Name];
+            return HasMemory && ProcessMemory.Read(ProcDirectory + "cmdline") is { Length: > 0 } text ? text.Split('\0') : [Name];
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsBehind(e))
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsCauseOf(e))
         {
             return null;
         }
@@ -98,7 +98,7 @@ public sealed record ProcessStat(int Id, char State, int ParentId, int SessionId
             var target = new FileInfo(FormattableString.Invariant($"/proc/{pid}/exe")).LinkTarget;
             return Path.GetFileName(target?.Replace(" (deleted)", "", StringComparison.Ordinal));
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsBehind(e))
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsCauseOf(e))
         {
             return null;
         }
@@ -125,7 +125,7 @@ public sealed record ProcessStat(int Id, char State, int ParentId, int SessionId
         {
             return NamespaceOf(pid.ToString(CultureInfo.InvariantCulture)) == NamespaceOf("self");
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsBehind(e))
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsCauseOf(e))
         {
             return false;
         }
@@ -139,7 +139,7 @@ public sealed record ProcessStat(int Id, char State, int ParentId, int SessionId
             return ProcessMemory.Read(string.Create(CultureInfo.InvariantCulture, $"/proc/{pid}/environ"))?.Split('\0')
                 .FirstOrDefault(variable => variable.StartsWith(name + "=", StringComparison.Ordinal))?[(name.Length + 1)..];
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsBehind(e))
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsCauseOf(e))
         {
             return null;
         }

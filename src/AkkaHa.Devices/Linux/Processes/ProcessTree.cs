@@ -37,10 +37,10 @@ internal static class ProcessTree
         List<ProcessStat> Targets() => [.. Of(root).Where(member => spares?.Invoke(member) != true)];
         for (var round = 0; round < Rounds && Targets() is { Count: > 0 } members; round++)
         {
-            var news = members.Where(member => found.Add(member.Id)).ToList();
-            var isWhole = news.Count == 0 || round >= Rounds / 2;
-            foreach (var member in isWhole ? members : news)
-                LibC.Kill(member.Id, isWhole ? LibC.SigKill : LibC.SigStop);
+            var newMembers = members.Where(member => found.Add(member.Id)).ToList();
+            var isComplete = newMembers.Count == 0 || round >= Rounds / 2;
+            foreach (var member in isComplete ? members : newMembers)
+                LibC.Kill(member.Id, isComplete ? LibC.SigKill : LibC.SigStop);
         }
 
         // A suspended process is no longer in the tree if its parent exited just before.

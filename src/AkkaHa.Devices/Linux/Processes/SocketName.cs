@@ -49,7 +49,7 @@ internal sealed class SocketName : IDisposable
             return OpenFile.Descriptors(pid).Where(open => sockets.Contains(open.Target))
                 .Select(open => (int?)open.Number).FirstOrDefault();
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsBehind(e))
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsCauseOf(e))
         {
             return null;
         }

@@ -9,7 +9,7 @@ namespace AkkaHa.Devices.Security;
 /// A cluster's certificate authority, in a directory with the public <c>ca.pem</c> and the secret <c>ca-key.pem</c>.
 /// Holders of its certificates are the cluster's nodes and operators. Everyone else is refused (RFC 5280, mutual TLS).
 /// </summary>
-internal sealed class CertificateAuthority(string folder, TimeProvider time)
+internal sealed class CertificateAuthority(string directory, TimeProvider time)
 {
     private const string ServerUse = "1.3.6.1.5.5.7.3.1";
     private const string ClientUse = "1.3.6.1.5.5.7.3.2";
@@ -19,12 +19,12 @@ internal sealed class CertificateAuthority(string folder, TimeProvider time)
     private static readonly TimeSpan Backdated = TimeSpan.FromHours(1);
 
     /// <summary>The root certificate (PEM).</summary>
-    public string CertificateFile => Path.Combine(folder, "ca.pem");
+    public string CertificateFile => Path.Combine(directory, "ca.pem");
 
     /// <summary>Whether the directory holds an authority with its key.</summary>
-    public bool IsThere => File.Exists(CertificateFile) && File.Exists(KeyFile);
+    public bool Exists => File.Exists(CertificateFile) && File.Exists(KeyFile);
 
-    private string KeyFile => Path.Combine(folder, "ca-key.pem");
+    private string KeyFile => Path.Combine(directory, "ca-key.pem");
 
     /// <summary>Creates a new authority.</summary>
     /// <param name="name">The common name in its own certificate.</param>
@@ -37,9 +37,9 @@ internal sealed class CertificateAuthority(string folder, TimeProvider time)
     {
         if (File.Exists(CertificateFile) || File.Exists(KeyFile))
             throw new InvalidOperationException(
-                $"{folder} already contains a certificate authority; nothing was changed.");
+                $"{directory} already contains a certificate authority; nothing was changed.");
         var subject = CertificateNames.Subject(name, role: null);
-        Directory.CreateDirectory(folder);
+        Directory.CreateDirectory(directory);
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest(subject, key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, true, 0, true));
@@ -68,10 +68,10 @@ internal sealed class CertificateAuthority(string folder, TimeProvider time)
         string name, IReadOnlyCollection<string> hosts, string file, string? password, TimeSpan validity,
         string? role = null)
     {
-        if (!IsThere)
+        if (!Exists)
             throw new InvalidOperationException(
-                $"{folder} contains no certificate authority; "
-                + $"create one with 'akkaha certificate authority --folder {folder}'.");
+                $"{directory} contains no certificate authority; "
+                + $"create one with 'akkaha certificate authority --folder {directory}'.");
         if (File.Exists(file))
             throw new InvalidOperationException($"{file} already exists; nothing was changed.");
         using var authority = Load();
@@ -109,7 +109,7 @@ internal sealed class CertificateAuthority(string folder, TimeProvider time)
         catch (Exception e) when (e is CryptographicException or ArgumentException)
         {
             throw new InvalidOperationException(
-                $"The certificate authority in {folder} cannot be used: {e.Message} "
+                $"The certificate authority in {directory} cannot be used: {e.Message} "
                 + "Restore ca.pem and ca-key.pem from a backup.", e);
         }
     }

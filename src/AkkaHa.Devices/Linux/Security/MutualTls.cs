@@ -47,13 +47,13 @@ internal sealed class MutualTls
         var identity = Current();
         return Authenticate(
             plain,
-            (tls, judge) => tls.AuthenticateAsClientAsync(
+            (tls, validate) => tls.AuthenticateAsClientAsync(
                 new SslClientAuthenticationOptions
                 {
                     TargetHost = host,
                     ClientCertificateContext = identity.Own,
                     CertificateChainPolicy = identity.Content.Policy(),
-                    RemoteCertificateValidationCallback = judge,
+                    RemoteCertificateValidationCallback = validate,
                 },
                 cancellation),
             cancellation);
@@ -67,13 +67,13 @@ internal sealed class MutualTls
         var identity = Current();
         return Authenticate(
             plain,
-            (tls, judge) => tls.AuthenticateAsServerAsync(
+            (tls, validate) => tls.AuthenticateAsServerAsync(
                 new SslServerAuthenticationOptions
                 {
                     ServerCertificateContext = identity.Own,
                     ClientCertificateRequired = true,
                     CertificateChainPolicy = identity.Content.Policy(),
-                    RemoteCertificateValidationCallback = judge,
+                    RemoteCertificateValidationCallback = validate,
                 },
                 cancellation),
             cancellation);

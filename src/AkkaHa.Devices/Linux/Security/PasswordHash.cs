@@ -10,14 +10,14 @@ internal static class PasswordHash
 {
     private const string Kind = "pbkdf2-sha512";
     private const int Rounds = 210_000;
-    private const int MostRounds = 10_000_000;
+    private const int MaxRounds = 10_000_000;
     private const int SaltLength = 16;
     private const int HashLength = 64;
 
     /// <summary>
     /// A hash that matches no password, so that refusing an unknown user takes as long as refusing a wrong password.
     /// </summary>
-    public static string OfNobody { get; } = Text(Rounds, new byte[SaltLength], new byte[HashLength]);
+    public static string Dummy { get; } = Text(Rounds, new byte[SaltLength], new byte[HashLength]);
 
     /// <summary>Hashes a password with a new salt.</summary>
     public static string Of(string password)
@@ -26,9 +26,9 @@ internal static class PasswordHash
         return Text(Rounds, salt, Hash(password, salt, Rounds, HashLength));
     }
 
-    public static bool IsOne(string text) => Read(text) is not null;
+    public static bool IsValid(string text) => Read(text) is not null;
 
-    public static bool Fits(string text, string password) =>
+    public static bool Verify(string text, string password) =>
         Read(text) is var (rounds, salt, hash)
         && CryptographicOperations.FixedTimeEquals(hash, Hash(password, salt, rounds, hash.Length));
 
@@ -42,7 +42,7 @@ internal static class PasswordHash
     {
         if (text.Split(':') is not [Kind, var number, var salt, var hash]
             || !int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var rounds)
-            || rounds is < 1 or > MostRounds)
+            || rounds is < 1 or > MaxRounds)
         {
             return null;
         }

@@ -15,7 +15,7 @@ internal static class RefusalNote
     /// <summary>The maximum size of a note's text.</summary>
     public const int MaxTextBytes = 4096;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SendTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>
     /// Sends the note, and waits briefly for the peer to close the connection. Closing a socket with unread data would
@@ -24,7 +24,7 @@ internal static class RefusalNote
     public static async Task SendAsync(Stream to, string text, CancellationToken cancellation)
     {
         using var limited = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limited.CancelAfter(Patience);
+        limited.CancelAfter(SendTimeout);
         try
         {
             await to.WriteAsync(Bytes(text), limited.Token).ConfigureAwait(false);

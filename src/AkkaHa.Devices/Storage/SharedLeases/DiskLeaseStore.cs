@@ -15,7 +15,7 @@ internal sealed class DiskLeaseStore(string directory, string leaseName, TimePro
     public const string Marker = "akkaha-leases";
 
     // A margin for an owner whose clock is slower. The owner began counting before its record was visible here.
-    private const double WaitShare = 1.1;
+    private const double WaitFactor = 1.1;
 
     private static readonly TimeSpan _pause = TimeSpan.FromMilliseconds(5);
 
@@ -30,7 +30,7 @@ internal sealed class DiskLeaseStore(string directory, string leaseName, TimePro
         var record = Read();
         NoteSeen(record);
         var isHeld = record is not null && record.Owner != owner
-            && time.GetElapsedTime(_seenSince) <= record.Duration * WaitShare;
+            && time.GetElapsedTime(_seenSince) <= record.Duration * WaitFactor;
         if (isHeld)
             return false;
         DurableFile.Replace(_file, new LeaseRecord(owner, token, 1, duration).ToText());

@@ -8,22 +8,22 @@ namespace AkkaHa.Lab.Drills.Soak;
 /// </summary>
 internal sealed class AcknowledgedCommands
 {
-    private readonly SortedDictionary<string, string> _done = new(StringComparer.Ordinal);
-    private readonly SortedDictionary<string, ImmutableHashSet<string>> _unsure = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, string> _acknowledged = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, ImmutableHashSet<string>> _unanswered = new(StringComparer.Ordinal);
 
     public int Count { get; private set; }
 
     /// <summary>The subjects that have an acknowledged value.</summary>
-    public IEnumerable<string> Subjects => _done.Keys;
+    public IEnumerable<string> Subjects => _acknowledged.Keys;
 
     public void Acknowledge(string subject, string value)
     {
-        _done[subject] = value;
+        _acknowledged[subject] = value;
         Count++;
     }
 
-    public void Doubt(string subject, string value) =>
-        _unsure[subject] = _unsure.GetValueOrDefault(subject, []).Add(value);
+    public void RecordUnanswered(string subject, string value) =>
+        _unanswered[subject] = _unanswered.GetValueOrDefault(subject, []).Add(value);
 
     /// <summary>
     /// Describes a mismatch with the acknowledged value; null if there is none. The found value becomes the expected
@@ -31,10 +31,10 @@ internal sealed class AcknowledgedCommands
     /// </summary>
     public string? Compare(string subject, string found)
     {
-        var wanted = _done[subject];
-        var unsure = _unsure.GetValueOrDefault(subject, []);
-        _done[subject] = found;
-        _unsure.Remove(subject);
-        return found == wanted || unsure.Contains(found) ? null : $"{subject} is {found}, but {wanted} was acknowledged";
+        var wanted = _acknowledged[subject];
+        var unanswered = _unanswered.GetValueOrDefault(subject, []);
+        _acknowledged[subject] = found;
+        _unanswered.Remove(subject);
+        return found == wanted || unanswered.Contains(found) ? null : $"{subject} is {found}, but {wanted} was acknowledged";
     }
 }

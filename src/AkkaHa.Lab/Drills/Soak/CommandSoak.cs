@@ -16,19 +16,19 @@ internal sealed class CommandSoak(LabCluster lab, TimeSpan duration, int seed)
 {
     private static readonly TimeSpan Chapter = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(180);
-    private static readonly TimeSpan Look = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(180);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     private readonly Chance _chance = new(seed, "soak");
-    private readonly ImmutableList<Moment>.Builder _timeline = ImmutableList.CreateBuilder<Moment>();
+    private readonly ImmutableList<TimelineEntry>.Builder _timeline = ImmutableList.CreateBuilder<TimelineEntry>();
     private long _began;
 
-    public async Task<DrillReport> Run(Action<string> tell, CancellationToken stop)
+    public async Task<DrillReport> Run(Action<string> progress, CancellationToken stop)
     {
         await lab.WaitForVms(stop).ConfigureAwait(false);
         var date = lab.Time.GetUtcNow();
         _began = lab.Time.GetTimestamp();
-        var person = new SoakOperator(lab, _chance);
+        var admin = new SoakOperator(lab, _chance);
         var faults = new SoakFaults(lab, _chance);
         var issues = ImmutableList.CreateBuilder<string>();
         var conflicts = 0L;
@@ -36,16 +36,16 @@ internal sealed class CommandSoak(LabCluster lab, TimeSpan duration, int seed)
         {
             try
             {
-                await Trouble(person, faults, stop).ConfigureAwait(false);
-                conflicts = await Rest(person, faults, issues, stop).ConfigureAwait(false);
+                await RunChapter(admin, faults, stop).ConfigureAwait(false);
+                conflicts = await RepairAndVerify(admin, faults, issues, stop).ConfigureAwait(false);
             }
             catch (LabException e)
             {
                 issues.Add(e.Message);
             }
 
-            tell(FormattableString.Invariant(
-                $"{lab.Time.GetElapsedTime(_began).TotalSeconds:0} s, chapter {chapter}: {person.Acknowledged.Count} commands acknowledged, {person.Refused} refused, {faults.Count} faults, {conflicts} conflicts{(issues.Count > 0 ? ": " + string.Join(" ", issues) : "")}"));
+            progress(FormattableString.Invariant(
+                $"{lab.Time.GetElapsedTime(_began).TotalSeconds:0} s, chapter {chapter}: {admin.Acknowledged.Count} commands acknowledged, {admin.Refused} refused, {faults.Count} faults, {conflicts} conflicts{(issues.Count > 0 ? ": " + string.Join(" ", issues) : "")}"));
         }
 
         return new DrillReport
@@ -53,7 +53,7 @@ internal sealed class CommandSoak(LabCluster lab, TimeSpan duration, int seed)
             Drill = "soak-commands",
             Date = date,
             Method = FormattableString.Invariant(
-                $"random operator commands and failures for {duration.TotalMinutes:0.#} minutes, seed {seed}: {person.Acknowledged.Count} commands acknowledged, {person.Refused} refused, {faults.Count} faults"),
+                $"random operator commands and failures for {duration.TotalMinutes:0.#} minutes, seed {seed}: {admin.Acknowledged.Count} commands acknowledged, {admin.Refused} refused, {faults.Count} faults"),
             Expected = "after every chapter all acknowledged commands hold, every VM that is said to run writes alone, and all VMs run once they are wanted",
             Hypervisor = lab.Plan.Hypervisor,
             FenceDevice = lab.Plan.FenceDevice,
@@ -65,14 +65,14 @@ internal sealed class CommandSoak(LabCluster lab, TimeSpan duration, int seed)
         };
     }
 
-    private async Task Trouble(SoakOperator person, SoakFaults faults, CancellationToken stop)
+    private async Task RunChapter(SoakOperator admin, SoakFaults faults, CancellationToken stop)
     {
         for (var began = lab.Time.GetTimestamp(); lab.Time.GetElapsedTime(began) < Chapter;)
         {
             if (_chance.Below(5) == 0)
-                Note("fault", await faults.StrikeAny(stop).ConfigureAwait(false));
+                Note("fault", await faults.InjectOrRepair(stop).ConfigureAwait(false));
             else
-                Note("command", await person.GiveAny().ConfigureAwait(false));
+                Note("command", await admin.SubmitRandom().ConfigureAwait(false));
             await Task.Delay(LongestPause * _chance.NextDouble(), lab.Time, stop).ConfigureAwait(false);
         }
     }
@@ -80,39 +80,39 @@ internal sealed class CommandSoak(LabCluster lab, TimeSpan duration, int seed)
     /// <summary>
     /// Repairs all machines, checks the state, and starts every VM again. Returns the conflict count.
     /// </summary>
-    private async Task<long> Rest(
-        SoakOperator person, SoakFaults faults, ImmutableList<string>.Builder issues, CancellationToken stop)
+    private async Task<long> RepairAndVerify(
+        SoakOperator admin, SoakFaults faults, ImmutableList<string>.Builder issues, CancellationToken stop)
     {
-        var status = await Repaired(
-            faults, IsAtRest, "all nodes to be back and every resource to settle", stop).ConfigureAwait(false);
-        issues.AddRange(person.Lost(status, await lab.Resources(status.CrmNode!.Value).ConfigureAwait(false)));
+        var status = await RepairUntil(
+            faults, IsSettled, "all nodes to be back and every resource to settle", stop).ConfigureAwait(false);
+        issues.AddRange(admin.LostCommands(status, await lab.Resources(status.CrmNode!.Value).ConfigureAwait(false)));
         issues.AddRange(status.Resources.Where(r => r.Reason.Contains("split-brain", StringComparison.Ordinal))
             .Select(r => $"{r.Id}: {r.Reason}"));
-        await Question(status, issues, stop).ConfigureAwait(false);
-        foreach (var rule in person.RuleNames)
-            await person.Insist(() => person.Free(rule)).ConfigureAwait(false);
+        await CheckCanaries(status, issues, stop).ConfigureAwait(false);
+        foreach (var rule in admin.RuleNames)
+            await admin.RetryUntilAnswered(() => admin.RemoveRule(rule)).ConfigureAwait(false);
         foreach (var node in lab.Plan.Hosts)
         {
-            await person.Insist(() => person.Maintain(node, isOn: false)).ConfigureAwait(false);
-            await person.Insist(() => person.Release(node)).ConfigureAwait(false);
+            await admin.RetryUntilAnswered(() => admin.Maintain(node, isOn: false)).ConfigureAwait(false);
+            await admin.RetryUntilAnswered(() => admin.Release(node)).ConfigureAwait(false);
         }
 
         foreach (var vm in lab.Plan.Vms)
-            await person.Insist(() => person.Request(vm, RequestedState.Started)).ConfigureAwait(false);
-        status = await Repaired(
-            faults, s => lab.AllRun(s) && IsAtRest(s), "all VMs to run once all are wanted and nothing is broken", stop)
+            await admin.RetryUntilAnswered(() => admin.Request(vm, RequestedState.Started)).ConfigureAwait(false);
+        status = await RepairUntil(
+            faults, s => lab.AllRun(s) && IsSettled(s), "all VMs to run once all are wanted and nothing is broken", stop)
             .ConfigureAwait(false);
-        return await Question(status, issues, stop).ConfigureAwait(false);
+        return await CheckCanaries(status, issues, stop).ConfigureAwait(false);
     }
 
-    private async Task<long> Question(ClusterStatus status, ImmutableList<string>.Builder issues, CancellationToken stop)
+    private async Task<long> CheckCanaries(ClusterStatus status, ImmutableList<string>.Builder issues, CancellationToken stop)
     {
         // The writers' names are not checked: a live-migrated guest keeps the name of the node that started it.
-        await Task.Delay(Look, lab.Time, stop).ConfigureAwait(false);
-        var (conflicts, wrong) = await CanaryWitness.Question(lab, ImmutableDictionary<ResourceId, NodeName>.Empty, stop)
+        await Task.Delay(PollInterval, lab.Time, stop).ConfigureAwait(false);
+        var (conflicts, canaryIssues) = await CanaryCheck.Verify(lab, ImmutableDictionary<ResourceId, NodeName>.Empty, stop)
             .ConfigureAwait(false);
-        issues.AddRange(wrong);
-        var written = await CanaryWitness.WrittenOn(lab, stop).ConfigureAwait(false);
+        issues.AddRange(canaryIssues);
+        var written = await CanaryCheck.WritingGuests(lab, stop).ConfigureAwait(false);
         issues.AddRange(status.Resources
             .Where(r => r is { Actual: "started", Requested: "started" } && !written.Contains(r.Id))
             .Select(r => $"{r.Id} is reported as running on {r.Node}, but its disk is not being written"));
@@ -122,22 +122,22 @@ internal sealed class CommandSoak(LabCluster lab, TimeSpan duration, int seed)
         return conflicts;
     }
 
-    private async Task<ClusterStatus> Repaired(
+    private async Task<ClusterStatus> RepairUntil(
         SoakFaults faults, Func<ClusterStatus, bool> wanted, string what, CancellationToken stop)
     {
-        for (var began = lab.Time.GetTimestamp(); lab.Time.GetElapsedTime(began) < Patience;)
+        for (var began = lab.Time.GetTimestamp(); lab.Time.GetElapsedTime(began) < Timeout;)
         {
             await faults.RepairAll(stop).ConfigureAwait(false);
-            if (await lab.Status(lab.Plan.Hosts, Look).ConfigureAwait(false) is { } status && wanted(status))
+            if (await lab.Status(lab.Plan.Hosts, PollInterval).ConfigureAwait(false) is { } status && wanted(status))
                 return status;
-            await Task.Delay(Look, lab.Time, stop).ConfigureAwait(false);
+            await Task.Delay(PollInterval, lab.Time, stop).ConfigureAwait(false);
         }
 
         // One last try, whose exception describes the cluster's state.
-        return await lab.WaitFor(wanted, lab.Plan.Hosts, Look, what, stop).ConfigureAwait(false);
+        return await lab.WaitFor(wanted, lab.Plan.Hosts, PollInterval, what, stop).ConfigureAwait(false);
     }
 
-    private bool IsAtRest(ClusterStatus status) =>
+    private bool IsSettled(ClusterStatus status) =>
         !status.IsStale && status.CrmNode is not null
         && lab.Plan.Hosts.All(host => status.Nodes.Any(n => n.Name == host && IsBack(n)))
         && status.Resources.All(IsStable);
@@ -149,5 +149,5 @@ internal sealed class CommandSoak(LabCluster lab, TimeSpan duration, int seed)
         vm.Actual is "started" or "stopped" or "error" || (vm.Actual == "recovery" && vm.Reason.Length > 0);
 
     private void Note(string kind, string text) =>
-        _timeline.Add(new Moment(lab.Time.GetElapsedTime(_began), kind, "", text));
+        _timeline.Add(new TimelineEntry(lab.Time.GetElapsedTime(_began), kind, "", text));
 }

@@ -7,14 +7,14 @@ namespace AkkaHa.Lab.Drills.Soak;
 /// <summary>Breaks and repairs machines at random, always leaving a majority intact.</summary>
 internal sealed class SoakFaults(LabCluster lab, Chance chance)
 {
-    private static readonly TimeSpan LongestFreeze = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan LongestSuspension = TimeSpan.FromSeconds(8);
 
     private readonly List<NodeName> _nodes = [.. lab.Plan.Nodes];
 
     public int Count { get; private set; }
 
     /// <summary>Injects a fault or repairs a machine, and returns a description.</summary>
-    public async Task<string> StrikeAny(CancellationToken stop)
+    public async Task<string> InjectOrRepair(CancellationToken stop)
     {
         var broken = new List<NodeName>();
         foreach (var node in _nodes)
@@ -37,10 +37,10 @@ internal sealed class SoakFaults(LabCluster lab, Chance chance)
                 await machine.KillDaemonAsync().ConfigureAwait(false);
                 return $"kill -9 of the daemon of {victim}";
             default:
-                var time = LongestFreeze * chance.NextDouble();
-                machine.FreezeDaemon();
+                var time = LongestSuspension * chance.NextDouble();
+                machine.SuspendDaemon();
                 await Task.Delay(time, lab.Time, stop).ConfigureAwait(false);
-                machine.Thaw();
+                machine.Resume();
                 return FormattableString.Invariant($"the daemon of {victim} stood still for {time.TotalSeconds:0.0} s");
         }
     }

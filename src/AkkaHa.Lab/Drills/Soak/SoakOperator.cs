@@ -20,7 +20,7 @@ internal sealed class SoakOperator(LabCluster lab, Chance chance)
     public int Refused { get; private set; }
 
     /// <summary>Submits one command, and returns a description with its outcome.</summary>
-    public Task<string> GiveAny()
+    public Task<string> SubmitRandom()
     {
         var vm = _vms[chance.Below(_vms.Count)];
         var node = _hosts[chance.Below(_hosts.Count)];
@@ -28,17 +28,17 @@ internal sealed class SoakOperator(LabCluster lab, Chance chance)
         {
             < 3 => Request(vm, (RequestedState)chance.Below(4)),
             3 or 4 => Request(vm, RequestedState.Started),
-            < 8 => Give(
+            < 8 => Submit(
                 new MoveResource(vm, node, chance.Below(3) == 0 ? MoveKind.Relocate : MoveKind.Migrate, "a soak"), null, ""),
             8 => Maintain(node, isOn: true),
             9 => Maintain(node, isOn: false),
-            10 => Bind(FormattableString.Invariant($"soak{chance.Below(Rules)}")),
-            _ => Free(FormattableString.Invariant($"soak{chance.Below(Rules)}")),
+            10 => PutRule(FormattableString.Invariant($"soak{chance.Below(Rules)}")),
+            _ => RemoveRule(FormattableString.Invariant($"soak{chance.Below(Rules)}")),
         };
     }
 
     /// <summary>Retries a command that the soak depends on, until it is acknowledged or refused.</summary>
-    public async Task Insist(Func<Task<string>> command)
+    public async Task RetryUntilAnswered(Func<Task<string>> command)
     {
         for (var tries = 0; tries < 20; tries++)
         {
@@ -48,20 +48,20 @@ internal sealed class SoakOperator(LabCluster lab, Chance chance)
     }
 
     public Task<string> Request(ResourceId vm, RequestedState requested) =>
-        Give(new SetRequested(vm, requested), RequestOf(vm), requested.ToString().ToLowerInvariant());
+        Submit(new SetRequested(vm, requested), RequestOf(vm), requested.ToString().ToLowerInvariant());
 
     public Task<string> Maintain(NodeName node, bool isOn) =>
-        Give(new SetMaintenance(node, isOn), MaintenanceOf(node), isOn ? "on" : "off");
+        Submit(new SetMaintenance(node, isOn), MaintenanceOf(node), isOn ? "on" : "off");
 
-    public Task<string> Release(NodeName node) => Give(new ReleaseNode(node), null, "");
+    public Task<string> Release(NodeName node) => Submit(new ReleaseNode(node), null, "");
 
     /// <summary>Removes a rule, which need not exist.</summary>
-    public Task<string> Free(string rule) => Give(new RemoveAffinity(new RuleName(rule)), RuleOf(rule), "gone");
+    public Task<string> RemoveRule(string rule) => Submit(new RemoveAffinity(new RuleName(rule)), RuleOf(rule), "gone");
 
     public IEnumerable<string> RuleNames => Enumerable.Range(0, Rules).Select(n => FormattableString.Invariant($"soak{n}"));
 
     /// <summary>Describes the acknowledged commands that are not in effect.</summary>
-    public IEnumerable<string> Lost(ClusterStatus status, ResourceReply resources)
+    public IEnumerable<string> LostCommands(ClusterStatus status, ResourceReply resources)
     {
         foreach (var subject in Acknowledged.Subjects.ToList())
         {
@@ -87,16 +87,16 @@ internal sealed class SoakOperator(LabCluster lab, Chance chance)
 
     private static string RuleOf(string rule) => $"rule {rule}";
 
-    private Task<string> Bind(string rule)
+    private Task<string> PutRule(string rule)
     {
         var first = _vms[chance.Below(_vms.Count)];
         var second = _vms[(_vms.IndexOf(first) + 1 + chance.Below(_vms.Count - 1)) % _vms.Count];
         var kind = chance.Below(2) == 0 ? AffinityKind.Apart : AffinityKind.Together;
         var affinity = new AffinityRule(new RuleName(rule), kind, chance.Below(2) == 0, [first, second]);
-        return Give(new PutAffinity(affinity), RuleOf(rule), "there");
+        return Submit(new PutAffinity(affinity), RuleOf(rule), "there");
     }
 
-    private async Task<string> Give(LogCommand command, string? subject, string value)
+    private async Task<string> Submit(LogCommand command, string? subject, string value)
     {
         var node = _hosts[chance.Below(_hosts.Count)];
         var description = command is MoveResource move ? $"{move.Kind} {move.Id} to {move.Target}"
@@ -118,7 +118,7 @@ internal sealed class SoakOperator(LabCluster lab, Chance chance)
         catch (OperatorException)
         {
             if (subject is not null)
-                Acknowledged.Doubt(subject, value);
+                Acknowledged.RecordUnanswered(subject, value);
             return $"{text}: {Unanswered}";
         }
     }

@@ -32,7 +32,7 @@ internal sealed class Cell(string name, params List<Layer> layers)
 internal readonly record struct Layer(Expression? Expression, Cell? Link, bool IsLookedBack = false)
 {
     /// <summary>Whether the syntax alone shows that this is not an object.</summary>
-    public bool IsNoObject => Expression is not null && IsPlain(Expression);
+    public bool IsNonObject => Expression is not null && IsPlain(Expression);
 
     private static bool IsPlain(Expression expression) => expression switch
     {

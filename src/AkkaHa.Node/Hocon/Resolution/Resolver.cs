@@ -142,7 +142,7 @@ internal sealed class Resolver
             return Evaluate(cell, count);
         if (top is not ObjectValue { HidesLower: false } obj || count == 0)
             return top;
-        if (cell.Layers[count - 1].IsNoObject)
+        if (cell.Layers[count - 1].IsNonObject)
             return obj.WithoutLower();
         return Evaluate(cell, count) is { } lower ? obj.Over(lower) : obj;
     }
@@ -161,7 +161,7 @@ internal sealed class Resolver
             ArrayExpression array =>
                 new ArrayValue(array.Position, array.Items.Select(i => Evaluate(i, null)).OfType<Value>().ToList()),
             ObjectExpression obj => Open(obj),
-            ReferenceExpression reference => Look(reference),
+            ReferenceExpression reference => Substitute(reference),
             ConcatenationExpression concatenation => _concatenation.Join(concatenation),
             AppendExpression append => Append(append, cell!),
             _ => throw new InvalidOperationException($"{expression.GetType()} has no value of its own."),
@@ -198,15 +198,15 @@ internal sealed class Resolver
                 append.Position, $"'+=' appends to a list, but {cell.Name} is not a list ({before.Position}).");
     }
 
-    private Value? Look(ReferenceExpression reference)
+    private Value? Substitute(ReferenceExpression reference)
     {
         var leadsBack = false;
         foreach (var path in reference.Candidates)
         {
-            var (found, passesItself) = Find(path);
-            leadsBack |= passesItself;
+            var (found, isSelfReference) = Find(path);
+            leadsBack |= isSelfReference;
             if (found is not null)
-                return found is ObjectValue obj ? obj.Referenced(passesItself) : found;
+                return found is ObjectValue obj ? obj.Referenced(isSelfReference) : found;
         }
 
         // The specification treats an empty variable as unset.
@@ -219,18 +219,18 @@ internal sealed class Resolver
             : $"{reference} has no value: neither this configuration nor the environment has {PathExpression.Render(reference.Path)}. Set it, or write ${{?...}} if it may be missing.");
     }
 
-    private (Value? Value, bool PassesItself) Find(IReadOnlyList<string> path)
+    private (Value? Value, bool IsSelfReference) Find(IReadOnlyList<string> path)
     {
-        var (current, passesItself) = (_root, false);
+        var (current, isSelfReference) = (_root, false);
         foreach (var key in path)
         {
             if (current is not ObjectValue obj || !obj.Fields.TryGetValue(key, out var cell))
-                return (null, passesItself);
-            passesItself |= cell.IsInProgress;
+                return (null, isSelfReference);
+            isSelfReference |= cell.IsInProgress;
             current = Follow(cell);
         }
 
-        return (current, passesItself);
+        return (current, isSelfReference);
     }
 
     private void EnsureDepth(SourcePosition position)

@@ -65,7 +65,7 @@ internal sealed class DocumentParser
                 fields.AddRange(Includes.Read(IncludeStatement.Read(_tokens), _scope, _path));
             else
                 fields.Add(ParseField());
-            PassSeparator(end == TokenKind.End ? "a comma, a new line or the end of the text" : "a comma, a new line or '}'");
+            SkipSeparator(end == TokenKind.End ? "a comma, a new line or the end of the text" : "a comma, a new line or '}'");
         }
 
         return fields;
@@ -122,7 +122,7 @@ internal sealed class DocumentParser
         while (_tokens.Current.Kind is not (TokenKind.End or TokenKind.ArrayEnd or TokenKind.ObjectEnd))
         {
             items.Add(ParseValue());
-            PassSeparator("a comma, a new line or ']'");
+            SkipSeparator("a comma, a new line or ']'");
         }
 
         _path = outer;
@@ -132,7 +132,7 @@ internal sealed class DocumentParser
     }
 
     /// <summary>Fields and items are separated by one comma, by new lines, or by both.</summary>
-    private void PassSeparator(string expected)
+    private void SkipSeparator(string expected)
     {
         var separated = _tokens.SkipBlank();
         if (_tokens.Current.Kind == TokenKind.Comma)

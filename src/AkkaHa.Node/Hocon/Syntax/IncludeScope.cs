@@ -4,11 +4,11 @@ namespace AkkaHa.Node.Hocon.Syntax;
 /// <param name="Source">Its name in error messages; null for a string.</param>
 /// <param name="Directory">The base of its relative includes; null if it is not a file.</param>
 /// <param name="Including">The text that includes it, or null.</param>
-/// <param name="Place">The path of the include in the including text; null inside a list.</param>
-internal sealed record IncludeScope(string? Source, string? Directory, IncludeScope? Including, IReadOnlyList<string>? Place)
+/// <param name="IncludePath">The path of the include in the including text; null inside a list.</param>
+internal sealed record IncludeScope(string? Source, string? Directory, IncludeScope? Including, IReadOnlyList<string>? IncludePath)
 {
     /// <summary>Reads an included file; null if it does not exist.</summary>
-    public Func<string, string?> ReadFile { get; init; } = Including?.ReadFile ?? SourceFile.ReadIfThere;
+    public Func<string, string?> ReadFile { get; init; } = Including?.ReadFile ?? SourceFile.ReadIfExists;
 
     /// <summary>The missing includes of the whole document.</summary>
     public List<(SourcePosition Position, string File)> Missing { get; } = Including?.Missing ?? [];
@@ -16,9 +16,9 @@ internal sealed record IncludeScope(string? Source, string? Directory, IncludeSc
     /// <summary>Converts a path in this text to one in the whole document; null if there is none.</summary>
     public IReadOnlyList<string>? Absolute(IReadOnlyList<string>? path)
     {
-        if (path is null || Place is null)
+        if (path is null || IncludePath is null)
             return null;
-        return Including is null ? path : Including.Absolute([.. Place, .. path]);
+        return Including is null ? path : Including.Absolute([.. IncludePath, .. path]);
     }
 
     /// <summary>

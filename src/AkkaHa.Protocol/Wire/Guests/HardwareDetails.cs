@@ -60,7 +60,7 @@ internal static class HardwareDetails
 
         if (details is null)
             return definition;
-        var disks = definition.Disks.Select((disk, i) => Detailed(disk, i, details));
+        var disks = definition.Disks.Select((disk, i) => WithDetails(disk, i, details));
         return definition with
         {
             Disks = [.. disks],
@@ -70,7 +70,7 @@ internal static class HardwareDetails
                     ? nic with { IsUnplugged = details.Nics[i].Unplugged, Options = details.Nics[i].Options }
                     : nic)],
                 Firmware = hardware.Firmware is { Variables: { } variables } firmware
-                    ? firmware with { Variables = Detailed(variables, definition.Disks.Count, details) }
+                    ? firmware with { Variables = WithDetails(variables, definition.Disks.Count, details) }
                     : hardware.Firmware,
                 Machine = details.HasMachine ? details.Machine : null,
                 Cpu = details.HasCpu ? details.Cpu : null,
@@ -84,7 +84,7 @@ internal static class HardwareDetails
         };
     }
 
-    private static DiskDefinition Detailed(DiskDefinition disk, int index, HardwareDetailsPb details) => index >= details.Disks.Count
+    private static DiskDefinition WithDetails(DiskDefinition disk, int index, HardwareDetailsPb details) => index >= details.Disks.Count
         ? disk
         : disk with
         {

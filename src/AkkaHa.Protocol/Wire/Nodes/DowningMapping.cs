@@ -21,7 +21,7 @@ internal static class DowningMapping
         wire.Electorates.AddRange(electorates.Select(ToWire));
         foreach (var (report, age) in m.Reports)
         {
-            var one = new HearingReportPb
+            var entry = new HearingReportPb
             {
                 From = (uint)members.IndexOf(report.From),
                 Sequence = report.Sequence,
@@ -29,11 +29,11 @@ internal static class DowningMapping
                 Votes = report.Votes,
                 Electorate = (uint)electorates.IndexOf(report.Electorate),
             };
-            one.Hears.AddRange(report.Hears.Select(p => (uint)members.IndexOf(p)));
-            one.Stalled.AddRange(report.Stalled.Select(p => (uint)members.IndexOf(p)));
-            one.Missing.AddRange(report.Missing.Select(p => (uint)members.IndexOf(p)));
-            one.Off.AddRange(report.Off.Select(p => (uint)members.IndexOf(p)));
-            wire.Reports.Add(one);
+            entry.Hears.AddRange(report.Hears.Select(p => (uint)members.IndexOf(p)));
+            entry.Stalled.AddRange(report.Stalled.Select(p => (uint)members.IndexOf(p)));
+            entry.Missing.AddRange(report.Missing.Select(p => (uint)members.IndexOf(p)));
+            entry.Off.AddRange(report.Off.Select(p => (uint)members.IndexOf(p)));
+            wire.Reports.Add(entry);
         }
 
         return wire;
@@ -103,9 +103,9 @@ internal static class DowningMapping
     private static Peer FromWire(this PeerPb? wire) =>
         wire is null ? throw ModelMapping.Missing("member") : new Peer(ModelMapping.Node(wire.Node), wire.Incarnation);
 
-    private static T At<T>(T[] table, uint place) =>
-        place < table.Length
-            ? table[place]
+    private static T At<T>(T[] table, uint index) =>
+        index < table.Length
+            ? table[index]
             : throw new FormatException(
-                FormattableString.Invariant($"the message names entry {place} of a table of {table.Length}"));
+                FormattableString.Invariant($"the message names entry {index} of a table of {table.Length}"));
 }

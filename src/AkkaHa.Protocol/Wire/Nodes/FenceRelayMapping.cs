@@ -17,16 +17,16 @@ internal static class FenceRelayMapping
             },
             FenceRelayPb.Parser,
             w => new FenceRelay(w.Number, ModelMapping.Node(w.Node), [.. w.Devices], w.Reading, w.Permit)),
-        Codec.Of<FenceRelayed, FenceRelayedPb>(
+        Codec.Of<FenceRelayReply, FenceRelayedPb>(
             "fence.relayed",
             m =>
             {
                 var wire = new FenceRelayedPb { Number = m.Number, Permit = m.Permit };
-                wire.Words.AddRange(m.Words.Select(
-                    word => new DeviceWordPb { Off = word.IsOff, On = word.IsOn, Detail = word.Detail }));
+                wire.Words.AddRange(m.Readings.Select(
+                    reading => new DeviceWordPb { Off = reading.IsOff, On = reading.IsOn, Detail = reading.Detail }));
                 return wire;
             },
             FenceRelayedPb.Parser,
-            w => new FenceRelayed(w.Number, w.Permit, [.. w.Words.Select(word => new DeviceWord(word.Off, word.On, word.Detail))])),
+            w => new FenceRelayReply(w.Number, w.Permit, [.. w.Words.Select(reading => new FenceReading(reading.Off, reading.On, reading.Detail))])),
     ];
 }

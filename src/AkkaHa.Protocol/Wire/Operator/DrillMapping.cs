@@ -10,7 +10,7 @@ internal static class DrillMapping
 {
     public static IReadOnlyList<Codec> Codecs { get; } =
     [
-        Codec.Of<DrillBlow, DrillBlowPb>(
+        Codec.Of<DrillFault, DrillBlowPb>(
             "lrm.blow",
             m => new DrillBlowPb
             {
@@ -20,7 +20,7 @@ internal static class DrillMapping
                 LastsTicks = m.Lasts.Ticks,
             },
             DrillBlowPb.Parser,
-            w => new DrillBlow(
+            w => new DrillFault(
                 w.Session.FromWire(), w.Drill, ModelMapping.Enum<DrillKind>(w.Kind), TimeSpan.FromTicks(w.LastsTicks))),
         Codec.Of<DrillProblem, DrillProblemPb>(
             "lrm.blow-failed",

@@ -12,7 +12,7 @@ internal sealed class Contender : StoredLease
     private readonly Hanging _hanging;
 
     private Contender(string owner, ILeaseStore store, ManualTime time, Hanging hanging)
-        : base(SettingsFor(owner), store, new LeasePlace(time, hanging.Run, work => work(), hanging.NextToken)) => _hanging = hanging;
+        : base(SettingsFor(owner), store, new LeaseRuntime(time, hanging.Run, work => work(), hanging.NextToken)) => _hanging = hanging;
 
     /// <summary>Ten seconds, renewed every three, two for one operation.</summary>
     public static TimeoutSettings Timeouts { get; } = new(TimeSpan.FromSeconds(3), TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(2));

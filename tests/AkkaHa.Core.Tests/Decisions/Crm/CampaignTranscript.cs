@@ -81,7 +81,7 @@ public sealed class CampaignTranscript
             {
                 case CampaignStep.AskReplica when !_hanging.Contains(Host.Name):
                     var replica = Host.Replica!;
-                    Do(_campaigns.ReplicaHeard(replica.Configuration, replica.PromisedEpoch, isUnderWay: Host.Leader is not null, _heard, _world.Now));
+                    Do(_campaigns.ReplicaReplied(replica.Configuration, replica.PromisedEpoch, isUnderWay: Host.Leader is not null, _heard, _world.Now));
                     break;
                 case CampaignStep.Begin begin:
                     Line($"campaigns for epoch {begin.Number}");

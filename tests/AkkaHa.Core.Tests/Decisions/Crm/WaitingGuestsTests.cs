@@ -23,7 +23,7 @@ public sealed class WaitingGuestsTests
 
         ImmutableList<WaitingGuest> Look(int seconds)
         {
-            (waiting, var news) = waiting.Look(cluster.State, cluster.Seen() with { Now = TimeSpan.FromHours(1) + TimeSpan.FromSeconds(seconds) }, PlacementSettings.Default);
+            (waiting, var news) = waiting.Check(cluster.State, cluster.Seen() with { Now = TimeSpan.FromHours(1) + TimeSpan.FromSeconds(seconds) }, PlacementSettings.Default);
             return news;
         }
     }
@@ -35,10 +35,10 @@ public sealed class WaitingGuestsTests
         foreach (var vm in new[] { 1, 2 })
             cluster.Change(state => state.With(state.Resources[Cluster.Vm(vm)] with { Actual = ActualState.Frozen, Owner = null, MayRun = [] }));
         var seen = cluster.Seen();
-        var (waiting, _) = new WaitingGuests().Look(cluster.State, seen, PlacementSettings.Default);
+        var (waiting, _) = new WaitingGuests().Check(cluster.State, seen, PlacementSettings.Default);
 
-        Assert.Empty(waiting.Look(cluster.State, seen with { Now = seen.Now + TimeSpan.FromMinutes(5) }, PlacementSettings.Default).News);
-        var told = Assert.Single(waiting.Look(cluster.State, seen with { Now = seen.Now + TimeSpan.FromMinutes(10) }, PlacementSettings.Default).News);
+        Assert.Empty(waiting.Check(cluster.State, seen with { Now = seen.Now + TimeSpan.FromMinutes(5) }, PlacementSettings.Default).News);
+        var told = Assert.Single(waiting.Check(cluster.State, seen with { Now = seen.Now + TimeSpan.FromMinutes(10) }, PlacementSettings.Default).News);
         Assert.Contains("vm:1 and 1 more cannot start: pve1", told.Text, StringComparison.Ordinal);
         Assert.Contains("akkaha thaw vm:1", told.Text, StringComparison.Ordinal);
     }

@@ -263,13 +263,13 @@ internal sealed partial class World
                 _orders.Add(order);
         }
 
-        foreach (var rule in Disarming.ToBeTold(Committed, Seen()).Where(_ => _chance.Next(2) == 0))
+        foreach (var rule in Disarming.Unacknowledged(Committed, Seen()).Where(_ => _chance.Next(2) == 0))
             Node(rule.Session.Node).Tell(rule);
         foreach (var session in Orders.Left(Committed, Seen()))
             Node(session.Node).StopDaemon();
         foreach (var session in Orders.ToBeReopened(Committed, Seen()))
             Node(session.Node).Reopen(session);
-        _questions.AddRange(Orders.ToBeAsked(Committed, Seen()).Union(_auditor.Look(Committed, Looked())).Select(n => (n, Committed.AppliedIndex)));
+        _questions.AddRange(Orders.ToBeAsked(Committed, Seen()).Union(_auditor.Audit(Committed, Looked())).Select(n => (n, Committed.AppliedIndex)));
         if (_questions.Count > 50)
             _questions.RemoveRange(0, 25);
         if (_orders.Count > 200)

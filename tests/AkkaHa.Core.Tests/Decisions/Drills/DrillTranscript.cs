@@ -31,7 +31,7 @@ internal sealed class DrillTranscript
                 Begin(words[1..]);
                 break;
             case "schedule":
-                Give(new ScheduleDrill(new DrillSchedule(Enum.GetValues<DrillKind>().Single(k => DrillWords.Name(k) == words[1]), Cluster.Node(Number(words[2])), string.Join(' ', words[3..]))));
+                Give(new ScheduleDrill(new DrillSchedule(Enum.GetValues<DrillKind>().Single(k => DrillTexts.Name(k) == words[1]), Cluster.Node(Number(words[2])), string.Join(' ', words[3..]))));
                 break;
             case "stop":
                 Give(new StopDrill(string.Join(' ', words[1..])));
@@ -80,7 +80,7 @@ internal sealed class DrillTranscript
                 _cluster.DrillProblem = new DrillProblem(_cluster.State.Drills[^1].Index, string.Join(' ', words[1..]));
                 break;
             case "blow":
-                return [DrillBlow.Due(_cluster.State, _cluster.Seen()) is { } blow ? FormattableString.Invariant($"{blow.Session.Node} is told: {DrillWords.Name(blow.Kind)} for {blow.Lasts.TotalSeconds:0} s") : "nobody is told anything"];
+                return [DrillFault.Due(_cluster.State, _cluster.Seen()) is { } blow ? FormattableString.Invariant($"{blow.Session.Node} is told: {DrillTexts.Name(blow.Kind)} for {blow.Lasts.TotalSeconds:0} s") : "nobody is told anything"];
             case "conflict":
                 _conflicts++;
                 break;
@@ -112,7 +112,7 @@ internal sealed class DrillTranscript
         _lines.Clear();
     }
 
-    private void Begin(string[] words) => Give(new BeginDrill(Enum.GetValues<DrillKind>().Single(k => DrillWords.Name(k) == words[0]), Cluster.Node(Number(words[1])))
+    private void Begin(string[] words) => Give(new BeginDrill(Enum.GetValues<DrillKind>().Single(k => DrillTexts.Name(k) == words[0]), Cluster.Node(Number(words[1])))
     {
         RisksAll = words.Contains("all"),
         IsForced = words.Contains("force"),
@@ -121,7 +121,7 @@ internal sealed class DrillTranscript
 
     private void Give(LogCommand command)
     {
-        var (commands, refusal) = Submissions.MayBeGiven(command) ? Submissions.Decide(_cluster.State, command, _cluster.Seen(), _cluster.Manager) : ([command], null);
+        var (commands, refusal) = Submissions.IsOperatorCommand(command) ? Submissions.Decide(_cluster.State, command, _cluster.Seen(), _cluster.Manager) : ([command], null);
         if (refusal is not null)
             _lines.Add($"refused: {refusal}");
         foreach (var given in commands)
@@ -154,7 +154,7 @@ internal sealed class DrillTranscript
                 _lines.Add($"{power.Node} is to be switched on: {power.Why}");
                 break;
             case BeginDrill begin:
-                _lines.Add($"a drill begins by schedule: {DrillWords.Name(begin.Kind)} of {begin.Node}");
+                _lines.Add($"a drill begins by schedule: {DrillTexts.Name(begin.Kind)} of {begin.Node}");
                 break;
             case SkipDrill skip:
                 _lines.Add($"a drill is left out: {skip.Why}");
@@ -173,7 +173,7 @@ internal sealed class DrillTranscript
     private static IEnumerable<string> Report(Drill drill)
     {
         string At(DateTimeOffset? at) => at is null ? "-" : FormattableString.Invariant($"{(at - drill.StruckAt)?.TotalSeconds:0} s");
-        yield return $"{DrillWords.Name(drill.Kind)} of {drill.Node} by {drill.By}: {(drill.HasPassed ? "passed" : "failed")}, recovered after {At(drill.RecoveredAt)}, {drill.Conflicts?.ToString(CultureInfo.InvariantCulture) ?? "unknown"} conflicts";
+        yield return $"{DrillTexts.Name(drill.Kind)} of {drill.Node} by {drill.By}: {(drill.HasPassed ? "passed" : "failed")}, recovered after {At(drill.RecoveredAt)}, {drill.Conflicts?.ToString(CultureInfo.InvariantCulture) ?? "unknown"} conflicts";
         foreach (var guest in drill.Guests)
             yield return $"{guest.Id} from {guest.From} to {guest.To?.Value ?? "-"} after {At(guest.RunsAt)}";
         foreach (var moment in drill.Timeline)

@@ -57,7 +57,7 @@ public sealed class AwaitedPowerTests
         var seen = _cluster.Seen();
         if (_gone is { } gone)
             seen = seen with { Members = seen.Members.Remove(gone) };
-        (_awaited, var due) = _awaited.Look(_cluster.State, seen, _ => answers, _ => isBeingRead, now);
+        (_awaited, var due) = _awaited.Poll(_cluster.State, seen, _ => answers, _ => isBeingRead, now);
         return due;
     }
 }

@@ -11,8 +11,8 @@ public class DeviceReadingsTests
     [Fact]
     public void A_device_that_reads_a_node_off_twice_while_that_answers_is_wrong()
     {
-        var (once, none) = new DeviceReadings([]).Hear([_off], [_pve2]);
-        var (_, wrong) = once.Hear([_off], [_pve2]);
+        var (once, none) = new DeviceReadings([]).Add([_off], [_pve2]);
+        var (_, wrong) = once.Add([_off], [_pve2]);
 
         Assert.Empty(none);
         Assert.Equal(("bmc2", _pve2, false), (Assert.Single(wrong).Device, wrong[0].Node, wrong[0].IsBelieved));
@@ -21,19 +21,19 @@ public class DeviceReadingsTests
     [Fact]
     public void A_controller_that_restarts_reads_off_for_a_moment_only()
     {
-        var (once, _) = new DeviceReadings([]).Hear([_off], [_pve2]);
-        var (on, _) = once.Hear([_off with { IsOff = false }], [_pve2]);
+        var (once, _) = new DeviceReadings([]).Add([_off], [_pve2]);
+        var (on, _) = once.Add([_off with { IsOff = false }], [_pve2]);
 
-        Assert.Empty(on.Hear([_off], [_pve2]).Wrong);
+        Assert.Empty(on.Add([_off], [_pve2]).Wrong);
     }
 
     [Fact]
     public void What_was_not_tested_stays_in_doubt()
     {
-        var (once, _) = new DeviceReadings([]).Hear([_off], [_pve2]);
-        var (other, _) = once.Hear([], [_pve2]);
+        var (once, _) = new DeviceReadings([]).Add([_off], [_pve2]);
+        var (other, _) = once.Add([], [_pve2]);
 
-        Assert.Single(other.Hear([_off], [_pve2]).Wrong);
+        Assert.Single(other.Add([_off], [_pve2]).Wrong);
     }
 
     [Fact]
@@ -41,11 +41,11 @@ public class DeviceReadingsTests
     {
         var on = _off with { IsOff = false, IsOn = true };
 
-        Assert.True(Assert.Single(DeviceDoubts.Ended([(_pve2, "bmc2")], [on], [_pve2], isNodeNamed: true)).IsBelieved);
-        Assert.Empty(DeviceDoubts.Ended([(_pve2, "bmc2")], [on], [], isNodeNamed: true));
-        Assert.Empty(DeviceDoubts.Ended([(_pve2, "bmc2")], [_off], [_pve2], isNodeNamed: true));
-        Assert.Empty(DeviceDoubts.Ended([], [on], [_pve2], isNodeNamed: true));
-        Assert.Empty(DeviceDoubts.Ended([(_pve2, "bmc2")], [on], [_pve2], isNodeNamed: false));
+        Assert.True(Assert.Single(DistrustedDevices.TrustedAgain([(_pve2, "bmc2")], [on], [_pve2], isNodeNamed: true)).IsBelieved);
+        Assert.Empty(DistrustedDevices.TrustedAgain([(_pve2, "bmc2")], [on], [], isNodeNamed: true));
+        Assert.Empty(DistrustedDevices.TrustedAgain([(_pve2, "bmc2")], [_off], [_pve2], isNodeNamed: true));
+        Assert.Empty(DistrustedDevices.TrustedAgain([], [on], [_pve2], isNodeNamed: true));
+        Assert.Empty(DistrustedDevices.TrustedAgain([(_pve2, "bmc2")], [on], [_pve2], isNodeNamed: false));
     }
 
     [Fact]
@@ -53,9 +53,9 @@ public class DeviceReadingsTests
     {
         var on = _off with { IsOff = false, IsOn = true };
 
-        Assert.Contains("is no longer used. Fix it", on.Objection("ipmi", [_pve2], [(_pve2, "bmc2")], isMended: false), StringComparison.Ordinal);
-        Assert.Null(on.Objection("ipmi", [_pve2], [(_pve2, "bmc2")], isMended: true));
-        Assert.Contains("the device controls another machine", _off.Objection("ipmi", [_pve2], [], isMended: true), StringComparison.Ordinal);
+        Assert.Contains("is no longer used. Fix it", on.Objection("ipmi", [_pve2], [(_pve2, "bmc2")], isFixed: false), StringComparison.Ordinal);
+        Assert.Null(on.Objection("ipmi", [_pve2], [(_pve2, "bmc2")], isFixed: true));
+        Assert.Contains("the device controls another machine", _off.Objection("ipmi", [_pve2], [], isFixed: true), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -78,24 +78,24 @@ public class DeviceReadingsTests
     [Fact]
     public void A_level_proves_a_node_off_only_if_each_of_its_devices_can_and_nothing_speaks_against_any()
     {
-        Assert.True(DeviceDoubts.AreProof([(true, null), (true, null)]));
-        Assert.False(DeviceDoubts.AreProof([(true, null), (false, null)]));
-        Assert.False(DeviceDoubts.AreProof([(true, null), (true, DeviceDoubts.Refusal([(_pve2, "bmc2")], _pve2, "bmc2"))]));
-        Assert.True(DeviceDoubts.AreProof([(true, DeviceDoubts.Refusal([(_pve2, "bmc2")], _pve2, "plug2"))]));
+        Assert.True(DistrustedDevices.AreProof([(true, null), (true, null)]));
+        Assert.False(DistrustedDevices.AreProof([(true, null), (false, null)]));
+        Assert.False(DistrustedDevices.AreProof([(true, null), (true, DistrustedDevices.Refusal([(_pve2, "bmc2")], _pve2, "bmc2"))]));
+        Assert.True(DistrustedDevices.AreProof([(true, DistrustedDevices.Refusal([(_pve2, "bmc2")], _pve2, "plug2"))]));
     }
 
     [Fact]
     public void A_device_that_has_switched_a_node_off_and_cannot_prove_that_does_not_read_it_off()
     {
-        Assert.Equal(new DeviceWord(false, false, "done (this device does not prove a node off)"), DeviceWord.OfSwitch(isDone: true, isProof: false, isOn: false, readsMachine: true, "done"));
-        Assert.True(DeviceWord.OfSwitch(isDone: true, isProof: true, isOn: false, readsMachine: true, "done").IsOff);
+        Assert.Equal(new FenceReading(false, false, "done (this device does not prove a node off)"), FenceReading.OfSwitch(isDone: true, isProof: false, isOn: false, readsMachine: true, "done"));
+        Assert.True(FenceReading.OfSwitch(isDone: true, isProof: true, isOn: false, readsMachine: true, "done").IsOff);
     }
 
     [Fact]
     public void Only_a_device_of_the_machine_itself_can_tell_that_it_runs_on()
     {
-        Assert.True(DeviceWord.OfSwitch(isDone: false, isProof: false, isOn: true, readsMachine: true, "still on").IsOn);
-        Assert.False(DeviceWord.OfSwitch(isDone: false, isProof: false, isOn: true, readsMachine: false, "still on").IsOn);
+        Assert.True(FenceReading.OfSwitch(isDone: false, isProof: false, isOn: true, readsMachine: true, "still on").IsOn);
+        Assert.False(FenceReading.OfSwitch(isDone: false, isProof: false, isOn: true, readsMachine: false, "still on").IsOn);
     }
 
     [Fact]
@@ -111,8 +111,8 @@ public class DeviceReadingsTests
     {
         NodeName[] hosts = [new("pve1"), _pve2, new("pve3"), new("pve4")];
 
-        Assert.Equal(["pve3", "pve4"], DeviceDoubts.LeftOut(hosts, [(hosts[0], [(true, false), (true, false)]), (_pve2, [(false, true)]), (hosts[2], [(true, false), (false, false)])]).Select(n => n.Value));
-        Assert.Empty(DeviceDoubts.LeftOut([_pve2], []));
+        Assert.Equal(["pve3", "pve4"], DistrustedDevices.HostsWithoutFencing(hosts, [(hosts[0], [(true, false), (true, false)]), (_pve2, [(false, true)]), (hosts[2], [(true, false), (false, false)])]).Select(n => n.Value));
+        Assert.Empty(DistrustedDevices.HostsWithoutFencing([_pve2], []));
     }
 
     [Fact]

@@ -11,14 +11,14 @@ public sealed class FenceReadingTests
     private static readonly NodeName _pve1 = new("pve1");
     private static readonly NodeName _pve2 = new("pve2");
     private static readonly NodeName _pve3 = new("pve3");
-    private static readonly DeviceWord _off = new(IsOff: true, IsOn: false, "off");
-    private static readonly DeviceWord _on = new(IsOff: false, IsOn: true, "on");
-    private static readonly PowerWord _bmc2 = new(_pve2, 0, "ipmi", ReadsMachine: true, _off);
-    private static readonly PowerWord _bmc3 = _bmc2 with { Node = _pve3 };
+    private static readonly FenceReading _off = new(IsOff: true, IsOn: false, "off");
+    private static readonly FenceReading _on = new(IsOff: false, IsOn: true, "on");
+    private static readonly NodePowerReading _bmc2 = new(_pve2, 0, "ipmi", ReadsMachine: true, _off);
+    private static readonly NodePowerReading _bmc3 = _bmc2 with { Node = _pve3 };
     private static readonly FenceTask _task = new(new FenceAttempt(new Boot(_pve2, new BootId("boot-2")), 20, true), 19) { Lost = [_pve3] };
-    private static readonly FenceSight _sight = new(TimeSpan.FromSeconds(100), _task, [null, null], [[], []]);
+    private static readonly FenceView _sight = new(TimeSpan.FromSeconds(100), _task, [null, null], [[], []]);
 
-    private readonly FencePursuit _pursuit = new FencePursuit(_pve1, _pve2, [["bmc2"], ["plug2"]], TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30)).Proceed(_sight, TimeSpan.MaxValue).Next;
+    private readonly FenceOperation _pursuit = new FenceOperation(_pve1, _pve2, [["bmc2"], ["plug2"]], TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30)).Proceed(_sight, TimeSpan.MaxValue).Next;
 
     [Fact]
     public void A_lost_node_that_is_off_by_a_device_of_the_same_kind_is_not_what_was_read() => Assert.True(IsProven(_bmc2, _bmc3));
@@ -27,19 +27,19 @@ public sealed class FenceReadingTests
     public void A_plug_and_a_controller_may_be_of_one_machine() => Assert.False(IsProven(_bmc2, _bmc3 with { Means = "agent" }));
 
     [Fact]
-    public void A_lost_node_that_does_not_read_off_may_be_what_was_read() => Assert.False(IsProven(_bmc2, _bmc3 with { Word = _on }));
+    public void A_lost_node_that_does_not_read_off_may_be_what_was_read() => Assert.False(IsProven(_bmc2, _bmc3 with { Reading = _on }));
 
     [Fact]
     public void A_controller_of_another_level_that_reads_its_machine_on_counts_more_than_a_plug()
     {
-        Assert.False(IsProven(_bmc2, _bmc3, _bmc2 with { Level = 1, Word = _on }));
-        Assert.True(IsProven(_bmc2, _bmc3, _bmc2 with { Level = 1, Word = _on, ReadsMachine = false }));
+        Assert.False(IsProven(_bmc2, _bmc3, _bmc2 with { Level = 1, Reading = _on }));
+        Assert.True(IsProven(_bmc2, _bmc3, _bmc2 with { Level = 1, Reading = _on, ReadsMachine = false }));
     }
 
     [Fact]
     public void So_it_does_where_another_member_reads_both()
     {
-        bool IsProvenBy(params ImmutableList<DeviceWord> words) =>
+        bool IsProvenBy(params ImmutableList<FenceReading> words) =>
             _pursuit.Relayed(0, isReading: true, permit: 0, words, _sight with { Fence = _task with { Lost = [] } }, TimeSpan.MaxValue).Steps.Exists(s => s is FenceStep.Prove);
         Assert.False(IsProvenBy(_off, _on));
         Assert.True(IsProvenBy(_off, _off with { IsOff = false }));
@@ -48,37 +48,37 @@ public sealed class FenceReadingTests
     [Fact]
     public void The_other_member_is_asked_only_for_controllers_that_it_lends() => Assert.Equal(
         ["bmc2"],
-        FencePursuit.ReadAgainst(["bmc2", "plug2", "old2"], [[("bmc2", true, true), ("plug2", true, false)], [("old2", true, true), ("ssh2", false, false)], [("bmc4", true, true)]]));
+        FenceOperation.ReadAgainst(["bmc2", "plug2", "old2"], [[("bmc2", true, true), ("plug2", true, false)], [("old2", true, true), ("ssh2", false, false)], [("bmc4", true, true)]]));
 
     [Fact]
     public void Members_that_witness_the_fence_lend_the_devices_that_prove_it_and_no_more_than_two_do()
     {
         ImmutableSortedSet<NodeName> witnesses = [_pve1, _pve2, _pve3, new("pve4"), new("pve5"), new("pve6")];
-        var relays = FencePursuit.Relays(_task with { Witnesses = witnesses }, _pve1, witnesses.Remove(_pve3), [[("bmc2", true)], [("plug2", true), ("ssh2", false)]]);
+        var relays = FenceOperation.Relays(_task with { Observers = witnesses }, _pve1, witnesses.Remove(_pve3), [[("bmc2", true)], [("plug2", true), ("ssh2", false)]]);
         Assert.Equal(["pve4 bmc2", "pve5 bmc2"], relays.Select(r => $"{r.By} {string.Join('+', r.Devices)}"));
     }
 
     [Fact]
     public void A_device_that_is_not_believed_rules_out_its_level()
     {
-        Assert.Equal("crossed", DeviceDoubts.RefusalOfLevel([null, "crossed"]));
-        Assert.Null(DeviceDoubts.RefusalOfLevel([null, null]));
+        Assert.Equal("crossed", DistrustedDevices.RefusalOfLevel([null, "crossed"]));
+        Assert.Null(DistrustedDevices.RefusalOfLevel([null, null]));
     }
 
     [Fact]
     public void A_device_without_mains_holds_no_fence_up_unless_its_node_has_only_just_been_lost()
     {
         var fence = _task with { Offline = [new("pve4")] };
-        Assert.False(FencePursuit.IsReadAlong(fence, new("pve4"), wasSilent: true));
-        Assert.True(FencePursuit.IsReadAlong(fence, new("pve4"), wasSilent: false));
-        Assert.True(FencePursuit.IsReadAlong(fence, _pve3, wasSilent: true));
+        Assert.False(FenceOperation.IsReadAlong(fence, new("pve4"), wasSilent: true));
+        Assert.True(FenceOperation.IsReadAlong(fence, new("pve4"), wasSilent: false));
+        Assert.True(FenceOperation.IsReadAlong(fence, _pve3, wasSilent: true));
     }
 
     [Fact]
     public void Another_member_has_long_to_use_its_devices_and_not_to_ask_for_a_permit()
     {
-        Assert.True(FencePursuit.RelayPatience(isReading: false, permit: 0) < FencePursuit.RelayPatience(isReading: false, permit: 7));
-        Assert.Equal(FencePursuit.RelayPatience(isReading: false, permit: 7), FencePursuit.RelayPatience(isReading: true, permit: 0));
+        Assert.True(FenceOperation.RelayTimeout(isReading: false, permit: 0) < FenceOperation.RelayTimeout(isReading: false, permit: 7));
+        Assert.Equal(FenceOperation.RelayTimeout(isReading: false, permit: 7), FenceOperation.RelayTimeout(isReading: true, permit: 0));
     }
 
     [Fact]
@@ -86,8 +86,8 @@ public sealed class FenceReadingTests
     {
         Assert.Equal([new FenceStep.Permit(0, 7)], _pursuit.Relayed(0, isReading: false, permit: 7, [], _sight, until: _sight.Now).Steps);
         Assert.Contains(
-            new FenceStep.Tell("level 1 failed: this CRM has no quorum"), _pursuit.Relayed(0, isReading: false, permit: 7, [], _sight, until: _sight.Now - TimeSpan.FromSeconds(1)).Steps);
+            new FenceStep.Report("level 1 failed: this CRM has no quorum"), _pursuit.Relayed(0, isReading: false, permit: 7, [], _sight, until: _sight.Now - TimeSpan.FromSeconds(1)).Steps);
     }
 
-    private bool IsProven(params ImmutableList<PowerWord> words) => _pursuit.WasRead(0, words, _sight).Steps.Exists(s => s is FenceStep.Prove);
+    private bool IsProven(params ImmutableList<NodePowerReading> words) => _pursuit.WasRead(0, words, _sight).Steps.Exists(s => s is FenceStep.Prove);
 }

@@ -10,10 +10,10 @@ public sealed class OutletReadingsTests
 {
     private static readonly NodeName _pve2 = new("pve2");
     private static readonly NodeName _pve3 = new("pve3");
-    private static readonly DeviceWord _off = new(IsOff: true, IsOn: false, "off");
+    private static readonly FenceReading _off = new(IsOff: true, IsOn: false, "off");
 
     private FenceTask _task = new(new FenceAttempt(new Boot(_pve2, new BootId("boot-2")), 20, true), 19);
-    private FencePursuit _pursuit = new(new NodeName("pve1"), _pve2, [["pdu"]], TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30)) { Outlets = ["pdu"] };
+    private FenceOperation _pursuit = new(new NodeName("pve1"), _pve2, [["pdu"]], TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30)) { Outlets = ["pdu"] };
 
     public OutletReadingsTests() => Assert.False(IsProvenAt(100, _off));
 
@@ -28,7 +28,7 @@ public sealed class OutletReadingsTests
     [Fact]
     public void An_outlet_that_was_on_in_between_has_to_read_off_for_as_long_again()
     {
-        Assert.False(IsProvenAt(103, new DeviceWord(IsOff: false, IsOn: true, "on")));
+        Assert.False(IsProvenAt(103, new FenceReading(IsOff: false, IsOn: true, "on")));
         Assert.False(IsProvenAt(105, _off));
         Assert.True(IsProvenAt(108, _off));
     }
@@ -41,9 +41,9 @@ public sealed class OutletReadingsTests
         Assert.True(IsProvenAt(106, _off, _pve3));
     }
 
-    private FenceSight At(double seconds) => new(TimeSpan.FromSeconds(seconds), _task, [null], [[]]);
+    private FenceView At(double seconds) => new(TimeSpan.FromSeconds(seconds), _task, [null], [[]]);
 
-    private bool IsProvenAt(double seconds, DeviceWord word, params ImmutableSortedSet<NodeName> othersOff)
+    private bool IsProvenAt(double seconds, FenceReading word, params ImmutableSortedSet<NodeName> othersOff)
     {
         (_pursuit, var steps) = _pursuit.Proceed(At(seconds), TimeSpan.MaxValue).Next.WasRead(0, [word], othersOff, At(seconds));
         return steps.Exists(step => step is FenceStep.Prove);

@@ -5,9 +5,9 @@ namespace AkkaHa.Core.Tests.Decisions.Failures;
 
 public sealed class PowerLossTests
 {
-    private static readonly PowerWord _off = new(new NodeName("pve2"), 0, "ipmi", ReadsMachine: true, new DeviceWord(IsOff: true, IsOn: false, ""));
-    private static readonly PowerWord _silent = _off with { Word = new DeviceWord(IsOff: false, IsOn: false, "") };
-    private static readonly PowerWord _on = _off with { Word = new DeviceWord(IsOff: false, IsOn: true, "") };
+    private static readonly NodePowerReading _off = new(new NodeName("pve2"), 0, "ipmi", ReadsMachine: true, new FenceReading(IsOff: true, IsOn: false, ""));
+    private static readonly NodePowerReading _silent = _off with { Reading = new FenceReading(IsOff: false, IsOn: false, "") };
+    private static readonly NodePowerReading _on = _off with { Reading = new FenceReading(IsOff: false, IsOn: true, "") };
     private static readonly PowerLoss _loss = new(Levels: 2, Times: 2);
 
     [Fact]

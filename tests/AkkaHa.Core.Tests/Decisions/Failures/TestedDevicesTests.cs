@@ -12,47 +12,47 @@ public sealed class TestedDevicesTests
     [Fact]
     public void One_failure_is_no_news_and_has_the_device_tested_again()
     {
-        var (once, broken, _) = TestedDevices.None.Hear(Works((_bmc, false), (_pdu, true)));
+        var (once, broken, _) = TestedDevices.None.Add(Works((_bmc, false), (_pdu, true)));
 
         Assert.Empty(broken);
         Assert.Empty(once.Failing);
-        Assert.Equal(_soon, once.Again(_soon, isAnyAway: false));
-        Assert.Null(once.Hear(Works((_bmc, true))).Next.Again(_soon, isAnyAway: false));
+        Assert.Equal(_soon, once.NextTestIn(_soon, isAnyAway: false));
+        Assert.Null(once.Add(Works((_bmc, true))).Next.NextTestIn(_soon, isAnyAway: false));
     }
 
     [Fact]
     public void A_second_failure_is_told_once()
     {
-        var (twice, broken, _) = Failed(1).Hear(Works((_bmc, false)));
+        var (twice, broken, _) = Failed(1).Add(Works((_bmc, false)));
 
         Assert.Equal([_bmc], broken);
         Assert.Equal([_bmc], twice.Failing);
-        Assert.Equal(TestedDevices.AgainSoon, twice.Again(_soon, isAnyAway: false));
-        Assert.Empty(twice.Hear(Works((_bmc, false))).Broken);
+        Assert.Equal(TestedDevices.RetestInterval, twice.NextTestIn(_soon, isAnyAway: false));
+        Assert.Empty(twice.Add(Works((_bmc, false))).Broken);
     }
 
     [Fact]
-    public void All_are_tested_again_while_a_node_is_away() => Assert.Equal(TestedDevices.AgainSoon, TestedDevices.None.Again(_soon, isAnyAway: true));
+    public void All_are_tested_again_while_a_node_is_away() => Assert.Equal(TestedDevices.RetestInterval, TestedDevices.None.NextTestIn(_soon, isAnyAway: true));
 
     [Fact]
     public void A_node_that_goes_brings_the_next_test_forward_and_one_that_stays_away_does_not()
     {
-        Assert.Equal(TestedDevices.AgainSoon, TestedDevices.AfterLoss([new("pve1")], [new("pve1"), new("pve2")]));
+        Assert.Equal(TestedDevices.RetestInterval, TestedDevices.AfterLoss([new("pve1")], [new("pve1"), new("pve2")]));
         Assert.Null(TestedDevices.AfterLoss([new("pve1"), new("pve2")], [new("pve1")]));
     }
 
     [Fact]
     public void What_works_again_is_told_and_what_was_not_tested_stays_as_it_was()
     {
-        Assert.Equal([_bmc], Failed(2).Hear(Works((_pdu, true))).Next.Failing);
+        Assert.Equal([_bmc], Failed(2).Add(Works((_pdu, true))).Next.Failing);
 
-        var (again, _, mended) = Failed(2).Hear(Works((_bmc, true)));
+        var (again, _, mended) = Failed(2).Add(Works((_bmc, true)));
 
         Assert.Equal([_bmc], mended);
         Assert.Empty(again.Failing);
     }
 
-    private static TestedDevices Failed(int times) => Enumerable.Range(0, times).Aggregate(TestedDevices.None, (tested, _) => tested.Hear(Works((_bmc, false))).Next);
+    private static TestedDevices Failed(int times) => Enumerable.Range(0, times).Aggregate(TestedDevices.None, (tested, _) => tested.Add(Works((_bmc, false))).Next);
 
     private static Dictionary<DeviceUse, bool> Works(params (DeviceUse Use, bool Works)[] results) => results.ToDictionary(r => r.Use, r => r.Works);
 }

@@ -79,5 +79,5 @@ public sealed class RecoveryPromiseTests
         Assert.Equal("pve2", _cluster.Run().Where(1));
     }
 
-    private IEnumerable<string> Problems() => RecoveryPromises.Problems(_cluster.State, _cluster.Clock);
+    private IEnumerable<string> Problems() => RtoViolations.Problems(_cluster.State, _cluster.Clock);
 }

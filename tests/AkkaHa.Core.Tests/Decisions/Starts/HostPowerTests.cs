@@ -11,7 +11,7 @@ namespace AkkaHa.Core.Tests.Decisions.Starts;
 public sealed class HostPowerTests
 {
     private static readonly NodeName _pve3 = Cluster.Node(3);
-    private static readonly DeviceWord _on = new(IsOff: false, IsOn: true, "");
+    private static readonly FenceReading _on = new(IsOff: false, IsOn: true, "");
     private readonly Cluster _cluster = new Cluster(5) { Hosts = new() { Readable = [_pve3] } }.Add(1, on: 1).Run();
 
     public HostPowerTests() => _cluster.Kill(3);
@@ -139,17 +139,17 @@ public sealed class HostPowerTests
     [InlineData(ProofKind.Operator, "root", true)]
     [InlineData(ProofKind.CleanLeave, "pve3", false)]
     public void An_outlet_that_is_on_tells_only_where_it_was_not_on_at_the_proof(ProofKind kind, string by, bool tells) =>
-        Assert.Equal(tells, PowerReturn.Tells(new Proof(_cluster.State.Nodes[_pve3].Admitted!.Value, kind, by, 1), "pdu1", readsMachine: false));
+        Assert.Equal(tells, PowerReturn.IsMeaningful(new Proof(_cluster.State.Nodes[_pve3].Admitted!.Value, kind, by, 1), "pdu1", readsMachine: false));
 
     [Theory]
     [InlineData(true, null)]
     [InlineData(false, "pdu1")]
     public void An_outlet_that_is_on_counts_unless_the_controller_of_the_machine_reads_off(bool readsOff, string? onBy)
     {
-        var outlet = new PowerReturn(2).Hear("pdu1", readsMachine: false, _on);
+        var outlet = new PowerReturn(2).WithReading("pdu1", readsMachine: false, _on);
         Assert.False(outlet.IsSettled);
 
-        var both = outlet.Hear("bmc", readsMachine: true, new DeviceWord(readsOff, IsOn: false, ""));
+        var both = outlet.WithReading("bmc", readsMachine: true, new FenceReading(readsOff, IsOn: false, ""));
 
         Assert.Equal((true, onBy), (both.IsSettled, both.OnBy));
     }
@@ -159,7 +159,7 @@ public sealed class HostPowerTests
     [InlineData(false, null)]
     public void A_host_that_answers_is_on_at_once_and_its_silence_waits_for_the_devices(bool answers, string? onBy)
     {
-        var asked = new PowerReturn(2).HearHost(answers);
+        var asked = new PowerReturn(2).WithProbe(answers);
 
         Assert.Equal((answers, onBy), (asked.IsSettled, asked.OnBy));
     }

@@ -45,9 +45,9 @@ public sealed class PlatformStartTests
         Assert.All([2, 3], vm => Assert.True(_cluster.Where(vm) is not null, _cluster.Blocker(vm)?.Text));
         Assert.Equal(TimeSpan.FromSeconds(30), _cluster.Blocker(1)!.TimeLeft);
         var seen = _cluster.Seen();
-        var (waiting, _) = new WaitingGuests().Look(_cluster.State, seen, _cluster.Settings);
+        var (waiting, _) = new WaitingGuests().Check(_cluster.State, seen, _cluster.Settings);
         var later = seen with { Now = seen.Now + WaitingGuests.Limit };
-        Assert.Empty(waiting.Look(_cluster.State, later, _cluster.Settings).News);
+        Assert.Empty(waiting.Check(_cluster.State, later, _cluster.Settings).News);
         _cluster.Clock += TimeSpan.FromSeconds(30);
         Assert.NotNull(_cluster.Run().Where(1));
     }

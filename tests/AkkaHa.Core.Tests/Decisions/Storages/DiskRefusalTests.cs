@@ -29,7 +29,7 @@ public sealed class DiskRefusalTests
     {
         _cluster.Add(1, On(1, "nbd+unix:///db?socket=/run/s")).Run();
         var linked = On(2, "nbd+unix:///db?socket=/var/run/s");
-        var seen = DiskRefusals.ToLookAt(_cluster.State, linked).ToImmutableDictionary(use => use.Identity.Place!, _ => ImmutableArray.Create(DiskNames.NbdSocket("/run/s", "db")));
+        var seen = DiskRefusals.ToInspect(_cluster.State, linked).ToImmutableDictionary(use => use.Identity.Place!, _ => ImmutableArray.Create(DiskNames.NbdSocket("/run/s", "db")));
 
         Assert.Contains("belongs to vm:1", DiskRefusals.Of(_cluster.State, linked, new DiskSights(seen)), StringComparison.Ordinal);
     }
@@ -52,12 +52,12 @@ public sealed class DiskRefusalTests
     {
         _cluster.Add(1, On(1, "nbd://nas/db")).Run();
         var sameExport = On(2, "nbd://store/db");
-        var looked = DiskRefusals.ToLookAt(_cluster.State, sameExport);
+        var looked = DiskRefusals.ToInspect(_cluster.State, sameExport);
         DiskSights Seen(Func<DiskUse, string> address) => new(looked.ToImmutableDictionary(use => use.Identity.Place!, use => ImmutableArray.Create(new DiskIdentity(address(use), []))));
 
         Assert.Contains("which is nbd://nas/db, belongs to vm:1", DiskRefusals.Of(_cluster.State, sameExport, Seen(_ => "one address")), StringComparison.Ordinal);
         Assert.Null(DiskRefusals.Of(_cluster.State, sameExport, Seen(use => use.Disk.Path)));
-        Assert.Empty(DiskRefusals.ToLookAt(_cluster.State, On(2, "nbd://store/web")));
+        Assert.Empty(DiskRefusals.ToInspect(_cluster.State, On(2, "nbd://store/web")));
     }
 
     [Fact]
@@ -97,7 +97,7 @@ public sealed class DiskRefusalTests
     [Fact]
     public void Disks_are_looked_at_by_the_node_of_the_CRM_unless_only_another_one_reaches_their_storage()
     {
-        NodeName Looker() => Submissions.WhoLooksAtDisks(_cluster.State, new AddResource(Cluster.Definition(1), RequestedState.Started), _cluster.Seen(), Cluster.Node(2));
+        NodeName Looker() => Submissions.DiskInspector(_cluster.State, new AddResource(Cluster.Definition(1), RequestedState.Started), _cluster.Seen(), Cluster.Node(2));
 
         _cluster.Storages(1, ("nfs", true));
         _cluster.Storages(2, ("nfs", true));

@@ -56,14 +56,14 @@ public sealed class StorageHealthTests
             "15 s unfit: down",
             "20 s unfit: down",
         ], Probe("unfit unfit bad unfit unfit"));
-        Assert.Equal(("EINVAL", true), (_health.LastError, _health.Sight.IsReachable));
+        Assert.Equal(("EINVAL", true), (_health.LastError, _health.Status.IsReachable));
         Assert.Equal(["0 s good: up. pve1 can start guests on storage nfs again"], Probe("good"));
     }
 
     [Fact]
     public void The_first_answer_counts_at_once()
     {
-        Assert.False(_health.Sight.IsUp);
+        Assert.False(_health.Status.IsUp);
         Assert.Equal(["0 s bad: down. pve1 cannot access storage nfs; no guest that uses it is placed there: EIO"], Probe("bad"));
     }
 
@@ -76,7 +76,7 @@ public sealed class StorageHealthTests
     {
         Probe(probes);
 
-        Assert.Equal(isJustBack, _health.Sight.IsJustBack);
+        Assert.Equal(isJustBack, _health.Status.IsJustBack);
     }
 
     private List<string> Probe(string results)
@@ -89,7 +89,7 @@ public sealed class StorageHealthTests
                 ? new ProbeResult(false, TimeSpan.Zero, "EIO")
                 : new ProbeResult(true, TimeSpan.FromMilliseconds(3)) { RecordProblem = result == "unfit" ? "EINVAL" : null };
             (_health, var news) = _health.After(probe, _settings, TimeSpan.FromSeconds(at));
-            lines.Add(string.Join(". ", [$"{at} s {result}: {(_health.Sight.HasFailed ? "failed" : _health.Sight.IsUp ? "up" : "down")}", .. news.Select(n => n.Text)]));
+            lines.Add(string.Join(". ", [$"{at} s {result}: {(_health.Status.HasFailed ? "failed" : _health.Status.IsUp ? "up" : "down")}", .. news.Select(n => n.Text)]));
             at += 5;
         }
 

@@ -33,7 +33,7 @@ internal sealed class DomainClient(Virsh virsh, TimeSpan timeout)
     {
         // libvirt completes a command whether or not its client waits, so none is cancelled.
         var answer = await virsh.RunAsync(input, timeout, CancellationToken.None, command).ConfigureAwait(false);
-        return answer.IsHeard ? answer : throw new LibvirtUnreachableException(answer.Problem!);
+        return answer.IsAnswered ? answer : throw new LibvirtUnreachableException(answer.Problem!);
     }
 
     public async Task<string> RunAsync(IReadOnlyList<string> command, string input = "")

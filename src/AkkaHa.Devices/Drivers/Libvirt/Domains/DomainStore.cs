@@ -75,7 +75,7 @@ internal sealed class DomainStore(LibvirtSettings settings, DomainClient client,
         }
         catch (IOException e)
         {
-            return new VirshAnswer("", e.Message) { IsHeard = e is not LibvirtUnreachableException };
+            return new VirshAnswer("", e.Message) { IsAnswered = e is not LibvirtUnreachableException };
         }
 
         async Task<VirshAnswer> CreateAsync(ManagedDomain domain)
@@ -94,11 +94,11 @@ internal sealed class DomainStore(LibvirtSettings settings, DomainClient client,
     /// <exception cref="IOException">The domain must not migrate.</exception>
     public async Task BeginMigrationAsync(Guid uuid)
     {
-        if (!await AwaitCommitAsync(uuid, (domain, known) => domain.PrepareToLeaveAsync(known)).ConfigureAwait(false))
+        if (!await AwaitCommitAsync(uuid, (domain, known) => domain.PrepareMigrationAsync(known)).ConfigureAwait(false))
             throw new IOException("its latest changes are not replicated yet; 'akkaha status' says why.");
     }
 
-    public void EndMigration(Guid uuid) => Entry(uuid).Domain.IsLeaving = false;
+    public void EndMigration(Guid uuid) => Entry(uuid).Domain.IsMigratingAway = false;
 
     /// <summary>Waits for the commit of a stopped guest's last changes: its next start may be elsewhere.</summary>
     public async Task FlushAsync(Guid uuid)

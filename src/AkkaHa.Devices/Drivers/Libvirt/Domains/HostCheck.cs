@@ -104,11 +104,11 @@ internal sealed class HostCheck(
     {
         var bundle = DomainBundle.Decode(guest.Driver!);
         var domain = bundle.Effective();
-        var namesakes = (await (_domains ??= DomainsAsync()).ConfigureAwait(false))
+        var sameNamed = (await (_domains ??= DomainsAsync()).ConfigureAwait(false))
             .Where(other => other.Value == domain.DomainName() && other.Key != guest.Uuid);
         return
         [
-            .. namesakes.Select(other => $"another domain is named {other.Value} (virsh domrename)"),
+            .. sameNamed.Select(other => $"another domain is named {other.Value} (virsh domrename)"),
             .. await EmulatorAsync(domain).ConfigureAwait(false),
             .. await ResourcesAsync(domain, isActive(guest)).ConfigureAwait(false),
             .. await FilesAsync(domain).ConfigureAwait(false),

@@ -21,7 +21,7 @@ internal sealed class ManagedDomain(
     public bool HasShutDown { get; set; }
 
     /// <summary>Whether it is migrating away, so that its snapshots must stay out of libvirt.</summary>
-    public bool IsLeaving { get; set; }
+    public bool IsMigratingAway { get; set; }
 
     // While this file exists libvirt lacks committed snapshots, which must not be mistaken for their deletion.
     private string SnapshotsPending => Path.Combine(settings.StateDirectory, $"{uuid}.snapshots-pending");
@@ -121,14 +121,14 @@ internal sealed class ManagedDomain(
 
     /// <summary>Removes the snapshots from libvirt, which refuses to migrate a domain that has any.</summary>
     /// <returns>False, with nothing changed, if the domain has changes that are not committed.</returns>
-    public async Task<bool> PrepareToLeaveAsync(DriverDefinition committed)
+    public async Task<bool> PrepareMigrationAsync(DriverDefinition committed)
     {
         if (await ReadAsync(committed, isStopped: false).ConfigureAwait(false) is not { Driver: { } read })
             return false;
         var (now, before) = (DomainBundle.Decode(read), DomainBundle.Decode(committed));
         if (now.Xml != before.Xml || !now.Snapshots.SequenceEqual(before.Snapshots))
             return false;
-        IsLeaving = true;
+        IsMigratingAway = true;
         var names = before.Snapshots.Select(snapshot => snapshot.Name).ToHashSet();
         if (names.Count == 0)
             return true;
@@ -192,7 +192,7 @@ internal sealed class ManagedDomain(
 
     private async Task RestoreSnapshotsAsync(DriverDefinition committed)
     {
-        if (IsLeaving || !File.Exists(SnapshotsPending))
+        if (IsMigratingAway || !File.Exists(SnapshotsPending))
             return;
         await client.RedefineSnapshotsAsync(uuid, DomainBundle.Decode(committed).Snapshots).ConfigureAwait(false);
         File.Delete(SnapshotsPending);

@@ -1,0 +1,37 @@
+using AkkaHa.Node.Settings;
+using Microsoft.AspNetCore.Http;
+
+namespace AkkaHa.Api;
+
+/// <summary>
+/// The APIs of the other nodes, which the web page fails over to when its own node dies. They are assumed to listen on
+/// the same port as this one.
+/// </summary>
+/// <param name="nodes">All nodes of the cluster, including this one.</param>
+internal sealed class PeerApis(IReadOnlyCollection<PeerSettings> nodes)
+{
+    /// <summary>
+    /// Their URLs, by node name or by host address, whichever the request used. A browser validates a certificate
+    /// against the name that it asked for.
+    /// </summary>
+    public IReadOnlyList<string> UrlsFor(HttpRequest request)
+    {
+        var (host, port) = (request.Host.Host, request.Host.Port ?? 443);
+        var byName = nodes.Any(n => IsSameHost(n.Name.Value, host));
+        var others = nodes.Where(n => !n.Names.Any(name => IsSameHost(name, host)));
+        return !request.IsHttps ? [] : [.. others.Select(n => Address(byName ? n.Name.Value : n.Host, port))];
+    }
+
+    /// <summary>Whether the request comes from the web page of another node.</summary>
+    public bool IsPeerOrigin(HttpRequest request)
+    {
+        var origin = request.Headers.Origin.ToString();
+        return origin.Length > 0 && request.IsHttps
+            && nodes.SelectMany(n => n.Names).Any(name => Address(name, request.Host.Port ?? 443) == origin);
+    }
+
+    private static bool IsSameHost(string name, string host) => name.Equals(host, StringComparison.OrdinalIgnoreCase);
+
+    private static string Address(string host, int port) =>
+        port == 443 ? $"https://{host}" : FormattableString.Invariant($"https://{host}:{port}");
+}

@@ -1,0 +1,31 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Canary;
+using AkkaHa.Devices.Storage;
+using AkkaHa.Devices.Storage.Ceph;
+using AkkaHa.Node.Settings;
+using AkkaHa.Operator;
+
+namespace AkkaHa.Cli.Commands;
+
+/// <summary>Creates the disk of a new canary from this host: a file or an RBD image.</summary>
+internal static class NewCanaryDisk
+{
+    /// <summary>Creates it unless it exists, and returns it with its full path.</summary>
+    /// <param name="disk">The disk as the operator typed it.</param>
+    /// <param name="config">The configuration that defines its storage; null for the local node's.</param>
+    public static DiskDefinition Create(DiskDefinition disk, FileInfo? config)
+    {
+        var file = config?.FullName ?? NodeOption.DefaultFile;
+        List<StorageDefinition> storages = !Path.IsPathRooted(disk.Path) && File.Exists(file)
+            ? [.. SettingsReader.ReadFile(file).Storages.Values.Select(storage => storage.Definition)]
+            : [];
+        var path = storages.Find(storage => storage.Name == disk.Storage)?.PathOf(disk.Path) ?? disk.Path;
+        if (RbdPath.Resolve(path, disk.Storage, storages) is { } image)
+            CanaryDisk.CreateNew(image);
+        else if (!DiskUse.Of(disk with { Path = path }).Any(use => use.Identity.Path is null))
+            CanaryDisk.CreateNew(path);
+        else
+            throw new FormatException($"A canary's disk must be a file or an RBD image, and {path} is neither.");
+        return disk with { Path = path };
+    }
+}

@@ -1,0 +1,63 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using AkkaHa.Core.Decisions.Failures;
+using AkkaHa.Core.Leases;
+using AkkaHa.Devices.Fencing;
+using AkkaHa.Protocol.Operator;
+
+namespace AkkaHa.Cluster.Fencing;
+
+/// <summary>
+/// The result of checking an operator's confirmation against the node's fence devices and host. <c>Objection</c> is the
+/// evidence that the node is on; null if there is none.
+/// </summary>
+internal sealed record ConfirmationChecked(ConfirmOff Request, IActorRef Asker, string? Objection);
+
+/// <summary>Reads a node's power before a manual confirmation is accepted, because operators confuse hosts.</summary>
+internal sealed class ConfirmationCheckActor : ReceiveActor
+{
+    private readonly NodeContext _node;
+    private readonly ConfirmOff _request;
+    private readonly IActorRef _asker;
+    private readonly ImmutableList<IFenceDevice> _devices;
+    private readonly CancellationTokenSource _stopped = new();
+    private ImmutableList<(bool IsOn, string Words)> _answers = [];
+
+    public ConfirmationCheckActor(NodeContext node, ConfirmOff request, IActorRef asker, ImmutableList<IFenceDevice> devices)
+    {
+        _node = node;
+        _request = request;
+        _asker = asker;
+        _devices = devices;
+        Receive<FenceReading>(reading =>
+        {
+            _answers = _answers.Add((reading.IsOn, reading.Detail));
+            if (Confirmation.CheckReadings(_answers, _devices.Count + 1) is (true, var objection))
+                End(objection);
+        });
+        Receive<Status.Failure>(_ => Self.Tell(new FenceReading(IsOff: false, IsOn: false, "")));
+        Receive<ReceiveTimeout>(_ => End(null));
+    }
+
+    /// <inheritdoc />
+    protected override void PreStart()
+    {
+        Context.SetReceiveTimeout(Confirmation.DeviceTimeout);
+        _node.CheckHostAsync(_request.Node, _stopped.Token).PipeTo(Self);
+        foreach (var device in _devices)
+            device.StatusAsync(_request.Node, _stopped.Token).PipeTo(Self, Self, FenceActor.ToReading);
+    }
+
+    /// <inheritdoc />
+    protected override void PostStop()
+    {
+        _stopped.Cancel();
+        _stopped.Dispose();
+    }
+
+    private void End(string? objection)
+    {
+        Context.Parent.Tell(new ConfirmationChecked(_request, _asker, objection));
+        Context.Stop(Self);
+    }
+}

@@ -1,0 +1,34 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
+
+namespace AkkaHa.Core.Decisions.Drills;
+
+/// <summary>
+/// Orders a node to inject a fault for a drill. The order is sent only briefly, and is accepted once per session. The
+/// fault ends by itself.
+/// </summary>
+/// <param name="Session">The target session.</param>
+/// <param name="Drill">The drill's log index.</param>
+/// <param name="Kind">The kind of fault.</param>
+/// <param name="Lasts">The fault's maximum duration; zero ends it now, if possible.</param>
+internal sealed record DrillFault(Session Session, long Drill, DrillKind Kind, TimeSpan Lasts)
+{
+    // A late fault would hit a cluster that has moved on.
+    private static readonly TimeSpan SendWindow = TimeSpan.FromSeconds(10);
+
+    /// <summary>The order to send to the drill's node now, if any.</summary>
+    public static DrillFault? Due(ClusterState committed, Observations seen)
+    {
+        if (committed.OpenDrill is not { StruckAt: { } struck, StruckSession: { } session } drill
+            || committed.Nodes[drill.Node].Session != session)
+            return null;
+        return drill.Kind switch
+        {
+            DrillKind.Partition or DrillKind.ServiceStop or DrillKind.Storage
+                when drill is { Phase: DrillPhase.Struck, Interrupted: null } =>
+                seen.Clock - struck < SendWindow ? new DrillFault(session, drill.Index, drill.Kind, drill.Lasts) : null,
+            DrillKind.Storage => new DrillFault(session, drill.Index, drill.Kind, TimeSpan.Zero),
+            _ => null,
+        };
+    }
+}

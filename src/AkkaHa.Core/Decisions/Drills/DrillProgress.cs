@@ -1,0 +1,73 @@
+using System.Collections.Immutable;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
+
+namespace AkkaHa.Core.Decisions.Drills;
+
+/// <summary>Observes a drill's fault and recovery. Each event is recorded once, whichever CRM sees it.</summary>
+internal static class DrillProgress
+{
+    /// <summary>The step that records the new events, without changing the phase.</summary>
+    public static StepDrill NewEvents(ClusterState state, Drill drill, Observations seen)
+    {
+        var step = new StepDrill(drill.Index, drill.Phase, seen.Clock);
+        if (drill.StruckAt is null)
+            return step;
+        ImmutableList<DrillGuest> recovered =
+            [.. drill.Guests.Where(g => g.RunsAt is null)
+                .Select(g => Recovered(state, drill, g, seen)).OfType<DrillGuest>()];
+        var moments = Moments(state.Nodes[drill.Node], drill, seen)
+            .Where(m => !drill.Timeline.Exists(known => known.Event == m.Event && known.Subject == m.Subject))
+            .Concat(recovered.Select(
+                g => new DrillMoment(g.RunsAt!.Value, "resource-started", g.Id.ToString(), $"{g.Id} runs on {g.To}")))
+            .OrderBy(m => m.At);
+        return step with { Moments = [.. moments], Recovered = recovered };
+    }
+
+    /// <summary>Whether the drill's node has recovered.</summary>
+    public static bool IsBack(NodeRecord node, Drill drill, Observations seen) =>
+        node.IsOnline && seen.Reached.Contains(node.Name) && drill.Kind switch
+        {
+            DrillKind.Maintenance or DrillKind.Migrate => true,
+            DrillKind.Storage => seen.ReportOf(node)?.Storages.Values.All(s => s.IsUp) == true,
+            // If the fault never reached the node, the session is the same, and only its duration ends it.
+            DrillKind.Crm or DrillKind.PowerOff or DrillKind.Partition or DrillKind.ServiceStop =>
+                drill.StruckAt is not { } struck || node.Session != drill.StruckSession
+                || seen.Clock - struck > drill.Lasts || seen.DrillProblem?.Drill == drill.Index,
+            _ => throw new InvariantViolation($"the drill of {drill.Node} is of the unknown kind {drill.Kind}"),
+        };
+
+    /// <summary>
+    /// Whether an affected guest runs safe from the fault. One that is migrating back counts until the hand-over.
+    /// </summary>
+    public static bool HasRecovered(ResourceRecord resource, Drill drill) =>
+        (resource.Actual == ActualState.Started || resource.Migration?.Phase == MigrationPhase.Preparing)
+        && resource.Owner is { } owner
+        && (owner.Node != drill.Node || (drill.EmptiesNode && resource.StartedAt > drill.StruckAt));
+
+    private static IEnumerable<DrillMoment> Moments(NodeRecord node, Drill drill, Observations seen)
+    {
+        if (drill.Kind == DrillKind.Crm && seen.Epoch != drill.StruckIn)
+            yield return new DrillMoment(seen.Clock, "crm-active", seen.Epoch.Node.Value, $"the CRM on {seen.Epoch.Node} leads");
+        if (!drill.TakesNodeDown)
+            yield break;
+        if (node.Condition != NodeCondition.Online)
+            yield return new DrillMoment(
+                seen.Clock, "node-lost", node.Name.Value, $"{node.Name} is declared lost; its guests wait for fencing");
+        if (node is { Condition: NodeCondition.Offline, Proof: { } proof })
+            yield return new DrillMoment(seen.Clock, "fence-confirmed", node.Name.Value, $"{node.Name} is proven off by {proof.By}");
+        if (drill.Phase >= DrillPhase.Healing && IsBack(node, drill, seen))
+            yield return new DrillMoment(seen.Clock, "node-admitted", node.Name.Value, $"{node.Name} may run guests again");
+    }
+
+    private static DrillGuest? Recovered(ClusterState state, Drill drill, DrillGuest guest, Observations seen)
+    {
+        if (!state.Resources.TryGetValue(guest.Id, out var resource) || !HasRecovered(resource, drill))
+            return null;
+        if (CanaryDuties.AwaitedWriters(state, drill, seen).Any(canary => canary.Id == guest.Id))
+            return null;
+        var started = resource.StartedAt > drill.StruckAt ? resource.StartedAt : seen.Clock;
+        var wrote = CanaryDuties.FirstWrite(drill, guest.Id, seen)?.At;
+        return guest with { To = resource.Owner!.Value.Node, RunsAt = wrote ?? started };
+    }
+}

@@ -1,0 +1,69 @@
+using AkkaHa.Client;
+using Operators = AkkaHa.Protocol.Operator;
+
+namespace AkkaHa.Node.Answers;
+
+/// <summary>Converts a node's replies to the API's records.</summary>
+internal static class StatusAnswers
+{
+    public static ClusterStatus Of(Operators.ClusterStatus s) => new(
+        s.AnsweredBy.Value, s.IsStale, s.IsQuorate, s.Votes, s.ExpectedVotes, s.CrmNode?.Value, s.Epoch.ToString(),
+        s.CommittedIndex, s.WaitsFor, s.Hypervisor,
+        Nodes(s), Resources(s), s.Problems, [.. s.Incidents.Select(i => new Incident(i.Index, i.Subject, i.Text))]);
+
+    public static IReadOnlyList<NodeStatus> Nodes(Operators.ClusterStatus s) =>
+        [.. s.Nodes.Select(n =>
+            new NodeStatus(n.Name.Value, n.Condition, n.Boot, n.IsMember, n.IsReachable, n.Fence, n.IsCrm, n.Reason))];
+
+    public static IReadOnlyList<ResourceStatus> Resources(Operators.ClusterStatus s) =>
+        [.. s.Resources.Select(r => new ResourceStatus(r.Id.ToString(), r.Name, r.Requested, r.Actual, r.Node?.Value, r.Reason))];
+
+    public static StorageReport Of(Operators.StorageStatusReport r) => new(
+        r.AnsweredBy.Value,
+        [
+            .. r.Storages.Select(s => new StorageStatus(
+                s.Node.Value, s.Storage, s.Type, s.IsShared, s.IsAvailable, s.Latency?.TotalSeconds, s.UsedBytes,
+                s.TotalBytes, s.LastError)),
+        ],
+        [.. r.Silent.Select(n => n.Value)]);
+
+    public static QuorumStatus Of(Operators.QuorumStatus q) => new(
+        q.AnsweredBy.Value, q.ClusterId == Guid.Empty ? null : q.ClusterId.ToString(), q.IsQuorate, q.Votes,
+        q.Electorate.Voters.Count, q.Electorate.Majority,
+        q.Electorate.Version.Generation, q.Electorate.Version.Index, q.WaitsFor, q.Resolver, q.OwnReplica,
+        [.. q.Voters.Select(v => new VoterStatus(v.Node.Value, v.IsHeard, v.IsArbiter, v.Replica))]);
+
+    public static Event Of(Operators.EventRecord e) => new(e.Sequence, e.At, e.Node.Value, e.Kind, e.Subject, e.Text, e.By);
+
+    public static Explanation Of(Operators.ExplainReply e) => new(
+        e.Id.ToString(), e.Standing, e.Why, e.Rules,
+        [.. e.Nodes.Select(n => new ExplainedNode(
+            n.Node.Value, n.Refusal, n.Priority, n.Running, n.FreeMemoryMib, n.IsCurrent, n.IsChosen))]);
+
+    public static Plan Of(Operators.PlanReply p) =>
+        new(p.KeepsQuorum, [.. p.Resources.Select(r => new PlannedResource(r.Id.ToString(), r.From?.Value, r.To?.Value, r.Why))]);
+
+    public static FenceTest Of(Operators.FenceTestReport f) => new(
+        f.TestedBy.Value,
+        [.. f.Results.Select(r =>
+            new FenceTestResult(r.Node.Value, r.Level, r.Device, r.Kind, r.ProvesOff, r.Power, r.Works, r.Detail))])
+    { At = f.At };
+
+    public static IReadOnlyDictionary<string, Group> Groups(Operators.ResourceReply r) => r.Groups.ToDictionary(
+        g => g.Name.Value,
+        g => new Group
+        {
+            Nodes = g.Nodes.ToDictionary(n => n.Key.Value, n => n.Value),
+            Restricted = g.Restricted,
+            Failback = g.Failback,
+        });
+
+    public static IReadOnlyDictionary<string, Affinity> Rules(Operators.ResourceReply r) => r.Rules.ToDictionary(
+        rule => rule.Name.Value,
+        rule => new Affinity
+        {
+            Kind = (AffinityKind)rule.Kind,
+            Strict = rule.Strict,
+            Resources = [.. rule.Resources.Select(id => id.ToString())],
+        });
+}

@@ -1,0 +1,43 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using Akka.Actor;
+using AkkaHa.Cluster.Fencing;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Fencing;
+using AkkaHa.Protocol.Operator;
+
+namespace AkkaHa.Cluster.Tests.Fencing;
+
+public sealed class ConfirmationCheckActorTests : ActorTests
+{
+    private static readonly ConfirmOff _word = new(TestNode.Pve2, new BootId("boot-2"));
+
+    private readonly ConcurrentQueue<string> _calls = new();
+    private readonly FakeHostProbe _host = new();
+
+    [Fact]
+    public void A_device_that_reads_the_node_as_on_objects_to_an_operators_word() =>
+        Assert.Equal("bmc reads On", Ask(Device("pdu", PowerState.Unknown), Device("bmc", PowerState.On)).Objection);
+
+    [Fact]
+    public void Devices_that_read_off_or_do_not_work_leave_the_word_to_the_operator() =>
+        Assert.Null(Ask(Device("pdu", PowerState.Unknown), Device("bmc", PowerState.Off)).Objection);
+
+    [Fact]
+    public void A_host_that_answers_objects_though_its_device_reads_off()
+    {
+        _host.Answers = true;
+
+        Assert.EndsWith("a host responds at its address, so it is on.", Ask(Device("bmc", PowerState.Off)).Objection, StringComparison.Ordinal);
+    }
+
+    private FakeFenceDevice Device(string name, PowerState state) => new(name, _calls) { ReadAgain = state };
+
+    private ConfirmationChecked Ask(params IFenceDevice[] devices)
+    {
+        var node = TestNode.Context(null, []) with { HostProbe = _host };
+        var parent = CreateTestProbe();
+        parent.ChildActorOf(Props.Create(() => new ConfirmationCheckActor(node, _word, ActorRefs.Nobody, devices.ToImmutableList())), CancellationToken.None);
+        return parent.ExpectMsg<ConfirmationChecked>();
+    }
+}

@@ -1,0 +1,69 @@
+using Akka.Actor;
+using Akka.TestKit;
+using AkkaHa.Cluster.Leases;
+using AkkaHa.Core.Leases;
+using AkkaHa.Devices.SelfFence;
+using AkkaCluster = Akka.Cluster.Cluster;
+
+namespace AkkaHa.Cluster.Tests.Leases;
+
+/// <summary>A daemon that has just started, in no cluster yet, and has or has not a lease for its restart.</summary>
+public sealed class RestartLeaseActorTests() : ActorTests("""
+    akka.actor.provider = cluster
+    akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }
+    """)
+{
+    private readonly FakeLeaseGuard _guard = new();
+    private TimeSpan _now = TimeSpan.FromSeconds(1000);
+
+    [Fact]
+    public void Without_a_longer_lease_guests_are_looked_after_at_once()
+    {
+        _guard.HoldAsync(_now + LeaseSettings.Default.NodeTtl - TimeSpan.FromSeconds(1));
+        Begin().ExpectMsg("started");
+        Assert.True(_guard.IsTakenOver);
+    }
+
+    [Fact]
+    public void A_longer_lease_is_kept_until_the_node_is_in_a_cluster()
+    {
+        _guard.HoldAsync(_now + TimeSpan.FromSeconds(50));
+        var started = Begin();
+        started.ExpectNoMsg(TimeSpan.FromMilliseconds(300));
+        Assert.False(_guard.IsTakenOver);
+
+        var cluster = AkkaCluster.Get(Sys);
+        cluster.Join(cluster.SelfAddress);
+        started.ExpectMsg("started");
+        Assert.True(_guard.IsTakenOver);
+    }
+
+    [Fact]
+    public void It_is_kept_no_longer_than_it_is_longer()
+    {
+        _guard.HoldAsync(_now + TimeSpan.FromSeconds(50));
+        var started = Begin();
+        _now += TimeSpan.FromSeconds(50) - LeaseSettings.Default.NodeTtl;
+        started.ExpectMsg("started");
+    }
+
+    [Fact]
+    public void Nothing_is_told_of_the_node_before_it_is_cut()
+    {
+        _guard.Problem = "the watchdog does not let go of it";
+        var started = Begin();
+        started.ExpectNoMsg(TimeSpan.FromMilliseconds(300));
+        _guard.Problem = null;
+        started.ExpectMsg("started");
+    }
+
+    private TestProbe Begin()
+    {
+        var started = CreateTestProbe();
+        ILeaseGuard guard = _guard;
+        var node = TestNode.Context() with { LeaseGuard = guard, BootTime = () => _now };
+        Action start = () => started.Ref.Tell("started");
+        Sys.ActorOf(Props.Create(() => new RestartLeaseActor(node, start)));
+        return started;
+    }
+}
