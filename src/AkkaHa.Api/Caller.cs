@@ -1,6 +1,6 @@
 using System.Net;
 using System.Security.Claims;
-using AkkaHa.Devices.Network;
+using AkkaHa.Devices.Linux.Network;
 
 namespace AkkaHa.Api;
 

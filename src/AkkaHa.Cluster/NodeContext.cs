@@ -8,6 +8,7 @@ using AkkaHa.Core.Leases;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Canary;
 using AkkaHa.Devices.Drills;

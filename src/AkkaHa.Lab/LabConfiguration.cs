@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Watchdog;
+using AkkaHa.Devices.Fencing.Watchdog;
 using AkkaHa.Lab.Machines;
 
 namespace AkkaHa.Lab;

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Canary;
+using AkkaHa.Devices.Drills.Canary;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage.Ceph;
 using AkkaHa.Lab.Machines;

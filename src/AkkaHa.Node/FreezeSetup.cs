@@ -1,5 +1,6 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Fencing.SelfFence;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Storage.Ceph;

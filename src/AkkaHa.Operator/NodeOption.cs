@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Net.Sockets;
-using AkkaHa.Devices.Network;
+using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Operator;

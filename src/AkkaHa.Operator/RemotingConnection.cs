@@ -2,7 +2,7 @@ using System.Globalization;
 using Akka.Actor;
 using Akka.Configuration;
 using AkkaHa.Cluster;
-using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Node.Remoting;
 using AkkaHa.Protocol;
 

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
-using AkkaHa.Devices.Network;
+using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Protocol.Wire;
 
 namespace AkkaHa.Operator;

@@ -3,7 +3,7 @@ using System.Diagnostics.Metrics;
 using System.Net;
 using System.Net.Sockets;
 using AkkaHa.Client;
-using AkkaHa.Devices.Security;
+using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Node;
 using AkkaHa.TestSupport;
 using Microsoft.Extensions.DependencyInjection;

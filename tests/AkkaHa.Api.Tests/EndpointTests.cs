@@ -38,8 +38,8 @@ public sealed class EndpointTests
     [Fact]
     public void A_guest_that_is_told_and_taken_again_is_the_same()
     {
-        var text = JsonSerializer.Serialize(Guests.ToApi(Answers.Definition), ApiJson.Options);
-        var taken = Guests.FromApi(Answers.Definition.Id, JsonSerializer.Deserialize<Guest>(text, ApiJson.Options)!);
+        var text = JsonSerializer.Serialize(GuestAnswers.ToApi(Answers.Definition), ApiJson.Options);
+        var taken = GuestAnswers.FromApi(Answers.Definition.Id, JsonSerializer.Deserialize<Guest>(text, ApiJson.Options)!);
         Assert.Equal(Answers.Definition with { Disks = taken.Disks, After = taken.After }, taken);
         Assert.Equal(Answers.Definition.Disks, taken.Disks);
         Assert.Equal(Answers.Definition.After, taken.After);

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using AkkaHa.Devices.Network;
+using AkkaHa.Devices.Linux.Network;
 
 namespace AkkaHa.Api.Tests;
 

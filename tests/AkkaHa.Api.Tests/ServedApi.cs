@@ -5,7 +5,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using AkkaHa.Cluster.Events;
-using AkkaHa.Devices.Security;
+using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Node.Settings;
 using AkkaHa.Protocol.Wire;
 

@@ -6,7 +6,7 @@ using System.Security.Cryptography.X509Certificates;
 using AkkaHa.Api.SignIn;
 using AkkaHa.Client;
 using AkkaHa.Core.State;
-using AkkaHa.Devices.Security;
+using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Protocol.Operator;
 using AkkaHa.TestSupport;
 

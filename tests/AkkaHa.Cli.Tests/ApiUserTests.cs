@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using AkkaHa.Devices.Fencing;
-using AkkaHa.Devices.Security;
+using AkkaHa.Devices.Linux.Security;
 
 namespace AkkaHa.Cli.Tests;
 

@@ -1,4 +1,4 @@
-using AkkaHa.Cli.Commands;
+using AkkaHa.Cli.Commands.Host;
 
 namespace AkkaHa.Cli.Tests;
 

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using AkkaHa.Devices.Canary;
+using AkkaHa.Devices.Drills.Canary;
 using AkkaHa.Devices.Storage.Ceph;
 using AkkaHa.Node.Settings;
 

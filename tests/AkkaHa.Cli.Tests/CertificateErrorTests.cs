@@ -1,7 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using AkkaHa.Devices.Fencing;
-using AkkaHa.Devices.Security;
+using AkkaHa.Devices.Linux.Security;
 using AkkaHa.TestSupport;
 
 namespace AkkaHa.Cli.Tests;

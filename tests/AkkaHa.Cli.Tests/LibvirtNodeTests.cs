@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using AkkaHa.Devices.Canary;
+using AkkaHa.Devices.Drills.Canary;
 using AkkaHa.TestSupport;
 
 namespace AkkaHa.Cli.Tests;

@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using AkkaHa.Cli.Commands;
+using AkkaHa.Cli.Commands.Doctor;
+using AkkaHa.Cli.Commands.Guests;
 using AkkaHa.Core.Model;
 using AkkaHa.Protocol.Operator;
 

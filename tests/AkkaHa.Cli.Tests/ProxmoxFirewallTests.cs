@@ -1,6 +1,6 @@
-using AkkaHa.Cli.Commands;
+using AkkaHa.Cli.Commands.Proxmox;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Hypervisors.Proxmox;
+using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Node.Settings;
 

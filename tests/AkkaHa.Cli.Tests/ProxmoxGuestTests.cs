@@ -1,6 +1,7 @@
 using AkkaHa.Cli.Import;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Hypervisors.Proxmox;
+using AkkaHa.Core.Model.Guests;
+using AkkaHa.Devices.Drivers.Proxmox;
 
 namespace AkkaHa.Cli.Tests;
 

@@ -1,6 +1,6 @@
 using AkkaHa.Cli.Import;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Hypervisors.Proxmox;
+using AkkaHa.Devices.Drivers.Proxmox;
 
 namespace AkkaHa.Cli.Tests;
 

@@ -1,8 +1,8 @@
-using AkkaHa.Cli.Commands;
+using AkkaHa.Cli.Commands.Placement;
 using AkkaHa.Cli.Import;
 using AkkaHa.Cli.Setup;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Hypervisors.Proxmox;
+using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Cli.Tests;

@@ -1,4 +1,4 @@
-using AkkaHa.Cli.Commands;
+using AkkaHa.Cli.Commands.Proxmox;
 using AkkaHa.Cli.Import;
 using AkkaHa.Core.Model;
 

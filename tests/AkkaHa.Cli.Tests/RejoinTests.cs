@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Canary;
-using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Drills.Canary;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.SelfFence;
 

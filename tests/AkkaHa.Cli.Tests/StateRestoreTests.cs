@@ -1,5 +1,5 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Node.State;
 using AkkaHa.TestSupport;

@@ -1,4 +1,4 @@
-using AkkaHa.Cli.Commands;
+using AkkaHa.Cli.Commands.Cluster;
 using AkkaHa.Core.Model;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;

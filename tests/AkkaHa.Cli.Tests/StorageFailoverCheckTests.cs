@@ -1,4 +1,4 @@
-using AkkaHa.Cli.Commands;
+using AkkaHa.Cli.Commands.Doctor;
 using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Cli.Tests;

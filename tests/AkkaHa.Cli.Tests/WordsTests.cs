@@ -1,4 +1,5 @@
 using AkkaHa.Cli.Commands;
+using AkkaHa.Cli.Commands.Guests;
 using AkkaHa.Core.Model;
 using AkkaHa.Protocol.Operator;
 

@@ -46,7 +46,13 @@ public sealed class LayerTests
 
     private static int LayerOf(TypeReference type) => Array.IndexOf(Layers, Layer(type));
 
-    private static string Layer(TypeReference type) => type.Namespace == Core ? "" : type.Namespace[(Core.Length + 1)..];
+    // Only the directories below Decisions are layers of their own.
+    private static string Layer(TypeReference type) => type.Namespace.Split('.') switch
+    {
+        [_, _, "Decisions", var layer, ..] => $"Decisions.{layer}",
+        [_, _, var layer, ..] => layer,
+        _ => "",
+    };
 
     private static string Name(TypeReference type) => $"{Layer(type)}.{type.Name}";
 

@@ -1,5 +1,5 @@
+using AkkaHa.Devices.Fencing.Watchdog;
 using AkkaHa.Devices.Tests.Storage.Contract;
-using AkkaHa.Devices.Watchdog;
 using AkkaHa.Lab.Canary;
 using AkkaHa.Lab.Machines;
 

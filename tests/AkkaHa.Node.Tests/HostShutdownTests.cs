@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Protocol.Operator;

@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Linux.Host;
 
 namespace AkkaHa.Node.Tests;
 

@@ -1,5 +1,5 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Protocol.Wire;
+using AkkaHa.Protocol.Wire.Guests;
 
 namespace AkkaHa.Protocol.Tests;
 

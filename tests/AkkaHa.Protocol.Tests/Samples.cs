@@ -8,6 +8,8 @@ using AkkaHa.Core.Leases;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
+using AkkaHa.Core.Model.Starts;
 using AkkaHa.Core.State;
 using AkkaHa.Protocol.Downing;
 using AkkaHa.Protocol.Fencing;

@@ -36,7 +36,7 @@ internal static class DrillEndpoints
                 client(http).GetDrillSchedulesAsync(stop))
             .WithName("listDrillSchedules").WithSummary("List the drill schedules.");
         drills.MapPut("/schedules/{kind}/{node}", (HttpContext http, string kind, string node, DrillTimes times) =>
-                gateway.SubmitCommand(http, Drills.FromApi(kind, node, times)))
+                gateway.SubmitCommand(http, DrillAnswers.FromApi(kind, node, times)))
             .WithName("scheduleDrill")
             .WithSummary("Schedule a recurring drill. Replaces a schedule for the same kind and node.");
         drills.MapDelete("/schedules/{kind}/{node}", (HttpContext http, string kind, string node) =>

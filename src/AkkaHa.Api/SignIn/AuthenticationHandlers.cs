@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Encodings.Web;
-using AkkaHa.Devices.Security;
+using AkkaHa.Devices.Linux.Security;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;

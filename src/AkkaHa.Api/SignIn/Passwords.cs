@@ -1,7 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
-using AkkaHa.Devices.Security;
+using AkkaHa.Devices.Linux.Security;
 using Microsoft.AspNetCore.Http;
 
 namespace AkkaHa.Api.SignIn;

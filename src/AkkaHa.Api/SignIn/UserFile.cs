@@ -1,5 +1,5 @@
 using AkkaHa.Devices.Fencing;
-using AkkaHa.Devices.Security;
+using AkkaHa.Devices.Linux.Security;
 
 namespace AkkaHa.Api.SignIn;
 

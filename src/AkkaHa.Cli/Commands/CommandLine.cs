@@ -1,5 +1,12 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
+using AkkaHa.Cli.Commands.Cluster;
+using AkkaHa.Cli.Commands.Doctor;
+using AkkaHa.Cli.Commands.Drills;
+using AkkaHa.Cli.Commands.Guests;
+using AkkaHa.Cli.Commands.Host;
+using AkkaHa.Cli.Commands.Placement;
+using AkkaHa.Cli.Commands.Proxmox;
 using AkkaHa.Cli.Setup;
 using AkkaHa.Operator;
 

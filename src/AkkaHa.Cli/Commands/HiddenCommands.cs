@@ -1,5 +1,5 @@
 using System.CommandLine;
-using AkkaHa.Devices.Watchdog;
+using AkkaHa.Devices.Fencing.Watchdog;
 using AkkaHa.Operator;
 
 namespace AkkaHa.Cli.Commands;

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using AkkaHa.Cli.Commands.Guests;
 using AkkaHa.Core.Model;
 using AkkaHa.Node.GuestProperties;
 

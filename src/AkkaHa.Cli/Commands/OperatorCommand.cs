@@ -1,4 +1,5 @@
 using System.CommandLine;
+using AkkaHa.Cli.Commands.Guests;
 using AkkaHa.Core.Log;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;

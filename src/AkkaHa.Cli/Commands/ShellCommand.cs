@@ -1,5 +1,5 @@
 using System.CommandLine;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Operator;
 
 namespace AkkaHa.Cli.Commands;

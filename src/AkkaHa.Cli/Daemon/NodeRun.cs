@@ -1,5 +1,6 @@
 using AkkaHa.Api;
 using AkkaHa.Cli.Commands;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Node;
 using AkkaHa.Node.Diagnostics;

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Hypervisors.Proxmox;
-using AkkaHa.Devices.Hypervisors.Qemu;
+using AkkaHa.Devices.Drivers.Proxmox;
+using AkkaHa.Devices.Drivers.Qemu;
 
 namespace AkkaHa.Cli.Import;
 

@@ -1,4 +1,4 @@
-using AkkaHa.Devices.Hypervisors.Proxmox;
+using AkkaHa.Devices.Drivers.Proxmox;
 
 namespace AkkaHa.Cli.Import;
 

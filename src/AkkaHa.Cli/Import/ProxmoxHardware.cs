@@ -3,7 +3,8 @@ using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Hypervisors.Proxmox;
+using AkkaHa.Core.Model.Guests;
+using AkkaHa.Devices.Drivers.Proxmox;
 
 namespace AkkaHa.Cli.Import;
 

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Hypervisors.Proxmox;
+using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Cli.Import;

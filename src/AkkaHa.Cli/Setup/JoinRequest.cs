@@ -1,9 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
-using AkkaHa.Cli.Commands;
+using AkkaHa.Cli.Commands.Cluster;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Node.Hocon;
 using AkkaHa.Node.Reload;
 using AkkaHa.Node.Settings;

@@ -1,7 +1,8 @@
 using System.Security.Cryptography;
-using AkkaHa.Cli.Commands;
-using AkkaHa.Devices.Guard;
-using AkkaHa.Devices.Network;
+using AkkaHa.Cli.Commands.Guests;
+using AkkaHa.Devices.Drivers.Guard;
+using AkkaHa.Devices.Linux.Network;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Node.Guard;
 using AkkaHa.Node.Settings;

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using System.Net;
-using AkkaHa.Cli.Commands;
+using AkkaHa.Cli.Commands.Proxmox;
 using AkkaHa.Cli.Import;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Hypervisors.Proxmox;
+using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Node.Guard;
 using AkkaHa.Node.Hocon;
 using AkkaHa.Node.Settings;

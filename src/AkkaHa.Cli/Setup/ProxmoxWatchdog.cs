@@ -1,5 +1,5 @@
-using AkkaHa.Devices.Hypervisors.Proxmox;
-using AkkaHa.Devices.Watchdog;
+using AkkaHa.Devices.Drivers.Proxmox;
+using AkkaHa.Devices.Fencing.Watchdog;
 using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Cli.Setup;

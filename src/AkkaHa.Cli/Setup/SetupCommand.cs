@@ -3,11 +3,11 @@ using System.CommandLine;
 using System.Security.Cryptography;
 using System.Text;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Devices.Fencing;
-using AkkaHa.Devices.Host;
-using AkkaHa.Devices.Hypervisors.Proxmox;
-using AkkaHa.Devices.Processes;
-using AkkaHa.Devices.Security;
+using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Processes;
+using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Operator;
 using Spectre.Console;
 
@@ -176,9 +176,9 @@ internal static class SetupCommand
                 // A configuration in another directory is not the one that this host's service runs.
                 if (files.Node == NodeOption.DefaultFile)
                     await LibvirtSetup.Run(Node.Settings.SettingsReader.ReadFile(files.Node), stopping).ConfigureAwait(false);
-                foreach (var line in Commands.ToleranceCheck.TradeOff(Node.Settings.SettingsReader.ReadFile(files.Node)))
+                foreach (var line in Cli.Commands.Doctor.ToleranceCheck.TradeOff(Node.Settings.SettingsReader.ReadFile(files.Node)))
                     Console.WriteLine(line);
-                foreach (var finding in Commands.StorageFailoverCheck.Run(Node.Settings.SettingsReader.ReadFile(files.Node)))
+                foreach (var finding in Cli.Commands.Doctor.StorageFailoverCheck.Run(Node.Settings.SettingsReader.ReadFile(files.Node)))
                     Console.WriteLine(finding.Text);
                 await new FirstStart(files.Node, SystemClock.Instance).Run(starts, next, stopping).ConfigureAwait(false);
                 return ExitCodes.Ok;

@@ -4,6 +4,7 @@ using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Node;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Nodes;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Crm;

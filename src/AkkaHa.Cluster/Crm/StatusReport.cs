@@ -14,6 +14,7 @@ using AkkaHa.Core.Decisions.Starts;
 using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
 using AkkaHa.Protocol.Operator;
 

@@ -212,9 +212,9 @@ internal sealed class ResolverActor : ReceiveActor, IWithTimers
         ImmutableArray<(Member Member, MemberSight Sight)> members =
         [
             .. from member in state.Members.OrderBy(m => m, Member.AgeOrdering)
-               let view = ViewOf(member)
-               where view is not null
-               select (member, view),
+               let memberView = ViewOf(member)
+               where memberView is not null
+               select (member, memberView),
         ];
         var view = Surroundings.Of(
             _self,

@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Protocol.Operator;
 

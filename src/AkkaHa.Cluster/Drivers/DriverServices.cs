@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers;
+using AkkaHa.Devices.Drivers.Migration;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Storage;
 

@@ -3,6 +3,7 @@ using AkkaHa.Cluster.Lrm;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Node;
 using AkkaHa.Core.State;
+using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Protocol.Operator;
 

@@ -1,5 +1,5 @@
 using AkkaHa.Cluster.Events;
-using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Drivers;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Drivers;

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using AkkaHa.Cluster.Lrm;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Migration;
 using AkkaHa.Devices.Hypervisors;
 
 namespace AkkaHa.Cluster.Drivers;

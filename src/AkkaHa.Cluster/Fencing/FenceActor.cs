@@ -6,6 +6,7 @@ using AkkaHa.Cluster.Membership;
 using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Nodes;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Protocol.Fencing;
 using AkkaHa.Protocol.Operator;

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using AkkaHa.Cluster.ConfigSync;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Nodes;
 
 namespace AkkaHa.Cluster.Fencing;
 

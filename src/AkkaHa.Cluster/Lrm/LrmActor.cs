@@ -11,6 +11,7 @@ using AkkaHa.Core.Decisions.Maintenance;
 using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.Node;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;

@@ -4,6 +4,7 @@ using AkkaHa.Cluster.Events;
 using AkkaHa.Cluster.Health;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Node;
+using AkkaHa.Devices.Drivers.Migration;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Protocol.Lrm;
 using AkkaHa.Protocol.Operator;

@@ -1,3 +1,5 @@
+using AkkaHa.Core.Model.Guests;
+
 namespace AkkaHa.Core.Model;
 
 /// <summary>A command to an LRM.</summary>

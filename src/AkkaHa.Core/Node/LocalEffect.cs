@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 
 namespace AkkaHa.Core.Node;
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Decisions.Drills;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
 using LocalStep = AkkaHa.Core.Node.Step<AkkaHa.Core.Node.LocalManager, AkkaHa.Core.Node.LocalEffect>;
 

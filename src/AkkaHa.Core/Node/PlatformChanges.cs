@@ -1,6 +1,8 @@
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Moves;
 
 namespace AkkaHa.Core.Node;
 

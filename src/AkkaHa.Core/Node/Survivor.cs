@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 
 namespace AkkaHa.Core.Node;
 

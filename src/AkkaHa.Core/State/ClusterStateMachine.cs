@@ -2,6 +2,13 @@ using System.Collections.Immutable;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.State.Drills;
+using AkkaHa.Core.State.Maintenance;
+using AkkaHa.Core.State.MayRun;
+using AkkaHa.Core.State.Moves;
+using AkkaHa.Core.State.Nodes;
+using AkkaHa.Core.State.Resources;
+using AkkaHa.Core.State.Rules;
 
 namespace AkkaHa.Core.State;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
-using AkkaHa.Devices.Network;
+using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Drills;

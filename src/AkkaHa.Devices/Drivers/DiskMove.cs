@@ -1,7 +1,7 @@
 using AkkaHa.Devices.Hypervisors.ByHand;
-using AkkaHa.Devices.Network;
+using AkkaHa.Devices.Linux.Network;
 
-namespace AkkaHa.Devices.Hypervisors;
+namespace AkkaHa.Devices.Drivers;
 
 /// <summary>Where a guest writes after a disk was moved under it. Its definition still names the old disk.</summary>
 /// <remarks>

@@ -1,8 +1,9 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 
-namespace AkkaHa.Devices.Hypervisors;
+namespace AkkaHa.Devices.Drivers;
 
 /// <summary>Several drivers behind one gate. A guest goes to the driver that it names, or else to the first.</summary>
 internal sealed class DriverSet

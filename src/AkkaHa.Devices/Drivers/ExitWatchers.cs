@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Devices.Hypervisors;
+namespace AkkaHa.Devices.Drivers;
 
 /// <summary>The callbacks that are notified when a guest exits.</summary>
 internal sealed class ExitWatchers

@@ -2,7 +2,7 @@ using System.Globalization;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors;
+namespace AkkaHa.Devices.Drivers;
 
 /// <summary>
 /// Passes a guest's start token in the environment of its process. There it exists from the first instruction, dies

@@ -1,7 +1,9 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Core.State;
+using AkkaHa.Core.Model.Guests;
+using AkkaHa.Core.State.Nodes;
+using AkkaHa.Devices.Hypervisors;
 
-namespace AkkaHa.Devices.Hypervisors;
+namespace AkkaHa.Devices.Drivers;
 
 /// <summary>What keeps a platform from protecting its guests.</summary>
 /// <param name="Guest">The guest that it concerns; null if this node can start none.</param>

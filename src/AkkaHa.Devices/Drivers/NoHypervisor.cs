@@ -1,6 +1,7 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors;
 
-namespace AkkaHa.Devices.Hypervisors;
+namespace AkkaHa.Devices.Drivers;
 
 /// <summary>An arbiter's hypervisor: it runs no guests, and refuses to start any.</summary>
 internal sealed class NoHypervisor(NodeName node) : IHypervisor

@@ -1,8 +1,10 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Qmp;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors;
+namespace AkkaHa.Devices.Drivers;
 
 /// <summary>A live guest process on this node, with the facts that will explain its exit.</summary>
 internal abstract class ProcessGuest(string name, Guid uuid, WatchedProcess process)

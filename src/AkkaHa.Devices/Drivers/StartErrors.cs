@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Devices.Hypervisors;
+namespace AkkaHa.Devices.Drivers;
 
 /// <summary>Classifies a failed start by the error output of QEMU or libvirt: a disk, or a host resource.</summary>
 internal static partial class StartErrors

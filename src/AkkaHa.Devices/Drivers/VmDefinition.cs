@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 
 namespace AkkaHa.Devices.Hypervisors;
 

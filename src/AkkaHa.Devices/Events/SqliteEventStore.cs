@@ -1,6 +1,6 @@
 using System.Data;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Processes;
 using Microsoft.Data.Sqlite;
 
 namespace AkkaHa.Devices.Events;

@@ -39,7 +39,7 @@ internal static class SecretFile
         File.Delete(next);
         Write(next, content);
         File.Move(next, target, overwrite: true);
-        Processes.DurableFile.SyncDirectoryOf(target);
+        Devices.Linux.Processes.DurableFile.SyncDirectoryOf(target);
     }
 
     /// <summary>Creates a new file.</summary>

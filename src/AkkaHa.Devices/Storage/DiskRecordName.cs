@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Disks;
 using AkkaHa.Devices.Hypervisors;
 
 namespace AkkaHa.Devices.Storage;

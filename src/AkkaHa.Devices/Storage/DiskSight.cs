@@ -3,7 +3,8 @@ using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Core.Model.Disks;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Storage;
 

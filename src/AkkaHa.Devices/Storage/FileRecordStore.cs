@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Storage;
 

@@ -1,3 +1,4 @@
+using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Storage.Ceph;
 

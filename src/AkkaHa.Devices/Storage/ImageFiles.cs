@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 using System.Text.RegularExpressions;
-using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Disks;
 
 namespace AkkaHa.Devices.Storage;
 

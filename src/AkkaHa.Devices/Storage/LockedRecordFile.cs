@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Text;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Processes;
 using Microsoft.Win32.SafeHandles;
 
 namespace AkkaHa.Devices.Storage;

@@ -2,7 +2,7 @@ using System.ComponentModel;
 using System.Security.Cryptography;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Storage.Ceph;
 
 namespace AkkaHa.Devices.Storage;

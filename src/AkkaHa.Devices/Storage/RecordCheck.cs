@@ -1,6 +1,6 @@
 using System.ComponentModel;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Storage;
 

@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Storage;
 

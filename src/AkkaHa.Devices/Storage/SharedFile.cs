@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Processes;
 using Microsoft.Win32.SafeHandles;
 
 namespace AkkaHa.Devices.Storage;

@@ -1,4 +1,4 @@
-using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Disks;
 using AkkaHa.Devices.Storage.Ceph;
 using AkkaHa.Devices.Storage.Iscsi;
 

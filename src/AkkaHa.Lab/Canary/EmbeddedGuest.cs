@@ -4,9 +4,9 @@ using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json.Nodes;
 using System.Threading.Channels;
-using AkkaHa.Devices.Canary;
-using AkkaHa.Devices.Hypervisors.Embedded;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Drills.Canary;
+using AkkaHa.Devices.Drivers.Embedded;
+using AkkaHa.Devices.Linux.Processes;
 using Microsoft.Win32.SafeHandles;
 
 namespace AkkaHa.Lab.Canary;

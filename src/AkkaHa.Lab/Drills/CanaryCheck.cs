@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Canary;
+using AkkaHa.Devices.Drills.Canary;
 
 namespace AkkaHa.Lab.Drills;
 

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Lab.Machines;
 
 namespace AkkaHa.Lab.Drills;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Security.Cryptography;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage.Ceph;
 

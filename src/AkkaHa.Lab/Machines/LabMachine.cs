@@ -1,7 +1,8 @@
 using System.Globalization;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing;
-using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Lab.Machines;

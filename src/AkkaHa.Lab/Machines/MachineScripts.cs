@@ -1,4 +1,4 @@
-using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Linux.Host;
 
 namespace AkkaHa.Lab.Machines;
 

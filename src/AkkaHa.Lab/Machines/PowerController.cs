@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Net.Sockets;
 using System.Text;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Lab.Machines;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
-using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Node.Checks;

@@ -1,5 +1,5 @@
-using AkkaHa.Devices.Host;
-using AkkaHa.Devices.Network;
+using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Node.Checks;

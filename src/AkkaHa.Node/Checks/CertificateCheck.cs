@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using AkkaHa.Devices.Security;
+using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Node.Checks;

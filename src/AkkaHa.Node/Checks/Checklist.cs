@@ -1,6 +1,6 @@
 using System.Globalization;
-using AkkaHa.Devices.Host;
-using AkkaHa.Devices.Network;
+using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Node.Settings;

@@ -1,9 +1,10 @@
+using AkkaHa.Devices.Drivers.Commands;
 using AkkaHa.Devices.Events;
-using AkkaHa.Devices.Host;
-using AkkaHa.Devices.Hypervisors.Commands;
+using AkkaHa.Devices.Fencing.Watchdog;
+using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage;
-using AkkaHa.Devices.Watchdog;
 using AkkaHa.Node.Settings;
 using AkkaHa.Node.State;
 

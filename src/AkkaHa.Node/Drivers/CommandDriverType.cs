@@ -1,4 +1,5 @@
-using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
+using AkkaHa.Devices.Drivers.Commands;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Commands;
 using AkkaHa.Node.Settings;

@@ -1,5 +1,5 @@
+using AkkaHa.Devices.Drivers.Embedded;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Embedded;
 using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Node.Drivers;

@@ -1,6 +1,6 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Proxmox;
 using AkkaHa.Node.Guard;
 using AkkaHa.Node.Settings;
 

@@ -1,6 +1,6 @@
+using AkkaHa.Devices.Drivers.Qemu;
+using AkkaHa.Devices.Drivers.Qmp;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Qemu;
-using AkkaHa.Devices.Hypervisors.Qmp;
 using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Node.Drivers;

@@ -3,7 +3,7 @@ using AkkaHa.Client;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
-using AkkaHa.Devices.Hypervisors.Proxmox;
+using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Node.Answers;
 using AkkaHa.Protocol.Operator;
 using AkkaHa.Protocol.Wire;
@@ -23,11 +23,11 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
         node.AskAsync(() => StorageStatusRequest.Instance, StatusAnswers.Of, stop);
 
     public async Task<Resource> GetResourceAsync(string id, CancellationToken stop) =>
-        Guests.ToApi(await FindAsync(id, stop).ConfigureAwait(false));
+        GuestAnswers.ToApi(await FindAsync(id, stop).ConfigureAwait(false));
 
     public Task<IReadOnlyList<Client.FoundGuest>> GetFoundAsync(CancellationToken stop) =>
         node.AskAsync<FoundGuestsReport, IReadOnlyList<Client.FoundGuest>>(
-            () => FoundGuestsRequest.Instance, Guests.ToApi, stop);
+            () => FoundGuestsRequest.Instance, GuestAnswers.ToApi, stop);
 
     public Task<Committed> AddResourceAsync(NewResource resource, CancellationToken stop) =>
         CommitAsync(() => new Submit(Addition(resource)) { TakesOver = resource.TakeOver }, stop);
@@ -40,9 +40,9 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
         string id, Func<Guest, Guest> edit, long? digest, CancellationToken stop)
     {
         var record = await FindAsync(id, stop).ConfigureAwait(false);
-        var guest = edit(Guests.ToApi(record.Definition));
+        var guest = edit(GuestAnswers.ToApi(record.Definition));
         return await SubmitAsync(
-            () => new SetResource(Guests.FromApi(record.Id, guest, record.Definition.Driver))
+            () => new SetResource(GuestAnswers.FromApi(record.Id, guest, record.Definition.Driver))
             {
                 Digest = digest ?? record.ChangedIndex,
             },
@@ -135,17 +135,17 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
 
     public Task<IReadOnlyList<DrillReport>> GetDrillsAsync(CancellationToken stop) =>
         node.AskAsync<DrillReply, IReadOnlyList<DrillReport>>(
-            () => DrillQuery.Instance, reply => Drills.ToApi(reply.Drills), stop);
+            () => DrillQuery.Instance, reply => DrillAnswers.ToApi(reply.Drills), stop);
 
     public Task<Committed> BeginDrillAsync(NewDrill drill, CancellationToken stop) =>
-        SubmitAsync(() => Drills.FromApi(drill), stop);
+        SubmitAsync(() => DrillAnswers.FromApi(drill), stop);
 
     public Task<Committed> StopDrillAsync(string why, CancellationToken stop) =>
         SubmitAsync(() => new StopDrill(why), stop);
 
     public Task<IReadOnlyList<ScheduledDrill>> GetDrillSchedulesAsync(CancellationToken stop) =>
         node.AskAsync<DrillReply, IReadOnlyList<ScheduledDrill>>(
-            () => DrillQuery.Instance, reply => Drills.ToApi(reply.Schedules), stop);
+            () => DrillQuery.Instance, reply => DrillAnswers.ToApi(reply.Schedules), stop);
 
     public Task<IReadOnlyList<Event>> GetHistoryAsync(string? subject, CancellationToken stop) =>
         new NodeEvents(node, subject).HistoryAsync(null, NodeEvents.DefaultLimit, stop);
@@ -160,7 +160,7 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
         new NodeEvents(node).FollowAsync(since, time, stop);
 
     private static AddResource Addition(NewResource resource) =>
-        new(Guests.FromApi(ResourceId.Parse(resource.Id), resource.Guest, DriverOf(resource)),
+        new(GuestAnswers.FromApi(ResourceId.Parse(resource.Id), resource.Guest, DriverOf(resource)),
             (Core.Model.RequestedState)resource.Requested)
         {
             Node = NameOrNone(resource.Node),

@@ -1,6 +1,6 @@
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Fencing.Ssh;
-using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Node.Settings;
 

@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Decisions.Guard;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Guard;
+using AkkaHa.Core.Model.Starts;
+using AkkaHa.Devices.Drivers.Guard;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Storage.Ceph;
 

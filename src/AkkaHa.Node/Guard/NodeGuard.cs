@@ -1,6 +1,6 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Guard;
-using AkkaHa.Devices.Hypervisors.Proxmox;
+using AkkaHa.Devices.Drivers.Guard;
+using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Node.Settings;
 

@@ -5,8 +5,8 @@ using System.Net.Sockets;
 using System.Threading.Channels;
 using Akka.Actor;
 using Akka.Remote.Transport;
-using AkkaHa.Devices.Network;
-using AkkaHa.Devices.Security;
+using AkkaHa.Devices.Linux.Network;
+using AkkaHa.Devices.Linux.Security;
 using Google.Protobuf;
 
 namespace AkkaHa.Node.Remoting;

@@ -6,7 +6,8 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
 using Akka.Remote.Transport;
-using AkkaHa.Devices.Network;
+using AkkaHa.Devices.Linux.Network;
+using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Devices.Security;
 using Google.Protobuf;
 

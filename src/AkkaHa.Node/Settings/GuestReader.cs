@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Node.GuestProperties;
 using AkkaHa.Node.Hocon;
 using AkkaHa.Node.Hocon.Syntax;

@@ -3,6 +3,7 @@ using System.Globalization;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Node.Embedding;

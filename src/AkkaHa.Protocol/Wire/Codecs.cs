@@ -6,6 +6,10 @@ using AkkaHa.Protocol.Downing;
 using AkkaHa.Protocol.Formation;
 using AkkaHa.Protocol.Lrm;
 using AkkaHa.Protocol.Operator;
+using AkkaHa.Protocol.Wire.Guests;
+using AkkaHa.Protocol.Wire.Nodes;
+using AkkaHa.Protocol.Wire.Operator;
+using AkkaHa.Protocol.Wire.StateLog;
 
 namespace AkkaHa.Protocol.Wire;
 

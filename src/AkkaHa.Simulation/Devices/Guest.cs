@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Hypervisors;
 
 namespace AkkaHa.Simulation.Devices;

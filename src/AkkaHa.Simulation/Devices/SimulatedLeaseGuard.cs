@@ -1,5 +1,6 @@
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Node;

@@ -1,3 +1,5 @@
+using AkkaHa.Devices.Fencing.SelfFence;
+using AkkaHa.Devices.Fencing.Watchdog;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Watchdog;
 using AkkaHa.Simulation.World;

@@ -1,6 +1,6 @@
 using System.Globalization;
 using AkkaHa.Core.Log;
-using AkkaHa.Protocol.Wire;
+using AkkaHa.Protocol.Wire.StateLog;
 using Google.Protobuf;
 
 namespace AkkaHa.Simulation.Runs;

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Simulation.Workers;
 

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Cli.Tests.Libvirt;

@@ -1,8 +1,9 @@
 using AkkaHa.Cluster.Drivers;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
-using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Drivers;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Tests.Drivers;

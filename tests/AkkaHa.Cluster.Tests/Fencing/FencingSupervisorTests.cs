@@ -4,6 +4,7 @@ using Akka.TestKit;
 using AkkaHa.Cluster.Fencing;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Nodes;
 using AkkaHa.Devices.Fencing;
 
 namespace AkkaHa.Cluster.Tests.Fencing;

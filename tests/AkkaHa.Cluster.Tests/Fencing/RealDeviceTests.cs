@@ -2,6 +2,7 @@ using Akka.Actor;
 using AkkaHa.Cluster.Fencing;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Nodes;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Fencing.Exec;
 using AkkaHa.Devices.Fencing.Ipmi;

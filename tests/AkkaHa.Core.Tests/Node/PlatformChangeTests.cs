@@ -1,6 +1,7 @@
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.Node;
 using AkkaHa.Core.State;
 using AkkaHa.Core.Tests.Decisions.Placement;

@@ -1,5 +1,5 @@
-using AkkaHa.Devices.Canary;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Drills.Canary;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Tests.Canary;
 

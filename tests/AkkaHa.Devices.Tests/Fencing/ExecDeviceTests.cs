@@ -2,7 +2,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Fencing.Exec;
 using AkkaHa.Devices.Fencing.Manual;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Lab.Machines;
 
 namespace AkkaHa.Devices.Tests.Fencing;

@@ -1,8 +1,8 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Fencing.Ssh;
-using AkkaHa.Devices.Host;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.TestSupport;
 
 namespace AkkaHa.Devices.Tests.Fencing;

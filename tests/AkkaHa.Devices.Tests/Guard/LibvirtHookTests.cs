@@ -1,4 +1,7 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Starts;
+using AkkaHa.Devices.Drivers.Guard;
+using AkkaHa.Devices.Drivers.Hosting;
 using AkkaHa.Devices.Guard;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Processes;

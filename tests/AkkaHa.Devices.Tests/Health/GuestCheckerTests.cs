@@ -5,9 +5,10 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Qmp;
 using AkkaHa.Devices.Health;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Qmp;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Tests.Health;

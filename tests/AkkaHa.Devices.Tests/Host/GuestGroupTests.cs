@@ -1,4 +1,4 @@
-using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Tests.Host;

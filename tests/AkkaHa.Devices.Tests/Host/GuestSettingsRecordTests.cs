@@ -1,6 +1,6 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Host;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Tests.Host;
 

@@ -1,5 +1,5 @@
 using AkkaHa.Core.State;
-using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Tests.Host;

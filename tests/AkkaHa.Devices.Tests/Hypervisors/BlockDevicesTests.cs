@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using AkkaHa.Devices.Hypervisors.Qemu;
+using AkkaHa.Devices.Drivers.Qemu;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 

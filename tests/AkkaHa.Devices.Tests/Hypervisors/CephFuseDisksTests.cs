@@ -1,4 +1,4 @@
-using AkkaHa.Devices.Hypervisors.Libvirt;
+using AkkaHa.Devices.Drivers.Libvirt;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 

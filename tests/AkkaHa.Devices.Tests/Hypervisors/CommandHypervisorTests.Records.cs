@@ -1,7 +1,8 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Commands;
+using AkkaHa.Devices.Drivers.Hosting;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
-using AkkaHa.Devices.Hypervisors.Commands;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Tests.Storage;
 

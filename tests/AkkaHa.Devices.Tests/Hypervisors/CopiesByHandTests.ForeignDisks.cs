@@ -1,8 +1,8 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Canary;
+using AkkaHa.Devices.Drills.Canary;
+using AkkaHa.Devices.Drivers.Commands;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
-using AkkaHa.Devices.Hypervisors.Commands;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 

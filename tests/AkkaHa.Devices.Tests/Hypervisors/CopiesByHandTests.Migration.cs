@@ -1,6 +1,6 @@
 using System.Text;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Drivers.Unmanaged;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 

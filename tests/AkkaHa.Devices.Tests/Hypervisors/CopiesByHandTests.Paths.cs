@@ -1,5 +1,5 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Canary;
+using AkkaHa.Devices.Drills.Canary;
 using AkkaHa.Devices.Hypervisors;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;

@@ -1,9 +1,10 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers;
+using AkkaHa.Devices.Drivers.Commands;
+using AkkaHa.Devices.Fencing.Watchdog;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
-using AkkaHa.Devices.Hypervisors.Commands;
-using AkkaHa.Devices.Processes;
-using AkkaHa.Devices.Watchdog;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 

@@ -1,13 +1,16 @@
 using System.Net.Sockets;
 using System.Text;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Canary;
-using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Drills.Canary;
+using AkkaHa.Devices.Drivers;
+using AkkaHa.Devices.Drivers.Qemu;
+using AkkaHa.Devices.Drivers.Unmanaged;
+using AkkaHa.Devices.Fencing.Watchdog;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
-using AkkaHa.Devices.Hypervisors.Qemu;
+using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
-using AkkaHa.Devices.Watchdog;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 

@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Unmanaged;
 using AkkaHa.Devices.Hypervisors.ByHand;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;

@@ -1,7 +1,7 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Hypervisors.ByHand;
-using AkkaHa.Devices.Network;
+using AkkaHa.Devices.Linux.Network;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 

@@ -1,6 +1,6 @@
 using System.Xml.Linq;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Hypervisors.Libvirt.Domains;
+using AkkaHa.Devices.Drivers.Libvirt.Domains;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 

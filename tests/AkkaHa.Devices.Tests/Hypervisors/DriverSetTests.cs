@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Hypervisors;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;

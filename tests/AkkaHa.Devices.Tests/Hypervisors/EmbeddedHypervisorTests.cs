@@ -1,6 +1,6 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Embedded;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Embedded;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 

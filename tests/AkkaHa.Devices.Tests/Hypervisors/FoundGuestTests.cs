@@ -1,5 +1,5 @@
+using AkkaHa.Devices.Drivers.Unmanaged;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.ByHand;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 

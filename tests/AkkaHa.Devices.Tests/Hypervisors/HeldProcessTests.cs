@@ -1,7 +1,10 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Hosting;
+using AkkaHa.Devices.Drivers.Qemu;
+using AkkaHa.Devices.Drivers.Unmanaged;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
-using AkkaHa.Devices.Hypervisors.Qemu;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Tests.Storage;
 

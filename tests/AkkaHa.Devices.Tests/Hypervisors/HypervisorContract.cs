@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Canary;
+using AkkaHa.Devices.Drills.Canary;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
@@ -220,7 +221,7 @@ public abstract class HypervisorContract : IAsyncLifetime
         await Real.EventuallyAsync(() => CanaryDisk.Read(_folder["d.raw"]), report => report.State?.Boots > boots, "the second boot");
         var guest = Assert.Single(await _hypervisor.ListAsync());
         Assert.Equal(process, guest.ProcessId);
-        Assert.True(_hypervisor is not Devices.Hypervisors.Qemu.QemuHypervisor || guest.SinceReboot < guest.Uptime);
+        Assert.True(_hypervisor is not Devices.Drivers.Qemu.QemuHypervisor || guest.SinceReboot < guest.Uptime);
         Assert.Empty(_exits.Seen);
         Assert.Equal(AgentAnswer.NoChannel, await control.PingAgentAsync(Id, Real.Patience));
         Assert.Contains("is not active on this node", await control.ResetAsync(ResourceId.Vm(999)));

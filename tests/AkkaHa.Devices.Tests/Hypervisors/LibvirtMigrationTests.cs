@@ -1,10 +1,13 @@
 using System.Globalization;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Canary;
+using AkkaHa.Devices.Drills.Canary;
+using AkkaHa.Devices.Drivers;
+using AkkaHa.Devices.Drivers.Commands;
+using AkkaHa.Devices.Drivers.Libvirt;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
-using AkkaHa.Devices.Hypervisors.Commands;
 using AkkaHa.Devices.Hypervisors.Libvirt;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 using AkkaHa.TestSupport;
 

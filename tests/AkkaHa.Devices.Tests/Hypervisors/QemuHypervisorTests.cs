@@ -1,7 +1,8 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Canary;
+using AkkaHa.Devices.Drills.Canary;
+using AkkaHa.Devices.Drivers.Qemu;
+using AkkaHa.Devices.Drivers.Qmp;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Qemu;
 using AkkaHa.Devices.Hypervisors.Qmp;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Qmp;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;

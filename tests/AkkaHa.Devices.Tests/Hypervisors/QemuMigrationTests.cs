@@ -1,8 +1,8 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Canary;
+using AkkaHa.Devices.Drills.Canary;
+using AkkaHa.Devices.Drivers.Qemu;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Qemu;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Tests.Network;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;

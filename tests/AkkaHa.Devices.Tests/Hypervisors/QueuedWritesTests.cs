@@ -1,9 +1,9 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Drivers.Qemu;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
-using AkkaHa.Devices.Hypervisors.Qemu;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Tests.Network;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;

@@ -1,10 +1,10 @@
 using System.Globalization;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Canary;
+using AkkaHa.Devices.Drills.Canary;
+using AkkaHa.Devices.Drivers.Qemu;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Qemu;
 using AkkaHa.Devices.Hypervisors.Qmp;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.TestSupport;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;

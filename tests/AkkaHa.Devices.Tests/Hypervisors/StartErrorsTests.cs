@@ -1,5 +1,5 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Drivers;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 

@@ -1,11 +1,12 @@
 using System.Net;
 using System.Net.Sockets;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Hosting;
+using AkkaHa.Devices.Drivers.Qemu;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
-using AkkaHa.Devices.Hypervisors.Qemu;
-using AkkaHa.Devices.Network;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Network;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Tests.Network;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;

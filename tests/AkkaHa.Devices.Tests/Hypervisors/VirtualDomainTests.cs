@@ -1,8 +1,8 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Node;
+using AkkaHa.Devices.Drivers.Commands;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
-using AkkaHa.Devices.Hypervisors.Commands;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;

@@ -1,7 +1,7 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Fencing.Agents;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Tests.Machines;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Lab.Machines;
 
 namespace AkkaHa.Devices.Tests.Network;

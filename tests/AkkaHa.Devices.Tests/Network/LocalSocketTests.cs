@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 using System.Runtime.Versioning;
-using AkkaHa.Devices.Network;
+using AkkaHa.Devices.Linux.Network;
 
 namespace AkkaHa.Devices.Tests.Network;
 

@@ -1,4 +1,4 @@
-using AkkaHa.Devices.Network;
+using AkkaHa.Devices.Linux.Network;
 
 namespace AkkaHa.Devices.Tests.Network;
 

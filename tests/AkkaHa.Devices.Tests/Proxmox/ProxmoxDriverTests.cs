@@ -1,7 +1,8 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Core.State;
+using AkkaHa.Core.Model.Starts;
+using AkkaHa.Core.State.Nodes;
+using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Proxmox;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Tests.Proxmox;

@@ -1,7 +1,7 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Core.State;
+using AkkaHa.Core.State.Nodes;
+using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Proxmox;
 
 namespace AkkaHa.Devices.Tests.Proxmox;
 

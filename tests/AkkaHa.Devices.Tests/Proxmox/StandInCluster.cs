@@ -1,9 +1,9 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Core.State;
-using AkkaHa.Devices.Canary;
-using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Proxmox;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Core.State.Nodes;
+using AkkaHa.Devices.Drills.Canary;
+using AkkaHa.Devices.Drivers;
+using AkkaHa.Devices.Drivers.Proxmox;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Tests.Proxmox;
 

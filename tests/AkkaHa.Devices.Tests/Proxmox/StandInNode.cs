@@ -1,9 +1,10 @@
 using System.Threading.Channels;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Guard;
+using AkkaHa.Devices.Drivers;
+using AkkaHa.Devices.Drivers.Guard;
+using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
-using AkkaHa.Devices.Hypervisors.Proxmox;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Tests.Proxmox;

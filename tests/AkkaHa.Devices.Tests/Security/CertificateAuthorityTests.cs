@@ -1,6 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
 using AkkaHa.Devices.Fencing;
-using AkkaHa.Devices.Security;
+using AkkaHa.Devices.Linux.Security;
 
 namespace AkkaHa.Devices.Tests.Security;
 

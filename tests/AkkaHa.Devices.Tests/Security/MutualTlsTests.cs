@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Devices.Security;
 
 namespace AkkaHa.Devices.Tests.Security;

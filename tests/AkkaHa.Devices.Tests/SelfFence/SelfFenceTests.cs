@@ -1,8 +1,8 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Canary;
-using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Drills.Canary;
+using AkkaHa.Devices.Drivers.Embedded;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Embedded;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Tests.Storage;

@@ -1,5 +1,5 @@
-using AkkaHa.Devices.Processes;
-using AkkaHa.Devices.SharedLeases;
+using AkkaHa.Devices.Linux.Processes;
+using AkkaHa.Devices.Storage.SharedLeases;
 using AkkaHa.TestSupport;
 
 namespace AkkaHa.Devices.Tests.SharedLeases;

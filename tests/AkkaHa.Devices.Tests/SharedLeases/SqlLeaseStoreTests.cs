@@ -1,4 +1,4 @@
-using AkkaHa.Devices.SharedLeases;
+using AkkaHa.Devices.Storage.SharedLeases;
 using AkkaHa.TestSupport;
 using Npgsql;
 

@@ -1,6 +1,6 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Qemu;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Qemu;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Tests.Hypervisors;
 

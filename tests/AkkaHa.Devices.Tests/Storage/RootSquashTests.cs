@@ -1,6 +1,6 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Devices.Tests.Storage;

@@ -1,5 +1,5 @@
 using System.Globalization;
-using AkkaHa.Devices.Watchdog;
+using AkkaHa.Devices.Fencing.Watchdog;
 
 namespace AkkaHa.Devices.Tests.Watchdog;
 

@@ -1,4 +1,4 @@
-using AkkaHa.Devices.Watchdog;
+using AkkaHa.Devices.Fencing.Watchdog;
 
 namespace AkkaHa.Devices.Tests.Watchdog;
 

@@ -1,5 +1,5 @@
-using AkkaHa.Devices.Host;
-using AkkaHa.Devices.Watchdog;
+using AkkaHa.Devices.Fencing.Watchdog;
+using AkkaHa.Devices.Linux.Host;
 
 namespace AkkaHa.Devices.Tests.Watchdog;
 

@@ -1,7 +1,8 @@
 using System.Net;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Tests.Hypervisors;
 using AkkaHa.Devices.Tests.Network;

@@ -1,8 +1,9 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Canary;
+using AkkaHa.Devices.Drills.Canary;
+using AkkaHa.Devices.Drivers.Qemu;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Qemu;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Tests;
 using AkkaHa.Lab.Machines;

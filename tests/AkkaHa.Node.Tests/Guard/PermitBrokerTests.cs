@@ -1,5 +1,6 @@
 using AkkaHa.Core.Decisions.Guard;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Node.Guard;
 using AkkaHa.Protocol.Operator;

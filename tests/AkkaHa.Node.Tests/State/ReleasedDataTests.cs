@@ -134,7 +134,7 @@ public sealed class ReleasedDataTests : IDisposable
         Assert.Equal(said.Rows("akkaha group list", "group"), state.Groups.Values.Select(g => Row(g, state)));
         Assert.Equal(said.Rows("akkaha affinity list", "rule"), state.Affinity.Select(Row));
         Assert.Equal(["pve1", "pve2", "pve3"], state.Configuration!.Voters.Keys.Select(n => n.Value));
-        var web = Answers.Guests.ToApi(state.Resources[ResourceId.Vm(200)].Definition);
+        var web = Answers.GuestAnswers.ToApi(state.Resources[ResourceId.Vm(200)].Definition);
         var json = System.Text.Json.JsonSerializer.Serialize(web, Client.ApiJson.Options);
         Assert.All(
             ["41cecc11-7001", "web.qcow2", "DATA01", "vmbr0", "52:54:00:00:00:01", "pc-i440fx-7.2", "x86-64-v3"],

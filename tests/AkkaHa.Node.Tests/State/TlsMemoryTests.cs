@@ -1,4 +1,4 @@
-using AkkaHa.Devices.Security;
+using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Node.Settings;
 using AkkaHa.Node.State;
 

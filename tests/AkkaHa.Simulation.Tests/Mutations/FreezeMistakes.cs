@@ -1,6 +1,7 @@
 using AkkaHa.Cluster.Leases;
 using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Leases;
+using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.SelfFence;
 using HarmonyLib;
 

@@ -1,5 +1,6 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.MayRun;
 using AkkaHa.Simulation.Tests.Processes;
 using AkkaHa.Simulation.World;
 

@@ -1,11 +1,11 @@
 using System.Globalization;
 using System.Net.Sockets;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Canary;
+using AkkaHa.Devices.Drills.Canary;
+using AkkaHa.Devices.Drivers.Qemu;
+using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Qemu;
 using AkkaHa.Devices.Processes;
-using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Benchmarks;

@@ -1,12 +1,12 @@
 using System.Collections.Immutable;
 using System.CommandLine;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Node.Hocon;
 using AkkaHa.Node.Reload;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Cluster;
 
 /// <summary><c>akkaha config show | diff | apply | edit | reload</c>.</summary>
 internal static class ConfigCommand

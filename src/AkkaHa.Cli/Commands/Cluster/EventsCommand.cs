@@ -1,11 +1,12 @@
 using System.CommandLine;
 using System.Globalization;
+using AkkaHa.Cli.Commands.Guests;
 using AkkaHa.Core.Model;
 using AkkaHa.Node.Answers;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Cluster;
 
 /// <summary><c>akkaha events [SUBJECT] [--since TIME] [--follow]</c>.</summary>
 internal static class EventsCommand

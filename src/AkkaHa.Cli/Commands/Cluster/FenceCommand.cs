@@ -7,7 +7,7 @@ using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
 using Spectre.Console;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Cluster;
 
 /// <summary><c>akkaha fence status | test | off | on | confirm | approve | history</c>.</summary>
 internal static class FenceCommand

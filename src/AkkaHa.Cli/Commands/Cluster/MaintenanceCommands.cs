@@ -1,12 +1,13 @@
 using System.CommandLine;
 using System.Globalization;
+using AkkaHa.Cli.Commands.Guests;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Cluster;
 
 /// <summary>
 /// <c>akkaha maintenance | shutdown-policy | disarm | arm | thaw</c> and <c>akkaha node leave | stay | release |

@@ -3,7 +3,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Cluster;
 
 /// <summary><c>akkaha node add | remove</c>.</summary>
 internal static class MembershipCommands

@@ -8,7 +8,7 @@ using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
 using Spectre.Console;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Cluster;
 
 /// <summary>
 /// <c>akkaha cluster init</c>, <c>akkaha quorum status | expected</c>, <c>akkaha voter add | remove | replace</c>.

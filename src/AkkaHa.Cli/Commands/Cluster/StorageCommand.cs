@@ -5,7 +5,7 @@ using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
 using Spectre.Console;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Cluster;
 
 /// <summary><c>akkaha storage status</c>.</summary>
 internal static class StorageCommand

@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
 using System.CommandLine;
+using AkkaHa.Cli.Commands.Proxmox;
 using AkkaHa.Cli.Setup;
-using AkkaHa.Devices.Hypervisors.Commands;
-using AkkaHa.Devices.Network;
+using AkkaHa.Devices.Drivers.Commands;
+using AkkaHa.Devices.Linux.Network;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Node;
 using AkkaHa.Node.Checks;
@@ -10,7 +12,7 @@ using AkkaHa.Node.Settings;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Doctor;
 
 /// <summary><c>akkaha doctor</c>: checks this host and its cluster for obstacles to high availability.</summary>
 internal static class DoctorCommand

@@ -1,12 +1,12 @@
 using AkkaHa.Core.Decisions.Failures;
-using AkkaHa.Devices.Network;
+using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Node;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Doctor;
 
 /// <summary>Checks whether the fence devices and this node's watchdog could prove a failed node dead.</summary>
 internal static class FenceCheck

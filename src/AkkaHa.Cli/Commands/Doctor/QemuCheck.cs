@@ -1,10 +1,11 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Qemu;
 using AkkaHa.Devices.Hypervisors.Qemu;
-using AkkaHa.Devices.Network;
+using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Doctor;
 
 /// <summary>Checks that guests can attach to this host's bridges, and lists those that would run as root.</summary>
 internal static class QemuCheck

@@ -1,11 +1,11 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Membership;
-using AkkaHa.Devices.Network;
+using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Doctor;
 
 /// <summary>
 /// Checks that the cluster can lose any one node (N+1): its guests must fit on the others, and those must still have

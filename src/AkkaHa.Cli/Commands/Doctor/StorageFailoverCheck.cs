@@ -1,8 +1,8 @@
-using AkkaHa.Devices.Network;
+using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Node.Settings;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Doctor;
 
 /// <summary>Reports how much each storage delays a failover, and the options that avoid the delay.</summary>
 internal static class StorageFailoverCheck

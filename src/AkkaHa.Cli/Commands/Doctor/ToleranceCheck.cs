@@ -1,10 +1,10 @@
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Network;
+using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Node.Settings;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Doctor;
 
 /// <summary>Reports how long an outage a node tolerates, and how long each kind of failover takes.</summary>
 internal static class ToleranceCheck

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Doctor;
 
 /// <summary>
 /// Device names that a host assigns in discovery order, such as <c>/dev/sdb</c>. On another node, or after a reboot,

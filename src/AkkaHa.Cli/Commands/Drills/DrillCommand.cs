@@ -1,6 +1,8 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Security.Cryptography;
+using AkkaHa.Cli.Commands.Guests;
+using AkkaHa.Cli.Commands.Proxmox;
 using AkkaHa.Client;
 using AkkaHa.Core.Decisions.Drills;
 using AkkaHa.Core.Log;
@@ -12,7 +14,7 @@ using AkkaHa.Protocol.Operator;
 using Spectre.Console;
 using DrillKind = AkkaHa.Core.State.DrillKind;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Drills;
 
 /// <summary><c>akkaha drill</c>: injects a fault, and records how the cluster handled it.</summary>
 internal static class DrillCommand
@@ -130,7 +132,7 @@ internal static class DrillCommand
                 var schedules = (await client.Ask(endpoint, DrillQuery.Instance).ConfigureAwait(false)).Schedules;
                 if (parsed.GetValue(_json))
                 {
-                    await JsonOption.Write(Drills.ToApi(schedules)).ConfigureAwait(false);
+                    await JsonOption.Write(DrillAnswers.ToApi(schedules)).ConfigureAwait(false);
                     return ExitCodes.Ok;
                 }
 
@@ -303,7 +305,7 @@ internal static class DrillCommand
     }
 
     private static async Task<IReadOnlyList<DrillReport>> Reports(OperatorClient client, NodeEndpoint endpoint) =>
-        Drills.ToApi((await client.Ask(endpoint, DrillQuery.Instance).ConfigureAwait(false)).Drills);
+        DrillAnswers.ToApi((await client.Ask(endpoint, DrillQuery.Instance).ConfigureAwait(false)).Drills);
 
     private static Task Write(DrillReport report, bool json) =>
         json ? JsonOption.Write(report) : Console.Out.WriteLineAsync(DrillText.Markdown(report));

@@ -3,7 +3,7 @@ using AkkaHa.Node.Answers;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Drills;
 
 /// <summary>Polls a drill until it ends, and prints its timeline.</summary>
 internal sealed class DrillWatch(OperatorClient client, NodeEndpoint endpoint, Action<string> print)
@@ -25,7 +25,7 @@ internal sealed class DrillWatch(OperatorClient client, NodeEndpoint endpoint, A
             try
             {
                 var reply = await client.Ask(endpoint, DrillQuery.Instance).ConfigureAwait(false);
-                var report = Drills.ToApi(reply.Drills).First(r => r.Id == id);
+                var report = DrillAnswers.ToApi(reply.Drills).First(r => r.Id == id);
                 answeredAt = clock.GetTimestamp();
                 foreach (var moment in report.Timeline.Skip(printed))
                     print(FormattableString.Invariant($"{moment.At,8:0.0} s  {moment.Text}"));

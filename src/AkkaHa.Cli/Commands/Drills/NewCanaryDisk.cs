@@ -1,11 +1,11 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Canary;
+using AkkaHa.Devices.Drills.Canary;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Storage.Ceph;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Drills;
 
 /// <summary>Creates the disk of a new canary from this host: a file or an RBD image.</summary>
 internal static class NewCanaryDisk

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Security.Cryptography;
+using AkkaHa.Cli.Commands.Proxmox;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Node.Answers;
@@ -7,7 +8,7 @@ using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
 using Spectre.Console;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Guests;
 
 /// <summary><c>akkaha add</c>: adds an existing guest or a new one. Without a guest it lists the candidates.</summary>
 internal sealed class AddCommand
@@ -127,7 +128,7 @@ internal sealed class AddCommand
         var report = await client.Ask(endpoint, FoundGuestsRequest.Instance).ConfigureAwait(false);
         if (isJson)
         {
-            await JsonOption.Write(Guests.ToApi(report)).ConfigureAwait(false);
+            await JsonOption.Write(GuestAnswers.ToApi(report)).ConfigureAwait(false);
             return ExitCodes.Ok;
         }
 

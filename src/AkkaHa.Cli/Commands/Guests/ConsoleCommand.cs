@@ -1,14 +1,14 @@
 using System.CommandLine;
 using System.Net.Sockets;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Qemu;
+using AkkaHa.Devices.Drivers.Qmp;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Qemu;
-using AkkaHa.Devices.Hypervisors.Qmp;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Guests;
 
 /// <summary><c>akkaha console</c>: the serial console of a guest on this host. It needs no daemon.</summary>
 internal static class ConsoleCommand

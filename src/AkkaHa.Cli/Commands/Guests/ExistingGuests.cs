@@ -4,7 +4,7 @@ using AkkaHa.Core.State;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Guests;
 
 /// <summary>The arguments and options of <c>akkaha add</c>.</summary>
 /// <param name="Guest">The guest's name or id; null for <c>--all</c>.</param>

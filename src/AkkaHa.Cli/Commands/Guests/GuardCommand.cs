@@ -1,13 +1,13 @@
 using System.CommandLine;
-using AkkaHa.Devices.Guard;
-using AkkaHa.Devices.Hypervisors.Proxmox;
-using AkkaHa.Devices.Network;
+using AkkaHa.Devices.Drivers.Guard;
+using AkkaHa.Devices.Drivers.Proxmox;
+using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Node.Guard;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Guests;
 
 /// <summary><c>akkaha guard install | uninstall | status</c>, and the entry point of libvirt's hook.</summary>
 internal static class GuardCommand

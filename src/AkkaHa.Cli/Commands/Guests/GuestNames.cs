@@ -2,7 +2,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Guests;
 
 /// <summary>Resolves guest names for the running command. The cluster is asked only if a name was typed.</summary>
 internal static class GuestNames

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.CommandLine;
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Guests;
 
 /// <summary>The health check options of <c>add</c> and <c>set</c>.</summary>
 internal sealed class HealthOptions

@@ -5,11 +5,11 @@ using System.Security.Cryptography;
 using AkkaHa.Cli.Import;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
-using AkkaHa.Devices.Hypervisors.Proxmox;
+using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Guests;
 
 /// <summary>
 /// <c>akkaha import FILE</c>: converts a Proxmox guest into a highly available guest outside Proxmox.

@@ -1,11 +1,12 @@
+using AkkaHa.Cli.Commands.Doctor;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Guests;
 
 /// <summary>
 /// Warns about disks that do not exist, for example because of a typo. The guest is added anyway, since the disk may be

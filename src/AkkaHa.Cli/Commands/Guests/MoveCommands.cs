@@ -1,10 +1,11 @@
 using System.CommandLine;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Guests;
 
 /// <summary>
 /// <c>akkaha migrate | relocate</c>. Each returns when the move is committed, or with <c>--wait</c> when it has

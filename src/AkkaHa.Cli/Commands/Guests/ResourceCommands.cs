@@ -1,11 +1,12 @@
 using System.CommandLine;
 using System.Globalization;
+using AkkaHa.Cli.Commands.Placement;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Operator;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Guests;
 
 /// <summary>
 /// <c>akkaha resource add | set | remove | clear | list | show</c>. The first four are also top-level commands. They

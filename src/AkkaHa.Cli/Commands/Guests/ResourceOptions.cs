@@ -3,7 +3,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Node.GuestProperties;
 using AkkaHa.Node.Settings;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Guests;
 
 /// <summary>The options that define a guest in <c>add</c> and <c>set</c>. Omitted ones change nothing.</summary>
 internal sealed class ResourceOptions

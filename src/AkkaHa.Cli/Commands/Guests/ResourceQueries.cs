@@ -4,7 +4,7 @@ using AkkaHa.Node.Answers;
 using AkkaHa.Operator;
 using Spectre.Console;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Guests;
 
 /// <summary><c>akkaha resource list | show</c>.</summary>
 internal static class ResourceQueries
@@ -17,7 +17,7 @@ internal static class ResourceQueries
             var reply = await client.Resources(endpoint, null).ConfigureAwait(false);
             if (parsed.GetValue(_json))
             {
-                await JsonOption.Write<IReadOnlyList<Client.Resource>>([.. reply.Resources.Select(Guests.ToApi)])
+                await JsonOption.Write<IReadOnlyList<Client.Resource>>([.. reply.Resources.Select(GuestAnswers.ToApi)])
                     .ConfigureAwait(false);
                 return ExitCodes.Ok;
             }
@@ -46,7 +46,7 @@ internal static class ResourceQueries
                 var reply = await client.Resources(endpoint, resource).ConfigureAwait(false);
                 if (parsed.GetValue(_json))
                 {
-                    await JsonOption.Write(Guests.ToApi(reply.Resources[0])).ConfigureAwait(false);
+                    await JsonOption.Write(GuestAnswers.ToApi(reply.Resources[0])).ConfigureAwait(false);
                     return ExitCodes.Ok;
                 }
 

@@ -3,7 +3,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Guests;
 
 /// <summary><c>--wait</c>: prints progress until a committed change has taken effect.</summary>
 internal sealed class WaitOption

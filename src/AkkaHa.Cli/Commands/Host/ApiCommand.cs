@@ -1,15 +1,16 @@
 using System.CommandLine;
 using System.Text;
+using AkkaHa.Cli.Commands.Cluster;
 using AkkaHa.Cli.Setup;
 using AkkaHa.Devices.Fencing;
-using AkkaHa.Devices.Network;
-using AkkaHa.Devices.Security;
+using AkkaHa.Devices.Linux.Network;
+using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Node.Reload;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Host;
 
 /// <summary><c>akkaha api user NAME --role ROLE</c>: manages the API's password users.</summary>
 internal static class ApiCommand

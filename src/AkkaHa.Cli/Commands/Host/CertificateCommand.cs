@@ -1,9 +1,9 @@
 using System.CommandLine;
 using AkkaHa.Devices.Fencing;
-using AkkaHa.Devices.Security;
+using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Operator;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Host;
 
 /// <summary><c>akkaha certificate authority | issue</c>: TLS certificates for nodes and operators.</summary>
 internal static class CertificateCommand

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Runtime.CompilerServices;
+using AkkaHa.Cli.Commands.Cluster;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Node;
 using AkkaHa.Node.Checks;
@@ -7,7 +8,7 @@ using AkkaHa.Node.Settings;
 using AkkaHa.Node.State;
 using AkkaHa.Operator;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Host;
 
 /// <summary><c>akkaha node</c>: runs the daemon, checks its configuration, and manages nodes.</summary>
 internal static class NodeCommand

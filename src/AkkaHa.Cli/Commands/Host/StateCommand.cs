@@ -3,12 +3,13 @@ using System.Globalization;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Node.Settings;
 using AkkaHa.Node.State;
 using AkkaHa.Operator;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Host;
 
 /// <summary><c>akkaha state backup | restore | verify</c>: the state log of one node as a file.</summary>
 internal static class StateCommand

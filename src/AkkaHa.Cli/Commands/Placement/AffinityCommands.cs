@@ -5,7 +5,7 @@ using AkkaHa.Node.Answers;
 using AkkaHa.Operator;
 using Spectre.Console;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Placement;
 
 /// <summary><c>akkaha affinity add | remove | list</c>: rules that keep guests together or apart.</summary>
 internal static class AffinityCommands

@@ -6,7 +6,7 @@ using AkkaHa.Node.Answers;
 using AkkaHa.Operator;
 using Spectre.Console;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Placement;
 
 /// <summary><c>akkaha group add | set | remove | list</c>: nodes that resources prefer or are restricted to.</summary>
 internal static class GroupCommands

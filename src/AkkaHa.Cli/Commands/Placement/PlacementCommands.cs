@@ -1,11 +1,12 @@
 using System.CommandLine;
 using System.Globalization;
+using AkkaHa.Cli.Commands.Guests;
 using AkkaHa.Node.Answers;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
 using Spectre.Console;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Placement;
 
 /// <summary>
 /// <c>akkaha explain ID</c> and <c>akkaha plan --fail NODE[,NODE]</c>: why a guest is placed where it is, and where

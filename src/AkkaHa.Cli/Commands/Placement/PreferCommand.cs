@@ -1,11 +1,12 @@
 using System.Collections.Immutable;
 using System.CommandLine;
+using AkkaHa.Cli.Commands.Guests;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Placement;
 
 /// <summary>
 /// <c>akkaha prefer ID NODE</c>: a shortcut for the most common use of groups. It puts the guest in a group of that one

@@ -5,7 +5,7 @@ using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
 using Spectre.Console;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Placement;
 
 /// <summary><c>akkaha rebalance</c>.</summary>
 internal static class RebalanceCommand

@@ -1,4 +1,4 @@
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Proxmox;
 
 /// <summary>A snapshot of ha-manager's configuration for rollback, since its commands are not transactional.</summary>
 internal sealed class HaFiles(string directory)

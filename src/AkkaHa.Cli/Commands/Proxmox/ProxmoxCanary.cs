@@ -1,13 +1,13 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
-using AkkaHa.Devices.Canary;
-using AkkaHa.Devices.Host;
-using AkkaHa.Devices.Hypervisors.Proxmox;
+using AkkaHa.Devices.Drills.Canary;
+using AkkaHa.Devices.Drivers.Proxmox;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Proxmox;
 
 /// <summary>Creates a canary as a Proxmox VM, so that a drill takes the same path as a real failover.</summary>
 internal sealed class ProxmoxCanary(NodeSettings settings)

@@ -1,13 +1,14 @@
+using AkkaHa.Cli.Commands.Guests;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Hypervisors.Proxmox;
-using AkkaHa.Devices.Network;
+using AkkaHa.Devices.Drivers.Proxmox;
+using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Node.Guard;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Proxmox;
 
 /// <summary>The part of <c>akkaha doctor</c> for Proxmox. It covers all nodes.</summary>
 internal static class ProxmoxCheck

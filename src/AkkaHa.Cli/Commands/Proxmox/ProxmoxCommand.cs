@@ -1,10 +1,10 @@
 using System.CommandLine;
 using AkkaHa.Cli.Setup;
-using AkkaHa.Devices.Hypervisors.Proxmox;
+using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Proxmox;
 
 /// <summary><c>akkaha proxmox switch-over | switch-back | watchdog</c>.</summary>
 internal static class ProxmoxCommand

@@ -1,12 +1,12 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
-using AkkaHa.Devices.Hypervisors.Proxmox;
-using AkkaHa.Devices.Network;
+using AkkaHa.Devices.Drivers.Proxmox;
+using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Node.Settings;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Proxmox;
 
 /// <summary>
 /// Asks Proxmox's firewall whether it lets the cluster's traffic in. Established connections outlive a rule that

@@ -1,10 +1,10 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Hypervisors.Proxmox;
+using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Proxmox;
 
 /// <summary>Prints the steps of a command on a Proxmox node, and carries them out unless it is a dry run.</summary>
 internal sealed class ProxmoxSteps(bool isDryRun)

@@ -4,7 +4,7 @@ using AkkaHa.Core.State;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Proxmox;
 
 /// <summary>Hands guests from AkkaHa to ha-manager, which ignores each until AkkaHa has released it.</summary>
 internal static class SwitchBack

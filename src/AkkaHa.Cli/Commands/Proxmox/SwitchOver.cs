@@ -1,13 +1,15 @@
 using System.Text.Json;
+using AkkaHa.Cli.Commands.Guests;
+using AkkaHa.Cli.Commands.Placement;
 using AkkaHa.Cli.Import;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
-using AkkaHa.Devices.Hypervisors.Proxmox;
+using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
 
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Proxmox;
 
 /// <summary>Hands guests from ha-manager to AkkaHa. Each is adopted only after ha-manager has released it.</summary>
 internal sealed class SwitchOver(OperatorClient client, NodeEndpoint endpoint, ProxmoxSteps steps)

@@ -1,4 +1,4 @@
-namespace AkkaHa.Cli.Commands;
+namespace AkkaHa.Cli.Commands.Proxmox;
 
 /// <summary>Runs steps in order, and rolls them back after a failure or an interruption.</summary>
 internal static class UndoableSteps

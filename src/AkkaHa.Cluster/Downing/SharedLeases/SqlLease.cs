@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Coordination;
-using AkkaHa.Devices.SharedLeases;
+using AkkaHa.Devices.Storage.SharedLeases;
 
 namespace AkkaHa.Cluster.Downing.SharedLeases;
 

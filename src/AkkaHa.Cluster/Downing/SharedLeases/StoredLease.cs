@@ -1,5 +1,5 @@
 using Akka.Coordination;
-using AkkaHa.Devices.SharedLeases;
+using AkkaHa.Devices.Storage.SharedLeases;
 
 namespace AkkaHa.Cluster.Downing.SharedLeases;
 

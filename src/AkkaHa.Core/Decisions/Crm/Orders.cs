@@ -4,7 +4,9 @@ using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Decisions.Moves;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Nodes;
 
 namespace AkkaHa.Core.Decisions.Crm;
 

@@ -7,7 +7,9 @@ using AkkaHa.Core.Decisions.Moves;
 using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Moves;
 
 namespace AkkaHa.Core.Decisions.Crm;
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Starts;
 using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Guard;

@@ -4,6 +4,7 @@ using AkkaHa.Core.Decisions.Moves;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Resources;
 
 namespace AkkaHa.Core.Decisions.Lifecycle;
 

@@ -3,6 +3,7 @@ using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Maintenance;
 
 namespace AkkaHa.Core.Decisions.Maintenance;
 

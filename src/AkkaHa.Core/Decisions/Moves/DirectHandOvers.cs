@@ -1,5 +1,6 @@
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Moves;

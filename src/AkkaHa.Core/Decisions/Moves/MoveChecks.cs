@@ -1,6 +1,7 @@
 using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Moves;
 
 namespace AkkaHa.Core.Decisions.Moves;
 

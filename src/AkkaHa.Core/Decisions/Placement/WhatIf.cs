@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.MayRun;
 
 namespace AkkaHa.Core.Decisions.Placement;
 

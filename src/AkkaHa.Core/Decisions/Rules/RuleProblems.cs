@@ -1,5 +1,6 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Nodes;
 
 namespace AkkaHa.Core.Decisions.Rules;
 

@@ -1,6 +1,7 @@
 using AkkaHa.Core.Decisions.Audit;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.MayRun;
 
 namespace AkkaHa.Core.Decisions.Starts;
 

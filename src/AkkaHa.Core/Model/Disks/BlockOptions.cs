@@ -1,7 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using AkkaHa.Core.Model.Guests;
 
-namespace AkkaHa.Core.Model;
+namespace AkkaHa.Core.Model.Disks;
 
 /// <summary>
 /// Finds the disks in QEMU's block options: a <c>json:{…}</c> name, or arguments such as <c>-drive</c> and

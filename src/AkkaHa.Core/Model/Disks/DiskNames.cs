@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 
-namespace AkkaHa.Core.Model;
+namespace AkkaHa.Core.Model.Disks;
 
 /// <summary>Parses disk names as QEMU's block drivers do, and the device links that Linux creates.</summary>
 internal static partial class DiskNames

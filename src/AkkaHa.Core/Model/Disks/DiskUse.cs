@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using AkkaHa.Core.Model.Disks;
 
 namespace AkkaHa.Core.Model;
 

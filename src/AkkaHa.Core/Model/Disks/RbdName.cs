@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace AkkaHa.Core.Model;
+namespace AkkaHa.Core.Model.Disks;
 
 /// <summary>
 /// QEMU's name of an RBD image: <c>POOL/[NAMESPACE/]IMAGE[@SNAPSHOT][:OPTION=VALUE…]</c>, with backslash escapes.

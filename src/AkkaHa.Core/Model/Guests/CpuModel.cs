@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace AkkaHa.Core.Model;
+namespace AkkaHa.Core.Model.Guests;
 
 /// <summary>
 /// Guest CPU models: QEMU's own, and the x86-64 psABI levels that distributions are built for. QEMU's default is below

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace AkkaHa.Core.Model;
+namespace AkkaHa.Core.Model.Guests;
 
 /// <summary>
 /// Extra QEMU options of a disk or NIC, such as <c>serial=DATA01,readonly=on</c>. A comma within a value is doubled.

@@ -1,4 +1,4 @@
-namespace AkkaHa.Core.Model;
+namespace AkkaHa.Core.Model.Guests;
 
 /// <summary>
 /// Hard limits for operations that the platform reports as in progress. They grow with a guest's memory, which a host

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 
-namespace AkkaHa.Core.Model;
+namespace AkkaHa.Core.Model.Guests;
 
 /// <summary>
 /// Pins guests to a versioned QEMU machine type. <c>pc</c> and <c>q35</c> mean different hardware after each QEMU

@@ -1,4 +1,4 @@
-namespace AkkaHa.Core.Model;
+namespace AkkaHa.Core.Model.Guests;
 
 /// <summary>Classifies and describes pause reasons.</summary>
 internal static class PauseReasons

@@ -1,4 +1,4 @@
-namespace AkkaHa.Core.Model;
+namespace AkkaHa.Core.Model.Guests;
 
 /// <summary>What a platform with cluster-wide definitions says about a guest on one node.</summary>
 /// <param name="Exists">Whether any node has it.</param>

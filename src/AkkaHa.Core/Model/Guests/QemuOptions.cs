@@ -1,4 +1,4 @@
-namespace AkkaHa.Core.Model;
+namespace AkkaHa.Core.Model.Guests;
 
 /// <summary>Splits arguments for QEMU into options and their values, as QEMU does.</summary>
 internal static class QemuOptions

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using AkkaHa.Core.Model.Guests;
 
 namespace AkkaHa.Core.Model;
 

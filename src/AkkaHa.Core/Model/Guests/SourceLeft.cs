@@ -1,4 +1,4 @@
-namespace AkkaHa.Core.Model;
+namespace AkkaHa.Core.Model.Guests;
 
 /// <summary>
 /// The source of a migration notifies its target that the whole guest has arrived, and that the source can never run

@@ -3,8 +3,9 @@ using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
+using AkkaHa.Core.Model.Guests;
 
-namespace AkkaHa.Core.Model;
+namespace AkkaHa.Core.Model.Starts;
 
 /// <summary>How a start guard recognizes a managed guest.</summary>
 /// <param name="Id">The resource.</param>

@@ -1,7 +1,9 @@
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.State.Maintenance;
+using AkkaHa.Core.State.Nodes;
 
-namespace AkkaHa.Core.State;
+namespace AkkaHa.Core.State.Drills;
 
 /// <summary>Applies the drill commands.</summary>
 internal static class DrillTransitions

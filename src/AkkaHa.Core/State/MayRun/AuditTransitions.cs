@@ -1,7 +1,7 @@
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Core.State;
+namespace AkkaHa.Core.State.MayRun;
 
 /// <summary>Applies the auditor's findings.</summary>
 internal static class AuditTransitions

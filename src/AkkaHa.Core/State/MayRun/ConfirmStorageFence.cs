@@ -1,5 +1,6 @@
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.State.MayRun;
 
 namespace AkkaHa.Core.State;
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Starts;
 
 namespace AkkaHa.Core.State;
 

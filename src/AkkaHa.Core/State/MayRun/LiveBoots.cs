@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Core.State;
+namespace AkkaHa.Core.State.MayRun;
 
 /// <summary>
 /// Sets of boots that are not proven dead. They are cached for each node table, so that thousands of waiting resources

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Core.State;
+namespace AkkaHa.Core.State.MayRun;
 
 /// <summary>
 /// Where and when an administrator can have started a guest with supported tools, unnoticed by the cluster. Only

@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.State.Moves;
+using AkkaHa.Core.State.Nodes;
 
-namespace AkkaHa.Core.State;
+namespace AkkaHa.Core.State.MayRun;
 
 /// <summary>
 /// Tracks may-run, the boots on which a copy of a guest may be alive. Starts and reports add boots. Only a node's own

@@ -1,7 +1,7 @@
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Core.State;
+namespace AkkaHa.Core.State.MayRun;
 
 /// <summary>
 /// A guest that exited at an unknown time counts as long down, since it may have been started manually in the meantime.

@@ -1,6 +1,6 @@
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Core.State;
+namespace AkkaHa.Core.State.Moves;
 
 /// <summary>Why the committed state forbids a move. Placement decides whether it is feasible now.</summary>
 internal static class MoveRefusals

@@ -1,7 +1,8 @@
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.State.MayRun;
 
-namespace AkkaHa.Core.State;
+namespace AkkaHa.Core.State.Moves;
 
 /// <summary>Applies the move commands.</summary>
 internal static class MoveTransitions

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Core.State;
+namespace AkkaHa.Core.State.Nodes;
 
 /// <summary>
 /// Finds strict rules and restricted groups that no placement can satisfy. Nodes that are down count as available,

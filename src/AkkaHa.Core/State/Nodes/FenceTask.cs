@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Core.State;
+namespace AkkaHa.Core.State.Nodes;
 
 /// <summary>A node to be fenced.</summary>
 /// <param name="Attempt">The committed attempt.</param>

@@ -1,4 +1,4 @@
-namespace AkkaHa.Core.State;
+namespace AkkaHa.Core.State.Nodes;
 
 /// <summary>What the log proves about a host. A driver needs it before it takes anything away from that host.</summary>
 internal enum HostState

@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.State.MayRun;
 
-namespace AkkaHa.Core.State;
+namespace AkkaHa.Core.State.Nodes;
 
 /// <summary>Applies the node commands.</summary>
 internal static class NodeTransitions

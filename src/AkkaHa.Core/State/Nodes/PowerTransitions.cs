@@ -1,7 +1,7 @@
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Core.State;
+namespace AkkaHa.Core.State.Nodes;
 
 /// <summary>Applies the power commands. All are idempotent.</summary>
 internal static class PowerTransitions

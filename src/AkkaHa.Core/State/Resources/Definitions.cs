@@ -1,6 +1,8 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
+using AkkaHa.Core.State.Rules;
 
-namespace AkkaHa.Core.State;
+namespace AkkaHa.Core.State.Resources;
 
 /// <summary>Validates a resource definition, by itself and against the cluster.</summary>
 internal static class Definitions

@@ -1,8 +1,11 @@
 using System.Globalization;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.State.MayRun;
+using AkkaHa.Core.State.Moves;
+using AkkaHa.Core.State.Rules;
 
-namespace AkkaHa.Core.State;
+namespace AkkaHa.Core.State.Resources;
 
 /// <summary>Applies the operator's resource commands. All are idempotent.</summary>
 internal static class OperatorTransitions

@@ -1,6 +1,6 @@
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Core.State;
+namespace AkkaHa.Core.State.Resources;
 
 /// <summary>Measures a recovery: until the guest runs or, if it has a health check, until that passes.</summary>
 internal static class RecoveryTransitions

@@ -1,7 +1,9 @@
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.State.Maintenance;
+using AkkaHa.Core.State.MayRun;
 
-namespace AkkaHa.Core.State;
+namespace AkkaHa.Core.State.Resources;
 
 /// <summary>
 /// Applies the CRM's own resource commands. The frequent ones have a separate refusal check that builds no new state,

@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.State.Drills;
 
-namespace AkkaHa.Core.State;
+namespace AkkaHa.Core.State.Resources;
 
 /// <summary>
 /// Voids orders when the log may lack entries. Its open orders may have finished long ago, and nodes may be executing

@@ -1,6 +1,6 @@
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Core.State;
+namespace AkkaHa.Core.State.Resources;
 
 /// <summary>
 /// Escalates failed starts: <c>max-restart</c> retries on the node, then <c>max-relocate</c> other nodes, then error.

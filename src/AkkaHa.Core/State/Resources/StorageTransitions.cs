@@ -1,7 +1,7 @@
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Core.State;
+namespace AkkaHa.Core.State.Resources;
 
 /// <summary>Applies the loss of a storage.</summary>
 internal static class StorageTransitions

@@ -1,6 +1,7 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Core.State.Nodes;
 
-namespace AkkaHa.Core.State;
+namespace AkkaHa.Core.State.Rules;
 
 /// <summary>Applies the group and rule commands, and refuses contradictions with a reason.</summary>
 internal static class RuleTransitions

@@ -1,7 +1,7 @@
 using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Storage.Ceph;
 
-namespace AkkaHa.Devices.Canary;
+namespace AkkaHa.Devices.Drills.Canary;
 
 /// <summary>A run of consecutive states from one writer.</summary>
 /// <param name="Writer">The node.</param>

@@ -1,5 +1,6 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Drills.Canary;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Storage.Ceph;
 

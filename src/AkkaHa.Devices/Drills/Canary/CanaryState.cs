@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 
-namespace AkkaHa.Devices.Canary;
+namespace AkkaHa.Devices.Drills.Canary;
 
 /// <summary>
 /// A state sector of the canary guest. LBA 1 holds the current state, and LBA 8 to 1031 a ring of the last 1024.

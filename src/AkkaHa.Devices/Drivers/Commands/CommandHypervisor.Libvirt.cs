@@ -1,6 +1,6 @@
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Devices.Hypervisors.Commands;
+namespace AkkaHa.Devices.Drivers.Commands;
 
 /// <content>Starts that a command has passed to libvirt, which may execute them at any later time.</content>
 internal sealed partial class CommandHypervisor

@@ -1,10 +1,13 @@
 using System.Collections.Concurrent;
 using System.ComponentModel;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Hypervisors.Commands;
+using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Commands;
+namespace AkkaHa.Devices.Drivers.Commands;
 
 /// <summary>
 /// Runs guests through a command on the host: an operator's own, or an OCF resource agent. A command cannot spawn a

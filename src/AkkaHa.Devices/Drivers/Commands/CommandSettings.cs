@@ -1,4 +1,4 @@
-namespace AkkaHa.Devices.Hypervisors.Commands;
+namespace AkkaHa.Devices.Drivers.Commands;
 
 /// <summary>Settings of the drivers that run guests through commands.</summary>
 /// <param name="RunDirectory">Holds the guest records. It must be a tmpfs or a per-boot directory.</param>

@@ -1,6 +1,7 @@
+using AkkaHa.Devices.Hypervisors.Commands;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Commands;
+namespace AkkaHa.Devices.Drivers.Commands;
 
 /// <summary>
 /// An operator's command, called as <c>COMMAND start|stop|kill|status NAME</c>. The environment describes the guest:

@@ -1,4 +1,5 @@
 using System.Globalization;
+using AkkaHa.Devices.Drivers.Commands;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors.Commands;

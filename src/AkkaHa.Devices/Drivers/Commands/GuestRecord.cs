@@ -1,6 +1,8 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Hypervisors.Commands;
 
-namespace AkkaHa.Devices.Hypervisors.Commands;
+namespace AkkaHa.Devices.Drivers.Commands;
 
 /// <summary>What is needed to query and stop a command's guest, even after a daemon restart.</summary>
 internal sealed record GuestRecord(VmDefinition Definition, Token Token)

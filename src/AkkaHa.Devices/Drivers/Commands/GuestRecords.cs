@@ -1,8 +1,9 @@
 using System.Text.Json;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Linux.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Commands;
+namespace AkkaHa.Devices.Drivers.Commands;
 
 /// <summary>
 /// The records of a node's guests, kept in memory and as one file per guest in each directory. A record is written

@@ -1,6 +1,6 @@
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Devices.Hypervisors.Commands;
+namespace AkkaHa.Devices.Drivers.Commands;
 
 /// <summary>How many consecutive status calls gave no usable answer, and the problem of the first.</summary>
 internal sealed record StatusFailures(int Count, string Problem);

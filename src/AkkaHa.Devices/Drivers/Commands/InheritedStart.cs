@@ -1,8 +1,9 @@
 using System.Globalization;
-using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Commands;
+namespace AkkaHa.Devices.Drivers.Commands;
 
 /// <summary>
 /// A start command that an earlier daemon called. It outlives that daemon, and could start the guest after it was found

@@ -1,6 +1,7 @@
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Commands;
+namespace AkkaHa.Devices.Drivers.Commands;
 
 /// <summary>
 /// A hung stop command that an earlier daemon called. If it resumed, it would stop the guest's next instance, so it is

@@ -1,6 +1,7 @@
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Commands;
+namespace AkkaHa.Devices.Drivers.Commands;
 
 /// <summary>
 /// The shell scripts that a guest's starts have left running. A loop that restarts the guest after a crash may outlive

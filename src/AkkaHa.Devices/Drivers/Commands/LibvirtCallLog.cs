@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Commands;
+namespace AkkaHa.Devices.Drivers.Commands;
 
 /// <summary>
 /// The requests and replies between the VirtualDomain agent and libvirt during a start, as logged by libvirt's client

@@ -1,7 +1,8 @@
-using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Commands;
+namespace AkkaHa.Devices.Drivers.Commands;
 
 /// <summary>
 /// The <c>virsh</c> calls with which a command, such as the VirtualDomain agent, asks libvirt to start a guest. Libvirt

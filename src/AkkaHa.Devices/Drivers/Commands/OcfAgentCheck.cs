@@ -2,7 +2,7 @@ using System.ComponentModel;
 using AkkaHa.Devices.Fencing.Agents;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Commands;
+namespace AkkaHa.Devices.Drivers.Commands;
 
 /// <summary>Checks an OCF agent's configuration against the agent's <c>meta-data</c>.</summary>
 internal static class OcfAgentCheck

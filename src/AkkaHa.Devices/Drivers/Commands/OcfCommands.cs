@@ -1,6 +1,7 @@
+using AkkaHa.Devices.Hypervisors.Commands;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Commands;
+namespace AkkaHa.Devices.Drivers.Commands;
 
 /// <summary>
 /// An OCF resource agent (Open Cluster Framework resource agent API 1.1). The action is its argument, and parameters

@@ -1,6 +1,7 @@
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Commands;
+namespace AkkaHa.Devices.Drivers.Commands;
 
 /// <summary>
 /// A start may launch a server, such as tmux, in which other guests are started later. They descend from that start and

@@ -1,7 +1,8 @@
 using System.Runtime.InteropServices;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Commands;
+namespace AkkaHa.Devices.Drivers.Commands;
 
 /// <summary>
 /// A process that remains the ancestor of everything that a start leaves running, and exits with the last of it. <c>su

@@ -1,6 +1,6 @@
-using AkkaHa.Devices.Hypervisors.Qmp;
+using AkkaHa.Devices.Drivers.Qmp;
 
-namespace AkkaHa.Devices.Hypervisors.Embedded;
+namespace AkkaHa.Devices.Drivers.Embedded;
 
 /// <summary>Runs each guest as an AkkaHa process that locks and writes its disk like the canary guest.</summary>
 internal sealed class EmbeddedHypervisor(EmbeddedSettings settings, TimeProvider time)

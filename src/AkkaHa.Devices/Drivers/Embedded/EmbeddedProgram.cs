@@ -1,8 +1,9 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Hypervisors.Qmp;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Drivers.Qmp;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Linux.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Embedded;
+namespace AkkaHa.Devices.Drivers.Embedded;
 
 /// <summary>Turns a definition into the command line of an embedded guest.</summary>
 internal sealed class EmbeddedProgram(EmbeddedSettings settings) : IGuestProgram

@@ -1,7 +1,7 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors.Qmp;
 
-namespace AkkaHa.Devices.Hypervisors.Embedded;
+namespace AkkaHa.Devices.Drivers.Embedded;
 
 /// <summary>Settings of the embedded hypervisor, for labs on hosts without QEMU.</summary>
 /// <param name="Node">This node. Each guest writes its name to the disk.</param>

@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Core.Model.Starts;
+using AkkaHa.Devices.Linux.Processes;
 
-namespace AkkaHa.Devices.Guard;
+namespace AkkaHa.Devices.Drivers.Guard;
 
 /// <summary>The files that a node's daemon shares with its start guard.</summary>
 /// <param name="DataDirectory">Holds the list of managed guests, which must survive a reboot.</param>

@@ -1,8 +1,8 @@
 using System.Net.Sockets;
 using System.Text;
-using AkkaHa.Devices.Network;
+using AkkaHa.Devices.Linux.Network;
 
-namespace AkkaHa.Devices.Guard;
+namespace AkkaHa.Devices.Drivers.Guard;
 
 /// <summary>The socket between the guard and the daemon: one request line, then "ok" or a reason on one line.</summary>
 internal sealed class GuardSocket : IDisposable

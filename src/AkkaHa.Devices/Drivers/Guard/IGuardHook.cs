@@ -1,4 +1,4 @@
-namespace AkkaHa.Devices.Guard;
+namespace AkkaHa.Devices.Drivers.Guard;
 
 /// <summary>A platform's hook, as the daemon sees it.</summary>
 internal interface IGuardHook

@@ -1,8 +1,10 @@
 using System.Text.RegularExpressions;
-using AkkaHa.Devices.Hypervisors.Libvirt;
+using AkkaHa.Devices.Drivers.Libvirt;
+using AkkaHa.Devices.Guard;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Guard;
+namespace AkkaHa.Devices.Drivers.Guard;
 
 /// <summary>The script through which libvirt calls the start guard.</summary>
 internal sealed partial class LibvirtHook(

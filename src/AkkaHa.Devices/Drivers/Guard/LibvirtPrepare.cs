@@ -1,7 +1,8 @@
 using System.Xml;
 using System.Xml.Linq;
+using AkkaHa.Devices.Guard;
 
-namespace AkkaHa.Devices.Guard;
+namespace AkkaHa.Devices.Drivers.Guard;
 
 /// <summary>Libvirt's <c>prepare</c> hook, which precedes every start, restore and incoming migration.</summary>
 internal sealed class LibvirtPrepare(GuardFiles files, TimeProvider time, string configuration = "/etc/libvirt")

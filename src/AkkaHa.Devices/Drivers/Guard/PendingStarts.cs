@@ -1,6 +1,8 @@
 using System.Globalization;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Starts;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Guard;

@@ -1,8 +1,11 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Hypervisors.ByHand;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Core.Model.Disks;
+using AkkaHa.Core.Model.Starts;
+using AkkaHa.Devices.Drivers.Unmanaged;
+using AkkaHa.Devices.Guard;
+using AkkaHa.Devices.Linux.Processes;
 
-namespace AkkaHa.Devices.Guard;
+namespace AkkaHa.Devices.Drivers.Guard;
 
 /// <summary>A start, as a platform's hook sees it.</summary>
 /// <param name="Name">The guest's name on the platform; usable as a file name.</param>

@@ -3,7 +3,9 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Health;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Health;

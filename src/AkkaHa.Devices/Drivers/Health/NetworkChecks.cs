@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Devices.Health;
+namespace AkkaHa.Devices.Drivers.Health;
 
 /// <summary>
 /// Distinguishes a network outage from a hung guest. If all guests of a node become unreachable together, a switch

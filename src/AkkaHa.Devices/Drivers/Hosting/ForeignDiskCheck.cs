@@ -1,8 +1,9 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Drivers.Unmanaged;
+using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors;
+namespace AkkaHa.Devices.Drivers.Hosting;
 
 /// <summary>
 /// Kills a guest that starts with another guest's disk, through a command, extra arguments or a changed link. No node

@@ -1,8 +1,10 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Unmanaged;
 using AkkaHa.Devices.Guard;
+using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 
-namespace AkkaHa.Devices.Hypervisors;
+namespace AkkaHa.Devices.Drivers.Hosting;
 
 /// <summary>Lists what runs on this host: the drivers' guests, unmanaged instances, and pending starts.</summary>
 internal sealed class GuestInventory(IHypervisor hypervisor, GuestCatalog catalog, Departures outgoing)

@@ -1,8 +1,10 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Unmanaged;
+using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 
-namespace AkkaHa.Devices.Hypervisors;
+namespace AkkaHa.Devices.Drivers.Hosting;
 
 /// <summary>Finds instances of a guest that no driver lists, and other writers of its disks.</summary>
 internal sealed class GuestScanner(

@@ -1,9 +1,10 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Hypervisors.Volumes;
 using AkkaHa.Devices.Storage;
 
-namespace AkkaHa.Devices.Hypervisors;
+namespace AkkaHa.Devices.Drivers.Hosting;
 
 /// <summary>Starts and receives guests: takes their owner records, then spawns them under the gate's lock.</summary>
 internal sealed class GuestStarter(

@@ -1,8 +1,9 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Hypervisors.Volumes;
 
-namespace AkkaHa.Devices.Hypervisors;
+namespace AkkaHa.Devices.Drivers.Hosting;
 
 /// <summary>Stops and kills guests, whoever started them.</summary>
 internal sealed class GuestStopper(

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
+using AkkaHa.Devices.Hypervisors;
 
-namespace AkkaHa.Devices.Hypervisors;
+namespace AkkaHa.Devices.Drivers.Hosting;
 
 /// <summary>Admits starts while the node has a lease. No process can be created behind a closed gate.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "The token sources have neither a timer nor a wait handle.")]

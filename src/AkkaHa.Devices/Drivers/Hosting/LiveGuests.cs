@@ -1,13 +1,14 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Commands;
+using AkkaHa.Devices.Drivers.Libvirt;
+using AkkaHa.Devices.Drivers.Proxmox;
+using AkkaHa.Devices.Drivers.Qmp;
+using AkkaHa.Devices.Drivers.Unmanaged;
 using AkkaHa.Devices.Guard;
 using AkkaHa.Devices.Hypervisors.ByHand;
-using AkkaHa.Devices.Hypervisors.Commands;
-using AkkaHa.Devices.Hypervisors.Libvirt;
-using AkkaHa.Devices.Hypervisors.Proxmox;
-using AkkaHa.Devices.Hypervisors.Qmp;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors;
+namespace AkkaHa.Devices.Drivers.Hosting;
 
 /// <summary>Detects live guests without a driver, which may be reconfigured, hung or gone by now.</summary>
 internal static class LiveGuests

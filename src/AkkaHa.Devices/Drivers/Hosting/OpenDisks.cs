@@ -1,8 +1,10 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Unmanaged;
 using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors;
+namespace AkkaHa.Devices.Drivers.Hosting;
 
 /// <summary>
 /// The disks that this node's processes really have open. Definitions show neither a disk that was moved under its

@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using AkkaHa.Devices.Hypervisors.ByHand;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Storage;
 
-namespace AkkaHa.Devices.Hypervisors;
+namespace AkkaHa.Devices.Drivers.Hosting;
 
 /// <summary>
 /// The pending writes of an exited guest to a block device. A process that uses io_uring exits at once, while its

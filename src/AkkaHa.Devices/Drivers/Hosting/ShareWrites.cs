@@ -1,11 +1,11 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors.ByHand;
-using AkkaHa.Devices.Network;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Network;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Storage;
 
-namespace AkkaHa.Devices.Hypervisors;
+namespace AkkaHa.Devices.Drivers.Hosting;
 
 /// <summary>
 /// The pending writes of an exited process to a guest's file on a mounted share. The NFS client lets a killed process

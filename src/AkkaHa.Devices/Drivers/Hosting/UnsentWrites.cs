@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using AkkaHa.Devices.Hypervisors.ByHand;
-using AkkaHa.Devices.Network;
+using AkkaHa.Devices.Linux.Network;
 
-namespace AkkaHa.Devices.Hypervisors;
+namespace AkkaHa.Devices.Drivers.Hosting;
 
 /// <summary>
 /// The pending writes of an exited guest to a network disk. The kernel keeps sending them, and they would land on the

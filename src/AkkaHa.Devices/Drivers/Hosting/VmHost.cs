@@ -1,9 +1,13 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers;
+using AkkaHa.Devices.Drivers.Hosting;
+using AkkaHa.Devices.Drivers.Migration;
+using AkkaHa.Devices.Drivers.Unmanaged;
 using AkkaHa.Devices.Guard;
-using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Hypervisors.Volumes;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Devices.Hypervisors;

@@ -1,7 +1,7 @@
 using System.Xml.Linq;
-using AkkaHa.Devices.Hypervisors.Libvirt.Domains;
+using AkkaHa.Devices.Drivers.Libvirt.Domains;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt;
+namespace AkkaHa.Devices.Drivers.Libvirt;
 
 /// <summary>Converts the XML of a running domain into the XML for its migration destination.</summary>
 internal static class ArrivingDomain

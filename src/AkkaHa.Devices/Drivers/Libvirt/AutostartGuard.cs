@@ -1,4 +1,4 @@
-namespace AkkaHa.Devices.Hypervisors.Libvirt;
+namespace AkkaHa.Devices.Drivers.Libvirt;
 
 /// <summary>
 /// Keeps autostart off for all managed guests. A node may still have a definition from before a guest was added, and

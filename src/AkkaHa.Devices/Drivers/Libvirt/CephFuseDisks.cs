@@ -1,7 +1,7 @@
 using System.Xml.Linq;
 using AkkaHa.Devices.Storage;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt;
+namespace AkkaHa.Devices.Drivers.Libvirt;
 
 /// <summary>
 /// libvirt knows the kernel's CephFS client as shared and coherent, but treats <c>ceph-fuse</c> as a local file system

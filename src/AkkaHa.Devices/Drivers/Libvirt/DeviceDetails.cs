@@ -1,8 +1,10 @@
 using System.Globalization;
 using System.Xml.Linq;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
+using AkkaHa.Devices.Hypervisors;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt;
+namespace AkkaHa.Devices.Drivers.Libvirt;
 
 /// <summary>Translates a definition's QEMU options for disks and NICs into libvirt XML.</summary>
 internal static class DeviceDetails

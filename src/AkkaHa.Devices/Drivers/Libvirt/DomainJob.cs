@@ -1,4 +1,4 @@
-namespace AkkaHa.Devices.Hypervisors.Libvirt;
+namespace AkkaHa.Devices.Drivers.Libvirt;
 
 /// <summary>The long-running job that libvirt runs on a domain. There is at most one at a time.</summary>
 internal enum DomainJob

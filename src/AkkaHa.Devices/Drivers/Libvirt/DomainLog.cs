@@ -1,10 +1,11 @@
 using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 using Microsoft.Win32.SafeHandles;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt;
+namespace AkkaHa.Devices.Drivers.Libvirt;
 
 /// <summary>
 /// libvirt's log of a domain. It shows why the domain stopped if libvirt's event was missed. libvirt logs the reason

@@ -1,6 +1,6 @@
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt;
+namespace AkkaHa.Devices.Drivers.Libvirt;
 
 /// <summary>Parses the output of <c>virsh domstats --state</c>.</summary>
 internal static class DomainStates

@@ -1,8 +1,8 @@
 using System.Text.RegularExpressions;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Processes;
 using Microsoft.Win32.SafeHandles;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt;
+namespace AkkaHa.Devices.Drivers.Libvirt;
 
 /// <summary>
 /// The file in which libvirt saves a domain's state across its own restarts. It can be read without a connection.

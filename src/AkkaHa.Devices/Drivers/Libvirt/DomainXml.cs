@@ -1,8 +1,11 @@
 using System.Globalization;
 using System.Xml.Linq;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Hypervisors.Libvirt;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt;
+namespace AkkaHa.Devices.Drivers.Libvirt;
 
 /// <summary>Generates libvirt's domain XML from a definition.</summary>
 internal static class DomainXml

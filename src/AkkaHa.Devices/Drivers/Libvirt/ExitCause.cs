@@ -1,4 +1,4 @@
-namespace AkkaHa.Devices.Hypervisors.Libvirt;
+namespace AkkaHa.Devices.Drivers.Libvirt;
 
 /// <summary>Why a domain's process exited, according to libvirt.</summary>
 internal enum ExitCause

@@ -1,9 +1,12 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Hypervisors.Libvirt.Domains;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Core.Model.Guests;
+using AkkaHa.Devices.Drivers.Libvirt.Domains;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Hypervisors.Libvirt;
+using AkkaHa.Devices.Linux.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt;
+namespace AkkaHa.Devices.Drivers.Libvirt;
 
 /// <summary>Starts, resets, stops and kills guests. A kill uses a signal, because libvirt may hang.</summary>
 internal sealed class GuestLifecycle(

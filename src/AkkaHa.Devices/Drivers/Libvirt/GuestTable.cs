@@ -1,9 +1,12 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Hypervisors.Libvirt.Domains;
+using AkkaHa.Devices.Drivers.Libvirt.Domains;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Hypervisors.Libvirt;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt;
+namespace AkkaHa.Devices.Drivers.Libvirt;
 
 /// <summary>Tracks the QEMU processes of managed guests, and reports why each one exits.</summary>
 internal sealed class GuestTable(

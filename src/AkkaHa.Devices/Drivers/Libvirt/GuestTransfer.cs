@@ -1,7 +1,9 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Hypervisors.Libvirt.Domains;
+using AkkaHa.Devices.Drivers.Libvirt.Domains;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Hypervisors.Libvirt;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt;
+namespace AkkaHa.Devices.Drivers.Libvirt;
 
 /// <summary>
 /// Both sides of a live migration. The destination spawns nothing: its libvirt creates the instance when the source

@@ -1,7 +1,8 @@
 using System.Text.Json;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors.Libvirt;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt;
+namespace AkkaHa.Devices.Drivers.Libvirt;
 
 /// <summary>A migration's destination, as that node describes itself to the source.</summary>
 /// <param name="Uri">How the source's libvirt reaches the destination's.</param>

@@ -1,8 +1,8 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Hypervisors.Libvirt.Domains;
+using AkkaHa.Devices.Drivers.Libvirt.Domains;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt;
+namespace AkkaHa.Devices.Drivers.Libvirt;
 
 internal sealed class LibvirtGuest(string name, string domain, Guid uuid, WatchedProcess process, LibvirtFiles files)
     : ProcessGuest(name, uuid, process)

@@ -1,8 +1,11 @@
 using System.Xml.Linq;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Libvirt;
+using AkkaHa.Devices.Drivers.Libvirt.Domains;
+using AkkaHa.Devices.Drivers.Migration;
+using AkkaHa.Devices.Drivers.Qemu;
 using AkkaHa.Devices.Hypervisors.ByHand;
-using AkkaHa.Devices.Hypervisors.Libvirt.Domains;
-using AkkaHa.Devices.Hypervisors.Qemu;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors.Libvirt;

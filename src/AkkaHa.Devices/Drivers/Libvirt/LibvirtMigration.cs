@@ -1,9 +1,12 @@
 using System.Globalization;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Hypervisors.Libvirt.Domains;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Drivers.Libvirt.Domains;
+using AkkaHa.Devices.Drivers.Migration;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Hypervisors.Libvirt;
+using AkkaHa.Devices.Linux.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt;
+namespace AkkaHa.Devices.Drivers.Libvirt;
 
 /// <summary>
 /// The source side of a live migration with libvirt. The two libvirt daemons run it between themselves (<c>--p2p</c>),

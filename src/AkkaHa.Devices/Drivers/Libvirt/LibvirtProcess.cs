@@ -1,8 +1,9 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt;
+namespace AkkaHa.Devices.Drivers.Libvirt;
 
 /// <summary>
 /// A libvirt guest in the process table. <c>Domain</c> is its name in libvirt, which differs for an adopted domain.

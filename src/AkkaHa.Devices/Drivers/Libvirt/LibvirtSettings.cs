@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Hypervisors.Qmp;
 
 namespace AkkaHa.Devices.Hypervisors.Libvirt;

@@ -1,7 +1,8 @@
 using System.Globalization;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Migration;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt;
+namespace AkkaHa.Devices.Drivers.Libvirt;
 
 /// <summary>Applies a <see cref="MigrationTuner"/> to a domain that libvirt is migrating.</summary>
 internal sealed class LibvirtTuning(Virsh virsh, string domain, MigrationTuner tuner, TimeSpan timeout)

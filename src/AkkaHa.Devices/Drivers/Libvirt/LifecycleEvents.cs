@@ -1,7 +1,8 @@
 using System.ComponentModel;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt;
+namespace AkkaHa.Devices.Drivers.Libvirt;
 
 /// <summary>A libvirt lifecycle event, such as <c>Stopped</c> with the detail <c>Migrated</c>.</summary>
 internal sealed record LifecycleEvent(string Domain, string Kind, string Detail)

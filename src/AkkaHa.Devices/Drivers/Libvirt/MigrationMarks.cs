@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt;
+namespace AkkaHa.Devices.Drivers.Libvirt;
 
 /// <summary>
 /// Marks AkkaHa's outgoing and incoming migrations. The marks are files, so that the next daemon finds them.

@@ -1,7 +1,7 @@
 using AkkaHa.Devices.Hypervisors.Qmp;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt;
+namespace AkkaHa.Devices.Drivers.Libvirt;
 
 /// <summary>
 /// Runs commands whose duration depends on the guest. libvirt reports no progress for them, so a command counts as in

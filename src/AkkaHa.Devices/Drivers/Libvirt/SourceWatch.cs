@@ -1,6 +1,6 @@
-using AkkaHa.Devices.Hypervisors.Libvirt.Domains;
+using AkkaHa.Devices.Drivers.Libvirt.Domains;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt;
+namespace AkkaHa.Devices.Drivers.Libvirt;
 
 /// <summary>
 /// Detects the point after which libvirt never resumes a migration's source. libvirt records the phase <c>confirm3</c>

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt;
+namespace AkkaHa.Devices.Drivers.Libvirt;
 
 /// <summary>
 /// Detects instances that a start left paused while libvirt did not answer. Only QEMU can show that an instance never

@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt;
+namespace AkkaHa.Devices.Drivers.Libvirt;
 
 /// <summary>The result of a <c>virsh</c> command. <c>Problem</c> is null on success.</summary>
 internal sealed record VirshAnswer(string Output, string? Problem)

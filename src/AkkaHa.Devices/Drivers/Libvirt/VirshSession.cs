@@ -1,8 +1,10 @@
 using System.ComponentModel;
 using System.Text;
+using AkkaHa.Devices.Hypervisors.Libvirt;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt;
+namespace AkkaHa.Devices.Drivers.Libvirt;
 
 /// <summary>
 /// A <c>virsh</c> that is connected in advance and waits for one command, because starting one takes tens of

@@ -1,6 +1,8 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
+using AkkaHa.Devices.Hypervisors;
 
-namespace AkkaHa.Devices.Hypervisors;
+namespace AkkaHa.Devices.Drivers.Migration;
 
 /// <summary>The target's part in <see cref="SourceLeft"/>.</summary>
 internal interface IDirectHandOver

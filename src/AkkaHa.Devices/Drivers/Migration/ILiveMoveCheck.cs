@@ -1,6 +1,7 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors;
 
-namespace AkkaHa.Devices.Hypervisors;
+namespace AkkaHa.Devices.Drivers.Migration;
 
 /// <summary>A driver that can tell which running guests could not migrate to this host.</summary>
 internal interface ILiveMoveCheck

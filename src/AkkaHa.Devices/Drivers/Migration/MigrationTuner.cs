@@ -1,6 +1,7 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors;
 
-namespace AkkaHa.Devices.Hypervisors;
+namespace AkkaHa.Devices.Drivers.Migration;
 
 /// <summary>Decides, for one migration of any driver, when to allow more downtime and when to abort.</summary>
 internal sealed class MigrationTuner(ResourceId id, MigrationLimits limits)

@@ -1,9 +1,10 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
-using AkkaHa.Core.State;
+using AkkaHa.Core.State.Nodes;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Proxmox;
+namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>Moves the configuration of a guest that runs nowhere to this node.</summary>
 internal sealed class ConfigMover(ProxmoxCluster cluster)

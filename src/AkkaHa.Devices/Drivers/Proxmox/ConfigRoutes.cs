@@ -1,6 +1,6 @@
-using AkkaHa.Core.State;
+using AkkaHa.Core.State.Nodes;
 
-namespace AkkaHa.Devices.Hypervisors.Proxmox;
+namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>How a configuration gets from another node to the one that has the start order.</summary>
 internal enum ConfigRoute

@@ -1,8 +1,8 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Hypervisors.Qmp;
+using AkkaHa.Devices.Drivers.Qmp;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Proxmox;
+namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>
 /// One run of a guest on this node. It spans several processes if a reboot, backup or rollback replaces them.

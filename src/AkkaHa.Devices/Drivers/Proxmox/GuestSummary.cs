@@ -1,7 +1,7 @@
 using System.Globalization;
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Devices.Hypervisors.Proxmox;
+namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>What the cluster needs to know about a Proxmox guest: size, disks, and what ties it to a node.</summary>
 internal sealed class GuestSummary

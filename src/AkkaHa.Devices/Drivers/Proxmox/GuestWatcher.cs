@@ -1,9 +1,10 @@
 using System.Net.Sockets;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Qmp;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Proxmox;
+namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>Tracks one managed guest on this node. Listing and killing it never wait for pmxcfs.</summary>
 internal sealed class GuestWatcher(ResourceId id, ProxmoxCluster cluster, Action<GuestExit> onExit)

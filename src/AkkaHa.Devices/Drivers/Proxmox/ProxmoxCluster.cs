@@ -1,8 +1,9 @@
 using System.Text;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Proxmox;
+namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>The driver's access to Proxmox. Calls into pmxcfs can block, so they run on dedicated threads.</summary>
 internal sealed class ProxmoxCluster(ProxmoxHost host, IToolRunner tools, TimeProvider time)

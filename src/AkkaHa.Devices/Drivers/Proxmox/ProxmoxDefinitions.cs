@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
+using AkkaHa.Devices.Hypervisors;
 
-namespace AkkaHa.Devices.Hypervisors.Proxmox;
+namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>Offers Proxmox guests to <c>akkaha add</c>, maintains their hookscripts and reads their changes.</summary>
 internal sealed class ProxmoxDefinitions(

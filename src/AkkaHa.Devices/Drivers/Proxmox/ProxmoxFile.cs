@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.RegularExpressions;
 
-namespace AkkaHa.Devices.Hypervisors.Proxmox;
+namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>A value with options in a Proxmox file: <c>nfs:100/vm-100-disk-0.qcow2,cache=none,size=8G</c>.</summary>
 /// <param name="Main">The unnamed part; empty if there is none.</param>

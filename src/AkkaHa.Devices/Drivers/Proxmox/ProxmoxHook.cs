@@ -1,8 +1,11 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Starts;
+using AkkaHa.Devices.Drivers.Guard;
 using AkkaHa.Devices.Guard;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Proxmox;
+namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>
 /// The start guard as a hookscript, which runs <c>akkaha</c> (<paramref name="program"/>). A guest can have only one,

@@ -1,7 +1,7 @@
 using System.Globalization;
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Devices.Hypervisors.Proxmox;
+namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>Where Proxmox VE keeps its programs and files.</summary>
 /// <param name="Root">A prefix of all paths; empty on a real host.</param>

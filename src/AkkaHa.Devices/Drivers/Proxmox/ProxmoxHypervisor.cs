@@ -1,11 +1,13 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Qmp;
+using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
-using AkkaHa.Devices.Hypervisors.Qmp;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Proxmox;
+namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>Runs the VMs and containers of Proxmox VE in place, through <c>qm</c> and <c>pct</c>.</summary>
 internal sealed class ProxmoxHypervisor
@@ -36,7 +38,7 @@ internal sealed class ProxmoxHypervisor
         _definitions = new(node, _cluster, mover, hook, id => _guests.GetValueOrDefault(id));
         Directory.CreateDirectory(runDirectory);
         AtomicFile.Write(
-            Path.Combine(runDirectory, NodeNameFile), string.Concat(node.Value.Take(Canary.CanaryState.WriterLength)));
+            Path.Combine(runDirectory, NodeNameFile), string.Concat(node.Value.Take(Devices.Drills.Canary.CanaryState.WriterLength)));
     }
 
     public string Kind => DriverDefinition.Proxmox;

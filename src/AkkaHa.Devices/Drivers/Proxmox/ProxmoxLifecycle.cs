@@ -1,8 +1,9 @@
 using System.Globalization;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Proxmox;
+namespace AkkaHa.Devices.Drivers.Proxmox;
 
 internal sealed class ProxmoxLifecycle(
     ProxmoxCluster cluster, ProxmoxReadiness readiness, ConfigMover mover, ProxmoxHook hook)

@@ -3,9 +3,10 @@ using System.Globalization;
 using System.Net;
 using System.Net.NetworkInformation;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Linux.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Proxmox;
+namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>
 /// The source's side of a live migration. <c>qm migrate</c> cannot stop at the switch-over: it moves the configuration

@@ -1,9 +1,10 @@
 using System.Runtime.InteropServices;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage;
 
-namespace AkkaHa.Devices.Hypervisors.Proxmox;
+namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>
 /// A Proxmox operation on a guest on this node. No single indicator covers all operations: a clone sets no

@@ -1,6 +1,6 @@
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Devices.Hypervisors.Proxmox;
+namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>The outcomes of starts that Proxmox does not carry out.</summary>
 internal static class ProxmoxOutcomes

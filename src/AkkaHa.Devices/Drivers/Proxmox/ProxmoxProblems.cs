@@ -1,6 +1,6 @@
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Devices.Hypervisors.Proxmox;
+namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>Reports the Proxmox conditions on one node that leave guests unprotected.</summary>
 internal static class ProxmoxProblems

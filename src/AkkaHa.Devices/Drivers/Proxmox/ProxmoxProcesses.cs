@@ -1,9 +1,11 @@
 using System.Globalization;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Unmanaged;
 using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Proxmox;
+namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>Finds and kills guests by pidfile and cgroup. Unlike qm and pct, that works without pmxcfs.</summary>
 internal sealed class ProxmoxProcesses(ProxmoxHost host)

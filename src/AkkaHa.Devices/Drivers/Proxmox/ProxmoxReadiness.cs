@@ -2,9 +2,10 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Proxmox;
+namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>Checks whether this node could start a guest, and how old its ZFS replicas are.</summary>
 internal sealed partial class ProxmoxReadiness(ProxmoxCluster cluster)

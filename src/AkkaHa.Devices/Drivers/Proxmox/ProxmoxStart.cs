@@ -2,7 +2,7 @@ using System.Globalization;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Proxmox;
+namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>The command that starts a guest. Proxmox's own timeout always expires before AkkaHa's.</summary>
 internal static class ProxmoxStart

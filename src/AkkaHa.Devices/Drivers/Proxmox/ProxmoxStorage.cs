@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Devices.Hypervisors.Proxmox;
+namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>A storage in Proxmox, with a type such as <c>nfs</c>, <c>rbd</c> or <c>lvmthin</c>.</summary>
 internal sealed record ProxmoxStorage(string Name, string Type, ImmutableSortedDictionary<string, string> Properties)

@@ -2,7 +2,7 @@ using System.Globalization;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Proxmox;
+namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>
 /// A running or recent task of a node, such as <c>qmstart</c>, and its worker process. <c>Vmid</c> is empty for a

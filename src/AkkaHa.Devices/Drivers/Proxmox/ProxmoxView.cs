@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Devices.Hypervisors.Proxmox;
+namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>
 /// A guest's configuration file, without snapshots and pending changes. Only the node in whose directory it is can

@@ -1,4 +1,4 @@
-namespace AkkaHa.Devices.Hypervisors.Qemu;
+namespace AkkaHa.Devices.Drivers.Qemu;
 
 /// <summary>
 /// Checks whether a guest's NIC may join a bridge on this host. If <c>qemu-bridge-helper</c> has a rules file, it

@@ -1,4 +1,6 @@
-namespace AkkaHa.Devices.Hypervisors.Qemu;
+using AkkaHa.Devices.Hypervisors;
+
+namespace AkkaHa.Devices.Drivers.Qemu;
 
 /// <summary>
 /// Encodes in the address whether the destination has the agent's device in the spare slot, which earlier versions do

@@ -1,7 +1,7 @@
 using System.Globalization;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Qemu;
+namespace AkkaHa.Devices.Drivers.Qemu;
 
 /// <summary>Temporarily exposes the migration certificates to a QEMU that runs as another user.</summary>
 internal sealed class MigrationCertificates : IDisposable

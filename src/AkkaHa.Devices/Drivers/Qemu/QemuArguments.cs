@@ -1,4 +1,4 @@
-namespace AkkaHa.Devices.Hypervisors.Qemu;
+namespace AkkaHa.Devices.Drivers.Qemu;
 
 /// <summary>Validates the extra QEMU arguments that operators supply.</summary>
 internal static class QemuArguments

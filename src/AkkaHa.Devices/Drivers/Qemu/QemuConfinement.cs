@@ -1,8 +1,11 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Hypervisors.Qemu;
+using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Qemu;
+namespace AkkaHa.Devices.Drivers.Qemu;
 
 /// <summary>Limits what a guest gains by breaking into QEMU: an unprivileged user and a seccomp filter.</summary>
 internal sealed class QemuConfinement(QemuSettings settings, IToolRunner tools)

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
-using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 
-namespace AkkaHa.Devices.Hypervisors.Qemu;
+namespace AkkaHa.Devices.Drivers.Qemu;
 
 /// <summary>The defaults that this host's QEMU gives a new guest.</summary>
 internal static partial class QemuDefaults

@@ -1,8 +1,11 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
+using AkkaHa.Devices.Drivers.Qmp;
+using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Qmp;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Qemu;
+namespace AkkaHa.Devices.Drivers.Qemu;
 
 /// <summary>Runs guests with QEMU and migrates them live.</summary>
 internal sealed class QemuHypervisor(QemuSettings settings, IToolRunner tools, TimeProvider time)

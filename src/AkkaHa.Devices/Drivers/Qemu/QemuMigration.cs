@@ -1,9 +1,13 @@
 using System.Text.Json.Nodes;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Migration;
+using AkkaHa.Devices.Drivers.Qmp;
+using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Qmp;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Qemu;
+namespace AkkaHa.Devices.Drivers.Qemu;
 
 /// <summary>Drives a live migration over the guests' QMP connections.</summary>
 internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)

@@ -1,12 +1,15 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Hypervisors.Qmp;
+using AkkaHa.Core.Model.Guests;
+using AkkaHa.Devices.Drivers.Qmp;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage;
 using Microsoft.Win32.SafeHandles;
 
-namespace AkkaHa.Devices.Hypervisors.Qemu;
+namespace AkkaHa.Devices.Drivers.Qemu;
 
 /// <summary>Turns a definition into QEMU's command line.</summary>
 internal sealed class QemuProgram(QemuSettings settings, IToolRunner tools) : IGuestProgram

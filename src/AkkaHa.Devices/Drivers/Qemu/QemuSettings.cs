@@ -1,8 +1,11 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
+using AkkaHa.Devices.Drivers.Qmp;
+using AkkaHa.Devices.Hypervisors.Qemu;
 using AkkaHa.Devices.Hypervisors.Qmp;
 using AkkaHa.Devices.Storage;
 
-namespace AkkaHa.Devices.Hypervisors.Qemu;
+namespace AkkaHa.Devices.Drivers.Qemu;
 
 /// <summary>The settings of the QEMU driver on this node.</summary>
 /// <param name="Node">This node. Each guest gets it (<c>-fw_cfg</c>), so that a disk can record its writer.</param>

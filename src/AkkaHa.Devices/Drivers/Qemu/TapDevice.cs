@@ -1,11 +1,11 @@
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using System.Text;
-using AkkaHa.Devices.Host;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Processes;
 using Microsoft.Win32.SafeHandles;
 
-namespace AkkaHa.Devices.Hypervisors.Qemu;
+namespace AkkaHa.Devices.Drivers.Qemu;
 
 /// <summary>
 /// Opens the host's side of a NIC for QEMU to inherit. The kernel removes the tap when QEMU exits, however it exits.

@@ -1,6 +1,7 @@
 using System.Globalization;
+using AkkaHa.Devices.Hypervisors;
 
-namespace AkkaHa.Devices.Hypervisors.Qmp;
+namespace AkkaHa.Devices.Drivers.Qmp;
 
 /// <summary>
 /// Limits each guest's memory and CPU time with a cgroup, so that it cannot starve the node or other guests. On a host

@@ -1,4 +1,4 @@
-namespace AkkaHa.Devices.Hypervisors.Qmp;
+namespace AkkaHa.Devices.Drivers.Qmp;
 
 /// <summary>
 /// The files of one guest in the node's run directory. Their names are fixed, and the guest's process keeps the pidfile

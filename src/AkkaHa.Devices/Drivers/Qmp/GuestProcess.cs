@@ -1,8 +1,8 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Qmp;
+namespace AkkaHa.Devices.Drivers.Qmp;
 
 /// <summary>A guest's process. Its name comes from its pidfile's, and its UUID from its command line.</summary>
 internal sealed record GuestProcess(int Id, string Name, Guid Uuid)

@@ -1,8 +1,9 @@
 using System.Text.Json.Nodes;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Linux.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Qmp;
+namespace AkkaHa.Devices.Drivers.Qmp;
 
 /// <summary>A program that runs a guest and speaks QMP: QEMU, or the embedded guest.</summary>
 internal interface IGuestProgram

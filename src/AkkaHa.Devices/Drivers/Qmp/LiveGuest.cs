@@ -1,9 +1,11 @@
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors.Qmp;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Qmp;
+namespace AkkaHa.Devices.Drivers.Qmp;
 
 /// <summary>A guest that speaks QMP: its process and its connection.</summary>
 internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess process, TimeProvider time)

@@ -1,6 +1,6 @@
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Devices.Hypervisors.Qmp;
+namespace AkkaHa.Devices.Drivers.Qmp;
 
 /// <summary>Interprets QEMU's <c>query-status</c> (its enum RunState).</summary>
 internal static class QemuStatus

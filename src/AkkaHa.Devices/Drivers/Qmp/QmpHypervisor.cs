@@ -1,10 +1,14 @@
 using System.Collections.Concurrent;
 using System.ComponentModel;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Host;
+using AkkaHa.Core.Model.Guests;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Hypervisors.Qmp;
+using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Qmp;
+namespace AkkaHa.Devices.Drivers.Qmp;
 
 /// <summary>
 /// Runs guests as processes that speak QMP. The kernel reports their exits (pidfd), events and commands use each

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Drivers;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Hypervisors.Services;
 

@@ -2,11 +2,11 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Host;
-using AkkaHa.Devices.Hypervisors.Proxmox;
+using AkkaHa.Devices.Drivers.Proxmox;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.ByHand;
+namespace AkkaHa.Devices.Drivers.Unmanaged;
 
 /// <summary>
 /// Describes guests outside HA from the command lines of their QEMU processes. A command line never holds everything

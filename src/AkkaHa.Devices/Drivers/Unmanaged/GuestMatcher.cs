@@ -1,9 +1,12 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Host;
-using AkkaHa.Devices.Hypervisors.Proxmox;
+using AkkaHa.Devices.Drivers.Proxmox;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.ByHand;
+namespace AkkaHa.Devices.Drivers.Unmanaged;
 
 /// <summary>
 /// Matches QEMU processes to resources by their fingerprints. It touches no file on a storage, because a hung storage

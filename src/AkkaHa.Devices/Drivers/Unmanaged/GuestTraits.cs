@@ -1,5 +1,6 @@
 using System.Collections.ObjectModel;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Unmanaged;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors.ByHand;

@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Hypervisors.ByHand;
 
-namespace AkkaHa.Devices.Hypervisors.ByHand;
+namespace AkkaHa.Devices.Drivers.Unmanaged;
 
 /// <summary>
 /// Wraps a driver's live migration for the VM host. It records which migrations HA ordered and cancels no other,

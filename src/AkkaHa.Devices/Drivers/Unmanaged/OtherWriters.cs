@@ -1,8 +1,10 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.ByHand;
+namespace AkkaHa.Devices.Drivers.Unmanaged;
 
 /// <summary>
 /// Processes other than QEMU that have a guest's disk open for writing: another hypervisor, <c>qemu-nbd</c>, a restore

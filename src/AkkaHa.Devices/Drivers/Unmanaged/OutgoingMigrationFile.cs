@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Linux.Host;
 
-namespace AkkaHa.Devices.Hypervisors.ByHand;
+namespace AkkaHa.Devices.Drivers.Unmanaged;
 
 /// <summary>
 /// Persists a node's <see cref="Departures"/> for the next daemon of the same boot: one line per guest, such as

@@ -1,7 +1,9 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.ByHand;
+namespace AkkaHa.Devices.Drivers.Unmanaged;
 
 /// <summary>
 /// Finds a second copy among a guest's processes on this node. The guest itself, its helpers and the other end of its

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Linux.Host;
 
 namespace AkkaHa.Devices.Hypervisors.ByHand;
 

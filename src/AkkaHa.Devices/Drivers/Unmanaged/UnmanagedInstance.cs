@@ -1,8 +1,11 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Hypervisors.Libvirt;
+using AkkaHa.Devices.Drivers.Libvirt;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.ByHand;
+namespace AkkaHa.Devices.Drivers.Unmanaged;
 
 /// <summary>
 /// One of the <see cref="UnmanagedInstances"/>. It has no monitor connection, so its state is inferred from its open files,

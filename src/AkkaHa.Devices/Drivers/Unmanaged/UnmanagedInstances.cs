@@ -1,9 +1,12 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.ByHand;
+namespace AkkaHa.Devices.Drivers.Unmanaged;
 
 /// <summary>
 /// The QEMU processes on this node that run a managed guest but that no driver knows, because they were started

@@ -1,5 +1,6 @@
 using System.Globalization;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Fencing.Ipmi;

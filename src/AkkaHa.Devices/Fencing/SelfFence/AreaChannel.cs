@@ -1,6 +1,7 @@
 using AkkaHa.Core.Leases;
+using AkkaHa.Devices.SelfFence;
 
-namespace AkkaHa.Devices.SelfFence;
+namespace AkkaHa.Devices.Fencing.SelfFence;
 
 /// <summary>
 /// The I/O of one process on one heartbeat area. A call that hangs holds up only later calls of its kind. Awaits keep

@@ -1,6 +1,6 @@
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Devices.SelfFence;
+namespace AkkaHa.Devices.Fencing.SelfFence;
 
 /// <summary>The fields that the heartbeat area and the freeze file have in common.</summary>
 internal static class BinaryFields

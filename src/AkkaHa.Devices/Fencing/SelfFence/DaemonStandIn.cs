@@ -1,6 +1,7 @@
 using AkkaHa.Core.Leases;
+using AkkaHa.Devices.SelfFence;
 
-namespace AkkaHa.Devices.SelfFence;
+namespace AkkaHa.Devices.Fencing.SelfFence;
 
 /// <summary>
 /// Continues the storage heartbeat in the watchdog feeder while the daemon is down, so that a crash of the daemon does

@@ -1,8 +1,9 @@
 using System.Runtime.InteropServices;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Processes;
+using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Storage;
 
-namespace AkkaHa.Devices.SelfFence;
+namespace AkkaHa.Devices.Fencing.SelfFence;
 
 /// <summary>A heartbeat area in a file under <c>.akkaha</c> on a shared file system.</summary>
 internal sealed class FileHeartbeatArea(StorageDefinition storage, TimeProvider time) : IHeartbeatArea

@@ -1,5 +1,6 @@
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Fencing.SelfFence;
 
 namespace AkkaHa.Devices.SelfFence;
 

@@ -1,7 +1,8 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.SelfFence;
 
-namespace AkkaHa.Devices.SelfFence;
+namespace AkkaHa.Devices.Fencing.SelfFence;
 
 /// <summary>
 /// Checks the guests of a node without a lease: kills the copies that its permit does not cover, and acknowledges a

@@ -4,7 +4,7 @@ using System.Numerics;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Devices.SelfFence;
+namespace AkkaHa.Devices.Fencing.SelfFence;
 
 /// <summary>The bytes of a <see cref="HeartbeatImage"/>. Each block starts with a CRC-32C of the rest.</summary>
 internal static class HeartbeatFormat

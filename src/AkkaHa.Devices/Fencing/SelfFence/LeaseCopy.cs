@@ -1,4 +1,4 @@
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.SelfFence;
 

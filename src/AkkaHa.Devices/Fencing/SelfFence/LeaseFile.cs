@@ -1,6 +1,6 @@
 using System.Globalization;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.SelfFence;
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Devices.Fencing.SelfFence;
 
 namespace AkkaHa.Devices.SelfFence;
 

@@ -1,8 +1,8 @@
 using System.Globalization;
-using AkkaHa.Devices.Host;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Processes;
 
-namespace AkkaHa.Devices.Watchdog;
+namespace AkkaHa.Devices.Fencing.Watchdog;
 
 /// <summary>
 /// The watchdog of a lab machine: a file with its deadline, read by an outside process that resets the machine. Like a

@@ -1,4 +1,4 @@
-namespace AkkaHa.Devices.Watchdog;
+namespace AkkaHa.Devices.Fencing.Watchdog;
 
 /// <summary>Whether to feed the watchdog now, and why: <c>lease</c>, <c>no-guests</c> or <c>lease-ended</c>.</summary>
 internal readonly record struct FeedDecision(bool IsFed, string Reason)

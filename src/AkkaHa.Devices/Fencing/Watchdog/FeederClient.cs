@@ -1,8 +1,9 @@
 using System.Globalization;
 using System.Net.Sockets;
 using System.Text;
-using AkkaHa.Devices.Host;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Fencing.Watchdog;
+using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.SelfFence;
 
 namespace AkkaHa.Devices.Watchdog;

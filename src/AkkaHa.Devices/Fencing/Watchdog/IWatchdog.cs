@@ -1,4 +1,4 @@
-namespace AkkaHa.Devices.Watchdog;
+namespace AkkaHa.Devices.Fencing.Watchdog;
 
 /// <summary>A timer that resets the node unless it is fed. Opening it arms it.</summary>
 internal interface IWatchdog : IDisposable

@@ -1,7 +1,8 @@
+using AkkaHa.Devices.Drivers.Unmanaged;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Watchdog;
+namespace AkkaHa.Devices.Fencing.Watchdog;
 
 /// <summary>
 /// Finds copies of HA guests that were started outside their driver, under any name. The daemon writes the guests'

@@ -1,7 +1,7 @@
-using AkkaHa.Devices.Host;
-using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Drivers.Hosting;
+using AkkaHa.Devices.Linux.Host;
 
-namespace AkkaHa.Devices.Watchdog;
+namespace AkkaHa.Devices.Fencing.Watchdog;
 
 /// <summary>
 /// Decides from their records whether guests run by commands may be alive. Missing records show that the guests have

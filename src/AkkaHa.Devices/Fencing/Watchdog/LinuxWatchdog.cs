@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Processes;
 
-namespace AkkaHa.Devices.Watchdog;
+namespace AkkaHa.Devices.Fencing.Watchdog;
 
 /// <summary>A kernel watchdog device, hardware or <c>softdog</c> (Documentation/watchdog/watchdog-api.rst).</summary>
 internal sealed unsafe class LinuxWatchdog : IWatchdog

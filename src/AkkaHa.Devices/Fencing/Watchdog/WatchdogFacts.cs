@@ -1,7 +1,7 @@
 using System.Globalization;
-using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Drivers.Unmanaged;
 
-namespace AkkaHa.Devices.Watchdog;
+namespace AkkaHa.Devices.Fencing.Watchdog;
 
 /// <summary>The properties of a watchdog that decide whether time can prove its node dead.</summary>
 /// <param name="Identity">The name that its driver reports.</param>

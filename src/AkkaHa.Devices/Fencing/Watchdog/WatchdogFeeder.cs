@@ -1,14 +1,16 @@
 using System.Globalization;
 using System.Net.Sockets;
 using System.Text;
-using AkkaHa.Devices.Host;
-using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Drivers.Hosting;
+using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Hypervisors.ByHand;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Storage;
+using AkkaHa.Devices.Watchdog;
 
-namespace AkkaHa.Devices.Watchdog;
+namespace AkkaHa.Devices.Fencing.Watchdog;
 
 /// <summary>
 /// The feeder process. It holds the watchdog for the whole boot, and feeds it until the last lease deadline, or while

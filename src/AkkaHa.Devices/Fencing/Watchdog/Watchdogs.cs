@@ -1,4 +1,4 @@
-namespace AkkaHa.Devices.Watchdog;
+namespace AkkaHa.Devices.Fencing.Watchdog;
 
 /// <summary>Opens the watchdog that a configuration names.</summary>
 internal static class Watchdogs

@@ -1,6 +1,6 @@
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Processes;
 
-namespace AkkaHa.Devices.Host;
+namespace AkkaHa.Devices.Linux.Host;
 
 /// <summary>
 /// A file in the run directory that a later daemon of the same boot must find. If <c>copy</c> is given, it has a copy

@@ -1,6 +1,6 @@
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Processes;
 
-namespace AkkaHa.Devices.Host;
+namespace AkkaHa.Devices.Linux.Host;
 
 /// <summary>
 /// An exclusive lock on the data directory, which prevents two daemons of one node from running at once. It is released

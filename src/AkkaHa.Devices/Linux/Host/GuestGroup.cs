@@ -1,7 +1,8 @@
 using System.Globalization;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Host;
+namespace AkkaHa.Devices.Linux.Host;
 
 /// <summary>
 /// Control groups outside the daemon's systemd unit, for processes that must outlive the daemon. Whatever systemd does

@@ -1,11 +1,11 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Drivers.Commands;
+using AkkaHa.Devices.Drivers.Hosting;
+using AkkaHa.Devices.Drivers.Qmp;
+using AkkaHa.Devices.Fencing.Watchdog;
 using AkkaHa.Devices.Hypervisors.ByHand;
-using AkkaHa.Devices.Hypervisors.Commands;
-using AkkaHa.Devices.Hypervisors.Qmp;
-using AkkaHa.Devices.Watchdog;
 
-namespace AkkaHa.Devices.Host;
+namespace AkkaHa.Devices.Linux.Host;
 
 /// <summary>
 /// Records which drivers and run directory track this boot's guests. A daemon configured with other ones would not find

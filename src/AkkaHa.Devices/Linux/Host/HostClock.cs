@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace AkkaHa.Devices.Host;
+namespace AkkaHa.Devices.Linux.Host;
 
 /// <summary>
 /// CLOCK_BOOTTIME: monotonic, includes suspend, and is the same for all processes. It orders the sessions of a boot.

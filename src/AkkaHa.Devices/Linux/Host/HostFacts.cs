@@ -1,7 +1,7 @@
 using System.Globalization;
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Devices.Host;
+namespace AkkaHa.Devices.Linux.Host;
 
 /// <summary>Reads this host's identity and hardware properties.</summary>
 internal static class HostFacts

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using AkkaHa.Core.Decisions.Maintenance;
 using AkkaHa.Core.State;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Host;

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Host;
 

@@ -1,6 +1,6 @@
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Host;
+namespace AkkaHa.Devices.Linux.Host;
 
 /// <summary>Distinguishes the processes of lab machines that share a process table.</summary>
 internal static class MachineMark

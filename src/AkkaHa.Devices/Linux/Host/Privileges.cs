@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace AkkaHa.Devices.Host;
+namespace AkkaHa.Devices.Linux.Host;
 
 /// <summary>The capabilities of this process. Root in a container or a user namespace has only some.</summary>
 internal static class Privileges

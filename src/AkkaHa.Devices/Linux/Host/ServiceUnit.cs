@@ -2,7 +2,7 @@ using System.ComponentModel;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Host;
+namespace AkkaHa.Devices.Linux.Host;
 
 /// <summary>
 /// The daemon's systemd unit. Guests and the watchdog feeder outlive the daemon only if the unit is configured for that

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace AkkaHa.Devices.Host;
+namespace AkkaHa.Devices.Linux.Host;
 
 /// <summary>A user of this host, with the primary group.</summary>
 internal sealed partial record UserAccount(string Name, uint Id, uint Group)

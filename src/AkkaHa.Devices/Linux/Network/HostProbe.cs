@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Linux.Network;
 
 namespace AkkaHa.Devices.Network;
 

@@ -1,8 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
+using AkkaHa.Devices.Network;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Network;
+namespace AkkaHa.Devices.Linux.Network;
 
 /// <summary>
 /// The daemon's host routes. They have their own protocol number, so that an earlier daemon's routes can be found.

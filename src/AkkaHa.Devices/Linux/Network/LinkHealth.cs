@@ -1,4 +1,6 @@
-namespace AkkaHa.Devices.Network;
+using AkkaHa.Devices.Network;
+
+namespace AkkaHa.Devices.Linux.Network;
 
 /// <summary>
 /// The health of the two links to one node, and which one carries its traffic. Traffic moves to the second link only if

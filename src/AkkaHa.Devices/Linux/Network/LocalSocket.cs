@@ -1,10 +1,10 @@
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using System.Text;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Storage;
 
-namespace AkkaHa.Devices.Network;
+namespace AkkaHa.Devices.Linux.Network;
 
 /// <summary>A Unix socket that this daemon holds exclusively. Disposing it deletes its file.</summary>
 internal sealed class LocalSocket : IDisposable

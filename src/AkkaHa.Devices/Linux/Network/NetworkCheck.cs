@@ -1,7 +1,7 @@
 using System.Net;
-using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Linux.Host;
 
-namespace AkkaHa.Devices.Network;
+namespace AkkaHa.Devices.Linux.Network;
 
 /// <summary>One result of checking a host.</summary>
 /// <param name="IsProblem">Whether it needs action.</param>

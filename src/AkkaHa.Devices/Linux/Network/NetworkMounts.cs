@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using AkkaHa.Devices.Storage;
 
-namespace AkkaHa.Devices.Network;
+namespace AkkaHa.Devices.Linux.Network;
 
 /// <summary>A mounted network file system. <c>Server</c> is empty if the mount table does not name it.</summary>
 internal sealed record NetworkMount(string MountPoint, string Server)

@@ -1,8 +1,9 @@
 using System.Runtime.ExceptionServices;
-using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Network;
+namespace AkkaHa.Devices.Linux.Network;
 
 /// <summary>
 /// Named network namespaces (ip-netns(8)). A command may start a guest in one, and the namespace and its connections

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Linux.Network;
 
 namespace AkkaHa.Devices.Network;
 

@@ -1,8 +1,8 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Processes;
 
-namespace AkkaHa.Devices.Network;
+namespace AkkaHa.Devices.Linux.Network;
 
 /// <summary>
 /// A TCP connection that no process owns, but whose data the kernel still tries to deliver. That lasts minutes if the

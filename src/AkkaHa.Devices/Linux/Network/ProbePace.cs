@@ -1,4 +1,4 @@
-namespace AkkaHa.Devices.Network;
+namespace AkkaHa.Devices.Linux.Network;
 
 /// <summary>
 /// Chooses the probe interval: long while all nodes answer, and short for a while after any missed answer. An idle node

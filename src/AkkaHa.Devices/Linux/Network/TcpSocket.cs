@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace AkkaHa.Devices.Network;
+namespace AkkaHa.Devices.Linux.Network;
 
 /// <summary>A line of the kernel's tables <c>net/tcp</c> and <c>net/tcp6</c>.</summary>
 /// <param name="Local">The local endpoint in hexadecimal: the address in 32-bit words, a colon, the port.</param>

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Net.Sockets;
 
-namespace AkkaHa.Devices.Network;
+namespace AkkaHa.Devices.Linux.Network;
 
 /// <summary>
 /// Tunes a TCP connection to retransmit quickly. At 30 % packet loss it would otherwise stall for longer than the

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace AkkaHa.Devices.Processes;
+namespace AkkaHa.Devices.Linux.Processes;
 
 /// <summary>Memory for direct I/O.</summary>
 internal sealed unsafe class AlignedBuffer(int size) : IDisposable

@@ -1,4 +1,4 @@
-namespace AkkaHa.Devices.Processes;
+namespace AkkaHa.Devices.Linux.Processes;
 
 /// <summary>
 /// Atomically writes files that only the daemon's user can read. They need not survive the boot, so they are not

@@ -1,9 +1,10 @@
 using System.ComponentModel;
 using System.IO.Pipes;
 using System.Runtime.InteropServices;
+using AkkaHa.Devices.Processes;
 using Microsoft.Win32.SafeHandles;
 
-namespace AkkaHa.Devices.Processes;
+namespace AkkaHa.Devices.Linux.Processes;
 
 /// <summary>Where a child's input comes from and its output goes.</summary>
 internal abstract record ChildStream

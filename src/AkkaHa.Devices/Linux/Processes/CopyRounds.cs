@@ -1,4 +1,4 @@
-namespace AkkaHa.Devices.Processes;
+namespace AkkaHa.Devices.Linux.Processes;
 
 /// <summary>
 /// Keeps copies of files up to date on a disk that may hang. Rounds run one at a time on a separate thread, so an older

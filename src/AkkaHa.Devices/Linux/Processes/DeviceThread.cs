@@ -1,4 +1,4 @@
-namespace AkkaHa.Devices.Processes;
+namespace AkkaHa.Devices.Linux.Processes;
 
 /// <summary>
 /// Runs calls that may block in the kernel forever, as on a dead storage, on threads that can be abandoned. The number

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace AkkaHa.Devices.Processes;
+namespace AkkaHa.Devices.Linux.Processes;
 
 /// <summary>
 /// Changes files atomically and durably. A power cut leaves the old or the new content, and the new once the call has

@@ -2,7 +2,7 @@ using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
-namespace AkkaHa.Devices.Processes;
+namespace AkkaHa.Devices.Linux.Processes;
 
 /// <summary>
 /// Exclusive open file description (OFD) locks on a whole file. They are released when the last descriptor is closed,

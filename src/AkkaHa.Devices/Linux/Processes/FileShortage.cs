@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 
-namespace AkkaHa.Devices.Processes;
+namespace AkkaHa.Devices.Linux.Processes;
 
 /// <summary>
 /// This process or its host has run out of file descriptors. Such a failure says nothing about the target of the call.

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace AkkaHa.Devices.Processes;
+namespace AkkaHa.Devices.Linux.Processes;
 
 /// <summary>The C library and kernel calls that .NET does not expose. 64-bit Linux only.</summary>
 internal static unsafe partial class LibC

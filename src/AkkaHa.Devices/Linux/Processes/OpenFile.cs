@@ -1,6 +1,7 @@
 using System.Globalization;
+using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Processes;
+namespace AkkaHa.Devices.Linux.Processes;
 
 /// <summary>A file that a process has open. Finding it does not access its storage.</summary>
 /// <param name="Path">Its path as the process sees it, with all links resolved.</param>

@@ -1,6 +1,7 @@
 using System.Globalization;
+using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Processes;
+namespace AkkaHa.Devices.Linux.Processes;
 
 /// <summary>
 /// A file with a process's id and start time in clock ticks, so that a reused id is not mistaken for it.

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
+using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Processes;
+namespace AkkaHa.Devices.Linux.Processes;
 
 /// <summary>
 /// Reads the command line and environment from a process's memory. The kernel blocks the reader while that memory is

@@ -1,6 +1,6 @@
-using AkkaHa.Devices.Network;
+using AkkaHa.Devices.Linux.Network;
 
-namespace AkkaHa.Devices.Processes;
+namespace AkkaHa.Devices.Linux.Processes;
 
 /// <summary>The listening sockets and outgoing connections of a process.</summary>
 internal static class ProcessSockets

@@ -1,4 +1,6 @@
-namespace AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Processes;
+
+namespace AkkaHa.Devices.Linux.Processes;
 
 /// <summary>A process with all its descendants, including those in other process groups.</summary>
 internal static class ProcessTree

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace AkkaHa.Devices.Processes;
+namespace AkkaHa.Devices.Linux.Processes;
 
 /// <summary>
 /// Reads and writes sectors of a disk or file, bypassing all caches. A call can hang with the storage, so it runs on a

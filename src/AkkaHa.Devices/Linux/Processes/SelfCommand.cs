@@ -1,6 +1,6 @@
 using System.Reflection;
 
-namespace AkkaHa.Devices.Processes;
+namespace AkkaHa.Devices.Linux.Processes;
 
 /// <summary>The command that runs this program again, for its hidden subcommands.</summary>
 internal static class SelfCommand

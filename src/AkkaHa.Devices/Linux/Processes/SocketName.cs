@@ -1,6 +1,7 @@
+using AkkaHa.Devices.Processes;
 using Microsoft.Win32.SafeHandles;
 
-namespace AkkaHa.Devices.Processes;
+namespace AkkaHa.Devices.Linux.Processes;
 
 /// <summary>
 /// A path to another process's Unix socket that works even after the socket's file was deleted. The socket still

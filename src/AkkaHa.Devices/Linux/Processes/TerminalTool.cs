@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace AkkaHa.Devices.Processes;
+namespace AkkaHa.Devices.Linux.Processes;
 
 /// <summary>
 /// Runs a tool that may prompt at the terminal, as <c>ssh</c> does for a password. Other tools run in their own

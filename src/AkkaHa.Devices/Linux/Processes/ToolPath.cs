@@ -1,4 +1,6 @@
-namespace AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Processes;
+
+namespace AkkaHa.Devices.Linux.Processes;
 
 /// <summary>Finds programs. A daemon's PATH often lacks the system directories, so they are searched as well.</summary>
 internal static class ToolPath

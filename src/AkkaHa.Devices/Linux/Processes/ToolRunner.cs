@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Processes;
 

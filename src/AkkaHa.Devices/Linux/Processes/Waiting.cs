@@ -1,4 +1,4 @@
-namespace AkkaHa.Devices.Processes;
+namespace AkkaHa.Devices.Linux.Processes;
 
 /// <summary>Timeouts on an injected clock.</summary>
 internal static class Waiting

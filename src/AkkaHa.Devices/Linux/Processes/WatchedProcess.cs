@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
+using AkkaHa.Devices.Linux.Processes;
 using Microsoft.Win32.SafeHandles;
 
 namespace AkkaHa.Devices.Processes;

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using AkkaHa.Devices.Fencing;
 
-namespace AkkaHa.Devices.Security;
+namespace AkkaHa.Devices.Linux.Security;
 
 /// <summary>
 /// A cluster's certificate authority, in a directory with the public <c>ca.pem</c> and the secret <c>ca-key.pem</c>.

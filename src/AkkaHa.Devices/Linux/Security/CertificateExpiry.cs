@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Security.Cryptography.X509Certificates;
 
-namespace AkkaHa.Devices.Security;
+namespace AkkaHa.Devices.Linux.Security;
 
 /// <summary>
 /// Warns of a certificate's expiry 30 days, 7 days and 1 day before, and daily afterwards. The text changes only at

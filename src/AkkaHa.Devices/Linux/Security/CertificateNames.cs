@@ -1,7 +1,7 @@
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
 
-namespace AkkaHa.Devices.Security;
+namespace AkkaHa.Devices.Linux.Security;
 
 /// <summary>The names and the role in a certificate.</summary>
 internal static class CertificateNames

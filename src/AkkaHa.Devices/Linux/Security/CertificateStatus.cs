@@ -1,6 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
+using AkkaHa.Devices.Security;
 
-namespace AkkaHa.Devices.Security;
+namespace AkkaHa.Devices.Linux.Security;
 
 /// <summary>The result of checking a node's certificate.</summary>
 /// <param name="Faults">Why it is unreadable, or other nodes would refuse it; one sentence each.</param>

@@ -1,8 +1,9 @@
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using AkkaHa.Devices.Security;
 
-namespace AkkaHa.Devices.Security;
+namespace AkkaHa.Devices.Linux.Security;
 
 /// <summary>
 /// Authenticates both ends of a connection. Each certificate must allow its use as client or server, chain to the

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Security.Cryptography;
 
-namespace AkkaHa.Devices.Security;
+namespace AkkaHa.Devices.Linux.Security;
 
 /// <summary>
 /// A stored password hash: <c>pbkdf2-sha512:ROUNDS:SALT:HASH</c>. It is irreversible and slow to test.

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 
-namespace AkkaHa.Devices.Security;
+namespace AkkaHa.Devices.Linux.Security;
 
 /// <summary>
 /// The reason for refusing a connection, sent instead of the first message. It starts with an invalid message length,

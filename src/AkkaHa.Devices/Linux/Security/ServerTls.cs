@@ -1,8 +1,9 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using AkkaHa.Devices.Security;
 
-namespace AkkaHa.Devices.Security;
+namespace AkkaHa.Devices.Linux.Security;
 
 /// <summary>
 /// Authenticates this node to API clients, and validates their certificates. Unlike a node, a client may sign in

@@ -1,4 +1,4 @@
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.SelfFence;
 
 namespace AkkaHa.Devices.Storage.Ceph;

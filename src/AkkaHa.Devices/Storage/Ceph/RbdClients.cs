@@ -2,7 +2,7 @@ using System.Net;
 using System.Runtime.InteropServices;
 using System.Text;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Linux.Host;
 
 namespace AkkaHa.Devices.Storage.Ceph;
 

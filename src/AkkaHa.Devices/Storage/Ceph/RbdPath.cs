@@ -1,4 +1,4 @@
-using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Disks;
 
 namespace AkkaHa.Devices.Storage.Ceph;
 

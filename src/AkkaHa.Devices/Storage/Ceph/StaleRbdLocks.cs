@@ -1,5 +1,5 @@
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Storage.Ceph;
 

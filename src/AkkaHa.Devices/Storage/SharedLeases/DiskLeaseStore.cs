@@ -1,6 +1,6 @@
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Processes;
 
-namespace AkkaHa.Devices.SharedLeases;
+namespace AkkaHa.Devices.Storage.SharedLeases;
 
 /// <summary>
 /// Keeps each lease in a file in a shared directory. The file is replaced (write, flush, rename) only under the lock of

@@ -1,4 +1,4 @@
-namespace AkkaHa.Devices.SharedLeases;
+namespace AkkaHa.Devices.Storage.SharedLeases;
 
 /// <summary>
 /// Stores who holds a lease. Calls may block forever, so they are made from a dedicated thread, and never concurrently.

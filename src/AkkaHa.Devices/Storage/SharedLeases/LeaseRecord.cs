@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace AkkaHa.Devices.SharedLeases;
+namespace AkkaHa.Devices.Storage.SharedLeases;
 
 /// <summary>
 /// The content of a lease file. Each renewal changes the sequence, which shows that the owner is alive.

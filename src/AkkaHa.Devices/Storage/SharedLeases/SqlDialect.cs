@@ -2,7 +2,7 @@ using System.Data.Common;
 using Microsoft.Data.Sqlite;
 using Npgsql;
 
-namespace AkkaHa.Devices.SharedLeases;
+namespace AkkaHa.Devices.Storage.SharedLeases;
 
 /// <summary>What differs between the databases.</summary>
 /// <param name="Now">

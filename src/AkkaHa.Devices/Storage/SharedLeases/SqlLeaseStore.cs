@@ -1,6 +1,6 @@
 using System.Data.Common;
 
-namespace AkkaHa.Devices.SharedLeases;
+namespace AkkaHa.Devices.Storage.SharedLeases;
 
 /// <summary>
 /// Keeps each lease in a row: owner, token, and expiry by the wall clock of the database's host. Each operation is one

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Protocol.Lrm;
 
-namespace AkkaHa.Protocol.Wire;
+namespace AkkaHa.Protocol.Wire.Guests;
 
 internal static class DiskIdentityMapping
 {

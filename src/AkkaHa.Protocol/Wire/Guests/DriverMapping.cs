@@ -1,7 +1,7 @@
 using AkkaHa.Core.Model;
 using Google.Protobuf;
 
-namespace AkkaHa.Protocol.Wire;
+namespace AkkaHa.Protocol.Wire.Guests;
 
 /// <summary>
 /// Carries a driver's definition as the last extra argument. An earlier version would drop a new field and rebuild the

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Protocol.Operator;
 
-namespace AkkaHa.Protocol.Wire;
+namespace AkkaHa.Protocol.Wire.Guests;
 
 /// <summary>The wire form of the messages that find and adopt unmanaged guests.</summary>
 internal static class FoundGuestMapping

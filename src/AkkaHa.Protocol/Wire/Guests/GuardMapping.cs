@@ -1,9 +1,10 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Decisions.Guard;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Starts;
 using AkkaHa.Core.State;
 
-namespace AkkaHa.Protocol.Wire;
+namespace AkkaHa.Protocol.Wire.Guests;
 
 /// <summary>The wire form of the start guard's messages and records.</summary>
 internal static class GuardMapping

@@ -1,7 +1,7 @@
 using AkkaHa.Core.Model;
 using Google.Protobuf;
 
-namespace AkkaHa.Protocol.Wire;
+namespace AkkaHa.Protocol.Wire.Guests;
 
 /// <summary>
 /// Carries the guest hardware settings that earlier versions do not know. Such a node drops unknown fields, even as the

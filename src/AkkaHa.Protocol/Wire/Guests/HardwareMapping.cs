@@ -1,6 +1,6 @@
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Protocol.Wire;
+namespace AkkaHa.Protocol.Wire.Guests;
 
 internal static class HardwareMapping
 {

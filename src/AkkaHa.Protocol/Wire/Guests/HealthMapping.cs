@@ -1,7 +1,7 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Protocol.Lrm;
 
-namespace AkkaHa.Protocol.Wire;
+namespace AkkaHa.Protocol.Wire.Guests;
 
 internal static class HealthMapping
 {

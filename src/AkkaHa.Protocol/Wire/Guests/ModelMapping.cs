@@ -1,9 +1,10 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
+using AkkaHa.Protocol.Wire.Nodes;
 using Google.Protobuf;
 
-namespace AkkaHa.Protocol.Wire;
+namespace AkkaHa.Protocol.Wire.Guests;
 
 /// <summary>
 /// The wire form of ids and values. Invalid input throws <see cref="FormatException"/>, which drops the message.

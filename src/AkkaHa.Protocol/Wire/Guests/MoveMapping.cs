@@ -1,7 +1,8 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
 
-namespace AkkaHa.Protocol.Wire;
+namespace AkkaHa.Protocol.Wire.Guests;
 
 /// <summary>The wire form of migrations and of the orders to their two nodes.</summary>
 internal static class MoveMapping

@@ -2,7 +2,7 @@ using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 
-namespace AkkaHa.Protocol.Wire;
+namespace AkkaHa.Protocol.Wire.Guests;
 
 /// <summary>The wire form of the larger log commands about resources.</summary>
 internal static class ResourceCommandMapping

@@ -1,7 +1,7 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 
-namespace AkkaHa.Protocol.Wire;
+namespace AkkaHa.Protocol.Wire.Guests;
 
 internal static class ResourceRecordMapping
 {

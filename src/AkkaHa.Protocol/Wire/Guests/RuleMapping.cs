@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 
-namespace AkkaHa.Protocol.Wire;
+namespace AkkaHa.Protocol.Wire.Guests;
 
 /// <summary>The wire form of groups and affinity rules.</summary>
 internal static class RuleMapping

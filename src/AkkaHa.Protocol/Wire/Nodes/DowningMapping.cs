@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Membership;
 using AkkaHa.Protocol.Downing;
+using AkkaHa.Protocol.Wire.Guests;
 
-namespace AkkaHa.Protocol.Wire;
+namespace AkkaHa.Protocol.Wire.Nodes;
 
 /// <summary>
 /// The wire form of the split-brain resolver's messages. Names repeat in every report, so they are sent once, in

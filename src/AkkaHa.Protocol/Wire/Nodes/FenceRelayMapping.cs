@@ -1,7 +1,8 @@
 using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Protocol.Fencing;
+using AkkaHa.Protocol.Wire.Guests;
 
-namespace AkkaHa.Protocol.Wire;
+namespace AkkaHa.Protocol.Wire.Nodes;
 
 internal static class FenceRelayMapping
 {

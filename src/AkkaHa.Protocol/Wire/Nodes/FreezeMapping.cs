@@ -1,8 +1,9 @@
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Protocol.Wire.Guests;
 
-namespace AkkaHa.Protocol.Wire;
+namespace AkkaHa.Protocol.Wire.Nodes;
 
 internal static class FreezeMapping
 {

@@ -1,8 +1,9 @@
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
+using AkkaHa.Protocol.Wire.Guests;
 
-namespace AkkaHa.Protocol.Wire;
+namespace AkkaHa.Protocol.Wire.Nodes;
 
 /// <summary>The wire form of leases and the self-fence bound.</summary>
 internal static class LeaseMapping

@@ -1,8 +1,9 @@
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Protocol.Wire.Guests;
 
-namespace AkkaHa.Protocol.Wire;
+namespace AkkaHa.Protocol.Wire.Nodes;
 
 /// <summary>The wire form of the log commands for maintenance and for the auditor.</summary>
 internal static class MaintenanceMapping

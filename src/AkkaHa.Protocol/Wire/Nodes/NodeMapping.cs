@@ -3,8 +3,9 @@ using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Protocol.Formation;
 using AkkaHa.Protocol.Lrm;
+using AkkaHa.Protocol.Wire.Guests;
 
-namespace AkkaHa.Protocol.Wire;
+namespace AkkaHa.Protocol.Wire.Nodes;
 
 /// <summary>The wire form of orders, disk holder questions and cluster formation.</summary>
 internal static class NodeMapping

@@ -2,8 +2,9 @@ using AkkaHa.Core.Decisions.Maintenance;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Protocol.Operator;
+using AkkaHa.Protocol.Wire.Guests;
 
-namespace AkkaHa.Protocol.Wire;
+namespace AkkaHa.Protocol.Wire.Nodes;
 
 internal static class RollingMapping
 {

@@ -1,6 +1,7 @@
 using AkkaHa.Protocol.Operator;
+using AkkaHa.Protocol.Wire.Guests;
 
-namespace AkkaHa.Protocol.Wire;
+namespace AkkaHa.Protocol.Wire.Operator;
 
 internal static class BlockerMapping
 {

@@ -3,9 +3,10 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Protocol.ConfigSync;
 using AkkaHa.Protocol.Operator;
+using AkkaHa.Protocol.Wire.Guests;
 using Google.Protobuf;
 
-namespace AkkaHa.Protocol.Wire;
+namespace AkkaHa.Protocol.Wire.Operator;
 
 /// <summary>The wire form of configuration changes.</summary>
 internal static class ConfigMapping

@@ -1,7 +1,8 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Protocol.Operator;
+using AkkaHa.Protocol.Wire.Guests;
 
-namespace AkkaHa.Protocol.Wire;
+namespace AkkaHa.Protocol.Wire.Operator;
 
 internal static class FenceTestMapping
 {

@@ -3,8 +3,9 @@ using AkkaHa.Core.Decisions.Balancing;
 using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model;
 using AkkaHa.Protocol.Operator;
+using AkkaHa.Protocol.Wire.Guests;
 
-namespace AkkaHa.Protocol.Wire;
+namespace AkkaHa.Protocol.Wire.Operator;
 
 /// <summary>The wire form of the load, balancing and protection messages.</summary>
 internal static class LoadMapping

@@ -1,8 +1,9 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Protocol.Operator;
+using AkkaHa.Protocol.Wire.Guests;
 
-namespace AkkaHa.Protocol.Wire;
+namespace AkkaHa.Protocol.Wire.Operator;
 
 /// <summary>The wire form of the cluster status and of events.</summary>
 internal static class OperatorMapping

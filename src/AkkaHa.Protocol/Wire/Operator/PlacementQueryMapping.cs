@@ -1,9 +1,10 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
-using AkkaHa.Core.State;
+using AkkaHa.Core.State.Nodes;
 using AkkaHa.Protocol.Operator;
+using AkkaHa.Protocol.Wire.Guests;
 
-namespace AkkaHa.Protocol.Wire;
+namespace AkkaHa.Protocol.Wire.Operator;
 
 internal static class PlacementQueryMapping
 {

@@ -1,8 +1,11 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Log;
 using AkkaHa.Protocol.Operator;
+using AkkaHa.Protocol.Wire.Guests;
+using AkkaHa.Protocol.Wire.Nodes;
+using AkkaHa.Protocol.Wire.StateLog;
 
-namespace AkkaHa.Protocol.Wire;
+namespace AkkaHa.Protocol.Wire.Operator;
 
 internal static class QuorumCodecs
 {

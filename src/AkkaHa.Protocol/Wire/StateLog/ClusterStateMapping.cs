@@ -1,8 +1,11 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Protocol.Wire.Guests;
+using AkkaHa.Protocol.Wire.Nodes;
+using AkkaHa.Protocol.Wire.Operator;
 
-namespace AkkaHa.Protocol.Wire;
+namespace AkkaHa.Protocol.Wire.StateLog;
 
 /// <summary>The form of the committed state in snapshots.</summary>
 internal static class ClusterStateMapping

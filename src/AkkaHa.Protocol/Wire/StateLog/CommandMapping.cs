@@ -1,8 +1,11 @@
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Protocol.Wire.Guests;
+using AkkaHa.Protocol.Wire.Nodes;
+using AkkaHa.Protocol.Wire.Operator;
 
-namespace AkkaHa.Protocol.Wire;
+namespace AkkaHa.Protocol.Wire.StateLog;
 
 internal static class CommandMapping
 {

@@ -1,7 +1,7 @@
 using AkkaHa.Core.Log;
 using Google.Protobuf;
 
-namespace AkkaHa.Protocol.Wire;
+namespace AkkaHa.Protocol.Wire.StateLog;
 
 /// <summary>Writes a replica's snapshot as the events that rebuild it, each in its journal format.</summary>
 internal static class ReplicaImageCodec

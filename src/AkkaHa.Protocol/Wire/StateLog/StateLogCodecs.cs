@@ -1,6 +1,7 @@
 using AkkaHa.Core.Log;
+using AkkaHa.Protocol.Wire.Guests;
 
-namespace AkkaHa.Protocol.Wire;
+namespace AkkaHa.Protocol.Wire.StateLog;
 
 /// <summary>The codecs of the state log: its messages, and the events of a replica's journal.</summary>
 internal static class StateLogCodecs

@@ -3,9 +3,10 @@ using AkkaHa.Core.Log;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Protocol.Wire.Guests;
 using Google.Protobuf.Collections;
 
-namespace AkkaHa.Protocol.Wire;
+namespace AkkaHa.Protocol.Wire.StateLog;
 
 /// <summary>The wire form of the state log's messages and journal events.</summary>
 internal static class StateLogMapping

@@ -1,7 +1,7 @@
 using Akka.Configuration;
 using Akka.Coordination;
 using AkkaHa.Cluster.Downing.SharedLeases;
-using AkkaHa.Devices.SharedLeases;
+using AkkaHa.Devices.Storage.SharedLeases;
 using AkkaHa.TestSupport;
 
 namespace AkkaHa.Cluster.Tests.Downing.SharedLeases;

@@ -1,4 +1,4 @@
-using AkkaHa.Devices.SharedLeases;
+using AkkaHa.Devices.Storage.SharedLeases;
 
 namespace AkkaHa.Cluster.Tests.Downing.SharedLeases;
 

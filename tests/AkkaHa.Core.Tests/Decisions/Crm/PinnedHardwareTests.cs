@@ -2,7 +2,9 @@ using System.Collections.Immutable;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Moves;
 using AkkaHa.Core.Tests.Decisions.Placement;
 
 namespace AkkaHa.Core.Tests.Decisions.Crm;

@@ -4,6 +4,7 @@ using System.Runtime.CompilerServices;
 using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Nodes;
 
 namespace AkkaHa.Core.Tests.Decisions.Failures;
 

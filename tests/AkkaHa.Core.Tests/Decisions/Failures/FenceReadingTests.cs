@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Nodes;
 
 namespace AkkaHa.Core.Tests.Decisions.Failures;
 

@@ -3,6 +3,7 @@ using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Decisions.Guard;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Starts;
 using AkkaHa.Core.State;
 using AkkaHa.Core.Tests.Decisions.Placement;
 

@@ -2,6 +2,7 @@ using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Nodes;
 using AkkaHa.Core.Tests.Decisions.Placement;
 
 namespace AkkaHa.Core.Tests.Decisions.Starts;

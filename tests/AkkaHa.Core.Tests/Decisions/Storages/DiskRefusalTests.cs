@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Disks;
 using AkkaHa.Core.State;
 using AkkaHa.Core.Tests.Decisions.Placement;
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Canary;
+using AkkaHa.Devices.Drills.Canary;
+using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Volumes;
 using AkkaHa.Devices.SelfFence;

@@ -4,7 +4,7 @@ using System.Text.Json.Serialization;
 using System.Xml.Linq;
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
+namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 
 /// <summary>The metadata of one snapshot, as <c>virsh snapshot-dumpxml</c> prints it.</summary>
 internal sealed record DomainSnapshot(string Name, string Xml, bool IsCurrent);
@@ -32,7 +32,7 @@ internal sealed partial record DomainBundle(
     /// <summary>Whether each firmware state file, by path, was on shared storage where the guest last ran.</summary>
     public Dictionary<string, bool>? StateSharing { get; init; }
 
-    /// <summary>The <see cref="Domains.RunningCpu"/> of its last run; null if its definition names the model.</summary>
+    /// <summary>The <see cref="Devices.Drivers.Libvirt.Domains.RunningCpu"/> of its last run; null if its definition names the model.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? RunningCpu { get; init; }
 

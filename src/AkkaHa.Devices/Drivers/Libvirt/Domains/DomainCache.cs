@@ -1,4 +1,4 @@
-namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
+namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 
 /// <summary>Caches what libvirt reports about a domain until the domain's files change.</summary>
 internal sealed class DomainCache(Guid uuid, DomainClient client, LibvirtFiles files, TimeProvider time)

@@ -1,6 +1,6 @@
 using System.Xml.Linq;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
+namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 
 /// <summary>libvirt did not answer. That is the node's problem, not the guest's.</summary>
 internal sealed class LibvirtUnreachableException(string message) : IOException(message);
@@ -19,7 +19,7 @@ internal sealed record LocalDomain(string Xml, DomainMarker? Marker, IReadOnlyLi
 
     public bool HasManagedSave { get; init; }
 
-    /// <summary>Its <see cref="Domains.RunningCpu"/>; null unless it runs.</summary>
+    /// <summary>Its <see cref="Devices.Drivers.Libvirt.Domains.RunningCpu"/>; null unless it runs.</summary>
     public string? Cpu { get; init; }
 
     public bool IsActive => LiveDevices is not null;

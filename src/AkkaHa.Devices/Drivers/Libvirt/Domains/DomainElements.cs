@@ -1,7 +1,7 @@
 using System.Xml;
 using System.Xml.Linq;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
+namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 
 internal static class DomainElements
 {

@@ -1,6 +1,7 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
+namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 
 /// <summary>Finds the domains that AkkaHa does not manage, running or not, and prepares their adoption.</summary>
 internal sealed class DomainFinder(DomainClient client, LibvirtFiles files, DomainSummary summary, DomainStore store)

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 using System.Xml.Linq;
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
+namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 
 /// <summary>AkkaHa's element in the <c>metadata</c> of a managed domain.</summary>
 /// <param name="Id">The resource.</param>

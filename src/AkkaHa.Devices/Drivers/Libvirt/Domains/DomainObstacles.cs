@@ -1,6 +1,6 @@
 using System.Xml.Linq;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
+namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 
 /// <summary>Finds the elements that tie a domain to one host. All other elements are left to libvirt.</summary>
 internal static class DomainObstacles

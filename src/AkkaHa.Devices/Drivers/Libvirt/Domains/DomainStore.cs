@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Hypervisors.Libvirt;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
+namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 
 /// <summary>The managed domains of this host. Starts, migrations and replication are serialized per domain.</summary>
 internal sealed class DomainStore(LibvirtSettings settings, DomainClient client, LibvirtFiles files, TimeProvider time)

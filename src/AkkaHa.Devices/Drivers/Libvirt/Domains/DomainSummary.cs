@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Xml.Linq;
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
+namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 
 /// <summary>Derives what the core needs to know about a domain: memory, CPUs and writable disks.</summary>
 internal sealed class DomainSummary(NodeName node, DomainClient client, LibvirtFiles files)

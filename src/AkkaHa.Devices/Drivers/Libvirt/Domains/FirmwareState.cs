@@ -1,6 +1,6 @@
 using System.Xml.Linq;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
+namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 
 /// <summary>
 /// A domain's UEFI variables and TPM state, if libvirt keeps them on the local disk. They are replicated with the

@@ -1,9 +1,10 @@
 using System.Xml.Linq;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Storage;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
+namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 
 /// <summary>
 /// One pass that checks whether this host has what domains need. A finding keeps a guest off this node, so only what is

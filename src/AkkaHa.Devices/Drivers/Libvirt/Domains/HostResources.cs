@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Xml.Linq;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
+namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 
 /// <summary>Compares the CPUs, NUMA nodes and huge pages that a domain names with those that libvirt reports.</summary>
 /// <param name="capabilities">The output of <c>virsh capabilities</c>.</param>

@@ -1,8 +1,9 @@
 using System.Net.Sockets;
 using System.Web;
-using AkkaHa.Devices.Network;
+using AkkaHa.Devices.Hypervisors.Libvirt;
+using AkkaHa.Devices.Linux.Network;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
+namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 
 /// <summary>
 /// The files in which libvirt keeps a domain on this host. Their modification times reveal every change, unlike

@@ -1,6 +1,6 @@
 using System.Xml.Linq;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
+namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 
 /// <summary>
 /// The disks, NICs and host devices that a running guest has and its persistent XML lacks. libvirt forgets them when

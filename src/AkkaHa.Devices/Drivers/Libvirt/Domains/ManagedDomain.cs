@@ -1,7 +1,9 @@
 using System.Text;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Hypervisors.Libvirt;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
+namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 
 /// <summary>
 /// Keeps one local domain in sync with its committed definition. <see cref="DomainStore"/> serializes the calls.

@@ -1,4 +1,4 @@
-namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
+namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 
 /// <summary>Writes a file that holds secrets: atomically, flushed, and readable only by its owner.</summary>
 internal static class PrivateFile

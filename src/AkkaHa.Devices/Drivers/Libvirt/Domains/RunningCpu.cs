@@ -1,6 +1,6 @@
 using System.Xml.Linq;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt.Domains;
+namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 
 /// <summary>
 /// The CPU of a running guest whose model is derived from its host. libvirt migrates a <c>host-passthrough</c> guest to

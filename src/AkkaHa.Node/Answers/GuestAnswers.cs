@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using AkkaHa.Client;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
 using AkkaHa.Node.Embedding;
 using AkkaHa.Node.GuestProperties;
@@ -11,7 +12,7 @@ using Model = AkkaHa.Core.Model;
 namespace AkkaHa.Node.Answers;
 
 /// <summary>Converts guests to and from the API's records.</summary>
-internal static class Guests
+internal static class GuestAnswers
 {
     public static Resource ToApi(ResourceRecord r) => new(
         r.Id.ToString(), r.ChangedIndex, (Client.RequestedState)r.Requested, r.Actual.ToString().ToLowerInvariant(),

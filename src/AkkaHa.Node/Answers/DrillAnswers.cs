@@ -7,7 +7,7 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Node.Answers;
 
 /// <summary>Converts drills between the state log's records and the API's.</summary>
-internal static class Drills
+internal static class DrillAnswers
 {
     /// <summary>The reports, newest first, each compared with the previous drill of its kind.</summary>
     public static IReadOnlyList<DrillReport> ToApi(ImmutableList<Drill> drills) =>
