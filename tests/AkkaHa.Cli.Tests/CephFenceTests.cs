@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 namespace AkkaHa.Cli.Tests;
 
 [Collection(LabCollection.Name)]
-[Trait("Tier", "Long")]
+[Trait("Tier", "System")]
 [Requires("ceph-mon", "ceph-osd", "ceph", "qemu-system-x86_64")]
 public sealed class CephFenceTests
 {

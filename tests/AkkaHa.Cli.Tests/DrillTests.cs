@@ -124,11 +124,17 @@ public sealed class DrillTests : IDisposable
         Assert.DoesNotContain(report["timeline"]!.AsArray(), m => (string)m!["event"]! is "fence-started" or "resource-placed");
     }
 
-    [Theory]
-    [InlineData("power-off", "power-cut")]
-    [InlineData("freeze-daemon", "daemon-frozen")]
+    [Fact]
+    [Trait("Tier", "System")]
+    public Task Without_a_fence_device_the_watchdog_proves_a_node_with_a_hung_daemon_dead() =>
+        AssertProvenByWatchdog("freeze-daemon", "daemon-frozen");
+
+    [Fact]
     [Trait("Tier", "Long")]
-    public async Task Without_any_fence_device_a_node_with_a_watchdog_is_proven_dead_by_the_self_fence_bound(string drill, string fault)
+    public Task Without_a_fence_device_the_watchdog_proves_a_node_without_power_dead() =>
+        AssertProvenByWatchdog("power-off", "power-cut");
+
+    private async Task AssertProvenByWatchdog(string drill, string fault)
     {
         var settings = Path.Combine(_scratch.Folder, "short.conf");
         await File.WriteAllTextAsync(settings, "akkaha.timing { silent-grace = 0s, rejoin-grace = 10s }");

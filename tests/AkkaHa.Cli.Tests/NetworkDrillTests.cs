@@ -5,7 +5,7 @@ namespace AkkaHa.Cli.Tests;
 /// <summary>A lab of five nodes in network namespaces, with its disks on a network of their own and without image locks.</summary>
 [Collection(LabCollection.Name)]
 [Requires("qemu-system-x86_64", "ipmi_sim", "ipmitool")]
-[Trait("Tier", "Long")]
+[Trait("Tier", "System")]
 public sealed class NetworkDrillTests : IDisposable
 {
     private readonly Scratch _scratch = new();
@@ -22,6 +22,7 @@ public sealed class NetworkDrillTests : IDisposable
     }
 
     [NamespacesFact]
+    [Trait("Tier", "Long")]
     public async Task A_node_that_hears_the_others_but_is_not_heard_is_fenced_alone_by_its_BMC()
     {
         var report = await Drill("one-way", power: "ipmi");
@@ -30,13 +31,16 @@ public sealed class NetworkDrillTests : IDisposable
     }
 
     [NamespacesFact]
+    [Trait("Tier", "Long")]
     public async Task A_storage_network_that_is_away_for_a_while_fences_nobody_and_the_VMs_go_on_afterwards() =>
         Assert.Empty(Events(await Drill("storage-cut"), "node-lost"));
 
     [NamespacesFact]
+    [Trait("Tier", "Long")]
     public async Task Thirty_percent_packet_loss_for_a_minute_fence_nobody() => Assert.Empty(Events(await Drill("loss"), "node-lost"));
 
     [NamespacesFact]
+    [Trait("Tier", "Long")]
     public async Task The_loss_of_the_switch_of_the_first_cluster_link_fences_nobody() =>
         Assert.Empty(Events(await Drill("switch-off"), "node-unreachable"));
 

@@ -1,7 +1,6 @@
 namespace AkkaHa.Model.Tests;
 
 /// <summary>The storage heartbeat (<c>tests/model/freeze.pml</c>).</summary>
-[Trait("Tier", "Long")]
 public sealed class FreezeModelTests
 {
     [SpinFact]

@@ -1,7 +1,6 @@
 namespace AkkaHa.Model.Tests;
 
 /// <summary>While a proof is in force nothing of the boot is alive, and no order of a deposed CRM is carried out: <c>tests/model/lease.pml</c>.</summary>
-[Trait("Tier", "Long")]
 public sealed class LeaseModelTests
 {
     [SpinFact]

@@ -1,7 +1,6 @@
 namespace AkkaHa.Model.Tests;
 
 /// <summary>What a majority acknowledged is never another entry later, and no later leader lacks it: <c>tests/model/log.pml</c>.</summary>
-[Trait("Tier", "Long")]
 public sealed class LogModelTests
 {
     [SpinFact]

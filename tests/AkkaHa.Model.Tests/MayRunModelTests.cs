@@ -1,7 +1,6 @@
 namespace AkkaHa.Model.Tests;
 
 /// <summary>No resource has two live copies: <c>tests/model/mayrun.pml</c>.</summary>
-[Trait("Tier", "Long")]
 public sealed class MayRunModelTests
 {
     [SpinFact]

@@ -1,7 +1,6 @@
 namespace AkkaHa.Model.Tests;
 
 /// <summary>A guest that moves live never runs twice: <c>tests/model/migrate.pml</c>.</summary>
-[Trait("Tier", "Long")]
 public sealed class MigrateModelTests
 {
     [SpinFact]

@@ -1,7 +1,6 @@
 namespace AkkaHa.Model.Tests;
 
 /// <summary>Who has the votes (<c>tests/model/votes.pml</c>): voters that a new generation left out return, also with restored disks.</summary>
-[Trait("Tier", "Long")]
 public sealed class VotesModelTests
 {
     [SpinFact]

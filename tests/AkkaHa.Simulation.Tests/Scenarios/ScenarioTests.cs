@@ -18,7 +18,7 @@ public sealed class ScenarioTests(ITestOutputHelper output)
 
     [SimulatedTheory]
     [MemberData(nameof(OwnNames))]
-    [Trait("Tier", "Long")]
+    [Trait("Tier", "System")]
     public void An_own_scenario_ends_as_expected(string name)
     {
         var result = ScenarioRun.Of(File.ReadAllText(Path.Combine(Folder(), name + ".conf")), name);
