@@ -21,10 +21,61 @@ namespace AkkaHa.Core.Decisions.Crm;
 /// </summary>
 public static class Manager
 {
+    private static readonly Stage HandOvers = new(
+        "hand-overs", (state, seen, _) => DirectHandOvers.Decide(state, seen));
+
+    /// <summary>The stages in order. Guests that are down come before misplaced ones.</summary>
+    internal static readonly ImmutableArray<Stage> Stages =
+    [
+        HandOvers,
+        new("upgrade", Upgrade) { IsUnchecked = true },
+        new(
+            "nodes",
+            // Disk writers come first: the report of a node that leaves or is lost is discarded.
+            (state, seen, _) => EvidenceNotes.Writers(state, seen),
+            Proofs,
+            Admissions.Decide,
+            (state, seen, _) => Disarming.Decide(state, seen),
+            LostNodes.Decide,
+            StopFailures.Decide,
+            PowerRequests.Decide),
+        new(
+            "audit",
+            (state, seen, _) => Copies.Decide(state, seen),
+            (state, seen, _) => ManualMigrations.Decide(state, seen)),
+        new("lifecycle", NextSteps) { IsUnchecked = true },
+        new("starts", (state, seen, settings) => Plan.Starts(state, seen, settings.Placement)),
+        new(
+            "storage failures",
+            (state, seen, settings) => StorageFailures.Decide(state, seen, settings.Placement),
+            (state, seen, settings) => StorageFailures.StuckStarts(state, seen, settings.Placement)),
+        new("evacuation", (state, seen, settings) => Evacuation.Decide(state, seen, settings.Placement)),
+        new("rule repair", (state, seen, settings) => RuleRepair.Decide(state, seen, settings.Placement)),
+        new("failback", (state, seen, settings) => Failback.Decide(state, seen, settings.Placement)),
+        new("drills", DrillSteps.Decide) { IsUnchecked = true },
+    ];
+
     /// <summary>
-    /// The next proposals; empty if there is nothing to do. Nodes come before resources, and a round changes only one
-    /// layer, so that each proposal sees the result of the earlier ones. A command that the state machine would refuse
-    /// is never proposed: it would change nothing and be proposed again forever.
+    /// Disarmed, it only records what happens and finishes migrations, whose guests would otherwise stay paused.
+    /// </summary>
+    internal static readonly ImmutableArray<Stage> DisarmedStages =
+    [
+        HandOvers,
+        new(
+            "records",
+            Admissions.Decide,
+            (state, seen, _) => Copies.WhileDisarmed(state, seen),
+            (state, seen, _) => ManualMigrations.Decide(state, seen),
+            (state, seen, _) => NextStep.WhileDisarmed(state, seen),
+            Migrations),
+    ];
+
+    internal delegate IEnumerable<LogCommand> Decision(ClusterState state, Observations seen, ManagerSettings settings);
+
+    /// <summary>
+    /// The next proposals; empty if there is nothing to do. Nodes come before resources, and a round ends with the
+    /// first stage that proposes anything, so that each stage sees the result of the earlier ones. A command that the
+    /// state machine would refuse is never proposed: it would change nothing and be proposed again forever.
     /// </summary>
     /// <remarks>
     /// A CRM whose node cannot reach a majority of the votes decides nothing (S2), even if it can still commit: from a
@@ -34,81 +85,62 @@ public static class Manager
     {
         if (projected.Configuration is not { } configuration || !configuration.IsMajority(seen.Reached))
             return [];
-        var arrivals = DirectHandOvers.Decide(projected, seen)
-            .Where(command => IsApplicable(projected, command)).ToImmutableList();
-        if (!arrivals.IsEmpty)
-            return arrivals;
-        // Disarmed, it only records what happens and finishes migrations, whose guests would otherwise stay paused.
-        if (!projected.IsArmed)
+        foreach (var stage in projected.IsArmed ? Stages : DisarmedStages)
         {
-            return [.. Admissions.Decide(projected, seen, settings)
-                .Concat(Copies.WhileDisarmed(projected, seen))
-                .Concat(ManualMigrations.Decide(projected, seen))
-                .Concat(NextStep.WhileDisarmed(projected, seen))
-                .Concat(projected.Resources.Values.Where(r => r.Actual == ActualState.Migrating)
-                    .Select(r => MigrationSteps.Decide(projected, r, seen)).OfType<LogCommand>())
-                .Where(command => IsApplicable(projected, command))];
+            if (stage.Decide(projected, seen, settings) is { IsEmpty: false } commands)
+                return commands;
         }
 
-        if (seen.AreAllUpgraded && !projected.ExemptsHosts)
-            return [new EnableExemptions()];
-        // Disk writers come first: the report of a node that leaves or is lost is discarded.
-        var nodes = EvidenceNotes.Writers(projected, seen)
-            .Concat(Proofs(projected, seen))
-            .Concat(Admissions.Decide(projected, seen, settings))
-            .Concat(Disarming.Decide(projected, seen))
-            .Concat(LostNodes.Decide(projected, seen, settings))
-            .Concat(StopFailures.Decide(projected, seen, settings))
-            .Concat(PowerRequests.Decide(projected, seen, settings))
-            .Where(command => IsApplicable(projected, command))
-            .ToImmutableList();
-        if (!nodes.IsEmpty)
-            return nodes;
-        var findings = Copies.Decide(projected, seen).Concat(ManualMigrations.Decide(projected, seen))
-            .Where(command => IsApplicable(projected, command)).ToImmutableList();
-        if (!findings.IsEmpty)
-            return findings;
-        var views = new NodeViews(projected, seen);
-        var steps = ImmutableList.CreateBuilder<LogCommand>();
-        foreach (var (_, resource) in projected.Resources)
-        {
-            // ReleaseUnheard was just checked against the same state. Rechecking thousands would double the cost.
-            if (NextStep.Decide(projected, resource, seen, views) is { } step
-                && (step is ReleaseUnheard || IsApplicable(projected, step)))
-                steps.Add(step);
-        }
-
-        if (steps.Count > 0)
-            return steps.ToImmutable();
-        // Guests that are down come before misplaced ones. Each layer sees the load that the previous one adds.
-        var starts = Plan.Starts(projected, seen, settings.Placement)
-            .Where(command => IsApplicable(projected, command)).ToImmutableList();
-        if (!starts.IsEmpty)
-            return starts;
-        var stranded = StorageFailures.Decide(projected, seen, settings.Placement)
-            .Concat<LogCommand>(StorageFailures.StuckStarts(projected, seen, settings.Placement))
-            .Where(command => IsApplicable(projected, command)).ToImmutableList();
-        if (!stranded.IsEmpty)
-            return stranded;
-        var evacuation = Evacuation.Decide(projected, seen, settings.Placement)
-            .Where(command => IsApplicable(projected, command)).ToImmutableList();
-        if (!evacuation.IsEmpty)
-            return evacuation;
-        var repair = RuleRepair.Decide(projected, seen, settings.Placement)
-            .Where(command => IsApplicable(projected, command)).ToImmutableList<LogCommand>();
-        if (!repair.IsEmpty)
-            return repair;
-        var failback = Failback.Decide(projected, seen, settings.Placement)
-            .Where(command => IsApplicable(projected, command)).ToImmutableList<LogCommand>();
-        return !failback.IsEmpty ? failback : [.. DrillSteps.Decide(projected, seen, settings)];
+        return [];
     }
 
     /// <summary>Whether the state machine would accept the command in this state.</summary>
     public static bool IsApplicable(ClusterState projected, LogCommand command) =>
         ClusterStateMachine.Refusal(projected, command) is null;
 
-    private static IEnumerable<LogCommand> Proofs(ClusterState state, Observations seen) =>
+    private static IEnumerable<LogCommand> Upgrade(ClusterState state, Observations seen, ManagerSettings _) =>
+        seen.AreAllUpgraded && !state.ExemptsHosts ? [new EnableExemptions()] : [];
+
+    private static IEnumerable<LogCommand> Proofs(ClusterState state, Observations seen, ManagerSettings _) =>
         from proof in seen.Proofs
         where state.Nodes.TryGetValue(proof.Boot.Node, out var node) && node.ProvableIndex == proof.DenialIndex
         select new ProveBoot(proof);
+
+    private static IEnumerable<LogCommand> NextSteps(ClusterState state, Observations seen, ManagerSettings settings)
+    {
+        var views = new NodeViews(state, seen);
+        foreach (var (_, resource) in state.Resources)
+        {
+            // ReleaseUnheard was just checked against the same state. Rechecking thousands would double the cost.
+            if (NextStep.Decide(state, resource, seen, views) is { } step
+                && (step is ReleaseUnheard || IsApplicable(state, step)))
+                yield return step;
+        }
+    }
+
+    private static IEnumerable<LogCommand> Migrations(ClusterState state, Observations seen, ManagerSettings _) =>
+        state.Resources.Values.Where(r => r.Actual == ActualState.Migrating)
+            .Select(r => MigrationSteps.Decide(state, r, seen)).OfType<LogCommand>();
+
+    /// <summary>Decisions that see the same state, and whose commands are proposed together.</summary>
+    internal sealed record Stage(string Name, params Decision[] Decisions)
+    {
+        /// <summary>Whether its commands are proposed as they are, without asking the state machine.</summary>
+        public bool IsUnchecked { get; init; }
+
+        public ImmutableList<LogCommand> Decide(ClusterState state, Observations seen, ManagerSettings settings)
+        {
+            ImmutableList<LogCommand>.Builder? commands = null;
+            foreach (var decide in Decisions)
+            {
+                foreach (var command in decide(state, seen, settings))
+                {
+                    if (IsUnchecked || IsApplicable(state, command))
+                        (commands ??= ImmutableList.CreateBuilder<LogCommand>()).Add(command);
+                }
+            }
+
+            return commands?.ToImmutable() ?? [];
+        }
+    }
 }

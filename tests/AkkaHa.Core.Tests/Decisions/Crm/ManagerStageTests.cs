@@ -1,0 +1,16 @@
+using AkkaHa.Core.Decisions.Crm;
+
+namespace AkkaHa.Core.Tests.Decisions.Crm;
+
+public sealed class ManagerStageTests
+{
+    [Fact]
+    public void Nodes_come_before_guests_and_guests_that_are_down_before_misplaced_ones() => Assert.Equal(
+        "hand-overs, upgrade, nodes, audit, lifecycle, starts, storage failures, evacuation, rule repair, failback, "
+        + "drills",
+        string.Join(", ", Manager.Stages.Select(stage => stage.Name)));
+
+    [Fact]
+    public void A_disarmed_cluster_only_finishes_hand_overs_and_keeps_records() =>
+        Assert.Equal(["hand-overs", "records"], Manager.DisarmedStages.Select(stage => stage.Name));
+}
