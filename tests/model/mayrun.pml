@@ -9,7 +9,7 @@
  * same. Orders are never lost for good: each may arrive at any time, also from a CRM that was deposed long since. Of each session's reports any may
  * be believed as late as one likes. The lives of the CRMs need no more than that: they decide nothing but by the log and by reports.
  *
- * The rules are those of NodeTransitions, ResourceTransitions and MayRunTransitions, named beside them.
+ * The rules are those of NodeTransitions, ResourceTransitions and State/MayRun, named beside them.
  *
  * Not in it: guests that somebody started by hand, migration, the states error, ignored and disabled (they only keep may-run as it is).
  *
@@ -110,7 +110,7 @@ inline settle() {
     fi
 }
 
-/* MayRunTransitions.Release of these boots */
+/* CopyEvidence.Released of these boots */
 inline release(bits) {
     if
     :: mayrun & (bits) ->
@@ -124,7 +124,7 @@ inline release(bits) {
     fi
 }
 
-/* MayRunTransitions.ApplyReport of session s */
+/* SessionReports.ApplyFirst of session s */
 inline take(s) {
     open = s;
     if

@@ -14,7 +14,7 @@
  * arrive at any later time, or never. Either node's daemon may restart once (where nodes are lost: one of them), and one node may be
  * lost, heard again, or be off and be proven so.
  *
- * The rules are those of MoveTransitions, MigrationSteps, DirectHandOvers and MigrationOrders, and of MayRunTransitions for what
+ * The rules are those of MoveTransitions, MigrationSteps, DirectHandOvers and MigrationOrders, and of State/MayRun for what
  * comes after.
  *
  * Not in it: a third node (a copy that may be alive there forbids the hand-over), the copying itself, requests to stop, `error`.
@@ -139,7 +139,7 @@ inline released(n, isWhole) {
 
 inline abort() { token++; phase = ABORTING }
 
-/* MayRunTransitions.ApplyReport of a new session */
+/* SessionReports.ApplyFirst of a new session */
 inline take(n, s) {
     open[n] = s;
     if

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.MayRun;
 
 namespace AkkaHa.Core.Decisions;
 
@@ -44,8 +45,7 @@ internal sealed record GuestSearch(
         var boot = report.Session.Boot;
         return report.SearchesGuests && state.Nodes.TryGetValue(boot.Node, out var node)
             && node.Admitted == boot && node.Session != report.Session
-            ? state.Resources.Values.Where(
-                r => r.MayRun.Contains(boot) && !r.Unheard.Contains(boot) && report.Of(r.Id) is null)
+            ? state.Resources.Values.Where(r => r.Evidence.StateOf(boot) == CopyState.Held && report.Of(r.Id) is null)
             : [];
     }
 
@@ -53,19 +53,23 @@ internal sealed record GuestSearch(
     public static bool IsAnswered(ResourceRecord resource, NodeReport report) =>
         !report.HidesStrangers
         || IsHandedBack(resource)
-        || (report.Of(resource.Id) is { } guest && (!guest.IsReleased || guest.SearchedAsOf >= resource.UnheardSince));
+        || (report.Of(resource.Id) is { } guest
+            && !(guest.IsReleased && resource.Evidence.IsOutdated(guest.SearchedAsOf)));
+
+    /// <summary>The same, and the report is newer than the question.</summary>
+    public static bool HasAnswered(ResourceRecord resource, NodeReport report) =>
+        !resource.Evidence.IsOutdated(report.AsOf) && IsAnswered(resource, report);
 
     /// <summary>The nodes that have not yet answered whether they run an unwatched resource.</summary>
     public static IEnumerable<NodeName> Awaited(ClusterState state, Observations seen, ResourceRecord resource) =>
         from boot in resource.Unheard
-        where !(state.Nodes.TryGetValue(boot.Node, out var node) && node.Admitted == boot && seen.ReportOf(node) is { } report
-            && report.AsOf >= resource.UnheardSince && IsAnswered(resource, report))
+        where !(state.Nodes.TryGetValue(boot.Node, out var node) && node.Admitted == boot
+            && seen.ReportOf(node) is { } report && HasAnswered(resource, report))
         select boot.Node;
 
     /// <summary>Whether a node has answered for all its unwatched resources.</summary>
     public static bool IsAnswered(ClusterState state, NodeReport report) =>
-        state.Resources.Values.Where(r => r.Unheard.Contains(report.Session.Boot))
-            .All(r => report.AsOf >= r.UnheardSince && IsAnswered(r, report));
+        state.Resources.Values.Where(r => r.Unheard.Contains(report.Session.Boot)).All(r => HasAnswered(r, report));
 
     /// <summary>The entry that last proved a node off. Until then a guest could be migrated away from there.</summary>
     internal static long NewestProof(ClusterState state) =>

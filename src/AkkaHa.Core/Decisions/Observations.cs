@@ -155,6 +155,10 @@ public sealed partial record Observations
                         < ManualMigrationWindow)
             select node.Admitted!.Value];
 
+    /// <summary>The reports of the online nodes' committed sessions, in name order.</summary>
+    internal IEnumerable<NodeReport> OnlineReports(ClusterState state) =>
+        state.Nodes.Values.Where(node => node.IsOnline).Select(ReportOf).OfType<NodeReport>();
+
     /// <summary>A member's newest report, if it is from the node's committed session.</summary>
     public NodeReport? ReportOf(NodeRecord node) =>
         Members.Contains(node.Name) && Reports.TryGetValue(node.Name, out var report) && report.Session == node.Session

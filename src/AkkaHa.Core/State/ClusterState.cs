@@ -111,6 +111,10 @@ public sealed record ClusterState : IStateSnapshot
     /// <summary>Whether the node was ever admitted, or is a voter.</summary>
     public bool KnowsNode(NodeName name) => Nodes.ContainsKey(name) || Configuration?.Voters.ContainsKey(name) == true;
 
+    /// <summary>Whether this is the newest session of an online node.</summary>
+    internal bool IsOpen(Session session) =>
+        Nodes.TryGetValue(session.Node, out var node) && node.IsOnline && node.Session == session;
+
     /// <summary>The group of a resource; null if it has none.</summary>
     public ResourceGroup? GroupOf(ResourceDefinition resource) =>
         resource.Group is { } name ? Groups.GetValueOrDefault(name) : null;

@@ -116,7 +116,7 @@ internal static class Mistakes
         [HarmonyPrefix]
         public static bool Forget(ClusterState state, ResourceRecord resource, Boot boot, ref ResourceRecord __result)
         {
-            __result = MayRunTransitions.Settle(state, MayRunTransitions.Release(resource, boot));
+            __result = MayRunTransitions.Settle(state, resource.Evidence.Released(boot));
             return false;
         }
     }
@@ -127,7 +127,7 @@ internal static class Mistakes
     {
         public static bool Prefix(ClusterState state, LogEntry entry, Boot boot, ref ClusterState __result)
         {
-            __result = MayRunTransitions.ReleaseBoots(state, entry, b => b == boot);
+            __result = Releases.ReleaseBoots(state, entry, b => b == boot);
             return false;
         }
     }
@@ -286,11 +286,11 @@ internal static class Mistakes
     }
 
     /// <summary>Of a source that died in the hand-over the destination is taken to have everything, as if the source could not have run on.</summary>
-    [HarmonyPatch(typeof(MayRunTransitions), "RemoveDeadBoot")]
+    [HarmonyPatch(typeof(Releases), "RemoveDeadBoot")]
     public static class DeadSourceTakenForGone
     {
         public static void Postfix(ClusterState state, LogEntry entry, ResourceRecord resource, Boot boot, ref ResourceRecord __result) =>
-            __result = MayRunTransitions.RemoveBoot(state, entry, resource, boot, isHandedOver: true);
+            __result = Releases.RemoveBoot(state, entry, resource, boot, isHandedOver: true);
     }
 
     /// <summary>A start is taken to have ended with its command, though a process of its own still works on it.</summary>

@@ -1,6 +1,5 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
-using AkkaHa.Core.State.MayRun;
 using AkkaHa.Simulation.Tests.Processes;
 using AkkaHa.Simulation.World;
 
@@ -87,7 +86,7 @@ public sealed class UnseenEndTests
         cluster.Client.Submit(cluster.Other, new ClearError(OneGuestCluster.Vm));
 
         Assert.True(cluster.World.RunUntil(() => cluster.Resource.Owner is null, TimeSpan.FromSeconds(10)));
-        Assert.True(ManualStarts.IsLate(cluster.Resource, cluster.Resource.AwaySince!.Value));
+        Assert.True(cluster.Resource.Evidence.IsLate(cluster.Resource.AwaySince!.Value));
         AssertRunsOnlyOn(cluster, host);
     }
 

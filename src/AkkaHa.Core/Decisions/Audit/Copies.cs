@@ -3,6 +3,7 @@ using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.MayRun;
 
 namespace AkkaHa.Core.Decisions.Audit;
 
@@ -19,15 +20,10 @@ public static class Copies
             return [];
         HashSet<ResourceId>? once = null;
         ImmutableSortedSet<ResourceId> twice = [];
-        foreach (var node in state.Nodes.Values)
+        foreach (var (_, guest) in seen.OnlineReports(state).SelectMany(report => report.Guests))
         {
-            if (!node.IsOnline || seen.ReportOf(node) is not { } report)
-                continue;
-            foreach (var (_, guest) in report.Guests)
-            {
-                if (state.Resources.ContainsKey(guest.Id) && IsAlive(guest) && !(once ??= []).Add(guest.Id))
-                    twice = twice.Add(guest.Id);
-            }
+            if (state.Resources.ContainsKey(guest.Id) && IsAlive(guest) && !(once ??= []).Add(guest.Id))
+                twice = twice.Add(guest.Id);
         }
 
         return twice;
@@ -50,9 +46,8 @@ public static class Copies
         var nodes = new NodeViews(state, seen);
         foreach (var id in seen.Unexpected)
         {
-            if (!state.Resources.TryGetValue(id, out var resource) || !IsUnowned(resource))
-                continue;
-            if (ManualAdoptions(resource, nodes) is [var adoption])
+            if (state.Resources.TryGetValue(id, out var resource) && IsUnowned(resource)
+                && ManualAdoptions(resource, nodes) is [var adoption])
                 yield return adoption;
         }
     }
@@ -80,7 +75,7 @@ public static class Copies
         .Take(ClusterState.MaxIncidents / 2).Concat(OnOneNode(seen));
 
     private static bool IsDeclared(ResourceRecord resource, ImmutableList<Session> alive) =>
-        resource.IsSplit && alive.All(s => resource.MayRun.Except(resource.Unheard).Contains(s.Boot));
+        resource.IsSplit && alive.All(s => resource.Evidence.StateOf(s.Boot) == CopyState.Held);
 
     // A migration handles its own two copies, and aborts if there is a third. Once its source has reported that it runs
     // again, the third copy is a split brain.
@@ -120,23 +115,12 @@ public static class Copies
     }
 
     /// <summary>The resources that run although HA has not started them. Such a manual start may be harmless.</summary>
-    public static ImmutableSortedSet<ResourceId> Unexpected(ClusterState state, Observations seen)
-    {
-        var found = ImmutableSortedSet.CreateBuilder<ResourceId>();
-        foreach (var node in state.Nodes.Values)
-        {
-            if (!node.IsOnline || seen.ReportOf(node) is not { } report)
-                continue;
-            foreach (var (_, guest) in report.Guests)
-            {
-                if (guest.State == GuestState.Running
-                    && state.Resources.TryGetValue(guest.Id, out var resource) && IsUnowned(resource))
-                    found.Add(guest.Id);
-            }
-        }
-
-        return found.ToImmutable();
-    }
+    public static ImmutableSortedSet<ResourceId> Unexpected(ClusterState state, Observations seen) =>
+        [.. from report in seen.OnlineReports(state)
+            from guest in report.Guests.Values
+            where guest.State == GuestState.Running
+                && state.Resources.TryGetValue(guest.Id, out var resource) && IsUnowned(resource)
+            select guest.Id];
 
     private static bool IsUnowned(ResourceRecord resource) => resource is
     {
@@ -191,34 +175,29 @@ public static class Copies
     /// has listed it.
     /// </summary>
     internal static bool IsOrphanedTarget(ResourceRecord resource, NodeReport report) =>
-        resource is { IsStartInDoubt: true, Migration: null } && resource.MayRun.Contains(report.Session.Boot)
+        resource is { IsStartInDoubt: true, Migration: null }
         && report.Of(resource.Id) is { State: GuestState.Incoming } guest
-        && (guest.Address is not null || !resource.Unheard.Contains(report.Session.Boot));
+        && (resource.Evidence.StateOf(report.Session.Boot), guest.Address) is (CopyState.Held, _)
+            or (CopyState.Unheard, not null);
 
     // A fast path: this runs for thousands of resources, and is nearly always true.
     private static bool HasNoNonOwnerCopies(ResourceRecord resource) =>
-        resource.MayRun.Count == resource.Unheard.Count || resource.Migration is not null
-        || (resource.MayRun.Count == 1 && resource.MayRun[0] == resource.Owner?.Boot);
+        resource.Evidence.IsUndisputed || resource.Migration is not null;
 
     private static IEnumerable<Session> NonOwnerSessions(ClusterState state, ResourceRecord resource)
     {
-        if (HasNoNonOwnerCopies(resource))
-            yield break;
-        foreach (var boot in resource.MayRun)
+        foreach (var boot in HasNoNonOwnerCopies(resource) ? [] : resource.Evidence.Holders)
         {
-            if (boot != resource.Owner?.Boot && !resource.Unheard.Contains(boot)
-                && state.Nodes.TryGetValue(boot.Node, out var node)
+            if (boot != resource.Owner?.Boot && state.Nodes.TryGetValue(boot.Node, out var node)
                 && node is { IsOnline: true, Session: { } session } && session.Boot == boot)
                 yield return session;
         }
     }
 
     private static ImmutableList<Session> Alive(ClusterState state, ResourceId id, Observations seen) =>
-        [.. from node in state.Nodes.Values
-            where node.IsOnline
-            let guest = seen.ReportOf(node)?.Of(id)
-            where guest is not null && state.Resources.ContainsKey(id) && IsAlive(guest)
-            select node.Session!.Value];
+        [.. from report in seen.OnlineReports(state)
+            where report.Of(id) is { } guest && state.Resources.ContainsKey(id) && IsAlive(guest)
+            select report.Session];
 
     // During a manual migration both nodes have a process, but one is paused and writes nothing. A copy that is paused
     // for another reason counts: it would resume and overwrite what the other has written.

@@ -14,10 +14,10 @@ internal static class ManualMigrations
     /// <summary>The commands that log what the two nodes report.</summary>
     internal static IEnumerable<LogCommand> Decide(ClusterState state, Observations seen)
     {
-        foreach (var report in Reports(state, seen))
+        foreach (var report in seen.OnlineReports(state))
         {
             foreach (var id in report.MovedByHand.Where(
-                id => Reports(state, seen).All(other => other.Of(id) is not { IsReleased: false })))
+                id => seen.OnlineReports(state).All(other => other.Of(id) is not { IsReleased: false })))
                 yield return new NoteDeparture(id, report.Session);
             foreach (var (id, guest) in report.Guests)
             {
@@ -41,13 +41,13 @@ internal static class ManualMigrations
     /// A message for each paused source. Resuming one whose guest runs elsewhere creates two writers.
     /// </summary>
     public static IEnumerable<string> Problems(ClusterState state, Observations seen) =>
-        from report in Reports(state, seen)
+        from report in seen.OnlineReports(state)
         from guest in report.Guests.Values
         where guest.IsStill && !PauseReasons.IsResumable(guest.Standstill) && guest.Standstill != Standstill.PlatformTask
         where state.Resources.GetValueOrDefault(guest.Id) is { Migration: null, Removed: false } resource
             && resource.Owner == report.Session
         let source = report.Session.Node
-        let target = Reports(state, seen)
+        let target = seen.OnlineReports(state)
             .FirstOrDefault(other => other.Of(guest.Id) is { State: GuestState.Running, IsStill: false })
         where target is not null || guest.Standstill == Standstill.Leaving
         select target is not null
@@ -55,7 +55,4 @@ internal static class ManualMigrations
                 + $"Do not resume its paused copy on {source}. Destroy that copy, and HA adopts the running guest"
             : $"a manual migration paused {guest.Id} on {source}, and no node reports it as running. "
                 + "Resume it only if it never ran on the target host";
-
-    private static IEnumerable<NodeReport> Reports(ClusterState state, Observations seen) =>
-        state.Nodes.Values.Where(node => node.IsOnline).Select(seen.ReportOf).OfType<NodeReport>();
 }

@@ -111,8 +111,8 @@ internal sealed class Balancer
         if (!Array.TrueForAll(unit.Guests, guest => IsAllowed(guest, to.Name)))
             return false;
         var owner = _state.Nodes[to.Name].Session!.Value;
-        var state = unit.Guests.Aggregate(
-            _state, (next, guest) => next.With(guest with { Owner = owner, MayRun = [owner.Boot], LastNode = to.Name }));
+        var state = unit.Guests.Aggregate(_state, (next, guest) =>
+            next.With(guest.Evidence.Assuming([owner.Boot]) with { Owner = owner, LastNode = to.Name }));
         var round = _round.Fork(state);
         foreach (var guest in unit.Guests)
             round.Transfer(guest.Definition, from.Name, to.Name);

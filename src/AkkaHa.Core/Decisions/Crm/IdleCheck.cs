@@ -21,7 +21,7 @@ internal static class IdleCheck
         foreach (var (_, resource) in committed.Resources)
         {
             var isSettled = resource is { Removed: false } and (
-                { Unheard.IsEmpty: true, Requested: RequestedState.Started, Actual: ActualState.Started, MayRun.Count: 1 }
+                { Requested: RequestedState.Started, Actual: ActualState.Started, Evidence.IsHeldOnce: true }
                 or { Requested: RequestedState.Stopped, Actual: ActualState.Stopped, MayRun.IsEmpty: true });
             if (!isSettled)
                 return false;

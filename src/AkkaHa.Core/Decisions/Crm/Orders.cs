@@ -83,7 +83,7 @@ internal static class Orders
             ActualState.Started =>
                 [new Order.Resume(session, resource.Id, resource.Token)
                 {
-                    RunsAs = resource.IsStartInDoubt || !resource.MayStartOn(session.Boot) ? null : resource.Running,
+                    RunsAs = resource.Evidence.RunsAsLoggedOn(session.Boot) ? resource.Running : null,
                 }],
             ActualState.Stopping or ActualState.Relocating => [StopOf(resource, session)],
             _ => [],
@@ -131,12 +131,12 @@ internal static class Orders
             oldest = Math.Min(oldest, report.AsOf);
         foreach (var (_, resource) in committed.Resources)
         {
-            if (resource.Unheard.IsEmpty || resource.UnheardSince <= oldest)
+            if (resource.Unheard.IsEmpty || !resource.Evidence.IsOutdated(oldest))
                 continue;
             foreach (var boot in resource.Unheard)
             {
                 if (committed.Nodes.TryGetValue(boot.Node, out var node)
-                    && AnsweringReport(node, boot, seen) is { } report && report.AsOf < resource.UnheardSince)
+                    && AnsweringReport(node, boot, seen) is { } report && resource.Evidence.IsOutdated(report.AsOf))
                     nodes.Add(boot.Node);
             }
         }

@@ -17,8 +17,7 @@ internal static class StorageFences
         var host = state.Nodes[boot.Node];
         var mayHaveOtherWriter = (host.TakesMovedGuests && !RefusesRestart(state, host, guest))
             || host.LeaseFreeSince is not null
-            || guest.IsStartInDoubt
-            || guest.AwaitedHosts.Contains(boot);
+            || guest.Evidence.MayHaveUnknownWriterOn(boot);
         return !mayHaveOtherWriter && FenceableDisks(guest, settings) is { } disks
             ? new GuestInstance(guest.Id, boot, guest.Token, disks) { NeedsGuard = host.TakesMovedGuests }
             : null;

@@ -75,7 +75,7 @@ internal static class StartPermits
             return source?.Standstill == Standstill.PlatformTask ? null : Wait(running);
         }
 
-        if (guest.IsElsewhere || guest.IsMovedByHand)
+        if (guest.Evidence.HasMigratedAway)
             return Refuse($"{id} was migrated away and may be running elsewhere. See: akkaha explain {id}");
         // Reverting to a snapshot stops the guest and starts it again on its owner.
         if (guest is { Actual: ActualState.Started, IsWanted: true })
@@ -112,7 +112,7 @@ internal static class StartPermits
     private static bool HasNoCopy(NodeRecord host, NodeReport? report, ResourceRecord guest)
     {
         if (guest.Unheard.Any(boot => boot.Node == host.Name))
-            return report is not null && report.AsOf >= guest.UnheardSince && GuestSearch.IsAnswered(guest, report);
+            return report is not null && GuestSearch.HasAnswered(guest, report);
         var isOff = host is { Condition: NodeCondition.Offline, HostMayBeOn: false };
         return guest.Owner is not null || isOff || report is not null;
     }

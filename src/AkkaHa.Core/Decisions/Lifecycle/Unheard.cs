@@ -14,7 +14,7 @@ internal static class Unheard
 {
     public static LogCommand? Decide(ResourceRecord resource, NodeViews nodes)
     {
-        if (nodes.AnswersOf(resource.Unheard) is not { } answers || answers.AsOf < resource.UnheardSince)
+        if (nodes.AnswersOf(resource.Unheard) is not { } answers || resource.Evidence.IsOutdated(answers.AsOf))
             return null;
         foreach (var node in answers.Nodes)
         {

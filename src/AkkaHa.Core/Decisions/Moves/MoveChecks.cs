@@ -45,7 +45,8 @@ internal static class MoveChecks
     /// <summary>
     /// The resource as placement must see it for a move: its current node and earlier failures rule out no node.
     /// </summary>
-    internal static ResourceRecord Placeable(ResourceRecord resource) => resource with { MayRun = [], FailedNodes = [] };
+    internal static ResourceRecord Placeable(ResourceRecord resource) =>
+        resource.Evidence.Assuming([]) with { FailedNodes = [] };
 
     private static string? LiveRefusal(ClusterState state, MoveResource move, Observations seen) =>
         !move.IsForced && MoveRefusals.KindOf(state, move) == MoveKind.Migrate

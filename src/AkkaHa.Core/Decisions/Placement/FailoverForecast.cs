@@ -48,7 +48,7 @@ internal static class FailoverForecast
         var running = state.Resources.Values.Where(r => r is { IsWanted: true, Owner: not null, Actual: not ActualState.Error });
         foreach (var node in running.GroupBy(guest => guest.Owner!.Value.Node))
         {
-            var guests = node.Select(guest => guest with { Owner = null, MayRun = [] })
+            var guests = node.Select(guest => guest.Evidence.Assuming([]) with { Owner = null })
                 .OrderBy(guest => PlacementPriority.Of(state, guest)).ToList();
             var tied = guests.Where(guest => !state.Affinity.UnitOf(guest.Id).IsEmpty);
             var round = current.Fork(tied.Aggregate(state, (next, guest) => next.With(guest)), failed: node.Key);

@@ -112,5 +112,5 @@ internal sealed partial class PlacementRound
 
     private bool Occupies(ResourceRecord resource, NodeSlot slot) =>
         (_placed.Count > 0 && _placed.TryGetValue(resource.Id, out var placed) && placed == slot)
-        || ((resource.Owner is not null || !resource.MayRun.IsEmpty) && resource.Occupies(slot.Name));
+        || (!resource.Evidence.IsNowhere && resource.Occupies(slot.Name));
 }

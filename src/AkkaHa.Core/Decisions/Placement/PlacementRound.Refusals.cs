@@ -49,7 +49,7 @@ internal sealed partial class PlacementRound
         Obstacle.Quarantined =>
             $"it failed {slot.Node.Losses.Count} times within an hour; run 'akkaha node release {slot.Name}' to "
             + "end its quarantine",
-        Obstacle.Copy when resource.MayRun.Where(b => b != slot.Node.Admitted).All(resource.Unheard.Contains) =>
+        Obstacle.Copy when resource.Evidence.LacksOnlyAnswers(except: slot.Node.Admitted) =>
             string.Join(", ", GuestSearch.Awaited(_state, _seen, resource).DefaultIfEmpty(resource.Unheard[0].Node))
             + " must first confirm that the guest is not running there",
         Obstacle.Copy =>

@@ -79,9 +79,9 @@ internal sealed partial class PlacementRound
 
         if (resource.Owner is { } owner && _byName.TryGetValue(owner.Node, out var slot))
             yield return slot.Index;
-        foreach (var boot in resource.MayRun)
+        foreach (var boot in resource.Evidence.Holders)
         {
-            if (boot != resource.Owner?.Boot && !resource.Unheard.Contains(boot) && _byName.TryGetValue(boot.Node, out var other))
+            if (boot != resource.Owner?.Boot && _byName.TryGetValue(boot.Node, out var other))
                 yield return other.Index;
         }
     }

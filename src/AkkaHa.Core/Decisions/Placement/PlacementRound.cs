@@ -1,5 +1,6 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.MayRun;
 
 namespace AkkaHa.Core.Decisions.Placement;
 
@@ -44,13 +45,12 @@ internal sealed partial class PlacementRound
                     slot.AddStart();
             }
 
-            if (resource.MayRun.Count == resource.Unheard.Count
-                || (resource.MayRun.Count == 1 && resource.MayRun[0] == resource.Owner?.Boot))
+            if (resource.Evidence.IsUndisputed)
                 continue;
             foreach (var boot in resource.MayRun)
             {
                 if (boot != resource.Owner?.Boot && _byName.TryGetValue(boot.Node, out var other)
-                    && (!resource.Unheard.Contains(boot) || HasSecondCopy(other, resource)))
+                    && (resource.Evidence.StateOf(boot) == CopyState.Held || HasSecondCopy(other, resource)))
                     other.Add(resource.Definition);
             }
         }

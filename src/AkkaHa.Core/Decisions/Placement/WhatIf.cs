@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
-using AkkaHa.Core.State.MayRun;
 
 namespace AkkaHa.Core.Decisions.Placement;
 
@@ -56,7 +55,7 @@ internal static class WhatIf
             var answering = guest.Unheard.Where(boot => state.Nodes[boot.Node] is { IsOnline: true } node
                 && seen.ReportOf(node) is { } report
                 && report.Of(guest.Id) is not { IsReleased: false });
-            state = state.With(answering.Aggregate(guest, MayRunTransitions.Release));
+            state = state.With(answering.Aggregate(guest, (next, boot) => next.Evidence.Released(boot)));
         }
 
         return state;

@@ -12,7 +12,7 @@ internal static class EvidenceNotes
     /// <summary>Unmanaged writers, such as a rescue system: neither a lease nor a clean leave stops them.</summary>
     public static IEnumerable<NoteDiskWriter> Writers(ClusterState state, Observations seen)
     {
-        var reports = state.Nodes.Values.Where(node => node.IsOnline).Select(seen.ReportOf).OfType<NodeReport>();
+        var reports = seen.OnlineReports(state);
         // A node that does not find copies is too old to read the entry.
         foreach (var report in reports.All(report => report.FindsCopies) ? reports : [])
         {

@@ -40,9 +40,8 @@ internal sealed class StartCheck(ClusterState state, Observations seen)
     }
 
     /// <summary>The hypervisor does not say where a migrated guest went, so only a person can find it.</summary>
-    public static StartBlocker? Migrated(ResourceRecord guest) => guest is { IsMovedByHand: true, MayRun.IsEmpty: true }
-        ? new(BlockerKind.MigratedAway, guest.Id, guest.LastNode)
-        : null;
+    public static StartBlocker? Migrated(ResourceRecord guest) =>
+        guest.Evidence.HasLeftCluster ? new(BlockerKind.MigratedAway, guest.Id, guest.LastNode) : null;
 
     /// <summary>What keeps a guest from being placed at all: its state, and copies that exist or may exist.</summary>
     public IEnumerable<StartBlocker> BeforePlacement(ResourceRecord guest) => InLog(state, guest).Concat(guest switch
@@ -131,8 +130,7 @@ internal sealed class StartCheck(ClusterState state, Observations seen)
         if (!ManualStarts.ArePossible(state, host, guest))
             return [];
         // After a site power cut, a host that stays dark must not keep the guests of the other hosts down.
-        var wentDownWithHost = guest is { IsNewlyWanted: false, MayHaveMoved: false, AwaitsEveryAnswer: false }
-            && LastHost(guest)?.AdmittedIndex > guest.Token.Index;
+        var wentDownWithHost = guest.Evidence.IsUntouched && LastHost(guest)?.AdmittedIndex > guest.Token.Index;
         return wentDownWithHost && seen.HasNeverSeen(host.Name) && seen.Hosts.Addressable.Contains(host.Name)
             ? WhileAnswering(host.Name, guest, BlockerKind.HostWithoutDaemon)
             : [new(BlockerKind.NodeAbsent, guest.Id, host.Name)];
@@ -141,7 +139,7 @@ internal sealed class StartCheck(ClusterState state, Observations seen)
     private IEnumerable<StartBlocker> OfOfflineHost(NodeRecord host, ResourceRecord guest)
     {
         var isUnguarded = ManualStarts.ArePossible(state, host, guest);
-        var mayBeStarted = isUnguarded && ManualStarts.IsLate(guest, seen.Clock);
+        var mayBeStarted = isUnguarded && guest.Evidence.IsLate(seen.Clock);
         var isSuspect = host.Admitted is { } boot
             && (LiveBoots.Awaited(state.Nodes, guest).Contains(boot)
                 || (mayBeStarted && LiveBoots.Silent(state.Nodes).Contains(boot)));
@@ -182,35 +180,30 @@ internal sealed class StartCheck(ClusterState state, Observations seen)
         var reading = seen.Hosts.Address.GetValueOrDefault(host);
         if (reading is { IsOn: true })
             yield return new(kind, guest.Id, host);
-        var notBefore = Math.Max(guest.UnheardSince, guest.Token.Index);
-        if (reading is null || !reading.IsFresh(seen.Now) || reading.AsOf < notBefore)
+        if (reading is null || !reading.IsFresh(seen.Now) || reading.AsOf < guest.Evidence.NewestQuestionOrOrder)
             yield return new(BlockerKind.HostUnprobed, guest.Id, host);
     }
 
     // The timeout is for guests that a failure took down. It does not apply where a manual start is likely.
     private bool MustAnswer(NodeRecord host, ResourceRecord guest)
     {
-        if (guest.AwaitedHosts.Any(boot => boot == host.Admitted))
+        if (guest.Evidence.Awaits(host.Admitted))
             return true;
         if (!ManualStarts.ArePossible(state, host, guest))
             return false;
-        var isOperatorStart = guest is { UnseenSince: not null, AwaySince: null }
-            && guest.ChangedIndex > guest.Token.Index;
         var lostAt = LastHost(guest) is { } last ? last.DenialIndex ?? last.Proof?.DenialIndex ?? 0 : 0;
-        var joinedSince = host.AdmittedIndex > Math.Max(lostAt, Math.Max(guest.Token.Index, guest.UnheardSince));
-        return guest.AwaitsEveryAnswer
-            || isOperatorStart
-            || (joinedSince && (host.EarlierBoots.IsEmpty || guest.MayHaveMoved));
+        var joinedSince = host.AdmittedIndex > Math.Max(lostAt, guest.Evidence.NewestQuestionOrOrder);
+        return guest.Evidence.IsManualStartLikely || (joinedSince && (host.EarlierBoots.IsEmpty || guest.MayHaveMoved));
     }
 
     private bool HadWriter(NodeRecord host, ResourceRecord guest) =>
-        seen.Hosts.Writers.Contains((host.Name, guest.Id)) || guest.AwaitedHosts.Any(boot => boot == host.Admitted);
+        seen.Hosts.Writers.Contains((host.Name, guest.Id)) || guest.Evidence.Awaits(host.Admitted);
 
     // A host that has never joined has no start guard, and presumably the hypervisor of the guest's last host.
     private bool MayRunOnUnknownHost(ResourceRecord guest)
     {
         var hasManualTools = guest.Token == Token.None || LastHost(guest) is not { TakesMovedGuests: false };
-        var hadOpportunity = MigrationSource(guest) is not null || ManualStarts.IsLate(guest, seen.Clock);
+        var hadOpportunity = MigrationSource(guest) is not null || guest.Evidence.IsLate(seen.Clock);
         return guest.IsStartInDoubt || (hasManualTools && hadOpportunity);
     }
 

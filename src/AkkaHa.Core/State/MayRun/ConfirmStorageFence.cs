@@ -20,6 +20,6 @@ public sealed record ConfirmStorageFence(ResourceId Id, Boot Boot, Token Token) 
         if (state.Resources.GetValueOrDefault(Id) is not { Migration: null } guest
             || guest.Owner?.Boot != Boot || guest.Token != Token)
             return new Applied(state, $"{Id}: the fenced instance is not its current one.");
-        return MayRunTransitions.Store(state, MayRunTransitions.RemoveBoot(state, entry, guest, Boot, isHandedOver: false));
+        return MayRunTransitions.Store(state, Releases.RemoveBoot(state, entry, guest, Boot, isHandedOver: false));
     }
 }

@@ -12,16 +12,12 @@ internal static class LiveBoots
 {
     private static readonly
         ConditionalWeakTable<ImmutableSortedDictionary<NodeName, NodeRecord>, ImmutableSortedSet<Boot>>
-        _live = [], _online = [], _migrationTargets = [], _silent = [];
+        _live = [], _migrationTargets = [], _silent = [];
 
     /// <summary>The boots that may run a guest that HA did not monitor.</summary>
     public static ImmutableSortedSet<Boot> Of(ImmutableSortedDictionary<NodeName, NodeRecord> nodes) =>
         _live.GetValue(
             nodes, static all => Find(all, node => node.Condition != NodeCondition.Offline || node.HostMayBeOn));
-
-    /// <summary>The boots that can be asked.</summary>
-    public static ImmutableSortedSet<Boot> Online(ImmutableSortedDictionary<NodeName, NodeRecord> nodes) =>
-        _online.GetValue(nodes, static all => Find(all, node => node.IsOnline));
 
     /// <summary>
     /// The boots that can have received a manual migration. This includes a host whose daemon is stopped, but no lost

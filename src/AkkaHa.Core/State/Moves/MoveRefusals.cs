@@ -28,7 +28,7 @@ internal static class MoveRefusals
             return $"{id}: its node {owner.Node} is not online.";
         if (TargetRefusal(state, command) is { } refusal)
             return refusal;
-        return resource.MayRun.All(boot => boot == owner.Boot)
+        return resource.Evidence.IsConfinedToOwner
             ? null
             : $"{id}: a copy may be running on {string.Join(", ", resource.MayRun.Where(b => b != owner.Boot))}; "
                 + "wait until that is resolved.";
@@ -52,7 +52,7 @@ internal static class MoveRefusals
 
     /// <summary>Whether it has no live copy and no order. A move then only sets the node of its next start.</summary>
     public static bool RunsNowhere(ResourceRecord resource) =>
-        resource is { Owner: null, MayRun.IsEmpty: true, Actual: ActualState.Stopped };
+        resource is { Evidence.IsNowhere: true, Actual: ActualState.Stopped };
 
     /// <summary>
     /// How the resource would really move. Containers, guests with temporary disks and guests between nodes without

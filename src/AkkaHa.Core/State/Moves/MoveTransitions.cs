@@ -14,21 +14,19 @@ internal static class MoveTransitions
         var resource = state.Resources[command.Id];
         if (MoveRefusals.RunsNowhere(resource))
             return state.With(resource with { LastNode = command.Target, ReturnTo = null });
-        var token = new Token(entry.Epoch, entry.Index);
         var target = state.Nodes[command.Target].Session!.Value;
         var moving = resource with
         {
-            Token = token,
+            Token = entry.Token,
             Reason = null,
             PreferredNode = command.Target,
             ReturnTo = command.IsEvacuation ? resource.ReturnTo ?? resource.Owner!.Value.Node : resource.ReturnTo,
         };
         return state.With(MoveRefusals.KindOf(state, command) == MoveKind.Relocate
             ? moving with { Actual = ActualState.Relocating }
-            : moving with
+            : moving.Evidence.MigratingTo(target.Boot) with
             {
                 Actual = ActualState.Migrating,
-                MayRun = moving.MayRun.Add(target.Boot),
                 Migration = new Migration(resource.Owner!.Value, target, MigrationPhase.Preparing, command.Why),
             });
     }
@@ -43,14 +41,14 @@ internal static class MoveTransitions
                 state,
                 $"{command.Id}: it can be handed over only between the two nodes of its migration, "
                 + $"but a copy may be running on {string.Join(", ", resource.MayRun)}.");
-        if (!IsOpen(state, migration.Source) || !IsOpen(state, migration.Target))
+        if (!state.IsOpen(migration.Source) || !state.IsOpen(migration.Target))
             return new Applied(
                 state,
                 $"{command.Id}: {migration.Source.Node} or {migration.Target.Node} is not online in the session of its migration any more.");
         return state.With(resource with
         {
             Owner = migration.Target,
-            Token = new Token(entry.Epoch, entry.Index),
+            Token = entry.Token,
             Migration = migration with { Phase = MigrationPhase.HandingOver },
         });
     }
@@ -82,9 +80,8 @@ internal static class MoveTransitions
         var migration = resource.Migration!;
         if (!migration.Involves(gone))
             return resource;
-        var token = new Token(entry.Epoch, entry.Index);
         // An unheard boot has released the guest, and is only asked again because HA was not monitoring.
-        var remaining = resource.MayRun.Except(resource.Unheard).Where(migration.Involves).ToList();
+        var remaining = resource.Evidence.Holders.Where(migration.Involves).ToList();
         if (remaining.Count == 0)
             return MayRunTransitions.Settle(state, resource with { Migration = null, Owner = null });
         if (remaining.Count == 2)
@@ -94,7 +91,7 @@ internal static class MoveTransitions
             return Finish(state, resource with
             {
                 Owner = migration.Source,
-                Token = token,
+                Token = entry.Token,
                 AwaySince = null,
                 Actual = ActualState.Started,
                 FailedMoves = resource.FailedMoves + 1,
@@ -106,14 +103,11 @@ internal static class MoveTransitions
             });
         }
 
+        var onTarget = resource with { Owner = migration.Target, Token = entry.Token };
         if (migration.Phase == MigrationPhase.HandingOver && gone == migration.Source.Boot && isHandedOver)
-        {
-            var arriving = migration with { Phase = MigrationPhase.Arriving };
-            return resource with { Owner = migration.Target, Token = token, Migration = arriving };
-        }
-
+            return onTarget with { Migration = migration with { Phase = MigrationPhase.Arriving } };
         // The source exited without handing over, so the destination's copy never ran. It is stopped like any guest.
-        return Finish(state, resource with { Owner = migration.Target, Token = token, Actual = ActualState.Stopping });
+        return Finish(state, onTarget with { Actual = ActualState.Stopping });
     }
 
     /// <summary>Updates a migration while one of its nodes is lost and its proof is pending.</summary>
@@ -143,7 +137,7 @@ internal static class MoveTransitions
     private static ResourceRecord Abort(
         ResourceRecord resource, Migration migration, LogEntry entry, string reason) => resource with
     {
-        Token = new Token(entry.Epoch, entry.Index),
+        Token = entry.Token,
         Reason = $"its migration to {migration.Target.Node} was aborted: {reason}",
         Migration = migration with { Phase = MigrationPhase.Aborting },
     };
@@ -152,10 +146,6 @@ internal static class MoveTransitions
     private static ResourceRecord Finish(ClusterState state, ResourceRecord resource)
     {
         var finished = resource with { Migration = null, PreferredNode = null };
-        var awaitsProof = finished.MayRun.Any(boot => MayRunTransitions.IsLost(state, boot));
-        return awaitsProof ? finished with { Actual = ActualState.Fence } : finished;
+        return MayRunTransitions.AwaitsProof(state, finished) ? finished with { Actual = ActualState.Fence } : finished;
     }
-
-    private static bool IsOpen(ClusterState state, Session session) =>
-        state.Nodes.TryGetValue(session.Node, out var node) && node.IsOnline && node.Session == session;
 }

@@ -58,8 +58,8 @@ internal static class NodeTransitions
         };
         // A node records the current voters on disk before it is admitted.
         var admitted = state.With(node) with { LeftOut = state.LeftOut.Remove(boot.Node) };
-        admitted = MayRunTransitions.ReleaseBoots(admitted, entry, b => b.Node == boot.Node && b != boot);
-        return MayRunTransitions.ApplyReport(admitted, entry, report);
+        admitted = Releases.ReleaseBoots(admitted, entry, b => b.Node == boot.Node && b != boot);
+        return SessionReports.ApplyFirst(admitted, entry, report);
     }
 
     public static Applied Apply(ClusterState state, LogEntry entry, OpenSession command)
@@ -83,7 +83,7 @@ internal static class NodeTransitions
             MigratesLive = report.MigratesLive,
             TakesMovedGuests = report.TakesMovedGuests,
         });
-        return MayRunTransitions.ApplyReport(next, entry, report);
+        return SessionReports.ApplyFirst(next, entry, report);
     }
 
     public static Applied Apply(ClusterState state, LogEntry entry, LoseNode command)
@@ -151,8 +151,8 @@ internal static class NodeTransitions
             Fence = null,
             Reason = "its daemon was stopped with no running guests",
         });
-        next = MayRunTransitions.ApplyManualMigrations(next, entry, command.Report);
-        var released = MayRunTransitions.ReleaseBoots(next, entry, b => b == session.Boot);
+        next = SessionReports.ApplyLast(next, entry, command.Report);
+        var released = Releases.ReleaseBoots(next, entry, b => b == session.Boot);
         // After an announced reboot, the guests have only just been stopped, and start elsewhere without waiting.
         return command.At is { } now && node.Leaving is null && released.Nodes[node.Name].HostMayBeOn
             ? MayRunTransitions.FallSilent(released, session.Boot, entry.Index, now)
@@ -182,7 +182,7 @@ internal static class NodeTransitions
             ProvenIndex = entry.Index,
             Fence = node.Fence is { } fence ? fence with { Open = false } : null,
         });
-        var released = MayRunTransitions.ReleaseBoots(next, entry, b => b == proof.Boot);
+        var released = Releases.ReleaseBoots(next, entry, b => b == proof.Boot);
         return command.AsksHosts ? MayRunTransitions.AskHosts(state, released, entry.Index) : released;
     }
 
@@ -326,7 +326,7 @@ internal static class NodeTransitions
             Power = known.Power is { IsOn: false } off ? off with { Open = false } : null,
             Reason = "it was considered off but runs guests; it is admitted again when they have stopped",
         };
-        var next = MayRunTransitions.ApplyUnadmittedReport(state.With(lost), entry, report);
+        var next = SessionReports.ApplyUnadmitted(state.With(lost), entry, report);
         return ReferenceEquals(next.Resources, state.Resources) ? null : next;
     }
 

@@ -91,11 +91,10 @@ public sealed record RemoveNode(NodeName Node) : LogCommand
 
     private bool IsHere(Boot boot) => boot.Node == Node;
 
-    private ResourceRecord WithoutNode(ResourceRecord guest) => guest with
+    private ResourceRecord WithoutNode(ResourceRecord guest) => guest.Evidence.NodeRemoved(Node) with
     {
         ReturnTo = guest.ReturnTo == Node ? null : guest.ReturnTo,
         PreferredNode = guest.PreferredNode == Node ? null : guest.PreferredNode,
         FailedNodes = guest.FailedNodes.Remove(Node),
-        AwaitedHosts = guest.AwaitedHosts.Except(guest.AwaitedHosts.Where(IsHere)),
     };
 }

@@ -38,13 +38,11 @@ internal static class OperatorTransitions
             // The tombstone keeps the may-run and the UUID of a copy that may be alive.
             : MayRunTransitions.Redefine(WithoutFailures(known), definition with { Uuid = known.Definition.Uuid })
                 with { Requested = command.Requested, Removed = false };
-        added = MayRunTransitions.Unmonitored(state, added, entry.Index) with
+        added = MayRunTransitions.Unmonitored(state, added, entry.Index, command.AsksTwice).Evidence.Wanted() with
         {
             LastNode = command.Node ?? known?.LastNode,
             ChangedIndex = entry.Index,
             RequestEnd = null,
-            IsNewlyWanted = added.Owner is null,
-            IsAskedTwice = added.IsAskedTwice || (command.AsksTwice && added.Owner is null),
         };
         added = added.Owner is null ? added with { Actual = MayRunTransitions.UnorderedState(state, added) } : added;
         return RuleTransitions.Checked(state, state.With(added), [id], id.ToString());
@@ -113,15 +111,10 @@ internal static class OperatorTransitions
     {
         if (Find(state, command.Id, out var resource) is { } refusal)
             return new Applied(state, refusal);
-        // The operator has checked where the nodes cannot, and that confirmation is sufficient.
         if (resource.Actual == ActualState.Error)
-        {
-            var cleared = OutOfError(state, WithoutFailures(resource), entry);
-            return state.With(cleared with { IsElsewhere = false, IsMovedByHand = false });
-        }
-
+            return state.With(OutOfError(state, WithoutFailures(resource), entry).Evidence.Cleared());
         return resource.IsElsewhere || resource.LastAway is not null
-            ? state.With(resource with { IsElsewhere = false, IsMovedByHand = false, LastAway = null })
+            ? state.With(resource.Evidence.Cleared() with { LastAway = null })
             : state;
     }
 
@@ -153,11 +146,11 @@ internal static class OperatorTransitions
             RequestEnd = until is { } end ? new RequestEnd(end, afterwards) : null,
         };
         if (before != RequestedState.Started && requested == RequestedState.Started)
-            next = next with { IsNewlyWanted = next.Owner is null };
+            next = next.Evidence.Wanted();
         if (!wasManaged && requested is RequestedState.Started or RequestedState.Stopped)
             // Nodes of earlier versions do not report whether they accept manual migrations, and were asked once.
             next = MayRunTransitions.Unmonitored(state, next, entry.Index)
-                with { IsAskedTwice = state.Nodes.Values.Any(node => node.TakesMovedGuests) };
+                .Evidence.ManagedAgain(asksTwice: state.Nodes.Values.Any(node => node.TakesMovedGuests));
         else if (before == RequestedState.Stopped && requested == RequestedState.Started)
             next = MayRunTransitions.WantedAgain(state, next, resource.Token.Index, entry.Index);
         return state.With(next.Actual switch
@@ -176,12 +169,12 @@ internal static class OperatorTransitions
     /// </summary>
     public static ResourceRecord OutOfError(ClusterState state, ResourceRecord resource, LogEntry? entry = null) =>
         resource.Owner is not { } owner || !state.Nodes[owner.Node].IsOnline
-            ? resource with { Actual = MayRunTransitions.UnorderedState(state, resource), AwaitsEveryAnswer = true }
+            ? resource.Evidence.Unparked() with { Actual = MayRunTransitions.UnorderedState(state, resource) }
             : resource with
             {
                 AwaySince = null,
                 Actual = ActualState.Started,
-                Token = entry is null || !resource.IsWanted ? resource.Token : new Token(entry.Epoch, entry.Index),
+                Token = entry is null || !resource.IsWanted ? resource.Token : entry.Token,
             };
 
     public static ResourceRecord WithoutFailures(ResourceRecord resource) => resource with

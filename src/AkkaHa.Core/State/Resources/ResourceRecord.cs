@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.State.MayRun;
 
 namespace AkkaHa.Core.State;
 
@@ -40,21 +41,14 @@ public sealed record ResourceRecord(ResourceDefinition Definition, RequestedStat
 
     /// <summary>
     /// Whether its hypervisor reported a manual migration or a pause for one, and no node has run it since. It may run
-    /// outside the cluster, so HA starts it only after an operator's confirmation. No entry is refused because of this
-    /// flag.
+    /// outside the cluster, so HA starts it only after an operator's confirmation.
     /// </summary>
     public bool IsMovedByHand { get; init; }
 
-    /// <summary>
-    /// Whether a live copy may have been started by entries that this log lacks, with unknown disks or on an unknown
-    /// node. No entry is refused because of this flag.
-    /// </summary>
+    /// <summary>Whether the log may lack the start of a live copy, whose disks and node are then unknown.</summary>
     public bool IsStartInDoubt { get; init; }
 
-    /// <summary>
-    /// Whether its node has reported that it exited, so it may have migrated, and it has not run since. This only
-    /// decides who is asked before a start; no entry is refused because of it.
-    /// </summary>
+    /// <summary>Whether its node reported that it exited, so it may have migrated, and it has not run since.</summary>
     public bool MayHaveMoved { get; init; }
 
     /// <summary>
@@ -112,21 +106,14 @@ public sealed record ResourceRecord(ResourceDefinition Definition, RequestedStat
 
     /// <summary>
     /// Since when it may have been started manually outside an outage (see <see cref="AwaySince"/>), because HA stopped
-    /// it or did not monitor it; null while it runs. This only decides who is asked before a start; no entry is refused
-    /// because of it.
+    /// it or did not monitor it; null while it runs.
     /// </summary>
     public DateTimeOffset? UnseenSince { get; init; }
 
-    /// <summary>
-    /// Whether it has been in error or <c>Frozen</c> since it last ran, when manual starts are likely. This only
-    /// decides whose answers a start waits for.
-    /// </summary>
+    /// <summary>Whether it was in error or <c>Frozen</c> since it last ran, when manual starts are likely.</summary>
     public bool AwaitsEveryAnswer { get; init; }
 
-    /// <summary>
-    /// Whether an operator has added it or requested its start, and no start was ordered since. No entry is refused
-    /// because of this flag.
-    /// </summary>
+    /// <summary>Whether an operator has added it or requested its start, and no start was ordered since.</summary>
     public bool IsNewlyWanted { get; init; }
 
     /// <summary>
@@ -185,6 +172,9 @@ public sealed record ResourceRecord(ResourceDefinition Definition, RequestedStat
         Hardware = AgentChannels.AsStarted(started, Definition),
     };
 
+    /// <summary>Where it may be running. The only way to change the fields that say so.</summary>
+    internal CopyEvidence Evidence => new(this);
+
     /// <summary>Its id.</summary>
     public ResourceId Id => Definition.Id;
 
@@ -222,18 +212,13 @@ public sealed record ResourceRecord(ResourceDefinition Definition, RequestedStat
     public bool IsAdoptable => Owner is null && (Actual is ActualState.Stopped or ActualState.Recovery || IsGivenUp);
 
     /// <summary>Marks the guest as down from that time. A guest that was already down keeps its earlier time.</summary>
-    public ResourceRecord Gone(DateTimeOffset? at) => this with
-    {
-        AwaySince = Actual == ActualState.Started ? at : AwaySince ?? at,
-        // It ran until now and all other nodes have answered, so the doubt from a disarming is resolved.
-        UnseenSince = Actual == ActualState.Started && Unheard.IsEmpty && at is not null ? null : UnseenSince,
-    };
+    public ResourceRecord Gone(DateTimeOffset? at) => Evidence.WentDown(at);
 
     /// <summary>Marks the guest as unseen for an unknown time, so that its next start counts as late.</summary>
-    public ResourceRecord LongUnseen() => this with { UnseenSince = DateTimeOffset.MinValue };
+    public ResourceRecord LongUnseen() => Evidence.LongUnseen();
 
     /// <summary>Whether a start on this boot keeps S1: no copy may be alive on another one.</summary>
-    public bool MayStartOn(Boot boot) => MayRun.IsEmpty || (MayRun.Count == 1 && MayRun[0] == boot);
+    public bool MayStartOn(Boot boot) => Evidence.MayStartOn(boot);
 
     /// <summary>Whether the node owns it, or may run it because of an order.</summary>
     public bool Occupies(NodeName node)
@@ -242,7 +227,7 @@ public sealed record ResourceRecord(ResourceDefinition Definition, RequestedStat
             return true;
         foreach (var boot in MayRun)
         {
-            if (boot.Node == node && !Unheard.Contains(boot))
+            if (boot.Node == node && Evidence.StateOf(boot) == CopyState.Held)
                 return true;
         }
 

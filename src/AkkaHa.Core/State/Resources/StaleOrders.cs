@@ -29,7 +29,7 @@ internal static class StaleOrders
         var managed = state.Resources.Values.Where(resource =>
             resource is { Removed: false, Migration: null, Requested: RequestedState.Started or RequestedState.Stopped });
         foreach (var resource in managed)
-            state = state.With(resource with { Token = new Token(entry.Epoch, entry.Index) });
+            state = state.With(resource with { Token = entry.Token });
         return state;
     }
 }

@@ -18,7 +18,7 @@ internal static class StorageTransitions
         return state.With(resource with
         {
             Actual = command.Target is null ? ActualState.Stopping : ActualState.Relocating,
-            Token = new Token(entry.Epoch, entry.Index),
+            Token = entry.Token,
             LostStorage = command.Storage,
             PreferredNode = command.Target ?? resource.PreferredNode,
             Reason = $"{owner.Node} cannot access storage {command.Storage}",
