@@ -11,7 +11,7 @@ namespace AkkaHa.Cluster;
 /// </summary>
 internal sealed class MemberInquiry<TAnswer> : ReceiveActor
 {
-    private readonly NodeContext _node;
+    private readonly LocalNode _node;
     private readonly ImmutableList<NodeName> _members;
     private readonly string _actor;
     private readonly object _question;
@@ -19,7 +19,7 @@ internal sealed class MemberInquiry<TAnswer> : ReceiveActor
     private ImmutableList<TAnswer> _answers = [];
 
     public MemberInquiry(
-        NodeContext node, IEnumerable<NodeName> members, string actor, object question,
+        LocalNode node, IEnumerable<NodeName> members, string actor, object question,
         Action<ImmutableList<TAnswer>> end)
     {
         _node = node;

@@ -3,13 +3,11 @@ using Akka.Actor;
 using AkkaHa.Cluster.ConfigSync;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Decisions;
-using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
-using AkkaHa.Core.State;
 using AkkaHa.Devices.Canary;
 using AkkaHa.Devices.Drills;
 using AkkaHa.Devices.Events;
@@ -26,7 +24,7 @@ namespace AkkaHa.Cluster;
 
 /// <summary>
 /// What a node provides to its actors: its identity, its peers, its devices and its settings. Each incarnation of the
-/// actor system has its own context.
+/// actor system has its own context, from which every actor is given the parts that it needs.
 /// </summary>
 public sealed record NodeContext
 {
@@ -99,9 +97,6 @@ public sealed record NodeContext
 
     /// <summary>Enforces this boot's lease; it outlives the actor system, too.</summary>
     public required ILeaseGuard LeaseGuard { get; init; }
-
-    /// <summary>This node's storage heartbeat; null without one.</summary>
-    internal StorageHeartbeat? Heartbeat => LeaseGuard.Freeze?.Heartbeat;
 
     /// <summary>This host's CLOCK_BOOTTIME, on which leases are measured.</summary>
     public required Func<TimeSpan> BootTime { get; init; }
@@ -221,27 +216,6 @@ public sealed record NodeContext
 
         return null;
     }
-
-    /// <summary>
-    /// The fence levels whose "off" proves that a node has no power. Levels with a device that is known to control
-    /// another host, or is distrusted in the log, are excluded.
-    /// </summary>
-    internal ImmutableList<ImmutableList<IFenceDevice>> ProvingLevels(NodeName node, ClusterState committed)
-    {
-        var distrusted = DistrustedDevices.Of(committed);
-        return [.. FenceLevels.GetValueOrDefault(node, []).Where(level => AreProof(node, level, distrusted))];
-    }
-
-    /// <summary>Whether an "off" reading from all of these devices proves that the node has no power.</summary>
-    internal bool AreProof(
-        NodeName node, ImmutableList<IFenceDevice> level, ImmutableSortedSet<(NodeName Node, string Device)> distrusted) =>
-        DistrustedDevices.AreProof(level.Select(d => (d.ProvesOff, Refusal(node, d, distrusted))));
-
-    /// <summary>
-    /// Why a device must not be used for a node, according to the reported identities or the log; null if it may be.
-    /// </summary>
-    internal string? Refusal(NodeName node, IFenceDevice device, ImmutableSortedSet<(NodeName Node, string Device)> distrusted) =>
-        PowerOwners.Refusal(Self, node, device) ?? DistrustedDevices.Refusal(distrusted, node, device.Name);
 
     /// <summary>
     /// The path of a top-level actor on a node. A node that is in the log but no longer in the settings gets a path

@@ -3,19 +3,9 @@ using Akka.Cluster.Tools.Client;
 using Akka.Cluster.Tools.Singleton;
 using Akka.Pattern;
 using AkkaHa.Cluster;
-using AkkaHa.Cluster.Bootstrap;
-using AkkaHa.Cluster.ConfigSync;
-using AkkaHa.Cluster.Crm;
 using AkkaHa.Cluster.Downing;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Cluster.Fencing;
-using AkkaHa.Cluster.Gateway;
-using AkkaHa.Cluster.Leases;
-using AkkaHa.Cluster.Lrm;
-using AkkaHa.Cluster.Membership;
-using AkkaHa.Cluster.Quorum;
-using AkkaHa.Cluster.StateLog;
-using AkkaHa.Cluster.Storage;
 
 namespace AkkaHa.Node;
 
@@ -34,17 +24,18 @@ public static class NodeActors
     /// <summary>Starts all of a node's actors. They begin to form or join a cluster at once.</summary>
     public static void Start(ActorSystem system, NodeContext node)
     {
+        var props = new NodeProps(node);
         var events = system.ActorOf(Props.Create(() => new EventLog(node.Self, node.Events, node.Alert)), ActorNames.Events);
-        var membership = system.ActorOf(Props.Create(() => new MembershipObserver(node, events)), ActorNames.Membership);
+        var membership = system.ActorOf(props.Membership(events), ActorNames.Membership);
         system.ActorOf(Props.Create(() => new ResolverProxy()), ActorNames.Resolver);
-        var grants = system.ActorOf(Props.Create(() => new GrantActor(node)), ActorNames.Grants);
-        var replica = system.ActorOf(Restarting(Props.Create(() => new ReplicaActor(node, grants)), "replica"), ActorNames.Replica);
-        var bootstrap = system.ActorOf(Props.Create(() => new BootstrapActor(node, membership)), ActorNames.Bootstrap);
+        var grants = system.ActorOf(props.Grants(), ActorNames.Grants);
+        var replica = system.ActorOf(Restarting(props.Replica(grants), "replica"), ActorNames.Replica);
+        var bootstrap = system.ActorOf(props.Bootstrap(membership), ActorNames.Bootstrap);
         if (node.Voters.Contains(node.Self) && !node.IsArbiter)
         {
             system.ActorOf(
                 ClusterSingletonManager.Props(
-                    Props.Create(() => new CrmActor(node, replica, membership, events)),
+                    props.Crm(replica, membership, events),
                     PoisonPill.Instance,
                     ClusterSingletonManagerSettings.Create(system)
                         .WithSingletonName(ActorNames.CrmSingleton)
@@ -65,30 +56,29 @@ public static class NodeActors
         {
             Action start = () =>
             {
-                var lease = system.ActorOf(Props.Create(() => new LeaseActor(node)), ActorNames.Lease);
-                system.ActorOf(Restarting(Props.Create(() => new LrmActor(node, crm, lease)), LrmManager), ActorNames.Lrm);
+                var lease = system.ActorOf(props.Lease(), ActorNames.Lease);
+                system.ActorOf(Restarting(props.Lrm(crm, lease), LrmManager), ActorNames.Lrm);
             };
-            system.ActorOf(Props.Create(() => new RestartLeaseActor(node, start)), "take-over");
+            system.ActorOf(props.RestartLease(start), "take-over");
         }
 
-        system.ActorOf(Props.Create(() => new StorageActor(node, membership, events)), ActorNames.Storage);
+        system.ActorOf(props.Storage(membership, events), ActorNames.Storage);
         if (!node.IsArbiter && node.LeaseGuard.Freeze is { } freeze)
-            system.ActorOf(Props.Create(() => new FreezeActor(node, freeze, events)), "freeze");
-        if (node.Concerns is not null)
-            system.ActorOf(Props.Create(() => new ConcernActor(node, events)), "concerns");
-        if (node.Sentry is not null)
-            system.ActorOf(Props.Create(() => new SentryActor(node, events)), "sentry");
-        var fenceTest = system.ActorOf(Props.Create(() => new FenceTestActor(node, events)), ActorNames.FenceTest);
-        system.ActorOf(Props.Create(() => new FenceRelayActor(node)), ActorNames.FenceRelay);
+            system.ActorOf(props.Freeze(freeze, events), "freeze");
+        if (node.Concerns is { } concerns)
+            system.ActorOf(Props.Create(() => new ConcernActor(node.Self, concerns, events)), "concerns");
+        if (node.Sentry is { } sentry)
+            system.ActorOf(Props.Create(() => new SentryActor(node.Self, sentry, events)), "sentry");
+        var fenceTest = system.ActorOf(props.FenceTest(events), ActorNames.FenceTest);
+        system.ActorOf(props.FenceRelay(), ActorNames.FenceRelay);
         if (node.StorageFence is { } storageFence)
             system.ActorOf(Props.Create(() => new StorageClientActor(storageFence, events)), ActorNames.StorageClients);
         var gateway = system.ActorOf(
-            Props.Create(() => new GatewayActor(node, commands, replica, bootstrap, membership, events, fenceTest)),
-            ActorNames.Gateway);
-        system.ActorOf(Props.Create(() => new QuorumActor(node, commands, membership)), ActorNames.Quorum);
-        system.ActorOf(Props.Create(() => new DepartureActor(node, replica)), ActorNames.Departure);
+            props.Gateway(commands, replica, bootstrap, membership, events, fenceTest), ActorNames.Gateway);
+        system.ActorOf(props.Quorum(commands, membership), ActorNames.Quorum);
+        system.ActorOf(props.Departure(replica), ActorNames.Departure);
         if (node.ConfigStore is not null)
-            system.ActorOf(Props.Create(() => new ConfigActor(node, commands, replica, membership, events)), ActorNames.Config);
+            system.ActorOf(props.Config(commands, replica, membership, events), ActorNames.Config);
         ClusterClientReceptionist.Get(system).RegisterService(gateway);
     }
 

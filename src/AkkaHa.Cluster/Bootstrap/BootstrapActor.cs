@@ -10,6 +10,7 @@ using AkkaHa.Cluster.Membership;
 using AkkaHa.Cluster.StateLog;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Storage;
 using AkkaHa.Protocol.Formation;
 using AkkaHa.Protocol.Operator;
 using AkkaCluster = Akka.Cluster.Cluster;
@@ -42,12 +43,17 @@ internal sealed record BootstrapStatus(FormationStanding Standing, int Votes, st
 /// Executes <see cref="Formation"/>: forms or joins a cluster, and answers other nodes that search for one. If the
 /// cluster stays without quorum, it terminates the actor system; the node then starts a new one and searches again.
 /// </summary>
-internal sealed class BootstrapActor : ReceiveActor, IWithTimers
+internal sealed class BootstrapActor : TimedActor
 {
+    private sealed record TickDue;
+
     private const string DrillRescue = "drill-rescue";
     private static readonly TimeSpan AskOthersEvery = TimeSpan.FromSeconds(1);
 
-    private readonly NodeContext _node;
+    private readonly LocalNode _node;
+    private readonly FenceDevices _fencing;
+    private readonly FormationSettings _settings;
+    private readonly Func<Agreement> _agreement;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly AkkaCluster _cluster = AkkaCluster.Get(Context.System);
     private readonly ICanTell _membership;
@@ -58,20 +64,21 @@ internal sealed class BootstrapActor : ReceiveActor, IWithTimers
     private ReplicaConfiguration? _replica;
     private int _askedLast;
 
-    public BootstrapActor(NodeContext node, IActorRef membership)
+    public BootstrapActor(
+        LocalNode node, FenceDevices fencing, FormationSettings settings, Func<Agreement> agreement, bool mayDiffer,
+        IDiskOwnership? ownership, IActorRef membership)
     {
-        _node = node;
-        _membership = membership;
-        node.PowerOwners.Know(node.Self, node.Agreement);
+        (_node, _fencing, _settings, _agreement, _membership) = (node, fencing, settings, agreement, membership);
+        fencing.Owners.Know(node.Self, agreement());
         // The current voters, and whether this node's vote is valid, are unknown until the replica is up.
-        _formation = new Formation(node.Self, node.Voters, node.Formation)
+        _formation = new Formation(node.Self, node.Voters, settings)
         {
             IsSound = false,
-            Agreement = node.Agreement,
-            MayDiffer = node.SettingsMayDiffer,
+            Agreement = agreement(),
+            MayDiffer = mayDiffer,
             StartedAt = Now,
         };
-        Receive<Step>(step => step.Run());
+        Receive<TickDue>(_ => OnTick());
         Receive<FormationQuestion>(question =>
         {
             var isLeaving = _cluster.SelfMember.Status is MemberStatus.Leaving or MemberStatus.Exiting;
@@ -83,14 +90,14 @@ internal sealed class BootstrapActor : ReceiveActor, IWithTimers
                 Committed = _replica?.Committed,
                 HasNoVote = _formation.HasNoVote,
                 YourReplica = _replica?.Configuration?.VoterOn(question.Node)?.Replica ?? Guid.Empty,
-                Agreement = _node.Agreement,
+                Agreement = _agreement(),
             });
             Remember(question.Committed);
             Learn(question.Electorate);
         });
         Receive<FormationAnswer>(answer =>
         {
-            _node.PowerOwners.Know(answer.Node, answer.Agreement);
+            _fencing.Owners.Know(answer.Node, answer.Agreement);
             Remember(answer.ToRemember);
             if (_stay is not null)
                 Learn(answer.Electorate);
@@ -101,7 +108,7 @@ internal sealed class BootstrapActor : ReceiveActor, IWithTimers
         {
             _replica = m;
             if (Formation.ClusterOf(m.Committed, m.Configuration) is { } cluster)
-                _node.DiskOwnership?.Join(cluster);
+                ownership?.Join(cluster);
             _formation = _formation with { IsSound = m.IsSound, Replica = m.Replica };
             if (m.Committed is not null)
                 _formation = _formation.Remembering(m.Committed.Version);
@@ -121,18 +128,13 @@ internal sealed class BootstrapActor : ReceiveActor, IWithTimers
         });
         Receive<SettingsReloaded>(_ =>
         {
-            _node.PowerOwners.Know(_node.Self, _node.Agreement);
-            _formation = _formation with { Agreement = _node.Agreement };
+            _fencing.Owners.Know(_node.Self, _agreement());
+            _formation = _formation with { Agreement = _agreement() };
         });
         Receive<MembershipView>(view => _view = view);
         Receive<ThisActorSystemQuarantinedEvent>(OnQuarantined);
         Receive<BootstrapStatusRequest>(_ => Sender.Tell(Status()));
     }
-
-    /// <inheritdoc />
-    public ITimerScheduler Timers { get; set; } = null!;
-
-    private TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
     private FormationStanding Standing => _formation.Standing(_view.Members, _view.Reachable);
 
@@ -148,9 +150,8 @@ internal sealed class BootstrapActor : ReceiveActor, IWithTimers
         Context.System.EventStream.Subscribe(Self, typeof(SettingsReloaded));
         Context.System.EventStream.Subscribe(Self, typeof(ThisActorSystemQuarantinedEvent));
         Context.ActorSelection($"/user/{ActorNames.Replica}").Tell(ReplicaConfigurationRequest.Instance);
-        Timers.StartPeriodicTimer("tick", new Step(OnTick), TimeSpan.Zero, _node.Formation.AskInterval);
-        var node = _node;
-        Context.ActorOf(Props.Create(() => new DrillRescueActor(node)), DrillRescue);
+        Timers.StartPeriodicTimer("tick", new TickDue(), TimeSpan.Zero, _settings.AskInterval);
+        Context.ActorOf(Props.Create(() => new DrillRescueActor(_node, _fencing)), DrillRescue);
     }
 
     private void OnTick()
@@ -158,7 +159,7 @@ internal sealed class BootstrapActor : ReceiveActor, IWithTimers
         if (_stay is not null)
         {
             AskOthers();
-            Stay(_stay.Watch(IsQuorate, Votes, _node.Formation.QuorumTimeout, Now));
+            Stay(_stay.Watch(IsQuorate, Votes, _settings.QuorumTimeout, Now));
             return;
         }
 
@@ -214,7 +215,7 @@ internal sealed class BootstrapActor : ReceiveActor, IWithTimers
         _stay = new ClusterStay(Now);
         Context.Stop(Context.Child(DrillRescue));
         // From here on the actor only monitors the cluster, so it can tick less often.
-        Timers.StartPeriodicTimer("tick", new Step(OnTick), AskOthersEvery);
+        Timers.StartPeriodicTimer("tick", new TickDue(), AskOthersEvery);
         _cluster.Join(_node.Nodes[contact]);
     }
 

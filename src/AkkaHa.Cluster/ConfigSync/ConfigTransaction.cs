@@ -18,7 +18,8 @@ internal sealed class ConfigTransaction : UntypedActor
     // Validation includes probes of new storages.
     private static readonly TimeSpan NodeTimeout = TimeSpan.FromSeconds(20);
 
-    private readonly NodeContext _node;
+    private readonly LocalNode _node;
+    private readonly IConfigStore _store;
     private readonly IActorRef _crm;
     private readonly MembershipView _view;
     private readonly ChangeConfig _request;
@@ -27,16 +28,13 @@ internal sealed class ConfigTransaction : UntypedActor
     private ImmutableList<NodeName> _absent = [];
 
     public ConfigTransaction(
-        NodeContext node, IActorRef crm, MembershipView view, ChangeConfig request, IActorRef asker)
+        LocalNode node, IConfigStore store, IActorRef crm, MembershipView view, ChangeConfig request, IActorRef asker)
     {
-        (_node, _crm, _view, _request, _asker) = (node, crm, view, request, asker);
+        (_node, _store, _crm, _view, _request, _asker) = (node, store, crm, view, request, asker);
     }
 
-    protected override void PreStart()
-    {
-        var store = _node.ConfigStore!;
-        store.RunAsync(() => store.Propose(_request)).PipeTo(Self, Self, failure: ConfigActor.Refused);
-    }
+    protected override void PreStart() =>
+        _store.RunAsync(() => _store.Propose(_request)).PipeTo(Self, Self, failure: ConfigActor.Refused);
 
     protected override void OnReceive(object message)
     {

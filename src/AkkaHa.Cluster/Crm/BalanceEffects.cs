@@ -9,7 +9,8 @@ using AkkaHa.Protocol.Operator;
 namespace AkkaHa.Cluster.Crm;
 
 /// <summary>Collects the nodes' load, and proposes the migrations of a rebalance.</summary>
-internal sealed class BalanceEffects(CrmContext crm, CrmLog log, CrmObserver observer, Forecasts forecasts)
+internal sealed class BalanceEffects(
+    CrmContext crm, CrmLog log, CrmObserver observer, Forecasts forecasts, bool measuresLoad)
 {
     private static readonly TimeSpan SampleInterval = TimeSpan.FromSeconds(5);
 
@@ -24,10 +25,10 @@ internal sealed class BalanceEffects(CrmContext crm, CrmLog log, CrmObserver obs
     /// <param name="upgraded">The nodes that understand a <see cref="LoadRequest"/>.</param>
     public void OnTick(ImmutableSortedSet<NodeName> upgraded)
     {
-        var isSampleDue = crm.Node.LoadMeter is not null && crm.Now >= _sampleAt;
+        var isSampleDue = measuresLoad && crm.Now >= _sampleAt;
         if ((!isSampleDue && _rebalancing.Running is null) || !observer.MayDecide)
             return;
-        var (observed, settings) = (observer.Current(), crm.Node.Manager.Placement);
+        var (observed, settings) = (observer.Current(), crm.Settings.Placement);
         if (isSampleDue)
         {
             _sampleAt = crm.Now + SampleInterval;
@@ -45,7 +46,7 @@ internal sealed class BalanceEffects(CrmContext crm, CrmLog log, CrmObserver obs
 
     public void OnRequest(RebalanceRequest request, IActorRef asker)
     {
-        var (state, observed, settings, loads) = (log.Projected, observer.Current(), crm.Node.Manager.Placement, _loads);
+        var (state, observed, settings, loads) = (log.Projected, observer.Current(), crm.Settings.Placement, _loads);
         var unmeasured = observed.Reports.Keys.Except(loads.Current(observed.Now).Select(host => host.Newest.Node)).ToList();
         if (!log.HasAuthority)
             asker.Tell(CrmLog.NoCrm);
@@ -54,7 +55,7 @@ internal sealed class BalanceEffects(CrmContext crm, CrmLog log, CrmObserver obs
         else if (unmeasured.Count > 0)
             Refuse($"{string.Join(", ", unmeasured)} reported no load yet. Wait 10 s, or upgrade AkkaHa there");
         else if (!request.Applies)
-            forecasts.Compute(asker, () => new RebalanceReply(Balancer.Plan(state, observed, settings, loads), false));
+            forecasts.Compute(new Forecasts.PlanRebalance(asker, state, observed, settings, loads));
         else if (Rebalancing.Obstacle(state, observed) is { } obstacle)
             Refuse(obstacle);
         else

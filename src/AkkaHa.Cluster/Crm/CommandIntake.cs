@@ -1,4 +1,5 @@
 using Akka.Actor;
+using AkkaHa.Cluster.Storage;
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Decisions.Guard;
 using AkkaHa.Core.Model;
@@ -8,14 +9,23 @@ using AkkaHa.Protocol.Operator;
 namespace AkkaHa.Cluster.Crm;
 
 /// <summary>Validates and proposes the commands of operators and start guards.</summary>
-internal sealed class CommandIntake(CrmContext crm, CrmLog log, CrmObserver observer, Action onProposed)
+internal sealed class CommandIntake(
+    CrmContext crm, CrmLog log, CrmObserver observer, NodeStorages storages, Action onProposed)
 {
-    private readonly NodeContext _node = crm.Node;
+    public sealed record DisksIdentified(
+        Submit Submit, IActorRef Asker, IReadOnlyCollection<DiskUse> Disks, DiskSights Found);
 
-    public void OnSubmit(Submit submit, IActorRef asker)
+    private readonly LocalNode _node = crm.Node;
+
+    public void OnSubmit(Submit submit, IActorRef asker) =>
+        IdentifyDisks(submit with { Command = DiskPaths.Complete(submit.Command, storages.Definitions) }, asker);
+
+    public void OnDisksIdentified(DisksIdentified m)
     {
-        var command = DiskPaths.Complete(submit.Command, [.. _node.Storages.Select(probe => probe.Storage)]);
-        IdentifyDisks(submit with { Command = command }, asker);
+        if (log.HasAuthority && Submissions.MissesDisks(log.Projected, m.Submit.Command, m.Disks))
+            IdentifyDisks(m.Submit, m.Asker);
+        else
+            Propose(m.Submit, m.Found, m.Asker);
     }
 
     public void OnGuardReport(GuardReport report, IActorRef asker) => asker.Tell(log.Answer(committed =>
@@ -35,7 +45,7 @@ internal sealed class CommandIntake(CrmContext crm, CrmLog log, CrmObserver obse
         }
 
         var decision = StartPermits.Decide(
-            log.Projected, log.Committed, request, observer.Current(), _node.Manager.Placement);
+            log.Projected, log.Committed, request, observer.Current(), crm.Settings.Placement);
         if (decision.Refusal is { } refusal)
             asker.Tell(new CommandRefused(refusal) { IsInputWrong = decision.IsFinal });
         else if (decision.Commands.IsEmpty)
@@ -48,7 +58,7 @@ internal sealed class CommandIntake(CrmContext crm, CrmLog log, CrmObserver obse
     private void IdentifyDisks(Submit submit, IActorRef asker)
     {
         if (!log.HasAuthority
-            || _node.DiskSight is not { } local
+            || storages.Disks is not { } local
             || Submissions.DisksToInspect(log.Projected, submit.Command) is not { Count: > 0 } disks)
         {
             Propose(submit, DiskSights.None, asker);
@@ -60,16 +70,10 @@ internal sealed class CommandIntake(CrmContext crm, CrmLog log, CrmObserver obse
             ? local.LookAsync(disks)
             : crm.Actor.ActorSelection(_node.PathOn(host, ActorNames.Lrm)).Ask<DiskSights>(
                 new DiskIdentityRequest([.. disks.Select(use => use.Disk).Distinct()]),
-                _node.StorageProbing.Deadline + TimeSpan.FromSeconds(1));
-        scan.PipeTo(crm.Self, asker, Continue, _ => Continue(DiskSights.None));
+                storages.Probing.Deadline + TimeSpan.FromSeconds(1));
+        scan.PipeTo(crm.Self, asker, Identified, _ => Identified(DiskSights.None));
 
-        Step Continue(DiskSights found) => new(() =>
-        {
-            if (log.HasAuthority && Submissions.MissesDisks(log.Projected, submit.Command, disks))
-                IdentifyDisks(submit, asker);
-            else
-                Propose(submit, found, asker);
-        });
+        DisksIdentified Identified(DiskSights found) => new(submit, asker, disks, found);
     }
 
     private void Propose(Submit submit, DiskSights disks, IActorRef asker)
@@ -82,7 +86,7 @@ internal sealed class CommandIntake(CrmContext crm, CrmLog log, CrmObserver obse
 
         var (before, observed) = (log.Projected, observer.Current() with { Disks = disks });
         var signed = Submissions.Signed(submit.Command, submit.By);
-        var (commands, refusal) = Submissions.Decide(before, signed, observed, _node.Manager);
+        var (commands, refusal) = Submissions.Decide(before, signed, observed, crm.Settings);
         if (refusal is not null)
         {
             asker.Tell(new CommandRefused(refusal) { IsInputWrong = true });

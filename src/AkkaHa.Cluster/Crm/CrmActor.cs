@@ -4,6 +4,7 @@ using AkkaHa.Cluster.Fencing;
 using AkkaHa.Cluster.Leases;
 using AkkaHa.Cluster.Membership;
 using AkkaHa.Cluster.StateLog;
+using AkkaHa.Cluster.Storage;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Decisions.Failures;
@@ -14,6 +15,7 @@ using AkkaHa.Core.Leases;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Devices.SelfFence;
 using AkkaHa.Protocol.ConfigSync;
 using AkkaHa.Protocol.Lrm;
 using AkkaHa.Protocol.Operator;
@@ -24,9 +26,17 @@ namespace AkkaHa.Cluster.Crm;
 /// The cluster resource manager: a singleton that leads the state log, proposes what <see cref="Manager"/> decides,
 /// and carries out what is committed. It holds no rules, and routes each message to the part that handles it.
 /// </summary>
-internal sealed class CrmActor : ReceiveActor, IWithTimers
+internal sealed class CrmActor : TimedActor
 {
-    private readonly NodeContext _node;
+    private sealed record TickDue;
+
+    private sealed record CampaignDue;
+
+    private sealed record AdvanceDue;
+
+    private readonly LocalNode _node;
+    private readonly Func<ManagerSettings> _settings;
+    private readonly StatusReport _status;
     private readonly IActorRef _membership;
     private readonly CrmLog _log;
     private readonly CrmObserver _observer;
@@ -44,39 +54,41 @@ internal sealed class CrmActor : ReceiveActor, IWithTimers
     private readonly Recheck _recheck;
     private MembershipView _view = MembershipView.Empty;
 
-    public CrmActor(NodeContext node, IActorRef replica, IActorRef membership, IActorRef events)
+    public CrmActor(
+        LocalNode node, Func<ManagerSettings> settings, LogSettings log, ILeaseGuard guard, FenceDevices fencing,
+        NodeStorages storages, CrmDevices devices, StatusReport status,
+        IActorRef replica, IActorRef membership, IActorRef events)
     {
-        var crm = new CrmContext(node, Context, events);
-        _node = node;
-        _membership = membership;
-        _log = new CrmLog(crm, replica) { OnElected = OnElected, OnCommitted = OnCommitted, OnDeposed = OnDeposed };
-        _observer = new CrmObserver(crm, _log, Advance);
-        _events = new CrmEvents(crm, _log, _observer);
+        var crm = new CrmContext(node, settings, Context, events);
+        (_node, _settings, _status, _membership) = (node, settings, status, membership);
+        _log = new CrmLog(crm, log, replica)
+        {
+            OnElected = OnElected, OnCommitted = OnCommitted, OnDeposed = OnDeposed,
+        };
+        _observer = new CrmObserver(crm, _log, fencing, guard, readsCanaries: devices.Canaries is not null, Advance);
+        _events = new CrmEvents(crm, _log, _observer, devices.DiskCheck);
         _orders = new LrmOrders(crm, _log, _observer);
-        _fencing = new FenceOperations(crm, _log);
-        _confirmations = new FenceConfirmations(crm, _log, _observer, this);
-        _power = new PowerProbes(crm, _log, _observer);
+        _fencing = new FenceOperations(crm, _log, fencing, devices.StorageFence);
+        _confirmations = new FenceConfirmations(crm, _log, _observer, fencing, this);
+        _power = new PowerProbes(crm, _log, _observer, fencing);
         _voters = new VoterChanges(crm, _log, _observer);
         _roster = new RosterChanges(crm, _log, _observer, _voters);
-        _drills = new DrillEffects(crm, _log, _observer, Advance);
+        _drills = new DrillEffects(crm, _log, _observer, devices.Canaries, Advance);
         _rolling = new RollingEffects(crm, _log, _observer, _voters);
-        _forecasts = new Forecasts(crm, _log, _observer, _voters);
-        _balance = new BalanceEffects(crm, _log, _observer, _forecasts);
+        _forecasts = new Forecasts(crm, _log, _observer, _voters, fencing);
+        _balance = new BalanceEffects(crm, _log, _observer, _forecasts, devices.MeasuresLoad);
         _recheck = new Recheck(node.Times.OrderRetry);
-        Context.ActorOf(Props.Create(() => new LifeSignActor(node, replica, membership)), "life-signs");
+        Context.ActorOf(Props.Create(() => new LifeSignActor(node, fencing, replica, membership)), "life-signs");
 
-        Receive<Step>(step => step.Run());
-        Receive<ReplicaStatus>(status => _log.OnReplicaStatus(status, _view.Reachable));
+        Receive<TickDue>(_ => OnTick());
+        Receive<CampaignDue>(_ => _log.AskReplica());
+        Receive<AdvanceDue>(_ => Advance());
+        Receive<ReplicaStatus>(m => _log.OnReplicaStatus(m, _view.Reachable));
         Receive<ReplicaReply>(OnReply);
         ReceiveObservations();
-        ReceiveCommands(new CommandIntake(crm, _log, _observer, Advance));
+        ReceiveCommands(new CommandIntake(crm, _log, _observer, storages, Advance));
         ReceiveQueries();
     }
-
-    /// <inheritdoc />
-    public ITimerScheduler Timers { get; set; } = null!;
-
-    private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
     private Observations Observed => _observer.Observed;
 
@@ -84,7 +96,7 @@ internal sealed class CrmActor : ReceiveActor, IWithTimers
     protected override void PreStart()
     {
         StartTicking();
-        Timers.StartSingleTimer("campaign", new Step(_log.AskReplica), TimeSpan.Zero);
+        Timers.StartSingleTimer("campaign", new CampaignDue(), TimeSpan.Zero);
     }
 
     /// <summary>Campaigns only at the next tick, so that a persistent failure does not cause a busy loop.</summary>
@@ -108,10 +120,15 @@ internal sealed class CrmActor : ReceiveActor, IWithTimers
         Receive<FenceProven>(m => _observer.Update(_observer.WithProvenOff(m.Proof.Boot.Node).WithProof(m.Proof)));
         Receive<FenceProgress>(_fencing.OnProgress);
         Receive<BoundProgress>(_fencing.OnProgress);
+        Receive<StorageFenceOperations.ClientsFound>(m => _fencing.Storages!.OnClientsFound(m));
+        Receive<StorageFenceOperations.Blocked>(m => _fencing.Storages!.OnBlocked(m.Instance));
+        Receive<StorageFenceOperations.Failed>(m => _fencing.Storages!.OnFailed(m.Instance, m.Cause));
         Receive<PowerLossFound>(_power.OnPowerLoss);
+        Receive<PowerProbes.AddressProbed>(_power.OnAddressProbed);
         Receive<OffHostRead>(m => _observer.Update(Observed.WithOffHost(m.Node, m.AsOf, m.OnBy, Now)));
         Receive<PowerEnded>(m => _observer.Update(Observed.WithSwitched(m.Result)));
         Receive<DrillProblem>(m => _observer.Update(Observed with { DrillProblem = m }));
+        Receive<DrillEffects.CanaryWatched>(_drills.OnCanaryWatched);
         Receive<CanaryCount>(_drills.OnCanaryCount);
         Receive<HostJobResult>(_rolling.OnResult);
         Receive<NodeLoad>(_balance.OnLoad);
@@ -123,6 +140,7 @@ internal sealed class CrmActor : ReceiveActor, IWithTimers
         Receive<Submit>(m => m.Command is CommitConfig, m => _roster.OnCommit(m, _view, Sender));
         Receive<RebalanceRequest>(m => _balance.OnRequest(m, Sender));
         Receive<Submit>(m => intake.OnSubmit(m, Sender));
+        Receive<CommandIntake.DisksIdentified>(intake.OnDisksIdentified);
         Receive<GuardReport>(m => intake.OnGuardReport(m, Sender));
         Receive<PermitRequest>(m => intake.OnPermitRequest(m, Sender));
         Receive<InitCluster>(_ => _voters.OnInit(Sender));
@@ -130,6 +148,7 @@ internal sealed class CrmActor : ReceiveActor, IWithTimers
         Receive<ReplicaIdentity>(m => _voters.OnReplicaIdentity(m, Sender));
         Receive<ConfirmOff>(m => _confirmations.OnConfirmOff(m, Sender));
         Receive<ConfirmationChecked>(_confirmations.OnDevicesRead);
+        Receive<FenceConfirmations.DenialSent>(m => _confirmations.AskVoters(m.Request, m.Asker));
         Receive<BoundAnswer>(_confirmations.OnVoterAnswer);
     }
 
@@ -143,8 +162,8 @@ internal sealed class CrmActor : ReceiveActor, IWithTimers
         Answer<ActivityQuery>((_, state) => _balance.Activity(state));
         Receive<ProtectionQuery>(_ => _forecasts.OnProtectionQuery(Sender));
         Answer<ResourceQuery>((m, state) => PlacementAnswers.Of(m, state));
-        Answer<ExplainRequest>((m, s) => PlacementAnswers.Of(m, s, _observer.Current(), _node.Manager.Placement));
-        Answer<PlanRequest>((m, s) => PlacementAnswers.Of(m, s, _observer.Current(), _node.Manager.Placement));
+        Answer<ExplainRequest>((m, s) => PlacementAnswers.Of(m, s, _observer.Current(), _settings().Placement));
+        Answer<PlanRequest>((m, s) => PlacementAnswers.Of(m, s, _observer.Current(), _settings().Placement));
         // Without authority these get no answer, because the state may be older than the start in question.
         Receive<DiskHolderQuestion>(m =>
         {
@@ -165,12 +184,12 @@ internal sealed class CrmActor : ReceiveActor, IWithTimers
     {
         _membership.Tell(WatchMembership.Instance, Self);
         Context.System.EventStream.Subscribe(Self, typeof(SettingsReloaded));
-        Timers.StartPeriodicTimer("tick", new Step(OnTick), _node.Times.CrmTick);
+        Timers.StartPeriodicTimer("tick", new TickDue(), _node.Times.CrmTick);
     }
 
     private void OnTick()
     {
-        _observer.Observed = Observed.LookAgain(_node.Manager, Now);
+        _observer.Observed = Observed.LookAgain(_settings(), Now);
         _log.OnTick(_view.Reachable);
         _voters.OnTick();
         _roster.OnTick();
@@ -221,12 +240,12 @@ internal sealed class CrmActor : ReceiveActor, IWithTimers
     /// <summary>Proposes what is due, then carries out what is committed.</summary>
     private void Advance()
     {
-        if (!_log.IsLeading || Observed.IsOutdated(_node.Manager, Now))
+        if (!_log.IsLeading || Observed.IsOutdated(_settings(), Now))
             return;
         if (_recheck.Wait(Now) is var wait && wait > TimeSpan.Zero)
         {
             if (!Timers.IsTimerActive("advance"))
-                Timers.StartSingleTimer("advance", new Step(Advance), wait);
+                Timers.StartSingleTimer("advance", new AdvanceDue(), wait);
             return;
         }
 
@@ -234,7 +253,7 @@ internal sealed class CrmActor : ReceiveActor, IWithTimers
             return;
         while (_log.IsLeading)
         {
-            var decided = Manager.Decide(_log.Projected, _observer.Current(), _node.Manager);
+            var decided = Manager.Decide(_log.Projected, _observer.Current(), _settings());
             if (decided.IsEmpty || _log.Offer([.. decided]) is null)
                 break;
         }
@@ -249,7 +268,7 @@ internal sealed class CrmActor : ReceiveActor, IWithTimers
         var (committed, observed) = (_log.Committed, _observer.Current());
         _orders.SendOrders(observed);
         _events.ReportGuests(observed);
-        var probes = StartProbes.Due(committed, observed, _node.Manager.Placement);
+        var probes = StartProbes.Due(committed, observed, _settings().Placement);
         _observer.Observed = Observed.WithSought(probes.Searches, observed.Now);
         _power.ReadOffHosts(probes.Power);
         _power.ProbeAddresses(probes.Addresses);
@@ -262,8 +281,8 @@ internal sealed class CrmActor : ReceiveActor, IWithTimers
 
     private ClusterStatus Status()
     {
-        var status = StatusReport.Of(
-            _node, _log.Committed, _view, _node.Self, _observer.Current(), _fencing.Progress(), _voters.Silent);
+        var status = _status.Of(
+            _log.Committed, _view, _node.Self, _observer.Current(), _fencing.Progress(), _voters.Silent);
         return status with { Epoch = _log.Epoch, IsStale = !_log.HasAuthority, WaitsFor = _log.WaitsFor };
     }
 }

@@ -1,20 +1,25 @@
-using System.Collections.Immutable;
 using Akka.Actor;
 using AkkaHa.Cluster.Events;
+using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Fencing;
+using AkkaHa.Devices.Canary;
+using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Cluster.Crm;
 
+/// <summary>The devices that only the CRM uses; each is null if this node has none.</summary>
+internal sealed record CrmDevices(
+    IStorageFence? StorageFence, IDiskCheck? DiskCheck, ICanaryReader? Canaries, bool MeasuresLoad);
+
 /// <summary>The context shared by the parts of the CRM, which all run inside its actor.</summary>
-internal sealed record CrmContext(NodeContext Node, IActorContext Actor, IActorRef Events)
+internal sealed record CrmContext(
+    LocalNode Node, Func<ManagerSettings> CurrentSettings, IActorContext Actor, IActorRef Events)
 {
+    public ManagerSettings Settings => CurrentSettings();
+
     public TimeSpan Now => Actor.System.Scheduler.MonotonicClock;
 
     public IActorRef Self => Actor.Self;
-
-    public ImmutableList<IFenceDevice> FenceDevicesOf(NodeName node) =>
-        [.. Node.FenceLevels.GetValueOrDefault(node, []).SelectMany(level => level).Distinct()];
 
     public void Tell(NodeName node, string actor, object message) =>
         Actor.ActorSelection(Node.PathOn(node, actor)).Tell(message);

@@ -4,12 +4,13 @@ using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Audit;
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Storage;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Crm;
 
 /// <summary>Records events for committed entries and for slow operations.</summary>
-internal sealed class CrmEvents(CrmContext crm, CrmLog log, CrmObserver observer)
+internal sealed class CrmEvents(CrmContext crm, CrmLog log, CrmObserver observer, IDiskCheck? diskCheck)
 {
     private readonly FailoverAlerts _failoverAlerts = new();
     private WaitingGuests _waiting = new();
@@ -43,7 +44,7 @@ internal sealed class CrmEvents(CrmContext crm, CrmLog log, CrmObserver observer
         slow.ForEach(Report);
         foreach (var (id, text) in _failoverAlerts.Due(log.Committed, observed))
             crm.Record(EventKinds.NoFailover, id.ToString(), text, log.Epoch);
-        (_waiting, var waiting) = _waiting.Check(log.Committed, observed, crm.Node.Manager.Placement);
+        (_waiting, var waiting) = _waiting.Check(log.Committed, observed, crm.Settings.Placement);
         foreach (var guest in waiting)
             crm.Record(EventKinds.ResourceWaiting, guest.Id.ToString(), guest.Text, log.Epoch);
     }
@@ -52,7 +53,7 @@ internal sealed class CrmEvents(CrmContext crm, CrmLog log, CrmObserver observer
 
     private void CheckDisks(ResourceDefinition guest, Epoch epoch)
     {
-        crm.Node.DiskCheck?.CheckAsync(guest)
+        diskCheck?.CheckAsync(guest)
             .PipeTo(crm.Events, crm.Self, Found, cause => Found($"its disks could not be checked: {cause.Message}"));
 
         RecordEvent Found(string result) =>

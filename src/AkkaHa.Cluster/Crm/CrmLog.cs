@@ -12,9 +12,9 @@ using AkkaHa.Protocol.Operator;
 namespace AkkaHa.Cluster.Crm;
 
 /// <summary>Campaigns for an epoch, leads the state log, and acknowledges commands once they are committed.</summary>
-internal sealed class CrmLog(CrmContext crm, IActorRef replica)
+internal sealed class CrmLog(CrmContext crm, LogSettings settings, IActorRef replica)
 {
-    private readonly NodeContext _node = crm.Node;
+    private readonly LocalNode _node = crm.Node;
     private readonly ILoggingAdapter _logger = crm.Actor.GetLogger();
     private readonly Dictionary<long, (IActorRef From, string By)> _submissions = [];
     private Leadership? _leadership;
@@ -23,6 +23,8 @@ internal sealed class CrmLog(CrmContext crm, IActorRef replica)
         crm.Now);
 
     public static CommandRefused NoCrm { get; } = new("no CRM is active; try again in a moment");
+
+    public LogSettings Settings => settings;
 
     public required Action<CommittedEntry> OnCommitted { get; init; }
 
@@ -107,7 +109,7 @@ internal sealed class CrmLog(CrmContext crm, IActorRef replica)
                 case CampaignStep.Begin(var number, var known):
                     var epoch = new Epoch(number, _node.Self, _node.NewEpochUid());
                     _logger.Info("{0} campaigns for epoch {1}", _node.Self, epoch);
-                    var options = new CandidateOptions(epoch, _node.Voters, _node.NewUuid(), _node.Log);
+                    var options = new CandidateOptions(epoch, _node.Voters, _node.NewUuid(), Settings);
                     var first = Leader.Start(options, known, crm.Now);
                     _leadership = new Leadership(first.Next);
                     Apply(first);

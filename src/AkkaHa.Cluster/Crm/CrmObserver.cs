@@ -1,16 +1,24 @@
+using AkkaHa.Cluster.Fencing;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Audit;
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Decisions.Moves;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.SelfFence;
 
 namespace AkkaHa.Cluster.Crm;
 
 /// <summary>What the CRM knows besides the log. It is not persisted: a new CRM observes it again.</summary>
-internal sealed class CrmObserver(CrmContext crm, CrmLog log, Action onChange)
+internal sealed class CrmObserver(
+    CrmContext crm, CrmLog log, FenceDevices fencing, ILeaseGuard guard, bool readsCanaries, Action onChange)
 {
     /// <summary>The observations as they arrived. Setting them does not trigger a decision.</summary>
-    public Observations Observed { get; set; } = Initial(crm.Node, crm.Now);
+    public Observations Observed { get; set; } =
+        new Observations { Now = TimeSpan.Zero, LeadingSince = TimeSpan.Zero }.LookAgain(crm.Settings, crm.Now) with
+        {
+            Hosts = WithConfiguredHosts(HostEvidence.None, crm.Node, fencing),
+            CanaryWrites = readsCanaries ? [] : null,
+        };
 
     public Auditor Auditor { get; } = new();
 
@@ -39,7 +47,7 @@ internal sealed class CrmObserver(CrmContext crm, CrmLog log, Action onChange)
             Now = crm.Now,
             Clock = crm.Actor.System.Scheduler.Now,
             HostUptime = node.BootTime(),
-            HasJustResumed = node.BootTime() - node.LeaseGuard.Freeze?.Notices.FrozenAt < node.Manager.ReturnGrace,
+            HasJustResumed = node.BootTime() - guard.Freeze?.Notices.FrozenAt < crm.Settings.ReturnGrace,
             OrderedAt = Rounds.OrderedAt,
             PausedMoves = MovePauses.Running(crm.Now),
             Duplicated = Auditor.Duplicated(log.Projected, Observed.Reports),
@@ -52,18 +60,13 @@ internal sealed class CrmObserver(CrmContext crm, CrmLog log, Action onChange)
     public Observations WithProvenOff(NodeName node) =>
         Observed.WithOffHost(node, log.Committed.AppliedIndex, onBy: null, crm.Now);
 
-    public void OnReloaded() => Update(Observed with { Hosts = WithConfiguredHosts(Observed.Hosts, crm.Node) });
+    public void OnReloaded() =>
+        Update(Observed with { Hosts = WithConfiguredHosts(Observed.Hosts, crm.Node, fencing) });
 
-    private static HostEvidence WithConfiguredHosts(HostEvidence hosts, NodeContext node) => hosts with
-    {
-        Readable = [.. (node.HostProbe is null ? node.FenceLevels.Keys : node.Nodes.Keys).Except(node.Arbiters)],
-        Addressable = node.HostProbe is null ? [] : [.. node.Nodes.Keys.Except(node.Arbiters)],
-    };
-
-    private static Observations Initial(NodeContext node, TimeSpan now) =>
-        new Observations { Now = TimeSpan.Zero, LeadingSince = TimeSpan.Zero }.LookAgain(node.Manager, now) with
+    private static HostEvidence WithConfiguredHosts(HostEvidence hosts, LocalNode node, FenceDevices fencing) =>
+        hosts with
         {
-            Hosts = WithConfiguredHosts(HostEvidence.None, node),
-            CanaryWrites = node.Canaries is null ? null : [],
+            Readable = [.. (fencing.HostProbe is null ? fencing.Levels.Keys : node.Nodes.Keys).Except(node.Arbiters)],
+            Addressable = fencing.HostProbe is null ? [] : [.. node.Nodes.Keys.Except(node.Arbiters)],
         };
 }

@@ -19,30 +19,17 @@ internal sealed class CrmRequestActor : ReceiveActor
     private readonly object _message;
     private readonly TimeSpan _timeout;
 
-    /// <summary>On a timeout, replies with <paramref name="ifLate"/>.</summary>
-    public CrmRequestActor(IActorRef crm, object message, TimeSpan timeout, IActorRef asker, CommandRefused ifLate)
-    {
-        _crm = crm;
-        _message = message;
-        _timeout = timeout;
-        Receive<ReceiveTimeout>(_ => Return(ifLate));
-        ReceiveAny(Return);
-
-        void Return(object answer)
-        {
-            asker.Tell(answer);
-            Context.Stop(Self);
-        }
-    }
-
-    /// <summary>On a timeout, notifies <paramref name="timeoutHandler"/> instead, which finds out the cause.</summary>
+    /// <summary>
+    /// On a timeout, notifies <paramref name="timeoutHandler"/>, which finds out the cause. Without one, it replies
+    /// with <paramref name="ifLate"/>.
+    /// </summary>
     public CrmRequestActor(
-        IActorRef crm, object message, TimeSpan timeout, IActorRef asker, CommandRefused ifLate, IActorRef timeoutHandler)
+        IActorRef crm, object message, TimeSpan timeout, IActorRef asker, CommandRefused ifLate,
+        IActorRef? timeoutHandler)
     {
-        _crm = crm;
-        _message = message;
-        _timeout = timeout;
-        Receive<ReceiveTimeout>(_ => Return(timeoutHandler, new Unanswered(asker, message, ifLate)));
+        (_crm, _message, _timeout) = (crm, message, timeout);
+        object late = timeoutHandler is null ? ifLate : new Unanswered(asker, message, ifLate);
+        Receive<ReceiveTimeout>(_ => Return(timeoutHandler ?? asker, late));
         ReceiveAny(answer => Return(asker, answer));
 
         void Return(IActorRef to, object answer)

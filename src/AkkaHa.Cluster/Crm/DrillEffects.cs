@@ -3,12 +3,17 @@ using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Drills;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Devices.Canary;
 
 namespace AkkaHa.Cluster.Crm;
 
 /// <summary>The CRM's part in a running drill: it injects the fault, reads the canaries' disks, or resigns.</summary>
-internal sealed class DrillEffects(CrmContext crm, CrmLog log, CrmObserver observer, Action retry)
+internal sealed class DrillEffects(
+    CrmContext crm, CrmLog log, CrmObserver observer, ICanaryReader? reader, Action retry)
 {
+    /// <summary>Whether a canary writes to its disk; null if the disk cannot be read.</summary>
+    public sealed record CanaryWatched(long Drill, ResourceId Canary, bool? Writes);
+
     private readonly HashSet<ResourceId> _watchedCanaries = [];
     private bool _isCounting;
     private bool _isResigning;
@@ -31,7 +36,7 @@ internal sealed class DrillEffects(CrmContext crm, CrmLog log, CrmObserver obser
         if (_isCounting || CanaryDuties.ToBeRead(committed, observed) is not { IsEmpty: false } canaries)
             return;
         _isCounting = true;
-        if (crm.Node.Canaries is not { } reader)
+        if (reader is null)
         {
             crm.Self.Tell(CanaryDuties.Count(drill, null, $"{crm.Node.Self} cannot read disks"));
             return;
@@ -50,6 +55,16 @@ internal sealed class DrillEffects(CrmContext crm, CrmLog log, CrmObserver obser
         observer.Update(observer.Observed with { Canaries = count });
     }
 
+    public void OnCanaryWatched(CanaryWatched m)
+    {
+        _watchedCanaries.Remove(m.Canary);
+        var write = new CanaryWrite(m.Drill, m.Canary, m.Writes is null ? null : crm.Actor.System.Scheduler.Now);
+        if (m.Writes == false)
+            retry();
+        else
+            observer.Update(CanaryDuties.WithWrite(observer.Observed, write));
+    }
+
     private void Inject(DrillFault fault, TimeSpan now)
     {
         if (_sent.Fault == fault && now - _sent.At < crm.Node.Times.OrderRetry)
@@ -61,16 +76,8 @@ internal sealed class DrillEffects(CrmContext crm, CrmLog log, CrmObserver obser
     private void WatchFirstWrite(Drill drill, ResourceRecord canary)
     {
         if (_watchedCanaries.Add(canary.Id))
-            crm.Node.Canaries!.WritesAsync(canary.Running).PipeTo(crm.Self, crm.Self, w => Ended(w), _ => Ended(null));
+            reader!.WritesAsync(canary.Running).PipeTo(crm.Self, crm.Self, w => Watched(w), _ => Watched(null));
 
-        Step Ended(bool? writes) => new(() =>
-        {
-            _watchedCanaries.Remove(canary.Id);
-            var write = new CanaryWrite(drill.Index, canary.Id, writes is null ? null : crm.Actor.System.Scheduler.Now);
-            if (writes == false)
-                retry();
-            else
-                observer.Update(CanaryDuties.WithWrite(observer.Observed, write));
-        });
+        CanaryWatched Watched(bool? writes) => new(drill.Index, canary.Id, writes);
     }
 }

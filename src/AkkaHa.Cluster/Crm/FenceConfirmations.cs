@@ -9,17 +9,21 @@ using AkkaHa.Protocol.Operator;
 namespace AkkaHa.Cluster.Crm;
 
 /// <summary>Checks <c>fence confirm</c> against the fence devices and the voters, and commits it as a proof.</summary>
-internal sealed class FenceConfirmations(CrmContext crm, CrmLog log, CrmObserver observer, IWithTimers actor)
+internal sealed class FenceConfirmations(
+    CrmContext crm, CrmLog log, CrmObserver observer, FenceDevices fencing, IWithTimers actor)
 {
+    /// <summary>The voters have had time to learn that the node's denial is committed.</summary>
+    public sealed record DenialSent(ConfirmOff Request, IActorRef Asker);
+
     private readonly SortedDictionary<NodeName, (Confirmation Confirmation, IActorRef Asker)> _open = [];
 
     public void OnConfirmOff(ConfirmOff request, IActorRef asker)
     {
-        var (node, devices) = (crm.Node, crm.FenceDevicesOf(request.Node));
+        var devices = fencing.DevicesOf(request.Node);
         var isChecked = log.HasAuthority
             && Confirmation.NeedsDeviceCheck(log.Committed, request.Node, request.Boot, request.IsForced);
         if (isChecked || (!request.IsForced && LossBy(request) is not null))
-            crm.Actor.ActorOf(Props.Create(() => new ConfirmationCheckActor(node, request, asker, devices)));
+            crm.Actor.ActorOf(Props.Create(() => new ConfirmationCheckActor(fencing, request, asker, devices)));
         else
             AskVoters(request, asker);
     }
@@ -67,10 +71,10 @@ internal sealed class FenceConfirmations(CrmContext crm, CrmLog log, CrmObserver
     }
 
     private LoseNode? LossBy(ConfirmOff request) => log.HasAuthority
-        ? LostNodes.ByConfirmation(log.Projected, new Boot(request.Node, request.Boot), observer.Current(), crm.Node.Manager)
+        ? LostNodes.ByConfirmation(log.Projected, new Boot(request.Node, request.Boot), observer.Current(), crm.Settings)
         : null;
 
-    private void AskVoters(ConfirmOff request, IActorRef asker)
+    public void AskVoters(ConfirmOff request, IActorRef asker)
     {
         if (!log.HasAuthority || log.Committed.Configuration is not { } configuration)
         {
@@ -81,8 +85,7 @@ internal sealed class FenceConfirmations(CrmContext crm, CrmLog log, CrmObserver
         if (LossBy(request) is { } loss && log.Offer([loss]) is not null)
         {
             // Voters attest only a denial that they know is committed. They learn that from the next heartbeat.
-            var retry = new Step(() => AskVoters(request, asker));
-            actor.Timers.StartSingleTimer(request, retry, crm.Node.Log.HeartbeatInterval * 1.5);
+            actor.Timers.StartSingleTimer(request, new DenialSent(request, asker), log.Settings.HeartbeatInterval * 1.5);
             return;
         }
 

@@ -5,28 +5,29 @@ using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Cluster.Crm;
 
 /// <summary>Hands lost nodes to the actors that prove them dead, and tracks their progress.</summary>
-internal sealed class FenceOperations(CrmContext crm, CrmLog log)
+internal sealed class FenceOperations(CrmContext crm, CrmLog log, FenceDevices fencing, IStorageFence? storage)
 {
     private readonly IActorRef _devices =
-        crm.Actor.ActorOf(Props.Create(() => new FencingSupervisor(crm.Node, crm.Events)), "fencing");
+        crm.Actor.ActorOf(Props.Create(() => new FencingSupervisor(crm.Node, fencing, crm.Events)), "fencing");
 
     private readonly IActorRef _bounds = crm.Actor.ActorOf(Props.Create(() => new BoundActor(crm.Node)), "bounds");
     private readonly Dictionary<NodeName, string> _deviceProgress = [];
     private readonly Dictionary<NodeName, string> _boundProgress = [];
 
-    private readonly StorageFenceOperations? _storages =
-        crm.Node.StorageFence is { } fence ? new(crm, log, fence) : null;
+
+    public StorageFenceOperations? Storages { get; } = storage is null ? null : new(crm, log, storage);
 
     public void OnProgress(FenceProgress progress) => _deviceProgress[progress.Node] = progress.Text;
 
     public void OnProgress(BoundProgress progress) => _boundProgress[progress.Node] = progress.Text;
 
     public Dictionary<NodeName, string> Progress() => _deviceProgress.Concat(_boundProgress)
-        .Concat(_storages?.Progress ?? [])
+        .Concat(Storages?.Progress ?? [])
         .GroupBy(progress => progress.Key, progress => progress.Value)
         .ToDictionary(node => node.Key, node => string.Join("; ", node.Where(text => text.Length > 0)));
 
@@ -35,9 +36,9 @@ internal sealed class FenceOperations(CrmContext crm, CrmLog log)
         var (committed, leader) = (log.Committed, log.Leader!);
         var until = leader.AuthorityUntil(crm.Node.Times.AuthorityTtl)!.Value;
         // The replica of this node may be behind.
-        crm.Node.PowerOwners.Follow(committed);
+        fencing.Owners.Follow(committed);
         var byDevice = Orders.OpenFences(committed)
-            .RemoveAll(task => StorageFences.AreOnlyFence(task.Attempt.Boot.Node, crm.Node.Manager));
+            .RemoveAll(task => StorageFences.AreOnlyFence(task.Attempt.Boot.Node, crm.Settings));
         _devices.Tell(new OpenFences(byDevice, leader.Epoch, until)
         {
             Power = PowerRequests.Open(committed),
@@ -45,14 +46,14 @@ internal sealed class FenceOperations(CrmContext crm, CrmLog log)
             LeadsSince = leader.NoOpIndex,
         });
         _bounds.Tell(new OpenBounds(Orders.OpenBounds(committed), committed.Configuration, leader.Epoch));
-        _storages?.CarryOut(observed);
+        Storages?.CarryOut(observed);
     }
 
     public void OnCommitted(CommittedEntry committed)
     {
         var isNew = committed.IsApplied && committed.Entry.Epoch == log.Epoch;
         if (isNew && Admissions.Returned(committed.Entry.Command, committed.Before, log.Committed) is { } returned)
-            crm.FenceDevicesOf(returned).ForEach(device => _ = device.WithdrawAsync(returned));
+            fencing.DevicesOf(returned).ForEach(device => _ = device.WithdrawAsync(returned));
     }
 
     public void OnDeposed()

@@ -1,5 +1,8 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using AkkaHa.Cluster.Fencing;
+using AkkaHa.Core.Decisions;
+using AkkaHa.Core.Decisions.Balancing;
 using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.State;
 using AkkaHa.Protocol.Operator;
@@ -7,18 +10,24 @@ using AkkaHa.Protocol.Operator;
 namespace AkkaHa.Cluster.Crm;
 
 /// <summary>Computes expensive answers in a child actor, so that open web pages cannot delay a failover.</summary>
-internal sealed class Forecasts(CrmContext crm, CrmLog log, CrmObserver observer, VoterChanges voters)
+internal sealed class Forecasts(
+    CrmContext crm, CrmLog log, CrmObserver observer, VoterChanges voters, FenceDevices fencing)
 {
+    public sealed record PlanRebalance(
+        IActorRef Asker, ClusterState State, Observations Observed, PlacementSettings Settings, LoadHistory Loads);
+
+    private sealed record ForecastProtection(IActorRef Asker, Lazy<object> Reply);
+
     private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(2);
 
     private IActorRef? _worker;
     private (ClusterState State, TimeSpan At, Lazy<object> Reply) _protection;
 
-    /// <summary>Replies with the result of a function that reads only immutable data.</summary>
-    public void Compute(IActorRef asker, Func<object> answer)
+    /// <summary>Passes a request to the child. It must hold only immutable data.</summary>
+    public void Compute(object request)
     {
         _worker ??= crm.Actor.ActorOf(Props.Create(() => new Worker()), "forecasts");
-        _worker.Tell(new Step(() => asker.Tell(answer())));
+        _worker.Tell(request);
     }
 
     public void OnProtectionQuery(IActorRef asker)
@@ -31,19 +40,23 @@ internal sealed class Forecasts(CrmContext crm, CrmLog log, CrmObserver observer
 
         if (!ReferenceEquals(_protection.State, log.Committed) || crm.Now - _protection.At > MaxAge)
             _protection = (log.Committed, crm.Now, Protection(log.Committed));
-        var reply = _protection.Reply;
-        Compute(asker, () => reply.Value);
+        Compute(new ForecastProtection(asker, _protection.Reply));
     }
 
     private Lazy<object> Protection(ClusterState state)
     {
-        var (observed, settings, silent) = (observer.Current(), crm.Node.Manager.Placement, voters.Silent);
-        var fenceable = state.Nodes.Keys.Where(node => !crm.Node.ProvingLevels(node, state).IsEmpty).ToImmutableSortedSet();
+        var (observed, settings, silent) = (observer.Current(), crm.Settings.Placement, voters.Silent);
+        var fenceable = state.Nodes.Keys.Where(node => !fencing.ProvingLevels(node, state).IsEmpty).ToImmutableSortedSet();
         return new(() => new ProtectionReply(FailoverForecast.Explained(state, observed, settings, silent, fenceable)));
     }
 
     private sealed class Worker : ReceiveActor
     {
-        public Worker() => Receive<Step>(step => step.Run());
+        public Worker()
+        {
+            Receive<ForecastProtection>(m => m.Asker.Tell(m.Reply.Value));
+            Receive<PlanRebalance>(m =>
+                m.Asker.Tell(new RebalanceReply(Balancer.Plan(m.State, m.Observed, m.Settings, m.Loads), false)));
+        }
     }
 }

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using AkkaHa.Cluster.Fencing;
-using AkkaHa.Cluster.Membership;
 using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
@@ -9,8 +8,10 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Cluster.Crm;
 
 /// <summary>Reads the power state and probes the addresses of hosts whose daemons are silent.</summary>
-internal sealed class PowerProbes(CrmContext crm, CrmLog log, CrmObserver observer)
+internal sealed class PowerProbes(CrmContext crm, CrmLog log, CrmObserver observer, FenceDevices fencing)
 {
+    public sealed record AddressProbed(NodeName Host, long AsOf, bool Answers);
+
     private readonly HashSet<NodeName> _probing = [];
     private AwaitedPower _awaited = new();
 
@@ -25,7 +26,7 @@ internal sealed class PowerProbes(CrmContext crm, CrmLog log, CrmObserver observ
     public void ReadAwaitedNodes()
     {
         var (node, now) = (crm.Node, crm.Now);
-        if (!log.HasAuthority || node.Witness is null)
+        if (!log.HasAuthority || !node.HasLinkProbe)
             return;
         (_awaited, var due) = _awaited.Poll(log.Committed, observer.Observed, node.IsAnswering, n => Runs($"power-of-{n}"), now);
         foreach (var name in due)
@@ -33,15 +34,16 @@ internal sealed class PowerProbes(CrmContext crm, CrmLog log, CrmObserver observ
             var reading = new ResolverStep.ReadPower(new Peer(name, 0), now);
             var (times, pause) = AwaitedPower.Readings(log.Committed.Nodes[name], observer.Observed);
             crm.Actor.ActorOf(
-                Props.Create(() => new PowerLossActor(node, reading, times, pause, asksHost: true)), $"power-of-{name}");
+                Props.Create(() => new PowerLossActor(node, fencing, reading, times, pause, asksHost: true)),
+                $"power-of-{name}");
         }
     }
 
     public void ReadOffHosts(IEnumerable<NodeRecord> hosts)
     {
-        var (node, committed) = (crm.Node, log.Committed);
+        var committed = log.Committed;
         foreach (var host in hosts.Where(host => !Runs($"return-of-{host.Name}")))
-            crm.Actor.ActorOf(Props.Create(() => new PowerReturnActor(node, host, committed)), $"return-of-{host.Name}");
+            crm.Actor.ActorOf(Props.Create(() => new PowerReturnActor(fencing, host, committed)), $"return-of-{host.Name}");
     }
 
     public void ProbeAddresses(IEnumerable<NodeName> hosts)
@@ -49,15 +51,18 @@ internal sealed class PowerProbes(CrmContext crm, CrmLog log, CrmObserver observ
         var asOf = log.Committed.AppliedIndex;
         foreach (var host in hosts.Where(_probing.Add))
         {
-            crm.Node.AskHostAndBmcAsync(host, log.Committed, CancellationToken.None)
-                .PipeTo(crm.Self, crm.Self, reply => Probed(host, reply.IsOn), _ => Probed(host, answers: false));
+            fencing.AskHostAndBmcAsync(host, log.Committed, CancellationToken.None).PipeTo(
+                crm.Self,
+                crm.Self,
+                reply => new AddressProbed(host, asOf, reply.IsOn),
+                _ => new AddressProbed(host, asOf, Answers: false));
         }
+    }
 
-        Step Probed(NodeName host, bool answers) => new(() =>
-        {
-            _probing.Remove(host);
-            observer.Update(observer.Observed.WithProbed(host, asOf, answers, crm.Now));
-        });
+    public void OnAddressProbed(AddressProbed probed)
+    {
+        _probing.Remove(probed.Host);
+        observer.Update(observer.Observed.WithProbed(probed.Host, probed.AsOf, probed.Answers, crm.Now));
     }
 
     private bool Runs(string child) => !crm.Actor.Child(child).IsNobody();

@@ -31,7 +31,7 @@ internal sealed class RollingEffects(CrmContext crm, CrmLog log, CrmObserver obs
             return;
 
         _dueAt = crm.Now + crm.Node.Times.OrderRetry;
-        var decision = new RollingSteps(log.Projected, run, observer.Current(), crm.Node.Manager.Placement)
+        var decision = new RollingSteps(log.Projected, run, observer.Current(), crm.Settings.Placement)
         {
             Result = _result,
             Elapsed = crm.Now - _step.Since,

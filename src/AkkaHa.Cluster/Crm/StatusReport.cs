@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using AkkaHa.Cluster.Events;
 using AkkaHa.Cluster.Fencing;
 using AkkaHa.Cluster.Membership;
 using AkkaHa.Core.Decisions;
@@ -21,32 +22,41 @@ using AkkaHa.Protocol.Operator;
 namespace AkkaHa.Cluster.Crm;
 
 /// <summary>Builds the cluster status from the committed state and the membership.</summary>
-internal static class StatusReport
+internal sealed class StatusReport(
+    LocalNode local, Func<ManagerSettings> settings, FenceDevices devices, string hypervisor, Concerns? concerns)
 {
-    public static ClusterStatus Of(
-        NodeContext context, ClusterState state, MembershipView view, NodeName? crm, Observations? observed,
+    /// <summary>Marks the CRM's status as this node's, and adds its concerns: an arbiter has no LRM for them.</summary>
+    public ClusterStatus Relayed(ClusterStatus status) => status with
+    {
+        AnsweredBy = local.Self,
+        Hypervisor = hypervisor,
+        Problems = [.. status.Problems.Union(concerns?.Now ?? [])],
+    };
+
+    public ClusterStatus Of(
+        ClusterState state, MembershipView view, NodeName? crm, Observations? observed,
         IReadOnlyDictionary<NodeName, string> fencing, ImmutableSortedSet<NodeName>? silent = null)
     {
-        var voters = Electorate.Of(state.Configuration, context.Voters);
+        var voters = Electorate.Of(state.Configuration, local.Voters);
         var reachable = SilentVotes.Without(view.Reachable, silent);
         var votes = voters.VotesOf(reachable);
         var verdicts = observed is null
             ? state.Resources.Values.Select(r => new CheckedStart(r, [.. StartCheck.InLog(state, r)]))
-            : Plan.Check(state, observed, context.Manager.Placement);
+            : Plan.Check(state, observed, settings().Placement);
         var blockers = verdicts.ToDictionary(verdict => verdict.Guest.Id, verdict => verdict.Blockers);
         return new ClusterStatus
         {
-            AnsweredBy = context.Self,
+            AnsweredBy = local.Self,
             Votes = votes,
             ExpectedVotes = voters.Voters.Count,
             IsQuorate = votes >= voters.Majority,
             CrmNode = crm,
             CommittedIndex = state.AppliedIndex,
-            Hypervisor = context.Hypervisor,
+            Hypervisor = hypervisor,
             Nodes =
             [
-                .. context.Nodes.Keys.Union(state.Nodes.Keys).Except(state.Roster.Removed).Order()
-                    .Select(n => Node(context, state, view, crm, observed, fencing, n)),
+                .. local.Nodes.Keys.Union(state.Nodes.Keys).Except(state.Roster.Removed).Order()
+                    .Select(n => Node(state, view, crm, observed, fencing, n)),
             ],
             Resources =
             [
@@ -60,18 +70,18 @@ internal static class StatusReport
                 .. SilentVotes.Problems(silent ?? []),
                 .. VoteProblems.Unaware(state.LeftOut.Except(view.Members)),
                 .. observed is null ? []
-                    : VoteProblems.Of(voters.Voters, context.Voters.Except(state.Roster.Removed), reachable),
+                    : VoteProblems.Of(voters.Voters, local.Voters.Except(state.Roster.Removed), reachable),
                 .. Disarming.Problems(state, observed),
                 .. observed is null ? [] : Strangers.Problems(state, observed)
                     .Concat(Copies.Problems(state, observed))
                     .Concat(ManualMigrations.Problems(state, observed)),
                 .. RtoViolations.Problems(state, observed?.Clock),
-                .. FenceGapProblems(context, state),
-                .. FormerHosts(context, state),
+                .. FenceGapProblems(state),
+                .. FormerHosts(state),
                 .. RuleProblems.Of(state),
                 .. observed is null ? [] : StorageFailures.Problems(state, observed),
                 .. observed is null ? [] : DriverFit.WithoutFailover(state, observed).Values,
-                .. observed?.Reports.Values.SelectMany(report => report.Concerns).Distinct() ?? context.Concerns?.Now ?? [],
+                .. observed?.Reports.Values.SelectMany(report => report.Concerns).Distinct() ?? concerns?.Now ?? [],
             ],
             Incidents = state.Incidents,
         };
@@ -105,18 +115,18 @@ internal static class StatusReport
         };
     }
 
-    private static IEnumerable<string> FenceGapProblems(NodeContext context, ClusterState state)
+    private IEnumerable<string> FenceGapProblems(ClusterState state)
     {
         var hosts = state.Nodes.Values
-            .Where(n => n.Condition == NodeCondition.Online && !context.Arbiters.Contains(n.Name)).ToList();
-        var gap = FenceGap.Of(context.FenceLevels, [.. hosts.Select(n => n.Name)])
+            .Where(n => n.Condition == NodeCondition.Online && !local.Arbiters.Contains(n.Name)).ToList();
+        var gap = FenceGap.Of(devices.Levels, [.. hosts.Select(n => n.Name)])
             .Except(hosts.Where(n => n.Terms.IsArmed).Select(n => n.Name)).ToList();
-        return gap.Count == 0 || StorageFences.CoverAllGuests(state, context.Manager) ? [] : [FenceGap.Text(gap)];
+        return gap.Count == 0 || StorageFences.CoverAllGuests(state, settings()) ? [] : [FenceGap.Text(gap)];
     }
 
     // An arbiter never reports guests, so only an operator's confirmation ends the wait for its report.
-    private static IEnumerable<string> FormerHosts(NodeContext context, ClusterState state) =>
-        from name in context.Arbiters
+    private IEnumerable<string> FormerHosts(ClusterState state) =>
+        from name in local.Arbiters
         where state.Nodes.GetValueOrDefault(name) is { HostMayBeOn: true } or { Condition: NodeCondition.Lost }
         select $"{name} ran guests before it became an arbiter, and guests may be waiting for its report. "
             + $"If no guest runs there, run: akkaha fence confirm {name} --i-know-it-is-off --force";
@@ -145,12 +155,12 @@ internal static class StatusReport
             ? MigrationText.Progress(observed?.Reports.GetValueOrDefault(migration.Source.Node)?.Of(resource.Id))
             : null;
 
-    private static NodeStatus Node(
-        NodeContext context, ClusterState state, MembershipView view, NodeName? crm, Observations? observed,
+    private NodeStatus Node(
+        ClusterState state, MembershipView view, NodeName? crm, Observations? observed,
         IReadOnlyDictionary<NodeName, string> fencing, NodeName name)
     {
         var record = state.Nodes.GetValueOrDefault(name);
-        if (record is { IsOnline: true } && observed?.HasNeverSeen(name) == true && !context.Arbiters.Contains(name))
+        if (record is { IsOnline: true } && observed?.HasNeverSeen(name) == true && !local.Arbiters.Contains(name))
         {
             var reason = "it has not joined since the cluster formed";
             var boot = record.Admitted?.Id.Value ?? "";
@@ -160,14 +170,14 @@ internal static class StatusReport
         var fence = record?.Condition switch
         {
             NodeCondition.Lost when observed is not null
-                && FenceStorm.Describe(state, record, observed.Clock, context.Manager.FenceStormLimit)
+                && FenceStorm.Describe(state, record, observed.Clock, settings().FenceStormLimit)
                     is { Length: > 0 } held =>
                 held,
             NodeCondition.Lost when observed is not null && record.Fence is null && !LostNodes.EndsByTime(record)
-                && LostNodes.MayBeBooting(state, record, observed, context.Manager) =>
+                && LostNodes.MayBeBooting(state, record, observed, settings()) =>
                 $"not fenced, because it may still be booting. If it is dead, {FenceOperation.Remedy(name)}",
             NodeCondition.Lost when record.Fence is not null && !LostNodes.EndsByTime(record)
-                && StorageFences.AreOnlyFence(name, context.Manager) =>
+                && StorageFences.AreOnlyFence(name, settings()) =>
                 (fencing.GetValueOrDefault(name, "") is { Length: > 0 } detail ? $"{detail}; " : "")
                 + $"only its guests on Ceph can be fenced. If it is dead, {FenceOperation.Remedy(name)}",
             NodeCondition.Lost => fencing.GetValueOrDefault(name, "") is { Length: > 0 } progress
@@ -186,7 +196,7 @@ internal static class StatusReport
         };
         return new NodeStatus(
             name,
-            context.Arbiters.Contains(name) ? "arbiter" : Condition(record),
+            local.Arbiters.Contains(name) ? "arbiter" : Condition(record),
             record?.Admitted?.Id.Value ?? "",
             record is null
                 ? ""

@@ -12,7 +12,13 @@ namespace AkkaHa.Cluster.Crm;
 /// <summary>Fences the guests of lost nodes at their storages, and proposes the results.</summary>
 internal sealed class StorageFenceOperations(CrmContext crm, CrmLog log, IStorageFence fence)
 {
-    private readonly StorageFenceSchedule _schedule = new(() => crm.Node.Manager);
+    public sealed record ClientsFound(GuestInstance Instance, IReadOnlyList<StorageClient> Clients);
+
+    public sealed record Blocked(GuestInstance Instance);
+
+    public sealed record Failed(GuestInstance Instance, Exception Cause);
+
+    private readonly StorageFenceSchedule _schedule = new(crm.CurrentSettings);
     private readonly Dictionary<GuestInstance, string> _errors = [];
 
     /// <summary>For each lost node, why the first of its guests is not fenced.</summary>
@@ -28,15 +34,14 @@ internal sealed class StorageFenceOperations(CrmContext crm, CrmLog log, IStorag
         foreach (var instance in _schedule.DueFences(log.Committed, observed))
         {
             fence.FindAsync(instance).PipeTo(
-                crm.Self, crm.Self, clients => new Step(() => Block(instance, clients)), e => Failed(instance, e));
+                crm.Self, crm.Self, clients => new ClientsFound(instance, clients), e => new Failed(instance, e));
         }
     }
 
-    private bool IsOrdered(GuestInstance instance) =>
-        log.HasAuthority && StorageFences.IsOrdered(log.Projected, instance, crm.Node.Manager);
-
-    private void Block(GuestInstance instance, IReadOnlyList<StorageClient> clients)
+    public void OnClientsFound(ClientsFound found)
     {
+        var (instance, clients) = found;
+
         // If another proof came first, the list may include a client of the guest's next instance.
         if (!IsOrdered(instance))
         {
@@ -44,23 +49,25 @@ internal sealed class StorageFenceOperations(CrmContext crm, CrmLog log, IStorag
             return;
         }
 
-        fence.BlockAsync(clients).PipeTo(
-            crm.Self, crm.Self, () => new Step(() => Confirm(instance)), e => Failed(instance, e));
+        fence.BlockAsync(clients).PipeTo(crm.Self, crm.Self, () => new Blocked(instance), e => new Failed(instance, e));
     }
 
-    private void Confirm(GuestInstance instance)
+    public void OnBlocked(GuestInstance instance)
     {
         _schedule.Finish(instance, crm.Now);
         if (IsOrdered(instance))
             log.Offer([new ConfirmStorageFence(instance.Id, instance.Boot, instance.Token)]);
     }
 
-    private Step Failed(GuestInstance instance, Exception cause) => new(() =>
+    public void OnFailed(GuestInstance instance, Exception cause)
     {
         _schedule.Finish(instance, crm.Now);
         var text = $"Ceph has not fenced {instance.Id}: {cause.GetBaseException().Message.TrimEnd('.')}";
         if (IsOrdered(instance) && !_errors.ContainsKey(instance))
             crm.Record(EventKinds.FenceFailed, instance.Boot.Node.Value, text, log.Epoch);
         _errors[instance] = text;
-    });
+    }
+
+    private bool IsOrdered(GuestInstance instance) =>
+        log.HasAuthority && StorageFences.IsOrdered(log.Projected, instance, crm.Settings);
 }

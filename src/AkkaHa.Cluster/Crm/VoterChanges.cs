@@ -115,7 +115,7 @@ internal sealed class VoterChanges(CrmContext crm, CrmLog log, CrmObserver obser
         if (!log.HasAuthority || crm.Now - _lastUpkeep < UpkeepInterval)
             return;
         _lastUpkeep = crm.Now;
-        if (VoterUpkeep.ShouldCompact(log.Leader!, crm.Node.Log))
+        if (VoterUpkeep.ShouldCompact(log.Leader!, log.Settings))
             log.Feed(new Compact(log.Leader!.CommitIndex, log.Committed));
         foreach (var repair in VoterUpkeep.Next(log.Leader!, crm.Now))
         {

@@ -5,7 +5,6 @@ using Akka.Event;
 using Akka.Remote;
 using AkkaHa.Cluster.ConfigSync;
 using AkkaHa.Cluster.Fencing;
-using AkkaHa.Cluster.Membership;
 using AkkaHa.Cluster.StateLog;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
@@ -18,22 +17,20 @@ namespace AkkaHa.Cluster.Downing;
 /// Executes <see cref="VoteMajority"/> on one member: feeds it the failure detector's results, exchanges reports and
 /// confirmations with the other resolvers, and downs the members that it selects.
 /// </summary>
-internal sealed class ResolverActor : ReceiveActor, IWithTimers
+internal sealed class ResolverActor : TimedActor
 {
     /// <summary>The role of nodes that may host the CRM.</summary>
     public const string CrmRole = "crm";
 
-    private sealed record CheckDue : INoSerializationVerificationNeeded
-    {
-        public static CheckDue Instance { get; } = new();
-    }
+    private sealed record CheckDue : INoSerializationVerificationNeeded;
 
     // Extra checks allowed between two ticks: one when a member misses a node, and one when it reads its power as off.
     private const int EarlyChecksPerNode = 2;
 
     private static readonly TimeSpan RegisterInterval = TimeSpan.FromSeconds(1);
 
-    private readonly NodeContext _node;
+    private readonly LocalNode _node;
+    private readonly FenceDevices _fencing;
     private readonly AkkaCluster _cluster = AkkaCluster.Get(Context.System);
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly Dictionary<Address, Reachability> _reachability = [];
@@ -54,11 +51,11 @@ internal sealed class ResolverActor : ReceiveActor, IWithTimers
         ReplicaConfiguration Replica,
         ImmutableArray<(Member Member, MemberSight Sight)> Members);
 
-    public ResolverActor(NodeContext node)
+    public ResolverActor(LocalNode node, FenceDevices fencing, ResolverSettings settings)
     {
-        _node = node;
+        (_node, _fencing) = (node, fencing);
         _self = new Peer(node.Self, _cluster.SelfUniqueAddress.Uid);
-        _resolver = new VoteMajority(_self, node.Resolver, Now);
+        _resolver = new VoteMajority(_self, settings, Now);
         Receive<CheckDue>(_ =>
         {
             _earlyChecks = 0;
@@ -87,17 +84,12 @@ internal sealed class ResolverActor : ReceiveActor, IWithTimers
     }
 
     /// <inheritdoc />
-    public ITimerScheduler Timers { get; set; } = null!;
-
-    private TimeSpan Now => Context.System.Scheduler.MonotonicClock;
-
-    /// <inheritdoc />
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe(Self, typeof(ReplicaConfiguration));
         Context.System.EventStream.Subscribe(Self, typeof(SettingsReloaded));
         Local(ActorNames.Replica).Tell(ReplicaConfigurationRequest.Instance);
-        Timers.StartPeriodicTimer("look", CheckDue.Instance, ResolverSettings.TickInterval);
+        Timers.StartPeriodicTimer("look", new CheckDue(), ResolverSettings.TickInterval);
     }
 
     /// <inheritdoc />
@@ -171,9 +163,8 @@ internal sealed class ResolverActor : ReceiveActor, IWithTimers
                         ProxyOn(voter.Node).Tell(propose.Proposal);
                     break;
                 case ResolverStep.ReadPower reading:
-                    var node = _node;
-                    Context.ActorOf(Props.Create(
-                        () => new PowerLossActor(node, reading, PowerWatch.RequiredReadings, PowerWatch.Pause, asksHost: false)));
+                    Context.ActorOf(Props.Create(() => new PowerLossActor(
+                        _node, _fencing, reading, PowerWatch.RequiredReadings, PowerWatch.Pause, asksHost: false)));
                     break;
                 case ResolverStep.Down down:
                     Down(down);
@@ -255,7 +246,7 @@ internal sealed class ResolverActor : ReceiveActor, IWithTimers
     };
 
     private Reachability UpdateReachability(Address member) =>
-        _reachability[member] = _reachability.GetValueOrDefault(member).Update(_cluster, _node, member, Now);
+        _reachability[member] = _node.ReachabilityOf(member, _reachability.GetValueOrDefault(member), _cluster, Now);
 
     private bool IsMissing(Address member) => _node.NodeAt(member) is { } name && _node.IsMissing(name);
 

@@ -32,14 +32,6 @@ internal sealed class VoteMajorityProvider : IDowningProvider
     public TimeSpan DownRemovalMargin => _node.Resolver.StableAfter;
 
     /// <inheritdoc />
-    public Props DowningActorProps
-    {
-        get
-        {
-            var node = _node;
-            return Props.Create(() => new ResolverActor(node))
-                .WithDispatcher(_cluster.Settings.UseDispatcher)
-                .WithDeploy(Deploy.Local);
-        }
-    }
+    public Props DowningActorProps =>
+        new NodeProps(_node).Resolver().WithDispatcher(_cluster.Settings.UseDispatcher).WithDeploy(Deploy.Local);
 }

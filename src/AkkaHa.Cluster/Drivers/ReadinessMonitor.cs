@@ -47,7 +47,7 @@ internal sealed class ReadinessMonitor(DriverContext node, IVmHost host, ILiveMo
         var due = _guests.All.FindAll(guest => _passed.GetValueOrDefault(guest.Id, -1) != guest.ChangedIndex);
         try
         {
-            var definitions = due.ConvertAll(guest => ResourceActor.Definition(guest.Definition));
+            var definitions = due.ConvertAll(guest => VmDefinitions.Of(guest.Definition));
             CannotRun = await host.CheckAsync(definitions, stop).WaitAsync(stop).ConfigureAwait(false);
             if (liveMoves is not null)
             {

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using AkkaHa.Core.Model;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Events;
@@ -41,24 +42,18 @@ public sealed class Concerns(Func<IReadOnlyList<string>> look)
 }
 
 /// <summary>Keeps a node's concerns up to date, and records each new one as an event.</summary>
-internal sealed class ConcernActor : ReceiveActor, IWithTimers
+internal sealed class ConcernActor : TimedActor
 {
+    private sealed record CheckDue : INoSerializationVerificationNeeded;
+
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
-    public ConcernActor(NodeContext node, IActorRef events) => Receive<CheckDue>(_ =>
+    public ConcernActor(NodeName self, Concerns concerns, IActorRef events) => Receive<CheckDue>(_ =>
     {
-        foreach (var concern in node.Concerns!.Refresh())
-            events.Tell(new RecordEvent(EventKinds.CertificateEnds, node.Self.Value, concern));
+        foreach (var concern in concerns.Refresh())
+            events.Tell(new RecordEvent(EventKinds.CertificateEnds, self.Value, concern));
     });
 
     /// <inheritdoc />
-    public ITimerScheduler Timers { get; set; } = null!;
-
-    /// <inheritdoc />
-    protected override void PreStart() => Timers.StartPeriodicTimer("look", CheckDue.Instance, TimeSpan.Zero, Interval);
-
-    private sealed record CheckDue : INoSerializationVerificationNeeded
-    {
-        public static CheckDue Instance { get; } = new();
-    }
+    protected override void PreStart() => Timers.StartPeriodicTimer("look", new CheckDue(), TimeSpan.Zero, Interval);
 }

@@ -22,16 +22,13 @@ public sealed record RecordEvent(string Kind, string Subject, string Text, Epoch
 /// Keeps this node's newest events in memory, writes all events to the event store, and answers
 /// <see cref="EventsRequest"/>. A store failure loses events but never disrupts the node.
 /// </summary>
-internal sealed class EventLog : ReceiveActor, IWithTimers, IWithUnboundedStash
+internal sealed class EventLog : TimedActor, IWithUnboundedStash
 {
     private const int MaxEvents = 10_000;
 
     private static readonly TimeSpan FlushInterval = TimeSpan.FromMilliseconds(200);
 
-    private sealed record Flush
-    {
-        public static Flush Instance { get; } = new();
-    }
+    private sealed record Flush;
 
     private sealed record Restored(IReadOnlyList<StoredEvent> Events);
 
@@ -80,9 +77,6 @@ internal sealed class EventLog : ReceiveActor, IWithTimers, IWithUnboundedStash
         });
         ReceiveAny(_ => Stash.Stash());
     }
-
-    /// <inheritdoc />
-    public ITimerScheduler Timers { get; set; } = null!;
 
     /// <inheritdoc />
     public IStash Stash { get; set; } = null!;
@@ -163,7 +157,7 @@ internal sealed class EventLog : ReceiveActor, IWithTimers, IWithUnboundedStash
     private void ScheduleFlush()
     {
         if (!_isWriting && _unwritten.Count > 0 && !Timers.IsTimerActive("flush"))
-            Timers.StartSingleTimer("flush", Flush.Instance, FlushInterval);
+            Timers.StartSingleTimer("flush", new Flush(), FlushInterval);
     }
 
     private void Write()

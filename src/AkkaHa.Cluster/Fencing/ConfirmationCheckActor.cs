@@ -16,16 +16,16 @@ internal sealed record ConfirmationChecked(ConfirmOff Request, IActorRef Asker, 
 /// <summary>Reads a node's power before a manual confirmation is accepted, because operators confuse hosts.</summary>
 internal sealed class ConfirmationCheckActor : ReceiveActor
 {
-    private readonly NodeContext _node;
+    private readonly FenceDevices _fencing;
     private readonly ConfirmOff _request;
     private readonly IActorRef _asker;
     private readonly ImmutableList<IFenceDevice> _devices;
     private readonly CancellationTokenSource _stopped = new();
     private ImmutableList<(bool IsOn, string Words)> _answers = [];
 
-    public ConfirmationCheckActor(NodeContext node, ConfirmOff request, IActorRef asker, ImmutableList<IFenceDevice> devices)
+    public ConfirmationCheckActor(FenceDevices fencing, ConfirmOff request, IActorRef asker, ImmutableList<IFenceDevice> devices)
     {
-        _node = node;
+        _fencing = fencing;
         _request = request;
         _asker = asker;
         _devices = devices;
@@ -43,7 +43,7 @@ internal sealed class ConfirmationCheckActor : ReceiveActor
     protected override void PreStart()
     {
         Context.SetReceiveTimeout(Confirmation.DeviceTimeout);
-        _node.CheckHostAsync(_request.Node, _stopped.Token).PipeTo(Self);
+        _fencing.CheckHostAsync(_request.Node, _stopped.Token).PipeTo(Self);
         foreach (var device in _devices)
             device.StatusAsync(_request.Node, _stopped.Token).PipeTo(Self, Self, FenceActor.ToReading);
     }

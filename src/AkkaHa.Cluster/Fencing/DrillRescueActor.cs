@@ -9,16 +9,25 @@ namespace AkkaHa.Cluster.Fencing;
 /// <summary>Executes <see cref="DrillRescue"/>. It runs only while its node is not in a cluster.</summary>
 internal sealed class DrillRescueActor : ReceiveActor, IWithTimers
 {
+    private sealed record AskDue;
+
+    private sealed record SwitchDue(PowerTask Task, Proceed Permission);
+
+    private sealed record ProceedDue(IActorRef Power, Proceed Permission);
+
     private static readonly TimeSpan AskInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan SwitchInterval = TimeSpan.FromSeconds(1);
 
-    private readonly NodeContext _node;
+    private readonly LocalNode _node;
+    private readonly FenceDevices _fencing;
     private readonly ILoggingAdapter _log = Context.GetLogger();
 
-    public DrillRescueActor(NodeContext node)
+    public DrillRescueActor(LocalNode node, FenceDevices fencing)
     {
-        _node = node;
-        Receive<Step>(step => step.Run());
+        (_node, _fencing) = (node, fencing);
+        Receive<AskDue>(_ => Context.ActorSelection($"/user/{ActorNames.Replica}").Tell(ReplicaStatusRequest.Instance));
+        Receive<SwitchDue>(m => SwitchOn(m.Task, m.Permission));
+        Receive<ProceedDue>(m => m.Power.Tell(m.Permission));
         Receive<ReplicaStatus>(OnReplica);
         Receive<FenceProgress>(progress => _log.Info("{0}", progress.Text));
         Receive<PowerEnded>(ended =>
@@ -33,11 +42,7 @@ internal sealed class DrillRescueActor : ReceiveActor, IWithTimers
 
     /// <inheritdoc />
     /// <remarks>The replica may not be up yet, so it is asked until it answers.</remarks>
-    protected override void PreStart() => Timers.StartPeriodicTimer(
-        "ask",
-        new Step(() => Context.ActorSelection($"/user/{ActorNames.Replica}").Tell(ReplicaStatusRequest.Instance)),
-        TimeSpan.Zero,
-        AskInterval);
+    protected override void PreStart() => Timers.StartPeriodicTimer("ask", new AskDue(), TimeSpan.Zero, AskInterval);
 
     private void OnReplica(ReplicaStatus replica)
     {
@@ -46,7 +51,7 @@ internal sealed class DrillRescueActor : ReceiveActor, IWithTimers
         Timers.Cancel("ask");
         if (DrillRescue.Due(replica.Committed, _node.Self, Context.System.Scheduler.Now) is var (task, after, distrusted))
             Timers.StartSingleTimer(
-                "begin", new Step(() => SwitchOn(task, new Proceed(TimeSpan.MaxValue) { Distrusted = distrusted })), after);
+                "begin", new SwitchDue(task, new Proceed(TimeSpan.MaxValue) { Distrusted = distrusted }), after);
         else
             Context.Stop(Self);
     }
@@ -57,8 +62,7 @@ internal sealed class DrillRescueActor : ReceiveActor, IWithTimers
             "{0}: a drill powered off {1} and cannot finish without quorum; powering {1} on again",
             _node.Self,
             task.Node);
-        var node = _node;
-        var power = Context.ActorOf(Props.Create(() => new PowerActor(node, task)));
-        Timers.StartPeriodicTimer("go on", new Step(() => power.Tell(permission)), TimeSpan.Zero, SwitchInterval);
+        var power = Context.ActorOf(Props.Create(() => new PowerActor(_node, _fencing, task)));
+        Timers.StartPeriodicTimer("go on", new ProceedDue(power, permission), TimeSpan.Zero, SwitchInterval);
     }
 }

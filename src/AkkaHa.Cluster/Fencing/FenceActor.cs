@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Akka.Actor;
 using AkkaHa.Cluster.Events;
-using AkkaHa.Cluster.Membership;
 using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
@@ -33,7 +32,8 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
 
     private sealed record RelayLate(long Number);
 
-    private readonly NodeContext _node;
+    private readonly LocalNode _node;
+    private readonly FenceDevices _fencing;
     private readonly FenceTask _order;
     private readonly Epoch _epoch;
     private readonly IActorRef _events;
@@ -46,13 +46,10 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
     private FenceOperation _operation;
     private int _relayLevel;
 
-    public FenceActor(NodeContext node, FenceTask order, Epoch epoch, IActorRef events)
+    public FenceActor(LocalNode node, FenceDevices fencing, FenceTask order, Epoch epoch, IActorRef events)
     {
-        _node = node;
-        _order = order;
-        _epoch = epoch;
-        _events = events;
-        _levels = node.FenceLevels.GetValueOrDefault(Target, []);
+        (_node, _fencing, _order, _epoch, _events) = (node, fencing, order, epoch, events);
+        _levels = fencing.Levels.GetValueOrDefault(Target, []);
         _relays = FenceOperation.Relays(
             order,
             node.Self,
@@ -93,7 +90,7 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
         Receive<CommandRefused>(_ => { });
         Receive<PollEnded>(m => Do(_operation.PollEnded(m.Round, CurrentView())));
         Receive<Identified>(m => Do(
-            _operation.Identified(m.Level, _node.PowerOwners.AreConfirmed(Target, _levels[m.Level], m.Uuids), CurrentView())));
+            _operation.Identified(m.Level, _fencing.Owners.AreConfirmed(Target, _levels[m.Level], m.Uuids), CurrentView())));
     }
 
     /// <inheritdoc />
@@ -133,13 +130,13 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
             fence,
             [
                 .. _levels.Select(level =>
-                    DistrustedDevices.RefusalOfLevel(level.Select(d => _node.Refusal(Target, d, _permission.Distrusted)))),
+                    DistrustedDevices.RefusalOfLevel(level.Select(d => _fencing.Refusal(Target, d, _permission.Distrusted)))),
                 .. _relays.Select(relay => DistrustedDevices.RefusalOfLevel(
                     relay.Devices.Select(d => DistrustedDevices.Refusal(_permission.Distrusted, Target, d)))),
             ],
             [
                 .. _levels.Select(level => fence.Offline
-                    .Where(n => _node.PowerOwners.AreApart(Target, level, n, StatesOf(others[n])))
+                    .Where(n => _fencing.Owners.AreApart(Target, level, n, StatesOf(others[n])))
                     .ToImmutableSortedSet()),
                 .. _relays.Select(_ => ImmutableSortedSet<NodeName>.Empty),
             ])
@@ -187,7 +184,7 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
                 ];
                 var own = uses.TakeWhile(u => u.Node == Target).Select(u => u.Device);
                 Task.WhenAll(uses.Select(u => u.Device.StatusAsync(u.Node, _stopped.Token)))
-                    .WithHostAsync(_node, Target, own, _stopped.Token)
+                    .WithHostAsync(_fencing, Target, own, _stopped.Token)
                     .PipeTo(
                         Self,
                         Self,
@@ -265,13 +262,13 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
 
     /// <summary>The trusted devices that can prove another node off.</summary>
     private IEnumerable<Use> UsesOf(NodeName node) =>
-        from level in _node.FenceLevels.GetValueOrDefault(node, []).Select((devices, i) => (Devices: devices, Number: i))
-        where _node.AreProof(node, level.Devices, _permission.Distrusted)
+        from level in _fencing.Levels.GetValueOrDefault(node, []).Select((devices, i) => (Devices: devices, Number: i))
+        where _fencing.AreProof(node, level.Devices, _permission.Distrusted)
         from device in level.Devices
         select new Use(node, level.Number, device);
 
     private bool IsReadAlong(int level, Use other) =>
-        FenceOperation.IsReadAlong(Fence, other.Node, _node.PowerOwners.WasSilent(Target, _levels[level], other.Node, other.Device));
+        FenceOperation.IsReadAlong(Fence, other.Node, _fencing.Owners.WasSilent(Target, _levels[level], other.Node, other.Device));
 
     private void OnRead(LevelRead m)
     {

@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using AkkaHa.Core.Decisions.Failures;
+using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Fencing;
+using AkkaHa.Devices.SelfFence;
 using AkkaHa.Protocol.Fencing;
 
 namespace AkkaHa.Cluster.Fencing;
@@ -11,13 +13,16 @@ namespace AkkaHa.Cluster.Fencing;
 /// <summary>Operates fence devices on behalf of a CRM that cannot reach them from its own node.</summary>
 internal sealed class FenceRelayActor : ReceiveActor
 {
-    private readonly NodeContext _node;
+    private readonly LocalNode _node;
+    private readonly FenceDevices _fencing;
+    private readonly LeaseSettings _settings;
+    private readonly ILeaseGuard _guard;
     private readonly SortedDictionary<NodeName, CancellationTokenSource> _inProgress = [];
     private RelayPermits _permits = new();
 
-    public FenceRelayActor(NodeContext node)
+    public FenceRelayActor(LocalNode node, FenceDevices fencing, LeaseSettings settings, ILeaseGuard guard)
     {
-        _node = node;
+        (_node, _fencing, _settings, _guard) = (node, fencing, settings, guard);
         Receive<FenceRelay>(order => Withdraw(order.Node), order => order.Withdraws);
         Receive<FenceRelay>(OnOrder);
     }
@@ -47,8 +52,8 @@ internal sealed class FenceRelayActor : ReceiveActor
         }
 
         // The ordering CRM has already checked which devices the log distrusts.
-        ImmutableList<IFenceDevice> known = [.. _node.ProvingLevels(order.Node, ClusterState.Empty).SelectMany(level => level)];
-        var hasMajority = _node.Lease.IsJustRenewed(_node.LeaseGuard.Until - _node.BootTime());
+        ImmutableList<IFenceDevice> known = [.. _fencing.ProvingLevels(order.Node, ClusterState.Empty).SelectMany(level => level)];
+        var hasMajority = _settings.IsJustRenewed(_guard.Until - _node.BootTime());
         var refusal = RelayPermits.Refusal(
             _node.Self, order.Node, order.IsReading, hasMajority, order.Devices, [.. known.Select(d => d.Name)]);
         if (refusal is not null)
@@ -74,7 +79,7 @@ internal sealed class FenceRelayActor : ReceiveActor
         NodeName target, ImmutableList<IFenceDevice> devices, CancellationToken stop)
     {
         var (read, host) = await Task.WhenAll(devices.Select(d => d.StatusAsync(target, stop)))
-            .WithHostAsync(_node, target, devices, stop).ConfigureAwait(false);
+            .WithHostAsync(_fencing, target, devices, stop).ConfigureAwait(false);
         return [.. read.Select(FenceActor.ToReading), host];
     }
 

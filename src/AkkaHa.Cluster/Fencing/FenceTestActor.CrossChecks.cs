@@ -73,7 +73,7 @@ internal sealed partial class FenceTestActor
         foreach (var node in others.Where(_away.ContainsKey))
         {
             var outranksReset = IsOffByOwnBmc(m, node);
-            _node.ProbeHostAsync(node, FenceOperation.PollTimeout, _stopped.Token).PipeTo(
+            _fencing.ProbeHostAsync(node, FenceOperation.PollTimeout, _stopped.Token).PipeTo(
                 Self,
                 Self,
                 reply => new HostProbed(
@@ -88,7 +88,7 @@ internal sealed partial class FenceTestActor
     }
 
     private bool IsOffByOwnBmc(Read m, NodeName node) => m.Checked.Uses.Zip(m.Readings).Any(r =>
-        r.First.Node == node && r.Second.State == PowerState.Off && _node.PowerOwners.IsOwnBmc(node, r.First.Device));
+        r.First.Node == node && r.Second.State == PowerState.Off && _fencing.Owners.IsOwnBmc(node, r.First.Device));
 
     private void OnAlive(ActorIdentity answer)
     {
@@ -123,19 +123,19 @@ internal sealed partial class FenceTestActor
             .ToImmutableSortedDictionary(a => a.Key, a => ReadingsOf(m, a.Key)));
         (_readings, var wrong) = _readings.Add(readings, alive);
         foreach (var (use, _) in m.Checked.Uses.Zip(readings).Where(r => r.Second.IsConfirmed(alive)))
-            _node.PowerOwners.NoteOn(use.Node, use.Device, longAway);
+            _fencing.Owners.NoteOn(use.Node, use.Device, longAway);
         // A device that identifies another machine stays distrusted, whatever it reads.
         ImmutableList<DeviceReading> own =
         [
             .. m.Checked.Uses.Zip(readings)
-                .Where(r => _node.PowerOwners.Mismatch(r.First.Node, r.First.Device) is null).Select(r => r.Second),
+                .Where(r => _fencing.Owners.Mismatch(r.First.Node, r.First.Device) is null).Select(r => r.Second),
         ];
         foreach (var finding in wrong.Concat(DistrustedDevices.TrustedAgain(_distrusted, own, alive, m.Checked.IsNodeNamed)))
             Submit(finding);
     }
 
     private IEnumerable<DeviceUse> ProvingDevices(NodeName node) =>
-        _node.FenceLevels.GetValueOrDefault(node, []).SelectMany(l => l)
+        _fencing.Levels.GetValueOrDefault(node, []).SelectMany(l => l)
             .Where(d => d.ProvesOff).Select(d => new DeviceUse(node, d.Name));
 
     private static ImmutableSortedDictionary<string, PowerState> ReadingsOf(Read m, NodeName node) =>

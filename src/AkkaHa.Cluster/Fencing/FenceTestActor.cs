@@ -8,6 +8,7 @@ using AkkaHa.Cluster.StateLog;
 using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing;
+using AkkaHa.Devices.SelfFence;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Fencing;
@@ -42,17 +43,21 @@ internal sealed partial class FenceTestActor : ReceiveActor, IWithTimers
 
     private sealed record Broken(Exception Cause);
 
-    private readonly NodeContext _node;
+    private readonly LocalNode _node;
+    private readonly FenceDevices _fencing;
+    private readonly ILeaseGuard _guard;
+    private readonly SystemUuid? _uuid;
+    private readonly Concerns? _concerns;
     private readonly IActorRef _events;
     private readonly CancellationTokenSource _stopped = new();
     private TestedDevices _tested = TestedDevices.None;
     private ImmutableSortedSet<NodeName> _known = [];
     private FenceTestReport _last;
 
-    public FenceTestActor(NodeContext node, IActorRef events)
+    public FenceTestActor(
+        LocalNode node, FenceDevices fencing, ILeaseGuard guard, SystemUuid? uuid, Concerns? concerns, IActorRef events)
     {
-        _node = node;
-        _events = events;
+        (_node, _fencing, _guard, _uuid, _concerns, _events) = (node, fencing, guard, uuid, concerns, events);
         _last = new FenceTestReport(node.Self, []);
         Receive<LastFenceTestRequest>(_ => Sender.Tell(_last));
         Receive<TestAll>(_ => Check(new FenceTestRequest(null, null), Self));
@@ -61,7 +66,7 @@ internal sealed partial class FenceTestActor : ReceiveActor, IWithTimers
         Receive<FenceTestRequest>(request => Check(request, Sender));
         Receive<FenceTestReport>(OnIntroduced);
         Receive<Checked>(ReadAll);
-        Receive<Identified>(m => _node.PowerOwners.Note(m.Use.Node, m.Use.Device, m.Uuid));
+        Receive<Identified>(m => _fencing.Owners.Note(m.Use.Node, m.Use.Device, m.Uuid));
         Receive<Read>(OnRead);
         ReceiveCrossChecks();
         Receive<Broken>(m => _events.Tell(new RecordEvent(
@@ -76,8 +81,8 @@ internal sealed partial class FenceTestActor : ReceiveActor, IWithTimers
     /// <inheritdoc />
     protected override void PreStart()
     {
-        if (_node.SystemUuid is { } own)
-            _node.PowerOwners.Know(_node.Self, own);
+        if (_uuid is { } own)
+            _fencing.Owners.Know(_node.Self, own);
         Context.ActorSelection($"/user/{ActorNames.Membership}").Tell(WatchMembership.Instance, Self);
         Self.Tell(TestAll.Instance);
         Context.System.EventStream.Subscribe(Self, typeof(SettingsReloaded));
@@ -96,7 +101,7 @@ internal sealed partial class FenceTestActor : ReceiveActor, IWithTimers
     /// </summary>
     private void Introduce()
     {
-        Sender.Tell(new FenceTestReport(_node.Self, []) { SystemUuid = _node.SystemUuid });
+        Sender.Tell(new FenceTestReport(_node.Self, []) { SystemUuid = _uuid });
         if (_node.NodeAt(Sender.Path.Address) is { } other && !_known.Contains(other))
             Ask(other);
     }
@@ -110,7 +115,7 @@ internal sealed partial class FenceTestActor : ReceiveActor, IWithTimers
         _known = _known.Add(report.TestedBy);
         if (report.SystemUuid is not { } uuid)
             return;
-        _node.PowerOwners.Know(report.TestedBy, uuid);
+        _fencing.Owners.Know(report.TestedBy, uuid);
         if (isNew)
             Timers.StartSingleTimer("new node", TestAll.Instance, TestedDevices.AfterNewNode);
     }
@@ -123,7 +128,7 @@ internal sealed partial class FenceTestActor : ReceiveActor, IWithTimers
             Ask(other);
         ImmutableList<Use> uses =
         [
-            .. from node in _node.FenceLevels
+            .. from node in _fencing.Levels
                where request.Node is null || node.Key == request.Node
                from level in node.Value.Select((devices, i) => (Devices: devices, Number: i + 1))
                from device in level.Devices
@@ -154,7 +159,7 @@ internal sealed partial class FenceTestActor : ReceiveActor, IWithTimers
     {
         var results = m.Checked.Uses.Select((use, i) =>
             Result(use, m.Checked.Problems[i], m.Readings[i], m.Uuids[i], alive, m.Checked.IsNodeNamed));
-        var report = new FenceTestReport(_node.Self, [.. results]) { SystemUuid = _node.SystemUuid };
+        var report = new FenceTestReport(_node.Self, [.. results]) { SystemUuid = _uuid };
         CrossCheck(m, alive);
         if (m.Checked.AskedBy.Equals(Self))
             _last = report with { At = Context.System.Scheduler.Now };
@@ -170,8 +175,8 @@ internal sealed partial class FenceTestActor : ReceiveActor, IWithTimers
         var read = Reading(use, reading);
         ImmutableList<string> wrong = [.. problems];
         if (uuid is null && read.IsOn)
-            _node.PowerOwners.Forget(use.Node, use.Device);
-        if (_node.PowerOwners.Note(use.Node, use.Device, uuid) is { } foreign)
+            _fencing.Owners.Forget(use.Node, use.Device);
+        if (_fencing.Owners.Note(use.Node, use.Device, uuid) is { } foreign)
             wrong = wrong.Add(foreign);
         if (read.Objection(use.Device.Kind, alive, _distrusted, isNodeNamed) is { } objection)
             wrong = wrong.Add(objection);
@@ -181,12 +186,12 @@ internal sealed partial class FenceTestActor : ReceiveActor, IWithTimers
     }
 
     private ImmutableList<NodeName> NodesOf(IFenceDevice device) =>
-        [.. _node.FenceLevels.Where(n => n.Value.Any(l => l.Contains(device))).Select(n => n.Key)];
+        [.. _fencing.Levels.Where(n => n.Value.Any(l => l.Contains(device))).Select(n => n.Key)];
 
     private void RecordResults(FenceTestReport report)
     {
         // An isolated node cannot reach the devices either. Its loss of quorum has its own alert.
-        if (_node.LeaseGuard.Freeze is { Notices.IsLossReported: true } && report.Results.Any(r => !r.Works))
+        if (_guard.Freeze is { Notices.IsLossReported: true } && report.Results.Any(r => !r.Works))
         {
             Timers.StartSingleTimer("again", TestAll.Instance, _node.Times.FenceTestRepeat);
             return;
@@ -211,8 +216,8 @@ internal sealed partial class FenceTestActor : ReceiveActor, IWithTimers
                 EventKinds.FenceTestPassed, use.Node.Value,
                 $"fence device {use.Device} works again: {results[use].Detail}"));
         _tested = _tested.Keep(use =>
-            _node.FenceLevels.GetValueOrDefault(use.Node, []).Exists(level => level.Exists(d => d.Name == use.Device)));
-        _node.Concerns?.Tested(_tested.Failing.Select(use =>
+            _fencing.Levels.GetValueOrDefault(use.Node, []).Exists(level => level.Exists(d => d.Name == use.Device)));
+        _concerns?.Tested(_tested.Failing.Select(use =>
             $"fence device {use.Device} failed its test for {use.Node}; for details: akkaha fence test {use.Node}"));
         if (_tested.NextTestIn(_node.Times.FenceTestRepeat, isAnyAway: !_away.IsEmpty) is { } soon)
             Timers.StartSingleTimer("again", TestAll.Instance, soon);

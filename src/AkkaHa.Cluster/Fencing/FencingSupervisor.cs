@@ -11,15 +11,15 @@ namespace AkkaHa.Cluster.Fencing;
 /// </summary>
 internal sealed class FencingSupervisor : ReceiveActor
 {
-    private readonly NodeContext _node;
+    private readonly LocalNode _node;
+    private readonly FenceDevices _fencing;
     private readonly IActorRef _events;
     private readonly HashSet<string> _attempts = [];
     private long _newestBegun = -1;
 
-    public FencingSupervisor(NodeContext node, IActorRef events)
+    public FencingSupervisor(LocalNode node, FenceDevices fencing, IActorRef events)
     {
-        _node = node;
-        _events = events;
+        (_node, _fencing, _events) = (node, fencing, events);
         Receive<OpenFences>(Reconcile);
         Receive<FenceProven>(m => Context.Parent.Tell(m));
         Receive<PowerEnded>(m => Context.Parent.Tell(m));
@@ -46,10 +46,10 @@ internal sealed class FencingSupervisor : ReceiveActor
         var begun = Math.Max(_newestBegun, message.LeadsSince);
         var open = message.Open.Select(order => order with { IsResumed = order.Attempt.StartedIndex <= begun })
             .ToDictionary(ActorName, order => new Func<Props>(
-                () => Props.Create(() => new FenceActor(_node, order, message.Epoch, _events))));
+                () => Props.Create(() => new FenceActor(_node, _fencing, order, message.Epoch, _events))));
         _newestBegun = message.Open.Select(order => order.Attempt.StartedIndex).Append(begun).Max();
         foreach (var task in message.Power)
-            open[ActorName(task)] = () => Props.Create(() => new PowerActor(_node, task));
+            open[ActorName(task)] = () => Props.Create(() => new PowerActor(_node, _fencing, task));
         foreach (var ended in _attempts.Except(open.Keys).ToList())
         {
             Context.Stop(Context.Child(ended));

@@ -13,17 +13,17 @@ internal sealed class PowerActor : ReceiveActor
 
     private sealed record Broken(Exception Cause);
 
-    private readonly NodeContext _node;
+    private readonly LocalNode _node;
+    private readonly FenceDevices _fencing;
     private readonly PowerTask _task;
     private readonly ImmutableList<ImmutableList<IFenceDevice>> _levels;
     private readonly CancellationTokenSource _stopped = new();
     private PowerOperation _operation;
 
-    public PowerActor(NodeContext node, PowerTask task)
+    public PowerActor(LocalNode node, FenceDevices fencing, PowerTask task)
     {
-        _node = node;
-        _task = task;
-        _levels = node.FenceLevels.GetValueOrDefault(task.Node, []);
+        (_node, _fencing, _task) = (node, fencing, task);
+        _levels = fencing.Levels.GetValueOrDefault(task.Node, []);
         _operation = new PowerOperation(
             node.Self,
             task,
@@ -50,7 +50,7 @@ internal sealed class PowerActor : ReceiveActor
         (_operation, var use) = _operation.Proceed(
             Context.System.Scheduler.MonotonicClock,
             permission.Until,
-            name => _node.Refusal(_task.Node, Device(name), permission.Distrusted));
+            name => _fencing.Refusal(_task.Node, Device(name), permission.Distrusted));
         if (_operation.Result is { } result)
             Context.Parent.Tell(new PowerEnded(new PowerResult(_task, result)));
         if (use.IsEmpty)

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Akka.Actor;
-using AkkaHa.Cluster.Membership;
 using AkkaHa.Cluster.StateLog;
 using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Membership;
@@ -28,7 +27,8 @@ internal sealed class PowerLossActor : ReceiveActor, IWithTimers
 
     private sealed record LevelIdentified(int Level, ImmutableList<SystemUuid?> Uuids) : INoSerializationVerificationNeeded;
 
-    private readonly NodeContext _node;
+    private readonly LocalNode _node;
+    private readonly FenceDevices _fencing;
     private readonly ResolverStep.ReadPower _reading;
     private readonly CancellationTokenSource _stopped = new();
     private readonly TimeSpan _pause;
@@ -38,18 +38,17 @@ internal sealed class PowerLossActor : ReceiveActor, IWithTimers
 
     /// <summary>Reads all levels in parallel, so that a dead device in one does not delay the others.</summary>
     /// <param name="node">This node.</param>
+    /// <param name="fencing">Its fence devices.</param>
     /// <param name="reading">The member to read.</param>
     /// <param name="times">How many consecutive readings must be off.</param>
     /// <param name="pause">The interval between readings.</param>
     /// <param name="asksHost">
     /// Whether to probe the host too. That takes time, and is unnecessary if a fence follows, which probes it anyway.
     /// </param>
-    public PowerLossActor(NodeContext node, ResolverStep.ReadPower reading, int times, TimeSpan pause, bool asksHost)
+    public PowerLossActor(
+        LocalNode node, FenceDevices fencing, ResolverStep.ReadPower reading, int times, TimeSpan pause, bool asksHost)
     {
-        _node = node;
-        _reading = reading;
-        _pause = pause;
-        _asksHost = asksHost;
+        (_node, _fencing, _reading, _pause, _asksHost) = (node, fencing, reading, pause, asksHost);
         _loss = new PowerLoss(Levels: 0, times);
         Receive<ReplicaStatus>(m => Read(m.Committed));
         Receive<ReadAgain>(m => Read(m.Level, m.Number));
@@ -61,7 +60,7 @@ internal sealed class PowerLossActor : ReceiveActor, IWithTimers
                 PowerLoss.OthersAnswer(_node.Self, Target, _node.Nodes.Keys, _node.IsAnswering), m.Host),
             m.Level, m.Number));
         Receive<LevelIdentified>(m =>
-            Do(_loss.Identified(_node.PowerOwners.AreConfirmed(Target, _levels[m.Level], m.Uuids)), m.Level));
+            Do(_loss.Identified(_fencing.Owners.AreConfirmed(Target, _levels[m.Level], m.Uuids)), m.Level));
         Receive<Status.Failure>(_ => Do(_loss.Fail()));
         Receive<ReceiveTimeout>(_ => Context.Stop(Self));
     }
@@ -88,7 +87,7 @@ internal sealed class PowerLossActor : ReceiveActor, IWithTimers
 
     private void Read(ClusterState committed)
     {
-        _levels = _node.ProvingLevels(Target, committed);
+        _levels = _fencing.ProvingLevels(Target, committed);
         _loss = _loss with { Levels = _levels.Count };
         for (var level = 0; level < _levels.Count; level++)
             Read(level, number: 1);
@@ -100,7 +99,7 @@ internal sealed class PowerLossActor : ReceiveActor, IWithTimers
     {
         var reading = Task.WhenAll(_levels[level].Select(d => d.StatusAsync(Target, _stopped.Token)));
         if (_asksHost)
-            reading.WithHostAsync(_node, Target, _levels[level], _stopped.Token)
+            reading.WithHostAsync(_fencing, Target, _levels[level], _stopped.Token)
                 .PipeTo(Self, Self, all => new LevelRead(level, [.. all.Read], number, all.Host));
         else
             reading.PipeTo(Self, Self, readings => new LevelRead(level, [.. readings], number));

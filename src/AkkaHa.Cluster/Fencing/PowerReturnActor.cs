@@ -23,26 +23,26 @@ internal sealed class PowerReturnActor : ReceiveActor
 
     private sealed record HostProbed(HostReply Reply) : INoSerializationVerificationNeeded;
 
-    private readonly NodeContext _node;
+    private readonly FenceDevices _fencing;
     private readonly NodeName _host;
     private readonly long _asOf;
     private readonly ImmutableList<IFenceDevice> _devices;
     private readonly CancellationTokenSource _stopped = new();
     private PowerReturn _power;
 
-    public PowerReturnActor(NodeContext node, NodeRecord host, ClusterState committed)
+    public PowerReturnActor(FenceDevices fencing, NodeRecord host, ClusterState committed)
     {
-        _node = node;
+        _fencing = fencing;
         _host = host.Name;
         _asOf = committed.AppliedIndex;
         _devices =
         [
-            .. node.ProvingLevels(_host, committed).SelectMany(level => level).Distinct()
+            .. fencing.ProvingLevels(_host, committed).SelectMany(level => level).Distinct()
                 .Where(d => PowerReturn.IsMeaningful(host.Proof!, d.Name, d.ReadsMachine)),
         ];
         _power = new PowerReturn(_devices.Count + 1);
         Receive<DeviceRead>(m => Update(_power.WithReading(m.Device.Name, m.Device.ReadsMachine, FenceActor.ToReading(m.Reading))));
-        var hasOwnBmc = _devices.Exists(d => node.PowerOwners.IsOwnBmc(_host, d));
+        var hasOwnBmc = _devices.Exists(d => fencing.Owners.IsOwnBmc(_host, d));
         Receive<HostProbed>(m => Update(m.Reply == HostReply.Reset && hasOwnBmc
             ? _power.WithReset()
             : _power.WithProbe(HostReading.ToReading(_host, m.Reply).IsOn)));
@@ -53,7 +53,7 @@ internal sealed class PowerReturnActor : ReceiveActor
     protected override void PreStart()
     {
         Context.SetReceiveTimeout(PowerReturn.ReadTimeout);
-        _node.ProbeHostAsync(_host, HostAnswers.ProbeTimeout, _stopped.Token)
+        _fencing.ProbeHostAsync(_host, HostAnswers.ProbeTimeout, _stopped.Token)
             .PipeTo(Self, Self, reply => new HostProbed(reply), _ => new HostProbed(HostReply.Silent));
         foreach (var device in _devices)
             device.StatusAsync(_host, _stopped.Token).PipeTo(

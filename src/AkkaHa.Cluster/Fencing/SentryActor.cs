@@ -3,6 +3,7 @@ using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Node;
 using AkkaHa.Devices.Fencing.Sbd;
+using AkkaHa.Devices.SelfFence;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Fencing;
@@ -13,25 +14,25 @@ namespace AkkaHa.Cluster.Fencing;
 /// </summary>
 internal sealed class SentryActor : ReceiveActor
 {
-    private readonly NodeContext _node;
+    private readonly ISentry _sentry;
     private IDisposable? _watch;
     private bool _isSound = true;
 
-    public SentryActor(NodeContext node, IActorRef events)
+    public SentryActor(NodeName self, ISentry sentry, IActorRef events)
     {
-        _node = node;
+        _sentry = sentry;
         Receive<SbdSight.Ordered>(m => events.Tell(new RecordEvent(
-            EventKinds.SbdOrdered, node.Self.Value,
-            $"{m.Message.Sender} sent {node.Self} the SBD message '{m.Message.Command.Word()}' on {m.Disk}")));
+            EventKinds.SbdOrdered, self.Value,
+            $"{m.Message.Sender} sent {self} the SBD message '{m.Message.Command.Word()}' on {m.Disk}")));
         Receive<SbdSight.Health>(m =>
         {
             var isSound = m.Problems.Count == 0;
             if (!Sentry.IsNews(_isSound, isSound))
                 return;
             _isSound = isSound;
-            events.Tell(new RecordEvent(EventKinds.SbdDisks, node.Self.Value, isSound
-                ? $"{node.Self} can read all of its SBD disks again"
-                : $"{node.Self} can read only {m.Readable} of its SBD disks"
+            events.Tell(new RecordEvent(EventKinds.SbdDisks, self.Value, isSound
+                ? $"{self} can read all of its SBD disks again"
+                : $"{self} can read only {m.Readable} of its SBD disks"
                     + $"{(m.HasMajority ? "" : ", so it cannot be fenced by them")}. {string.Join(" ", m.Problems)}"));
         });
     }
@@ -40,7 +41,7 @@ internal sealed class SentryActor : ReceiveActor
     protected override void PreStart()
     {
         var self = Self;
-        _watch = _node.Sentry?.Watch(observation => self.Tell(observation));
+        _watch = _sentry.Watch(observation => self.Tell(observation));
     }
 
     /// <inheritdoc />

@@ -14,6 +14,7 @@ using AkkaHa.Core.Log;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Devices.SelfFence;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Gateway;
@@ -40,7 +41,9 @@ internal sealed class GatewayActor : ReceiveActor
 
     private const string NoCrm = "no CRM is active yet; waiting for the election";
 
-    private readonly NodeContext _node;
+    private readonly LocalNode _node;
+    private readonly StatusReport _status;
+    private readonly ILeaseGuard _guard;
     private readonly IActorRef _crm;
     private readonly IActorRef _replica;
     private readonly IActorRef _bootstrap;
@@ -48,14 +51,11 @@ internal sealed class GatewayActor : ReceiveActor
     private MembershipView _view = MembershipView.Empty;
 
     public GatewayActor(
-        NodeContext node, IActorRef crm, IActorRef replica, IActorRef bootstrap, IActorRef membership, IActorRef events,
-        IActorRef fenceTest)
+        LocalNode node, StatusReport status, ILeaseGuard guard, Func<Task<ChecklistReply>>? checklist, IActorRef crm,
+        IActorRef replica, IActorRef bootstrap, IActorRef membership, IActorRef events, IActorRef fenceTest)
     {
-        _node = node;
-        _crm = crm;
-        _replica = replica;
-        _bootstrap = bootstrap;
-        _events = events;
+        (_node, _status, _guard, _crm, _replica, _bootstrap, _events) =
+            (node, status, guard, crm, replica, bootstrap, events);
         membership.Tell(WatchMembership.Instance, Self);
         Receive<MembershipView>(view => _view = view);
         Receive<EventsRequest>(_events.Forward);
@@ -87,7 +87,7 @@ internal sealed class GatewayActor : ReceiveActor
         Receive<ProtectionQuery>(Ask);
         Receive<RebalanceRequest>(request => request.Applies, Order);
         Receive<RebalanceRequest>(Ask);
-        Receive<ChecklistQuery>(_ => _node.Checklist?.Invoke()
+        Receive<ChecklistQuery>(_ => checklist?.Invoke()
             .PipeTo(Sender, failure: e => new CommandRefused($"{_node.Self} could not run its checks: {e.Message}")));
         Receive<GuardReport>(Ask);
         Receive<PermitRequest>(Ask);
@@ -189,13 +189,7 @@ internal sealed class GatewayActor : ReceiveActor
 
         _crm.Ask<ClusterStatus>(StatusRequest.Instance, _node.Times.StatusTimeout).PipeTo(
             Self, Self,
-            // Add the local concerns: an arbiter has no LRM that reports them to the CRM.
-            status => new CrmAnswered(m.Asker, status with
-            {
-                AnsweredBy = _node.Self,
-                Hypervisor = _node.Hypervisor,
-                Problems = [.. status.Problems.Union(_node.Concerns?.Now ?? [])],
-            }),
+            status => new CrmAnswered(m.Asker, _status.Relayed(status)),
             _ => new AnswerLocally(m.Asker, NoCrm, null));
     }
 
@@ -227,7 +221,7 @@ internal sealed class GatewayActor : ReceiveActor
     {
         var m = local.Request;
         var noFencing = ImmutableDictionary<NodeName, string>.Empty;
-        var status = StatusReport.Of(_node, replica.Committed, view, crm: null, observed: null, noFencing) with
+        var status = _status.Of(replica.Committed, view, crm: null, observed: null, noFencing) with
         {
             IsStale = true,
             WaitsFor = m.WaitsFor,
@@ -248,7 +242,7 @@ internal sealed class GatewayActor : ReceiveActor
                 VoteProblems.WayOut(
                     _node.Self, isRolledBack: replica.Learns == LearnerReason.RolledBack, bootstrap.Electorate.Voters,
                     bootstrap.Reachable, bootstrap.Voteless, _node.Voters),
-                .. FreezeActor.Describe(_node) is { } frozen ? (string[])[frozen] : [],
+                .. FreezeActor.Describe(_node.Self, _guard) is { } frozen ? (string[])[frozen] : [],
                 .. status.Problems,
             ],
         } : status;

@@ -12,7 +12,7 @@ namespace AkkaHa.Cluster.Gateway;
 /// </summary>
 internal sealed class GuestAdoptionActor : ReceiveActor
 {
-    private readonly NodeContext _node;
+    private readonly LocalNode _node;
     private readonly IActorRef _crm;
     private Submit _submit;
     private readonly AddResource _add;
@@ -20,10 +20,9 @@ internal sealed class GuestAdoptionActor : ReceiveActor
     private TakeOver _adoption;
 
     /// <summary><paramref name="add"/> is the submitted command, and names the node where the guest runs.</summary>
-    public GuestAdoptionActor(NodeContext node, IActorRef crm, Submit submit, AddResource add, IActorRef asker)
+    public GuestAdoptionActor(LocalNode node, IActorRef crm, Submit submit, AddResource add, IActorRef asker)
     {
-        _node = node;
-        _crm = crm;
+        (_node, _crm) = (node, crm);
         _submit = submit with { TakesOver = false };
         _add = add;
         _asker = asker;
@@ -73,7 +72,7 @@ internal sealed class GuestAdoptionActor : ReceiveActor
                 Context.SetReceiveTimeout(null);
                 var (crm, submit, self) = (_crm, _submit, Self);
                 var timeout = _node.Times.AuthorityTtl + _node.Times.StatusTimeout;
-                Context.ActorOf(Props.Create(() => new CrmRequestActor(crm, submit, timeout, self, Late)));
+                Context.ActorOf(Props.Create(() => new CrmRequestActor(crm, submit, timeout, self, Late, null)));
                 break;
             case TakeOverEffect.Refuse refuse:
                 _asker.Tell(Refused(refuse.Why), ActorRefs.NoSender);

@@ -5,6 +5,7 @@ using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Node;
 using AkkaHa.Devices.Health;
+using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Health;
@@ -13,16 +14,14 @@ namespace AkkaHa.Cluster.Health;
 /// Runs one guest's health check periodically, and notifies its resource actor when the guest is ready or hung. The
 /// results apply to one guest process.
 /// </summary>
-internal sealed class HealthActor : ReceiveActor, IWithTimers
+internal sealed class HealthActor : TimedActor
 {
-    private sealed record Due
-    {
-        public static Due Instance { get; } = new();
-    }
+    private sealed record Due;
 
     private sealed record GuestListed(CheckOutcome Answer, RunningGuest? Guest);
 
-    private readonly NodeContext _node;
+    private readonly NodeName _self;
+    private readonly IVmHost _host;
     private readonly IGuestChecker _checker;
     private readonly ResourceId _id;
     private readonly int _process;
@@ -31,22 +30,15 @@ internal sealed class HealthActor : ReceiveActor, IWithTimers
     private readonly CancellationTokenSource _stopped = new();
     private GuestHealth _health;
 
-    public HealthActor(NodeContext node, IGuestChecker checker, ResourceId id, int process, HealthCheck check)
+    public HealthActor(
+        NodeName self, IVmHost host, IGuestChecker checker, ResourceId id, int process, HealthCheck check)
     {
-        _node = node;
-        _checker = checker;
-        _id = id;
-        _process = process;
-        _check = check;
+        (_self, _host, _checker, _id, _process, _check) = (self, host, checker, id, process, check);
         _health = new GuestHealth(Now);
         Receive<Due>(_ => Check());
         Receive<CheckOutcome>(OnChecked);
         Receive<GuestListed>(m => Take(_health.Failed(_check, m.Guest, Now), m.Answer));
     }
-
-    public ITimerScheduler Timers { get; set; } = null!;
-
-    private TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
     protected override void PreStart() => Check();
 
@@ -67,7 +59,7 @@ internal sealed class HealthActor : ReceiveActor, IWithTimers
             return;
         }
 
-        _node.VmHost.ListAsync(_stopped.Token).PipeTo(
+        _host.ListAsync(_stopped.Token).PipeTo(
             Self,
             Self,
             guests => new GuestListed(answer, guests.FirstOrDefault(guest => guest.Id == _id)),
@@ -82,26 +74,26 @@ internal sealed class HealthActor : ReceiveActor, IWithTimers
 
     private void Take((GuestHealth Next, HealthStep? Step) judged, CheckOutcome answer)
     {
-        Timers.StartSingleTimer("due", Due.Instance, _check.Interval);
+        Timers.StartSingleTimer("due", new Due(), _check.Interval);
         (_health, var step) = judged;
         switch (step)
         {
             case HealthStep.Ready:
-                Record(EventKinds.GuestHealthy, $"{_id} on {_node.Self} passes its health check ({answer.Detail})");
+                Record(EventKinds.GuestHealthy, $"{_id} on {_self} passes its health check ({answer.Detail})");
                 Context.Parent.Tell(new GuestReady(_process));
                 break;
             case HealthStep.Recovered:
-                Record(EventKinds.GuestHealthy, $"{_id} on {_node.Self} passes its health check again ({answer.Detail})");
+                Record(EventKinds.GuestHealthy, $"{_id} on {_self} passes its health check again ({answer.Detail})");
                 break;
             case HealthStep.Failing:
-                Record(EventKinds.GuestUnhealthy, $"{_id} on {_node.Self} fails its health check: {answer.Detail}");
+                Record(EventKinds.GuestUnhealthy, $"{_id} on {_self} fails its health check: {answer.Detail}");
                 break;
             case HealthStep.Reset:
                 Record(
                     EventKinds.GuestReset,
                     string.Create(
                         CultureInfo.InvariantCulture,
-                        $"{_id} on {_node.Self} is hung and is being reset ({_health.Resets.Count} of {_check.Resets} "
+                        $"{_id} on {_self} is hung and is being reset ({_health.Resets.Count} of {_check.Resets} "
                         + $"within {_check.Window.TotalMinutes:0.#} min): {answer.Detail}"));
                 Context.Parent.Tell(new GuestHangs(_process, GivesUp: false, answer.Detail));
                 break;
@@ -110,19 +102,19 @@ internal sealed class HealthActor : ReceiveActor, IWithTimers
                     EventKinds.GuestHung,
                     string.Create(
                         CultureInfo.InvariantCulture,
-                        $"{_id} on {_node.Self} is still hung after {_health.Resets.Count} resets and is marked as "
+                        $"{_id} on {_self} is still hung after {_health.Resets.Count} resets and is marked as "
                         + $"failed there: {answer.Detail}"));
                 Context.Parent.Tell(new GuestHangs(_process, GivesUp: true, answer.Detail));
                 break;
             case HealthStep.Postponed:
                 _log.Warning(
                     "{0}: the health of {1} cannot be checked now: {2}",
-                    _node.Self, _id, answer.Verdict == CheckVerdict.Failed ? "it is paused" : answer.Detail);
+                    _self, _id, answer.Verdict == CheckVerdict.Failed ? "it is paused" : answer.Detail);
                 break;
             case HealthStep.Unchecked:
                 Record(
                     EventKinds.GuestUnchecked,
-                    $"the health of {_id} on {_node.Self} cannot be checked ({_check.Describe()}): {answer.Detail}");
+                    $"the health of {_id} on {_self} cannot be checked ({_check.Describe()}): {answer.Detail}");
                 Context.Parent.Tell(new GuestReady(_process));
                 break;
             case null or HealthStep.Well or HealthStep.Booting or HealthStep.StillFailing:

@@ -19,10 +19,10 @@ internal sealed record BoundProgress(NodeName Node, string Text);
 /// <summary>Executes a <see cref="BoundWait"/>: queries the voters, and passes proofs to the CRM.</summary>
 internal sealed class BoundActor : ReceiveActor
 {
-    private readonly NodeContext _node;
+    private readonly LocalNode _node;
     private BoundWait _wait = new();
 
-    public BoundActor(NodeContext node)
+    public BoundActor(LocalNode node)
     {
         _node = node;
         Receive<OpenBounds>(m => Do(_wait.Update(m.Cases, m.Configuration, m.Epoch, Context.System.Scheduler.MonotonicClock)));

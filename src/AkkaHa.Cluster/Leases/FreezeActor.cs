@@ -2,40 +2,41 @@ using Akka.Actor;
 using Akka.Event;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Leases;
+using AkkaHa.Core.Model;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Leases;
 
 /// <summary>Records as events that this node is frozen, that it has resumed, and which guests it had to kill.</summary>
-internal sealed class FreezeActor : ReceiveActor, IWithTimers
+internal sealed class FreezeActor : TimedActor
 {
-    private readonly NodeContext _node;
+    private sealed record PollDue;
+
+    private readonly LocalNode _node;
+    private readonly ILeaseGuard _guard;
     private readonly FreezeKeeper _keeper;
     private readonly IActorRef _events;
     private readonly ILoggingAdapter _log = Context.GetLogger();
 
     /// <summary>Continues where the previous actor system stopped.</summary>
-    public FreezeActor(NodeContext node, FreezeKeeper keeper, IActorRef events)
+    public FreezeActor(LocalNode node, ILeaseGuard guard, FreezeKeeper keeper, IActorRef events)
     {
-        (_node, _keeper, _events) = (node, keeper, events);
-        Receive<Step>(step => step.Run());
+        (_node, _guard, _keeper, _events) = (node, guard, keeper, events);
+        Receive<PollDue>(_ => Poll());
     }
 
-    /// <inheritdoc />
-    public ITimerScheduler Timers { get; set; } = null!;
-
     /// <summary>What the lack of quorum means for this node's guests; null if it has none to keep.</summary>
-    internal static string? Describe(NodeContext node) => node.LeaseGuard switch
+    internal static string? Describe(NodeName self, ILeaseGuard guard) => guard switch
     {
         { LeaseFreeSince: not null } or { Freeze: null } or { Until.Ticks: 0 } => null,
         { Freeze.KeepsGuests: true } =>
-            $"{node.Self} is frozen: its guests keep running; nothing is started, moved or recovered without quorum",
-        { Freeze: var keeper } => $"{node.Self} stops its guests without quorum: {keeper.StopReason}",
+            $"{self} is frozen: its guests keep running; nothing is started, moved or recovered without quorum",
+        { Freeze: var keeper } => $"{self} stops its guests without quorum: {keeper.StopReason}",
     };
 
     /// <inheritdoc />
-    protected override void PreStart() => Timers.StartPeriodicTimer("poll", new Step(Poll), FreezeKeeper.Interval);
+    protected override void PreStart() => Timers.StartPeriodicTimer("poll", new PollDue(), FreezeKeeper.Interval);
 
     private void Poll()
     {
@@ -44,7 +45,7 @@ internal sealed class FreezeActor : ReceiveActor, IWithTimers
             return;
 
         var notices = _keeper.Notices;
-        var hasLease = _node.BootTime() < _node.LeaseGuard.Until;
+        var hasLease = _node.BootTime() < _guard.Until;
         if (hasLease && notices.IsLossReported)
         {
             notices.IsLossReported = false;
@@ -64,7 +65,7 @@ internal sealed class FreezeActor : ReceiveActor, IWithTimers
 
     private void ReportLoss()
     {
-        if (Describe(_node) is not { } text)
+        if (Describe(_node.Self, _guard) is not { } text)
             return;
         _keeper.Notices.IsLossReported = true;
         if (_keeper.KeepsGuests)

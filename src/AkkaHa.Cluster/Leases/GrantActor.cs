@@ -1,5 +1,6 @@
 using Akka.Actor;
 using AkkaHa.Core.Leases;
+using AkkaHa.Devices.SelfFence;
 
 namespace AkkaHa.Cluster.Leases;
 
@@ -9,23 +10,25 @@ namespace AkkaHa.Cluster.Leases;
 /// </summary>
 internal sealed class GrantActor : ReceiveActor
 {
-    private readonly NodeContext _node;
+    private readonly LocalNode _node;
+    private readonly LeaseSettings _settings;
+    private readonly ILeaseGuard _guard;
     private GrantLedger _ledger;
 
-    public GrantActor(NodeContext node)
+    public GrantActor(LocalNode node, LeaseSettings settings, ILeaseGuard guard)
     {
-        _node = node;
+        (_node, _settings, _guard) = (node, settings, guard);
         _ledger = new GrantLedger(node.Self, node.BootTime());
         Receive<LeaseRosterChanged>(m => _ledger = _ledger.Follow(m.Roster, _node.BootTime()));
         Receive<LeaseRequest>(request =>
         {
             (_ledger, var answer) = _ledger.Ask(request, _node.BootTime());
-            Sender.Tell(answer with { DeniedAsOf = answer.IsGranted ? null : _node.Heartbeat?.FinalDenialOf(request.Boot.Node) });
+            Sender.Tell(answer with { DeniedAsOf = answer.IsGranted ? null : _guard.Freeze?.Heartbeat?.FinalDenialOf(request.Boot.Node) });
         });
         Receive<BoundQuestion>(question =>
         {
-            var answer = _ledger.Ask(question, _node.Lease, _node.BootTime());
-            Sender.Tell(_node.Heartbeat?.Complete(answer, _ledger.EntryOf(question), _node.Lease) ?? answer);
+            var answer = _ledger.Ask(question, _settings, _node.BootTime());
+            Sender.Tell(_guard.Freeze?.Heartbeat?.Complete(answer, _ledger.EntryOf(question), _settings) ?? answer);
         });
     }
 

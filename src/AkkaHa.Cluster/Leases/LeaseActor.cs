@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Event;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.SelfFence;
 
 namespace AkkaHa.Cluster.Leases;
 
@@ -10,14 +11,11 @@ namespace AkkaHa.Cluster.Leases;
 /// Renews this boot's lease with the voters (<see cref="LeaseHolder"/>), and runs a fresh round before each guest start
 /// (<see cref="LeaseRounds{T}"/>). Expiry is enforced by the process's lease guard, not here.
 /// </summary>
-internal sealed class LeaseActor : ReceiveActor, IWithTimers
+internal sealed class LeaseActor : TimedActor
 {
     private static readonly TimeSpan RestartAskInterval = TimeSpan.FromMilliseconds(100);
 
-    private sealed record Renew
-    {
-        public static Renew Instance { get; } = new();
-    }
+    private sealed record Renew;
 
     private sealed record RoundOver(long Number);
 
@@ -25,7 +23,9 @@ internal sealed class LeaseActor : ReceiveActor, IWithTimers
 
     private sealed record Waiter(IActorRef Who, FreshLeaseRequest Request);
 
-    private readonly NodeContext _node;
+    private readonly LocalNode _node;
+    private readonly LeaseSettings _settings;
+    private readonly ILeaseGuard _guard;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private LeaseHolder _holder;
     private LeaseRounds<Waiter> _rounds;
@@ -33,11 +33,11 @@ internal sealed class LeaseActor : ReceiveActor, IWithTimers
     private string? _problem;
     private IActorRef? _restarter;
 
-    public LeaseActor(NodeContext node)
+    public LeaseActor(LocalNode node, LeaseSettings settings, ILeaseGuard guard)
     {
-        _node = node;
-        _holder = new LeaseHolder(node.LeaseGuard.Boot, node.Lease.NodeTtl);
-        _rounds = new LeaseRounds<Waiter>(node.Lease.StartPatience);
+        (_node, _settings, _guard) = (node, settings, guard);
+        _holder = new LeaseHolder(guard.Boot, settings.NodeTtl);
+        _rounds = new LeaseRounds<Waiter>(settings.StartPatience);
         Receive<Renew>(_ =>
         {
             if (!_rounds.IsUnderWay)
@@ -52,10 +52,7 @@ internal sealed class LeaseActor : ReceiveActor, IWithTimers
     }
 
     /// <inheritdoc />
-    public ITimerScheduler Timers { get; set; } = null!;
-
-    /// <inheritdoc />
-    protected override void PreStart() => Timers.StartPeriodicTimer("renew", Renew.Instance, TimeSpan.Zero, _node.Lease.Renew);
+    protected override void PreStart() => Timers.StartPeriodicTimer("renew", new Renew(), TimeSpan.Zero, _settings.Renew);
 
     private void Begin()
     {
@@ -63,19 +60,19 @@ internal sealed class LeaseActor : ReceiveActor, IWithTimers
         _rounds = _rounds.Begin(request.Number);
         foreach (var voter in _holder.Voters(_node.Voters).Where(_node.Nodes.ContainsKey))
             Context.ActorSelection(_node.PathOn(voter, ActorNames.Grants)).Tell(request);
-        Timers.StartSingleTimer("round", new RoundOver(request.Number), _node.Lease.Patience(_holder.Until - _node.BootTime()));
+        Timers.StartSingleTimer("round", new RoundOver(request.Number), _settings.Patience(_holder.Until - _node.BootTime()));
     }
 
     private void OnAnswer(LeaseAnswer answer)
     {
         (_holder, var granted) = _holder.OnAnswer(answer);
-        var freeze = _node.LeaseGuard.Freeze;
+        var freeze = _guard.Freeze;
         freeze?.Hear(answer);
         if (_holder.Configuration is { } voters)
             freeze?.CheckVoters(voters);
         if (granted is null || freeze?.AllowsLease(_holder.Until!.Value, _holder.Configuration!.ClusterId) == false)
             return;
-        _node.LeaseGuard.HoldAsync(_holder.Until!.Value, _holder.Configuration!).PipeTo(
+        _guard.HoldAsync(_holder.Until!.Value, _holder.Configuration!).PipeTo(
             Self, Self, problem => new Held(granted, problem),
             cause => new Held(granted, $"{_node.Self}: the lease could not be applied: {cause.Message}"));
         (_rounds, var begins) = _rounds.Grant(granted.Number);
@@ -98,7 +95,7 @@ internal sealed class LeaseActor : ReceiveActor, IWithTimers
     {
         _restarter = Sender;
         _holder = _holder with { Restart = request.Terms };
-        Timers.StartPeriodicTimer("renew", Renew.Instance, TimeSpan.Zero, RestartAskInterval);
+        Timers.StartPeriodicTimer("renew", new Renew(), TimeSpan.Zero, RestartAskInterval);
     }
 
     private void OnHeld(Held held)
@@ -111,7 +108,7 @@ internal sealed class LeaseActor : ReceiveActor, IWithTimers
         {
             _restarter.Tell(new RestartLease(held.Granted.Until));
             _restarter = null;
-            Timers.StartPeriodicTimer("renew", Renew.Instance, _node.Lease.Renew);
+            Timers.StartPeriodicTimer("renew", new Renew(), _settings.Renew);
         }
 
         (_rounds, var answered) = _rounds.Hold(held.Granted.Number);
@@ -141,7 +138,7 @@ internal sealed class LeaseActor : ReceiveActor, IWithTimers
         if (isHeld == _wasHeld)
             return;
         if (isHeld)
-            _log.Info("{0} holds a lease of {1}", _node.Self, _node.Lease.NodeTtl);
+            _log.Info("{0} holds a lease of {1}", _node.Self, _settings.NodeTtl);
         else
             _log.Warning("{0} holds no lease and cannot start guests: {1}", _node.Self, _holder.WaitsFor());
         _wasHeld = isHeld;

@@ -15,21 +15,28 @@ namespace AkkaHa.Cluster.Leases;
 internal sealed record LifeSignsChanged(ImmutableSortedDictionary<NodeName, LifeSigns> Signs);
 
 /// <summary>Probes the nodes that the CRM cannot reach, and reports the results to it.</summary>
-internal sealed class LifeSignActor : ReceiveActor, IWithTimers
+internal sealed class LifeSignActor : TimedActor
 {
+    private sealed record PollDue;
+
+    private sealed record Probed(NodeRecord Missed, bool Refuses);
+
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    private readonly NodeContext _node;
+    private readonly LocalNode _node;
+    private readonly FenceDevices _fencing;
     private readonly IActorRef _replica;
     private ImmutableSortedDictionary<NodeName, LifeSigns> _signs =
         ImmutableSortedDictionary<NodeName, LifeSigns>.Empty;
     private ImmutableSortedSet<NodeName> _reached = [];
 
-    public LifeSignActor(NodeContext node, IActorRef replica, IActorRef membership)
+    public LifeSignActor(
+        LocalNode node, FenceDevices fencing, IActorRef replica, IActorRef membership)
     {
-        (_node, _replica) = (node, replica);
+        (_node, _fencing, _replica) = (node, fencing, replica);
         membership.Tell(WatchMembership.Instance, Self);
-        Receive<Step>(step => step.Run());
+        Receive<PollDue>(_ => Poll());
+        Receive<Probed>(m => OnProbed(m.Missed, m.Refuses));
         Receive<MembershipView>(view =>
         {
             _reached = view.Reachable;
@@ -43,25 +50,23 @@ internal sealed class LifeSignActor : ReceiveActor, IWithTimers
         });
     }
 
-    public ITimerScheduler Timers { get; set; } = null!;
-
     private void Poll()
     {
         if (_reached.IsSupersetOf(_node.Nodes.Keys))
             return;
         _replica.Tell(ReplicaStatusRequest.Instance);
-        Timers.StartSingleTimer("poll", new Step(Poll), Interval);
+        Timers.StartSingleTimer("poll", new PollDue(), Interval);
     }
 
     private void Probe(NodeRecord missed) =>
-        _node.ProbeHostAsync(missed.Name, Interval / 2, CancellationToken.None)
-            .PipeTo(Self, Self, reply => new Step(() => OnProbed(missed, refuses: reply == HostReply.Reset)));
+        _fencing.ProbeHostAsync(missed.Name, Interval / 2, CancellationToken.None)
+            .PipeTo(Self, Self, reply => new Probed(missed, Refuses: reply == HostReply.Reset));
 
     private void OnProbed(NodeRecord missed, bool refuses)
     {
         if (_reached.Contains(missed.Name) || missed.Freeze is not { } terms)
             return;
-        var pulse = _node.Heartbeat?.PulseOf(missed.Name, terms) ?? Pulse.Unknown;
+        var pulse = _fencing.Heartbeat?.PulseOf(missed.Name, terms) ?? Pulse.Unknown;
         var answers = refuses || _node.IsAnswering(missed.Name);
         Report(_signs.SetItem(missed.Name, _signs.GetValueOrDefault(missed.Name).With(pulse, answers)));
     }

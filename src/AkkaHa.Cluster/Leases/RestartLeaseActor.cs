@@ -1,6 +1,8 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
+using AkkaHa.Core.Leases;
+using AkkaHa.Devices.SelfFence;
 using AkkaCluster = Akka.Cluster.Cluster;
 
 namespace AkkaHa.Cluster.Leases;
@@ -10,24 +12,23 @@ namespace AkkaHa.Cluster.Leases;
 /// long lease is kept until a cluster can grant the next one, because if many daemons restart together, the first may
 /// be back long before the others. It must be shortened before this node sends any report.
 /// </summary>
-internal sealed class RestartLeaseActor : ReceiveActor, IWithTimers
+internal sealed class RestartLeaseActor : TimedActor
 {
-    private sealed record CheckDue
-    {
-        public static CheckDue Instance { get; } = new();
-    }
+    private sealed record CheckDue;
 
     private sealed record LeaseShortened(string? Problem);
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
-    private readonly NodeContext _node;
+    private readonly LocalNode _node;
+    private readonly LeaseSettings _settings;
+    private readonly ILeaseGuard _guard;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private string? _problem;
 
-    public RestartLeaseActor(NodeContext node, Action start)
+    public RestartLeaseActor(LocalNode node, LeaseSettings settings, ILeaseGuard guard, Action start)
     {
-        _node = node;
+        (_node, _settings, _guard) = (node, settings, guard);
         Receive<CheckDue>(_ => Check());
         Receive<LeaseShortened>(m =>
         {
@@ -46,22 +47,19 @@ internal sealed class RestartLeaseActor : ReceiveActor, IWithTimers
     }
 
     /// <inheritdoc />
-    public ITimerScheduler Timers { get; set; } = null!;
-
-    /// <inheritdoc />
     protected override void PreStart() => Check();
 
     private void Check()
     {
         var isMember = AkkaCluster.Get(Context.System).SelfMember.Status == MemberStatus.Up;
-        var left = _node.LeaseGuard.Until - _node.BootTime();
-        if (_node.Lease.IsKept(left, needsNone: _node.LeaseGuard.LeaseFreeSince is not null, isMember))
+        var left = _guard.Until - _node.BootTime();
+        if (_settings.IsKept(left, needsNone: _guard.LeaseFreeSince is not null, isMember))
             CheckLater();
         else
-            _node.LeaseGuard.TakeOverAsync().PipeTo(
+            _guard.TakeOverAsync().PipeTo(
                 Self, Self, problem => new LeaseShortened(problem),
                 cause => new LeaseShortened($"{_node.Self}: {cause.Message}."));
     }
 
-    private void CheckLater() => Timers.StartSingleTimer("look", CheckDue.Instance, Interval);
+    private void CheckLater() => Timers.StartSingleTimer("look", new CheckDue(), Interval);
 }

@@ -1,4 +1,7 @@
 using Akka.Actor;
+using Akka.Event;
+using AkkaHa.Cluster.Storage;
+using AkkaHa.Core.Decisions.Drills;
 using AkkaHa.Core.Decisions.Maintenance;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
@@ -6,47 +9,82 @@ using AkkaHa.Devices.Hypervisors;
 
 namespace AkkaHa.Cluster.Lrm;
 
-/// <summary>Handles the CRM's requests that concern the host itself: load samples and maintenance jobs.</summary>
-internal sealed class HostDuties(NodeContext node, IActorRef lrm, Action<string> warn)
+/// <summary>Handles the CRM's requests that concern the host: load samples, maintenance jobs and drills.</summary>
+internal sealed class HostDuties(LrmContext lrm, HostDevices devices)
 {
+    public sealed record LoadMeasured(IActorRef Crm, NodeLoad? Load);
+
+    public sealed record JobPolled(IActorRef Crm, HostJobResult? Result, string? Warning = null);
+
+    public sealed record FaultInjected(IActorRef Crm, DrillFault Fault, string? Problem);
+
     private bool _isPolling;
 
     /// <summary>The guests of the last scan.</summary>
     public IReadOnlyList<RunningGuest> Guests { get; set; } = [];
 
-    public void OnLoadRequest(IActorRef crm) => node.LoadMeter?.MeasureAsync(Guests).PipeTo(
-        lrm, lrm, load => new Step(() => Reply(crm, load)), e => new Step(() => warn($"cannot measure load: {e.Message}")));
+    public void OnLoadRequest(IActorRef crm)
+    {
+        if (devices.LoadMeter?.MeasureAsync(Guests) is { } work)
+            lrm.Await(work, load => new LoadMeasured(crm, load), why => new LrmWarning($"cannot measure load: {why}"));
+    }
 
     public void OnJob(HostJob job, Boot boot, IReadOnlyCollection<GuestReport> managed, IActorRef crm)
     {
-        if (_isPolling || node.HostJobs is null || !job.MayRunOn(boot, managed))
+        if (_isPolling || devices.Jobs is null || !job.MayRunOn(boot, managed))
             return;
         _isPolling = true;
-        PollAsync(job, [.. managed.Select(guest => guest.Uuid)])
-            .PipeTo(lrm, lrm, result => End(() => Reply(crm, result)), e => End(() => warn($"maintenance: {e.Message}")));
+        lrm.Await(
+            PollAsync(job, [.. managed.Select(guest => guest.Uuid)]),
+            result => new JobPolled(crm, result),
+            why => new JobPolled(crm, null, $"maintenance: {why}"));
+    }
 
-        Step End(Action then) => new(() =>
+    public void OnJobPolled(JobPolled polled)
+    {
+        _isPolling = false;
+        lrm.Warn(polled.Warning);
+        if (polled.Result is { } result)
+            polled.Crm.Tell(result);
+    }
+
+    public void Inject(DrillFault fault, IActorRef crm)
+    {
+        if (fault.Kind == DrillKind.Storage)
         {
-            _isPolling = false;
-            then();
-        });
+            lrm.Actor.ActorSelection($"/user/{ActorNames.Storage}").Tell(new InjectStorageFault(fault.Lasts));
+            return;
+        }
+
+        var (name, seconds) = (DrillTexts.Name(fault.Kind), (int)fault.Lasts.TotalSeconds);
+        lrm.Log.Warning(
+            "{0}: a drill is injecting a fault on this node ({1}) for up to {2} s", lrm.Node.Self, name, seconds);
+        if (devices.Faults() is not { } faults)
+            OnFaultInjected(Result("it does not support fault injection"));
+        else if (fault.Kind == DrillKind.Partition)
+            lrm.Await(faults.PartitionAsync(fault.Lasts), Result, Result);
+        else
+            lrm.Await(faults.StandStillAsync(fault.Lasts), Result, Result);
+
+        FaultInjected Result(string? problem) => new(crm, fault, problem);
+    }
+
+    public void OnFaultInjected(FaultInjected m)
+    {
+        if (m.Problem is not null)
+            m.Crm.Tell(new DrillProblem(m.Fault.Drill, $"{lrm.Node.Self} could not inject the fault: {m.Problem}"));
     }
 
     // Reports do not list the guests that only the hypervisor knows.
     private async Task<HostJobResult?> PollAsync(HostJob job, HashSet<Guid> managed)
     {
         var protectsUnmanaged = job is { Reboots: true, AllowsDowntime: false, Phase: not RollingPhase.Executing };
-        var found = protectsUnmanaged && node.VmHost is IGuestFinder finder
+        var found = protectsUnmanaged && lrm.VmHost is IGuestFinder finder
             ? await finder.FindAsync(managed).ConfigureAwait(false)
             : [];
         return found.FirstOrDefault(guest => !guest.IsOff) is { Name: var name }
-            ? new(job.Id, $"rebooting {node.Self} would stop the unmanaged guest {name}; move it, or give --allow-downtime")
-            : await node.HostJobs!.PollAsync(job).ConfigureAwait(false);
-    }
-
-    private static void Reply(IActorRef crm, object? message)
-    {
-        if (message is not null)
-            crm.Tell(message);
+            ? new(job.Id, $"rebooting {lrm.Node.Self} would stop the unmanaged guest {name}; "
+                + "move it, or give --allow-downtime")
+            : await devices.Jobs!.PollAsync(job).ConfigureAwait(false);
     }
 }

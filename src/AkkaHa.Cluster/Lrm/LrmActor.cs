@@ -8,7 +8,6 @@ using AkkaHa.Cluster.Storage;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Drills;
 using AkkaHa.Core.Decisions.Maintenance;
-using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
@@ -29,69 +28,78 @@ namespace AkkaHa.Cluster.Lrm;
 /// The session belongs to this actor, not to the process. The tokens that it knows are lost with it, and its successor
 /// must not accept an order that it has refused.
 /// </remarks>
-internal sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnboundedStash
+internal sealed class LrmActor : TimedActor, IWithUnboundedStash
 {
-    private readonly NodeContext _node;
+    private sealed record ScanDue;
+
+    private sealed record ReportDue;
+
+    private sealed record LeaveTimedOut;
+
+    private sealed record Listed(IReadOnlyList<RunningGuest> Guests);
+
+    private sealed record ListFailed(string Why);
+
+    private sealed record Searched(LocalEffect.Search Search, RunningGuest? Guest);
+
+    private sealed record SearchFailed(LocalEffect.Search Search, string Why);
+
+    private sealed record UnmanagedFound(LocalEffect.FindUnmanaged Search, IReadOnlyList<RunningGuest> Guests);
+
+    private sealed record FindUnmanagedFailed(LocalEffect.FindUnmanaged Search, string Why);
+
+    private sealed record Retired(bool IsEmpty);
+
+    private sealed record RetireFailed(string Why);
+
+    private sealed record LeaseRuleApplied(string? Problem);
+
+    private readonly LocalNode _node;
+    private readonly GuestDevices _devices;
     private readonly Session _session;
     private readonly IActorRef _crm;
     private readonly IActorRef _lease;
+    private readonly LrmContext _lrm;
+    private readonly SurvivorScan _survivors;
+    private readonly KnownDefinitions _definitions;
+    private readonly GuestQueries _queries;
     private readonly HostDuties _host;
-    private readonly ILoggingAdapter _log = Context.GetLogger();
+    private readonly LrmReporter _reporter;
     private readonly CancellationTokenSource _stopped = new();
-    private IActorRef _asker = ActorRefs.Nobody;
     private LocalManager _manager;
     private IDisposable? _watch;
-    private ImmutableSortedDictionary<string, StorageSight> _storages;
     private IActorRef _leaver = ActorRefs.Nobody;
-    private long _sequence;
 
-    public LrmActor(NodeContext node, IActorRef crm, IActorRef lease)
+    public LrmActor(
+        LocalNode node, Func<Session> newSession, GuestDevices devices, HostDevices host, NodeStorages storages,
+        DescribeHost describe, IActorRef crm, IActorRef lease)
     {
-        _node = node;
-        _session = node.NewSession();
+        (_node, _devices, _session, _crm, _lease) = (node, devices, newSession(), crm, lease);
         _manager = new LocalManager(_session);
-        _crm = crm;
-        _lease = lease;
-        _host = new HostDuties(node, Self, text => _log.Warning("{0}: {1}", node.Self, text));
-        _storages = node.Storages.ToImmutableSortedDictionary(
-            p => p.Storage.Name,
-            p => new StorageHealth(node.Self, p.Storage.Name, p.Storage.IsShared).Status,
-            StringComparer.Ordinal);
-        Receive<StorageStatuses>(m => _storages = m.ByName);
-        Receive<Step>(step => step.Run());
-        Receive<ReplicaStatus>(OnReplica);
-        Receive<KnownGuests>(OnKnownGuests);
-        Receive<LeaveRequest>(OnLeave);
-        Receive<GuestExit>(_ => Stash.Stash());
-        // Safe to drop: pending orders are resent, and the first report answers any request.
-        ReceiveAny(_ => { });
+        _lrm = new LrmContext(node, devices.VmHost, Context, this, _stopped.Token);
+        _survivors = new SurvivorScan(_lrm, Begin);
+        _definitions = new KnownDefinitions(_lrm, crm);
+        _queries = new GuestQueries(_lrm, storages);
+        _host = new HostDuties(_lrm, host);
+        _reporter = new LrmReporter(_lrm, _session, devices.Guard, storages, describe, crm);
+        Starting();
     }
-
-    /// <inheritdoc />
-    public ITimerScheduler Timers { get; set; } = null!;
 
     /// <inheritdoc />
     public IStash Stash { get; set; } = null!;
 
-    private bool IsArmed => _node.LeaseGuard.LeaseFreeSince is null;
+    private bool IsArmed => _devices.IsArmed;
 
     /// <inheritdoc />
     protected override void PreStart()
     {
         var self = Self;
-        _watch = _node.VmHost.Watch(exit => self.Tell(exit));
+        _watch = _devices.VmHost.Watch(exit => self.Tell(exit));
+
         // The scan must wait for any start that an earlier incarnation has left in progress.
-        _node.VmHost.SettleAsync().PipeTo(
-            Self,
-            Self,
-            () => new Step(() => FetchDefinitions(
-                () => Then(_node.VmHost.ListAsync(_stopped.Token), FindSurvivors, Fail))),
-            cause => new Step(() => Fail(cause.Message)));
+        _survivors.AwaitHost();
         WatchStorages();
     }
-
-    private void WatchStorages() =>
-        Context.ActorSelection($"/user/{ActorNames.Storage}").Tell(Storage.WatchStorages.Instance, Self);
 
     // A failed resource actor loses its guest's state. Only the initial scan of a new session can recover it.
     /// <inheritdoc />
@@ -105,82 +113,155 @@ internal sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbound
         _stopped.Dispose();
     }
 
-    private void Begin()
+    private void Starting()
     {
-        Become(Working);
-        // No initial delay: a guest that runs under another name is recognized, and killed on lease expiry, only once
-        // the resource list is known.
-        Timers.StartPeriodicTimer("look", new Step(Scan), TimeSpan.Zero, _node.Times.LookInterval);
-        Timers.StartPeriodicTimer("report", new Step(Report), _node.Times.ReportInterval);
-        Take(_manager.Begin(_survivors));
-        Stash.UnstashAll();
+        ReceiveAlways();
+        Receive<SurvivorScan.HostSettled>(_ => _definitions.Fetch(_survivors.List, _manager.ListTimeout));
+        Receive<SurvivorScan.Listed>(m => _survivors.OnListed(m.Guests));
+        Receive<SurvivorScan.StageRead>(m => _survivors.Settle(m.Survivor));
+        Receive<StorageStatuses>(m => _reporter.Storages = m.ByName);
+        Receive<GuestExit>(_ => Stash.Stash());
+
+        // Safe to drop: pending orders are resent, and the first report answers any request.
+        ReceiveAny(_ => { });
     }
 
     private void Working()
     {
-        Receive<Step>(step => step.Run());
+        ReceiveAlways();
         Receive<Order>(order => Take(_manager.Take(order)));
         Receive<SourceLeft>(report => Take(_manager.Take(report)));
         Receive<FreshLease>(m => Take(_manager.OnLeaseRound(m.Id, m.Token, m.Promised, m.Problem)));
         Receive<GuestReport>(guest => Take(_manager.Change(guest)));
         Receive<GuestExit>(exit => Take(_manager.OnExit(exit)));
-        Receive<ReportRequest>(m =>
-        {
-            _asker = Sender;
-            Take(_manager.Answer(m.AsOf, m.AuditRound));
-        });
         Receive<GuestSearch>(search => Take(_manager.Search(search)));
-        Receive<ReplicaStatus>(OnReplica);
-        Receive<KnownGuests>(OnKnownGuests);
-        Receive<DiskIdentityRequest>(m =>
-            (_node.DiskSight?.LookAsync([.. m.Disks.SelectMany(DiskUse.Of)]) ?? Task.FromResult(DiskSights.None))
-                .PipeTo(Sender, failure: _ => DiskSights.None));
-        Receive<GuestsRequest>(_ => Sender.Tell(new GuestsReply(_manager.Guests)));
-        Receive<OwnGuestsRequest>(_ => OnFindGuests(Sender));
-        Receive<HandOverRequest>(m => OnHandOver(m, Sender));
-        Receive<ReadinessRequest>(m => OnReadiness(m, Sender));
-        Receive<StorageStatuses>(m =>
-        {
-            var isNew = !_storages.SequenceEqual(m.ByName);
-            _storages = m.ByName;
-            if (isNew)
-                Report();
-        });
-        Receive<GuestChecks>(m =>
-        {
-            if (_manager.Accepts(m.Session))
-            {
-                var manager = _manager = _manager with { LeftAlone = m.LeftAlone };
-                (_node.VmHost as IGuestRepair)?.LeaveAlone(id => manager.LeavesAlone(id, IsArmed));
-            }
-
-            foreach (var id in _manager.Checked(m.Session))
-                Resource(id).Tell(new SetHealthCheck(m.Checks.GetValueOrDefault(id)));
-        });
-        Receive<FreezePermit>(permit =>
-        {
-            if (_manager.Accepts(permit.Session))
-                _node.LeaseGuard.Freeze?.Accept(permit);
-        });
-        Receive<LeaseRule>(m =>
-        {
-            if (_manager.Accepts(m.Session))
-                Then(
-                    m.IsArmed ? _node.LeaseGuard.ArmAsync(m.Index) : _node.LeaseGuard.GoLeaseFreeAsync(m.Index),
-                    OnLeaseRule,
-                    OnLeaseRule);
-        });
-        Receive<ReopenSession>(m =>
-        {
-            // The supervisor starts a new LRM, which opens a new session.
-            if (_manager.Accepts(m.Session))
-                Context.Stop(Self);
-        });
-        Receive<DrillFault>(OnDrillFault);
-        Receive<HostJob>(job => _host.OnJob(job, _session.Boot, [.. _manager.Guests.Values], Sender));
-        Receive<LoadRequest>(_ => _host.OnLoadRequest(Sender));
-        Receive<LeaveRequest>(OnLeave);
         Receive<LeaveAccepted>(m => Take(_manager.Left(m.Session)));
+        Receive<ReportRequest>(OnReportRequest);
+        Receive<StorageStatuses>(OnStorages);
+        Receive<GuestChecks>(OnChecks);
+        Receive<FreezePermit>(OnFreezePermit);
+        Receive<LeaseRule>(OnLeaseRule);
+        Receive<LeaseRuleApplied>(OnLeaseRuleApplied);
+        Receive<ReopenSession>(OnReopen);
+
+        Receive<GuestsRequest>(_ => Sender.Tell(new GuestsReply(_manager.Guests)));
+        Receive<DiskIdentityRequest>(m => _queries.OnDiskIdentityRequest(m, Sender));
+        Receive<OwnGuestsRequest>(_ => _queries.OnOwnGuestsRequest(Sender, _manager.ListTimeout));
+        Receive<GuestQueries.ReplicaRead>(m => _queries.OnReplicaRead(m, _manager));
+        Receive<GuestQueries.Found>(_queries.OnFound);
+        Receive<HandOverRequest>(m => _queries.OnHandOverRequest(m, Sender));
+        Receive<GuestQueries.HandedOver>(_queries.OnHandedOver);
+        Receive<ReadinessRequest>(m => _queries.OnReadinessRequest(m, Sender));
+        Receive<GuestQueries.Checked>(m => m.Asker.Tell(m.Readiness));
+
+        Receive<DrillFault>(OnDrillFault);
+        Receive<HostDuties.FaultInjected>(_host.OnFaultInjected);
+        Receive<HostJob>(job => _host.OnJob(job, _session.Boot, [.. _manager.Guests.Values], Sender));
+        Receive<HostDuties.JobPolled>(_host.OnJobPolled);
+        Receive<LoadRequest>(_ => _host.OnLoadRequest(Sender));
+        Receive<HostDuties.LoadMeasured>(OnLoadMeasured);
+    }
+
+    // A daemon may leave before the first scan has ended, and a survivor's kill may end after it.
+    private void ReceiveAlways()
+    {
+        Receive<LeaveRequest>(OnLeave);
+        Receive<LeaveTimedOut>(_ => _leaver.Tell(new LeaveReply(false)));
+        Receive<ScanDue>(_ => Scan());
+        Receive<ReportDue>(_ => Report());
+        Receive<Listed>(m => OnListed(m.Guests));
+        Receive<ListFailed>(m => Take(_manager.ScanFailed(m.Why)));
+        Receive<Searched>(m => Take(_manager.Searched(m.Search, m.Guest)));
+        Receive<SearchFailed>(m => Take(_manager.SearchFailed(m.Search, m.Why)));
+        Receive<UnmanagedFound>(m => Take(_manager.UnmanagedFound(m.Search, m.Guests)));
+        Receive<FindUnmanagedFailed>(m => Take(_manager.FindUnmanagedFailed(m.Search, m.Why)));
+        Receive<Retired>(m => Take(_manager.Retired(m.IsEmpty)));
+        Receive<RetireFailed>(m => Take(_manager.Stay(m.Why)));
+        Receive<LrmWarning>(m => _lrm.Warn(m.Text));
+        Receive<ReplicaStatus>(_definitions.OnReplica);
+        Receive<KnownGuests>(_definitions.OnKnownGuests);
+        Receive<KnownDefinitions.ReplicaLate>(_ => _definitions.ResumeScan());
+        Receive<SurvivorScan.KillEnded>(_survivors.OnKillEnded);
+        Receive<SurvivorScan.Failed>(_survivors.OnFailed);
+    }
+
+    private void Begin(ImmutableList<Survivor> survivors)
+    {
+        Become(Working);
+
+        // No initial delay: a guest that runs under another name is recognized, and killed on lease expiry, only once
+        // the resource list is known.
+        Timers.StartPeriodicTimer("look", new ScanDue(), TimeSpan.Zero, _node.Times.LookInterval);
+        Timers.StartPeriodicTimer("report", new ReportDue(), _node.Times.ReportInterval);
+        Take(_manager.Begin(survivors));
+        Stash.UnstashAll();
+    }
+
+    private void OnReportRequest(ReportRequest request)
+    {
+        _reporter.Asker = Sender;
+        Take(_manager.Answer(request.AsOf, request.AuditRound));
+    }
+
+    private void OnStorages(StorageStatuses statuses)
+    {
+        var isNew = !_reporter.Storages.SequenceEqual(statuses.ByName);
+        _reporter.Storages = statuses.ByName;
+        if (isNew)
+            Report();
+    }
+
+    private void OnChecks(GuestChecks checks)
+    {
+        if (_manager.Accepts(checks.Session))
+        {
+            var manager = _manager = _manager with { LeftAlone = checks.LeftAlone };
+            (_devices.VmHost as IGuestRepair)?.LeaveAlone(id => manager.LeavesAlone(id, IsArmed));
+        }
+
+        foreach (var id in _manager.Checked(checks.Session))
+            Resource(id).Tell(new SetHealthCheck(checks.Checks.GetValueOrDefault(id)));
+    }
+
+    private void OnFreezePermit(FreezePermit permit)
+    {
+        if (_manager.Accepts(permit.Session))
+            _devices.Guard.Freeze?.Accept(permit);
+    }
+
+    private void OnLeaseRule(LeaseRule rule)
+    {
+        if (!_manager.Accepts(rule.Session))
+            return;
+        var change = rule.IsArmed ? _devices.Guard.ArmAsync(rule.Index) : _devices.Guard.GoLeaseFreeAsync(rule.Index);
+        _lrm.Await(change, problem => new LeaseRuleApplied(problem), why => new LeaseRuleApplied(why));
+    }
+
+    private void OnLeaseRuleApplied(LeaseRuleApplied applied)
+    {
+        if (applied.Problem is { } problem)
+            _lrm.Warn($"lease enforcement for local guests could not be changed: {problem}");
+        Report();
+    }
+
+    // The supervisor starts a new LRM, which opens a new session.
+    private void OnReopen(ReopenSession reopen)
+    {
+        if (_manager.Accepts(reopen.Session))
+            Context.Stop(Self);
+    }
+
+    private void OnDrillFault(DrillFault fault)
+    {
+        (_manager, var isAccepted) = _manager.InjectFault(fault);
+        if (isAccepted)
+            _host.Inject(fault, Sender);
+    }
+
+    private static void OnLoadMeasured(HostDuties.LoadMeasured measured)
+    {
+        if (measured.Load is { } load)
+            measured.Crm.Tell(load);
     }
 
     private void OnLeave(LeaveRequest request)
@@ -193,16 +274,15 @@ internal sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbound
     {
         Take(_manager.Scan(isUnasked: true));
         Take(_manager.FindUnmanaged());
-        ReportKilledCopies();
+        _reporter.RecordKilledCopies();
         // A restarted storage actor has lost its subscribers.
         WatchStorages();
     }
 
-    private void OnLeaseRule(string? problem)
+    private void OnListed(IReadOnlyList<RunningGuest> guests)
     {
-        if (problem is not null)
-            _log.Warning("{0}: lease enforcement for local guests could not be changed: {1}", _node.Self, problem);
-        Report();
+        _host.Guests = guests;
+        Take(_manager.KillSecondCopies(guests, IsArmed).Then(m => m.Scanned(guests, IsArmed)));
     }
 
     private void Take(LocalStep step)
@@ -229,38 +309,39 @@ internal sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbound
                 Resource(message.Id).Tell(message);
                 break;
             case LocalEffect.Scan { IsSoon: true }:
-                Timers.StartSingleTimer("arrival", new Step(Scan), LocalManager.ArrivalPause);
+                Timers.StartSingleTimer("arrival", new ScanDue(), LocalManager.ArrivalPause);
                 break;
             case LocalEffect.Scan:
-                FetchDefinitions(List);
+                _definitions.Fetch(List, _manager.ListTimeout);
                 break;
-            case LocalEffect.Search search when _node.VmHost is IGuestSearch host:
-                Then(
-                    host.SearchAsync(ResourceActor.Definition(search.Wanted), search.IsPlaced, _stopped.Token),
-                    guest => Take(_manager.Searched(search, guest)),
-                    why => Take(_manager.SearchFailed(search, why)));
+            case LocalEffect.Search search when _devices.VmHost is IGuestSearch host:
+                _lrm.Await(
+                    host.SearchAsync(VmDefinitions.Of(search.Wanted), search.IsPlaced, _stopped.Token),
+                    guest => new Searched(search, guest),
+                    why => new SearchFailed(search, why));
                 break;
             case LocalEffect.FindUnmanaged search:
-                Then(
-                    _node.VmHost.FindStrangersAsync(_stopped.Token),
-                    found => Take(_manager.UnmanagedFound(search, found)),
-                    why => Take(_manager.FindUnmanagedFailed(search, why)));
+                _lrm.Await(
+                    _devices.VmHost.FindStrangersAsync(_stopped.Token),
+                    found => new UnmanagedFound(search, found),
+                    why => new FindUnmanagedFailed(search, why));
                 break;
             case LocalEffect.KillSecondCopy copy:
-                (_node.VmHost as ICopyFinder)?.EndSecondCopy(copy.ProcessId);
+                (_devices.VmHost as ICopyFinder)?.EndSecondCopy(copy.ProcessId);
                 break;
             case LocalEffect.Retire:
-                Then(_node.LeaseGuard.RetireAsync(), isEmpty => Take(_manager.Retired(isEmpty)), why => Take(_manager.Stay(why)));
+                _lrm.Await(_devices.Guard.RetireAsync(), isEmpty => new Retired(isEmpty), why => new RetireFailed(why));
                 break;
             case LocalEffect.ReportLeave:
-                Timers.StartPeriodicTimer("report", new Step(Report), TimeSpan.Zero, _node.Times.OrderRetry);
-                Timers.StartSingleTimer("leave", new Step(() => _leaver.Tell(new LeaveReply(false))), LocalManager.LeaveTimeout);
+                Timers.StartPeriodicTimer("report", new ReportDue(), TimeSpan.Zero, _node.Times.OrderRetry);
+                Timers.StartSingleTimer("leave", new LeaveTimedOut(), LocalManager.LeaveTimeout);
                 break;
             case LocalEffect.EndLeave end:
                 _leaver.Tell(new LeaveReply(end.IsCommitted, end.Warning));
                 break;
             case LocalEffect.WriteLog say:
-                _log.Log(say.IsWarning ? LogLevel.WarningLevel : LogLevel.InfoLevel, null, "{0}: {1}", _node.Self, say.Text);
+                var level = say.IsWarning ? LogLevel.WarningLevel : LogLevel.InfoLevel;
+                _lrm.Log.Log(level, null, "{0}: {1}", _node.Self, say.Text);
                 break;
             default:
                 throw new InvariantViolation($"the LRM cannot carry out {effect}");
@@ -269,86 +350,35 @@ internal sealed partial class LrmActor : ReceiveActor, IWithTimers, IWithUnbound
 
     private void Claim(LocalEffect.Claim claim)
     {
-        if (_node.DiskOwnership is { } records)
-            Then(
-                records.TakeAsync(
-                    ResourceActor.Definition(claim.Definition), claim.Token, arrives: true, _stopped.Token),
-                refusal => Warn(refusal?.Detail),
-                Warn);
+        var guest = claim.Definition;
+        if (_devices.Ownership is { } records)
+            _lrm.Await(
+                records.TakeAsync(VmDefinitions.Of(guest), claim.Token, arrives: true, _stopped.Token),
+                refusal => Warning(refusal?.Detail),
+                Warning);
 
-        void Warn(string? why)
-        {
-            if (why is not null)
-                _log.Warning(
-                    "{0}: {1} keeps running without owner records for its disks until its next start: {2}",
-                    _node.Self,
-                    claim.Definition.Id,
-                    why);
-        }
+        LrmWarning Warning(string? why) => new(why is null
+            ? null
+            : $"{guest.Id} keeps running without owner records for its disks until its next start: {why}");
     }
 
     private void List()
     {
         _manager = _manager.ScanStarted();
-        Then(_node.VmHost.ListAsync(_stopped.Token), OnListed, why => Take(_manager.ScanFailed(why)));
+        _lrm.Await(_devices.VmHost.ListAsync(_stopped.Token), guests => new Listed(guests), why => new ListFailed(why));
     }
 
-    private void OnListed(IReadOnlyList<RunningGuest> guests)
-    {
-        _host.Guests = guests;
-        Take(_manager.KillSecondCopies(guests, IsArmed).Then(m => m.Scanned(guests, IsArmed)));
-    }
+    private void Report() => _reporter.Report(_manager);
 
-    /// <summary>Handles the result of a device call inside this actor.</summary>
-    private void Then<T>(Task<T> work, Action<T> next, Action<string> broken) =>
-        work.PipeTo(Self, Self, result => new Step(() => next(result)), cause => new Step(() => broken(cause.Message)));
+    private void WatchStorages() =>
+        Context.ActorSelection($"/user/{ActorNames.Storage}").Tell(Storage.WatchStorages.Instance, Self);
 
     private IActorRef Resource(ResourceId id)
     {
         var name = VmDefinition.NameOf(id);
         var child = Context.Child(name);
         return child.IsNobody()
-            ? Context.ActorOf(Props.Create(() => new ResourceActor(_node, id, _crm, _stopped.Token)), name)
+            ? Context.ActorOf(Props.Create(() => new ResourceActor(_node, _devices, id, _crm, _stopped.Token)), name)
             : child;
-    }
-
-    private void Report()
-    {
-        ReportKilledCopies();
-        var (machine, cpu) = _node.GuestDefaults();
-        var report = new NodeReport(_session, _node.Identity, ++_sequence, _node.MemoryMib, _manager.Guests)
-        {
-            AsOf = _manager.AsOf,
-            AuditRound = _manager.AuditRound,
-            SystemUuid = _node.SystemUuid,
-            Cpus = _node.Cpus,
-            MigratesLive = _node.MigratesLive,
-            Drivers = [.. _node.VmHost.Drivers],
-            CannotRun = _node.CannotRun(),
-            CannotReceive = _node.CannotReceive(),
-            Replicas = _node.Replicas() ?? ImmutableSortedDictionary<ResourceId, DateTimeOffset>.Empty,
-            SearchesGuests = _node.VmHost is IGuestSearch,
-            HidesStrangers = _node.VmHost is IGuestSearch { HidesStrangers: true },
-            FindsCopies = true,
-            TakesMovedGuests = _node.HasManualTools,
-            Machine = machine,
-            Cpu = cpu,
-            Foreign = _manager.Foreign,
-            Storages = _storages,
-            Terms = _node.LeaseGuard.Terms,
-            Freeze = _node.LeaseGuard.Freeze?.State.Proposed,
-            VotersKnowFreeze = _node.LeaseGuard.Freeze is { VotersKnowFreeze: true },
-            LeaseFreeSince = _node.LeaseGuard.LeaseFreeSince,
-            ArmedAt = _node.LeaseGuard.ArmedAt,
-            IsLeaving = _manager.IsLeaving,
-            Concerns = _node.Concerns?.Now ?? [],
-            SecondCopies = _manager.SecondCopies,
-            KilledUnjoined = _killedUnjoined,
-            MovedByHand = [.. _node.VmHost.MovedByHand],
-        };
-        _crm.Tell(report);
-        // The proxy may fail to locate the CRM, so also reply directly. The CRM ignores the duplicate.
-        if (!_asker.Equals(_crm))
-            _asker.Tell(report);
     }
 }

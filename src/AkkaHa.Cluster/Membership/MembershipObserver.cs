@@ -21,19 +21,16 @@ namespace AkkaHa.Cluster.Membership;
 /// connections thus marks nearly all members, although each node reaches a majority. Only this node's own reachability
 /// counts here.
 /// </remarks>
-internal sealed class MembershipObserver : ReceiveActor, IWithTimers
+internal sealed class MembershipObserver : TimedActor
 {
-    private sealed record CheckDue : INoSerializationVerificationNeeded
-    {
-        public static CheckDue Instance { get; } = new();
-    }
+    private sealed record CheckDue : INoSerializationVerificationNeeded;
 
     /// <summary>The state that a failed observer passes to its next incarnation.</summary>
     private sealed record SavedState(
         ImmutableList<IActorRef> Subscribers, ImmutableSortedDictionary<NodeName, Absence> Absences)
         : INoSerializationVerificationNeeded;
 
-    private readonly NodeContext _node;
+    private readonly LocalNode _node;
     private readonly IActorRef _events;
     private readonly HashSet<IActorRef> _subscribers = [];
     private readonly Dictionary<NodeName, int> _incarnations = [];
@@ -45,10 +42,9 @@ internal sealed class MembershipObserver : ReceiveActor, IWithTimers
     private (ImmutableSortedSet<Peer> Members, TimeSpan At) _withoutPower = ([], default);
     private MembershipView _view = MembershipView.Empty;
 
-    public MembershipObserver(NodeContext node, IActorRef events)
+    public MembershipObserver(LocalNode node, IActorRef events)
     {
-        _node = node;
-        _events = events;
+        (_node, _events) = (node, events);
         Receive<ClusterEvent.MemberUp>(e => Up(e.Member));
         Receive<ClusterEvent.MemberDowned>(e => Down(e.Member));
         Receive<ClusterEvent.MemberRemoved>(e => Remove(e.Member, e.PreviousStatus));
@@ -67,9 +63,6 @@ internal sealed class MembershipObserver : ReceiveActor, IWithTimers
         Receive<CheckDue>(_ => Check());
         Receive<MembersWithoutPower>(m => _withoutPower = (m.Members, Now));
     }
-
-    /// <inheritdoc />
-    public ITimerScheduler Timers { get; set; } = null!;
 
     /// <inheritdoc />
     protected override void PreStart()
@@ -93,8 +86,6 @@ internal sealed class MembershipObserver : ReceiveActor, IWithTimers
         Context.System.EventStream.Unsubscribe(Self);
         AkkaCluster.Get(Context.System).Unsubscribe(Self);
     }
-
-    private TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
     private void Restore(SavedState saved)
     {
@@ -192,15 +183,15 @@ internal sealed class MembershipObserver : ReceiveActor, IWithTimers
     private void Check()
     {
         foreach (var (name, before) in _suspected.ToList())
-            _suspected[name] = before.Update(
-                AkkaCluster.Get(Context.System), _node, _node.PathOn(name, ActorNames.Membership).Address, Now);
+            _suspected[name] = _node.ReachabilityOf(
+                _node.PathOn(name, ActorNames.Membership).Address, before, AkkaCluster.Get(Context.System), Now);
         foreach (var (name, _) in _suspected.Where(s => s.Value.IsStalled))
             Context.System.EventStream.Publish(new MemberStalled(_node.PathOn(name, ActorNames.Membership).Address));
         var silent = Reachability.Silent(_view.Members, _suspected);
         if (!silent.SetEquals(_view.Unreachable))
             Publish(_view with { Unreachable = silent });
         if (_suspected.Count > 0 && !Timers.IsTimerActive("look"))
-            Timers.StartSingleTimer("look", CheckDue.Instance, ResolverSettings.TickInterval);
+            Timers.StartSingleTimer("look", new CheckDue(), ResolverSettings.TickInterval);
     }
 
     private MembershipView Without(NodeName name) =>

@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Event;
 using AkkaHa.Cluster.Membership;
 using AkkaHa.Cluster.StateLog;
+using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Node;
 using AkkaHa.Core.State;
@@ -19,16 +20,14 @@ public sealed record DepartureRequest(bool IsLogged, TimeSpan Patience) : INoSer
 public sealed record MayDepart(ImmutableSortedSet<NodeName> Dependents) : INoSerializationVerificationNeeded;
 
 /// <summary>Delays the exit of a stopping daemon for as long as <see cref="StoppedDaemon"/> requires.</summary>
-internal sealed class DepartureActor : ReceiveActor, IWithTimers
+internal sealed class DepartureActor : TimedActor
 {
-    private sealed record CheckDue
-    {
-        public static CheckDue Instance { get; } = new();
-    }
+    private sealed record CheckDue;
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
-    private readonly NodeContext _node;
+    private readonly LocalNode _node;
+    private readonly LeaseSettings _settings;
     private readonly IActorRef _replica;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private StoppedDaemon? _stopped;
@@ -36,37 +35,31 @@ internal sealed class DepartureActor : ReceiveActor, IWithTimers
     private bool _hasLoggedDelay;
     private MembershipView _view = MembershipView.Empty;
 
-    public DepartureActor(NodeContext node, IActorRef replica)
+    public DepartureActor(LocalNode node, LeaseSettings settings, IActorRef replica)
     {
-        _node = node;
-        _replica = replica;
+        (_node, _settings, _replica) = (node, settings, replica);
         Receive<DepartureRequest>(OnRequest);
         Receive<MembershipView>(view => _view = view);
         Receive<CheckDue>(_ => _replica.Tell(ReplicaStatusRequest.Instance));
         Receive<ReplicaStatus>(status => OnStatus(status.Committed));
     }
 
-    /// <inheritdoc />
-    public ITimerScheduler Timers { get; set; } = null!;
-
     // Uses this node's own view: Akka.Cluster marks a member unreachable as soon as any one member cannot reach it.
     /// <inheritdoc />
     protected override void PreStart() =>
         Context.ActorSelection($"/user/{ActorNames.Membership}").Tell(WatchMembership.Instance, Self);
 
-    private TimeSpan Now => Context.System.Scheduler.MonotonicClock;
-
     private void OnRequest(DepartureRequest request)
     {
         (_stopped, _asker) = (new StoppedDaemon(_node.Self, request.IsLogged, Now, request.Patience), Sender);
-        Timers.StartPeriodicTimer("look", CheckDue.Instance, TimeSpan.Zero, Interval);
+        Timers.StartPeriodicTimer("look", new CheckDue(), TimeSpan.Zero, Interval);
     }
 
     private void OnStatus(ClusterState committed)
     {
         if (_stopped is null)
             return;
-        (_stopped, var mayGo) = _stopped.Check(committed, _view.Reachable, _node.Lease.RoundTimeout, Now);
+        (_stopped, var mayGo) = _stopped.Check(committed, _view.Reachable, _settings.RoundTimeout, Now);
         if (mayGo)
         {
             Timers.CancelAll();

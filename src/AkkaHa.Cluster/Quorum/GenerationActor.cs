@@ -20,22 +20,13 @@ namespace AkkaHa.Cluster.Quorum;
 /// generation.
 /// </summary>
 /// <remarks>It powers nothing off, because a node without quorum must not fence.</remarks>
-internal sealed class GenerationActor : ReceiveActor, IWithTimers
+internal sealed class GenerationActor : TimedActor
 {
-    private sealed record TickDue : INoSerializationVerificationNeeded
-    {
-        public static TickDue Instance { get; } = new();
-    }
+    private sealed record TickDue : INoSerializationVerificationNeeded;
 
-    private sealed record TimedOut : INoSerializationVerificationNeeded
-    {
-        public static TimedOut Instance { get; } = new();
-    }
+    private sealed record TimedOut : INoSerializationVerificationNeeded;
 
-    private sealed record ReadingsLate : INoSerializationVerificationNeeded
-    {
-        public static ReadingsLate Instance { get; } = new();
-    }
+    private sealed record ReadingsLate : INoSerializationVerificationNeeded;
 
     private sealed record Readings(NodeName Node, ImmutableList<PowerReading> Level, string? Distrust)
         : INoSerializationVerificationNeeded;
@@ -44,7 +35,9 @@ internal sealed class GenerationActor : ReceiveActor, IWithTimers
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
-    private readonly NodeContext _node;
+    private readonly LocalNode _node;
+    private readonly LogSettings _settings;
+    private readonly FenceDevices _fencing;
     private readonly ForceExpected _command;
     private readonly IActorRef _asker;
     private readonly ILoggingAdapter _log = Context.GetLogger();
@@ -52,11 +45,10 @@ internal sealed class GenerationActor : ReceiveActor, IWithTimers
     private ReplicaStatus? _replica;
     private Leader? _leader;
 
-    public GenerationActor(NodeContext node, ForceExpected command, IActorRef asker)
+    public GenerationActor(
+        LocalNode node, LogSettings settings, FenceDevices fencing, ForceExpected command, IActorRef asker)
     {
-        _node = node;
-        _command = command;
-        _asker = asker;
+        (_node, _settings, _fencing, _command, _asker) = (node, settings, fencing, command, asker);
         Receive<BootstrapStatus>(OnBootstrap);
         Receive<ReplicaStatus>(OnReplica);
         Receive<Readings>(OnReadings);
@@ -72,14 +64,9 @@ internal sealed class GenerationActor : ReceiveActor, IWithTimers
     }
 
     /// <inheritdoc />
-    public ITimerScheduler Timers { get; set; } = null!;
-
-    private TimeSpan Now => Context.System.Scheduler.MonotonicClock;
-
-    /// <inheritdoc />
     protected override void PreStart()
     {
-        Timers.StartSingleTimer("give-up", TimedOut.Instance, NewGeneration.Timeout);
+        Timers.StartSingleTimer("give-up", new TimedOut(), NewGeneration.Timeout);
         Context.ActorSelection($"/user/{ActorNames.Bootstrap}").Tell(BootstrapStatusRequest.Instance);
     }
 
@@ -113,12 +100,12 @@ internal sealed class GenerationActor : ReceiveActor, IWithTimers
         var unknown = NewGeneration
             .UnknownNodes(_node.Nodes.Keys.Except(_node.Arbiters), _replica.Configuration!, admitted)
             .Except(_command.Dead).Remove(_node.Self);
-        var levels = _command.Dead.Union(unknown).ToDictionary(dead => dead, dead => _node.ProvingLevels(dead, ClusterState.Empty));
+        var levels = _command.Dead.Union(unknown).ToDictionary(dead => dead, dead => _fencing.ProvingLevels(dead, ClusterState.Empty));
         var distrusted = DistrustedDevices.Of(_replica.Committed);
         _left = LeftOutVoters.Of(levels.ToDictionary(l => l.Key, l => l.Value.Count)).AskHosts() with { Unknown = unknown };
         foreach (var dead in levels.Keys)
         {
-            _node.CheckHostAsync(dead, CancellationToken.None).PipeTo(
+            _fencing.CheckHostAsync(dead, CancellationToken.None).PipeTo(
                 Self, Self, reading => new HostProbed(dead, reading.IsOn ? reading.Detail : null), _ => new HostProbed(dead, null));
         }
 
@@ -135,7 +122,7 @@ internal sealed class GenerationActor : ReceiveActor, IWithTimers
         if (!_left.Silent.Any())
             AfterReadings();
         else if (LeftOutVoters.Timeout(_command.OperatorKnowsOff) is { } timeout)
-            Timers.StartSingleTimer("readings", ReadingsLate.Instance, timeout);
+            Timers.StartSingleTimer("readings", new ReadingsLate(), timeout);
     }
 
     private void OnReadings(Readings readings)
@@ -190,8 +177,8 @@ internal sealed class GenerationActor : ReceiveActor, IWithTimers
             Context.ActorSelection($"/user/{ActorNames.Replica}").Tell(new PardonReplica(forced.Generation));
         }
 
-        Timers.StartPeriodicTimer("tick", TickDue.Instance, Interval);
-        Take(Leader.Start(new CandidateOptions(epoch, _node.Voters, _node.NewUuid(), _node.Log, forced), configuration, Now));
+        Timers.StartPeriodicTimer("tick", new TickDue(), Interval);
+        Take(Leader.Start(new CandidateOptions(epoch, _node.Voters, _node.NewUuid(), _settings, forced), configuration, Now));
     }
 
     private void Feed(LeaderInput input)

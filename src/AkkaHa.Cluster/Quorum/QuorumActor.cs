@@ -1,6 +1,8 @@
 using Akka.Actor;
 using AkkaHa.Cluster.Crm;
+using AkkaHa.Cluster.Fencing;
 using AkkaHa.Cluster.Membership;
+using AkkaHa.Core.Log;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Quorum;
@@ -8,14 +10,15 @@ namespace AkkaHa.Cluster.Quorum;
 /// <summary>Handles operators' quorum queries and commands on every node, even without quorum.</summary>
 internal sealed class QuorumActor : ReceiveActor
 {
-    private readonly NodeContext _node;
+    private readonly LocalNode _node;
+    private readonly LogSettings _settings;
+    private readonly FenceDevices _fencing;
     private readonly IActorRef _crm;
     private MembershipView _view = MembershipView.Empty;
 
-    public QuorumActor(NodeContext node, IActorRef crm, IActorRef membership)
+    public QuorumActor(LocalNode node, LogSettings settings, FenceDevices fencing, IActorRef crm, IActorRef membership)
     {
-        _node = node;
-        _crm = crm;
+        (_node, _settings, _fencing, _crm) = (node, settings, fencing, crm);
         membership.Tell(WatchMembership.Instance, Self);
         Receive<MembershipView>(view => _view = view);
         Receive<QuorumRequest>(_ =>
@@ -33,7 +36,7 @@ internal sealed class QuorumActor : ReceiveActor
         const string Name = "generation";
         var asker = Sender;
         if (Context.Child(Name).IsNobody())
-            Context.ActorOf(Props.Create(() => new GenerationActor(_node, command, asker)), Name);
+            Context.ActorOf(Props.Create(() => new GenerationActor(_node, _settings, _fencing, command, asker)), Name);
         else
             asker.Tell(new CommandRefused($"{_node.Self}: another quorum command is already in progress."));
     }
@@ -47,6 +50,6 @@ internal sealed class QuorumActor : ReceiveActor
         {
             MayBeCommitted = true,
         };
-        Context.ActorOf(Props.Create(() => new CrmRequestActor(_crm, request, timeout, asker, late)));
+        Context.ActorOf(Props.Create(() => new CrmRequestActor(_crm, request, timeout, asker, late, null)));
     }
 }

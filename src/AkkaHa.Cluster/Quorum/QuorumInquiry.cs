@@ -12,7 +12,7 @@ namespace AkkaHa.Cluster.Quorum;
 /// <summary>Collects the parts of one <c>quorum status</c> reply. On a timeout it replies with what it has.</summary>
 internal sealed class QuorumInquiry : ReceiveActor
 {
-    private readonly NodeContext _node;
+    private readonly LocalNode _node;
     private readonly IActorRef _crm;
     private readonly MembershipView _view;
     private readonly IActorRef _asker;
@@ -21,12 +21,9 @@ internal sealed class QuorumInquiry : ReceiveActor
     private ResolverStatus? _resolver;
     private VotersReply? _voters;
 
-    public QuorumInquiry(NodeContext node, IActorRef crm, MembershipView view, IActorRef asker)
+    public QuorumInquiry(LocalNode node, IActorRef crm, MembershipView view, IActorRef asker)
     {
-        _node = node;
-        _crm = crm;
-        _view = view;
-        _asker = asker;
+        (_node, _crm, _view, _asker) = (node, crm, view, asker);
         Receive<BootstrapStatus>(m => Collect(() => _bootstrap = m));
         Receive<ReplicaStatus>(m => Collect(() => _replica = m));
         Receive<ResolverStatus>(m => Collect(() => _resolver = m));

@@ -4,6 +4,8 @@ using Akka.Persistence;
 using AkkaHa.Cluster.Leases;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Log;
+using AkkaHa.Devices.Fencing;
+using AkkaHa.Devices.SelfFence;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.StateLog;
@@ -17,7 +19,10 @@ internal sealed class ReplicaActor : ReceivePersistentActor
     /// <summary>The replica's id in its journal.</summary>
     public const string Id = "akkaha-statelog";
 
-    private readonly NodeContext _node;
+    private readonly LocalNode _node;
+    private readonly LogSettings _settings;
+    private readonly ILeaseGuard _guard;
+    private readonly PowerOwners _owners;
     private readonly IActorRef _grants;
     private readonly List<JournalEvent> _journal = [];
     private readonly List<IActorRef> _askers = [];
@@ -28,11 +33,10 @@ internal sealed class ReplicaActor : ReceivePersistentActor
     private bool _isSavingImage;
 
     /// <summary><paramref name="grants"/> is notified of denials before the replica acknowledges them.</summary>
-    public ReplicaActor(NodeContext node, IActorRef grants)
+    public ReplicaActor(LocalNode node, LogSettings settings, ILeaseGuard guard, PowerOwners owners, IActorRef grants)
     {
-        _node = node;
-        _grants = grants;
-        _replica = Replica.Recover(node.Self, node.Log, []);
+        (_node, _settings, _guard, _owners, _grants) = (node, settings, guard, owners, grants);
+        _replica = Replica.Recover(node.Self, settings, []);
         Recover<SnapshotOffer>(offer => _journal.AddRange(((ReplicaImage)offer.Snapshot).Events));
         Recover<JournalEvent>(_journal.Add);
         Recover<RecoveryCompleted>(_ => Start());
@@ -58,7 +62,7 @@ internal sealed class ReplicaActor : ReceivePersistentActor
             DeleteSnapshots(new SnapshotSelectionCriteria(saved.Metadata.SequenceNr - 1));
             SendIdentity();
             // Another snapshot may have become due in the meantime.
-            if (_sinceImage >= _node.Log.SnapshotEvery)
+            if (_sinceImage >= _settings.SnapshotEvery)
                 SaveImage();
         });
         Command<SaveSnapshotFailure>(failed =>
@@ -98,7 +102,7 @@ internal sealed class ReplicaActor : ReceivePersistentActor
                 $"{_node.Self}: the state log's journal is incomplete: its first entries and their snapshot are "
                 + "missing. Restore a backup, or remove the journal; the node then gets its vote back.");
         _sinceImage = _journal.Count;
-        _replica = Replica.Recover(_node.Self, _node.Log, _journal);
+        _replica = Replica.Recover(_node.Self, _settings, _journal);
         _journal.Clear();
         _journal.TrimExcess();
         Take(_replica.Start(_node.NewUuid()));
@@ -134,7 +138,7 @@ internal sealed class ReplicaActor : ReceivePersistentActor
             sender.Tell(outgoing.Reply);
         _sinceImage += step.Persist.Sum(e =>
             e is EntriesAppended appended ? 1 + appended.Entries.Sum(entry => entry.Command.Weight()) : 1);
-        if (_sinceImage >= _node.Log.SnapshotEvery)
+        if (_sinceImage >= _settings.SnapshotEvery)
             SaveImage();
     }
 
@@ -151,7 +155,7 @@ internal sealed class ReplicaActor : ReceivePersistentActor
 
     private void OnConfiguration(HearConfiguration news)
     {
-        Take(_replica.Hear(news.Committed, wasOff: _node.LeaseGuard.Until == TimeSpan.Zero));
+        Take(_replica.Hear(news.Committed, wasOff: _guard.Until == TimeSpan.Zero));
         var asker = Sender;
         DeferAsync(new ConfigurationKept(news.Committed.Version), asker.Tell);
     }
@@ -189,9 +193,9 @@ internal sealed class ReplicaActor : ReceivePersistentActor
     private void SendLeaseRoster()
     {
         _state = _state.Follow(_replica.Log, _replica.CommitIndex);
-        _node.PowerOwners.Follow(_state.Committed);
+        _owners.Follow(_state.Committed);
         if (_replica.Log.EpochAt(_state.Committed.AppliedIndex) is { } epoch)
-            _node.Heartbeat?.Follow(_state.Committed, new(epoch.Number, _state.Committed.AppliedIndex));
+            _guard.Freeze?.Heartbeat?.Follow(_state.Committed, new(epoch.Number, _state.Committed.AppliedIndex));
         _leaseRoster = LeaseRoster.Of(_replica, _state, _leaseRoster);
         _grants.Tell(new LeaseRosterChanged(_leaseRoster));
     }

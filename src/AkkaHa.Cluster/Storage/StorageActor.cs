@@ -16,7 +16,7 @@ namespace AkkaHa.Cluster.Storage;
 /// Probes this node's storages, and reports their <see cref="StorageHealth"/> to the LRM and to operators. Each storage
 /// is probed independently, so one that hangs blocks only its own probe.
 /// </summary>
-internal sealed class StorageActor : ReceiveActor, IWithTimers
+internal sealed class StorageActor : TimedActor
 {
     private sealed record Due(IStorageProbe Probe);
 
@@ -24,25 +24,25 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
 
     private sealed record NotProbed(IStorageProbe Probe, string Why);
 
-    private readonly NodeContext _node;
+    private readonly LocalNode _node;
+    private readonly NodeStorages _storages;
     private readonly IActorRef _events;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly CancellationTokenSource _stopped = new();
     private readonly HashSet<IActorRef> _watchers = [];
-    private readonly OrderedDictionary<IStorageProbe, StorageHealth> _storages = [];
+    private readonly OrderedDictionary<IStorageProbe, StorageHealth> _health = [];
     private DrillStorageOutage _taken;
     private MembershipView _view = MembershipView.Empty;
 
     /// <summary>Probes immediately: a node must know the status of its storages before it accepts guests.</summary>
-    public StorageActor(NodeContext node, IActorRef membership, IActorRef events)
+    public StorageActor(LocalNode node, NodeStorages storages, IActorRef membership, IActorRef events)
     {
-        _node = node;
-        _events = events;
+        (_node, _storages, _events) = (node, storages, events);
         membership.Tell(WatchMembership.Instance, Self);
         Receive<MembershipView>(view => _view = view);
-        Receive<Due>(m => _storages.ContainsKey(m.Probe), m => Probe(m.Probe));
-        Receive<Probed>(m => _storages.ContainsKey(m.Probe), OnProbed);
-        Receive<NotProbed>(m => _storages.ContainsKey(m.Probe), OnNotProbed);
+        Receive<Due>(m => _health.ContainsKey(m.Probe), m => Probe(m.Probe));
+        Receive<Probed>(m => _health.ContainsKey(m.Probe), OnProbed);
+        Receive<NotProbed>(m => _health.ContainsKey(m.Probe), OnNotProbed);
         Receive<WatchStorages>(_ =>
         {
             if (_watchers.Add(Sender))
@@ -53,7 +53,7 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
         Receive<InjectStorageFault>(m => _taken = _taken.Apply(m.Lasts, Now));
         Receive<Terminated>(m => _watchers.Remove(m.ActorRef));
         Receive<OwnStoragesRequest>(_ =>
-            Sender.Tell(new OwnStorages(_node.Self, [.. _storages.Select(s => Status(s.Value, s.Key.Storage))])));
+            Sender.Tell(new OwnStorages(_node.Self, [.. _health.Select(s => Status(s.Value, s.Key.Storage))])));
         Receive<StorageStatusRequest>(_ =>
         {
             var (asker, members) = (Sender, _view.Members.Add(_node.Self));
@@ -68,11 +68,6 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
                     _node, members, ActorNames.Storage, OwnStoragesRequest.Instance, end)));
         });
     }
-
-    /// <inheritdoc />
-    public ITimerScheduler Timers { get; set; } = null!;
-
-    private TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
     /// <inheritdoc />
     protected override void PreStart()
@@ -90,13 +85,13 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
 
     private void FollowSettings()
     {
-        var (before, probes) = (_storages.ToDictionary(), _node.Storages);
-        _storages.Clear();
+        var (before, probes) = (_health.ToDictionary(), _storages.Probes());
+        _health.Clear();
         foreach (var probe in probes)
         {
             // A storage whose login has changed stays available to its guests until a probe fails.
             var (name, isShared) = (probe.Storage.Name, probe.Storage.IsShared);
-            _storages[probe] = before.Values.FirstOrDefault(known => known.Storage == name && known.IsShared == isShared)
+            _health[probe] = before.Values.FirstOrDefault(known => known.Storage == name && known.IsShared == isShared)
                 ?? new StorageHealth(_node.Self, name, isShared);
             if (!before.ContainsKey(probe))
                 Probe(probe);
@@ -106,26 +101,26 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
             watcher.Tell(Statuses());
     }
 
-    private void Probe(IStorageProbe probe) => probe.ProbeAsync(_node.StorageProbing.Deadline, _stopped.Token).PipeTo(
+    private void Probe(IStorageProbe probe) => probe.ProbeAsync(_storages.Probing.Deadline, _stopped.Token).PipeTo(
         Self, Self, result => new Probed(probe, result), cause => new NotProbed(probe, cause.Message));
 
     private void OnProbed(Probed m)
     {
-        var before = _storages[m.Probe];
-        var (health, news) = before.After(_taken.Read(m.Result, before.IsShared, Now), _node.StorageProbing, Now);
+        var before = _health[m.Probe];
+        var (health, news) = before.After(_taken.Read(m.Result, before.IsShared, Now), _storages.Probing, Now);
         Take(m.Probe, health, news);
     }
 
     private void OnNotProbed(NotProbed m)
     {
-        var (health, news) = _storages[m.Probe].NotProbed(m.Why);
+        var (health, news) = _health[m.Probe].NotProbed(m.Why);
         Take(m.Probe, health, news);
     }
 
     private void Take(IStorageProbe probe, StorageHealth health, ImmutableList<StorageEvent> news)
     {
-        var before = _storages[probe];
-        _storages[probe] = health;
+        var before = _health[probe];
+        _health[probe] = health;
         foreach (var item in news)
         {
             _log.Log(item.IsGood ? LogLevel.InfoLevel : LogLevel.WarningLevel, null, "{0}", item.Text);
@@ -138,11 +133,11 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
                 watcher.Tell(Statuses());
         }
 
-        Timers.StartSingleTimer(health.Storage, new Due(probe), _node.StorageProbing.Interval);
+        Timers.StartSingleTimer(health.Storage, new Due(probe), _storages.Probing.Interval);
     }
 
     private StorageStatuses Statuses() =>
-        new(_storages.Values.ToImmutableSortedDictionary(s => s.Storage, s => s.Status, StringComparer.Ordinal));
+        new(_health.Values.ToImmutableSortedDictionary(s => s.Storage, s => s.Status, StringComparer.Ordinal));
 
     private StorageStatus Status(StorageHealth health, StorageDefinition storage) =>
         new(_node.Self, storage.Name, storage.Type.Word(), storage.IsShared)

@@ -11,7 +11,7 @@ namespace AkkaHa.Cluster.Supervision;
 /// Periodically checks that this node's services still process messages (<see cref="ServiceSilence{T}"/>), and reports
 /// those that hang. Where that helps, the owner of the actor system restarts all services.
 /// </summary>
-internal sealed class ServiceWatch : ReceiveActor, IWithTimers
+internal sealed class ServiceWatch : TimedActor
 {
     private static readonly string _crm = $"/user/{ActorNames.CrmManager}/{ActorNames.CrmSingleton}";
     private static readonly string _lrm = $"/user/{ActorNames.Lrm}/manager";
@@ -26,10 +26,7 @@ internal sealed class ServiceWatch : ReceiveActor, IWithTimers
         (WatchedService.Resource, $"{_lrm}/*"),
     ];
 
-    private sealed record CheckDue
-    {
-        public static CheckDue Instance { get; } = new();
-    }
+    private sealed record CheckDue;
 
     private readonly NodeName _self;
     private readonly Action<string> _onStuck;
@@ -50,15 +47,10 @@ internal sealed class ServiceWatch : ReceiveActor, IWithTimers
     }
 
     /// <inheritdoc />
-    public ITimerScheduler Timers { get; set; } = null!;
-
-    private TimeSpan Now => Context.System.Scheduler.MonotonicClock;
-
-    /// <inheritdoc />
     protected override void PreStart()
     {
         Check();
-        Timers.StartPeriodicTimer("look", CheckDue.Instance, ServiceSilence.Interval);
+        Timers.StartPeriodicTimer("look", new CheckDue(), ServiceSilence.Interval);
     }
 
     private void OnAnswer(ActorIdentity answer)

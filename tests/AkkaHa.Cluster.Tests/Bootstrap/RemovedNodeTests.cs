@@ -56,7 +56,7 @@ public sealed class RemovedNodeTests : ActorTests
     private IActorRef Start()
     {
         var (node, membership) = (_node, _membership.Ref);
-        var bootstrap = Sys.ActorOf(Props.Create(() => new BootstrapActor(node, membership)), ActorNames.Bootstrap);
+        var bootstrap = Sys.ActorOf(new NodeProps(node).Bootstrap(membership), ActorNames.Bootstrap);
         _membership.ExpectMsg<WatchMembership>();
         // As the replica answers: what is published now may come before the actor has subscribed.
         bootstrap.Tell(new ReplicaConfiguration(null, IsSound: true));

@@ -51,5 +51,5 @@ public sealed class CrmRequestTests() : ActorTests("""
     }
 
     private IActorRef Errand(IActorRef crm, TimeSpan patience, IActorRef asker, string? name = null) =>
-        Sys.ActorOf(Props.Create(() => new CrmRequestActor(crm, "order", patience, asker, Late)), name);
+        Sys.ActorOf(Props.Create(() => new CrmRequestActor(crm, "order", patience, asker, Late, null)), name);
 }

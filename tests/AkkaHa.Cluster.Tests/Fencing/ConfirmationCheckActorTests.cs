@@ -37,7 +37,7 @@ public sealed class ConfirmationCheckActorTests : ActorTests
     {
         var node = TestNode.Context(null, []) with { HostProbe = _host };
         var parent = CreateTestProbe();
-        parent.ChildActorOf(Props.Create(() => new ConfirmationCheckActor(node, _word, ActorRefs.Nobody, devices.ToImmutableList())), CancellationToken.None);
+        parent.ChildActorOf(Props.Create(() => new ConfirmationCheckActor(new FenceDevices(node), _word, ActorRefs.Nobody, devices.ToImmutableList())), CancellationToken.None);
         return parent.ExpectMsg<ConfirmationChecked>();
     }
 }

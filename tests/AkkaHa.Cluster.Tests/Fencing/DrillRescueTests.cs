@@ -58,7 +58,7 @@ public sealed class DrillRescueTests : ActorTests
         var state = ClusterState.Empty with { Drills = [drill], LeftOut = [.. leftOut] };
         Sys.ActorOf(Props.Create(() => new Replica(state)), ActorNames.Replica);
         var node = TestNode.Context(null, [[new FakeFenceDevice("bmc2", _calls)]]);
-        var rescue = Sys.ActorOf(Props.Create(() => new DrillRescueActor(node)));
+        var rescue = Sys.ActorOf(Props.Create(() => new DrillRescueActor(new LocalNode(node), new FenceDevices(node))));
         _watcher.Watch(rescue);
         return rescue;
     }

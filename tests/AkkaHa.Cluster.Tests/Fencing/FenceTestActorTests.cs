@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.TestKit;
 using AkkaHa.Cluster.Events;
-using AkkaHa.Cluster.Fencing;
 using AkkaHa.Cluster.StateLog;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
@@ -91,7 +90,7 @@ public sealed class FenceTestActorTests : ActorTests
         var context = TestNode.Context(null, [device]);
         var node = context with { Concerns = concerns, Times = context.Times with { FenceTestRepeat = TimeSpan.FromMilliseconds(1) } };
         var events = _events.Ref;
-        var actor = Sys.ActorOf(Props.Create(() => new FenceTestActor(node, events)));
+        var actor = Sys.ActorOf(new NodeProps(node).FenceTest(events));
         Await(() => concerns.Now is [var concern] && concern.StartsWith("fence device bmc failed its test", StringComparison.Ordinal));
         device.ReadAgain = PowerState.On;
 
@@ -105,7 +104,7 @@ public sealed class FenceTestActorTests : ActorTests
     {
         var (logged, told) = (SystemUuid.Parse("4c4c4544-0042-3510-8053-b4c04f465133")!, SystemUuid.Parse("4c4c4544-0042-3510-8053-b4c04f465139")!);
         var (context, events) = (TestNode.Context(null, [new FakeFenceDevice("bmc", _calls) { Uuid = told }]), _events.Ref);
-        var actor = Sys.ActorOf(Props.Create(() => new FenceTestActor(context, events)));
+        var actor = Sys.ActorOf(new NodeProps(context).FenceTest(events));
         context.PowerOwners.Follow(ClusterState.Empty.With(new NodeRecord(TestNode.Pve2, "machine-2", NodeCondition.Lost) { SystemUuid = logged }));
 
         var result = Assert.Single((await actor.Ask<FenceTestReport>(new FenceTestRequest(null, null), Patience)).Results);
@@ -119,7 +118,7 @@ public sealed class FenceTestActorTests : ActorTests
         var (own, others) = (SystemUuid.Parse("4c4c4544-0042-3510-8053-b4c04f465132")!, SystemUuid.Parse("4c4c4544-0042-3510-8053-b4c04f465133")!);
         var context = TestNode.Context(null, [new FakeFenceDevice("bmc", _calls) { Uuid = own }]) with { SystemUuid = own };
         var events = _events.Ref;
-        var actor = Sys.ActorOf(Props.Create(() => new FenceTestActor(context, events)));
+        var actor = Sys.ActorOf(new NodeProps(context).FenceTest(events));
         actor.Tell(new FenceTestReport(TestNode.Pve2, []) { SystemUuid = others });
 
         var result = Assert.Single((await actor.Ask<FenceTestReport>(new FenceTestRequest(null, null), Patience)).Results);
@@ -137,7 +136,7 @@ public sealed class FenceTestActorTests : ActorTests
         context.PowerOwners.Note(TestNode.Pve2, device, own);
         Assert.NotNull(context.PowerOwners.Mismatch(TestNode.Pve2, device));
 
-        await Sys.ActorOf(Props.Create(() => new FenceTestActor(context, events))).Ask<FenceTestReport>(new FenceTestRequest(null, null), Patience);
+        await Sys.ActorOf(new NodeProps(context).FenceTest(events)).Ask<FenceTestReport>(new FenceTestRequest(null, null), Patience);
 
         Assert.Null(context.PowerOwners.Mismatch(TestNode.Pve2, device));
     }
@@ -148,7 +147,7 @@ public sealed class FenceTestActorTests : ActorTests
         var context = TestNode.Context();
         var node = context with { FenceLevels = context.FenceLevels.Add(TestNode.Pve1, [[new FakeFenceDevice("bmc", _calls)]]) };
         var events = _events.Ref;
-        var result = Assert.Single((await Sys.ActorOf(Props.Create(() => new FenceTestActor(node, events))).Ask<FenceTestReport>(new FenceTestRequest(null, null), Patience)).Results);
+        var result = Assert.Single((await Sys.ActorOf(new NodeProps(node).FenceTest(events)).Ask<FenceTestReport>(new FenceTestRequest(null, null), Patience)).Results);
 
         Assert.False(result.Works);
         Assert.Contains("the device controls another machine", result.Detail, StringComparison.Ordinal);
@@ -183,7 +182,7 @@ public sealed class FenceTestActorTests : ActorTests
         var context = TestNode.Context();
         var node = context with { FenceLevels = context.FenceLevels.Add(TestNode.Pve1, [[new FakeFenceDevice("bmc", _calls) { ReadAgain = PowerState.On }]]) };
         var events = _events.Ref;
-        var actor = Sys.ActorOf(Props.Create(() => new FenceTestActor(node, events)));
+        var actor = Sys.ActorOf(new NodeProps(node).FenceTest(events));
         var known = ClusterState.Empty.With(new NodeRecord(TestNode.Pve1, "machine-1", NodeCondition.Online) { DoubtedDevices = ["bmc"] });
         actor.Tell(new ReplicaStatus(default, null, null, known));
 
@@ -202,7 +201,7 @@ public sealed class FenceTestActorTests : ActorTests
         var (own, others) = (SystemUuid.Parse("4c4c4544-0042-3510-8053-b4c04f465132")!, SystemUuid.Parse("4c4c4544-0042-3510-8053-b4c04f465133")!);
         var (context, events) = (TestNode.Context() with { SystemUuid = own }, _events.Ref);
         var node = context with { FenceLevels = context.FenceLevels.Add(TestNode.Pve1, [[new FakeFenceDevice("bmc", _calls) { ReadAgain = PowerState.On, Uuid = others }]]) };
-        var actor = Sys.ActorOf(Props.Create(() => new FenceTestActor(node, events)));
+        var actor = Sys.ActorOf(new NodeProps(node).FenceTest(events));
         actor.Tell(new FenceTestReport(TestNode.Pve2, []) { SystemUuid = others });
         actor.Tell(new ReplicaStatus(default, null, null, ClusterState.Empty.With(new NodeRecord(TestNode.Pve1, "machine-1", NodeCondition.Online) { DoubtedDevices = ["bmc"] })));
 
@@ -226,7 +225,7 @@ public sealed class FenceTestActorTests : ActorTests
         var context = TestNode.Context(null, levels);
         var node = context with { Times = context.Times with { FenceTestInterval = interval, FenceTestRepeat = TimeSpan.FromMilliseconds(1) } };
         var events = _events.Ref;
-        return Sys.ActorOf(Props.Create(() => new FenceTestActor(node, events)));
+        return Sys.ActorOf(new NodeProps(node).FenceTest(events));
     }
 
     /// <summary>Takes what the actor tells the cluster's log.</summary>
@@ -248,7 +247,7 @@ public sealed class FenceTestActorTests : ActorTests
             FenceLevels = context.FenceLevels.Add(TestNode.Pve1, [[device]]),
         };
         var events = _events.Ref;
-        Sys.ActorOf(Props.Create(() => new FenceTestActor(node, events)));
+        Sys.ActorOf(new NodeProps(node).FenceTest(events));
         AwaitAssert(() => Assert.True(_calls.Count(call => call.EndsWith("status", StringComparison.Ordinal)) >= 2, string.Join(", ", _calls)));
     }
 }

@@ -119,7 +119,7 @@ public sealed class FencingSupervisorTests : ActorTests
     {
         public Parent(NodeContext node, IActorRef events, IActorRef crm)
         {
-            var supervisor = Context.ActorOf(Props.Create(() => new FencingSupervisor(node, events)));
+            var supervisor = Context.ActorOf(Props.Create(() => new FencingSupervisor(new LocalNode(node), new FenceDevices(node), events)));
             Receive<OpenFences>(supervisor.Tell);
             ReceiveAny(crm.Tell);
         }

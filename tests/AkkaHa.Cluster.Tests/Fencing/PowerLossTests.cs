@@ -122,7 +122,7 @@ public sealed class PowerLossTests : ActorTests
     {
         public Parent(NodeContext node, IActorRef resolver)
         {
-            Context.Watch(Context.ActorOf(Props.Create(() => new PowerLossActor(node, _reading, 2, TimeSpan.FromMilliseconds(1), true))));
+            Context.Watch(Context.ActorOf(Props.Create(() => new PowerLossActor(new LocalNode(node), new FenceDevices(node), _reading, 2, TimeSpan.FromMilliseconds(1), true))));
             Receive<Terminated>(_ => resolver.Tell("ended"));
             ReceiveAny(resolver.Tell);
         }

@@ -117,7 +117,7 @@ public sealed class RealDeviceTests : ActorTests, IAsyncLifetime
     {
         public Parent(NodeContext node, IActorRef crm)
         {
-            var supervisor = Context.ActorOf(Props.Create(() => new FencingSupervisor(node, crm)));
+            var supervisor = Context.ActorOf(Props.Create(() => new FencingSupervisor(new LocalNode(node), new FenceDevices(node), crm)));
             Receive<OpenFences>(supervisor.Tell);
             ReceiveAny(crm.Tell);
         }

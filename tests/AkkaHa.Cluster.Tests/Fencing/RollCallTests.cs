@@ -197,7 +197,7 @@ public sealed class RollCallTests : ActorTests
     {
         var node = TestNode.Context(null, [new FakeFenceDevice("bmc2", _calls)]);
         ((FakeLeaseGuard)node.LeaseGuard).HoldAsync(node.BootTime() + node.Lease.NodeTtl);
-        return Sys.ActorOf(Props.Create(() => new FenceRelayActor(node)), ActorNames.FenceRelay);
+        return Sys.ActorOf(new NodeProps(node).FenceRelay(), ActorNames.FenceRelay);
     }
 
     private void Answer() => Sys.ActorOf(Props.Empty, ActorNames.Membership);
@@ -235,7 +235,7 @@ public sealed class RollCallTests : ActorTests
     {
         public Parent(NodeContext node, IActorRef events, IActorRef crm)
         {
-            var supervisor = Context.ActorOf(Props.Create(() => new FencingSupervisor(node, events)));
+            var supervisor = Context.ActorOf(Props.Create(() => new FencingSupervisor(new LocalNode(node), new FenceDevices(node), events)));
             Receive<OpenFences>(supervisor.Tell);
             ReceiveAny(crm.Tell);
         }

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.TestKit;
-using AkkaHa.Cluster.Lrm;
 using AkkaHa.Cluster.Tests.Lrm;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Health;
@@ -134,7 +133,7 @@ public sealed class GuestHealthTests : ActorTests
         var node = TestNode.Context(_host) with { GuestChecker = _checker };
         var crm = _crm.Ref;
         var lease = Sys.ActorOf(Props.Create(() => new FakeLease(r => new Cluster.Leases.FreshLease(r.Id, r.Token, Epoch.None, null))));
-        var lrm = Sys.ActorOf(Props.Create(() => new LrmActor(node, crm, lease)));
+        var lrm = Sys.ActorOf(new NodeProps(node).Lrm(crm, lease));
         AwaitReport(_ => true);
         return lrm;
     }

@@ -122,7 +122,7 @@ public sealed class LeaseActorTests : ActorTests
     public void A_grant_actor_answers_whoever_asks_and_grants_nothing_before_it_knows_the_log()
     {
         var node = Node(TimeSpan.FromHours(1));
-        var grants = Sys.ActorOf(Props.Create(() => new GrantActor(node)));
+        var grants = Sys.ActorOf(new NodeProps(node).Grants());
         grants.Tell(new LeaseRequest(TestNode.Session.Boot, 1), TestActor);
         Assert.Equal(LeaseRefusal.NoVote, ExpectMsg<LeaseAnswer>().Refusal);
         var entry = new RollEntry(TestNode.Session.Boot, null, _guard.Terms with { IsArmed = true, WatchdogTimeout = TimeSpan.FromSeconds(5) }, 2);
@@ -154,7 +154,7 @@ public sealed class LeaseActorTests : ActorTests
     private IActorRef Lease(TimeSpan renew)
     {
         var node = Node(renew);
-        return Sys.ActorOf(Props.Create(() => new LeaseActor(node)));
+        return Sys.ActorOf(new NodeProps(node).Lease());
     }
 
     private NodeContext Node(TimeSpan renew)

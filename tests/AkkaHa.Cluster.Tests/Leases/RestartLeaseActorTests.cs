@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.TestKit;
-using AkkaHa.Cluster.Leases;
 using AkkaHa.Core.Leases;
 using AkkaHa.Devices.SelfFence;
 using AkkaCluster = Akka.Cluster.Cluster;
@@ -63,7 +62,7 @@ public sealed class RestartLeaseActorTests() : ActorTests("""
         ILeaseGuard guard = _guard;
         var node = TestNode.Context() with { LeaseGuard = guard, BootTime = () => _now };
         Action start = () => started.Ref.Tell("started");
-        Sys.ActorOf(Props.Create(() => new RestartLeaseActor(node, start)));
+        Sys.ActorOf(new NodeProps(node).RestartLease(start));
         return started;
     }
 }

@@ -216,7 +216,7 @@ public sealed class LrmActorTests : ActorTests
         _host.ListFailures = 1;
         var lease = Lease();
         var node = TestNode.Context(_host) with { NewSession = () => TestNode.Session with { StartedAtNanos = ++sessions } };
-        var lrm = Sys.ActorOf(Props.Create(() => new LrmActor(node, _crm.Ref, lease)));
+        var lrm = Sys.ActorOf(new NodeProps(node).Lrm(_crm.Ref, lease));
         Assert.Equal(2, AwaitReport(_ => true).Session.StartedAtNanos);
 
         lrm.Tell(new Order.Start(TestNode.Session with { StartedAtNanos = 1 }, _vm, TestNode.Token(5)));
@@ -360,7 +360,7 @@ public sealed class LrmActorTests : ActorTests
         var node = TestNode.Context(host) with { LeaseGuard = _guard, DiskOwnership = _ownership };
         var voters = new Configuration(1, 1, ImmutableSortedDictionary<NodeName, Voter>.Empty.Add(node.Self, new Voter(node.Self, Guid.NewGuid(), 1)));
         var lease = Lease();
-        var lrm = Sys.ActorOf(Props.Create(() => new LrmActor(node, _crm.Ref, lease)));
+        var lrm = Sys.ActorOf(new NodeProps(node).Lrm(_crm.Ref, lease));
 
         lrm.Tell(new ReplicaStatus(Epoch.None, voters, null, ClusterState.Empty));
         var request = _crm.FishForMessage<KnownGuestsRequest>(_ => true, Patience);
@@ -376,7 +376,7 @@ public sealed class LrmActorTests : ActorTests
     {
         var node = TestNode.Context(_host) with { LeaseGuard = _guard, DiskOwnership = _ownership };
         var lease = Lease();
-        return Sys.ActorOf(Props.Create(() => new LrmActor(node, _crm.Ref, lease)));
+        return Sys.ActorOf(new NodeProps(node).Lrm(_crm.Ref, lease));
     }
 
     /// <summary>One that has looked at what runs: before that it takes no orders.</summary>

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.TestKit;
-using AkkaHa.Cluster.Lrm;
 using AkkaHa.Core.Model;
 using AkkaHa.Protocol.Lrm;
 
@@ -288,7 +287,7 @@ public sealed class LrmMigrationTests : ActorTests
     {
         var node = TestNode.Context(_host) with { MigratesLive = true };
         var lease = Sys.ActorOf(Props.Create(() => new FakeLease()));
-        return Sys.ActorOf(Props.Create(() => new LrmActor(node, _crm.Ref, lease)));
+        return Sys.ActorOf(new NodeProps(node).Lrm(_crm.Ref, lease));
     }
 
     private IActorRef LrmAtWork()

@@ -114,7 +114,7 @@ public sealed class ReplicaActorTests() : ActorTests("""
     private IActorRef Replica(NodeContext? context = null)
     {
         var node = context ?? TestNode.Context();
-        return Sys.ActorOf(Props.Create(() => new ReplicaActor(node, ActorRefs.Nobody)));
+        return Sys.ActorOf(new NodeProps(node).Replica(ActorRefs.Nobody));
     }
 
     private static Prepare Prepare(Epoch epoch) => new(new RequestHeader(TestNode.Pve2, epoch, ConfigurationVersion.None, null));

@@ -94,7 +94,7 @@ public sealed class StorageActorTests : ActorTests
             StorageProbing = new ProbeSettings { Interval = TimeSpan.FromMilliseconds(20), FailAfter = TimeSpan.FromMilliseconds(300) },
         };
         var (membership, events) = (CreateTestProbe().Ref, _events.Ref);
-        var actor = Sys.ActorOf(Props.Create(() => new StorageActor(node, membership, events)), ActorNames.Storage);
+        var actor = Sys.ActorOf(new NodeProps(node).Storage(membership, events), ActorNames.Storage);
         actor.Tell(WatchStorages.Instance, _lrm.Ref);
         return actor;
     }

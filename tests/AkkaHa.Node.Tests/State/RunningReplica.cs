@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using AkkaHa.Cluster;
-using AkkaHa.Cluster.StateLog;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers;
@@ -31,7 +30,7 @@ internal sealed class RunningReplica : IAsyncDisposable
         Assert.Null(StateFile.EnableWriteAheadLog(file));
         var system = StateJournal.StartLocalSystem(file);
         var node = Context(self, log ?? LogSettings.Default);
-        return new RunningReplica(system, system.ActorOf(Props.Create(() => new ReplicaActor(node, ActorRefs.Nobody))), file);
+        return new RunningReplica(system, system.ActorOf(new NodeProps(node).Replica(ActorRefs.Nobody)), file);
     }
 
     public Task<T> Ask<T>(object message) => _replica.Ask<T>(message, _patience);

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using AkkaHa.Cluster;
 using AkkaHa.Cluster.Membership;
 using AkkaHa.Simulation.Tests.Processes;
 
@@ -17,7 +18,7 @@ public sealed class MembershipObserverTests
             {
                 if (node.Self != SimulatedNodes.Name(1))
                     return;
-                observer = system.ActorOf(Props.Create(() => new Restarting(Props.Create(() => new MembershipObserver(node, events)))));
+                observer = system.ActorOf(Props.Create(() => new Restarting(new NodeProps(node).Membership(events))));
                 system.ActorOf(Props.Create(() => new Subscriber(observer, views.Add)));
             },
         };

@@ -3,11 +3,8 @@ using Akka.Actor;
 using Akka.Cluster;
 using Akka.Configuration;
 using AkkaHa.Cluster;
-using AkkaHa.Cluster.Bootstrap;
 using AkkaHa.Cluster.Downing;
 using AkkaHa.Cluster.Events;
-using AkkaHa.Cluster.Membership;
-using AkkaHa.Cluster.StateLog;
 using AkkaHa.Cluster.Tests;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
@@ -94,10 +91,10 @@ internal sealed class SimulatedNodes : IDisposable
         _systems[name] = system;
         _starts[name] = _starts.GetValueOrDefault(name) + 1;
         var events = system.ActorOf(Props.Create(() => new EventLog(name)), ActorNames.Events);
-        var membership = system.ActorOf(Props.Create(() => new MembershipObserver(node, events)), ActorNames.Membership);
+        var membership = system.ActorOf(new NodeProps(node).Membership(events), ActorNames.Membership);
         system.ActorOf(Props.Create(() => new ResolverProxy()), ActorNames.Resolver);
-        system.ActorOf(Props.Create(() => new ReplicaActor(node, ActorRefs.Nobody)), ActorNames.Replica);
-        system.ActorOf(Props.Create(() => new BootstrapActor(node, membership)), ActorNames.Bootstrap);
+        system.ActorOf(new NodeProps(node).Replica(ActorRefs.Nobody), ActorNames.Replica);
+        system.ActorOf(new NodeProps(node).Bootstrap(membership), ActorNames.Bootstrap);
         AlsoStart(system, node, events, membership);
     }
 

@@ -179,7 +179,7 @@ internal static class Mistakes
     public static class AdmissionPerDaemonStart
     {
         [HarmonyPrefix]
-        [HarmonyPatch(typeof(LrmActor), "FindSurvivors")]
+        [HarmonyPatch(typeof(SurvivorScan), nameof(SurvivorScan.OnListed))]
         public static void Forget(ref IReadOnlyList<RunningGuest> guests) => guests = [];
 
         // Else it finds them again a moment later.

@@ -8,9 +8,11 @@ using AkkaHa.Protocol.Lrm;
 
 namespace AkkaHa.Cluster.Lrm;
 
-/// <content>Gives the hypervisor the resource list, so that it recognizes manual starts and migrations.</content>
-internal sealed partial class LrmActor
+/// <summary>Gives the hypervisor the resource list, so that it recognizes manual starts and migrations.</summary>
+internal sealed class KnownDefinitions(LrmContext lrm, IActorRef crm)
 {
+    public sealed record ReplicaLate;
+
     private ImmutableArray<ResourceDefinition>? _definitions;
     private long _digest;
     private bool _knowsUnlogged;
@@ -20,58 +22,59 @@ internal sealed partial class LrmActor
     /// Fetches the resource list from the local replica, then runs <paramref name="scan"/>. A copy of a guest is
     /// recognized by its UUID and disks, whatever its name.
     /// </summary>
-    private void FetchDefinitions(Action scan)
+    public void Fetch(Action scan, TimeSpan timeout)
     {
-        if (_node.VmHost is not ICopyFinder)
+        if (lrm.VmHost is not ICopyFinder)
         {
             scan();
             return;
         }
 
         _pendingScan = scan;
-        Context.ActorSelection(_node.PathOn(_node.Self, ActorNames.Replica)).Tell(ReplicaStatusRequest.Instance);
-        Timers.StartSingleTimer("definitions", new Step(ResumeScan), _manager.ListTimeout);
+        lrm.Replica.Tell(ReplicaStatusRequest.Instance);
+        lrm.Timers.StartSingleTimer("definitions", new ReplicaLate(), timeout);
     }
 
-    private void OnReplica(ReplicaStatus replica)
+    public void OnReplica(ReplicaStatus replica)
     {
-        ImmutableArray<ResourceDefinition> logged = [.. LocalManager.GuestsOf(replica.Committed).Select(r => r.Recognized)];
+        ImmutableArray<ResourceDefinition> logged =
+            [.. LocalManager.GuestsOf(replica.Committed).Select(r => r.Recognized)];
         var (isLogTaken, isCrmAsked) = LocalManager.ListOfGuests(
-            _node.Self,
+            lrm.Node.Self,
             replica.Configuration,
             isLearner: replica.Learns is not null,
             isLogged: !logged.IsEmpty,
-            hasReceivedList: _node.VmHost is not ICopyFinder { KnowsGuests: false });
+            hasReceivedList: lrm.VmHost is not ICopyFinder { KnowsGuests: false });
         if (isLogTaken && !IsKnown(logged))
         {
             _definitions = logged;
-            _knowsUnlogged = (_node.VmHost as ICopyFinder)?.KnowAlso(FingerprintsOf(logged)) == true;
+            _knowsUnlogged = (lrm.VmHost as ICopyFinder)?.KnowAlso(FingerprintsOf(logged)) == true;
         }
 
         // The log may be behind, and the watchdog must not forget a guest because of that. Only the CRM removes one.
         if (isCrmAsked || _knowsUnlogged)
-            _crm.Tell(new KnownGuestsRequest(_knowsUnlogged ? 0 : _digest));
+            crm.Tell(new KnownGuestsRequest(_knowsUnlogged ? 0 : _digest));
         ResumeScan();
     }
 
-    private void OnKnownGuests(KnownGuests known)
+    public void OnKnownGuests(KnownGuests known)
     {
         (_digest, _definitions, _knowsUnlogged) = (known.Digest, known.Guests, false);
-        (_node.VmHost as ICopyFinder)?.Know(FingerprintsOf(known.Guests));
+        (lrm.VmHost as ICopyFinder)?.Know(FingerprintsOf(known.Guests));
     }
 
     private bool IsKnown(ImmutableArray<ResourceDefinition> definitions) =>
         _definitions is { } known && definitions.SequenceEqual(known, (one, other) => ReferenceEquals(one, other));
 
     private static List<GuestTraits> FingerprintsOf(ImmutableArray<ResourceDefinition> definitions) =>
-        [.. definitions.Select(ResourceActor.Definition).Select(GuestTraits.Of)];
+        [.. definitions.Select(VmDefinitions.Of).Select(GuestTraits.Of)];
 
-    private void ResumeScan()
+    public void ResumeScan()
     {
         if (_pendingScan is not { } scan)
             return;
         _pendingScan = null;
-        Timers.Cancel("definitions");
+        lrm.Timers.Cancel("definitions");
         scan();
     }
 }

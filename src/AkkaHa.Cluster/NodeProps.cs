@@ -1,0 +1,113 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using AkkaHa.Cluster.Bootstrap;
+using AkkaHa.Cluster.ConfigSync;
+using AkkaHa.Cluster.Crm;
+using AkkaHa.Cluster.Downing;
+using AkkaHa.Cluster.Fencing;
+using AkkaHa.Cluster.Gateway;
+using AkkaHa.Cluster.Leases;
+using AkkaHa.Cluster.Lrm;
+using AkkaHa.Cluster.Membership;
+using AkkaHa.Cluster.Quorum;
+using AkkaHa.Cluster.StateLog;
+using AkkaHa.Cluster.Storage;
+using AkkaHa.Core.Decisions;
+using AkkaHa.Core.Membership;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.SelfFence;
+
+namespace AkkaHa.Cluster;
+
+/// <summary>Gives each of a node's top-level actors the parts of the <see cref="NodeContext"/> that it needs.</summary>
+/// <remarks>What a reload can change is passed as a function, or in a part that reads it at each use.</remarks>
+internal sealed class NodeProps(NodeContext context)
+{
+    private readonly LocalNode _node = new(context);
+    private readonly FenceDevices _fencing = new(context);
+    private readonly ILeaseGuard _guard = context.LeaseGuard;
+    private readonly NodeStorages _storages = new(() => context.Storages, context.StorageProbing, context.DiskSight);
+    private readonly Func<ManagerSettings> _settings = () => context.Manager;
+    private readonly Func<Agreement> _agreement = () => context.Agreement;
+
+    private StatusReport Status => new(_node, _settings, _fencing, context.Hypervisor, context.Concerns);
+
+    public Props Membership(IActorRef events) => Props.Create(() => new MembershipObserver(_node, events));
+
+    public Props Resolver() => Props.Create(() => new ResolverActor(_node, _fencing, context.Resolver));
+
+    public Props Bootstrap(IActorRef membership) => Props.Create(() => new BootstrapActor(
+        _node, _fencing, context.Formation, _agreement, context.SettingsMayDiffer, context.DiskOwnership, membership));
+
+    public Props Replica(IActorRef grants) =>
+        Props.Create(() => new ReplicaActor(_node, context.Log, _guard, context.PowerOwners, grants));
+
+    public Props Grants() => Props.Create(() => new GrantActor(_node, context.Lease, _guard));
+
+    public Props Lease() => Props.Create(() => new LeaseActor(_node, context.Lease, _guard));
+
+    public Props RestartLease(Action start) =>
+        Props.Create(() => new RestartLeaseActor(_node, context.Lease, _guard, start));
+
+    public Props Freeze(FreezeKeeper keeper, IActorRef events) =>
+        Props.Create(() => new FreezeActor(_node, _guard, keeper, events));
+
+    public Props Crm(IActorRef replica, IActorRef membership, IActorRef events)
+    {
+        var devices = new CrmDevices(
+            context.StorageFence, context.DiskCheck, context.Canaries, MeasuresLoad: context.LoadMeter is not null);
+        return Props.Create(() => new CrmActor(
+            _node, _settings, context.Log, _guard, _fencing, _storages, devices, Status, replica, membership, events));
+    }
+
+    public Props Lrm(IActorRef crm, IActorRef lease)
+    {
+        var guests = new GuestDevices(
+            context.VmHost, _guard, context.GuestChecker, context.DiskOwnership,
+            context.Migration, context.MigrationDeadline, context.MigrationHost);
+        var host = new HostDevices(context.LoadMeter, context.HostJobs, () => context.Faults);
+        DescribeHost describe = Describe;
+        return Props.Create(
+            () => new LrmActor(_node, context.NewSession, guests, host, _storages, describe, crm, lease));
+    }
+
+    public Props Storage(IActorRef membership, IActorRef events) =>
+        Props.Create(() => new StorageActor(_node, _storages, membership, events));
+
+    public Props FenceTest(IActorRef events) =>
+        Props.Create(() => new FenceTestActor(_node, _fencing, _guard, context.SystemUuid, context.Concerns, events));
+
+    public Props FenceRelay() => Props.Create(() => new FenceRelayActor(_node, _fencing, context.Lease, _guard));
+
+    public Props Gateway(
+        IActorRef crm, IActorRef replica, IActorRef bootstrap, IActorRef membership, IActorRef events,
+        IActorRef fenceTest) => Props.Create(() => new GatewayActor(
+            _node, Status, _guard, context.Checklist, crm, replica, bootstrap, membership, events, fenceTest));
+
+    public Props Quorum(IActorRef crm, IActorRef membership) =>
+        Props.Create(() => new QuorumActor(_node, context.Log, _fencing, crm, membership));
+
+    public Props Departure(IActorRef replica) => Props.Create(() => new DepartureActor(_node, context.Lease, replica));
+
+    public Props Config(IActorRef crm, IActorRef replica, IActorRef membership, IActorRef events) => Props.Create(
+        () => new ConfigActor(_node, context.ConfigStore!, context.Concerns, crm, replica, membership, events));
+
+    private NodeReport Describe(
+        Session session, long sequence, ImmutableSortedDictionary<ResourceId, GuestReport> guests)
+    {
+        var (machine, cpu) = context.GuestDefaults();
+        return new NodeReport(session, context.Identity, sequence, context.MemoryMib, guests)
+        {
+            SystemUuid = context.SystemUuid,
+            Cpus = context.Cpus,
+            MigratesLive = context.MigratesLive,
+            CannotRun = context.CannotRun(),
+            CannotReceive = context.CannotReceive(),
+            Replicas = context.Replicas() ?? ImmutableSortedDictionary<ResourceId, DateTimeOffset>.Empty,
+            TakesMovedGuests = context.HasManualTools,
+            Machine = machine,
+            Cpu = cpu,
+            Concerns = context.Concerns?.Now ?? [],
+        };
+    }
+}
