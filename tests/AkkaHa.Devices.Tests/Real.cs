@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Tests;
@@ -49,6 +50,9 @@ internal static class Real
 
     public static Task<T> EventuallyAsync<T>(Func<T> read, Func<T, bool> isGood, string what) =>
         EventuallyAsync(() => Task.FromResult(read()), isGood, what);
+
+    public static IEnumerable<string> FilesWrittenBy(int pid) =>
+        OpenFile.Of(pid).Where(file => file.IsWritten).Select(file => file.Path);
 }
 
 /// <summary>A folder of a test's own, gone at its end. Its path is short: Unix sockets are made in it.</summary>

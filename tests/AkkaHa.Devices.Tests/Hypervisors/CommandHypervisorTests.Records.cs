@@ -1,6 +1,5 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Commands;
-using AkkaHa.Devices.Drivers.Hosting;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Processes;
@@ -93,7 +92,7 @@ public sealed partial class CommandHypervisorTests
         _hypervisor = new CommandHypervisor(
             new ExecCommands([_folder["guest"]]), new CommandSettings(_folder["run"]) { SecondDirectory = Path.Combine(disk.Path, "boot") }, Real.Tools, Real.Time);
         await StartAsync();
-        Assert.True(LiveGuests.AnyRecorded(_folder["hanging/boot"]));
+        Assert.True(GuestRecords.HasAny(_folder["hanging/boot"]));
         disk.Hang(true);
 
         var starting = InTime(() => _hypervisor.SpawnPausedAsync(Definition with { Id = ResourceId.Vm(102) }, Real.Token(6)));
@@ -102,9 +101,9 @@ public sealed partial class CommandHypervisorTests
         Assert.Equal(RunState.Running, Assert.Single(await InTime(() => _hypervisor.ListAsync())).State);
         Assert.Equal(StopVerdict.Killed, (await InTime(() => _hypervisor.KillAsync(Id))).Verdict);
         Assert.Equal((StartVerdict.Unreachable, null), ((await starting).Verdict, (await starting).Guest));
-        Assert.False(LiveGuests.AnyRecorded(_folder["run"]));
+        Assert.False(GuestRecords.HasAny(_folder["run"]));
         disk.Hang(false);
-        await Real.EventuallyAsync(() => LiveGuests.AnyRecorded(_folder["hanging/boot"]), any => !any, "the end of the copies");
+        await Real.EventuallyAsync(() => GuestRecords.HasAny(_folder["hanging/boot"]), any => !any, "the end of the copies");
 
         // A call may hang before it returns its task.
         static Task<T> InTime<T>(Func<Task<T>> call) => Task.Run(call).WaitAsync(Real.Patience);

@@ -1,6 +1,5 @@
 using System.Text;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers.Unmanaged;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
@@ -42,7 +41,7 @@ public sealed partial class CopiesByHandTests
         using var monitor = await MonitorAsync();
 
         await monitor.SendAsync(Encoding.UTF8.GetBytes($"snapshot_blkdev d {_folder["overlay.qcow2"]}\n"));
-        await Real.EventuallyAsync(() => GuestMatcher.WrittenBy(_byHand[0].Process.Id).Contains(_folder["d.raw"]), isWritten => !isWritten, "the snapshot");
+        await Real.EventuallyAsync(() => Real.FilesWrittenBy(_byHand[0].Process.Id).Contains(_folder["d.raw"]), isWritten => !isWritten, "the snapshot");
         Assert.Equal(RunState.Running, Assert.Single(await host.ListAsync()).State);
 
         await monitor.SendAsync(Encoding.UTF8.GetBytes("migrate \"exec:cat >/dev/null\"\n"));
@@ -62,7 +61,7 @@ public sealed partial class CopiesByHandTests
         {
             using var monitor = await MonitorAsync();
             await monitor.SendAsync(Encoding.UTF8.GetBytes("migrate \"exec:cat >/dev/null\"\n"));
-            await Real.EventuallyAsync(() => GuestMatcher.WrittenBy(_byHand[0].Process.Id).Contains(_folder["d.raw"]), isWritten => !isWritten, "the end of the migration");
+            await Real.EventuallyAsync(() => Real.FilesWrittenBy(_byHand[0].Process.Id).Contains(_folder["d.raw"]), isWritten => !isWritten, "the end of the migration");
         }
 
         var killed = await host.KillAsync(Id);

@@ -3,8 +3,8 @@ using System.Text;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drills.Canary;
 using AkkaHa.Devices.Drivers;
+using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Drivers.Qemu;
-using AkkaHa.Devices.Drivers.Unmanaged;
 using AkkaHa.Devices.Fencing.Watchdog;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
@@ -273,7 +273,7 @@ public sealed partial class CopiesByHandTests : IDisposable
     [InlineData(false, "nbd://store/vm-4711", "-drive", "file=nbd://store/vm-47110,format=raw")]
     [InlineData(false, "nbd://store/vm-4711", "-blockdev", "{not JSON")]
     public void One_is_found_by_a_disk_on_the_network_that_it_writes_however_that_is_spelt(bool isCopy, string disk, params string[] arguments) =>
-        Assert.Equal(isCopy, new GuestMatcher([new GuestTraits(Id, Uuid, [disk])]).Of(Environment.ProcessId, ["qemu-system-x86_64", "-name", "web01", .. arguments]) is not null);
+        Assert.Equal(isCopy, new GuestMatcher([new GuestTraits(Id, Uuid, [disk])]).Of(new HostProcess(ProcessStat.Read(Environment.ProcessId)!) { CommandLine = new(["qemu-system-x86_64", "-name", "web01", .. arguments]) }) is not null);
 
     [Theory]
     [InlineData("file:///vm/a.raw", "/vm/a.raw")]
@@ -406,7 +406,7 @@ public sealed partial class CopiesByHandTests : IDisposable
 
     // QEMU opens a disk for reading first.
     private static Task WritesAsync(ChildProcess process, string disk) => Real.EventuallyAsync(
-        () => GuestMatcher.WrittenBy(process.Process.Id).Contains(disk), isWritten => isWritten, "the disk that it writes");
+        () => Real.FilesWrittenBy(process.Process.Id).Contains(disk), isWritten => isWritten, "the disk that it writes");
 
     [Fact]
     public async Task The_next_daemon_and_its_watchdog_know_one_though_the_run_directory_was_emptied_and_the_log_is_behind()

@@ -1,4 +1,4 @@
-using AkkaHa.Devices.Drivers.Unmanaged;
+using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Hypervisors;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
@@ -12,7 +12,7 @@ public sealed class FoundGuestTests
     [InlineData("vm-100", 2048, 1, "-name", "guest=vm-100,debug-threads=on", "-m", "size=2G,slots=4,maxmem=8G", "-blockdev", "{\"driver\":\"file\",\"filename\":\"/mnt/vm/100.raw\"}")]
     public void The_command_line_of_QEMU_tells_a_part(string id, int memoryMib, int cpus, params string[] arguments)
     {
-        var found = ForeignProcesses.Read(["/usr/bin/kvm", .. arguments, ""], ["/mnt/vm/100.raw", "/dev/net/tun", "/var/log/web.log"])!;
+        var found = ForeignProcesses.Read(new CommandLine(["/usr/bin/kvm", .. arguments, ""]), ["/mnt/vm/100.raw", "/dev/net/tun", "/var/log/web.log"])!;
 
         Assert.Equal((true, true, id), (found.IsPartial, found.HasId, VmDefinition.NameOf(found.Definition.Id)));
         Assert.Equal((memoryMib, cpus), (found.Definition.MemoryMib, found.Definition.Cpus));
@@ -21,5 +21,5 @@ public sealed class FoundGuestTests
 
     [Fact]
     public void QEMU_that_is_only_asked_what_it_can_do_is_no_guest() =>
-        Assert.Null(ForeignProcesses.Read(["qemu-system-x86_64", "-S", "-machine", "none,accel=kvm:tcg", "-qmp", "unix:/run/x", ""], []));
+        Assert.Null(ForeignProcesses.Read(new CommandLine(["qemu-system-x86_64", "-S", "-machine", "none,accel=kvm:tcg", "-qmp", "unix:/run/x", ""]), []));
 }

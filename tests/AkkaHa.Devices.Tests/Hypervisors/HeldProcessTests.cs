@@ -1,7 +1,6 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers.Hosting;
+using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Drivers.Qemu;
-using AkkaHa.Devices.Drivers.Unmanaged;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Linux.Processes;
@@ -59,12 +58,12 @@ public sealed class HeldProcessTests : IAsyncLifetime
         _process.Process.Kill();
 
         await Real.EventuallyAsync(() => ProcessStat.Read(_process.Process.Id), process => process is null or { HasMemory: false }, "the loss of its memory");
-        Assert.True(LiveGuests.AnyUnidentified(), "the watchdog's feeder does not see it");
+        Assert.True(HostInventory.AnyUnidentifiedQemu(), "the watchdog's feeder does not see it");
         Assert.Equal((Id, _process.Process.Id), Assert.Single((await _host.ListAsync()).Select(guest => (guest.Id!.Value, guest.ProcessId))));
 
         _storage.Hang(false);
         await _process.Process.Exited.WaitAsync(Real.Patience);
-        Assert.False(LiveGuests.AnyUnidentified());
+        Assert.False(HostInventory.AnyUnidentifiedQemu());
     }
 
     [Theory]
@@ -83,7 +82,7 @@ public sealed class HeldProcessTests : IAsyncLifetime
         var found = await WithoutDelayAsync(() => _host.ListAsync());
 
         Assert.Equal(isGuest ? [_process.Process.Id] : [], found.Select(guest => guest.ProcessId));
-        Assert.Equal(isGuest, await WithoutDelayAsync(() => Task.FromResult(LiveGuests.AnyUnidentified())));
+        Assert.Equal(isGuest, await WithoutDelayAsync(() => Task.FromResult(HostInventory.AnyUnidentifiedQemu())));
     }
 
     [Fact]
@@ -91,7 +90,7 @@ public sealed class HeldProcessTests : IAsyncLifetime
     {
         _host.Know([new GuestTraits(Id, Uuid, ["/elsewhere/d.raw"])]);
         Start("kvm", "qemu-system-i386", "-S", "-accel", "tcg,tb-size=8", "-m", "16", "-nodefaults", "-display", "none", "-drive", "format=raw,file=" + Disk);
-        await Real.EventuallyAsync(() => GuestMatcher.WrittenBy(_process.Process.Id).Contains(Disk), isOpen => isOpen, "the open disk");
+        await Real.EventuallyAsync(() => Real.FilesWrittenBy(_process.Process.Id).Contains(Disk), isOpen => isOpen, "the open disk");
         _storage.Hang(true);
 
         Assert.Empty(await WithoutDelayAsync(() => _host.ListAsync()));

@@ -3,6 +3,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drills.Canary;
 using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Drivers.Commands;
+using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Drivers.Libvirt;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
@@ -273,7 +274,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
 
         using var byHand = MigrateByHand();
         await ComesAsync();
-        var destination = LibvirtProcess.FindAll().Single(process => process.Uuid == _guest.Uuid && process.Id != source).Id;
+        var destination = Platforms.LibvirtGuests().Single(process => process.Uuid == _guest.Uuid && process.Id != source).Id;
         using DomainStatus here = new(source, "vm-103"), there = new(destination, "vm-103");
         await Real.EventuallyAsync(there.IsPausedByMigration, isPaused => isPaused, "libvirt's note of the copy that waits");
         Assert.False(here.IsPausedByMigration());

@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Inventory;
 
 namespace AkkaHa.Devices.Drivers.Commands;
 
@@ -25,7 +26,7 @@ internal sealed partial class CommandHypervisor
             return false;
         // Measured before the ages are read, so that the delay cannot make a daemon look younger than the call.
         var sinceCall = _time.GetElapsedTime(noticed);
-        return !LibvirtStarts.IsRestarted(LibvirtStarts.DaemonAges(), sinceCall);
+        return !LibvirtStarts.IsRestarted(Platforms.LibvirtDaemonAges(), sinceCall);
     }
 
     private LibvirtCallLog? CallLogOf(GuestRecord record) =>

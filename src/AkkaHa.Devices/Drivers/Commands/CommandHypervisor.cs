@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.ComponentModel;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Commands;
 using AkkaHa.Devices.Linux.Host;
@@ -457,7 +458,7 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
     {
         var needed = new Lazy<HashSet<int>>(
             () => SharedServers.Needed(record, _records.Known(), _settings.RunDirectory, ofAnyStart));
-        return process => LibvirtStarts.IsCall(process) || needed.Value.Contains(process.Id);
+        return process => LibvirtStarts.IsCall(new HostProcess(process)) || needed.Value.Contains(process.Id);
     }
 
     /// <summary>

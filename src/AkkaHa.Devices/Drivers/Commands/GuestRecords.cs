@@ -57,7 +57,7 @@ internal sealed class GuestRecords
         }
     }
 
-    /// <summary>Whether a directory has any record, so that a guest may be alive.</summary>
+    /// <summary>Whether a directory has any record. Its guest has no known process, so it may be alive.</summary>
     public static bool HasAny(string directory) =>
         Directory.Exists(directory) && Directory.EnumerateFiles(directory, "*" + Suffix).Any();
 

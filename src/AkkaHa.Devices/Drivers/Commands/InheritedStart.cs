@@ -1,5 +1,4 @@
-using System.Globalization;
-using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
@@ -11,7 +10,8 @@ namespace AkkaHa.Devices.Drivers.Commands;
 /// </summary>
 internal static class InheritedStart
 {
-    private const string Variable = "AKKAHA_START";
+    public const string Variable = "AKKAHA_START";
+
     private const string RunDirectoryVariable = "AKKAHA_RUN_DIRECTORY";
 
     /// <summary>Marks a start command's environment, so that it is recognized even if the settings change.</summary>
@@ -25,8 +25,6 @@ internal static class InheritedStart
         },
         Spares = spares,
     };
-
-    public static bool IsMarked(ProcessStat process) => ProcessStat.VariableOf(process.Id, Variable) is not null;
 
     /// <summary>
     /// Kills the processes that a guest's start has left, even in other sessions: they could start the guest long after
@@ -43,7 +41,7 @@ internal static class InheritedStart
         // Two clean scans are needed: a process that exits during a scan may have forked just before.
         for (var isClean = false; ;)
         {
-            var left = MarkedProcesses(record, runDirectory, ofAnyStart).FindAll(process => !spares(process));
+            var left = MarkedProcesses(record, runDirectory, ofAnyStart).FindAll(process => !spares(process.Stat));
             if (left.Count == 0 && isClean)
                 return true;
             isClean = left.Count == 0;
@@ -72,7 +70,7 @@ internal static class InheritedStart
     /// The live processes of the start command itself. <paramref name="start"/> is the current command, for records
     /// without start arguments.
     /// </summary>
-    public static List<ProcessStat> Commands(GuestRecord record, ToolCommand start)
+    public static List<HostProcess> Commands(GuestRecord record, ToolCommand start)
     {
         // Child processes inherit the mark, but only the command itself also has its arguments.
         var wanted = record.StartArguments is { } arguments
@@ -81,29 +79,28 @@ internal static class InheritedStart
                 Environment = new Dictionary<string, string?> { [Variable] = MarkOf(record) },
             }
             : start;
-        return [.. ProcessStat.ReadAll().Where(p => !p.IsDead && IsCallOf(p.Id, wanted))];
+        return HostInventory.CallsOf(wanted);
     }
 
     /// <summary>The run directories of all starts on this host that have left a process.</summary>
     public static IEnumerable<string> RunDirectories() => (
-        from process in ProcessStat.ReadAll()
-        where !process.IsDead
-        let directory = ProcessStat.VariableOf(process.Id, RunDirectoryVariable)
-        where directory is not null && !MachineMark.IsOfAnother(process.Id)
+        from process in HostInventory.Processes()
+        let directory = process.Variable(RunDirectoryVariable)
+        where directory is not null && !process.IsOfAnotherMachine
         select directory).Distinct();
 
     /// <summary>The processes that have the mark of a guest's start.</summary>
-    public static List<ProcessStat> MarkedProcesses(GuestRecord record, string runDirectory, bool ofAnyStart)
+    public static List<HostProcess> MarkedProcesses(GuestRecord record, string runDirectory, bool ofAnyStart)
     {
         bool IsMeant(string? mark) => mark == MarkOf(record)
             || (ofAnyStart && mark?.StartsWith(record.Name + " ", StringComparison.Ordinal) == true);
-        bool HasMark(int pid) =>
-            ProcessStat.VariableOf(pid, RunDirectoryVariable) == runDirectory && IsMeant(ProcessStat.VariableOf(pid, Variable));
-        return [.. ProcessStat.ReadAll().Where(p => !p.IsDead && HasMark(p.Id))];
+        bool HasMark(HostProcess process) =>
+            process.Variable(RunDirectoryVariable) == runDirectory && IsMeant(process.Variable(Variable));
+        return [.. HostInventory.Processes().Where(HasMark)];
     }
 
     private static async Task<bool> KillTreesAsync(
-        List<ProcessStat> roots, Predicate<ProcessStat> spares, TimeSpan timeout, TimeProvider time)
+        List<HostProcess> roots, Predicate<ProcessStat> spares, TimeSpan timeout, TimeProvider time)
     {
         foreach (var process in roots.SelectMany(root => ProcessTree.Kill(root.Id, spares)).ToList())
         {
@@ -116,24 +113,4 @@ internal static class InheritedStart
     }
 
     private static string MarkOf(GuestRecord record) => $"{record.Name} {GuestToken.Format(record.Token)}";
-
-    // An interpreter may precede the program, and only an agent's environment names its guest.
-    internal static bool IsCallOf(int processId, ToolCommand command) =>
-        Read(processId, "cmdline") is { } arguments
-        && arguments.TakeLast(command.Arguments.Count).SequenceEqual(command.Arguments)
-        && Read(processId, "environ") is { } environment
-        && command.Environment.All(variable => environment.Contains($"{variable.Key}={variable.Value}"));
-
-    private static string[]? Read(int processId, string file)
-    {
-        try
-        {
-            return ProcessMemory.Read(string.Create(CultureInfo.InvariantCulture, $"/proc/{processId}/{file}"))
-                ?.Split('\0', StringSplitOptions.RemoveEmptyEntries);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsCauseOf(e))
-        {
-            return null;
-        }
-    }
 }

@@ -1,3 +1,4 @@
+using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
@@ -24,8 +25,7 @@ internal static class InheritedStop
     public static void Kill(GuestRecord record, IReadOnlyCollection<ToolCommand> stops, string runDirectory)
     {
         var mark = new Dictionary<string, string?> { [Variable] = MarkOf(record, runDirectory) };
-        bool IsStop(int pid) => stops.Any(stop => InheritedStart.IsCallOf(pid, stop with { Environment = mark }));
-        foreach (var process in ProcessStat.ReadAll().Where(p => !p.IsDead && IsStop(p.Id)))
+        foreach (var process in HostInventory.CallsOf([.. stops.Select(stop => stop with { Environment = mark })]))
             ProcessTree.Kill(process.Id);
     }
 

@@ -1,3 +1,4 @@
+using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
@@ -36,18 +37,8 @@ internal static class Launchers
 
     private static List<WatchedProcess> Find(GuestRecord record, string runDirectory)
     {
-        var marked = InheritedStart.MarkedProcesses(record, runDirectory, ofAnyStart: true);
-        if (marked.Count == 0)
-            return [];
-        var all = ProcessStat.ReadAll();
-        var left = marked.SelectMany(root => ProcessTree.Of(root.Id, all))
-            .DistinctBy(process => process.Id).ToDictionary(process => process.Id);
-        bool IsServed(ProcessStat process) =>
-            left.TryGetValue(process.ParentId, out var parent) && (ProcessSockets.Listens(parent.Id) || IsServed(parent));
-        var shells = left.Values.Where(process => IsShell(process) && !IsServed(process));
+        var left = new ProcessForest(InheritedStart.MarkedProcesses(record, runDirectory, ofAnyStart: true));
+        var shells = left.Members.Where(process => process.IsShell && !left.ServerAndBranchOf(process.Stat).Any());
         return [.. shells.Select(process => WatchedProcess.Open(process.Id)).OfType<WatchedProcess>()];
     }
-
-    private static bool IsShell(ProcessStat process) =>
-        ProcessStat.ProgramOf(process.Id) is "sh" or "dash" or "bash" or "zsh" or "ksh" or "busybox";
 }

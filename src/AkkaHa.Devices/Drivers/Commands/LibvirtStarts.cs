@@ -1,4 +1,4 @@
-using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
@@ -14,27 +14,10 @@ internal static class LibvirtStarts
     // The resolution of a process's age.
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1.0 / ProcessStat.TicksPerSecond);
 
-    /// <summary>
-    /// Whether a process is such a call. One that stays attached to the console, or whose exit destroys the guest, is
-    /// not.
-    /// </summary>
-    public static bool IsCall(ProcessStat process) =>
-        process.Name == "virsh" && InheritedStart.IsMarked(process)
-        && process.Arguments()?.SelectMany(argument => argument.Split(' ')).ToList() is { } words
-        && words.Exists(word => word is "create" or "start" or "restore")
-        && !words.Exists(word => word is "--console" or "--autodestroy");
+    public static bool IsCall(HostProcess process) => Platforms.IsVirshStart(process, InheritedStart.Variable);
 
-    public static List<ProcessStat> Unanswered(GuestRecord record, string runDirectory) =>
+    public static List<HostProcess> Unanswered(GuestRecord record, string runDirectory) =>
         InheritedStart.MarkedProcesses(record, runDirectory, ofAnyStart: true).FindAll(IsCall);
-
-    /// <summary>The uptimes of the libvirt daemons that this process can see.</summary>
-    public static List<TimeSpan> DaemonAges() =>
-    [
-        .. from process in ProcessStat.ReadAll()
-           where process is { IsDead: false, Name: "libvirtd" or "virtqemud" or "virtlxcd" or "virtxend" or "virtchd" }
-               && !MachineMark.IsOfAnother(process.Id)
-           select process.Uptime(),
-    ];
 
     /// <summary>
     /// Whether libvirt was restarted since a call. If no daemon is visible, the one that got the call may still run

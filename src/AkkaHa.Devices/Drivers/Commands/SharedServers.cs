@@ -1,5 +1,4 @@
-using AkkaHa.Devices.Linux.Processes;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Drivers.Inventory;
 
 namespace AkkaHa.Devices.Drivers.Commands;
 
@@ -19,35 +18,21 @@ internal static class SharedServers
         var others = guests.Where(guest => guest.Name != record.Name).ToList();
         if (others.Count == 0)
             return [];
-        var all = ProcessStat.ReadAll();
-        var left = InheritedStart.MarkedProcesses(record, runDirectory, ofAnyStart).SelectMany(root => ProcessTree.Of(root.Id, all))
-            .DistinctBy(process => process.Id).ToDictionary(process => process.Id);
-        IEnumerable<int> Served(ProcessStat branch) =>
-            !left.TryGetValue(branch.ParentId, out var parent) ? []
-            : ProcessSockets.Listens(parent.Id)
-                ? ProcessTree.Of(branch.Id, all).Select(process => process.Id).Append(parent.Id)
-            : Served(parent);
+        var left = new ProcessForest(InheritedStart.MarkedProcesses(record, runDirectory, ofAnyStart));
         return
         [
-            .. from process in left.Values
-               let arguments = process.Arguments() ?? []
-               where others.Exists(other => NamesDisk(arguments, other, record) && !NamesDisk(arguments, record, other))
-               from needed in Served(process)
+            .. from process in left.Members
+               where others.Exists(other => NamesDisk(process, other, record) && !NamesDisk(process, record, other))
+               from needed in left.ServerAndBranchOf(process.Stat)
                select needed,
         ];
     }
 
     // An image that both guests use identifies neither.
-    private static bool NamesDisk(string[] arguments, GuestRecord of, GuestRecord notOf)
+    private static bool NamesDisk(HostProcess process, GuestRecord of, GuestRecord notOf)
     {
         var others = notOf.Definition.Disks.Select(disk => disk.Path).ToList();
         return of.Definition.Disks.Select(disk => disk.Path).Except(others)
-            .Any(path => Array.Exists(arguments, argument => NamesPath(argument, path, others)));
+            .Any(path => process.CommandLine.Mentions(path, others));
     }
-
-    // An argument that names /dev/vg/web2 does not name /dev/vg/web.
-    private static bool NamesPath(string argument, string path, List<string> others) =>
-        others.Where(other => other.Contains(path, StringComparison.Ordinal))
-            .Aggregate(argument, (rest, longer) => rest.Replace(longer, " ", StringComparison.Ordinal))
-            .Contains(path, StringComparison.Ordinal);
 }

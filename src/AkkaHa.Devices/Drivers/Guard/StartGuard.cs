@@ -1,7 +1,6 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Disks;
 using AkkaHa.Core.Model.Starts;
-using AkkaHa.Devices.Drivers.Unmanaged;
 using AkkaHa.Devices.Guard;
 using AkkaHa.Devices.Linux.Processes;
 
@@ -45,7 +44,7 @@ internal static class StartGuard
         from disk in attempt.Disks
         from written in Identities(disk, LibC.RealPath(disk) ?? disk)
         from guest in list
-        where guest.Disks.Any(own => Identities(own, GuestMatcher.Resolved(own)).Any(written.ClashesWith))
+        where guest.Disks.Any(own => Identities(own, OpenFile.Resolved(own)).Any(written.ClashesWith))
         select $"AkkaHa refuses to start {attempt.Name}: its disk {disk} belongs to the managed guest {guest.Id}. "
             + $"Use a copy of the disk, or release it: akkaha remove {guest.Id}").FirstOrDefault();
 

@@ -1,7 +1,6 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers.Unmanaged;
+using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Drivers.Hosting;
 
@@ -60,7 +59,7 @@ internal sealed class ForeignDiskCheck(
     private async Task<List<int>> ProcessesOfCommandAsync(ResourceId id, long began)
     {
         await catalog.ScanAliasesAsync().ConfigureAwait(false);
-        var copies = catalog.Unmanaged.Scan().ToLookup(copy => copy.Guest.Id, copy => copy.Process);
+        var copies = catalog.Copies.Scan().ToLookup(copy => copy.Guest.Id, copy => copy.Process);
         if (copies.Contains(id) || copies.Count == 0)
             return [.. copies[id]];
         // Listed after the scan, so that the guests of concurrent starts are included.
@@ -69,14 +68,14 @@ internal sealed class ForeignDiskCheck(
         return
         [
             .. from guest in copies
-               let processes = guest.Select(ProcessStat.Read).OfType<ProcessStat>().ToList()
+               let processes = guest.Select(HostInventory.Find).OfType<HostProcess>().ToList()
                from process in processes
                where IsNew(process) && (!listed.Contains(guest.Key) || !processes.TrueForAll(IsNew))
-                   && GuestMatcher.ValueOf(process.Arguments() ?? [], "-incoming") is null
+                   && !process.CommandLine.IsIncoming
                select process.Id,
         ];
 
-        bool IsNew(ProcessStat process) => process.Uptime() <= time.GetElapsedTime(began) + AgeError;
+        bool IsNew(HostProcess process) => process.Stat.Uptime() <= time.GetElapsedTime(began) + AgeError;
     }
 
     private ResourceId? OwnerOfForeignDisk(VmDefinition definition, IEnumerable<int> processes)
@@ -85,10 +84,9 @@ internal sealed class ForeignDiskCheck(
         var own = catalog.FingerprintOf(definition).Paths().ToHashSet(StringComparer.Ordinal);
         var others = catalog.Fingerprints()
             .FindAll(guest => guest.Id != definition.Id && !guest.IsRemoved && !own.Overlaps(guest.Paths()));
-        return (from process in processes
-                let arguments = ProcessStat.Read(process)?.Arguments()
-                where arguments is not null
-                from other in others.Where(GuestMatcher.Writes(process, arguments))
+        return (from qemu in processes.Select(HostInventory.Find)
+                where qemu is { CommandLine.IsMissing: false }
+                from other in others.Where(qemu.Disks.Writes())
                 select (ResourceId?)other.Id).FirstOrDefault();
     }
 }

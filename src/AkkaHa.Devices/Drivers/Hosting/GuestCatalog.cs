@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Drivers.Unmanaged;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
@@ -36,9 +37,12 @@ internal sealed class GuestCatalog
         (_hypervisor, _file, _volumes) = (hypervisor, file, volumes);
         _aliases = new DiskAliases(time);
         var libvirt = DriverSet.Find<LibvirtHypervisor>(hypervisor)?.Uri ?? "qemu:///system";
-        Unmanaged = new UnmanagedInstances(time, libvirt, outgoing, Publish);
+        Copies = new CopyScanner(time);
+        Unmanaged = new UnmanagedInstances(time, Copies, libvirt, outgoing, Publish);
         Shares = new ShareWrites(time, Publish);
     }
+
+    public CopyScanner Copies { get; }
 
     public UnmanagedInstances Unmanaged { get; }
 
@@ -134,7 +138,7 @@ internal sealed class GuestCatalog
     /// </summary>
     public async Task ScanAliasesAsync()
     {
-        var isNeeded = Unmanaged.TakeNeedOfAliases();
+        var isNeeded = Copies.TakeNeedOfAliases();
         List<GuestTraits> fingerprints;
         lock (_lock)
         {
@@ -159,7 +163,7 @@ internal sealed class GuestCatalog
         Shares.Note(guest.Disks.Concat(guest.Aliases).Select(file => (guest.Id, file)));
     }
 
-    public void NoteOpenDisks(IReadOnlyList<(int Process, GuestTraits Guest)> copies, int[] incoming)
+    public void NoteOpenDisks(IReadOnlyList<GuestCopy> copies, int[] incoming)
     {
         var isNewPort = false;
         foreach (var guest in copies.GroupBy(copy => copy.Guest, copy => copy.Process))
@@ -208,7 +212,7 @@ internal sealed class GuestCatalog
     {
         var over = Fingerprints().FindAll(guest =>
             guest is { IsRemoved: true, WrittenOnShares.Count: 0 }
-            && guest.Processes.All(process => KnownProcess.Of(process.Id) != process)
+            && !guest.Processes.Any(process => process.Exists())
             && LiveGuests.AreWritesOver([guest]));
         if (over.Count == 0)
             return;
@@ -238,7 +242,7 @@ internal sealed class GuestCatalog
                 Processes = [.. processes[guest.Id]],
                 MayRespawn = [.. processes[guest.Id].Where(Unmanaged.MayRespawn)],
             });
-            Unmanaged.Register(fingerprints);
+            Copies.Register(fingerprints);
             try
             {
                 _file?.Write(fingerprints);
@@ -264,7 +268,7 @@ internal sealed class GuestCatalog
             _removed.Remove(id);
         if (_managed.FindAll(guest => !listed.Contains(guest.Id)) is not { Count: > 0 } gone)
             return;
-        var copies = Unmanaged.Scan().ToLookup(copy => copy.Guest.Id, copy => KnownProcess.Of(copy.Process));
+        var copies = Copies.Scan().ToLookup(copy => copy.Guest.Id, copy => KnownProcess.Of(copy.Process));
         bool HasRemains(GuestTraits guest) => copies.Contains(guest.Id) || guest.WrittenOnShares.Count > 0;
         foreach (var guest in Shares.WithMarks(gone).Where(HasRemains))
             _removed[guest.Id] = _aliases.WithAliases(guest) with

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers.Unmanaged;
+using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 
@@ -8,11 +8,10 @@ namespace AkkaHa.Devices.Drivers.Hosting;
 
 /// <summary>Finds instances of a guest that no driver lists, and other writers of its disks.</summary>
 internal sealed class GuestScanner(
-    IHypervisor hypervisor, GuestCatalog catalog, GuestInventory inventory, Departures outgoing)
+    IHypervisor hypervisor, GuestCatalog catalog, GuestLister lister, Departures outgoing)
 {
     // Each query is a process. More at once would only run into their timeouts.
     private static readonly int ParallelQueries = 2 * Environment.ProcessorCount;
-    private static readonly RunningGuest Kernel = new(GuestReport.KernelAsWriter, Guid.Empty, 0, RunState.Running);
 
     private readonly List<VmDisk> _soughtDisks = [];
     private readonly Lock _lock = new();
@@ -31,7 +30,7 @@ internal sealed class GuestScanner(
         {
             if (hypervisor is IGuestSearch search
                 && await search.SearchAsync(definition, isPlaced, cancellationToken).ConfigureAwait(false) is { } found)
-                return catalog.Unmanaged.WithProcessState(found, catalog.Unmanaged.Scan());
+                return catalog.Unmanaged.WithProcessState(found, catalog.Copies.Scan());
         }
         catch (IOException) when (!isPlaced)
         {
@@ -49,13 +48,13 @@ internal sealed class GuestScanner(
         await catalog.ScanAliasesAsync().ConfigureAwait(false);
         catalog.RetryPublish();
         if (catalog.Shares.IsAnyWritten)
-            await inventory.SettleSharesAsync(catalog.Unmanaged.Scan(), cancellationToken).ConfigureAwait(false);
+            await lister.SettleSharesAsync(catalog.Copies.Scan(), cancellationToken).ConfigureAwait(false);
         else
-            inventory.NoteOpenDisks(catalog.Unmanaged.Scan());
+            lister.NoteOpenDisks(catalog.Copies.Scan());
         catalog.ForgetRemoved();
         if (hypervisor is not IGuestSearch { HidesStrangers: true } search)
             return [];
-        var listed = (await inventory.ListAsync(cancellationToken).ConfigureAwait(false))
+        var listed = (await lister.ListAsync(cancellationToken).ConfigureAwait(false))
             .Select(guest => guest.Id).ToHashSet();
         var unlisted = catalog.Managed.Where(guest => !listed.Contains(guest.Id));
         var errors = new ConcurrentQueue<string>();
@@ -69,7 +68,7 @@ internal sealed class GuestScanner(
                 var alive = await search.SearchAsync(GuestCatalog.DefinitionOf(guest), isPlaced: false, cancellationToken)
                     .ConfigureAwait(false);
                 if (alive is not null)
-                    found.Enqueue(catalog.Unmanaged.WithProcessState(alive, catalog.Unmanaged.Scan()));
+                    found.Enqueue(catalog.Unmanaged.WithProcessState(alive, catalog.Copies.Scan()));
             }
             catch (IOException e)
             {
@@ -97,7 +96,8 @@ internal sealed class GuestScanner(
             return scan.Guests.FirstOrDefault(guest => guest.Id == definition.Id)
                 ?? scan.Guests.FirstOrDefault(guest =>
                     guest.Id is { } id && (hypervisor as IGuestSearch)?.HasDiskOf(id, definition) == true)
-                ?? scan.Writers.FirstOrDefault(writer => writer.Guest.Id != definition.Id && writer.Writes(sought)).Guest;
+                ?? scan.Writers.FirstOrDefault(writer => writer.Guest.Id != definition.Id && writer.Writes(sought))
+                    ?.Guest;
         }
     }
 
@@ -134,12 +134,13 @@ internal sealed class GuestScanner(
         async Task<Scan> ScanAsync(List<VmDisk> disks)
         {
             await catalog.ScanAliasesAsync(disks).ConfigureAwait(false);
-            var writers = catalog.Unmanaged.Writers(out var copies);
-            var guests = await inventory.SettleSharesAsync(copies, CancellationToken.None).ConfigureAwait(false);
+            var writers = catalog.Copies.Writers(out var copies);
+            var guests = await lister.SettleSharesAsync(copies, CancellationToken.None).ConfigureAwait(false);
             // After the listing: a guest that is not listed can queue no further writes.
             var isSent = !disks.Exists(disk => UnsentWrites.IsOnNetwork(disk.Path))
                 || UnsentWrites.Drop(catalog.Fingerprints());
-            return new Scan(guests, [.. writers, .. OtherWriters.Of(catalog.Fingerprints()), (Kernel, KernelHoldsWrites)]);
+            var kernel = new DiskWriter(GuestReport.KernelAsWriter, 0, KernelHoldsWrites);
+            return new Scan(guests, [.. writers, .. OpenDisks.OtherWriters(catalog.Fingerprints()), kernel]);
 
             bool KernelHoldsWrites(GuestTraits guest) => catalog.Shares.AnyOf(guest)
                 || QueuedWrites.AnyOf(guest)
@@ -147,6 +148,5 @@ internal sealed class GuestScanner(
         }
     }
 
-    private sealed record Scan(
-        IReadOnlyList<RunningGuest> Guests, IReadOnlyList<(RunningGuest Guest, Func<GuestTraits, bool> Writes)> Writers);
+    private sealed record Scan(IReadOnlyList<RunningGuest> Guests, IReadOnlyList<DiskWriter> Writers);
 }

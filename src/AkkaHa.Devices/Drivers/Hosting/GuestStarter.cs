@@ -11,7 +11,7 @@ internal sealed class GuestStarter(
     IHypervisor hypervisor,
     HostGate gate,
     GuestCatalog catalog,
-    GuestInventory inventory,
+    GuestLister lister,
     ForeignDiskCheck disks,
     Departures outgoing,
     IDiskOwnership? ownership,
@@ -75,7 +75,7 @@ internal sealed class GuestStarter(
         if (LacksDriverOf(definition))
             return new IncomingOutcome(DriverSet.Missing(definition));
         Recognize(definition);
-        if (inventory.Migration is not { } migration)
+        if (lister.Migration is not { } migration)
             return new IncomingOutcome(new StartOutcome(
                 StartVerdict.Failed,
                 $"{definition.Id} cannot be received: "

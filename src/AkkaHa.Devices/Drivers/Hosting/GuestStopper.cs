@@ -9,7 +9,7 @@ namespace AkkaHa.Devices.Drivers.Hosting;
 internal sealed class GuestStopper(
     IHypervisor hypervisor,
     GuestCatalog catalog,
-    GuestInventory inventory,
+    GuestLister lister,
     Departures outgoing,
     SharedVolumes? volumes,
     TimeProvider time)
@@ -36,7 +36,7 @@ internal sealed class GuestStopper(
         var killed = new SortedSet<string>(StringComparer.Ordinal);
         while (true)
         {
-            var guests = await inventory.ListAsync(CancellationToken.None).ConfigureAwait(false);
+            var guests = await lister.ListAsync(CancellationToken.None).ConfigureAwait(false);
             // A record may outlive its guest, as after a power cut. Such a guest's disks need no check.
             killed.UnionWith(guests.Where(guest => !guest.SeemsGone).Select(guest => guest.Name));
             var outcomes = await Task.WhenAll(guests.Where(guest => guest.Id is not null)
@@ -72,7 +72,7 @@ internal sealed class GuestStopper(
     private async Task<StopOutcome> StopOrKillAsync(
         ResourceId id, Func<Task<StopOutcome>> byDriver, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        if (inventory.PendingStarts is { } pending && pending.List().Any(start => start.Id == id))
+        if (lister.PendingStarts is { } pending && pending.List().Any(start => start.Id == id))
         {
             // An existing process is killed at once, which also aborts a start that hangs in it.
             if (timeout == TimeSpan.Zero)

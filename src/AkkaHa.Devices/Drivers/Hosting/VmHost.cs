@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Drivers.Hosting;
+using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Drivers.Migration;
-using AkkaHa.Devices.Drivers.Unmanaged;
 using AkkaHa.Devices.Guard;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Hypervisors.Volumes;
@@ -21,7 +21,7 @@ public sealed class VmHost
     private readonly Departures _outgoing;
     private readonly HostGate _gate;
     private readonly GuestCatalog _catalog;
-    private readonly GuestInventory _inventory;
+    private readonly GuestLister _lister;
     private readonly GuestScanner _scanner;
     private readonly GuestStopper _stopper;
     private readonly GuestStarter _starter;
@@ -42,15 +42,15 @@ public sealed class VmHost
         _ = hypervisor.Watch(_outgoing.Note);
         _gate = new HostGate(bootTime ?? HostClock.BootTime);
         _catalog = new GuestCatalog(hypervisor, time, _outgoing, known, volumes);
-        _inventory = new GuestInventory(hypervisor, _catalog, _outgoing);
-        _scanner = new GuestScanner(hypervisor, _catalog, _inventory, _outgoing);
-        _stopper = new GuestStopper(hypervisor, _catalog, _inventory, _outgoing, volumes, time);
+        _lister = new GuestLister(hypervisor, _catalog, _outgoing);
+        _scanner = new GuestScanner(hypervisor, _catalog, _lister, _outgoing);
+        _stopper = new GuestStopper(hypervisor, _catalog, _lister, _outgoing, volumes, time);
         var disks = new ForeignDiskCheck(hypervisor, _catalog, _stopper, time);
-        _starter = new GuestStarter(hypervisor, _gate, _catalog, _inventory, disks, _outgoing, ownership, volumes);
+        _starter = new GuestStarter(hypervisor, _gate, _catalog, _lister, disks, _outgoing, ownership, volumes);
     }
 
     /// <summary>The starts that have reached the start guard; null on a host without one.</summary>
-    public PendingStarts? PendingStarts { get => _inventory.PendingStarts; init => _inventory.PendingStarts = value; }
+    public PendingStarts? PendingStarts { get => _lister.PendingStarts; init => _lister.PendingStarts = value; }
 
     /// <summary>Whether the lease has expired without the guests being killed.</summary>
     public bool HasLapsedLease => _gate.HasLapsedLease;
@@ -62,7 +62,7 @@ public sealed class VmHost
     public bool KnowsGuests => _catalog.Managed.Count > 0;
 
     /// <inheritdoc />
-    public ILiveMigration? Migration => _inventory.Migration;
+    public ILiveMigration? Migration => _lister.Migration;
 
     /// <inheritdoc />
     public IEnumerable<ResourceId> MovedByHand => _outgoing.ByHand;
@@ -127,7 +127,7 @@ public sealed class VmHost
 
     /// <inheritdoc />
     public Task<IReadOnlyList<RunningGuest>> ListAsync(CancellationToken cancellationToken = default) =>
-        _inventory.ListAsync(cancellationToken);
+        _lister.ListAsync(cancellationToken);
 
     /// <inheritdoc />
     public Task<RunningGuest?> SearchAsync(
@@ -139,7 +139,7 @@ public sealed class VmHost
         _scanner.FindUnmanagedAsync(cancellationToken);
 
     /// <inheritdoc />
-    public void EndSecondCopy(int processId) => _catalog.Unmanaged.KillSecondCopy(processId);
+    public void EndSecondCopy(int processId) => _catalog.Copies.Kill(processId);
 
     /// <inheritdoc />
     public void Know(IEnumerable<GuestTraits> guests) => _catalog.Register(guests);

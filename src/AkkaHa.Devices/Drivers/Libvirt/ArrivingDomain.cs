@@ -1,4 +1,5 @@
 using System.Xml.Linq;
+using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
 
 namespace AkkaHa.Devices.Drivers.Libvirt;

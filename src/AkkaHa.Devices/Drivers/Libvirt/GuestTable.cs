@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Libvirt;
@@ -52,7 +53,7 @@ internal sealed class GuestTable(
     {
         var isFirst = _resources is null;
         _resources = resources;
-        var running = isFirst ? LibvirtProcess.FindAll(resources) : null;
+        var running = isFirst ? Platforms.LibvirtGuests(resources) : null;
         // A guest that an earlier daemon was migrating has gone since. Its mark must not apply to the next instance.
         foreach (var name in running is null ? [] : resources.Values.Except(running.Select(process => process.Name)))
             marks.ForgetSending(name);
@@ -74,12 +75,12 @@ internal sealed class GuestTable(
     /// <returns>Those that another node started, which are not tracked yet. They may have been migrated here.</returns>
     public List<LibvirtProcess> Discover()
     {
-        var found = LibvirtProcess.FindAll(_resources)
+        var found = Platforms.LibvirtGuests(_resources)
             .Where(process => !_guests.TryGetValue(process.Name, out var known) || known.Process.Id != process.Id)
             .ToLookup(process => process.IsFromElsewhere(settings.Node) && !store.IsManaged(process.Uuid));
         foreach (var process in found[false])
             Track(process);
-        return [.. found[true].Where(process => ProcessStat.IsOfThisHost(process.Id))];
+        return [.. found[true].Where(guest => guest.Process.IsOfThisHost)];
     }
 
     public void Track(LibvirtProcess found)

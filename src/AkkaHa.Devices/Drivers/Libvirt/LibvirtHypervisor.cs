@@ -1,5 +1,6 @@
 using System.Xml.Linq;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Drivers.Libvirt;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
 using AkkaHa.Devices.Drivers.Migration;
@@ -48,7 +49,7 @@ public sealed class LibvirtHypervisor
         _newCheck = () => new HostCheck(client, files, disks, guest => _table.Guests.ContainsKey(guest.GuestName), time);
         Definitions = store;
         Directory.CreateDirectory(settings.RunDirectory);
-        LibvirtProcess.WriteMarker(settings.RunDirectory, settings.Node);
+        Platforms.WriteLibvirtMarker(settings.RunDirectory, settings.Node);
     }
 
     /// <inheritdoc />

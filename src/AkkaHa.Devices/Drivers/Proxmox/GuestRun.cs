@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Drivers.Qmp;
 using AkkaHa.Devices.Processes;
 
@@ -44,10 +45,10 @@ internal sealed class GuestRun(int firstPid)
         (Process, Status) = (process, null);
         if (process is null)
             return;
-        var arguments = process.Arguments() ?? [];
+        var commandLine = new HostProcess(process).CommandLine;
         var hasRun = StartTicks > 0 && !IsWaiting;
-        IsIncoming = arguments.Contains("-incoming");
-        IsWaiting = !hasRun && arguments.Contains("-S") && process.Uptime() < Spawning;
+        IsIncoming = commandLine.Has("-incoming");
+        IsWaiting = !hasRun && commandLine.Has("-S") && process.Uptime() < Spawning;
         (_last, Backup) = (process, null);
     }
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers.Unmanaged;
+using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
@@ -10,24 +10,14 @@ namespace AkkaHa.Devices.Drivers.Proxmox;
 /// <summary>Finds and kills guests by pidfile and cgroup. Unlike qm and pct, that works without pmxcfs.</summary>
 internal sealed class ProxmoxProcesses(ProxmoxHost host)
 {
-    private const string RunDirectory = "/run/qemu-server/";
-
-    /// <summary>Whether Proxmox has started the QEMU with this command line.</summary>
-    public static bool IsProxmox(string[] arguments) =>
-        GuestMatcher.ValueOf(arguments, "-pidfile")?.Contains(RunDirectory, StringComparison.Ordinal) == true;
-
-    public static Guid? UuidOf(string[] arguments) => IsProxmox(arguments)
-        && FoundGuest.IdOf(Path.GetFileNameWithoutExtension(GuestMatcher.ValueOf(arguments, "-pidfile")!)) is { } id
-            ? ProxmoxHost.UuidOf(id)
-            : null;
-
     public bool AnyManaged(TraitFile known) => File.Exists(host.Tool("qm")) && known.WrittenAt is not null
         && known.Read().Any(guest =>
             guest is { Driver: DriverDefinition.Proxmox, IsRemoved: false } && Find(guest.Id) is not null);
 
     /// <summary>A VM's QEMU, or the oldest process of a container.</summary>
     public ProcessStat? Find(ResourceId id) => id.Kind == ResourceKind.Vm
-        ? Alive(host.RunFile(id, "pid")).Concat(Members(Cgroup(id))).FirstOrDefault(process => IsQemuOf(process, id))
+        ? Alive(host.RunFile(id, "pid")).Concat(Members(Cgroup(id)))
+            .FirstOrDefault(process => Platforms.IsProxmoxVm(new HostProcess(process), id))
         : Members(MonitorCgroup(id)).Concat(Members(Cgroup(id))).MinBy(process => process.StartTicks);
 
     /// <summary>With <paramref name="sparesMonitor"/>, a container's monitor survives to unmount its volumes.</summary>
@@ -43,12 +33,6 @@ internal sealed class ProxmoxProcesses(ProxmoxHost host)
         id.Kind == ResourceKind.Vm ? $"qemu.slice/{ProxmoxHost.Vmid(id)}.scope" : $"lxc/{ProxmoxHost.Vmid(id)}";
 
     private static string MonitorCgroup(ResourceId id) => $"lxc.monitor/{ProxmoxHost.Vmid(id)}";
-
-    // A killed QEMU loses its command line before its last write, and a stale pidfile may name any process.
-    private static bool IsQemuOf(ProcessStat process, ResourceId id) =>
-        process.Arguments() is { } arguments && GuestMatcher.IsQemu(process.Id, arguments)
-        && (ProcessStat.IsNameAlone(arguments) || GuestMatcher.ValueOf(arguments, "-pidfile")
-            ?.EndsWith($"{RunDirectory}{ProxmoxHost.Vmid(id)}.pid", StringComparison.Ordinal) == true);
 
     private IEnumerable<ProcessStat> Members(string cgroup) =>
         Below($"{host.Root}/sys/fs/cgroup/{cgroup}").Concat(Below($"{host.Root}/sys/fs/cgroup/unified/{cgroup}"));

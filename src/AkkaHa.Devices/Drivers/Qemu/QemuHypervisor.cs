@@ -1,5 +1,6 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
+using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Drivers.Qmp;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Qmp;
@@ -74,11 +75,11 @@ internal sealed class QemuHypervisor(QemuSettings settings, IToolRunner tools, T
     // QEMU does not send disk names: the guest would continue on whatever the destination has opened.
     private static string? OtherDisks(LiveGuest guest, IReadOnlyList<DiskDefinition> opened)
     {
-        var arguments = ProcessStat.Read(guest.Process.Id)?.Arguments() ?? [];
-        var own = DiskUse.WrittenBy(arguments).ToList();
+        var commandLine = HostInventory.CommandLineOf(guest.Process.Id);
+        var own = commandLine.WrittenDisks.ToList();
         var hasSameDisks = opened.SelectMany(disk => DiskUse.Of(disk with { Storage = "" }))
             .All(use => use.Identity.IsBelow || own.Exists(use.Identity.ClashesWith));
-        return hasSameDisks ? null : string.Join(", ", DiskUse.WrittenNames([.. arguments.Skip(1)]));
+        return hasSameDisks ? null : string.Join(", ", DiskUse.WrittenNames([.. commandLine.Arguments.Skip(1)]));
     }
 
     private Task<MigrationOutcome> WithAsync(ResourceId id, Func<LiveGuest, Task<MigrationOutcome>> work) =>

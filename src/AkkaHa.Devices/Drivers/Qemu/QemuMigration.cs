@@ -1,11 +1,11 @@
 using System.Text.Json.Nodes;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Drivers.Migration;
 using AkkaHa.Devices.Drivers.Qmp;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Qmp;
 using AkkaHa.Devices.Linux.Processes;
-using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Drivers.Qemu;
 
@@ -53,7 +53,7 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
                 + $"To restart it on another node: akkaha relocate {id} NODE");
         }
 
-        if (IncomingAddress.UriFor(address, ProcessStat.Read(guest.Process.Id)?.Arguments() ?? []) is not { } uri)
+        if (IncomingAddress.UriFor(address, HostInventory.CommandLineOf(guest.Process.Id).Arguments) is not { } uri)
         {
             return new MigrationOutcome(
                 MigrationStage.Failed,
@@ -157,7 +157,7 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
     {
         var devices = await guest.ExecuteAsync("query-block", null, settings.Timeouts.Command, cancellationToken)
             .ConfigureAwait(false);
-        return BlockDevices.WrittenSinceStart(devices, ProcessStat.Read(guest.Process.Id)?.Arguments() ?? []);
+        return BlockDevices.WrittenSinceStart(devices, HostInventory.CommandLineOf(guest.Process.Id).Arguments);
     }
 
     public async Task<MigrationOutcome> CompleteAsync(LiveGuest guest, ResourceId id, CancellationToken cancellationToken)

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
+using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Qmp;
 using AkkaHa.Devices.Linux.Host;
@@ -352,7 +353,7 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl
 
     private void Discover()
     {
-        foreach (var found in GuestProcess.FindAll(_runDirectory))
+        foreach (var found in HostInventory.GuestsIn(_runDirectory))
         {
             if (_guests.TryGetValue(found.Name, out var known) && known.Process.Id == found.Id)
                 continue;

@@ -2,11 +2,10 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Hosting;
+using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
-using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
-using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Devices.Drivers.Unmanaged;
@@ -67,18 +66,12 @@ internal sealed class DiskAliases(TimeProvider time)
 
     /// <summary>The paths that QEMU processes write, keyed by the identity of the file or device.</summary>
     private static ILookup<string, (int Process, string Path)> OpenFiles() =>
-        (from process in ProcessStat.ReadAll()
-         let arguments = process.IsDead ? null : process.Arguments()
-         where arguments is not null && GuestMatcher.IsQemu(process.Id, arguments)
-             && !MachineMark.IsOfAnother(process.Id)
-         from file in OpenFile.Of(process.Id)
-         where file.IsWritten
-         // After a remount, a share's files have different numbers than the descriptors that are still open.
-         from path in GuestMatcher.FormerPaths(file.Path, arguments)
-             .Select(former => GuestMatcher.AsOpenedBy(process.Id, former)).Prepend(file.Link)
+        (from qemu in HostInventory.Qemus()
+         from file in qemu.WrittenFiles()
+         from path in qemu.Disks.PathsTo(file)
          from identity in DiskSight.Identify(path, isImage: false)
          where !identity.IsBelow
-         select (identity.Key, File: (process.Id, file.Path))).ToLookup(open => open.Key, open => open.File);
+         select (identity.Key, File: (qemu.Id, file.Path))).ToLookup(open => open.Key, open => open.File);
 
     // Another volume may reuse a device number at any time, so a device is an alias only for the process that has it
     // open now.
@@ -93,7 +86,7 @@ internal sealed class DiskAliases(TimeProvider time)
             ? ImageFiles.DataPathsOf(disk).Select(LibC.RealPath).OfType<string>()
                 .Where(file => !file.StartsWith("/dev/", StringComparison.Ordinal))
             : [];
-        var paths = opened.Select(file => GuestMatcher.AsOpenedBy(file.Process, file.Path))
+        var paths = opened.Select(file => QemuDisks.AsOpenedBy(file.Process, file.Path))
             .Concat(data).Append(real).Append(device ?? disk);
         return [.. paths.Where(alias => alias != disk).Distinct().Order(StringComparer.Ordinal)];
     }

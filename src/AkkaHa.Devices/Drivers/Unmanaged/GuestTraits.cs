@@ -1,6 +1,6 @@
 using System.Collections.ObjectModel;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers.Unmanaged;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors.ByHand;
@@ -54,7 +54,7 @@ public sealed record GuestTraits(ResourceId Id, Guid Uuid, IReadOnlyList<string>
     internal bool IsRemoved { get; init; }
 
     /// <summary>Every path by which a process on this node may have opened one of its writable disks.</summary>
-    internal IEnumerable<string> Paths() => Disks.Select(GuestMatcher.Resolved).Concat(Aliases);
+    internal IEnumerable<string> Paths() => Disks.Select(OpenFile.Resolved).Concat(Aliases);
 
     /// <summary>Derives the fingerprint from a definition.</summary>
     public static GuestTraits Of(VmDefinition definition)
@@ -82,6 +82,9 @@ public readonly record struct KnownProcess(int Id, long StartTicks)
     /// <summary>The process that has this PID now; null if there is none.</summary>
     internal static KnownProcess? Of(int id) =>
         ProcessStat.Read(id) is { } process ? new KnownProcess(id, process.StartTicks) : null;
+
+    /// <summary>Whether it is still in the process table.</summary>
+    internal bool Exists() => Of(Id) == this;
 }
 
 /// <summary>Finds instances of guests that it did not start, by their fingerprints.</summary>

@@ -1,6 +1,5 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Hypervisors.ByHand;
-using AkkaHa.Devices.Linux.Processes;
+using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Drivers.Unmanaged;
@@ -18,26 +17,21 @@ internal static class SecondCopies
     /// A process that writes the guest's disks besides the guest itself. The guest itself is the process that its
     /// driver knows, or else the oldest one.
     /// </summary>
-    public static int? Find(RunningGuest guest, bool isManaged, IEnumerable<(int Process, GuestTraits Guest)> copies)
+    public static int? Find(RunningGuest guest, bool isManaged, IEnumerable<GuestCopy> copies)
     {
-        var sharing = Sharing([.. copies.Select(copy => copy.Process)]);
+        var sharing = OpenDisks.SharingADisk([.. copies.Select(copy => copy.Process)]);
         var writers = (
             from copy in copies
-            let process = ProcessStat.Read(copy.Process)
-            where process is { IsDead: false } && process.Uptime() >= MinimumAge
-            let arguments = process.Arguments()
-            where arguments is not null && !ProcessStat.IsNameAlone(arguments)
-            let isKnown = isManaged && process.Id == guest.ProcessId
-            let writesDisk = sharing.Contains(process.Id) || GuestMatcher.Writes(process.Id, arguments)(copy.Guest)
+            let qemu = HostInventory.Find(copy.Process)
+            where qemu is { Stat.IsDead: false } && qemu.Stat.Uptime() >= MinimumAge && qemu.CommandLine.IsComplete
+            let isKnown = isManaged && qemu.Id == guest.ProcessId
+            let writesDisk = sharing.Contains(qemu.Id) || qemu.Disks.Writes()(copy.Guest)
             // After a snapshot the guest itself writes an overlay, and after a pivot a different disk.
-            where writesDisk
-                || (GuestMatcher.WrittenDisks(process.Id, arguments).Any()
-                    && (isKnown || GuestMatcher.HasOpen(process.Id, arguments)(copy.Guest)))
-            orderby isKnown descending, process.StartTicks
+            where writesDisk || (qemu.Disks.Written().Any() && (isKnown || qemu.Disks.HasOpen()(copy.Guest)))
+            orderby isKnown descending, qemu.Stat.StartTicks
             select (
-                process.Id, process.ParentId, process.StartTicks, WritesDisk: writesDisk,
-                MayWait: MayWaitForGuest(arguments),
-                IsIncoming: GuestMatcher.ValueOf(arguments, "-incoming") is not null)).ToList();
+                qemu.Id, qemu.Stat.ParentId, qemu.Stat.StartTicks, WritesDisk: writesDisk,
+                MayWait: qemu.CommandLine.MayWaitAsWriter, qemu.CommandLine.IsIncoming)).ToList();
         // Next to a paused guest, only a process that has booted since is a second copy: any other may be the other end
         // of its migration. HA's own migrations come from other nodes.
         var others = guest.State is RunState.Running or RunState.Unknown ? writers.Skip(1)
@@ -49,31 +43,4 @@ internal static class SecondCopies
         return others.Where(writer => writer.WritesDisk && !writer.MayWait && !IsWriter(writer.ParentId))
             .Select(writer => (int?)writer.Id).FirstOrDefault();
     }
-
-    /// <summary>
-    /// The processes that write a common file which one of their command lines names. After a snapshot or a pivot, that
-    /// file is not one of the guest's original disks.
-    /// </summary>
-    private static HashSet<int> Sharing(IReadOnlyList<int> processes)
-    {
-        var arguments = processes.SelectMany(pid => ProcessStat.Read(pid)?.Arguments() ?? []).ToList();
-        return
-        [
-            .. from pid in processes
-               from file in OpenFile.Of(pid)
-               where file.MayBeWrittenDisk
-                   && arguments.Exists(argument => argument.Contains(Path.GetFileName(file.Path), StringComparison.Ordinal))
-               group pid by file.Path into writers
-               where writers.Distinct().Count() > 1
-               from pid in writers
-               select pid,
-        ];
-    }
-
-    // A migration target opens -drive files for writing only when it resumes. It may open -blockdev files for writing
-    // at once, and its use of network disks is invisible.
-    private static bool MayWaitForGuest(string[] arguments) =>
-        GuestMatcher.ValueOf(arguments, "-incoming") is not null
-        && (GuestMatcher.ValueOf(arguments, "-blockdev") is not null
-            || DiskUse.WrittenBy(arguments).Any(disk => disk.Path is null));
 }

@@ -1,8 +1,8 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Drivers.Libvirt;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
-using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Drivers.Unmanaged;
@@ -33,7 +33,7 @@ internal sealed class UnmanagedInstance : IDisposable
     public UnmanagedInstance(GuestTraits fingerprint, WatchedProcess process, string libvirtUri)
     {
         (Fingerprint, Process) = (fingerprint, process);
-        if (LibvirtProcess.DomainOf(ProcessStat.Read(process.Id)?.Arguments() ?? []) is { } domain)
+        if (Platforms.LibvirtDomainOf(HostInventory.CommandLineOf(process.Id)) is { } domain)
             (_log, _status) = (new DomainLog(process.Id, domain, libvirtUri), new DomainStatus(process.Id, domain));
     }
 
@@ -67,24 +67,20 @@ internal sealed class UnmanagedInstance : IDisposable
     /// </summary>
     public RunningGuest Poll()
     {
-        var stat = ProcessStat.Read(Process.Id);
+        var qemu = HostInventory.Find(Process.Id);
         var isPaused = false;
-        if (stat?.Arguments() is { } arguments)
+        if (qemu is { CommandLine.IsMissing: false })
         {
-            var (isIncoming, isNew) = (GuestMatcher.ValueOf(arguments, "-incoming") is not null, stat.Uptime() < StartupTime);
+            var (isIncoming, isNew) = (qemu.CommandLine.IsIncoming, qemu.Stat.Uptime() < StartupTime);
             isPaused = _status?.IsPausedByMigration() == true
-                || GuestMatcher.HasReleasedDisks(Process.Id, arguments, Fingerprint with { Aliases = [.. Fingerprint.Aliases, .. _written] })
+                || qemu.Disks.HasReleased(Fingerprint with { Aliases = [.. Fingerprint.Aliases, .. _written] })
                 || (isIncoming && isNew && _status is not null);
-            List<string> written =
-            [
-                .. OpenFile.Of(Process.Id).Where(file => GuestMatcher.IsWrittenDisk(file, arguments)).Select(file => file.Path),
-            ];
-            var isWriting = written.Count > 0 || GuestMatcher.Writes(Process.Id, arguments)(Fingerprint);
+            var written = qemu.Disks.Written().ToList();
+            var isWriting = written.Count > 0 || qemu.Disks.Writes()(Fingerprint);
             // A migration target may wait for a socket before it opens its disks. If its descriptors cannot be read, it
             // may have opened them.
             isPaused |= isIncoming && !_hasHadDisks && !isWriting
-                && DiskUse.WrittenBy(arguments).Any(disk => disk.Path is not null)
-                && OpenFile.Descriptors(Process.Id).Any();
+                && qemu.CommandLine.WrittenPaths.Any() && qemu.HasReadableFiles;
             // Only a writable disk proves that it runs again: an exiting process has none open.
             if (!isPaused && isWriting)
                 (_hasHadDisks, _isMigratingAway, _written) = (true, false, written);
@@ -94,7 +90,7 @@ internal sealed class UnmanagedInstance : IDisposable
         var state = isPaused ? RunState.Paused : RunState.Running;
         return new RunningGuest(VmDefinition.NameOf(Id), Fingerprint.Uuid, Process.Id, state)
         {
-            Uptime = stat?.Uptime() ?? TimeSpan.Zero,
+            Uptime = qemu?.Stat.Uptime() ?? TimeSpan.Zero,
             Standstill = isPaused && _isMigratingAway ? Standstill.Leaving : Standstill.None,
             SeemsPaused = _status?.IsPaused() == true,
         };

@@ -1,8 +1,7 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Hypervisors.ByHand;
-using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
@@ -14,23 +13,19 @@ namespace AkkaHa.Devices.Drivers.Unmanaged;
 /// by ACPI. The processes of guests that a command runs are watched here too.
 /// </summary>
 /// <param name="time">The clock.</param>
+/// <param name="scanner">Knows the managed guests.</param>
 /// <param name="libvirtUri">The libvirt whose logs say why a domain has exited.</param>
 /// <param name="outgoing">Records the instances that migrate away.</param>
 /// <param name="found">Called when a new instance is found.</param>
-internal sealed class UnmanagedInstances(TimeProvider time, string libvirtUri, Departures outgoing, Action found)
+internal sealed class UnmanagedInstances(
+    TimeProvider time, CopyScanner scanner, string libvirtUri, Departures outgoing, Action found)
 {
     private static readonly TimeSpan KillTimeout = TimeSpan.FromSeconds(5);
-
-    private static readonly TimeSpan OpensDisksWithin = TimeSpan.FromMinutes(1);
 
     private readonly ConcurrentDictionary<(int Process, ResourceId Id), UnmanagedInstance> _instances = new();
     private readonly ConcurrentDictionary<KnownProcess, ResourceId> _remembered = new();
     private readonly ConcurrentDictionary<ResourceId, bool> _seenAsQemu = new();
     private readonly ExitWatchers _watchers = new();
-    private readonly Dictionary<int, ScannedProcess> _scanned = [];
-    private readonly Lock _scanning = new();
-    private GuestMatcher _matcher = GuestMatcher.Empty;
-    private bool _hasUnmatchedQemu;
 
     /// <summary>Restores the processes that the previous daemon had matched.</summary>
     public void Restore(IEnumerable<GuestTraits> guests)
@@ -43,7 +38,7 @@ internal sealed class UnmanagedInstances(TimeProvider time, string libvirtUri, D
     /// <summary>The matched processes that are still alive, by guest.</summary>
     public ILookup<ResourceId, KnownProcess> Remembered()
     {
-        foreach (var gone in _remembered.Keys.Where(process => KnownProcess.Of(process.Id) != process))
+        foreach (var gone in _remembered.Keys.Where(process => !process.Exists()))
             _remembered.TryRemove(gone, out _);
         return _remembered.ToLookup(known => known.Value, known => known.Key);
     }
@@ -52,93 +47,12 @@ internal sealed class UnmanagedInstances(TimeProvider time, string libvirtUri, D
     public bool MayRespawn(KnownProcess process) =>
         _instances.Values.Any(instance => instance.Process.Id == process.Id && instance.MayRespawn);
 
-    public void Register(IEnumerable<GuestTraits> guests)
-    {
-        var matcher = new GuestMatcher(guests);
-        lock (_scanning)
-        {
-            _matcher = matcher;
-            _scanned.Clear();
-        }
-    }
-
-    /// <summary>
-    /// Whether a QEMU may have a guest's disk open by an unknown path. That is so if an unmatched QEMU was scanned
-    /// since the last call, or if a matched one writes an unknown file while it is young or not its guest's only
-    /// process.
-    /// </summary>
-    public bool TakeNeedOfAliases()
-    {
-        lock (_scanning)
-        {
-            var copies = Scan().ToLookup(copy => copy.Guest, copy => copy.Process);
-            (var hasUnmatchedQemu, _hasUnmatchedQemu) = (_hasUnmatchedQemu, false);
-            return hasUnmatchedQemu || copies.Any(guest => guest.Any(pid =>
-                (guest.Count() > 1 || ProcessStat.Read(pid)?.Uptime() < OpensDisksWithin)
-                && WritesUnknownDisk(pid, guest.Key)));
-        }
-    }
-
-    private static bool WritesUnknownDisk(int pid, GuestTraits guest) =>
-        GuestMatcher.WrittenDisks(pid, ProcessStat.Read(pid)?.Arguments() ?? [])
-            .Any(disk => !guest.Paths().Any(known => known == disk || known == GuestMatcher.AsOpenedBy(pid, disk)));
-
-    /// <summary>
-    /// Finds all processes that match a guest, including the driver's. Call it before querying the driver, so that the
-    /// driver lists whatever it has just started.
-    /// </summary>
-    /// <param name="isFresh">Whether to check unmatched QEMUs again: a disk can be attached at any time.</param>
-    public IReadOnlyList<(int Process, GuestTraits Guest)> Scan(bool isFresh = false)
-    {
-        lock (_scanning)
-        {
-            if (_matcher.IsEmpty)
-                return [];
-            var alive = ProcessStat.ReadAll().Where(process => !process.IsDead).ToDictionary(process => process.Id);
-            foreach (var gone in _scanned.Keys.Where(pid => !alive.ContainsKey(pid)).ToList())
-                _scanned.Remove(gone);
-            bool MayHaveNewDisks(ScannedProcess scanned) => isFresh || time.GetElapsedTime(scanned.Since) < OpensDisksWithin;
-            List<(int, GuestTraits)> copies = [];
-            foreach (var (pid, process) in alive)
-            {
-                if (!_scanned.TryGetValue(pid, out var scanned) || scanned.StartTicks != process.StartTicks)
-                    _scanned[pid] = scanned = Inspect(process, time.GetTimestamp());
-                // A script may exec QEMU at any time.
-                else if (scanned.Guest is null
-                    && (scanned.Name != process.Name || scanned.Program != ProcessStat.ProgramOf(pid)))
-                    _scanned[pid] = scanned = Inspect(process, time.GetTimestamp());
-                // QEMU opens its disks shortly after it starts, and an unreadable process may become readable.
-                else if (scanned.Guest is null && (scanned.IsUnreadable || (scanned.IsQemu && MayHaveNewDisks(scanned))))
-                    _scanned[pid] = scanned = Inspect(process, scanned.Since);
-
-                if (scanned.Guest is { } fingerprint)
-                    copies.Add((pid, fingerprint));
-            }
-
-            return copies;
-        }
-    }
-
-    private ScannedProcess Inspect(ProcessStat process, long since)
-    {
-        // Read the program first: if the process execs in between, the next scan notices the change.
-        var (program, arguments) = (ProcessStat.ProgramOf(process.Id), process.Arguments());
-        var scanned = new ScannedProcess(process.StartTicks, process.Name, program, since, _matcher.Of(process.Id, arguments))
-        {
-            IsQemu = arguments is not null && GuestMatcher.IsQemu(process.Id, arguments),
-            IsUnreadable = arguments is null || ProcessStat.IsNameAlone(arguments),
-        };
-        _hasUnmatchedQemu |= scanned is { IsQemu: true, Guest: null };
-        return scanned;
-    }
-
     /// <summary>The driver's guests, plus the matched processes that the driver does not know.</summary>
-    public IReadOnlyList<RunningGuest> Merge(
-        IReadOnlyList<RunningGuest> known, IReadOnlyList<(int Process, GuestTraits Guest)> copies)
+    public IReadOnlyList<RunningGuest> Merge(IReadOnlyList<RunningGuest> known, IReadOnlyList<GuestCopy> copies)
     {
         // A command does not report PIDs, so all processes of a guest that the driver lists count as the driver's. A
         // process that the driver lists under the name of a removed resource belongs to the guest whose disk it writes.
-        var matcher = _matcher;
+        var matcher = scanner.Matcher;
         bool IsKnownToDriver(int pid, ResourceId id) =>
             known.Any(guest => guest.Id == id || (guest.ProcessId == pid && matcher.Has(guest.Id)));
         foreach (var (pid, fingerprint) in copies.Where(copy => !IsKnownToDriver(copy.Process, copy.Guest.Id)))
@@ -169,7 +83,7 @@ internal sealed class UnmanagedInstances(TimeProvider time, string libvirtUri, D
     /// Refines the state of a command's guest from its processes. Commands report both ends of a migration as running,
     /// which would look like a split brain.
     /// </summary>
-    public RunningGuest WithProcessState(RunningGuest guest, IReadOnlyList<(int Process, GuestTraits Guest)> copies)
+    public RunningGuest WithProcessState(RunningGuest guest, IReadOnlyList<GuestCopy> copies)
     {
         if (guest.ProcessId != 0)
             return guest;
@@ -213,47 +127,6 @@ internal sealed class UnmanagedInstances(TimeProvider time, string libvirtUri, D
         if (KnownProcess.Of(pid) is { } identity)
             _remembered[identity] = fingerprint.Id;
         found();
-    }
-
-    /// <summary>
-    /// All QEMU processes, each with a test of whether it writes a disk of a given guest. An unmatched process gets a
-    /// name that is no resource's.
-    /// </summary>
-    /// <param name="copies">The result of a fresh <see cref="Scan"/>.</param>
-    public IReadOnlyList<(RunningGuest Guest, Func<GuestTraits, bool> Writes)> Writers(
-        out IReadOnlyList<(int Process, GuestTraits Guest)> copies)
-    {
-        // Under one lock, because new fingerprints clear the scan results.
-        lock (_scanning)
-        {
-            copies = Scan(isFresh: true);
-            return
-            [
-                .. from scanned in _scanned
-                   where scanned.Value.IsQemu && !MachineMark.IsOfAnother(scanned.Key)
-                   let arguments = ProcessStat.Read(scanned.Key)?.Arguments()
-                   where arguments is not null
-                   let name = scanned.Value.Guest is { } guest
-                       ? VmDefinition.NameOf(guest.Id)
-                       : FormattableString.Invariant($"the QEMU process {scanned.Key}")
-                   select (
-                       new RunningGuest(name, Guid.Empty, scanned.Key, RunState.Running),
-                       GuestMatcher.Holds(scanned.Key, arguments)),
-            ];
-        }
-    }
-
-    /// <summary>Kills a second copy, unless its PID was reused since the scan.</summary>
-    public void KillSecondCopy(int pid)
-    {
-        var process = WatchedProcess.Open(pid);
-        lock (_scanning)
-        {
-            var isSameProcess = _scanned.TryGetValue(pid, out var scanned) && scanned.Guest is not null
-                && ProcessStat.Read(pid)?.StartTicks == scanned.StartTicks;
-            if (isSameProcess)
-                process?.Kill();
-        }
     }
 
     /// <summary>The fingerprint that a live instance of a resource matched; null if there is no instance.</summary>
@@ -310,13 +183,5 @@ internal sealed class UnmanagedInstances(TimeProvider time, string libvirtUri, D
             // Removed last: a scan that no longer finds it must find its migration recorded.
             _instances.TryRemove((instance.Process.Id, instance.Id), out _);
         }
-    }
-
-    /// <summary>The last scan result of a process, and since when it has been seen running this program.</summary>
-    private sealed record ScannedProcess(long StartTicks, string Name, string? Program, long Since, GuestTraits? Guest)
-    {
-        public bool IsQemu { get; init; }
-
-        public bool IsUnreadable { get; init; }
     }
 }

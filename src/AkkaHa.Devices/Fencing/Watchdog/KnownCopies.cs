@@ -1,6 +1,5 @@
-using AkkaHa.Devices.Drivers.Unmanaged;
+using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Hypervisors.ByHand;
-using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Fencing.Watchdog;
 
@@ -45,14 +44,11 @@ internal sealed class KnownCopies(TraitFile file)
     /// </param>
     public void TrackRespawning(Func<bool> hasLease)
     {
-        var isAlive = Guests.SelectMany(guest => guest.MayRespawn).Any(process => KnownProcess.Of(process.Id) == process);
+        var isAlive = Guests.SelectMany(guest => guest.MayRespawn).Any(process => process.Exists());
         if (hasLease())
             _mayRespawn = isAlive;
     }
 
     /// <summary>Whether any copy may be alive on this node.</summary>
-    public bool MayAnyBeAlive() => _isStale || _mayRespawn || (!_fingerprints.IsEmpty && ProcessStat.ReadAll().Any(IsLiveCopy));
-
-    private bool IsLiveCopy(ProcessStat process) =>
-        !process.IsDead && _fingerprints.Of(process.Id, process.Arguments()) is not null;
+    public bool MayAnyBeAlive() => _isStale || _mayRespawn || HostInventory.AnyCopyOf(_fingerprints);
 }

@@ -1,4 +1,4 @@
-using AkkaHa.Devices.Drivers.Hosting;
+using AkkaHa.Devices.Drivers.Commands;
 using AkkaHa.Devices.Linux.Host;
 
 namespace AkkaHa.Devices.Fencing.Watchdog;
@@ -47,7 +47,7 @@ internal sealed class KnownRecords(string runDirectory, string? secondDirectory)
     {
         try
         {
-            _sawAny = _sawAny || LiveGuests.AnyRecorded(runDirectory);
+            _sawAny = _sawAny || GuestRecords.HasAny(runDirectory);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -76,8 +76,8 @@ internal sealed class KnownRecords(string runDirectory, string? secondDirectory)
     /// <summary>Whether any guest may be alive. Throws if the records cannot be read.</summary>
     public bool MayAnyBeAlive()
     {
-        if (LiveGuests.AnyRecorded(runDirectory)
-            || (secondDirectory is not null && LiveGuests.AnyRecorded(secondDirectory)))
+        if (GuestRecords.HasAny(runDirectory)
+            || (secondDirectory is not null && GuestRecords.HasAny(secondDirectory)))
             _sawAny = true;
         else if (_sawAny && (secondDirectory is null || StaysIntact()))
             _sawAny = false;

@@ -1,5 +1,6 @@
 using System.Globalization;
-using AkkaHa.Devices.Drivers.Unmanaged;
+using AkkaHa.Devices.Drivers.Inventory;
+using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Fencing.Watchdog;
 
@@ -51,11 +52,9 @@ internal sealed record WatchdogFacts(string Identity, bool? NoWayOut, bool Stops
     public static string? HolderOf(string device)
     {
         var target = ResolveAlias(Target(device));
-        return Directory.GetDirectories("/proc").Select(directory => Path.GetFileName(directory))
-            .Where(id => char.IsAsciiDigit(id[0]))
-            .Where(id => GuestMatcher.WrittenBy(int.Parse(id, CultureInfo.InvariantCulture))
-                .Any(open => ResolveAlias(open) == target))
-            .Select(id => $"{Text(Path.Combine("/proc", id), "comm")}, process {id}").FirstOrDefault();
+        return OpenDisks.WritersOf(open => ResolveAlias(open) == target)
+            .Select(id => FormattableString.Invariant($"{ProcessStat.Read(id)?.Name.Trim()}, process {id}"))
+            .FirstOrDefault();
     }
 
     private static string ResolveAlias(string device) => device == "/dev/watchdog" ? "/dev/watchdog0" : device;

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net.Sockets;
 using System.Text;
 using AkkaHa.Devices.Drivers.Hosting;
+using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Linux.Host;
@@ -248,10 +249,10 @@ internal sealed class WatchdogFeeder : IDisposable
             // Records come first: they must remember a guest that prevents feeding, because its directories may be
             // deleted before the next scan.
             return !_records.MayAnyBeAlive()
-                && !LiveGuests.AnyIn(_settings.RunDirectory, _settings.LibvirtNode)
+                && !LiveGuests.AnyIn(_settings.RunDirectory, _settings.LibvirtNode is null ? [] : ["libvirt"])
                 && !GuestGroup.IsAnyAliveIn(_settings.Cgroups)
                 && !_copies.MayAnyBeAlive()
-                && !LiveGuests.AnyUnidentified()
+                && !HostInventory.AnyUnidentifiedQemu()
                 && LiveGuests.AreWritesOver(_copies.Guests);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

@@ -1,7 +1,7 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Commands;
 using AkkaHa.Devices.Drivers.Hosting;
-using AkkaHa.Devices.Drivers.Qmp;
+using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Fencing.Watchdog;
 using AkkaHa.Devices.Hypervisors.ByHand;
 
@@ -50,7 +50,7 @@ internal sealed class GuestSettingsRecord(string dataDirectory)
                 + $"but {hypervisor} and {runDirectory} are now configured. This daemon would not find them, and they "
                 + "would run twice. Restore both settings, and move or stop the guests before changing them."
         : node is { } own
-            && (GuestProcess.OtherDirectory(runDirectory, own) ?? OtherDirectoryOfCommands(boot, runDirectory, own))
+            && (HostInventory.OtherRunDirectory(runDirectory, own) ?? OtherDirectoryOfCommands(boot, runDirectory, own))
                 is { } other
             ? $"Guests are still running with akkaha.hypervisor.run-directory = {other}, "
                 + $"but {runDirectory} is now configured. This daemon would not find them, and they would run twice. "
@@ -80,7 +80,7 @@ internal sealed class GuestSettingsRecord(string dataDirectory)
         InheritedStart.RunDirectories().FirstOrDefault(other =>
             other != runDirectory
             && ReadRecord(other) is [var earlier, _, _, var recorded] && (earlier, recorded) == (boot.Value, node.Value)
-            && LiveGuests.AnyRecorded(other));
+            && GuestRecords.HasAny(other));
 
     private static string[] ReadRecord(string directory) =>
         Path.Combine(directory, FileName) is var path && File.Exists(path) ? File.ReadAllLines(path) : [];
@@ -97,8 +97,8 @@ internal sealed class GuestSettingsRecord(string dataDirectory)
     // The run directory may have been emptied. Guests run by commands are also recorded in the boot directory, and
     // libvirt's guests are found by their processes.
     private bool MayAnyBeAlive(BootId boot, string type, string recordedDirectory, string hypervisor, NodeName? node) =>
-        LiveGuests.AnyIn(recordedDirectory, type.Split('+').Contains("libvirt") ? node : null)
-        || (type != hypervisor && LiveGuests.AnyRecorded(BootDirectory.Of(dataDirectory, boot)))
+        LiveGuests.AnyIn(recordedDirectory, node is null ? [] : type.Split('+'))
+        || (type != hypervisor && GuestRecords.HasAny(BootDirectory.Of(dataDirectory, boot)))
         || IsAnyAdoptedAlive(recordedDirectory);
 
     private static bool IsAnyAdoptedAlive(string runDirectory)

@@ -1,4 +1,4 @@
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Linux.Host;
 
@@ -10,5 +10,5 @@ internal static class MachineMark
 
     /// <summary>Whether a process belongs to another machine than this one.</summary>
     internal static bool IsOfAnother(int pid) =>
-        ProcessStat.VariableOf(pid, Variable) is { } machine && machine != Environment.GetEnvironmentVariable(Variable);
+        ProcFs.VariableOf(pid, Variable) is { } machine && machine != Environment.GetEnvironmentVariable(Variable);
 }

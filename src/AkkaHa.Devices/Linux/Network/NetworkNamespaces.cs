@@ -1,7 +1,6 @@
 using System.Runtime.ExceptionServices;
-using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Linux.Processes;
-using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Linux.Network;
 
@@ -58,20 +57,7 @@ internal static class NetworkNamespaces
     /// <summary>Whether the calling thread is in the network namespace of another lab machine.</summary>
     public static bool IsOfAnotherMachine()
     {
-        var own = LinkOf("thread-self");
-        return ProcessStat.ReadAll().Any(process =>
-            LinkOf(FormattableString.Invariant($"{process.Id}")) == own && MachineMark.IsOfAnother(process.Id));
-    }
-
-    private static string? LinkOf(string process)
-    {
-        try
-        {
-            return new FileInfo($"/proc/{process}/ns/net").LinkTarget;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
+        var own = ProcFs.LinkTarget("/proc/thread-self/ns/net");
+        return HostInventory.Processes().Any(process => process.Link("ns/net") == own && process.IsOfAnotherMachine);
     }
 }

@@ -36,15 +36,30 @@ internal sealed record OpenFile(string Path, string Link, FileAccess Access)
     public static string WithoutDeletedSuffix(string reported) =>
         reported.EndsWith(Deleted, StringComparison.Ordinal) ? reported[..^Deleted.Length] : reported;
 
-    /// <summary>All files of a process; none if it is gone or unreadable.</summary>
-    public static IEnumerable<OpenFile> Of(int pid) => Of(pid, _ => true);
+    /// <summary>
+    /// A disk's path as the kernel would report it. A device has many symlinks, and the kernel reports their target.
+    /// Volumes come and go with their guests and reuse device numbers, so the result is valid only at this moment.
+    /// Resolving touches no storage.
+    /// </summary>
+    public static string Resolved(string disk)
+    {
+        try
+        {
+            var isDevice = disk.StartsWith("/dev/", StringComparison.Ordinal);
+            return (isDevice ? File.ResolveLinkTarget(disk, returnFinalTarget: true)?.FullName : null) ?? disk;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return disk;
+        }
+    }
 
-    /// <summary>The files of a process whose paths match a filter.</summary>
-    public static IEnumerable<OpenFile> Of(int pid, Func<string, bool> filter)
+    /// <summary>The files of a process whose paths match a filter; none if it is gone or unreadable.</summary>
+    public static IEnumerable<OpenFile> Of(int pid, Func<string, bool>? filter = null)
     {
         foreach (var (info, link, target) in Links(pid))
         {
-            if (target is ['/', ..] && filter(target) && AccessOf(info) is { } access)
+            if (target is ['/', ..] && filter?.Invoke(target) != false && AccessOf(info) is { } access)
                 yield return new OpenFile(target, link, access);
         }
     }
@@ -60,34 +75,12 @@ internal sealed record OpenFile(string Path, string Link, FileAccess Access)
     {
         if (ProcessStat.Read(pid) is not { ProcDirectory: var folder })
             yield break;
-        string[] open;
-        try
-        {
-            // Not fd/: .NET stats the target of each link that it lists, which would block on a hung storage.
-            open = Directory.GetFiles(folder + "fdinfo");
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsCauseOf(e))
-        {
-            yield break;
-        }
-
-        foreach (var info in open)
+        // Not fd/: .NET stats the target of each link that it lists, which would block on a hung storage.
+        foreach (var info in ProcFs.OrDefault(() => Directory.GetFiles(folder + "fdinfo")) ?? [])
         {
             var link = folder + "fd/" + System.IO.Path.GetFileName(info);
-            if (Target(link) is { } target)
+            if (ProcFs.LinkTarget(link) is { } target)
                 yield return (info, link, target);
-        }
-    }
-
-    private static string? Target(string link)
-    {
-        try
-        {
-            return new FileInfo(link).LinkTarget;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return null;
         }
     }
 

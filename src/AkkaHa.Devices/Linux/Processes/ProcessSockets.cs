@@ -35,15 +35,6 @@ internal static class ProcessSockets
         OpenFile.Descriptors(pid).Select(open => open.Target)
             .Where(target => target.StartsWith("socket:", StringComparison.Ordinal)).ToHashSet(StringComparer.Ordinal);
 
-    private static string[] Table(int pid, string name)
-    {
-        try
-        {
-            return File.ReadAllLines(FormattableString.Invariant($"/proc/{pid}/net/{name}"));
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsCauseOf(e))
-        {
-            return [];
-        }
-    }
+    private static string[] Table(int pid, string name) =>
+        ProcFs.OrDefault(() => File.ReadAllLines(ProcFs.PathOf(pid, "net/" + name))) ?? [];
 }

@@ -37,16 +37,7 @@ public sealed record ProcessStat(int Id, char State, int ParentId, int SessionId
     /// <summary>Reads one process; null if there is none.</summary>
     public static ProcessStat? Read(int pid)
     {
-        string text;
-        try
-        {
-            text = File.ReadAllText(string.Create(CultureInfo.InvariantCulture, $"/proc/{pid}/stat"));
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsCauseOf(e))
-        {
-            return null;
-        }
-        var stat = Parse(text);
+        var stat = ProcFs.OrDefault(() => Parse(File.ReadAllText(ProcFs.PathOf(pid, "stat"))));
         return stat is { IsDead: true } && LivingThread(pid) is { } thread
             ? stat with
             {
@@ -58,102 +49,15 @@ public sealed record ProcessStat(int Id, char State, int ParentId, int SessionId
     }
 
     /// <summary>A surviving thread of a process whose main thread has exited; null if there is none.</summary>
-    private static ProcessStat? LivingThread(int pid)
-    {
-        try
-        {
-            return Directory.EnumerateDirectories(string.Create(CultureInfo.InvariantCulture, $"/proc/{pid}/task"))
-                .Select(task => Parse(File.ReadAllText(task + "/stat"))).FirstOrDefault(thread => thread is { IsDead: false });
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsCauseOf(e))
-        {
-            // The last thread exited during the scan.
-            return null;
-        }
-    }
+    private static ProcessStat? LivingThread(int pid) =>
+        ProcFs.OrDefault(() => Threads(pid).FirstOrDefault(thread => thread is { IsDead: false }));
 
-    /// <summary>
-    /// The command line. For a killed or unreadable process it is only the short name (<see cref="IsNameAlone"/>).
-    /// </summary>
-    /// <returns>Null if there is no such process any more.</returns>
-    internal string[]? Arguments()
-    {
-        try
-        {
-            return HasMemory && ProcessMemory.Read(ProcDirectory + "cmdline") is { Length: > 0 } text ? text.Split('\0') : [Name];
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsCauseOf(e))
-        {
-            return null;
-        }
-    }
-
-    /// <summary>
-    /// The file name of a process's executable, with links resolved; null if it has none or is unreadable.
-    /// </summary>
-    internal static string? ProgramOf(int pid)
-    {
-        try
-        {
-            // After an upgrade, many processes run an executable that has been replaced.
-            var target = new FileInfo(FormattableString.Invariant($"/proc/{pid}/exe")).LinkTarget;
-            return Path.GetFileName(target?.Replace(" (deleted)", "", StringComparison.Ordinal));
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsCauseOf(e))
-        {
-            return null;
-        }
-    }
-
-    /// <summary>Whether a command line is only a short name, so that the real arguments are unknown.</summary>
-    internal static bool IsNameAlone(string[] arguments) => arguments.Length == 1;
-
-    /// <summary>The value that follows an option on a command line; null if there is none.</summary>
-    internal static string? ValueOf(string[] arguments, string option)
-    {
-        var at = Array.IndexOf(arguments, option);
-        return at >= 0 && at + 1 < arguments.Length ? arguments[at + 1] : null;
-    }
-
-    /// <summary>
-    /// Whether a process is in this process's PID namespace. If not, it runs in a container or on a lab machine, which
-    /// counts as another host.
-    /// </summary>
-    internal static bool IsOfThisHost(int pid)
-    {
-        static string? NamespaceOf(string process) => new FileInfo($"/proc/{process}/ns/pid").LinkTarget;
-        try
-        {
-            return NamespaceOf(pid.ToString(CultureInfo.InvariantCulture)) == NamespaceOf("self");
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsCauseOf(e))
-        {
-            return false;
-        }
-    }
-
-    /// <summary>A variable of the environment that a process was started with; null if it has none or cannot be read.</summary>
-    internal static string? VariableOf(int pid, string name)
-    {
-        try
-        {
-            return ProcessMemory.Read(string.Create(CultureInfo.InvariantCulture, $"/proc/{pid}/environ"))?.Split('\0')
-                .FirstOrDefault(variable => variable.StartsWith(name + "=", StringComparison.Ordinal))?[(name.Length + 1)..];
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsCauseOf(e))
-        {
-            return null;
-        }
-    }
+    private static IEnumerable<ProcessStat?> Threads(int pid) =>
+        Directory.EnumerateDirectories(ProcFs.PathOf(pid, "task"))
+            .Select(task => Parse(File.ReadAllText(task + "/stat")));
 
     /// <summary>Reads all current processes.</summary>
-    public static IReadOnlyList<ProcessStat> ReadAll() =>
-        [.. Directory.EnumerateDirectories("/proc")
-            .Select(path =>
-                int.TryParse(Path.GetFileName(path), NumberStyles.None, CultureInfo.InvariantCulture, out var pid) ? pid : 0)
-            .Where(pid => pid > 0)
-            .Select(Read)
-            .OfType<ProcessStat>()];
+    public static IReadOnlyList<ProcessStat> ReadAll() => [.. ProcFs.ProcessIds().Select(Read).OfType<ProcessStat>()];
 
     /// <summary>How long the process has been running, by the kernel's clock.</summary>
     public TimeSpan Uptime()
@@ -170,8 +74,7 @@ public sealed record ProcessStat(int Id, char State, int ParentId, int SessionId
     {
         try
         {
-            return Directory.EnumerateDirectories(string.Create(CultureInfo.InvariantCulture, $"/proc/{pid}/task"))
-                .All(task => Parse(File.ReadAllText(task + "/stat")) is null or { State: 'T' or 't' } or { IsDead: true });
+            return Threads(pid).All(thread => thread is null or { State: 'T' or 't' } or { IsDead: true });
         }
         catch (IOException)
         {

@@ -39,20 +39,13 @@ internal sealed class SocketName : IDisposable
     /// The descriptor on which a process listens at a path. Other processes may have bound the same path, earlier or
     /// later.
     /// </summary>
-    private static int? Listener(int pid, string path)
+    private static int? Listener(int pid, string path) => ProcFs.OrDefault(() =>
     {
-        try
-        {
-            var sockets = File.ReadLines(FormattableString.Invariant($"/proc/{pid}/net/unix"))
-                .Select(line => line.Split(' ', 8, StringSplitOptions.RemoveEmptyEntries))
-                .Where(fields => fields is [_, _, _, ProcessSockets.UnixListens, _, _, _, var bound] && bound == path)
-                .Select(fields => $"socket:[{fields[6]}]").ToHashSet(StringComparer.Ordinal);
-            return OpenFile.Descriptors(pid).Where(open => sockets.Contains(open.Target))
-                .Select(open => (int?)open.Number).FirstOrDefault();
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsCauseOf(e))
-        {
-            return null;
-        }
-    }
+        var sockets = File.ReadLines(ProcFs.PathOf(pid, "net/unix"))
+            .Select(line => line.Split(' ', 8, StringSplitOptions.RemoveEmptyEntries))
+            .Where(fields => fields is [_, _, _, ProcessSockets.UnixListens, _, _, _, var bound] && bound == path)
+            .Select(fields => $"socket:[{fields[6]}]").ToHashSet(StringComparer.Ordinal);
+        return OpenFile.Descriptors(pid).Where(open => sockets.Contains(open.Target))
+            .Select(open => (int?)open.Number).FirstOrDefault();
+    });
 }

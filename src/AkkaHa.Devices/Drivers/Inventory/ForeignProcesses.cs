@@ -2,11 +2,8 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers.Proxmox;
-using AkkaHa.Devices.Linux.Host;
-using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Drivers.Unmanaged;
+namespace AkkaHa.Devices.Drivers.Inventory;
 
 /// <summary>
 /// Describes guests outside HA from the command lines of their QEMU processes. A command line never holds everything
@@ -20,25 +17,21 @@ internal static partial class ForeignProcesses
 
     /// <summary>Finds the guests whose UUIDs belong to no resource and that no driver has described.</summary>
     public static IEnumerable<FoundGuest> Find(IReadOnlySet<Guid> described) =>
-        from process in ProcessStat.ReadAll()
-        where !process.IsDead
-        let arguments = process.Arguments()
-        where arguments is not null && !ProcessStat.IsNameAlone(arguments) && GuestMatcher.IsQemu(process.Id, arguments)
-            && !MachineMark.IsOfAnother(process.Id) && ProcessStat.IsOfThisHost(process.Id)
-        where !described.Contains(ProxmoxProcesses.UuidOf(arguments) ?? Guid.AllBitsSet)
-        let guest = Read(arguments, GuestMatcher.WrittenBy(process.Id))
+        from process in HostInventory.Processes()
+        where process.CommandLine.IsComplete && process.IsQemu && !process.IsOfAnotherMachine && process.IsOfThisHost
+        where !described.Contains(Platforms.DerivedUuidOf(process.CommandLine) ?? Guid.AllBitsSet)
+        let guest = Read(process.CommandLine, process.WrittenFiles().Select(file => file.Path))
         where guest is not null && !described.Contains(guest.Definition.Uuid)
         select guest;
 
-    /// <summary>Parses a command line; null if it is only libvirt's probe of QEMU's capabilities.</summary>
-    internal static FoundGuest? Read(string[] arguments, IEnumerable<string> written)
+    /// <summary>Describes the guest of a command line; null if it runs none.</summary>
+    internal static FoundGuest? Read(CommandLine commandLine, IEnumerable<string> written)
     {
-        if ((GuestMatcher.ValueOf(arguments, "-machine") ?? GuestMatcher.ValueOf(arguments, "-M"))?.Split(',')[0] == "none")
+        if (Platforms.IsProbe(commandLine))
             return null;
-        var name = GuestMatcher.NameOf(arguments);
-        // Proxmox passes its VMID in an option of its own.
-        var id = FoundGuest.IdOf(GuestMatcher.ValueOf(arguments, "-id") ?? name);
-        var files = arguments.Zip(arguments.Skip(1))
+        var name = commandLine.GuestName;
+        var id = FoundGuest.IdOf(Platforms.NumberOf(commandLine) ?? name);
+        var files = commandLine.Arguments.Zip(commandLine.Arguments.Skip(1))
             .Where(pair => _diskOptions.Contains(pair.First.Replace("--", "-", StringComparison.Ordinal)))
             .Select(pair => pair.Second).ToList();
         var disks = written.Distinct().Where(path => files.Any(file => file.Contains(path, StringComparison.Ordinal)))
@@ -47,10 +40,10 @@ internal static partial class ForeignProcesses
             name.Length > 0 ? name : id?.ToString() ?? "(no name)",
             new ResourceDefinition(
                 id ?? ResourceId.Vm(1),
-                Guid.TryParse(GuestMatcher.ValueOf(arguments, "-uuid"), out var uuid) ? uuid : Guid.Empty,
+                commandLine.Uuid ?? Guid.Empty,
                 name,
-                Memory(GuestMatcher.ValueOf(arguments, "-m")),
-                Cpus(GuestMatcher.ValueOf(arguments, "-smp")),
+                Memory(commandLine.ValueOf("-m")),
+                Cpus(commandLine.ValueOf("-smp")),
                 [.. disks]))
         {
             HasId = id is not null,
@@ -60,9 +53,8 @@ internal static partial class ForeignProcesses
 
     private static int Memory(string? text)
     {
-        if (text is null || !Size().Match(text).Groups["number"].Success)
+        if (text is null || Size().Match(text) is not { Success: true } size)
             return DefaultMemoryMib;
-        var size = Size().Match(text);
         var number = long.Parse(size.Groups["number"].Value, CultureInfo.InvariantCulture);
         return (int)Math.Min(int.MaxValue, size.Groups["unit"].Value.ToUpperInvariant() switch
         {

@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Drivers.Unmanaged;
 using AkkaHa.Devices.Guard;
 using AkkaHa.Devices.Hypervisors;
@@ -7,7 +8,7 @@ using AkkaHa.Devices.Hypervisors.ByHand;
 namespace AkkaHa.Devices.Drivers.Hosting;
 
 /// <summary>Lists what runs on this host: the drivers' guests, unmanaged instances, and pending starts.</summary>
-internal sealed class GuestInventory(IHypervisor hypervisor, GuestCatalog catalog, Departures outgoing)
+internal sealed class GuestLister(IHypervisor hypervisor, GuestCatalog catalog, Departures outgoing)
 {
     private volatile int[] _incomingProcesses = [];
 
@@ -17,7 +18,7 @@ internal sealed class GuestInventory(IHypervisor hypervisor, GuestCatalog catalo
         hypervisor is ILiveMigration driver ? new HostMigration(driver, catalog.Unmanaged, outgoing) : null;
 
     public async Task<IReadOnlyList<RunningGuest>> ListAsync(CancellationToken cancellationToken) =>
-        await ListAsync(catalog.Unmanaged.Scan(), cancellationToken).ConfigureAwait(false);
+        await ListAsync(catalog.Copies.Scan(), cancellationToken).ConfigureAwait(false);
 
     /// <summary>
     /// Records the files that are open for writing here, and waits briefly for the last writes to all other files that
@@ -25,18 +26,18 @@ internal sealed class GuestInventory(IHypervisor hypervisor, GuestCatalog catalo
     /// </summary>
     /// <returns>The live guests on this host.</returns>
     public Task<IReadOnlyList<RunningGuest>> SettleSharesAsync(
-        IReadOnlyList<(int Process, GuestTraits Guest)> copies, CancellationToken cancellationToken) =>
+        IReadOnlyList<GuestCopy> copies, CancellationToken cancellationToken) =>
         catalog.Shares.SettleAsync(() =>
         {
             NoteOpenDisks(copies);
             return ListAsync(copies, cancellationToken);
         });
 
-    public void NoteOpenDisks(IReadOnlyList<(int Process, GuestTraits Guest)> copies) =>
+    public void NoteOpenDisks(IReadOnlyList<GuestCopy> copies) =>
         catalog.NoteOpenDisks(copies, _incomingProcesses);
 
     private async Task<IReadOnlyList<RunningGuest>> ListAsync(
-        IReadOnlyList<(int Process, GuestTraits Guest)> copies, CancellationToken cancellationToken)
+        IReadOnlyList<GuestCopy> copies, CancellationToken cancellationToken)
     {
         // Read first: a start that stops being pending has a process by then.
         var pending = PendingStarts?.List() ?? [];

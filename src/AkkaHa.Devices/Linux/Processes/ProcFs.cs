@@ -1,0 +1,40 @@
+using System.Globalization;
+
+namespace AkkaHa.Devices.Linux.Processes;
+
+/// <summary>Reads <c>/proc</c>, where a process may vanish at any time.</summary>
+internal static class ProcFs
+{
+    public static IEnumerable<int> ProcessIds() => Directory.EnumerateDirectories("/proc")
+        .Select(path =>
+            int.TryParse(Path.GetFileName(path), NumberStyles.None, CultureInfo.InvariantCulture, out var id) ? id : 0)
+        .Where(id => id > 0);
+
+    public static string PathOf(int pid, string file) => FormattableString.Invariant($"/proc/{pid}/{file}");
+
+    /// <summary>
+    /// The result of a read; the default if the process is gone or inaccessible. A shortage of descriptors is thrown,
+    /// because it would make every process look gone.
+    /// </summary>
+    public static T? OrDefault<T>(Func<T> read)
+    {
+        try
+        {
+            return read();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException && !FileShortage.IsCauseOf(e))
+        {
+            return default;
+        }
+    }
+
+    public static string? LinkTarget(string link) => OrDefault(() => new FileInfo(link).LinkTarget);
+
+    /// <summary>The non-empty entries of <c>cmdline</c> or <c>environ</c>; null if the read fails or hangs.</summary>
+    public static string[]? Entries(int pid, string file) =>
+        OrDefault(() => ProcessMemory.Read(PathOf(pid, file)))?.Split('\0', StringSplitOptions.RemoveEmptyEntries);
+
+    /// <summary>A variable that a process was started with; null if it has none or cannot be read.</summary>
+    public static string? VariableOf(int pid, string name) => Entries(pid, "environ")
+        ?.FirstOrDefault(variable => variable.StartsWith(name + "=", StringComparison.Ordinal))?[(name.Length + 1)..];
+}
