@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.Globalization;
+using AkkaHa.Core.Log.Leading;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 
@@ -6,45 +8,65 @@ namespace AkkaHa.Core.Log;
 
 /// <summary>
 /// Leads the log for one epoch on behalf of the CRM: Preparing → Adopting → Confirming → Leading, or Deposed from any
-/// phase. Immutable to its callers: <see cref="Step"/> returns the next state.
+/// phase. Immutable to its callers: <see cref="Step"/> returns the next state. It passes each input to the
+/// current role: an <c>Election</c>, with an <c>Adoption</c> of the most recent log, and then <c>Replication</c>.
 /// </summary>
 /// <remarks>
 /// Adopted entries of older epochs are never committed by counting copies, only by the commit of the leader's no-op
 /// after them. Times are monotonic and passed in. The leader keeps its own log in memory, so a node without a replica
 /// can lead too.
 /// </remarks>
-public sealed partial class Leader
+public sealed class Leader
 {
-    private readonly CandidateOptions _options;
-    private Turn _turn = null!;
+    private LeaderRole _role;
+    private Adoption? _adoption;
 
-    private Leader(CandidateOptions options) => _options = options;
+    private Leader(LeaderRole role) => _role = role;
 
     /// <summary>The leader's epoch.</summary>
-    public Epoch Epoch => _options.Epoch;
+    public Epoch Epoch => _role.Options.Epoch;
 
     /// <summary>The current phase.</summary>
-    public LeaderPhase Phase { get; private set; }
+    public LeaderPhase Phase =>
+        Deposed is not null ? LeaderPhase.Deposed
+        : Replication is { } replication ? (replication.IsLeading ? LeaderPhase.Leading : LeaderPhase.Confirming)
+        : _adoption is null ? LeaderPhase.Preparing
+        : LeaderPhase.Adopting;
 
     /// <summary>Why the leader was deposed; null until then.</summary>
     public DeposedReason? Deposed { get; private set; }
 
     /// <summary>The entries adopted so far, followed by the leader's own.</summary>
-    public EntryLog Log { get; private set; } = EntryLog.Empty;
+    public EntryLog Log => Replication?.Log ?? _adoption?.Log ?? EntryLog.Empty;
 
     /// <summary>The highest index known to be committed; -1 if there is none.</summary>
-    public long CommitIndex { get; private set; } = -1;
+    public long CommitIndex => Replication?.CommitIndex ?? -1;
+
+    /// <summary>The index of this epoch's no-op; -1 before it is written.</summary>
+    public long NoOpIndex => Replication?.NoOpIndex ?? -1;
+
+    /// <summary>The newest round; 0 before the first.</summary>
+    public long Round => Replication?.Rounds.Newest ?? 0;
+
+    /// <summary>When the newest round that a majority answered was sent; null while there is none.</summary>
+    public TimeSpan? LastMajorityRoundAt => Replication?.Rounds.MajorityAt;
+
+    /// <summary>The progress of each voter in the newest configuration, once the log is adopted.</summary>
+    public ImmutableSortedDictionary<NodeName, VoterProgress> Voters =>
+        Replication?.Voters ?? ImmutableSortedDictionary<NodeName, VoterProgress>.Empty;
 
     /// <summary>
     /// The configuration under which votes are counted: the newest in the log or, until that is adopted, the newest
     /// that was reported.
     /// </summary>
-    public Configuration? Configuration => Phase is LeaderPhase.Preparing or LeaderPhase.Adopting ? _known : Log.Configuration;
+    public Configuration? Configuration => Deposed is null ? _role.Configuration : Log.Configuration;
 
     /// <summary>
     /// Whether the leader is collecting promises and knows of no genesis. Only then can one be forced.
     /// </summary>
     public bool AwaitsGenesis => Phase == LeaderPhase.Preparing && Configuration is null;
+
+    private Replication? Replication => _role as Replication;
 
     /// <summary>Why an operator cannot initialize the cluster without all voters; null if that is possible.</summary>
     /// <param name="leader">The current candidate or leader; null if there is none.</param>
@@ -61,12 +83,12 @@ public sealed partial class Leader
     /// <param name="now">The monotonic time.</param>
     public static LeaderStep Start(CandidateOptions options, Configuration? known, TimeSpan now)
     {
-        var leader = new Leader(options);
-        leader._turn = new Turn(now);
-        if (known is not null)
-            leader.RecordConfiguration(options.Epoch.Node, known);
-        leader.AskForPromises();
-        return leader.EndTurn();
+        var election = new Election(options, now);
+        if (known is null)
+            election.AskForPromises();
+        else
+            election.OnConfiguration(options.Epoch.Node, known);
+        return election.EndStep(new Leader(election));
     }
 
     /// <summary>Handles one input, and returns the next state with its requests and outcomes.</summary>
@@ -75,34 +97,79 @@ public sealed partial class Leader
     public LeaderStep Step(LeaderInput input, TimeSpan now)
     {
         var next = (Leader)MemberwiseClone();
-        next._turn = new Turn(now);
-        if (next.Phase != LeaderPhase.Deposed)
+        next._role = _role.BeginStep(now);
+        if (Deposed is null)
             next.Handle(input);
         else if (input is Propose)
-            next.Emit(new ProposalRefused(next.DescribeDeposed()));
-        return next.EndTurn();
+            next._role.Emit(new ProposalRefused($"epoch {Epoch} is over: {Deposed.Describe()}"));
+        return next._role.EndStep(next);
     }
+
+    /// <summary>
+    /// Whether effects may start now: this epoch leads, and a majority has answered a round within the TTL.
+    /// </summary>
+    public bool HasAuthority(TimeSpan now, TimeSpan authorityTtl) => now <= AuthorityUntil(authorityTtl);
+
+    /// <summary>When the authority expires unless a majority answers another round; null if there is none.</summary>
+    public TimeSpan? AuthorityUntil(TimeSpan authorityTtl) =>
+        Phase == LeaderPhase.Leading ? LastMajorityRoundAt + authorityTtl : null;
+
+    /// <summary>The voters whose replicas have not responded in time; empty before the log is adopted.</summary>
+    /// <param name="since">The reachable nodes, and since when. Earlier silence does not count.</param>
+    /// <param name="now">The monotonic time.</param>
+    /// <param name="limit">How long a replica may take to respond.</param>
+    public ImmutableSortedSet<NodeName> Silent(
+        ImmutableSortedDictionary<NodeName, TimeSpan> since, TimeSpan now, TimeSpan limit) =>
+        [.. from voter in Voters.Values
+            where voter.Learner is null && since.TryGetValue(voter.Voter.Node, out var reached)
+                && new[] { reached, voter.Since, voter.HeardAt ?? reached }.Max() is var last && now - last >= limit
+            select voter.Voter.Node];
+
+    /// <summary>Why a voter change would be refused now; null if it would be accepted.</summary>
+    public string? Refusal(SetConfiguration change, TimeSpan now) => RefuseProposal([change], now);
+
+    /// <summary>What the leader is waiting for while it has no authority, as a phrase that names the nodes.</summary>
+    public string WaitsFor() => Deposed?.Describe() ?? _adoption?.WaitsFor() ?? _role.WaitsFor();
+
+    private string? RefuseProposal(ImmutableArray<LogCommand> commands, TimeSpan now) => Phase == LeaderPhase.Leading
+        ? new ProposalCheck(Replication!, now).Refusal(commands)
+        : $"the CRM of epoch {Epoch} is not active yet: {WaitsFor()}";
 
     private void Handle(LeaderInput input)
     {
-        switch (input)
+        switch (input, _role)
         {
-            case Received { Reply: var reply } when reply.Header.Epoch == Epoch:
+            case (Received { Reply: var reply }, _) when reply.Header.Epoch == Epoch:
                 OnReply(reply);
                 break;
-            case Received:
+            case (Propose propose, _) when RefuseProposal(propose.Commands, _role.Now) is { } reason:
+                _role.Emit(new ProposalRefused(reason));
                 break;
-            case Propose propose:
-                OnPropose(propose.Commands);
+            case (Propose propose, Replication replication):
+                replication.Propose(propose.Commands);
                 break;
-            case Tick:
-                OnTick();
+            case (Tick, Replication replication):
+                replication.SendAgain();
                 break;
-            case ForceGenesis:
-                OnForceGenesis();
+            case (Tick, Election election) when _adoption is { } adoption:
+                FetchAgain(election, adoption);
                 break;
-            case Compact compact:
-                OnCompact(compact);
+            case (Tick, Election election):
+                election.AskAgain();
+                break;
+            case (ForceGenesis, Election election) when _adoption is null:
+                election.IsGenesisForced = true;
+                TryAdopt(election);
+                break;
+            case (Compact compact, _) when compact.Index > CommitIndex:
+                throw new InvariantViolation(string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"The leader's log was to be cut at entry {compact.Index}, "
+                    + $"but only those up to {CommitIndex} are committed."));
+            case (Compact compact, _):
+                Replication?.Compact(compact.Index, compact.State);
+                break;
+            case (Received or ForceGenesis, _):
                 break;
             default:
                 throw new InvariantViolation($"{input.GetType().Name} is no known input of a leader.");
@@ -111,122 +178,85 @@ public sealed partial class Leader
 
     private void OnReply(ReplicaReply reply)
     {
-        switch (reply)
+        var from = reply.Header.From;
+        switch (reply, _role)
         {
-            case Refused { Why: Refusal.PromisedHigher higher }:
+            case (Refused { Why: Refusal.PromisedHigher higher }, _):
                 if (higher.Promised > Epoch)
-                    Depose(new DeposedReason.HigherEpoch(reply.Header.From, higher.Promised));
+                    Depose(new DeposedReason.HigherEpoch(from, higher.Promised));
                 break;
-            case Refused { Why: Refusal.KnowsNewer newer }:
-                OnNewerConfiguration(reply.Header.From, newer.Configuration);
+            case (Refused { Why: Refusal.KnowsNewer newer }, Election election):
+                election.OnConfiguration(from, newer.Configuration);
                 break;
-            case Refused { Why: Refusal.NotAVoter learner }:
-                OnNotAVoter(reply.Header, learner.Reason);
+            case (Refused { Why: Refusal.KnowsNewer { Configuration: var newer } }, _):
+                if (newer.ClusterId == Configuration!.ClusterId && newer.Version > Configuration.Version)
+                    Depose(new DeposedReason.NewerConfiguration(from, newer));
                 break;
-            case Promise promise:
-                OnPromise(promise);
+            case (Refused { Why: Refusal.NotAVoter learner }, _):
+                _role.OnNotAVoter(reply.Header, learner.Reason);
                 break;
-            case Fetched fetched:
-                OnFetched(fetched);
+            case (Promise promise, Election election):
+                election.OnPromise(promise);
+                if (_adoption is null)
+                    TryAdopt(election);
                 break;
-            case Appended appended:
-                OnAppended(appended);
+            case (Fetched fetched, Election election) when _adoption?.Awaits(fetched) == true:
+                OnFetched(election, _adoption.Add(fetched, election));
                 break;
-            case Mismatch mismatch:
-                OnMismatch(mismatch);
+            case (Appended appended, Replication replication):
+                replication.OnAppended(appended);
+                break;
+            case (Mismatch mismatch, Replication replication):
+                replication.OnMismatch(mismatch);
+                break;
+            case (Promise or Fetched or Appended or Mismatch, _):
+                // The reply belongs to another phase.
                 break;
             default:
                 throw new InvariantViolation($"{reply.GetType().Name} is no known answer of a replica.");
         }
     }
 
-    private void OnTick()
+    private void TryAdopt(Election election)
     {
-        switch (Phase)
+        if (election.NewCluster() is { } genesis)
         {
-            case LeaderPhase.Preparing:
-                AskAgain();
-                break;
-            case LeaderPhase.Adopting:
-                FetchAgain();
-                break;
-            case LeaderPhase.Confirming or LeaderPhase.Leading:
-                SendAgain();
-                break;
-            case LeaderPhase.Deposed:
-                break;
-            default:
-                throw new InvariantViolation($"{Phase} is no known phase.");
+            _role = new Replication(election, EntryLog.Empty, committed: -1, genesis);
+        }
+        else if (election.LogToAdopt() is { } source)
+        {
+            election.Emit(new PhaseChanged(LeaderPhase.Adopting));
+            _adoption = new Adoption(source).FetchNext(election);
         }
     }
 
-    private void OnNewerConfiguration(NodeName voter, Configuration configuration)
+    private void FetchAgain(Election election, Adoption adoption)
     {
-        if (Phase is LeaderPhase.Preparing or LeaderPhase.Adopting)
-        {
-            if (RecordConfiguration(voter, configuration))
-                AskForPromises();
-        }
-        else if (configuration.ClusterId == Log.Configuration!.ClusterId && configuration.Version > Log.Configuration.Version)
-        {
-            Depose(new DeposedReason.NewerConfiguration(voter, configuration));
-        }
-    }
-
-    private void OnNotAVoter(ReplyHeader header, LearnerReason reason)
-    {
-        // The refusal may be stale: a voter-replace may have given this replica the vote since.
-        var isNamed = NamedOn(header.From)?.Replica == header.Replica;
-        if (isNamed && !reason.NeedsReset())
+        _adoption = adoption.FetchAgain(election);
+        if (_adoption is not null)
             return;
-        MarkLearner(new LearnerFound(header.From, header.Replica, header.StartCounter, reason));
+        // The voter stopped responding after its promise. Without its log, the promise cannot count toward a majority.
+        election.DropPromise(adoption.From);
+        election.Emit(new PhaseChanged(LeaderPhase.Preparing));
+        election.AskForPromises();
+        TryAdopt(election);
     }
 
-    private void MarkLearner(LearnerFound found)
+    private void OnFetched(Election election, Adoption adoption)
     {
-        if (_learners.GetValueOrDefault(found.Node) != found)
-            Emit(found);
-        _learners = _learners.SetItem(found.Node, found);
-        _promises = _promises.Remove(found.Node);
-        if (_progress.TryGetValue(found.Node, out var progress))
-            _progress = _progress.SetItem(found.Node, progress with { Learner = found });
+        _adoption = adoption;
+        if (!adoption.IsComplete)
+            return;
+        var furthest = election.FurthestCommitted;
+        adoption.Verify(furthest);
+        _adoption = null;
+        _role = new Replication(election, adoption.Log, furthest.CommitIndex, election.ForcedChange());
     }
-
-    private string DescribeDeposed() => $"epoch {Epoch} is over: {Deposed!.Describe()}";
 
     private void Depose(DeposedReason reason)
     {
         Deposed = reason;
-        Enter(LeaderPhase.Deposed);
-        Emit(new LeaderDeposed(reason));
-    }
-
-    private void Enter(LeaderPhase phase)
-    {
-        Phase = phase;
-        Emit(new PhaseChanged(phase));
-    }
-
-    private void Send(NodeName to, ReplicaRequest request) => _turn.Send.Add(new OutgoingRequest(to, request));
-
-    private void Emit(LeaderOutcome outcome) => _turn.Outcomes.Add(outcome);
-
-    private RequestHeader HeaderFor(NodeName to) => new(Epoch.Node, Epoch, CountedVersion, NamedOn(to));
-
-    private LeaderStep EndTurn()
-    {
-        var step = new LeaderStep(this, _turn.Send.ToImmutable(), _turn.Outcomes.ToImmutable());
-        _turn = null!;
-        return step;
-    }
-
-    // Collects the output of one step, and exists only during that step.
-    private sealed class Turn(TimeSpan now)
-    {
-        public TimeSpan Now { get; } = now;
-
-        public ImmutableArray<OutgoingRequest>.Builder Send { get; } = ImmutableArray.CreateBuilder<OutgoingRequest>();
-
-        public ImmutableArray<LeaderOutcome>.Builder Outcomes { get; } = ImmutableArray.CreateBuilder<LeaderOutcome>();
+        _role.Emit(new PhaseChanged(LeaderPhase.Deposed));
+        _role.Emit(new LeaderDeposed(reason));
     }
 }

@@ -10,6 +10,7 @@ using AkkaHa.Core.Decisions.Starts;
 using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Log;
+using AkkaHa.Core.Log.Leading;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Node;
@@ -133,7 +134,7 @@ internal static class Mistakes
     }
 
     /// <summary>A CRM takes an older epoch's entry for committed because a majority has it.</summary>
-    [HarmonyPatch(typeof(Leader), "IsOwn")]
+    [HarmonyPatch(typeof(Replication), "IsOwn")]
     public static class OldEpochCommittedByCounting
     {
         public static void Postfix(ref bool __result) => __result = true;
@@ -162,7 +163,7 @@ internal static class Mistakes
         [HarmonyPostfix]
         public static void HaveStartedOftenEnough(ref long __result) => __result = long.MaxValue;
 
-        [HarmonyPatch(typeof(Leader), "FindRolledBack")]
+        [HarmonyPatch(typeof(Election), "FindRolledBack")]
         [HarmonyPrefix]
         public static bool FindNobody() => false;
     }
