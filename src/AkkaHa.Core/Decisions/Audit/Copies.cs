@@ -184,15 +184,12 @@ public static class Copies
     private static bool HasNoNonOwnerCopies(ResourceRecord resource) =>
         resource.Evidence.IsUndisputed || resource.Migration is not null;
 
-    private static IEnumerable<Session> NonOwnerSessions(ClusterState state, ResourceRecord resource)
-    {
-        foreach (var boot in HasNoNonOwnerCopies(resource) ? [] : resource.Evidence.Holders)
-        {
-            if (boot != resource.Owner?.Boot && state.Nodes.TryGetValue(boot.Node, out var node)
-                && node is { IsOnline: true, Session: { } session } && session.Boot == boot)
-                yield return session;
-        }
-    }
+    private static IEnumerable<Session> NonOwnerSessions(ClusterState state, ResourceRecord resource) =>
+        HasNoNonOwnerCopies(resource) ? [] :
+            from boot in resource.Evidence.Holders
+            let session = state.Nodes.GetValueOrDefault(boot.Node) is { IsOnline: true } node ? node.Session : null
+            where boot != resource.Owner?.Boot && session?.Boot == boot
+            select session!.Value;
 
     private static ImmutableList<Session> Alive(ClusterState state, ResourceId id, Observations seen) =>
         [.. from report in seen.OnlineReports(state)

@@ -22,55 +22,47 @@ internal static class NextStep
             return settled;
         var view = resource.Owner is { } session ? nodes.Of(session) : null;
         var owner = view?.Node;
-        var guest = view?.Report?.Of(resource.Id);
-        var answered = guest is not null && guest.Token >= resource.Token;
+        // A report from before the newest order says nothing about it.
+        var answer = view?.Report?.Of(resource.Id) is { } guest && guest.Token >= resource.Token ? guest : null;
         return resource.Actual switch
         {
             // Released without a stop order, so that the history says who shut it down.
-            ActualState.Started when answered && guest!.IsShutDown && resource.Requested == RequestedState.Stopped =>
-                Release(state, resource, owner!, guest!, ReleaseCause.Stopped, seen),
+            ActualState.Started when answer is { IsShutDown: true } && resource.Requested == RequestedState.Stopped =>
+                Release(ReleaseCause.Stopped),
             ActualState.Started when resource.Requested == RequestedState.Stopped && owner is not null =>
                 new OrderStop(resource.Id),
             // Any other request cancels an unconfirmed start, since the node must answer whether it happened.
             ActualState.Starting when resource.Requested != RequestedState.Started && owner is not null =>
                 new OrderStop(resource.Id),
-            ActualState.Starting when answered && guest!.State == GuestState.Running =>
+            ActualState.Starting when answer is { State: GuestState.Running } =>
                 new ConfirmStart(resource.Id, owner!.Session!.Value, resource.Token)
                 {
                     At = seen.Clock,
-                    AwaitsHealth = guest.IsStartingUp && resource.Definition.Rto is not null,
+                    AwaitsHealth = answer.IsStartingUp && resource.Definition.Rto is not null,
                 },
             // If a copy may have been alive elsewhere, no start was sent, so none has failed.
-            ActualState.Starting when answered && guest!.IsReleased =>
-                Release(state, resource, owner!, guest!,
-                    resource.MayRun.Count > 1 ? ReleaseCause.Stopped : ReleaseCause.StartFailed, seen),
-            ActualState.Started when answered && StaysOff(resource, guest!) =>
+            ActualState.Starting when answer is { IsReleased: true } =>
+                Release(resource.MayRun.Count > 1 ? ReleaseCause.Stopped : ReleaseCause.StartFailed),
+            ActualState.Started when answer is { IsShutDown: true } && StaysOff(resource) =>
                 new SetRequested(resource.Id, RequestedState.Stopped),
-            ActualState.Started when answered && guest!.IsReleased =>
-                Release(state, resource, owner!, guest!,
-                    guest!.State == GuestState.Departed ? ReleaseCause.Departed : ReleaseCause.Died, seen),
-            ActualState.Stopping or ActualState.Relocating when answered && guest!.IsReleased =>
-                Release(state, resource, owner!, guest!, ReleaseCause.Stopped, seen),
+            ActualState.Started when answer is { IsReleased: true } =>
+                Release(answer.State == GuestState.Departed ? ReleaseCause.Departed : ReleaseCause.Died),
+            ActualState.Stopping or ActualState.Relocating when answer is { IsReleased: true } =>
+                Release(ReleaseCause.Stopped),
             // It was stopped and then started manually. The completed order does not stop it again.
-            ActualState.Stopping when answered && guest!.State == GuestState.Running =>
+            ActualState.Stopping when answer is { State: GuestState.Running } =>
                 new OrderStop(resource.Id) { IsAgain = true },
-            ActualState.Stopping or ActualState.Relocating when answered && guest!.State == GuestState.StopFailed
-                && StopFailures.AwaitsFence(resource, owner!) => null,
-            ActualState.Stopping or ActualState.Relocating when answered && guest!.State == GuestState.StopFailed =>
-                new ParkResource(
-                    resource.Id,
-                    $"{resource.Id} could not be stopped on {owner!.Name}: "
-                    + $"{guest.Reason?.TrimEnd('.') ?? "no reason given"}. Stop it manually, then clear the error."),
-            ActualState.Starting or ActualState.Started when answered && guest!.State == GuestState.StopFailed =>
-                new ParkResource(
-                    resource.Id,
-                    $"{resource.Id} failed to start on {owner!.Name} and could not be killed: "
-                    + $"{guest.Reason?.TrimEnd('.') ?? "no reason given"}. Kill it manually, then clear the error."),
-            ActualState.Starting or ActualState.Started when answered && Copies.IsOrphanedTarget(resource, view!.Report!) =>
-                new OrderStop(resource.Id),
+            ActualState.Stopping or ActualState.Relocating when answer is { State: GuestState.StopFailed } =>
+                StopFailures.AwaitsFence(resource, owner!)
+                    ? null
+                    : Park($"could not be stopped on {owner!.Name}", "Stop"),
+            ActualState.Starting or ActualState.Started when answer is { State: GuestState.StopFailed } =>
+                Park($"failed to start on {owner!.Name} and could not be killed", "Kill"),
+            ActualState.Starting or ActualState.Started when answer is not null
+                && Copies.IsOrphanedTarget(resource, view!.Report!) => new OrderStop(resource.Id),
             // While a start waits for a slow hypervisor, an operator may start the guest elsewhere.
             ActualState.Starting when owner is not null && WasStartedManually(resource, nodes) => new OrderStop(resource.Id),
-            ActualState.Started when answered && RtoViolations.HasBecomeHealthy(resource, guest!) =>
+            ActualState.Started when answer is not null && RtoViolations.HasBecomeHealthy(resource, answer) =>
                 new ConfirmHealthy(resource.Id, owner!.Session!.Value, seen.Clock),
             ActualState.Starting or ActualState.Started or ActualState.Stopping or ActualState.Relocating => null,
             ActualState.Recovery
@@ -81,6 +73,23 @@ internal static class NextStep
             ActualState.Migrating => MigrationSteps.Decide(state, resource, seen),
             _ => throw new InvariantViolation($"{resource.Id} is in the unknown state {resource.Actual}"),
         };
+
+        ParkResource Park(string failure, string remedy) => new(resource.Id, $"{resource.Id} {failure}: "
+            + $"{answer.Reason?.TrimEnd('.') ?? "no reason given"}. {remedy} it manually, then clear the error.");
+
+        ReleaseGuest Release(ReleaseCause cause) =>
+            new(resource.Id, owner!.Session!.Value, answer.Token, cause, answer.Reason)
+            {
+                Failure = answer.Cause,
+                IsEarly = cause == ReleaseCause.Died && answer.Cause == FailureCause.Guest
+                    && StartFailures.IsEarly(resource, seen.Clock),
+                IsUntimed = answer.EndedEarlier,
+                IsMovedByHand = answer.IsMovedByHand,
+                At = seen.Clock,
+                // Whatever stopped it, even an order, it may just have been migrated away manually.
+                MayLiveOn = cause is not ReleaseCause.StartFailed,
+                LostLately = cause is ReleaseCause.StartFailed ? [] : seen.LostLately(state, answer.EndedEarlier),
+            };
     }
 
     /// <summary>
@@ -98,27 +107,12 @@ internal static class NextStep
                select release;
     }
 
-    private static ReleaseGuest Release(
-        ClusterState state, ResourceRecord resource, NodeRecord owner, GuestReport guest, ReleaseCause cause,
-        Observations seen) =>
-        new(resource.Id, owner.Session!.Value, guest.Token, cause, guest.Reason)
-        {
-            Failure = guest.Cause,
-            IsEarly = cause == ReleaseCause.Died && guest.Cause == FailureCause.Guest && StartFailures.IsEarly(resource, seen.Clock),
-            IsUntimed = guest.EndedEarlier,
-            IsMovedByHand = guest.IsMovedByHand,
-            At = seen.Clock,
-            // Whatever stopped it, even an order, it may just have been migrated away manually.
-            MayLiveOn = cause is not ReleaseCause.StartFailed,
-            LostLately = cause is ReleaseCause.StartFailed ? [] : seen.LostLately(state, guest.EndedEarlier),
-        };
-
     private static bool WasStartedManually(ResourceRecord resource, NodeViews nodes) => nodes.Alive(resource.Id).Any(view =>
         view.Node is { IsOnline: true, Admitted: { } boot } && !resource.MayRun.Contains(boot)
         && view.Report!.Of(resource.Id) is { State: GuestState.Running });
 
-    private static bool StaysOff(ResourceRecord resource, GuestReport guest) =>
-        guest.IsShutDown && resource is { IsWanted: true, Definition.OnShutdown: GuestShutdownPolicy.Stop };
+    private static bool StaysOff(ResourceRecord resource) =>
+        resource is { IsWanted: true, Definition.OnShutdown: GuestShutdownPolicy.Stop };
 
     private static bool MustWait(ResourceDefinition definition) => !definition.After.IsEmpty || definition.StartDelay > TimeSpan.Zero;
 

@@ -14,13 +14,9 @@ internal static class Unheard
 {
     public static LogCommand? Decide(ResourceRecord resource, NodeViews nodes)
     {
-        if (nodes.AnswersOf(resource.Unheard) is not { } answers || resource.Evidence.IsOutdated(answers.AsOf))
+        if (nodes.AnswersOf(resource.Unheard) is not { } answers || resource.Evidence.IsOutdated(answers.AsOf)
+            || !answers.Nodes.All(node => GuestSearch.IsAnswered(resource, node.Report!)))
             return null;
-        foreach (var node in answers.Nodes)
-        {
-            if (!GuestSearch.IsAnswered(resource, node.Report!))
-                return null;
-        }
 
         var alive = nodes.Alive(resource.Id);
         var with = alive.LastOrDefault(answers.Nodes.Contains);

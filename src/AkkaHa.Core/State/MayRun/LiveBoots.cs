@@ -41,10 +41,11 @@ internal static class LiveBoots
         resource.AwaitedHosts.Where(boot => nodes.GetValueOrDefault(boot.Node) is { } node && node.Admitted == boot
             && (node.Condition == NodeCondition.Lost || node.HostMayBeOn));
 
-    private static bool IsDaemonStopped(NodeRecord node) =>
-        node is { HostMayBeOn: true, Proof.Kind: ProofKind.CleanLeave, Leaving: null, Power: null };
-
-    private static ImmutableSortedSet<Boot> Find(
+    /// <summary>The admitted boots of the matching nodes. Not cached.</summary>
+    public static ImmutableSortedSet<Boot> Find(
         ImmutableSortedDictionary<NodeName, NodeRecord> nodes, Func<NodeRecord, bool> predicate) =>
         [.. from node in nodes.Values where node.Admitted is not null && predicate(node) select node.Admitted!.Value];
+
+    private static bool IsDaemonStopped(NodeRecord node) =>
+        node is { HostMayBeOn: true, Proof.Kind: ProofKind.CleanLeave, Leaving: null, Power: null };
 }

@@ -39,13 +39,8 @@ internal static class MayRunTransitions
     /// </summary>
     public static ResourceRecord WantedAgain(ClusterState state, ResourceRecord resource, long stoppedAt, long index)
     {
-        ImmutableSortedSet<Boot> lost =
-        [
-            .. from node in state.Nodes.Values
-               where (IsLostSuspect(node) && node.DenialIndex > stoppedAt) || node.HostMayBeOn
-               select node.Admitted!.Value,
-        ];
-        lost = ManualStarts.Suspects(state, resource, lost);
+        var lost = ManualStarts.Suspects(state, resource, LiveBoots.Find(
+            state.Nodes, node => (IsLostSuspect(node) && node.DenialIndex > stoppedAt) || node.HostMayBeOn));
         var unseen = resource.Evidence.Unmonitored();
         return resource.Evidence.IsNowhere && !lost.IsEmpty ? unseen.Evidence.Asked(lost, index) : unseen;
     }
@@ -56,8 +51,7 @@ internal static class MayRunTransitions
     /// </summary>
     public static ClusterState AskHosts(ClusterState beforeProof, ClusterState state, long index)
     {
-        var hosts = LiveBoots.Silent(state.Nodes)
-            .Union(state.Nodes.Values.Where(IsLostSuspect).Select(node => node.Admitted!.Value));
+        var hosts = LiveBoots.Silent(state.Nodes).Union(LiveBoots.Find(state.Nodes, IsLostSuspect));
         foreach (var (id, resource) in state.Resources)
         {
             var before = beforeProof.Resources[id];

@@ -16,12 +16,7 @@ internal static class SessionReports
     public static ClusterState ApplyFirst(ClusterState state, LogEntry entry, NodeReport report)
     {
         // A guest may have exited at any time while the daemon was down, so it may have migrated to any lost node.
-        ImmutableArray<Boot> lost =
-        [
-            .. from node in state.Nodes.Values
-               where node is { Condition: NodeCondition.Lost, Admitted: not null }
-               select node.Admitted!.Value,
-        ];
+        ImmutableArray<Boot> lost = [.. LiveBoots.Find(state.Nodes, node => node.Condition == NodeCondition.Lost)];
         // A manually migrated guest is found, unless this is the node that it left: that may be the paused source.
         var present = report.Guests.Values.Where(guest => !guest.IsReleased).Select(guest => guest.Id);
         foreach (var id in report.KilledUnjoined.Concat(present))
@@ -97,7 +92,8 @@ internal static class SessionReports
             case CopyState.Unheard when report.FindsCopies && MayHaveEvadedOthers(state, resource):
                 return state.With(Exited(state, entry, resource, boot, lost));
             default:
-                var exited = UntimedExits.WithReport(resource, report);
+                var isUntimed = report.FindsCopies && departed is null && UntimedExits.IsUntimed(resource, boot);
+                var exited = isUntimed ? resource.LongUnseen() : resource;
                 return Store(state, Releases.RemoveBoot(state, entry, exited, boot, departed is not null));
         }
     }

@@ -22,13 +22,6 @@ internal static class UntimedExits
         before.Resources.Values.Where(resource => IsUntimed(resource, boot))
             .Aggregate(lost, (state, resource) => state.With(state.Resources[resource.Id].LongUnseen()));
 
-    /// <summary>The first report of a daemon no longer shows the guest running.</summary>
-    public static ResourceRecord WithReport(ResourceRecord resource, NodeReport report) =>
-        report.FindsCopies && report.Of(resource.Id)?.State != GuestState.Departed
-        && IsUntimed(resource, report.Session.Boot)
-            ? resource.LongUnseen()
-            : resource;
-
     /// <summary>Whether the guest is being moved or stopped, and is down if that boot is.</summary>
     public static bool MoveDependsOn(ResourceRecord resource, Boot boot) => resource.Migration switch
     {
@@ -38,7 +31,7 @@ internal static class UntimedExits
         var migration => migration.Source.Boot == boot,
     };
 
-    private static bool IsUntimed(ResourceRecord resource, Boot boot) =>
+    public static bool IsUntimed(ResourceRecord resource, Boot boot) =>
         (resource.Actual is ActualState.Started or ActualState.Error && resource.Owner?.Boot == boot)
         || IsUntimedMove(resource, boot);
 

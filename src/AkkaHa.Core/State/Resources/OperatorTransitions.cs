@@ -81,20 +81,16 @@ internal static class OperatorTransitions
 
     public static Applied Apply(ClusterState state, LogEntry entry, SetRequested command)
     {
-        if (Find(state, command.Id, out var resource) is { } refusal)
+        if ((Find(state, command.Id, out var resource) ?? DigestRefusal(resource, command.Digest)) is { } refusal)
             return new Applied(state, refusal);
-        if (DigestRefusal(resource, command.Digest) is { } changed)
-            return new Applied(state, changed);
         return Request(state, entry, resource, command.Requested, command.Until, command.StopWithin);
     }
 
     public static Applied Apply(ClusterState state, LogEntry entry, SetResource command)
     {
         var id = command.Definition.Id;
-        if (Find(state, id, out var resource) is { } refusal)
+        if ((Find(state, id, out var resource) ?? DigestRefusal(resource, command.Digest)) is { } refusal)
             return new Applied(state, refusal);
-        if (DigestRefusal(resource, command.Digest) is { } changed)
-            return new Applied(state, changed);
         var definition = command.Definition with { Uuid = resource.Definition.Uuid };
         if (Definitions.Refusal(state, definition) is { } wrong)
             return new Applied(state, wrong);
@@ -191,12 +187,10 @@ internal static class OperatorTransitions
         Reason = null,
     };
 
-    public static string? Find(ClusterState state, ResourceId id, out ResourceRecord resource)
-    {
-        if (state.Resources.TryGetValue(id, out resource!) && !resource.Removed)
-            return null;
-        return $"{id}: there is no such resource. See 'akkaha resource list'.";
-    }
+    public static string? Find(ClusterState state, ResourceId id, out ResourceRecord resource) =>
+        state.Resources.TryGetValue(id, out resource!) && !resource.Removed
+            ? null
+            : $"{id}: there is no such resource. See 'akkaha resource list'.";
 
     private static string? DigestRefusal(ResourceRecord resource, long? digest) =>
         digest is null || digest == resource.ChangedIndex
