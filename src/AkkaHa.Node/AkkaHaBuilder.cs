@@ -4,7 +4,6 @@ using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Node.Drivers;
 using AkkaHa.Node.Embedding;
-using AkkaHa.Node.Fencing;
 using AkkaHa.Node.Hocon;
 using AkkaHa.Node.Settings;
 
@@ -64,7 +63,8 @@ public sealed partial class AkkaHaBuilder
         where T : class, IFenceDevice
     {
         CheckName(name, _plugins.FenceDevices.Select(type => type.Name));
-        _plugins = _plugins with { FenceDevices = _plugins.FenceDevices.Add(new CustomDeviceType(name, typeof(T))) };
+        var device = CustomDeviceSettings.DeviceType(name, typeof(T));
+        _plugins = _plugins with { FenceDevices = _plugins.FenceDevices.Add(device) };
         return this;
     }
 

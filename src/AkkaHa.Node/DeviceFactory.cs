@@ -159,7 +159,8 @@ public sealed class DeviceFactory(
     /// <summary>An error if two nodes have the same fence address once names are resolved; otherwise null.</summary>
     public static async Task<string?> FenceAddressClashAsync(NodeSettings settings, CancellationToken stop = default) =>
         await FenceAddress.ClashByNameAsync(
-            FenceAddress.Of(settings.FenceLevels, settings.FenceDevices), stop).ConfigureAwait(false) is { } clash
+            FenceSettingsReader.Addresses(settings.FenceLevels, settings.FenceDevices), stop)
+            .ConfigureAwait(false) is { } clash
             ? $"akkaha.fencing.nodes is invalid: {clash}."
             : null;
 
@@ -217,7 +218,9 @@ public sealed class DeviceFactory(
         ?? throw new InvalidOperationException($"There is no driver '{name}'.");
 
     private IFenceDevice Device(FenceDeviceSettings device, NodeSettings node) =>
-        node.Plugins.FenceDevices.Select(type => type.Create(device, node, tools, time)).FirstOrDefault(d => d != null)
+        device.Own?.Create(new(
+            tools, time, node.Hypervisor.RunDirectory, node.Watchdog.Device is null ? null : node.Watchdog.Timeout,
+            HasKernelBootIds: node.BootIdFile == HostFacts.KernelBootIdFile, node.Plugins.Services))
         ?? throw new InvalidOperationException($"The fence device {device.Name} has an unknown type.");
 
     internal static string BootDirectoryOf(NodeSettings settings) =>

@@ -47,8 +47,5 @@ internal static class FreezeSetup
 
     // A device with proves-off may only cut storage access. The guests must be stopped before that fence is lifted.
     private static bool IsFencedWithoutPowerOff(NodeSettings settings) =>
-        settings.FenceLevels.GetValueOrDefault(settings.Node, []).SelectMany(level => level)
-            .Any(name => settings.FenceDevices[name]
-                is FenceDeviceSettings.Agent { Settings.ProvesOff: true }
-                or FenceDeviceSettings.Exec { Settings.ProvesOff: true });
+        settings.OwnFenceDevices.Any(device => device.Settings is { MayOnlyCutStorage: true });
 }

@@ -23,7 +23,7 @@ internal sealed class CustomDriverType(string name, Type implementation) : Drive
     {
         var context = new DriverContext(Name, settings.Node, settings.Hypervisor.RunDirectory, host.Time);
         var section = settings.Hypervisor.DriverSections[Name];
-        var driver = PluginActivator.Create<IHypervisor>(implementation, settings, context, section);
+        var driver = PluginActivator.Create<IHypervisor>(implementation, settings.Plugins.Services, context, section);
         return driver.Kind == Name
             ? driver
             : throw new InvalidOperationException(

@@ -1,8 +1,14 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
+using AkkaHa.Devices.Fencing;
+using AkkaHa.Devices.Fencing.Agents;
+using AkkaHa.Devices.Fencing.Exec;
+using AkkaHa.Devices.Fencing.Ipmi;
+using AkkaHa.Devices.Fencing.Manual;
+using AkkaHa.Devices.Fencing.Sbd;
+using AkkaHa.Devices.Fencing.Ssh;
 using AkkaHa.Node.Drivers;
-using AkkaHa.Node.Fencing;
 
 namespace AkkaHa.Node.Embedding;
 
@@ -23,12 +29,12 @@ internal sealed record Plugins
 
     public ImmutableList<FenceDeviceType> FenceDevices { get; init; } =
     [
-        new IpmiDeviceType(),
-        new AgentDeviceType(),
-        new SbdDeviceType(),
-        new SshDeviceType(),
-        new ExecDeviceType(),
-        new ManualDeviceType(),
+        IpmiSettings.DeviceType,
+        AgentSettings.DeviceType,
+        SbdSettings.DeviceType,
+        SshSettings.DeviceType,
+        ExecSettings.DeviceType,
+        ManualSettings.DeviceType,
     ];
 
     public ImmutableList<Action<ActorSystem, IServiceProvider>> ActorStarters { get; init; } = [];

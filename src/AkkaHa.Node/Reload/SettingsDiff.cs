@@ -110,8 +110,8 @@ internal static class SettingsDiff
 
     private static List<string> OwnMailboxes(NodeSettings settings) =>
     [
-        .. from device in settings.FenceLevels.GetValueOrDefault(settings.Node, []).SelectMany(level => level)
-           where settings.FenceDevices[device] is FenceDeviceSettings.Sbd
-           select $"akkaha.fencing.devices.{device}",
+        .. from device in settings.OwnFenceDevices
+           where device.Settings is { IsWatchedByTarget: true }
+           select $"akkaha.fencing.devices.{device.Name}",
     ];
 }

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
-using AkkaHa.Node.Fencing;
+using AkkaHa.Devices.Fencing;
 using AkkaHa.Node.Hocon;
 
 namespace AkkaHa.Node.Settings;
@@ -8,22 +8,24 @@ namespace AkkaHa.Node.Settings;
 /// <summary>Reads <c>akkaha.fencing</c>.</summary>
 internal static class FenceSettingsReader
 {
-    // Devices of different types may share a template, so each accepts the keys of all types.
-    private static readonly string[] _keysOfAllTypes = [
-        "type", "timeout", "call-timeout", "retries", "delay", "random-delay",
-        "host", "port", "user", "password-file", "cipher", "interface", "privilege", "packet-retries", "uuid",
-        "agent", "parameters", "secret-files", "plugs", "proves-off",
-        "disks", "command", "io-timeout",
-        "key-file", "hosts", "known-hosts-file", "off-command",
-        "has-status"];
-
     public static FenceDeviceSettings Device(DeviceEntry entry, IReadOnlyList<FenceDeviceType> types)
     {
         var name = entry.Section.Choice("type", [.. types.Select(type => type.Name)]);
         var device = types.First(type => type.Name == name).Read(entry);
-        entry.Section.Allow(_keysOfAllTypes);
-        return device;
+        // Devices of different types may share a template, so each accepts the keys of all types.
+        entry.Section.Allow(types.SelectMany(type => type.Keys).Concat(DeviceEntry.TimingKeys));
+        return FenceDeviceSettings.Of(device);
     }
+
+    /// <summary>The addresses of each node's devices, for those that have one.</summary>
+    public static ImmutableList<FenceAddress> Addresses(
+        IReadOnlyDictionary<NodeName, ImmutableList<ImmutableList<string>>> levels,
+        IReadOnlyDictionary<string, FenceDeviceSettings> devices) =>
+        [.. from node in levels
+            from device in node.Value.SelectMany(level => level).Distinct()
+            let target = devices[device].Own?.AddressOf(node.Key)
+            where target is not null
+            select target];
 
     public static ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<string>>> Levels(
         Section fencing, ImmutableSortedDictionary<NodeName, PeerSettings> nodes,
@@ -37,7 +39,7 @@ internal static class FenceSettingsReader
             levels[new NodeName(key)] = LevelsOf(fencing, key, value, devices);
         }
 
-        return FenceAddress.Clash(FenceAddress.Of(levels, devices)) is { } clash
+        return FenceAddress.Clash(Addresses(levels, devices)) is { } clash
             ? throw fencing.Wrong("nodes", $"is invalid: {clash}")
             : levels.ToImmutable();
     }

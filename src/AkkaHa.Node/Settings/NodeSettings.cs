@@ -3,11 +3,7 @@ using System.Net;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Fencing.Agents;
-using AkkaHa.Devices.Fencing.Exec;
-using AkkaHa.Devices.Fencing.Ipmi;
-using AkkaHa.Devices.Fencing.Sbd;
-using AkkaHa.Devices.Fencing.Ssh;
+using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Fencing.Watchdog;
 using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Hypervisors;
@@ -139,29 +135,6 @@ public sealed record HypervisorSettings(
 
     /// <summary>How often <c>exec</c> and <c>ocf</c> poll whether a guest still runs.</summary>
     public TimeSpan MonitorInterval { get; init; }
-}
-
-/// <summary>A configured fence device.</summary>
-/// <param name="Name">Its name.</param>
-public abstract record FenceDeviceSettings(string Name)
-{
-    /// <summary>A BMC over IPMI.</summary>
-    public sealed record Ipmi(IpmiSettings Settings) : FenceDeviceSettings(Settings.Name);
-
-    /// <summary>A ClusterLabs fence agent.</summary>
-    public sealed record Agent(AgentSettings Settings) : FenceDeviceSettings(Settings.Name);
-
-    /// <summary>Mailboxes on shared disks.</summary>
-    public sealed record Sbd(SbdSettings Settings) : FenceDeviceSettings(Settings.Name);
-
-    /// <summary>A command run on the node itself over SSH.</summary>
-    public sealed record Ssh(SshSettings Settings) : FenceDeviceSettings(Settings.Name);
-
-    /// <summary>A custom command.</summary>
-    public sealed record Exec(ExecSettings Settings) : FenceDeviceSettings(Settings.Name);
-
-    /// <summary>An operator's confirmation.</summary>
-    public sealed record Manual(string Name) : FenceDeviceSettings(Name);
 }
 
 /// <summary>The configured watchdog.</summary>
@@ -357,6 +330,10 @@ public sealed record NodeSettings
 
     /// <summary>This node's own entry.</summary>
     public PeerSettings Self => Nodes[Node];
+
+    /// <summary>The devices that fence this node.</summary>
+    internal IEnumerable<(string Name, IFenceSettings? Settings)> OwnFenceDevices =>
+        FenceLevels.GetValueOrDefault(Node, []).SelectMany(level => level, (_, name) => (name, FenceDevices[name].Own));
 
     /// <summary>The storages that this node uses. An arbiter has none.</summary>
     internal ImmutableList<StorageDefinition> OwnStorages =>

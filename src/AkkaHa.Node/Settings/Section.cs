@@ -1,11 +1,12 @@
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
+using AkkaHa.Devices;
 using AkkaHa.Node.Hocon;
 
 namespace AkkaHa.Node.Settings;
 
 /// <summary>Reads one configuration object strictly. Errors name the position, key and expected value.</summary>
-internal sealed class Section(HoconObject fields, string path, SettingsFile file)
+internal sealed class Section(HoconObject fields, string path, SettingsFile file) : ISettingsSection
 {
     private delegate bool TryConvert<T>(string text, [MaybeNullWhen(false)] out T value);
 
@@ -14,7 +15,6 @@ internal sealed class Section(HoconObject fields, string path, SettingsFile file
     /// <summary>A string; null if it is empty.</summary>
     public string? TextOrNone(string key) => Read<string>(key, "a text", AsIs) is { Length: > 0 } text ? text : null;
 
-    /// <summary>One of the choices, ignoring case.</summary>
     public string Choice(string key, params string[] choices)
     {
         var value = Text(key);
@@ -24,7 +24,6 @@ internal sealed class Section(HoconObject fields, string path, SettingsFile file
 
     public bool Flag(string key) => Read<bool>(key, "on or off", TrySwitch);
 
-    /// <summary>Whether a setting that normally has a value is set to off.</summary>
     public bool IsOff(string key) => Text(key) is var text && TrySwitch(text, out var isOn) && !isOn;
 
     public int Number(string key, int min, int max)
@@ -58,7 +57,6 @@ internal sealed class Section(HoconObject fields, string path, SettingsFile file
         return value;
     }
 
-    /// <summary>A duration; null for <c>auto</c>.</summary>
     public TimeSpan? DurationOrAuto(string key, TimeSpan min, TimeSpan max) =>
         "auto".Equals(Read<string>(key, "a duration such as 500ms or 2s, or auto", AsIs), StringComparison.OrdinalIgnoreCase)
             ? null
@@ -82,7 +80,6 @@ internal sealed class Section(HoconObject fields, string path, SettingsFile file
         return fields.TryGet(key, out _);
     }
 
-    /// <summary>Accepts keys that are valid but not read, because another setting makes them irrelevant.</summary>
     public void Allow(params IEnumerable<string> keys) => file.Known.Add(fields, keys);
 
     /// <summary>Throws a <see cref="SettingsException"/> that lists any unread keys with their lines.</summary>
@@ -115,7 +112,6 @@ internal sealed class Section(HoconObject fields, string path, SettingsFile file
     public ImmutableList<string> Texts(string key) =>
         Read(key, "a list of strings", v => v.GetArray().Select(i => i.GetString() ?? "").ToImmutableList());
 
-    /// <summary>An object with arbitrary keys and string values.</summary>
     public ImmutableSortedDictionary<string, string> TextsByKey(string key)
     {
         var texts = Read(
@@ -132,6 +128,10 @@ internal sealed class Section(HoconObject fields, string path, SettingsFile file
 
     /// <summary>Records a warning about a value that is valid but probably unintended.</summary>
     public void Warn(string key, string what) => file.Warnings.Add($"{PositionOf(key)}: {Full(key)} {what}.");
+
+    ISettingsSection ISettingsSection.Child(string key) => Child(key);
+
+    Exception ISettingsSection.Wrong(string key, string what) => Wrong(key, what);
 
     private static bool AsIs(string text, out string value)
     {

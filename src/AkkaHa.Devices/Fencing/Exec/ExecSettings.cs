@@ -1,3 +1,5 @@
+using AkkaHa.Core.Model;
+
 namespace AkkaHa.Devices.Fencing.Exec;
 
 /// <summary>
@@ -6,7 +8,7 @@ namespace AkkaHa.Devices.Fencing.Exec;
 /// </summary>
 /// <param name="Name">The name of the device in the configuration.</param>
 /// <param name="Command">Program and leading arguments. All users can read them, so they must hold no secret.</param>
-public sealed record ExecSettings(string Name, IReadOnlyList<string> Command)
+public sealed record ExecSettings(string Name, IReadOnlyList<string> Command) : IFenceSettings
 {
     /// <summary>Whether the command supports <c>status</c>. Without it, an <c>off</c> cannot be verified.</summary>
     public bool HasStatus { get; init; } = true;
@@ -19,4 +21,31 @@ public sealed record ExecSettings(string Name, IReadOnlyList<string> Command)
 
     /// <summary>Variables for the command, for example the path of a file with its secret.</summary>
     public IReadOnlyDictionary<string, string?> Environment { get; init; } = new Dictionary<string, string?>();
+
+    internal static FenceDeviceType DeviceType { get; } = new("exec", Read, "command", "proves-off", "has-status");
+
+    bool IFenceSettings.MayOnlyCutStorage => ProvesOff;
+
+    IFenceDevice IFenceSettings.Create(FenceHost host) => new ExecDevice(this, host.Tools, host.Time);
+
+    string IFenceSettings.Describe(NodeName node) => $"'{string.Join(' ', Command)}'";
+
+    private static ExecSettings Read(DeviceEntry entry)
+    {
+        var section = entry.Section;
+        var command = section.Texts("command");
+        if (command.IsEmpty)
+            throw section.Wrong("command", "is empty; expected a program and its arguments");
+        var exec = new ExecSettings(entry.Name, command)
+        {
+            ProvesOff = section.Has("proves-off") && section.Flag("proves-off"),
+            HasStatus = !section.Has("has-status") || section.Flag("has-status"),
+            Timing = entry.Timing(new FenceTiming()),
+        };
+        return exec is { ProvesOff: true, HasStatus: false }
+            ? throw section.Wrong(
+                "proves-off",
+                "is on, but has-status is off; a command without a status action cannot prove a power-off")
+            : exec;
+    }
 }

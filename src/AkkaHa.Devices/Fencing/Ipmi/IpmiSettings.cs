@@ -7,8 +7,10 @@ namespace AkkaHa.Devices.Fencing.Ipmi;
 /// <param name="Host">Address of the BMC.</param>
 /// <param name="User">User on the BMC.</param>
 /// <param name="PasswordFile">File with the password, mode 0600.</param>
-public sealed record IpmiSettings(string Name, string Host, string User, string PasswordFile)
+public sealed record IpmiSettings(string Name, string Host, string User, string PasswordFile) : IFenceSettings
 {
+    private const int MaxPort = 65535;
+
     /// <summary>Allows for slow BMCs. For a dead one, ipmitool's own timeout expires much sooner.</summary>
     public static FenceTiming DefaultTiming { get; } = new() { CallTimeout = TimeSpan.FromSeconds(20) };
 
@@ -41,4 +43,40 @@ public sealed record IpmiSettings(string Name, string Host, string User, string 
 
     /// <summary>The program.</summary>
     public string Program { get; init; } = "ipmitool";
+
+    internal static FenceDeviceType DeviceType { get; } = new(
+        "ipmi", Read,
+        "host", "port", "user", "password-file", "cipher", "interface", "privilege", "packet-retries", "uuid");
+
+    IFenceDevice IFenceSettings.Create(FenceHost host) =>
+        new IpmiDevice(this, host.Tools, host.Time, new(Path.Combine(host.RunDirectory, "ipmitool")));
+
+    FenceAddress IFenceSettings.AddressOf(NodeName node) => FenceAddress.At(node, Name, Host, Port);
+
+    private static IpmiSettings Read(DeviceEntry entry)
+    {
+        var section = entry.Section;
+        var (host, port) = FenceAddress.Split(section.Text("host"));
+        if (port is not null && section.Has("port") && section.Number("port", 1, MaxPort) != port)
+            throw section.Wrong(
+                "host",
+                FormattableString.Invariant($"includes the port {port}, which conflicts with the port setting"));
+        var detectsCipher = !section.Has("cipher") || section.Text("cipher") == "auto";
+        return new(entry.Name, host, section.Text("user"), section.Text("password-file"))
+        {
+            Port = port ?? (section.Has("port") ? section.Number("port", 1, MaxPort) : 623),
+            Cipher = detectsCipher ? 3 : section.Number("cipher", 0, 17),
+            DetectsCipher = detectsCipher,
+            Interface = section.Has("interface") ? section.Choice("interface", "lanplus", "lan") : "lanplus",
+            Privilege = section.Has("privilege")
+                ? section.Choice("privilege", "ADMINISTRATOR", "OPERATOR")
+                : "ADMINISTRATOR",
+            PacketRetries = section.Has("packet-retries") ? section.Number("packet-retries", 2, 20) : 2,
+            Uuid = section.Has("uuid")
+                ? SystemUuid.Parse(section.Text("uuid")) ?? throw section.Wrong(
+                    "uuid", "is not a valid system UUID; run 'akkaha fence test' to see the UUID that the BMC reports")
+                : null,
+            Timing = entry.Timing(IpmiSettings.DefaultTiming),
+        };
+    }
 }

@@ -7,7 +7,7 @@ namespace AkkaHa.Devices.Fencing.Ssh;
 /// </summary>
 /// <param name="Name">The name of the device in the configuration.</param>
 /// <param name="KeyFile">The private key, mode 0600, without a passphrase.</param>
-public sealed record SshSettings(string Name, string KeyFile)
+public sealed record SshSettings(string Name, string KeyFile) : IFenceSettings
 {
     /// <summary>The user on the nodes; must be allowed to switch them off.</summary>
     public string User { get; init; } = "root";
@@ -33,4 +33,27 @@ public sealed record SshSettings(string Name, string KeyFile)
 
     /// <summary>The program.</summary>
     public string Program { get; init; } = "ssh";
+
+    internal static FenceDeviceType DeviceType { get; } =
+        new("ssh", Read, "key-file", "hosts", "user", "port", "known-hosts-file", "off-command");
+
+    IFenceDevice IFenceSettings.Create(FenceHost host) =>
+        new SshDevice(this with { HasKernelBootIds = host.HasKernelBootIds }, host.Tools, host.Time);
+
+    FenceAddress? IFenceSettings.AddressOf(NodeName node) =>
+        Hosts.TryGetValue(node, out var host) ? FenceAddress.At(node, Name, host, Port) : null;
+
+    private static SshSettings Read(DeviceEntry entry)
+    {
+        var section = entry.Section;
+        var ssh = new SshSettings(entry.Name, section.Text("key-file")) { Hosts = entry.ByNode("hosts") };
+        return ssh with
+        {
+            User = section.Has("user") ? section.Text("user") : ssh.User,
+            Port = section.Has("port") ? section.Number("port", 1, 65535) : ssh.Port,
+            KnownHostsFile = section.Has("known-hosts-file") ? section.Text("known-hosts-file") : ssh.KnownHostsFile,
+            OffCommand = section.Has("off-command") ? section.Text("off-command") : ssh.OffCommand,
+            Timing = entry.Timing(ssh.Timing),
+        };
+    }
 }

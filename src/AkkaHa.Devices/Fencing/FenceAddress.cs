@@ -1,11 +1,9 @@
-using System.Collections.Immutable;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Fencing.Agents;
 
-namespace AkkaHa.Node.Settings;
+namespace AkkaHa.Devices.Fencing;
 
 /// <summary>
 /// The address at which a fence device controls a node's power. Two nodes must not share one: powering off one of them
@@ -23,20 +21,16 @@ internal sealed record FenceAddress(NodeName Node, string Device, string Host, i
     // ssh, telnet, http, snmp, https, ipmi: one BMC answers on several of them.
     private static readonly int[] _usualPorts = [22, 23, 80, 161, 443, 623];
 
-    private static readonly string[] _hostKeys = ["ip", "ipaddr", "hostname"];
-    private static readonly string[] _portKeys = ["ipport", "udpport"];
-    private static readonly string[] _plugKeys = ["plug", "port"];
-    private static readonly string[] _plugAsHostKeys = ["port_as_ip", "port-as-ip"];
+    private string PlugText => Plug.Length > 0 ? $" plug {Plug}" : "";
 
-    /// <summary>The addresses of each node's devices, for those that have one.</summary>
-    public static ImmutableList<FenceAddress> Of(
-        IReadOnlyDictionary<NodeName, ImmutableList<ImmutableList<string>>> levels,
-        IReadOnlyDictionary<string, FenceDeviceSettings> devices) =>
-        [.. from node in levels
-            from device in node.Value.SelectMany(level => level).Distinct()
-            let target = Of(node.Key, devices[device])
-            where target is not null
-            select target];
+    public static FenceAddress At(NodeName node, string device, string text, int? port, string plug = "")
+    {
+        var (host, ownPort) = Split(text);
+        port = ownPort ?? port;
+        var isUsualPort = port is { } number && _usualPorts.Contains(number);
+        return new FenceAddress(
+            node, device, host, isUsualPort ? null : port, plug.Trim().TrimStart('0').ToLowerInvariant());
+    }
 
     /// <summary>An error if two nodes have the same address; otherwise null.</summary>
     public static string? Clash(IReadOnlyCollection<FenceAddress> targets)
@@ -53,7 +47,8 @@ internal sealed record FenceAddress(NodeName Node, string Device, string Host, i
     /// <summary>
     /// The same check after a DNS lookup. A name that does not resolve quickly is compared as written.
     /// </summary>
-    public static async Task<string?> ClashByNameAsync(IReadOnlyCollection<FenceAddress> targets, CancellationToken stop = default)
+    public static async Task<string?> ClashByNameAsync(
+        IReadOnlyCollection<FenceAddress> targets, CancellationToken stop = default)
     {
         var names = targets.Select(p => p.Host).Where(host => !IPAddress.TryParse(host, out _)).Distinct().ToList();
         if (names.Count == 0)
@@ -82,51 +77,12 @@ internal sealed record FenceAddress(NodeName Node, string Device, string Host, i
         return ((address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address).ToString(), port);
     }
 
-    /// <summary>Describes how a device addresses a node; null if that is unknown.</summary>
-    public static string? Describe(NodeName node, FenceDeviceSettings device) =>
-        device is FenceDeviceSettings.Exec { Settings.Command: var command } ? $"'{string.Join(' ', command)}'"
-        : Of(node, device) is { } target ? string.Create(
-            CultureInfo.InvariantCulture,
-            $"{target.Host}{(target.Port is { } port ? $" port {port}" : "")}{(target.Plug.Length > 0 ? $" plug {target.Plug}" : "")}")
-        : null;
-
-    private static FenceAddress? Of(NodeName node, FenceDeviceSettings device) => device switch
-    {
-        FenceDeviceSettings.Ipmi { Settings: var ipmi } => At(node, device.Name, ipmi.Host, ipmi.Port, ""),
-        FenceDeviceSettings.Ssh { Settings: var ssh } =>
-            ssh.Hosts.TryGetValue(node, out var host) ? At(node, device.Name, host, ssh.Port, "") : null,
-        FenceDeviceSettings.Agent { Settings: var agent } => Of(node, agent),
-        _ => null,
-    };
-
-    // With port_as_ip, the fence agents use the plug as the address. Without it, a BMC agent ignores the plug.
-    private static FenceAddress Of(NodeName node, AgentSettings agent)
-    {
-        var plug = agent.Plugs.TryGetValue(node, out var own) ? own : Of(agent, _plugKeys) ?? "";
-        int? port = int.TryParse(Of(agent, _portKeys), CultureInfo.InvariantCulture, out var number) ? number : null;
-        return plug.Length > 0 && Of(agent, _plugAsHostKeys)?.ToLowerInvariant() is "1" or "yes" or "on" or "true"
-            ? At(node, agent.Name, plug, port, "")
-            : At(
-                node, agent.Name, Of(agent, _hostKeys) ?? $"({agent.Agent} {string.Join(' ', agent.Parameters)})", port,
-                agent.IsOfBmc ? "" : plug);
-    }
-
-    private static FenceAddress At(NodeName node, string device, string text, int? port, string plug)
-    {
-        var (host, ownPort) = Split(text);
-        port = ownPort ?? port;
-        var isUsualPort = port is { } number && _usualPorts.Contains(number);
-        return new FenceAddress(
-            node, device, host, isUsualPort ? null : port, plug.Trim().TrimStart('0').ToLowerInvariant());
-    }
-
-    private static string? Of(AgentSettings agent, string[] keys) =>
-        keys.Select(key => agent.Parameters.GetValueOrDefault(key))
-            .FirstOrDefault(value => !string.IsNullOrWhiteSpace(value));
+    public string Describe() =>
+        string.Create(CultureInfo.InvariantCulture, $"{Host}{(Port is { } port ? $" port {port}" : "")}{PlugText}");
 
     private static string Clash(FenceAddress first, FenceAddress second) =>
         $"{first.Node} (device {first.Device}) and {second.Node} (device {second.Device}) have the same fence "
-        + $"address, {second.Host}{(second.Plug.Length > 0 ? $" plug {second.Plug}" : "")}: "
+        + $"address, {second.Host}{second.PlugText}: "
         + "fencing one would power off the other and give a false proof. Give each node its own address";
 
     private static async Task<IReadOnlyList<string>> AddressesAsync(string name, CancellationToken stop)

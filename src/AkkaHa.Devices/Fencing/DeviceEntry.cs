@@ -1,13 +1,14 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Fencing;
-using AkkaHa.Node.Settings;
 
-namespace AkkaHa.Node.Fencing;
+namespace AkkaHa.Devices.Fencing;
 
 /// <summary>One entry of <c>akkaha.fencing.devices</c>, with readers for keys that several types share.</summary>
-internal sealed record DeviceEntry(string Name, Section Section, NodeName Self, IReadOnlyCollection<NodeName> Nodes)
+internal sealed record DeviceEntry(
+    string Name, ISettingsSection Section, NodeName Self, IReadOnlyCollection<NodeName> Nodes)
 {
+    public static readonly string[] TimingKeys = ["timeout", "call-timeout", "retries", "delay", "random-delay"];
+
     public ImmutableSortedDictionary<NodeName, string> ByNode(string key)
     {
         if (!Section.Has(key))
