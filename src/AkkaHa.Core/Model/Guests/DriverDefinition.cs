@@ -1,3 +1,5 @@
+using AkkaHa.Core.Model.Guests;
+
 namespace AkkaHa.Core.Model;
 
 /// <summary>The driver that runs a guest, and that driver's own definition of it. The core does not read it.</summary>
@@ -34,13 +36,11 @@ public sealed record DriverDefinition(string Name)
     /// <summary>Whether the guest is edited with the platform's tools, and the cluster follows.</summary>
     public bool IsFollowed => Source is not null;
 
-    /// <summary>
-    /// Whether the platform has one cluster-wide definition, and starts the guest only on the node that holds it.
-    /// </summary>
-    internal bool IsShared => Name == Proxmox;
+    /// <inheritdoc cref="DriverCapabilities.SharesDefinitions" />
+    internal bool IsShared => DriverCapabilities.Of(this).SharesDefinitions;
 
     /// <summary>Whether a failover may lose the writes since the last replication.</summary>
-    internal bool AcceptsDataLoss => Name == Proxmox && Content == Replicated;
+    internal bool AcceptsDataLoss => DriverCapabilities.Of(this).Replicates && Content == Replicated;
 
     /// <summary>The weight of a log entry that carries it: 1, plus 1 for each KiB.</summary>
     internal int LogWeight => 1 + (Content.Length / 1024);

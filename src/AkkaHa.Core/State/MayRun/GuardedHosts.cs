@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.Model.Starts;
 
 namespace AkkaHa.Core.State;
@@ -41,7 +42,7 @@ internal static class GuardedHosts
     /// <summary>Whether the guest belongs on the guards' lists.</summary>
     internal static bool IsListed(ClusterState state, ResourceRecord resource) =>
         state.IsArmed && resource is { Removed: false, Requested: RequestedState.Started or RequestedState.Stopped }
-        && resource.Definition.Driver?.Name is null or "libvirt" or DriverDefinition.Proxmox;
+        && DriverCapabilities.Of(resource.Definition.Driver).HasStartGuard;
 
     internal static GuardEntry EntryOf(ResourceRecord resource) => GuardEntry.Of(resource.Recognized);
 
