@@ -176,7 +176,8 @@ public sealed partial class CommandHypervisorTests
     {
         await _hypervisor.SpawnPausedAsync(Definition, Real.Token(5));
         var record = new GuestRecord(Definition, Real.Token(5));
-        await Real.Tools.RunAsync(StartKeeper.Around(InheritedStart.Marked(new ExecCommands([_folder["guest"]]).Call(GuestAction.Start, record, Real.Patience), record, _folder["run"], _ => false)));
+        await Real.Tools.RunAsync(StartKeeper.Around(new StartProcesses(record, () => [], new CommandSettings(_folder["run"]), TimeProvider.System)
+            .Marked(new ExecCommands([_folder["guest"]]).Call(GuestAction.Start, record, Real.Patience))));
         await using var later = Make(new ExecCommands([_folder["guest"]]));
 
         Assert.Equal(StopVerdict.Stopped, (await later.StopAsync(Id, Real.Patience)).Verdict);

@@ -1,6 +1,7 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Node;
 using AkkaHa.Devices.Drivers.Commands;
+using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Processes;
@@ -59,7 +60,7 @@ public sealed class VirtualDomainTests(LibvirtDaemons daemons) : IDisposable
                 var start = hypervisor.ContinueAsync(Id);
                 await Real.EventuallyAsync(() => File.Exists(_folder["probed"]), isProbed => isProbed, "libvirt's probe of QEMU");
 
-                WatchedProcess.Open(Assert.Single(LibvirtStarts.Unanswered(new GuestRecord(Definition, Real.Token(5)), _folder["run"])).Id)!.Kill();
+                WatchedProcess.Open(Assert.Single(UnansweredCalls()).Id)!.Kill();
 
                 Assert.Equal(RunState.Unknown, (await start).Guest?.State);
             }
@@ -115,7 +116,7 @@ public sealed class VirtualDomainTests(LibvirtDaemons daemons) : IDisposable
     [InlineData(new[] { 9, 11 }, false)]
     [InlineData(new int[0], false)]
     public void Libvirt_counts_as_restarted_only_where_its_daemons_are_seen_and_all_are_younger_than_the_call(int[] ages, bool isRestarted) =>
-        Assert.Equal(isRestarted, LibvirtStarts.IsRestarted([.. ages.Select(age => TimeSpan.FromSeconds(age))], sinceCall: TimeSpan.FromSeconds(10)));
+        Assert.Equal(isRestarted, CommandHypervisor.IsLibvirtRestarted([.. ages.Select(age => TimeSpan.FromSeconds(age))], sinceCall: TimeSpan.FromSeconds(10)));
 
     [Fact]
     public async Task No_start_is_made_without_room_for_its_calls_to_libvirt()
@@ -238,7 +239,7 @@ public sealed class VirtualDomainTests(LibvirtDaemons daemons) : IDisposable
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => start.WaitAsync(Real.Patience));
         Assert.Equal(RunState.Unknown, Assert.Single(await hypervisor.ListAsync()).State);
-        Assert.Single(LibvirtStarts.Unanswered(new GuestRecord(Definition, Real.Token(5)), _folder["run"]));
+        Assert.Single(UnansweredCalls());
     }
 
     private CommandHypervisor Make(TimeSpan killTimeout, string afterStart = ":", TimeProvider? time = null)
@@ -257,4 +258,7 @@ public sealed class VirtualDomainTests(LibvirtDaemons daemons) : IDisposable
 
         public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + Step;
     }
+
+    private List<HostProcess> UnansweredCalls() =>
+        new StartProcesses(new GuestRecord(Definition, Real.Token(5)), () => [], new CommandSettings(_folder["run"]), TimeProvider.System).UnansweredCalls();
 }

@@ -1,5 +1,6 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Inventory;
+using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Drivers.Commands;
 
@@ -9,8 +10,15 @@ internal sealed partial class CommandHypervisor
     private const string RestartLibvirt =
         "Restart libvirt there (libvirtd or virtqemud); running guests are not affected.";
 
+    // The resolution of a process's age.
+    private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1.0 / ProcessStat.TicksPerSecond);
+
+    // If no daemon is visible, the one that got the call may still run unseen.
+    internal static bool IsLibvirtRestarted(List<TimeSpan> daemonAges, TimeSpan sinceCall) =>
+        daemonAges.Count > 0 && daemonAges.TrueForAll(age => age + Tick < sinceCall);
+
     private bool AwaitsLibvirt(GuestRecord record) =>
-        !record.HasStarted && (LibvirtStarts.Unanswered(record, _settings.RunDirectory).Count > 0 || IsUnanswered(record));
+        !record.HasStarted && (ProcessesOf(record).UnansweredCalls().Count > 0 || IsUnanswered(record));
 
     /// <summary>
     /// Whether a start request is still open. It is over once its domain was seen, since a stop finds the domain from
@@ -26,7 +34,7 @@ internal sealed partial class CommandHypervisor
             return false;
         // Measured before the ages are read, so that the delay cannot make a daemon look younger than the call.
         var sinceCall = _time.GetElapsedTime(noticed);
-        return !LibvirtStarts.IsRestarted(Platforms.LibvirtDaemonAges(), sinceCall);
+        return !IsLibvirtRestarted(Platforms.LibvirtDaemonAges(), sinceCall);
     }
 
     private LibvirtCallLog? CallLogOf(GuestRecord record) =>

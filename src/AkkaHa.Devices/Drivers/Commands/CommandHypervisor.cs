@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.ComponentModel;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Commands;
 using AkkaHa.Devices.Linux.Host;
@@ -427,17 +426,15 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
     private async Task<GuestRecord> NoteStartedAsync(GuestRecord record, GuestSlot slot, GuestStatus status)
     {
         var hasSucceeded = status == GuestStatus.Running && IsInherited(record, slot)
-            && InheritedStart.Commands(record, StartOf(record)).Count == 0;
+            && ProcessesOf(record).Commands(StartOf(record)).Count == 0;
         if (!hasSucceeded)
             return record;
         await _records.KeepAsync(record with { HasStarted = true }).ConfigureAwait(false);
         return record with { HasStarted = true };
     }
 
-    private Task<bool> AbortInheritedStartAsync(GuestRecord record, GuestSlot slot) => IsInherited(record, slot)
-        ? InheritedStart.AbortAsync(
-            record, StartOf(record), _settings.RunDirectory, Spared(record), _settings.KillTimeout, _time)
-        : Task.FromResult(true);
+    private Task<bool> AbortInheritedStartAsync(GuestRecord record, GuestSlot slot) =>
+        IsInherited(record, slot) ? ProcessesOf(record).AbortAsync(StartOf(record)) : Task.FromResult(true);
 
     private TimeSpan StartLimit(GuestRecord record) =>
         record.Definition.StartTimeout ?? _settings.StartTimeout ?? record.Definition.StartLimit();
@@ -449,17 +446,10 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
     /// Kills the processes that an aborted start has left. They could start the guest after it was reported as not
     /// running.
     /// </summary>
-    private Task<bool> KillStartRemainsAsync(GuestRecord record) => record.HasStarted
-        ? Task.FromResult(true)
-        : InheritedStart.KillAllAsync(record, _settings.RunDirectory, Spared(record), _settings.KillTimeout, _time);
+    private Task<bool> KillStartRemainsAsync(GuestRecord record) =>
+        record.HasStarted ? Task.FromResult(true) : ProcessesOf(record).KillAllAsync();
 
-    /// <summary>Selects the processes that survive the kill of a start. The process table is read lazily.</summary>
-    private Predicate<ProcessStat> Spared(GuestRecord record, bool ofAnyStart = false)
-    {
-        var needed = new Lazy<HashSet<int>>(
-            () => SharedServers.Needed(record, _records.Known(), _settings.RunDirectory, ofAnyStart));
-        return process => LibvirtStarts.IsCall(new HostProcess(process)) || needed.Value.Contains(process.Id);
-    }
+    private StartProcesses ProcessesOf(GuestRecord record) => new(record, _records.Known, _settings, _time);
 
     /// <summary>
     /// The command that started a guest. Only that one can reliably find and stop it, so changed settings apply from
@@ -482,8 +472,7 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
         if (!await KillStartRemainsAsync(record).ConfigureAwait(false))
             return StartNotAborted(record.Definition.Id);
         var answerTimeout = timeout < _settings.KillTimeout ? timeout : _settings.KillTimeout;
-        var isAnswered = await LibvirtStarts.AwaitAsync(record, _settings.RunDirectory, answerTimeout, _time)
-            .ConfigureAwait(false);
+        var isAnswered = await ProcessesOf(record).AwaitAnswersAsync(answerTimeout).ConfigureAwait(false);
         // If the stop destroyed the domain before it was ever seen, its start would stay unanswered forever.
         if (IsUnanswered(record)
             && (await StatusAsync(record, CancellationToken.None).ConfigureAwait(false)).Status == GuestStatus.NotRunning)
@@ -493,10 +482,10 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
         var (result, problem) = await CallAsync(action, record, timeout, CancellationToken.None).ConfigureAwait(false);
         var hasStopped = result is { Succeeded: true };
         // Before the status call, so that no launcher can start the guest after the answer.
-        if (!await Launchers.KillAsync(record, _settings.RunDirectory, _settings.KillTimeout, _time).ConfigureAwait(false))
+        if (!await ProcessesOf(record).KillLaunchersAsync().ConfigureAwait(false))
             return StartNotAborted(record.Definition.Id);
         // A launcher may have called virsh again during the stop.
-        if (!isAnswered || LibvirtStarts.Unanswered(record, _settings.RunDirectory).Count > 0)
+        if (!isAnswered || ProcessesOf(record).UnansweredCalls().Count > 0)
             return LibvirtStillStarting(record);
         // An agent without its configuration answers a stop with "done" and a probe with "not running", and checks
         // nothing. Only the status call for a started guest reveals that.
@@ -533,10 +522,7 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
         var killed = await RunStopAsync(record, GuestAction.Kill, timeout).ConfigureAwait(false);
         if (killed.IsGone)
             return killed;
-        var spared = Spared(record, ofAnyStart: true);
-        await InheritedStart
-            .KillAllAsync(record, _settings.RunDirectory, spared, _settings.KillTimeout, _time, ofAnyStart: true)
-            .ConfigureAwait(false);
+        await ProcessesOf(record).KillAllAsync(ofAnyStart: true).ConfigureAwait(false);
         return await RunKillAsync(record).ConfigureAwait(false);
     }
 
@@ -599,8 +585,7 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
             var marked = action switch
             {
                 GuestAction.Start => GuestGroup.Within(
-                    StartKeeper.Around(InheritedStart.Marked(
-                        CallLogOf(record)?.WrittenBy(command) ?? command, record, _settings.RunDirectory, Spared(record))),
+                    StartKeeper.Around(ProcessesOf(record).Marked(CallLogOf(record)?.WrittenBy(command) ?? command)),
                     "commands"),
                 GuestAction.Status => command,
                 _ => InheritedStop.Marked(command, record, _settings.RunDirectory),

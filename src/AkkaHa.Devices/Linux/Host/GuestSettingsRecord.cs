@@ -77,7 +77,7 @@ internal sealed class GuestSettingsRecord(string dataDirectory)
 
     // If both directories are new, only the processes left by start commands reveal the old ones.
     private static string? OtherDirectoryOfCommands(BootId boot, string runDirectory, NodeName node) =>
-        InheritedStart.RunDirectories().FirstOrDefault(other =>
+        StartProcesses.RunDirectories().FirstOrDefault(other =>
             other != runDirectory
             && ReadRecord(other) is [var earlier, _, _, var recorded] && (earlier, recorded) == (boot.Value, node.Value)
             && GuestRecords.HasAny(other));
