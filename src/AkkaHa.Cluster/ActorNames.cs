@@ -1,3 +1,5 @@
+using Akka.Actor;
+
 namespace AkkaHa.Cluster;
 
 /// <summary>The names of a node's top-level actors. They are part of the protocol between nodes.</summary>
@@ -58,4 +60,8 @@ internal static class ActorNames
 
     /// <summary>Answers operators.</summary>
     public const string Gateway = "gateway";
+
+    /// <summary>Selects a top-level actor of this node by its name.</summary>
+    public static ActorSelection Local(this IActorContext context, string actor) =>
+        context.ActorSelection($"/user/{actor}");
 }

@@ -142,14 +142,13 @@ internal sealed class BootstrapActor : TimedActor
 
     private Electorate Votes => _formation.Electorate;
 
-    /// <inheritdoc />
     protected override void PreStart()
     {
         _membership.Tell(WatchMembership.Instance, Self);
         Context.System.EventStream.Subscribe(Self, typeof(ReplicaConfiguration));
         Context.System.EventStream.Subscribe(Self, typeof(SettingsReloaded));
         Context.System.EventStream.Subscribe(Self, typeof(ThisActorSystemQuarantinedEvent));
-        Context.ActorSelection($"/user/{ActorNames.Replica}").Tell(ReplicaConfigurationRequest.Instance);
+        Context.Local(ActorNames.Replica).Tell(ReplicaConfigurationRequest.Instance);
         Timers.StartPeriodicTimer("tick", new TickDue(), TimeSpan.Zero, _settings.AskInterval);
         Context.ActorOf(Props.Create(() => new DrillRescueActor(_node, _fencing)), DrillRescue);
     }
@@ -210,7 +209,7 @@ internal sealed class BootstrapActor : TimedActor
         foreach (var difference in _formation.Differences(Now))
             _log.Warning("{0}: {1}; joining anyway because akkaha.settings-may-differ is on", _node.Self, difference);
         foreach (var difference in _formation.FencingDifferences(Now))
-            Context.ActorSelection($"/user/{ActorNames.Events}")
+            Context.Local(ActorNames.Events)
                 .Tell(new RecordEvent(EventKinds.FenceTestFailed, _node.Self.Value, difference));
         _stay = new ClusterStay(Now);
         Context.Stop(Context.Child(DrillRescue));
@@ -264,7 +263,7 @@ internal sealed class BootstrapActor : TimedActor
     private void Remember(Configuration? committed)
     {
         if (_formation.MustRemember(committed))
-            Context.ActorSelection($"/user/{ActorNames.Replica}").Tell(new HearConfiguration(committed!));
+            Context.Local(ActorNames.Replica).Tell(new HearConfiguration(committed!));
     }
 
     private void Learn(Electorate? electorate)

@@ -42,7 +42,8 @@ internal sealed class ConfigActor : TimedActor
     private string? _installError;
 
     public ConfigActor(
-        LocalNode node, IConfigStore store, Concerns? concerns, IActorRef crm, IActorRef replica, IActorRef membership, IActorRef events)
+        LocalNode node, IConfigStore store, Concerns? concerns,
+        IActorRef crm, IActorRef replica, IActorRef membership, IActorRef events)
     {
         (_node, _store, _concerns, _crm, _events) = (node, store, concerns, crm, events);
         membership.Tell(WatchMembership.Instance, Self);
@@ -79,7 +80,6 @@ internal sealed class ConfigActor : TimedActor
 
     internal static CommandRefused Refused(Exception cause) => new(Reason(cause)) { IsInputWrong = true };
 
-    /// <inheritdoc />
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe(Self, typeof(SettingsReloaded));

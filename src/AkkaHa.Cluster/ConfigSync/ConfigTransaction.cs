@@ -86,7 +86,7 @@ internal sealed class ConfigTransaction : UntypedActor
     private void Preview(ConfigChange change, ConfigReport report)
     {
         SetReceiveTimeout(_node.Times.StatusTimeout);
-        Context.ActorSelection($"/user/{ActorNames.Replica}").Tell(ReplicaStatusRequest.Instance);
+        Context.Local(ActorNames.Replica).Tell(ReplicaStatusRequest.Instance);
         Become(answer => Finish(answer is ReplicaStatus replica && change.Refusal(replica.Committed) is { } reason
             ? new CommandRefused(reason) { IsInputWrong = true }
             : report));

@@ -92,7 +92,6 @@ internal sealed class CrmActor : TimedActor
 
     private Observations Observed => _observer.Observed;
 
-    /// <inheritdoc />
     protected override void PreStart()
     {
         StartTicking();

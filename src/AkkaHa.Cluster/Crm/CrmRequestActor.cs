@@ -39,7 +39,6 @@ internal sealed class CrmRequestActor : ReceiveActor
         }
     }
 
-    /// <inheritdoc />
     protected override void PreStart()
     {
         Context.SetReceiveTimeout(_timeout);

@@ -71,7 +71,8 @@ internal sealed class FenceConfirmations(
     }
 
     private LoseNode? LossBy(ConfirmOff request) => log.HasAuthority
-        ? LostNodes.ByConfirmation(log.Projected, new Boot(request.Node, request.Boot), observer.Current(), crm.Settings)
+        ? LostNodes.ByConfirmation(
+            log.Projected, new Boot(request.Node, request.Boot), observer.Current(), crm.Settings)
         : null;
 
     public void AskVoters(ConfirmOff request, IActorRef asker)
@@ -85,7 +86,8 @@ internal sealed class FenceConfirmations(
         if (LossBy(request) is { } loss && log.Offer([loss]) is not null)
         {
             // Voters attest only a denial that they know is committed. They learn that from the next heartbeat.
-            actor.Timers.StartSingleTimer(request, new DenialSent(request, asker), log.Settings.HeartbeatInterval * 1.5);
+            var wait = log.Settings.HeartbeatInterval * 1.5;
+            actor.Timers.StartSingleTimer(request, new DenialSent(request, asker), wait);
             return;
         }
 

@@ -46,7 +46,7 @@ internal sealed class Forecasts(
     private Lazy<object> Protection(ClusterState state)
     {
         var (observed, settings, silent) = (observer.Current(), crm.Settings.Placement, voters.Silent);
-        var fenceable = state.Nodes.Keys.Where(node => !fencing.ProvingLevels(node, state).IsEmpty).ToImmutableSortedSet();
+        var fenceable = state.Nodes.Keys.Where(n => !fencing.ProvingLevels(n, state).IsEmpty).ToImmutableSortedSet();
         return new(() => new ProtectionReply(FailoverForecast.Explained(state, observed, settings, silent, fenceable)));
     }
 

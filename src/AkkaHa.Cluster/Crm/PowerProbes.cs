@@ -43,7 +43,8 @@ internal sealed class PowerProbes(CrmContext crm, CrmLog log, CrmObserver observ
     {
         var committed = log.Committed;
         foreach (var host in hosts.Where(host => !Runs($"return-of-{host.Name}")))
-            crm.Actor.ActorOf(Props.Create(() => new PowerReturnActor(fencing, host, committed)), $"return-of-{host.Name}");
+            crm.Actor.ActorOf(
+                Props.Create(() => new PowerReturnActor(fencing, host, committed)), $"return-of-{host.Name}");
     }
 
     public void ProbeAddresses(IEnumerable<NodeName> hosts)

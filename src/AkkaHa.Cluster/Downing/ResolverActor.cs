@@ -83,17 +83,19 @@ internal sealed class ResolverActor : TimedActor
         Receive<ResolverStatusRequest>(_ => Sender.Tell(new ResolverStatus(_resolver.Verdict.Why)));
     }
 
-    /// <inheritdoc />
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe(Self, typeof(ReplicaConfiguration));
         Context.System.EventStream.Subscribe(Self, typeof(SettingsReloaded));
-        Local(ActorNames.Replica).Tell(ReplicaConfigurationRequest.Instance);
+        Context.Local(ActorNames.Replica).Tell(ReplicaConfigurationRequest.Instance);
         Timers.StartPeriodicTimer("look", new CheckDue(), ResolverSettings.TickInterval);
     }
 
-    /// <inheritdoc />
-    protected override void PostStop() => Context.System.EventStream.Unsubscribe(Self);
+    protected override void PostStop()
+    {
+        Context.System.EventStream.Unsubscribe(Self);
+        base.PostStop();
+    }
 
     private void OnPowerLoss(PowerLossFound found)
     {
@@ -118,7 +120,7 @@ internal sealed class ResolverActor : TimedActor
         if (_registeredAt is not { } registeredAt || Now - registeredAt >= RegisterInterval)
         {
             _registeredAt = Now;
-            Local(ActorNames.Resolver).Tell(new RegisterResolver(Self));
+            Context.Local(ActorNames.Resolver).Tell(new RegisterResolver(Self));
         }
 
         if (CurrentView() is not { } view)
@@ -270,6 +272,4 @@ internal sealed class ResolverActor : TimedActor
             _proxies[node] = proxy = Context.ActorSelection(_node.PathOn(node, ActorNames.Resolver));
         return proxy;
     }
-
-    private static ActorSelection Local(string actor) => Context.ActorSelection($"/user/{actor}");
 }

@@ -54,6 +54,5 @@ internal sealed class ConcernActor : TimedActor
             events.Tell(new RecordEvent(EventKinds.CertificateEnds, self.Value, concern));
     });
 
-    /// <inheritdoc />
     protected override void PreStart() => Timers.StartPeriodicTimer("look", new CheckDue(), TimeSpan.Zero, Interval);
 }

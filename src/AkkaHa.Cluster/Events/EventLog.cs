@@ -78,14 +78,11 @@ internal sealed class EventLog : TimedActor, IWithUnboundedStash
         ReceiveAny(_ => Stash.Stash());
     }
 
-    /// <inheritdoc />
     public IStash Stash { get; set; } = null!;
 
-    /// <inheritdoc />
     protected override void PreStart() =>
         _store?.NewestAsync(MaxEvents).PipeTo(Self, Self, events => new Restored(events), cause => new NotRestored(cause));
 
-    /// <inheritdoc />
     protected override void PostStop()
     {
         // Not awaited: the actor can no longer receive the result.

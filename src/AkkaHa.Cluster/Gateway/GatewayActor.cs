@@ -67,10 +67,10 @@ internal sealed class GatewayActor : ReceiveActor
                 new EventsReply(History.Of(answers.SelectMany(a => a.Events), request.Limit)), ActorRefs.NoSender);
             Context.ActorOf(Props.Create(() => new MemberInquiry<EventsReply>(_node, members, ActorNames.Events, question, end)));
         });
-        Receive<IQuorumRequest>(request => Context.ActorSelection($"/user/{ActorNames.Quorum}").Tell(request, Sender));
-        Receive<IConfigRequest>(request => Context.ActorSelection($"/user/{ActorNames.Config}").Tell(request, Sender));
+        Receive<IQuorumRequest>(request => Context.Local(ActorNames.Quorum).Tell(request, Sender));
+        Receive<IConfigRequest>(request => Context.Local(ActorNames.Config).Tell(request, Sender));
         Receive<ChangeNode>(Order);
-        Receive<StorageStatusRequest>(request => Context.ActorSelection($"/user/{ActorNames.Storage}").Tell(request, Sender));
+        Receive<StorageStatusRequest>(request => Context.Local(ActorNames.Storage).Tell(request, Sender));
         Receive<FenceTestRequest>(fenceTest.Forward);
         Receive<LastFenceTestRequest>(fenceTest.Forward);
         Receive<FoundGuestsRequest>(_ => FindGuests(Sender));
@@ -202,7 +202,7 @@ internal sealed class GatewayActor : ReceiveActor
             return;
         }
 
-        Context.ActorSelection($"/user/{ActorNames.Lrm}").Ask<GuestsReply>(GuestsRequest.Instance, LrmTimeout).PipeTo(
+        Context.Local(ActorNames.Lrm).Ask<GuestsReply>(GuestsRequest.Instance, LrmTimeout).PipeTo(
             Self, Self, reply => new LocalGuests(m, reply.Guests), _ => new LocalGuests(m, null));
     }
 

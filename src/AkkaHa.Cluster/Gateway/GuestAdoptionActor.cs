@@ -34,7 +34,6 @@ internal sealed class GuestAdoptionActor : ReceiveActor
         Receive<ReceiveTimeout>(_ => Take(_adoption.Late()));
     }
 
-    /// <inheritdoc />
     protected override void PreStart()
     {
         // The driver makes several calls for each snapshot. The client must still get the answer in time.

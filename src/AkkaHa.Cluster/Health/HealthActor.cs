@@ -27,7 +27,6 @@ internal sealed class HealthActor : TimedActor
     private readonly int _process;
     private readonly HealthCheck _check;
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly CancellationTokenSource _stopped = new();
     private GuestHealth _health;
 
     public HealthActor(
@@ -42,13 +41,7 @@ internal sealed class HealthActor : TimedActor
 
     protected override void PreStart() => Check();
 
-    protected override void PostStop()
-    {
-        _stopped.Cancel();
-        _stopped.Dispose();
-    }
-
-    private void Check() => _checker.CheckAsync(_id, _check, _stopped.Token).PipeTo(
+    private void Check() => _checker.CheckAsync(_id, _check, Stopped).PipeTo(
         Self, Self, failure: cause => new CheckOutcome(CheckVerdict.Impossible, cause.Message));
 
     private void OnChecked(CheckOutcome answer)
@@ -59,7 +52,7 @@ internal sealed class HealthActor : TimedActor
             return;
         }
 
-        _host.ListAsync(_stopped.Token).PipeTo(
+        _host.ListAsync(Stopped).PipeTo(
             Self,
             Self,
             guests => new GuestListed(answer, guests.FirstOrDefault(guest => guest.Id == _id)),
@@ -125,5 +118,5 @@ internal sealed class HealthActor : TimedActor
     }
 
     private void Record(string kind, string text) =>
-        Context.ActorSelection($"/user/{ActorNames.Events}").Tell(new RecordEvent(kind, _id.ToString(), text));
+        Context.Local(ActorNames.Events).Tell(new RecordEvent(kind, _id.ToString(), text));
 }

@@ -35,7 +35,6 @@ internal sealed class FreezeActor : TimedActor
         { Freeze: var keeper } => $"{self} stops its guests without quorum: {keeper.StopReason}",
     };
 
-    /// <inheritdoc />
     protected override void PreStart() => Timers.StartPeriodicTimer("poll", new PollDue(), FreezeKeeper.Interval);
 
     private void Poll()

@@ -23,7 +23,8 @@ internal sealed class GrantActor : ReceiveActor
         Receive<LeaseRequest>(request =>
         {
             (_ledger, var answer) = _ledger.Ask(request, _node.BootTime());
-            Sender.Tell(answer with { DeniedAsOf = answer.IsGranted ? null : _guard.Freeze?.Heartbeat?.FinalDenialOf(request.Boot.Node) });
+            var deniedAsOf = answer.IsGranted ? null : _guard.Freeze?.Heartbeat?.FinalDenialOf(request.Boot.Node);
+            Sender.Tell(answer with { DeniedAsOf = deniedAsOf });
         });
         Receive<BoundQuestion>(question =>
         {
@@ -32,6 +33,5 @@ internal sealed class GrantActor : ReceiveActor
         });
     }
 
-    /// <inheritdoc />
-    protected override void PreStart() => Context.ActorSelection($"/user/{ActorNames.Replica}").Tell(LeaseRosterRequest.Instance);
+    protected override void PreStart() => Context.Local(ActorNames.Replica).Tell(LeaseRosterRequest.Instance);
 }

@@ -51,8 +51,8 @@ internal sealed class LeaseActor : TimedActor
         Receive<RestartLeaseRequest>(OnRestart);
     }
 
-    /// <inheritdoc />
-    protected override void PreStart() => Timers.StartPeriodicTimer("renew", new Renew(), TimeSpan.Zero, _settings.Renew);
+    protected override void PreStart() =>
+        Timers.StartPeriodicTimer("renew", new Renew(), TimeSpan.Zero, _settings.Renew);
 
     private void Begin()
     {
@@ -60,7 +60,8 @@ internal sealed class LeaseActor : TimedActor
         _rounds = _rounds.Begin(request.Number);
         foreach (var voter in _holder.Voters(_node.Voters).Where(_node.Nodes.ContainsKey))
             Context.ActorSelection(_node.PathOn(voter, ActorNames.Grants)).Tell(request);
-        Timers.StartSingleTimer("round", new RoundOver(request.Number), _settings.Patience(_holder.Until - _node.BootTime()));
+        var timeout = _settings.Patience(_holder.Until - _node.BootTime());
+        Timers.StartSingleTimer("round", new RoundOver(request.Number), timeout);
     }
 
     private void OnAnswer(LeaseAnswer answer)

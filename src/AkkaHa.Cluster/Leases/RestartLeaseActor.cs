@@ -46,7 +46,6 @@ internal sealed class RestartLeaseActor : TimedActor
         });
     }
 
-    /// <inheritdoc />
     protected override void PreStart() => Check();
 
     private void Check()

@@ -52,7 +52,7 @@ internal sealed class HostDuties(LrmContext lrm, HostDevices devices)
     {
         if (fault.Kind == DrillKind.Storage)
         {
-            lrm.Actor.ActorSelection($"/user/{ActorNames.Storage}").Tell(new InjectStorageFault(fault.Lasts));
+            lrm.Actor.Local(ActorNames.Storage).Tell(new InjectStorageFault(fault.Lasts));
             return;
         }
 

@@ -34,7 +34,8 @@ internal sealed class HypervisorCalls(
                 devices.Ownership?.Forget(forget.Holder);
                 break;
             case GuestEffect.Start start:
-                Await(devices.VmHost.StartAsync(VmDefinitions.Of(start.Definition), start.Token, NewStartCancellation()));
+                Await(devices.VmHost.StartAsync(
+                    VmDefinitions.Of(start.Definition), start.Token, NewStartCancellation()));
                 break;
             case GuestEffect.ShutDown shutDown:
                 var timeout = shutDown.Within ?? node.Times.StopTimeoutOf(shutDown.MemoryMib);

@@ -63,12 +63,6 @@ internal sealed class KnownDefinitions(LrmContext lrm, IActorRef crm)
         (lrm.VmHost as ICopyFinder)?.Know(FingerprintsOf(known.Guests));
     }
 
-    private bool IsKnown(ImmutableArray<ResourceDefinition> definitions) =>
-        _definitions is { } known && definitions.SequenceEqual(known, (one, other) => ReferenceEquals(one, other));
-
-    private static List<GuestTraits> FingerprintsOf(ImmutableArray<ResourceDefinition> definitions) =>
-        [.. definitions.Select(VmDefinitions.Of).Select(GuestTraits.Of)];
-
     public void ResumeScan()
     {
         if (_pendingScan is not { } scan)
@@ -77,4 +71,10 @@ internal sealed class KnownDefinitions(LrmContext lrm, IActorRef crm)
         lrm.Timers.Cancel("definitions");
         scan();
     }
+
+    private bool IsKnown(ImmutableArray<ResourceDefinition> definitions) =>
+        _definitions is { } known && definitions.SequenceEqual(known, (one, other) => ReferenceEquals(one, other));
+
+    private static List<GuestTraits> FingerprintsOf(ImmutableArray<ResourceDefinition> definitions) =>
+        [.. definitions.Select(VmDefinitions.Of).Select(GuestTraits.Of)];
 }

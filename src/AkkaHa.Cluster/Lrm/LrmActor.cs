@@ -65,7 +65,6 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
     private readonly GuestQueries _queries;
     private readonly HostDuties _host;
     private readonly LrmReporter _reporter;
-    private readonly CancellationTokenSource _stopped = new();
     private LocalManager _manager;
     private IDisposable? _watch;
     private IActorRef _leaver = ActorRefs.Nobody;
@@ -76,7 +75,7 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
     {
         (_node, _devices, _session, _crm, _lease) = (node, devices, newSession(), crm, lease);
         _manager = new LocalManager(_session);
-        _lrm = new LrmContext(node, devices.VmHost, Context, this, _stopped.Token);
+        _lrm = new LrmContext(node, devices.VmHost, Context, this, Stopped);
         _survivors = new SurvivorScan(_lrm, Begin);
         _definitions = new KnownDefinitions(_lrm, crm);
         _queries = new GuestQueries(_lrm, storages);
@@ -85,12 +84,10 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
         Starting();
     }
 
-    /// <inheritdoc />
     public IStash Stash { get; set; } = null!;
 
     private bool IsArmed => _devices.IsArmed;
 
-    /// <inheritdoc />
     protected override void PreStart()
     {
         var self = Self;
@@ -102,15 +99,12 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
     }
 
     // A failed resource actor loses its guest's state. Only the initial scan of a new session can recover it.
-    /// <inheritdoc />
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(_ => Directive.Escalate);
 
-    /// <inheritdoc />
     protected override void PostStop()
     {
         _watch?.Dispose();
-        _stopped.Cancel();
-        _stopped.Dispose();
+        base.PostStop();
     }
 
     private void Starting()
@@ -316,13 +310,13 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
                 break;
             case LocalEffect.Search search when _devices.VmHost is IGuestSearch host:
                 _lrm.Await(
-                    host.SearchAsync(VmDefinitions.Of(search.Wanted), search.IsPlaced, _stopped.Token),
+                    host.SearchAsync(VmDefinitions.Of(search.Wanted), search.IsPlaced, Stopped),
                     guest => new Searched(search, guest),
                     why => new SearchFailed(search, why));
                 break;
             case LocalEffect.FindUnmanaged search:
                 _lrm.Await(
-                    _devices.VmHost.FindStrangersAsync(_stopped.Token),
+                    _devices.VmHost.FindStrangersAsync(Stopped),
                     found => new UnmanagedFound(search, found),
                     why => new FindUnmanagedFailed(search, why));
                 break;
@@ -353,7 +347,7 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
         var guest = claim.Definition;
         if (_devices.Ownership is { } records)
             _lrm.Await(
-                records.TakeAsync(VmDefinitions.Of(guest), claim.Token, arrives: true, _stopped.Token),
+                records.TakeAsync(VmDefinitions.Of(guest), claim.Token, arrives: true, Stopped),
                 refusal => Warning(refusal?.Detail),
                 Warning);
 
@@ -365,20 +359,20 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
     private void List()
     {
         _manager = _manager.ScanStarted();
-        _lrm.Await(_devices.VmHost.ListAsync(_stopped.Token), guests => new Listed(guests), why => new ListFailed(why));
+        _lrm.Await(_devices.VmHost.ListAsync(Stopped), guests => new Listed(guests), why => new ListFailed(why));
     }
 
     private void Report() => _reporter.Report(_manager);
 
     private void WatchStorages() =>
-        Context.ActorSelection($"/user/{ActorNames.Storage}").Tell(Storage.WatchStorages.Instance, Self);
+        Context.Local(ActorNames.Storage).Tell(Storage.WatchStorages.Instance, Self);
 
     private IActorRef Resource(ResourceId id)
     {
         var name = VmDefinition.NameOf(id);
         var child = Context.Child(name);
         return child.IsNobody()
-            ? Context.ActorOf(Props.Create(() => new ResourceActor(_node, _devices, id, _crm, _stopped.Token)), name)
+            ? Context.ActorOf(Props.Create(() => new ResourceActor(_node, _devices, id, _crm, Stopped)), name)
             : child;
     }
 }

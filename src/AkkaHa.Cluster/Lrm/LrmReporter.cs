@@ -66,7 +66,7 @@ internal sealed class LrmReporter(
             var id = name.Replace('-', ':');
             if (ResourceId.TryParse(id, out var killed) && !_killedUnjoined.Contains(killed))
                 _killedUnjoined = _killedUnjoined.Add(killed);
-            lrm.Actor.ActorSelection($"/user/{ActorNames.Events}").Tell(new RecordEvent(EventKinds.GuestKilled, id,
+            lrm.Actor.Local(ActorNames.Events).Tell(new RecordEvent(EventKinds.GuestKilled, id,
                 $"{lrm.Node.Self} had to kill {id}: it was running without a lease before the node joined. "
                 + "If it also ran elsewhere, both copies wrote to its disks: check them. "
                 + "Disable anything that starts it at boot, such as libvirt's autostart."));

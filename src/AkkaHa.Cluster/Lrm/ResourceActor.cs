@@ -61,8 +61,11 @@ internal sealed class ResourceActor : TimedActor
     private DiskHolderQuestion? Question =>
         _holder is null ? null : new(_holder.Guest!.Value, _holder.Owner, _holder.Disk ?? "");
 
-    /// <inheritdoc />
-    protected override void PostStop() => _hypervisor.Dispose();
+    protected override void PostStop()
+    {
+        _hypervisor.Dispose();
+        base.PostStop();
+    }
 
     private void EndQuestion(bool? mayRun)
     {
@@ -97,11 +100,11 @@ internal sealed class ResourceActor : TimedActor
                 _log.Warning("{0}: {1}", _node.Self, warn.Text);
                 break;
             case GuestEffect.Killed killed:
-                Context.ActorSelection($"/user/{ActorNames.Events}")
+                Context.Local(ActorNames.Events)
                     .Tell(new RecordEvent(EventKinds.GuestKilled, _id.ToString(), killed.Text));
                 break;
             case GuestEffect.NotSent failure:
-                Context.ActorSelection($"/user/{ActorNames.Events}")
+                Context.Local(ActorNames.Events)
                     .Tell(new RecordEvent(EventKinds.ResourceMoveFailed, _id.ToString(), failure.Reason));
                 break;
             case GuestEffect.MonitorHealth monitor:

@@ -64,7 +64,6 @@ internal sealed class MembershipObserver : TimedActor
         Receive<MembersWithoutPower>(m => _withoutPower = (m.Members, Now));
     }
 
-    /// <inheritdoc />
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe(Self, typeof(MembersWithoutPower));
@@ -73,18 +72,17 @@ internal sealed class MembershipObserver : TimedActor
             Self, ClusterEvent.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.IReachabilityEvent));
     }
 
-    /// <inheritdoc />
     protected override void PreRestart(Exception reason, object message)
     {
         Self.Tell(new SavedState([.. _subscribers], _view.Absences));
         base.PreRestart(reason, message);
     }
 
-    /// <inheritdoc />
     protected override void PostStop()
     {
         Context.System.EventStream.Unsubscribe(Self);
         AkkaCluster.Get(Context.System).Unsubscribe(Self);
+        base.PostStop();
     }
 
     private void Restore(SavedState saved)

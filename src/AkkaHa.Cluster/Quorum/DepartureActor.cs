@@ -30,7 +30,7 @@ internal sealed class DepartureActor : TimedActor
     private readonly LeaseSettings _settings;
     private readonly IActorRef _replica;
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private StoppedDaemon? _stopped;
+    private StoppedDaemon? _daemon;
     private IActorRef _asker = ActorRefs.Nobody;
     private bool _hasLoggedDelay;
     private MembershipView _view = MembershipView.Empty;
@@ -45,34 +45,33 @@ internal sealed class DepartureActor : TimedActor
     }
 
     // Uses this node's own view: Akka.Cluster marks a member unreachable as soon as any one member cannot reach it.
-    /// <inheritdoc />
     protected override void PreStart() =>
-        Context.ActorSelection($"/user/{ActorNames.Membership}").Tell(WatchMembership.Instance, Self);
+        Context.Local(ActorNames.Membership).Tell(WatchMembership.Instance, Self);
 
     private void OnRequest(DepartureRequest request)
     {
-        (_stopped, _asker) = (new StoppedDaemon(_node.Self, request.IsLogged, Now, request.Patience), Sender);
+        (_daemon, _asker) = (new StoppedDaemon(_node.Self, request.IsLogged, Now, request.Patience), Sender);
         Timers.StartPeriodicTimer("look", new CheckDue(), TimeSpan.Zero, Interval);
     }
 
     private void OnStatus(ClusterState committed)
     {
-        if (_stopped is null)
+        if (_daemon is null)
             return;
-        (_stopped, var mayGo) = _stopped.Check(committed, _view.Reachable, _settings.RoundTimeout, Now);
+        (_daemon, var mayGo) = _daemon.Check(committed, _view.Reachable, _settings.RoundTimeout, Now);
         if (mayGo)
         {
             Timers.CancelAll();
-            _asker.Tell(new MayDepart(_stopped.Dependents));
-            _stopped = null;
+            _asker.Tell(new MayDepart(_daemon.Dependents));
+            _daemon = null;
         }
-        else if (_stopped.IsNeeded && !_hasLoggedDelay)
+        else if (_daemon.IsNeeded && !_hasLoggedDelay)
         {
             _hasLoggedDelay = true;
             _log.Info(
                 "{0}: delaying shutdown for up to {1:0} s until another voter is back: without this vote, "
                 + "{2} could not renew leases and guests there could be stopped",
-                _node.Self, _stopped.Timeout.TotalSeconds, string.Join(", ", _stopped.Dependents));
+                _node.Self, _daemon.Timeout.TotalSeconds, string.Join(", ", _daemon.Dependents));
         }
     }
 }

@@ -63,11 +63,10 @@ internal sealed class GenerationActor : TimedActor
             : "nothing was changed: this node timed out"));
     }
 
-    /// <inheritdoc />
     protected override void PreStart()
     {
         Timers.StartSingleTimer("give-up", new TimedOut(), NewGeneration.Timeout);
-        Context.ActorSelection($"/user/{ActorNames.Bootstrap}").Tell(BootstrapStatusRequest.Instance);
+        Context.Local(ActorNames.Bootstrap).Tell(BootstrapStatusRequest.Instance);
     }
 
     private void OnBootstrap(BootstrapStatus status)
@@ -75,7 +74,7 @@ internal sealed class GenerationActor : TimedActor
         if (NewGeneration.Refuse(status.Standing) is { } reason)
             Refuse(reason);
         else
-            Context.ActorSelection($"/user/{ActorNames.Replica}").Tell(ReplicaStatusRequest.Instance);
+            Context.Local(ActorNames.Replica).Tell(ReplicaStatusRequest.Instance);
     }
 
     private void OnReplica(ReplicaStatus status)
@@ -174,11 +173,12 @@ internal sealed class GenerationActor : TimedActor
             _log.Warning(
                 "{0}: the only remaining replica has lost acknowledged entries; those changes cannot be recovered",
                 _node.Self);
-            Context.ActorSelection($"/user/{ActorNames.Replica}").Tell(new PardonReplica(forced.Generation));
+            Context.Local(ActorNames.Replica).Tell(new PardonReplica(forced.Generation));
         }
 
         Timers.StartPeriodicTimer("tick", new TickDue(), Interval);
-        Take(Leader.Start(new CandidateOptions(epoch, _node.Voters, _node.NewUuid(), _settings, forced), configuration, Now));
+        var options = new CandidateOptions(epoch, _node.Voters, _node.NewUuid(), _settings, forced);
+        Take(Leader.Start(options, configuration, Now));
     }
 
     private void Feed(LeaderInput input)

@@ -34,9 +34,9 @@ internal sealed class QuorumInquiry : ReceiveActor
     protected override void PreStart()
     {
         Context.SetReceiveTimeout(_node.Times.StatusTimeout);
-        Context.ActorSelection($"/user/{ActorNames.Bootstrap}").Tell(BootstrapStatusRequest.Instance);
-        Context.ActorSelection($"/user/{ActorNames.Replica}").Tell(ReplicaStatusRequest.Instance);
-        Context.ActorSelection($"/user/{ActorNames.Resolver}").Tell(ResolverStatusRequest.Instance);
+        Context.Local(ActorNames.Bootstrap).Tell(BootstrapStatusRequest.Instance);
+        Context.Local(ActorNames.Replica).Tell(ReplicaStatusRequest.Instance);
+        Context.Local(ActorNames.Resolver).Tell(ResolverStatusRequest.Instance);
         _crm.Tell(VotersRequest.Instance);
     }
 

@@ -83,7 +83,6 @@ internal sealed class ReplicaActor : ReceivePersistentActor
         Command<ReplicaConfigurationRequest>(_ => Sender.Tell(CurrentConfiguration()));
     }
 
-    /// <inheritdoc />
     protected override void PostStop()
     {
         // The vote of a stopped replica must not be counted.
@@ -92,7 +91,6 @@ internal sealed class ReplicaActor : ReceivePersistentActor
         base.PostStop();
     }
 
-    /// <inheritdoc />
     public override string PersistenceId => Id;
 
     private void Start()

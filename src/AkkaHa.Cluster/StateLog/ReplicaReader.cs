@@ -28,10 +28,8 @@ internal sealed class ReplicaReader : ReceivePersistentActor
         Recover<RecoveryCompleted>(_ => Read(node, settings, then));
     }
 
-    /// <inheritdoc />
     public override string PersistenceId => ReplicaActor.Id;
 
-    /// <inheritdoc />
     protected override void OnRecoveryFailure(Exception reason, object? message = null)
     {
         _asker.Tell(new ReadReplica(null, reason.Message));

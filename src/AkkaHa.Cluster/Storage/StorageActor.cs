@@ -28,7 +28,6 @@ internal sealed class StorageActor : TimedActor
     private readonly NodeStorages _storages;
     private readonly IActorRef _events;
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly CancellationTokenSource _stopped = new();
     private readonly HashSet<IActorRef> _watchers = [];
     private readonly OrderedDictionary<IStorageProbe, StorageHealth> _health = [];
     private DrillStorageOutage _taken;
@@ -69,18 +68,10 @@ internal sealed class StorageActor : TimedActor
         });
     }
 
-    /// <inheritdoc />
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe(Self, typeof(SettingsReloaded));
         FollowSettings();
-    }
-
-    /// <inheritdoc />
-    protected override void PostStop()
-    {
-        _stopped.Cancel();
-        _stopped.Dispose();
     }
 
     private void FollowSettings()
@@ -101,7 +92,7 @@ internal sealed class StorageActor : TimedActor
             watcher.Tell(Statuses());
     }
 
-    private void Probe(IStorageProbe probe) => probe.ProbeAsync(_storages.Probing.Deadline, _stopped.Token).PipeTo(
+    private void Probe(IStorageProbe probe) => probe.ProbeAsync(_storages.Probing.Deadline, Stopped).PipeTo(
         Self, Self, result => new Probed(probe, result), cause => new NotProbed(probe, cause.Message));
 
     private void OnProbed(Probed m)

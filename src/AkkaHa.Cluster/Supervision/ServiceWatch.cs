@@ -46,7 +46,6 @@ internal sealed class ServiceWatch : TimedActor
         Receive<Terminated>(m => _silence = _silence.Forget(m.ActorRef));
     }
 
-    /// <inheritdoc />
     protected override void PreStart()
     {
         Check();
@@ -69,7 +68,7 @@ internal sealed class ServiceWatch : TimedActor
         {
             var text = service.Describe(_self, service.Service.Path.Name);
             _log.Error("{0}", text);
-            Context.ActorSelection($"/user/{ActorNames.Events}").Tell(new RecordEvent(EventKinds.ServiceStuck, _self.Value, text));
+            Context.Local(ActorNames.Events).Tell(new RecordEvent(EventKinds.ServiceStuck, _self.Value, text));
             if (!service.EndsAll)
                 continue;
             Timers.CancelAll();
