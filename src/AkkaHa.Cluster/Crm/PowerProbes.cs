@@ -52,10 +52,10 @@ internal sealed class PowerProbes(CrmContext crm, CrmLog log, CrmObserver observ
         var asOf = log.Committed.AppliedIndex;
         foreach (var host in hosts.Where(_probing.Add))
         {
-            fencing.AskHostAndBmcAsync(host, log.Committed, CancellationToken.None).PipeTo(
+            fencing.Power.IsHostOnAsync(host, log.Committed, CancellationToken.None).PipeTo(
                 crm.Self,
                 crm.Self,
-                reply => new AddressProbed(host, asOf, reply.IsOn),
+                isOn => new AddressProbed(host, asOf, isOn),
                 _ => new AddressProbed(host, asOf, Answers: false));
         }
     }

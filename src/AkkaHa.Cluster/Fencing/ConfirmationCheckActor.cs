@@ -21,7 +21,7 @@ internal sealed class ConfirmationCheckActor : ReceiveActor
     private readonly IActorRef _asker;
     private readonly ImmutableList<IFenceDevice> _devices;
     private readonly CancellationTokenSource _stopped = new();
-    private ImmutableList<(bool IsOn, string Words)> _answers = [];
+    private ImmutableList<FenceReading> _readings = [];
 
     public ConfirmationCheckActor(FenceDevices fencing, ConfirmOff request, IActorRef asker, ImmutableList<IFenceDevice> devices)
     {
@@ -31,11 +31,12 @@ internal sealed class ConfirmationCheckActor : ReceiveActor
         _devices = devices;
         Receive<FenceReading>(reading =>
         {
-            _answers = _answers.Add((reading.IsOn, reading.Detail));
-            if (Confirmation.CheckReadings(_answers, _devices.Count + 1) is (true, var objection))
-                End(objection);
+            _readings = _readings.Add(reading);
+            var evidence = new PowerEvidence(request.Node, _readings);
+            if (evidence.SettlesClaim(expected: _devices.Count + 1))
+                End(evidence.SignOfPower);
         });
-        Receive<Status.Failure>(_ => Self.Tell(new FenceReading(IsOff: false, IsOn: false, "")));
+        Receive<Status.Failure>(_ => Self.Tell(FenceReading.Unknown("")));
         Receive<ReceiveTimeout>(_ => End(null));
     }
 
@@ -43,9 +44,9 @@ internal sealed class ConfirmationCheckActor : ReceiveActor
     protected override void PreStart()
     {
         Context.SetReceiveTimeout(Confirmation.DeviceTimeout);
-        _fencing.CheckHostAsync(_request.Node, _stopped.Token).PipeTo(Self);
+        _fencing.Power.CheckHostAsync(_request.Node, _stopped.Token).PipeTo(Self);
         foreach (var device in _devices)
-            device.StatusAsync(_request.Node, _stopped.Token).PipeTo(Self, Self, FenceActor.ToReading);
+            PowerReader.ReadAsync(_request.Node, device, _stopped.Token).PipeTo(Self, Self);
     }
 
     /// <inheritdoc />

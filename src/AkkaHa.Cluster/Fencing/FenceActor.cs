@@ -18,11 +18,9 @@ namespace AkkaHa.Cluster.Fencing;
 /// </summary>
 internal sealed class FenceActor : ReceiveActor, IWithTimers
 {
-    private sealed record Use(NodeName Node, int Level, IFenceDevice Device);
-
     private sealed record LevelSwitched(int Level, ImmutableList<FenceOutcome> Outcomes);
 
-    private sealed record LevelRead(int Level, ImmutableList<Use> Uses, ImmutableList<PowerReading> Readings, FenceReading Host);
+    private sealed record LevelRead(int Level, PowerRound Round);
 
     private sealed record LevelBroken(int Level, Exception Cause);
 
@@ -50,7 +48,7 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
     {
         (_node, _fencing, _order, _epoch, _events) = (node, fencing, order, epoch, events);
         _levels = fencing.Levels.GetValueOrDefault(Target, []);
-        _relays = FenceOperation.Relays(
+        _relays = FenceRelays.Levels(
             order,
             node.Self,
             node.Nodes.Keys.Except(node.Arbiters),
@@ -81,8 +79,7 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
         Receive<RelayLate>(m =>
         {
             if (m.Number == _relayed?.Number)
-                OnRelayed(new FenceRelayReply(m.Number, 0, [new FenceReading(
-                    IsOff: false, IsOn: false, "it does not respond")]));
+                OnRelayed(new FenceRelayReply(m.Number, 0, [FenceReading.Unknown("it does not respond")]));
         });
         Receive<ActorIdentity>(OnAnswer);
         // If the log refuses to distrust a device, another level or the device test finds the same fault.
@@ -96,7 +93,8 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
     /// <inheritdoc />
     public ITimerScheduler Timers { get; set; } = null!;
 
-    private FenceTask Fence => _operation.Complete(_permission.Fence ?? _order, _node.Nodes.Keys, n => UsesOf(n).Any());
+    private FenceTask Fence =>
+        _operation.Unlogged.AddTo(_permission.Fence ?? _order, _node.Nodes.Keys, n => UsesOf(n).Any());
 
     private NodeName Target => _order.Attempt.Boot.Node;
 
@@ -121,7 +119,7 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
     /// The readings just taken, if any. Without them, no offline node can be told apart from the machine that the
     /// target's devices read.
     /// </param>
-    private FenceView CurrentView(IEnumerable<(Use Use, PowerReading Reading)>? read = null)
+    private FenceView CurrentView(IEnumerable<DevicePower>? read = null)
     {
         var others = (read ?? []).ToLookup(r => r.Use.Node);
         var fence = Fence;
@@ -145,8 +143,8 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
         };
     }
 
-    private static Dictionary<string, PowerState> StatesOf(IEnumerable<(Use Use, PowerReading Reading)> read) =>
-        read.DistinctBy(r => r.Use.Device.Name).ToDictionary(r => r.Use.Device.Name, r => r.Reading.State);
+    private static Dictionary<string, PowerState> StatesOf(IEnumerable<DevicePower> read) =>
+        read.DistinctBy(r => r.Use.Device.Name).ToDictionary(r => r.Use.Device.Name, r => r.State);
 
     private void Do((FenceOperation Next, ImmutableList<FenceStep> Steps) turn)
     {
@@ -163,7 +161,7 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
                 Order(level, isReading: false);
                 break;
             case FenceStep.Read(var level, _) read when level >= _levels.Count:
-                Order(level, isReading: true, FenceOperation.ReadAgainst(
+                Order(level, isReading: true, FenceRelays.ReadAgainst(
                     read.Against.SelectMany(NamesOf),
                     _levels.Select(l => l.Select(d => (d.Name, d.ProvesOff, d.ReadsMachine)))));
                 break;
@@ -176,25 +174,19 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
                     Self, Self, outcomes => new LevelSwitched(level, [.. outcomes]), cause => new LevelBroken(level, cause));
                 break;
             case FenceStep.Read(var level, var others) read:
-                ImmutableList<Use> uses =
+                ImmutableList<LevelDevice> uses =
                 [
                     .. read.Against.Where(l => l < _levels.Count).Prepend(level)
-                        .SelectMany(l => _levels[l].Select(d => new Use(Target, l, d))),
+                        .SelectMany(l => LevelDevice.Of(Target, l, _levels[l])),
                     .. others.SelectMany(UsesOf).Where(u => IsReadAlong(level, u)),
                 ];
-                var own = uses.TakeWhile(u => u.Node == Target).Select(u => u.Device);
-                Task.WhenAll(uses.Select(u => u.Device.StatusAsync(u.Node, _stopped.Token)))
-                    .WithHostAsync(_fencing, Target, own, _stopped.Token)
-                    .PipeTo(
-                        Self,
-                        Self,
-                        all => new LevelRead(level, uses, [.. all.Read], all.Host),
-                        cause => new LevelBroken(level, cause));
+                _fencing.Power.ReadWithHostAsync(Target, uses, _stopped.Token)
+                    .PipeTo(Self, Self, round => new LevelRead(level, round), cause => new LevelBroken(level, cause));
                 break;
             case FenceStep.Poll(var nodes, var round):
                 foreach (var node in nodes)
                     Context.ActorSelection(_node.PathOn(node, ActorNames.Membership)).Tell(new Identify(Question(node, round)));
-                Timers.StartSingleTimer("call", new PollEnded(round), FenceOperation.PollTimeout);
+                Timers.StartSingleTimer("call", new PollEnded(round), LivenessPoll.Timeout);
                 break;
             case FenceStep.Identify(var level):
                 Task.WhenAll(_levels[level].Select(d => d.IdentifyAsync(Target, _stopped.Token))).PipeTo(
@@ -240,7 +232,8 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
         var member = _relays[level - _levels.Count].By;
         _ordered.Add(member);
         RelayOn(member).Tell(order);
-        Timers.StartSingleTimer("relay", new RelayLate(order.Number), FenceOperation.RelayTimeout(order.IsReading, order.Permit));
+        Timers.StartSingleTimer(
+            "relay", new RelayLate(order.Number), FenceRelays.Timeout(order.IsReading, order.Permit));
     }
 
     private ActorSelection RelayOn(NodeName member) => Context.ActorSelection(_node.PathOn(member, ActorNames.FenceRelay));
@@ -261,21 +254,17 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
     }
 
     /// <summary>The trusted devices that can prove another node off.</summary>
-    private IEnumerable<Use> UsesOf(NodeName node) =>
-        from level in _fencing.Levels.GetValueOrDefault(node, []).Select((devices, i) => (Devices: devices, Number: i))
-        where _fencing.AreProof(node, level.Devices, _permission.Distrusted)
-        from device in level.Devices
-        select new Use(node, level.Number, device);
+    private IEnumerable<LevelDevice> UsesOf(NodeName node) => _fencing.Levels.GetValueOrDefault(node, []).SelectMany(
+        (level, i) => _fencing.AreProof(node, level, _permission.Distrusted) ? LevelDevice.Of(node, i, level) : []);
 
-    private bool IsReadAlong(int level, Use other) =>
-        FenceOperation.IsReadAlong(Fence, other.Node, _fencing.Owners.WasSilent(Target, _levels[level], other.Node, other.Device));
+    private bool IsReadAlong(int level, LevelDevice other) => LivenessPoll.IsReadAlong(
+        Fence, other.Node, _fencing.Owners.WasSilent(Target, _levels[level], other.Node, other.Device));
 
     private void OnRead(LevelRead m)
     {
-        var read = m.Uses.Zip(m.Readings, (use, reading) => (Use: use, Reading: reading)).ToList();
-        var host = new NodePowerReading(Target, Level: -1, Means: "", ReadsMachine: true, m.Host);
-        Do(_operation.WasRead(
-            m.Level, [.. read.Select(r => ToReading(r.Use.Node, r.Use.Level, r.Use.Device, r.Reading)), host], CurrentView(read)));
+        var evidence = m.Round.About(Target, m.Level);
+        var othersOff = evidence.OthersOff(m.Level, m.Round.Readings);
+        Do(_operation.WasRead(m.Level, evidence, othersOff, CurrentView(m.Round.Devices)));
     }
 
     private void OnAnswer(ActorIdentity answer)
@@ -286,12 +275,6 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
     }
 
     private static string Question(NodeName node, int round) => FormattableString.Invariant($"{round} {node}");
-
-    internal static NodePowerReading ToReading(NodeName node, int level, IFenceDevice device, PowerReading reading) =>
-        new(node, level, device.Means, device.ReadsMachine, ToReading(reading));
-
-    internal static FenceReading ToReading(PowerReading reading) =>
-        new(reading.State == PowerState.Off, reading.State == PowerState.On, reading.Detail);
 
     internal static FenceReading ToReading(FenceOutcome outcome, bool readsMachine) =>
         FenceReading.OfSwitch(outcome.IsVerified, outcome.IsProof, outcome.IsOn, readsMachine, outcome.Detail);

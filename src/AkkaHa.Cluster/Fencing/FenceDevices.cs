@@ -19,6 +19,8 @@ internal sealed class FenceDevices(NodeContext context)
 
     public PowerOwners Owners => context.PowerOwners;
 
+    public PowerReader Power => new(this);
+
     public IHostProbe? HostProbe => context.HostProbe;
 
     public StorageHeartbeat? Heartbeat => context.LeaseGuard.Freeze?.Heartbeat;

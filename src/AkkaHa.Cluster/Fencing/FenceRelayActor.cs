@@ -78,11 +78,11 @@ internal sealed class FenceRelayActor : ReceiveActor
     private async Task<FenceReading[]> ReadAsync(
         NodeName target, ImmutableList<IFenceDevice> devices, CancellationToken stop)
     {
-        var (read, host) = await Task.WhenAll(devices.Select(d => d.StatusAsync(target, stop)))
-            .WithHostAsync(_fencing, target, devices, stop).ConfigureAwait(false);
-        return [.. read.Select(FenceActor.ToReading), host];
+        var round = await _fencing.Power.ReadWithHostAsync(target, [.. LevelDevice.Of(target, 0, devices)], stop)
+            .ConfigureAwait(false);
+        return [.. round.Devices.Select(device => device.Reading), round.Host!];
     }
 
     private static FenceRelayReply Failure(FenceRelay order, string reason) =>
-        new(order.Number, 0, [new FenceReading(IsOff: false, IsOn: false, reason)]);
+        new(order.Number, 0, [FenceReading.Unknown(reason)]);
 }

@@ -72,23 +72,19 @@ internal sealed partial class FenceTestActor
             Context.ActorSelection(_node.PathOn(node, ActorNames.Membership)).Tell(new Identify(Question(number, node)));
         foreach (var node in others.Where(_away.ContainsKey))
         {
-            var outranksReset = IsOffByOwnBmc(m, node);
-            _fencing.ProbeHostAsync(node, FenceOperation.PollTimeout, _stopped.Token).PipeTo(
+            var isOwnBmcOff = _fencing.Power.IsOwnBmcOff(node, m.Readings);
+            _fencing.Power.ProbeAsync(node, LivenessPoll.Timeout, _stopped.Token).PipeTo(
                 Self,
                 Self,
-                reply => new HostProbed(
-                    number, node, HostReading.ToReading(node, reply).IsOn && !(reply == HostReply.Reset && outranksReset)),
+                reply => new HostProbed(number, node, HostAnswers.IsOn(node, reply, isOwnBmcOff)),
                 _ => new HostProbed(number, node, Answers: false));
         }
 
         if (others.Count == 0)
             Self.Tell(new PollEnded(number));
         else
-            Timers.StartSingleTimer(new PollEnded(number), new PollEnded(number), FenceOperation.PollTimeout);
+            Timers.StartSingleTimer(new PollEnded(number), new PollEnded(number), LivenessPoll.Timeout);
     }
-
-    private bool IsOffByOwnBmc(Read m, NodeName node) => m.Checked.Uses.Zip(m.Readings).Any(r =>
-        r.First.Node == node && r.Second.State == PowerState.Off && _fencing.Owners.IsOwnBmc(node, r.First.Device));
 
     private void OnAlive(ActorIdentity answer)
     {
@@ -108,15 +104,15 @@ internal sealed partial class FenceTestActor
 
     private static string Question(int number, NodeName node) => FormattableString.Invariant($"{number} {node}");
 
-    private static DeviceReading Reading(Use use, PowerReading reading) =>
-        new(new DeviceUse(use.Node, use.Device.Name), use.Device.ProvesOff, reading.State == PowerState.Off)
+    private static DeviceReading Reading(DevicePower read) =>
+        new(new DeviceUse(read.Use.Node, read.Use.Device.Name), read.Use.Device.ProvesOff, read.Reading.IsOff)
         {
-            IsOn = reading.State == PowerState.On,
+            IsOn = read.Reading.IsOn,
         };
 
     private void CrossCheck(Read m, ImmutableSortedSet<NodeName> alive)
     {
-        ImmutableList<DeviceReading> readings = [.. m.Checked.Uses.Zip(m.Readings, Reading)];
+        var readings = m.Readings.ConvertAll(Reading);
         var mayBeOn = _mayBeOn.Union(alive);
         var longAway = new AwayReadings(_away
             .Where(a => DeviceReadings.Cover(Now - a.Value, mayBeOn.Contains(a.Key), ProvingDevices(a.Key), readings))
@@ -139,9 +135,8 @@ internal sealed partial class FenceTestActor
             .Where(d => d.ProvesOff).Select(d => new DeviceUse(node, d.Name));
 
     private static ImmutableSortedDictionary<string, PowerState> ReadingsOf(Read m, NodeName node) =>
-        m.Checked.Uses.Zip(m.Readings).Where(r => r.First.Node == node && r.First.Device.ProvesOff)
-            .DistinctBy(r => r.First.Device.Name)
-            .ToImmutableSortedDictionary(r => r.First.Device.Name, r => r.Second.State);
+        m.Readings.Where(r => r.Use.Node == node && r.Use.Device.ProvesOff).DistinctBy(r => r.Use.Device.Name)
+            .ToImmutableSortedDictionary(r => r.Use.Device.Name, r => r.State);
 
     private void Submit(JudgeDevice finding) =>
         Context.ActorSelection($"/user/{ActorNames.Gateway}").Tell(new Submit(finding) { By = _node.Self.Value }, Self);

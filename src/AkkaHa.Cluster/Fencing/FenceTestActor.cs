@@ -29,17 +29,16 @@ internal sealed partial class FenceTestActor : ReceiveActor, IWithTimers
         public static TestAll Instance { get; } = new();
     }
 
-    private sealed record Use(NodeName Node, int Level, IFenceDevice Device);
-
-    private sealed record Checked(ImmutableList<Use> Uses, ImmutableList<IReadOnlyList<string>> Problems, IActorRef AskedBy)
+    private sealed record Checked(
+        ImmutableList<LevelDevice> Uses, ImmutableList<IReadOnlyList<string>> Problems, IActorRef AskedBy)
     {
         /// <summary>Whether an operator requested the test for one specific node.</summary>
         public bool IsNodeNamed { get; init; }
     }
 
-    private sealed record Read(Checked Checked, ImmutableList<PowerReading> Readings, ImmutableList<SystemUuid?> Uuids);
+    private sealed record Read(Checked Checked, ImmutableList<DevicePower> Readings, ImmutableList<SystemUuid?> Uuids);
 
-    private sealed record Identified(Use Use, SystemUuid? Uuid);
+    private sealed record Identified(LevelDevice Use, SystemUuid? Uuid);
 
     private sealed record Broken(Exception Cause);
 
@@ -126,14 +125,14 @@ internal sealed partial class FenceTestActor : ReceiveActor, IWithTimers
         // The nodes reply long before the devices do.
         foreach (var other in _node.Nodes.Keys.Where(n => n != _node.Self))
             Ask(other);
-        ImmutableList<Use> uses =
+        ImmutableList<LevelDevice> uses =
         [
             .. from node in _fencing.Levels
                where request.Node is null || node.Key == request.Node
                from level in node.Value.Select((devices, i) => (Devices: devices, Number: i + 1))
                from device in level.Devices
                where request.Device is null || device.Name == request.Device
-               select new Use(node.Key, level.Number, device),
+               select new LevelDevice(node.Key, level.Number, device),
         ];
         Task.WhenAll(uses.Select(u => u.Device.CheckAsync(NodesOf(u.Device), _stopped.Token)))
             .PipeTo(
@@ -145,20 +144,20 @@ internal sealed partial class FenceTestActor : ReceiveActor, IWithTimers
 
     private void ReadAll(Checked m)
     {
-        var readings = Task.WhenAll(m.Uses.Select(u => u.Device.StatusAsync(u.Node, _stopped.Token)));
+        var readings = PowerReader.ReadAsync(m.Uses, _stopped.Token);
         var identities = m.Uses.ConvertAll(u => u.Device.IdentifyAsync(u.Node, _stopped.Token));
         // Record each identity as it arrives: a fence may start while an unresponsive device is still awaited.
         foreach (var (use, identity) in m.Uses.Zip(identities).Where(asked => !asked.Second.IsCompleted))
             identity.PipeTo(Self, Self, uuid => new Identified(use, uuid), _ => new Identified(use, null));
         var uuids = Task.WhenAll(identities);
-        Task.WhenAll(readings, uuids)
-            .PipeTo(Self, Self, () => new Read(m, [.. readings.Result], [.. uuids.Result]), cause => new Broken(cause));
+        Task.WhenAll(readings, uuids).PipeTo(
+            Self, Self, () => new Read(m, readings.Result.Devices, [.. uuids.Result]), cause => new Broken(cause));
     }
 
     private void Report(Read m, ImmutableSortedSet<NodeName> alive)
     {
-        var results = m.Checked.Uses.Select((use, i) =>
-            Result(use, m.Checked.Problems[i], m.Readings[i], m.Uuids[i], alive, m.Checked.IsNodeNamed));
+        var results = m.Readings.Select((reading, i) =>
+            Result(reading, m.Checked.Problems[i], m.Uuids[i], alive, m.Checked.IsNodeNamed));
         var report = new FenceTestReport(_node.Self, [.. results]) { SystemUuid = _uuid };
         CrossCheck(m, alive);
         if (m.Checked.AskedBy.Equals(Self))
@@ -169,10 +168,10 @@ internal sealed partial class FenceTestActor : ReceiveActor, IWithTimers
     }
 
     private FenceTestResult Result(
-        Use use, IReadOnlyList<string> problems, PowerReading reading, SystemUuid? uuid,
+        DevicePower reading, IReadOnlyList<string> problems, SystemUuid? uuid,
         ImmutableSortedSet<NodeName> alive, bool isNodeNamed)
     {
-        var read = Reading(use, reading);
+        var (use, read) = (reading.Use, Reading(reading));
         ImmutableList<string> wrong = [.. problems];
         if (uuid is null && read.IsOn)
             _fencing.Owners.Forget(use.Node, use.Device);

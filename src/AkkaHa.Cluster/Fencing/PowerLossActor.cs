@@ -21,9 +21,7 @@ internal sealed class PowerLossActor : ReceiveActor, IWithTimers
 {
     private sealed record ReadAgain(int Level, int Number) : INoSerializationVerificationNeeded;
 
-    private sealed record LevelRead(
-        int Level, ImmutableList<PowerReading> Readings, int Number, FenceReading? Host = null)
-        : INoSerializationVerificationNeeded;
+    private sealed record LevelRead(int Level, int Number, PowerRound Round) : INoSerializationVerificationNeeded;
 
     private sealed record LevelIdentified(int Level, ImmutableList<SystemUuid?> Uuids) : INoSerializationVerificationNeeded;
 
@@ -55,9 +53,8 @@ internal sealed class PowerLossActor : ReceiveActor, IWithTimers
         Receive<LevelRead>(m => Do(
             _loss.WasRead(
                 m.Number,
-                [.. _levels[m.Level].Zip(m.Readings, (device, reading) =>
-                    FenceActor.ToReading(Target, m.Level, device, reading))],
-                PowerLoss.OthersAnswer(_node.Self, Target, _node.Nodes.Keys, _node.IsAnswering), m.Host),
+                m.Round.About(Target, m.Level).Verdict,
+                PowerLoss.OthersAnswer(_node.Self, Target, _node.Nodes.Keys, _node.IsAnswering)),
             m.Level, m.Number));
         Receive<LevelIdentified>(m =>
             Do(_loss.Identified(_fencing.Owners.AreConfirmed(Target, _levels[m.Level], m.Uuids)), m.Level));
@@ -97,12 +94,11 @@ internal sealed class PowerLossActor : ReceiveActor, IWithTimers
 
     private void Read(int level, int number)
     {
-        var reading = Task.WhenAll(_levels[level].Select(d => d.StatusAsync(Target, _stopped.Token)));
-        if (_asksHost)
-            reading.WithHostAsync(_fencing, Target, _levels[level], _stopped.Token)
-                .PipeTo(Self, Self, all => new LevelRead(level, [.. all.Read], number, all.Host));
-        else
-            reading.PipeTo(Self, Self, readings => new LevelRead(level, [.. readings], number));
+        ImmutableList<LevelDevice> uses = [.. LevelDevice.Of(Target, level, _levels[level])];
+        var reading = _asksHost
+            ? _fencing.Power.ReadWithHostAsync(Target, uses, _stopped.Token)
+            : PowerReader.ReadAsync(uses, _stopped.Token);
+        reading.PipeTo(Self, Self, round => new LevelRead(level, number, round));
     }
 
     private void Do((PowerLoss Next, PowerLossStep Step) turn, int level = 0, int number = 0)

@@ -19,7 +19,7 @@ internal sealed record OffHostRead(NodeName Node, long AsOf, string? OnBy) : INo
 /// </summary>
 internal sealed class PowerReturnActor : ReceiveActor
 {
-    private sealed record DeviceRead(IFenceDevice Device, PowerReading Reading) : INoSerializationVerificationNeeded;
+    private sealed record DeviceRead(IFenceDevice Device, FenceReading Reading) : INoSerializationVerificationNeeded;
 
     private sealed record HostProbed(HostReply Reply) : INoSerializationVerificationNeeded;
 
@@ -41,11 +41,9 @@ internal sealed class PowerReturnActor : ReceiveActor
                 .Where(d => PowerReturn.IsMeaningful(host.Proof!, d.Name, d.ReadsMachine)),
         ];
         _power = new PowerReturn(_devices.Count + 1);
-        Receive<DeviceRead>(m => Update(_power.WithReading(m.Device.Name, m.Device.ReadsMachine, FenceActor.ToReading(m.Reading))));
+        Receive<DeviceRead>(m => Update(_power.WithReading(m.Device.Name, m.Device.ReadsMachine, m.Reading)));
         var hasOwnBmc = _devices.Exists(d => fencing.Owners.IsOwnBmc(_host, d));
-        Receive<HostProbed>(m => Update(m.Reply == HostReply.Reset && hasOwnBmc
-            ? _power.WithReset()
-            : _power.WithProbe(HostReading.ToReading(_host, m.Reply).IsOn)));
+        Receive<HostProbed>(m => Update(_power.WithProbe(_host, m.Reply, hasOwnBmc)));
         Receive<ReceiveTimeout>(_ => End());
     }
 
@@ -53,14 +51,14 @@ internal sealed class PowerReturnActor : ReceiveActor
     protected override void PreStart()
     {
         Context.SetReceiveTimeout(PowerReturn.ReadTimeout);
-        _fencing.ProbeHostAsync(_host, HostAnswers.ProbeTimeout, _stopped.Token)
+        _fencing.Power.ProbeAsync(_host, HostAnswers.ProbeTimeout, _stopped.Token)
             .PipeTo(Self, Self, reply => new HostProbed(reply), _ => new HostProbed(HostReply.Silent));
         foreach (var device in _devices)
-            device.StatusAsync(_host, _stopped.Token).PipeTo(
+            PowerReader.ReadAsync(_host, device, _stopped.Token).PipeTo(
                 Self,
                 Self,
                 reading => new DeviceRead(device, reading),
-                error => new DeviceRead(device, PowerReading.Unknown(error.Message)));
+                error => new DeviceRead(device, FenceReading.Unknown(error.Message)));
     }
 
     /// <inheritdoc />

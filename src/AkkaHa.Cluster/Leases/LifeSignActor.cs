@@ -59,7 +59,7 @@ internal sealed class LifeSignActor : TimedActor
     }
 
     private void Probe(NodeRecord missed) =>
-        _fencing.ProbeHostAsync(missed.Name, Interval / 2, CancellationToken.None)
+        _fencing.Power.ProbeAsync(missed.Name, Interval / 2, CancellationToken.None)
             .PipeTo(Self, Self, reply => new Probed(missed, Refuses: reply == HostReply.Reset));
 
     private void OnProbed(NodeRecord missed, bool refuses)

@@ -9,7 +9,6 @@ using AkkaHa.Core.Log;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
-using AkkaHa.Devices.Fencing;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Quorum;
@@ -28,7 +27,7 @@ internal sealed class GenerationActor : TimedActor
 
     private sealed record ReadingsLate : INoSerializationVerificationNeeded;
 
-    private sealed record Readings(NodeName Node, ImmutableList<PowerReading> Level, string? Distrust)
+    private sealed record Readings(PowerEvidence Level, string? Distrust)
         : INoSerializationVerificationNeeded;
 
     private sealed record HostProbed(NodeName Node, string? On) : INoSerializationVerificationNeeded;
@@ -104,18 +103,18 @@ internal sealed class GenerationActor : TimedActor
         _left = LeftOutVoters.Of(levels.ToDictionary(l => l.Key, l => l.Value.Count)).AskHosts() with { Unknown = unknown };
         foreach (var dead in levels.Keys)
         {
-            _fencing.CheckHostAsync(dead, CancellationToken.None).PipeTo(
+            _fencing.Power.CheckHostAsync(dead, CancellationToken.None).PipeTo(
                 Self, Self, reading => new HostProbed(dead, reading.IsOn ? reading.Detail : null), _ => new HostProbed(dead, null));
         }
 
         foreach (var (dead, level) in levels.SelectMany(l => l.Value, (l, level) => (l.Key, level)))
         {
             var distrust = DistrustedDevices.RefusalOfLevel(level.Select(device => DistrustedDevices.Refusal(distrusted, dead, device.Name)));
-            Task.WhenAll(level.Select(device => device.StatusAsync(dead))).PipeTo(
+            PowerReader.ReadAsync([.. LevelDevice.Of(dead, 0, level)], CancellationToken.None).PipeTo(
                 Self,
                 Self,
-                readings => new Readings(dead, [.. readings], distrust),
-                cause => new Readings(dead, [PowerReading.Unknown(cause.Message)], null));
+                round => new Readings(round.About(dead, 0), distrust),
+                cause => new Readings(new PowerEvidence(dead, [FenceReading.Unknown(cause.Message)]), null));
         }
 
         if (!_left.Silent.Any())
@@ -124,16 +123,14 @@ internal sealed class GenerationActor : TimedActor
             Timers.StartSingleTimer("readings", new ReadingsLate(), timeout);
     }
 
-    private void OnReadings(Readings readings)
+    private void OnReadings(Readings m)
     {
-        var reading = LevelReading.Of(
-            [.. readings.Level.Select(r => (r.State == PowerState.Unknown ? (bool?)null : r.State == PowerState.Off, r.Detail))],
-            readings.Distrust);
+        var reading = m.Level.ToLevelReading(m.Distrust);
         if (reading.Uncertainty is null)
             _log.Warning(
                 "{0}: {1} is off: {2}",
-                _node.Self, readings.Node, string.Join("; ", readings.Level.Select(r => r.Detail)));
-        Update(_left.WithReading(readings.Node, reading));
+                _node.Self, m.Level.Node, string.Join("; ", m.Level.Readings.Select(r => r.Detail)));
+        Update(_left.WithReading(m.Level.Node, reading));
     }
 
     private void Update(LeftOutVoters left)

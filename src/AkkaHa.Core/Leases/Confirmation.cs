@@ -71,13 +71,6 @@ internal sealed record Confirmation(BoundCase Case, string By, Configuration Con
     /// <summary>A slower fence device counts as broken, which is the case that a confirmation is for.</summary>
     public static TimeSpan DeviceTimeout { get; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>Checks the device readings: a single one that shows power contradicts the confirmation.</summary>
-    /// <param name="answers">For each device that has responded, whether it reads power, and its description.</param>
-    /// <param name="devices">How many devices were asked.</param>
-    /// <returns>Whether the result is final, and the contradicting reading, if any.</returns>
-    public static (bool IsSettled, string? Objection) CheckReadings(IReadOnlyCollection<(bool IsOn, string Words)> answers, int devices) =>
-        answers.FirstOrDefault(a => a.IsOn).Words is { } on ? (true, on) : (answers.Count == devices, null);
-
     /// <summary>Whether a voter reports that the boot may hold a lease.</summary>
     public bool IsContradicted => LeaseLeft > TimeSpan.Zero;
 

@@ -6,19 +6,7 @@ namespace AkkaHa.Core.Membership;
 /// <summary>The combined reading of one level of a node's fence devices.</summary>
 /// <param name="On">The reading of a device that reports power; null if none does.</param>
 /// <param name="Uncertainty">Why the level does not prove the node off; null if it does.</param>
-internal sealed record LevelReading(string? On, string? Uncertainty)
-{
-    /// <summary>Combines the readings. The level is a proof only if all devices read off and all are trusted.</summary>
-    /// <param name="readings">Each device's power state (null if unknown) and its description.</param>
-    /// <param name="distrust">Why some device's "off" is not trusted, if so. Its "on" still counts.</param>
-    public static LevelReading Of(IReadOnlyCollection<(bool? IsOff, string Words)> readings, string? distrust)
-    {
-        var uncertainties = readings.Where(r => r.IsOff != true).Select(r => r.Words)
-            .Concat(distrust is null ? [] : [distrust]).ToList();
-        return new LevelReading(
-            readings.FirstOrDefault(r => r.IsOff == false).Words, uncertainties.Count == 0 ? null : string.Join("; ", uncertainties));
-    }
-}
+internal sealed record LevelReading(string? On, string? Uncertainty);
 
 /// <summary>
 /// The power readings of the voters that an operator excludes permanently. One level that reads off proves a voter off.

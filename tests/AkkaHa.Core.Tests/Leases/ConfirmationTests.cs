@@ -48,14 +48,6 @@ public class ConfirmationTests
     }
 
     [Fact]
-    public void One_device_that_reads_power_speaks_against_the_word_and_those_that_cannot_tell_do_not()
-    {
-        Assert.Equal((true, "the BMC reads on"), Confirmation.CheckReadings([(false, "the PDU is mute"), (true, "the BMC reads on")], 3));
-        Assert.Equal((false, null), Confirmation.CheckReadings([(false, "the PDU is mute")], 2));
-        Assert.Equal((true, null), Confirmation.CheckReadings([(false, "the PDU is mute"), (false, "the BMC reads off")], 2));
-    }
-
-    [Fact]
     public void The_word_counts_for_the_boot_that_was_seen_as_lost_alone()
     {
         var cluster = new Cluster(3);

@@ -38,15 +38,6 @@ public sealed class LeftOutVotersTests
     }
 
     [Fact]
-    public void A_level_reads_off_only_if_all_of_its_devices_do_and_are_believed()
-    {
-        Assert.Equal(_off, LevelReading.Of([(true, "one is off"), (true, "two is off")], distrust: null));
-        Assert.Equal(new LevelReading(null, "two is mute"), LevelReading.Of([(true, "one is off"), (null, "two is mute")], distrust: null));
-        Assert.Equal(new LevelReading("two is on", "two is on; one has lied"), LevelReading.Of([(true, "one is off"), (false, "two is on")], "one has lied"));
-        Assert.Equal(new LevelReading(null, "one has lied"), LevelReading.Of([(true, "one is off")], "one has lied"));
-    }
-
-    [Fact]
     public void Where_no_device_can_tell_the_word_of_the_operator_counts()
     {
         Assert.Contains("pve2 is not proven off (the BMC does not answer)", Asked(1, _mute).Refusal(isConfirmed: false), StringComparison.Ordinal);

@@ -61,31 +61,3 @@ internal sealed record FenceView(
 
 /// <summary>A fence level that another member operates for this node.</summary>
 internal sealed record RelayedLevel(NodeName By, ImmutableList<string> Devices);
-
-/// <summary>
-/// A device's reading after a power-off or a status query. <c>IsOff</c> is set only if it proves the node off.
-/// </summary>
-internal sealed record FenceReading(bool IsOff, bool IsOn, string Detail)
-{
-    /// <summary>
-    /// The reading after a power-off. "On" counts only if the device reads the host's own power: an outlet may feed one
-    /// of two power supplies.
-    /// </summary>
-    public static FenceReading OfSwitch(bool isDone, bool isProof, bool isOn, bool readsMachine, string detail) =>
-        new(isProof, isOn && readsMachine,
-            isDone && !isProof ? $"{detail} (this device does not prove a node off)" : detail);
-}
-
-/// <summary>A power reading and its source.</summary>
-/// <param name="Node">The node that was read.</param>
-/// <param name="Level">The device's fence level for that node; -1 for a probe of the host.</param>
-/// <param name="Means">The kind of switch that the device uses.</param>
-/// <param name="ReadsMachine">Whether it reads the host's own power.</param>
-/// <param name="Reading">The reading.</param>
-internal sealed record NodePowerReading(NodeName Node, int Level, string Means, bool ReadsMachine, FenceReading Reading)
-{
-    /// <summary>
-    /// Whether the host itself reads on. This outranks an outlet, which may feed one of two power supplies.
-    /// </summary>
-    public bool IsMachineOn => ReadsMachine && Reading.IsOn;
-}

@@ -28,6 +28,14 @@ internal static class HostAnswers
     public static FenceReading Reading(NodeName node, bool answers) =>
         new(IsOff: false, IsOn: answers, answers ? $"{node}: a host responds at its address, so it is on." : "");
 
+    /// <summary>A probe's result, weighed against the BMC that names the node's UUID.</summary>
+    public static FenceReading Weigh(NodeName node, HostReply reply, bool isOwnBmcOff) =>
+        reply == HostReply.Reset && isOwnBmcOff ? DisputedReset(node) : Reading(node, reply != HostReply.Silent);
+
+    /// <summary>Whether a probe shows the host on, where no proof depends on it and the BMC wins at once.</summary>
+    public static bool IsOn(NodeName node, HostReply reply, bool isOwnBmcOff) =>
+        Weigh(node, reply, isOwnBmcOff) is { IsOn: true } reading && reading != DisputedReset(node);
+
     /// <summary>
     /// A connection was refused, but a BMC that names the node's UUID reads off. The BMC wins once that has lasted for
     /// <see cref="BmcSettling"/>: the reset then comes from a firewall.

@@ -52,17 +52,15 @@ internal sealed record PowerLoss(int Levels, int Times)
 
     /// <summary>A level was read.</summary>
     /// <param name="number">The number of readings so far.</param>
-    /// <param name="readings">Its devices' readings.</param>
+    /// <param name="verdict">What its devices and the host show.</param>
     /// <param name="othersAnswer">Whether all other nodes respond, which rules out crossed cables.</param>
-    /// <param name="host">The result of probing the host; null if it was not probed.</param>
-    public (PowerLoss Next, PowerLossStep Step) WasRead(
-        int number, IReadOnlyCollection<NodePowerReading> readings, bool othersAnswer, FenceReading? host = null)
+    public (PowerLoss Next, PowerLossStep Step) WasRead(int number, PowerVerdict verdict, bool othersAnswer)
     {
-        var isDisputed = readings.Any(w => host == HostAnswers.DisputedReset(w.Node));
-        if ((host is { IsOn: true } && !isDisputed) || readings.Any(w => w.IsMachineOn))
+        if (verdict is PowerVerdict.On or PowerVerdict.Contradicted)
             return (this, PowerLossStep.GiveUp);
-        if (readings.Any(w => !w.Reading.IsOff))
+        if (verdict == PowerVerdict.Inconclusive)
             return Fail();
+        var isDisputed = verdict == PowerVerdict.Disputed;
         if (number < Times || (isDisputed && number < DisputedReadings))
             return (this with { WasDisputed = isDisputed }, PowerLossStep.ReadAgain);
         return (this, othersAnswer ? PowerLossStep.Found : PowerLossStep.Identify);

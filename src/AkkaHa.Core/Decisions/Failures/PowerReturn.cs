@@ -1,3 +1,4 @@
+using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Failures;
@@ -31,10 +32,12 @@ internal sealed record PowerReturn(int Awaited)
             ? new PowerReturn(0) { OnBy = reading.IsOn ? device : null }
             : new PowerReturn(Awaited - 1) { OnBy = reading.IsOn ? device : OnBy };
 
-    /// <summary>The host was probed. If it responds it is on, whatever its devices read.</summary>
-    public PowerReturn WithProbe(bool answers) =>
-        answers ? new PowerReturn(0) { OnBy = NoticePower.ByNetwork } : this with { Awaited = Awaited - 1 };
-
-    /// <summary>A connection was refused. The host is on unless the BMC that names its UUID reads off.</summary>
-    public PowerReturn WithReset() => new(Awaited - 1) { OnBy = NoticePower.ByNetwork };
+    /// <summary>
+    /// The host was probed. If it responds it is on, whatever its devices read. Only a refused connection waits for
+    /// the BMC that names its UUID, which may read off.
+    /// </summary>
+    public PowerReturn WithProbe(NodeName node, HostReply reply, bool hasOwnBmc) =>
+        HostAnswers.Weigh(node, reply, isOwnBmcOff: hasOwnBmc) is { IsOn: true } reading
+            ? new(reading == HostAnswers.DisputedReset(node) ? Awaited - 1 : 0) { OnBy = NoticePower.ByNetwork }
+            : this with { Awaited = Awaited - 1 };
 }

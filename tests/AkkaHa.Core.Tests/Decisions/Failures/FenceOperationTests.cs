@@ -58,7 +58,7 @@ public sealed class FenceOperationTests
             "proceed" => before.Proceed(sight, TimeSpan.MaxValue),
             "no-authority" => before.Proceed(sight, _now - TimeSpan.FromSeconds(1)),
             "switched" => before.Switched(level, Says(words), sight),
-            "read" => before.WasRead(level, Says(words), Nodes(words, "others-off"), sight),
+            "read" => before.WasRead(level, new PowerEvidence(_pve2, Says(words)), Nodes(words, "others-off"), sight),
             "answers" => before.Answered(new NodeName(words[1]), _round),
             "call-ends" => before.PollEnded(_round, sight),
             "identified" => before.Identified(level, words[2] == "as-pve2", sight),

@@ -49,13 +49,13 @@ public sealed class FenceReadingTests
     [Fact]
     public void The_other_member_is_asked_only_for_controllers_that_it_lends() => Assert.Equal(
         ["bmc2"],
-        FenceOperation.ReadAgainst(["bmc2", "plug2", "old2"], [[("bmc2", true, true), ("plug2", true, false)], [("old2", true, true), ("ssh2", false, false)], [("bmc4", true, true)]]));
+        FenceRelays.ReadAgainst(["bmc2", "plug2", "old2"], [[("bmc2", true, true), ("plug2", true, false)], [("old2", true, true), ("ssh2", false, false)], [("bmc4", true, true)]]));
 
     [Fact]
     public void Members_that_witness_the_fence_lend_the_devices_that_prove_it_and_no_more_than_two_do()
     {
         ImmutableSortedSet<NodeName> witnesses = [_pve1, _pve2, _pve3, new("pve4"), new("pve5"), new("pve6")];
-        var relays = FenceOperation.Relays(_task with { Observers = witnesses }, _pve1, witnesses.Remove(_pve3), [[("bmc2", true)], [("plug2", true), ("ssh2", false)]]);
+        var relays = FenceRelays.Levels(_task with { Observers = witnesses }, _pve1, witnesses.Remove(_pve3), [[("bmc2", true)], [("plug2", true), ("ssh2", false)]]);
         Assert.Equal(["pve4 bmc2", "pve5 bmc2"], relays.Select(r => $"{r.By} {string.Join('+', r.Devices)}"));
     }
 
@@ -70,16 +70,16 @@ public sealed class FenceReadingTests
     public void A_device_without_mains_holds_no_fence_up_unless_its_node_has_only_just_been_lost()
     {
         var fence = _task with { Offline = [new("pve4")] };
-        Assert.False(FenceOperation.IsReadAlong(fence, new("pve4"), wasSilent: true));
-        Assert.True(FenceOperation.IsReadAlong(fence, new("pve4"), wasSilent: false));
-        Assert.True(FenceOperation.IsReadAlong(fence, _pve3, wasSilent: true));
+        Assert.False(LivenessPoll.IsReadAlong(fence, new("pve4"), wasSilent: true));
+        Assert.True(LivenessPoll.IsReadAlong(fence, new("pve4"), wasSilent: false));
+        Assert.True(LivenessPoll.IsReadAlong(fence, _pve3, wasSilent: true));
     }
 
     [Fact]
     public void Another_member_has_long_to_use_its_devices_and_not_to_ask_for_a_permit()
     {
-        Assert.True(FenceOperation.RelayTimeout(isReading: false, permit: 0) < FenceOperation.RelayTimeout(isReading: false, permit: 7));
-        Assert.Equal(FenceOperation.RelayTimeout(isReading: false, permit: 7), FenceOperation.RelayTimeout(isReading: true, permit: 0));
+        Assert.True(FenceRelays.Timeout(isReading: false, permit: 0) < FenceRelays.Timeout(isReading: false, permit: 7));
+        Assert.Equal(FenceRelays.Timeout(isReading: false, permit: 7), FenceRelays.Timeout(isReading: true, permit: 0));
     }
 
     [Fact]
@@ -90,5 +90,9 @@ public sealed class FenceReadingTests
             new FenceStep.Report("level 1 failed: this CRM has no quorum"), _pursuit.Relayed(0, isReading: false, permit: 7, [], _sight, until: _sight.Now - TimeSpan.FromSeconds(1)).Steps);
     }
 
-    private bool IsProven(params ImmutableList<NodePowerReading> words) => _pursuit.WasRead(0, words, _sight).Steps.Exists(s => s is FenceStep.Prove);
+    private bool IsProven(params ImmutableList<NodePowerReading> round)
+    {
+        var evidence = PowerEvidence.Of(_pve2, 0, round, host: null);
+        return _pursuit.WasRead(0, evidence, evidence.OthersOff(0, round), _sight).Steps.Exists(s => s is FenceStep.Prove);
+    }
 }

@@ -46,7 +46,7 @@ public sealed class OutletReadingsTests
 
     private bool IsProvenAt(double seconds, FenceReading word, params ImmutableSortedSet<NodeName> othersOff)
     {
-        (_pursuit, var steps) = _pursuit.Proceed(At(seconds), TimeSpan.MaxValue).Next.WasRead(0, [word], othersOff, At(seconds));
+        (_pursuit, var steps) = _pursuit.Proceed(At(seconds), TimeSpan.MaxValue).Next.WasRead(0, new PowerEvidence(_pve2, [word]), othersOff, At(seconds));
         return steps.Exists(step => step is FenceStep.Prove);
     }
 }

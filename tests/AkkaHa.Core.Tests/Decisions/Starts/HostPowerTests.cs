@@ -159,7 +159,7 @@ public sealed class HostPowerTests
     [InlineData(false, null)]
     public void A_host_that_answers_is_on_at_once_and_its_silence_waits_for_the_devices(bool answers, string? onBy)
     {
-        var asked = new PowerReturn(2).WithProbe(answers);
+        var asked = new PowerReturn(2).WithProbe(_pve3, answers ? HostReply.Accepted : HostReply.Silent, hasOwnBmc: false);
 
         Assert.Equal((answers, onBy), (asked.IsSettled, asked.OnBy));
     }
