@@ -14,13 +14,12 @@ namespace AkkaHa.Cluster.Fencing;
 internal sealed record ConfirmationChecked(ConfirmOff Request, IActorRef Asker, string? Objection);
 
 /// <summary>Reads a node's power before a manual confirmation is accepted, because operators confuse hosts.</summary>
-internal sealed class ConfirmationCheckActor : ReceiveActor
+internal sealed class ConfirmationCheckActor : DeviceActor
 {
     private readonly FenceDevices _fencing;
     private readonly ConfirmOff _request;
     private readonly IActorRef _asker;
     private readonly ImmutableList<IFenceDevice> _devices;
-    private readonly CancellationTokenSource _stopped = new();
     private ImmutableList<FenceReading> _readings = [];
 
     public ConfirmationCheckActor(FenceDevices fencing, ConfirmOff request, IActorRef asker, ImmutableList<IFenceDevice> devices)
@@ -44,16 +43,9 @@ internal sealed class ConfirmationCheckActor : ReceiveActor
     protected override void PreStart()
     {
         Context.SetReceiveTimeout(Confirmation.DeviceTimeout);
-        _fencing.Power.CheckHostAsync(_request.Node, _stopped.Token).PipeTo(Self);
+        _fencing.Power.CheckHostAsync(_request.Node, Stopped).PipeTo(Self);
         foreach (var device in _devices)
-            PowerReader.ReadAsync(_request.Node, device, _stopped.Token).PipeTo(Self, Self);
-    }
-
-    /// <inheritdoc />
-    protected override void PostStop()
-    {
-        _stopped.Cancel();
-        _stopped.Dispose();
+            PowerReader.ReadAsync(_request.Node, device, Stopped).PipeTo(Self, Self);
     }
 
     private void End(string? objection)

@@ -16,7 +16,7 @@ namespace AkkaHa.Cluster.Fencing;
 /// Executes one <see cref="FenceOperation"/>: operates the target's fence devices and polls the other nodes. It holds no
 /// rules.
 /// </summary>
-internal sealed class FenceActor : ReceiveActor, IWithTimers
+internal sealed class FenceActor : DeviceActor, IWithTimers
 {
     private sealed record LevelSwitched(int Level, ImmutableList<FenceOutcome> Outcomes);
 
@@ -37,7 +37,6 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
     private readonly IActorRef _events;
     private readonly ImmutableList<ImmutableList<IFenceDevice>> _levels;
     private readonly ImmutableList<RelayedLevel> _relays;
-    private readonly CancellationTokenSource _stopped = new();
     private readonly SortedSet<NodeName> _ordered = [];
     private FenceRelay? _relayed;
     private Proceed _permission = new(TimeSpan.Zero);
@@ -107,8 +106,7 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
     /// <inheritdoc />
     protected override void PostStop()
     {
-        _stopped.Cancel();
-        _stopped.Dispose();
+        base.PostStop();
         // Otherwise the node could return and get guests before another member's slow device powers it off.
         foreach (var member in _ordered)
             RelayOn(member).Tell(FenceRelay.Withdrawal(Target), ActorRefs.NoSender);
@@ -170,7 +168,7 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
                 Do(_operation.Identified(level, isTarget: false, CurrentView()));
                 break;
             case FenceStep.Switch(var level):
-                Task.WhenAll(_levels[level].Select(d => d.FenceAsync(_order.Attempt.Boot, _stopped.Token))).PipeTo(
+                Task.WhenAll(_levels[level].Select(d => d.FenceAsync(_order.Attempt.Boot, Stopped))).PipeTo(
                     Self, Self, outcomes => new LevelSwitched(level, [.. outcomes]), cause => new LevelBroken(level, cause));
                 break;
             case FenceStep.Read(var level, var others) read:
@@ -180,7 +178,7 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
                         .SelectMany(l => LevelDevice.Of(Target, l, _levels[l])),
                     .. others.SelectMany(UsesOf).Where(u => IsReadAlong(level, u)),
                 ];
-                _fencing.Power.ReadWithHostAsync(Target, uses, _stopped.Token)
+                _fencing.Power.ReadWithHostAsync(Target, uses, Stopped)
                     .PipeTo(Self, Self, round => new LevelRead(level, round), cause => new LevelBroken(level, cause));
                 break;
             case FenceStep.Poll(var nodes, var round):
@@ -189,7 +187,7 @@ internal sealed class FenceActor : ReceiveActor, IWithTimers
                 Timers.StartSingleTimer("call", new PollEnded(round), LivenessPoll.Timeout);
                 break;
             case FenceStep.Identify(var level):
-                Task.WhenAll(_levels[level].Select(d => d.IdentifyAsync(Target, _stopped.Token))).PipeTo(
+                Task.WhenAll(_levels[level].Select(d => d.IdentifyAsync(Target, Stopped))).PipeTo(
                     Self, Self, uuids => new Identified(level, [.. uuids]), _ => new Identified(level, []));
                 break;
             case FenceStep.Permit(var level, var permit):

@@ -73,7 +73,7 @@ internal sealed partial class FenceTestActor
         foreach (var node in others.Where(_away.ContainsKey))
         {
             var isOwnBmcOff = _fencing.Power.IsOwnBmcOff(node, m.Readings);
-            _fencing.Power.ProbeAsync(node, LivenessPoll.Timeout, _stopped.Token).PipeTo(
+            _fencing.Power.ProbeAsync(node, LivenessPoll.Timeout, Stopped).PipeTo(
                 Self,
                 Self,
                 reply => new HostProbed(number, node, HostAnswers.IsOn(node, reply, isOwnBmcOff)),

@@ -22,7 +22,7 @@ namespace AkkaHa.Cluster.Fencing;
 /// Crossed devices of two nodes go unnoticed while both are on. Once one is off, the other's device reads off although
 /// that node responds. The log then records the device as distrusted.
 /// </remarks>
-internal sealed partial class FenceTestActor : ReceiveActor, IWithTimers
+internal sealed partial class FenceTestActor : DeviceActor, IWithTimers
 {
     private sealed record TestAll
     {
@@ -48,7 +48,6 @@ internal sealed partial class FenceTestActor : ReceiveActor, IWithTimers
     private readonly SystemUuid? _uuid;
     private readonly Concerns? _concerns;
     private readonly IActorRef _events;
-    private readonly CancellationTokenSource _stopped = new();
     private TestedDevices _tested = TestedDevices.None;
     private ImmutableSortedSet<NodeName> _known = [];
     private FenceTestReport _last;
@@ -86,13 +85,6 @@ internal sealed partial class FenceTestActor : ReceiveActor, IWithTimers
         Self.Tell(TestAll.Instance);
         Context.System.EventStream.Subscribe(Self, typeof(SettingsReloaded));
         Timers.StartPeriodicTimer("test", TestAll.Instance, _node.Times.FenceTestInterval);
-    }
-
-    /// <inheritdoc />
-    protected override void PostStop()
-    {
-        _stopped.Cancel();
-        _stopped.Dispose();
     }
 
     /// <summary>
@@ -134,7 +126,7 @@ internal sealed partial class FenceTestActor : ReceiveActor, IWithTimers
                where request.Device is null || device.Name == request.Device
                select new LevelDevice(node.Key, level.Number, device),
         ];
-        Task.WhenAll(uses.Select(u => u.Device.CheckAsync(NodesOf(u.Device), _stopped.Token)))
+        Task.WhenAll(uses.Select(u => u.Device.CheckAsync(NodesOf(u.Device), Stopped)))
             .PipeTo(
                 Self,
                 Self,
@@ -144,8 +136,8 @@ internal sealed partial class FenceTestActor : ReceiveActor, IWithTimers
 
     private void ReadAll(Checked m)
     {
-        var readings = PowerReader.ReadAsync(m.Uses, _stopped.Token);
-        var identities = m.Uses.ConvertAll(u => u.Device.IdentifyAsync(u.Node, _stopped.Token));
+        var readings = PowerReader.ReadAsync(m.Uses, Stopped);
+        var identities = m.Uses.ConvertAll(u => u.Device.IdentifyAsync(u.Node, Stopped));
         // Record each identity as it arrives: a fence may start while an unresponsive device is still awaited.
         foreach (var (use, identity) in m.Uses.Zip(identities).Where(asked => !asked.Second.IsCompleted))
             identity.PipeTo(Self, Self, uuid => new Identified(use, uuid), _ => new Identified(use, null));

@@ -7,7 +7,7 @@ using AkkaHa.Devices.Fencing;
 namespace AkkaHa.Cluster.Fencing;
 
 /// <summary>Executes one <see cref="PowerOperation"/> with the node's fence devices.</summary>
-internal sealed class PowerActor : ReceiveActor
+internal sealed class PowerActor : DeviceActor
 {
     private sealed record Switched(ImmutableList<IFenceDevice> Devices, ImmutableList<FenceOutcome> Outcomes);
 
@@ -17,7 +17,6 @@ internal sealed class PowerActor : ReceiveActor
     private readonly FenceDevices _fencing;
     private readonly PowerTask _task;
     private readonly ImmutableList<ImmutableList<IFenceDevice>> _levels;
-    private readonly CancellationTokenSource _stopped = new();
     private PowerOperation _operation;
 
     public PowerActor(LocalNode node, FenceDevices fencing, PowerTask task)
@@ -34,13 +33,6 @@ internal sealed class PowerActor : ReceiveActor
             [.. m.Outcomes.Zip(m.Devices, (outcome, device) =>
                 (outcome.IsVerified, device.ProvesOff, outcome.Detail))]));
         Receive<Broken>(m => _operation = _operation.Switched(isDone: false, $"a device could not be used: {m.Cause.Message}"));
-    }
-
-    /// <inheritdoc />
-    protected override void PostStop()
-    {
-        _stopped.Cancel();
-        _stopped.Dispose();
     }
 
     private void OnProceed(Proceed permission)
@@ -60,7 +52,7 @@ internal sealed class PowerActor : ReceiveActor
             _task.Node,
             $"{string.Join(Proof.And, use)} is powering {_task.Node} {(_task.Request.IsOn ? "on" : "off")}"));
         var switching = devices.Select(d =>
-            _task.Request.IsOn ? d.OnAsync(_task.Node, _stopped.Token) : d.OffAsync(_task.Node, _stopped.Token));
+            _task.Request.IsOn ? d.OnAsync(_task.Node, Stopped) : d.OffAsync(_task.Node, Stopped));
         Task.WhenAll(switching)
             .PipeTo(Self, Self, outcomes => new Switched(devices, [.. outcomes]), cause => new Broken(cause));
     }

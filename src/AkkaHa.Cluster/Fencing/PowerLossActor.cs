@@ -17,7 +17,7 @@ internal sealed record PowerLossFound(ResolverStep.ReadPower Reading, ImmutableL
 /// Executes <see cref="PowerLoss"/>: reads a silent member's power, and notifies its parent if it is off. It reads only
 /// devices that can prove a node off, and switches nothing.
 /// </summary>
-internal sealed class PowerLossActor : ReceiveActor, IWithTimers
+internal sealed class PowerLossActor : DeviceActor, IWithTimers
 {
     private sealed record ReadAgain(int Level, int Number) : INoSerializationVerificationNeeded;
 
@@ -28,7 +28,6 @@ internal sealed class PowerLossActor : ReceiveActor, IWithTimers
     private readonly LocalNode _node;
     private readonly FenceDevices _fencing;
     private readonly ResolverStep.ReadPower _reading;
-    private readonly CancellationTokenSource _stopped = new();
     private readonly TimeSpan _pause;
     private readonly bool _asksHost;
     private ImmutableList<ImmutableList<IFenceDevice>> _levels = [];
@@ -75,13 +74,6 @@ internal sealed class PowerLossActor : ReceiveActor, IWithTimers
         Context.ActorSelection($"/user/{ActorNames.Replica}").Tell(ReplicaStatusRequest.Instance);
     }
 
-    /// <inheritdoc />
-    protected override void PostStop()
-    {
-        _stopped.Cancel();
-        _stopped.Dispose();
-    }
-
     private void Read(ClusterState committed)
     {
         _levels = _fencing.ProvingLevels(Target, committed);
@@ -96,8 +88,8 @@ internal sealed class PowerLossActor : ReceiveActor, IWithTimers
     {
         ImmutableList<LevelDevice> uses = [.. LevelDevice.Of(Target, level, _levels[level])];
         var reading = _asksHost
-            ? _fencing.Power.ReadWithHostAsync(Target, uses, _stopped.Token)
-            : PowerReader.ReadAsync(uses, _stopped.Token);
+            ? _fencing.Power.ReadWithHostAsync(Target, uses, Stopped)
+            : PowerReader.ReadAsync(uses, Stopped);
         reading.PipeTo(Self, Self, round => new LevelRead(level, number, round));
     }
 
@@ -112,7 +104,7 @@ internal sealed class PowerLossActor : ReceiveActor, IWithTimers
                 Timers.StartSingleTimer(level, new ReadAgain(level, number + 1), _loss.Pause(_pause));
                 break;
             case PowerLossStep.Identify:
-                Task.WhenAll(_levels[level].Select(d => d.IdentifyAsync(Target, _stopped.Token)))
+                Task.WhenAll(_levels[level].Select(d => d.IdentifyAsync(Target, Stopped)))
                     .PipeTo(Self, Self, uuids => new LevelIdentified(level, [.. uuids]));
                 break;
             case PowerLossStep.Found:

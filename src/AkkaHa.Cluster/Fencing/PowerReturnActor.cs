@@ -17,7 +17,7 @@ internal sealed record OffHostRead(NodeName Node, long AsOf, string? OnBy) : INo
 /// Executes <see cref="PowerReturn"/>: reads the power of a host that is presumed off, and notifies its parent. The
 /// host and all relevant devices are queried in parallel.
 /// </summary>
-internal sealed class PowerReturnActor : ReceiveActor
+internal sealed class PowerReturnActor : DeviceActor
 {
     private sealed record DeviceRead(IFenceDevice Device, FenceReading Reading) : INoSerializationVerificationNeeded;
 
@@ -27,7 +27,6 @@ internal sealed class PowerReturnActor : ReceiveActor
     private readonly NodeName _host;
     private readonly long _asOf;
     private readonly ImmutableList<IFenceDevice> _devices;
-    private readonly CancellationTokenSource _stopped = new();
     private PowerReturn _power;
 
     public PowerReturnActor(FenceDevices fencing, NodeRecord host, ClusterState committed)
@@ -51,21 +50,14 @@ internal sealed class PowerReturnActor : ReceiveActor
     protected override void PreStart()
     {
         Context.SetReceiveTimeout(PowerReturn.ReadTimeout);
-        _fencing.Power.ProbeAsync(_host, HostAnswers.ProbeTimeout, _stopped.Token)
+        _fencing.Power.ProbeAsync(_host, HostAnswers.ProbeTimeout, Stopped)
             .PipeTo(Self, Self, reply => new HostProbed(reply), _ => new HostProbed(HostReply.Silent));
         foreach (var device in _devices)
-            PowerReader.ReadAsync(_host, device, _stopped.Token).PipeTo(
+            PowerReader.ReadAsync(_host, device, Stopped).PipeTo(
                 Self,
                 Self,
                 reading => new DeviceRead(device, reading),
                 error => new DeviceRead(device, FenceReading.Unknown(error.Message)));
-    }
-
-    /// <inheritdoc />
-    protected override void PostStop()
-    {
-        _stopped.Cancel();
-        _stopped.Dispose();
     }
 
     private void Update(PowerReturn power)
