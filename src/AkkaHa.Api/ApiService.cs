@@ -1,7 +1,7 @@
 using AkkaHa.Api.SignIn;
+using AkkaHa.Devices;
 using AkkaHa.Node;
 using AkkaHa.Node.Diagnostics;
-using AkkaHa.Node.Reload;
 using AkkaHa.Node.Settings;
 using AkkaHa.Protocol.Operator;
 using Microsoft.Extensions.Hosting;

@@ -2,7 +2,6 @@ using System.Text.RegularExpressions;
 using Akka.Actor;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Node.Drivers;
 using AkkaHa.Node.Embedding;
 using AkkaHa.Node.Hocon;
 using AkkaHa.Node.Settings;

@@ -17,7 +17,6 @@ using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Watchdog;
 using AkkaHa.Node.Diagnostics;
-using AkkaHa.Node.Drivers;
 using AkkaHa.Node.Settings;
 using Microsoft.Extensions.Logging;
 
@@ -66,18 +65,18 @@ public sealed class DeviceFactory(
     internal async Task<bool> HasFeederAsync(NodeSettings settings) =>
         await Feeder(settings).TryStatusAsync(CancellationToken.None).ConfigureAwait(false) is not null;
 
-    private FeederClient Feeder(NodeSettings settings) => new(
-        new FeederSettings(
-            settings.Watchdog.Device ?? "none", settings.Watchdog.Timeout, settings.Hypervisor.RunDirectory,
-            settings.Hypervisor.RunDirectory)
+    private FeederClient Feeder(NodeSettings settings)
+    {
+        var (watchdog, directory) = (settings.Watchdog, settings.Hypervisor.RunDirectory);
+        var feeder = new FeederSettings(watchdog.Device ?? "none", watchdog.Timeout, directory, directory)
         {
             LeaseLimit = settings.Lease.NodeTtl + settings.Lease.NodeTtl,
             SecondDirectory = BootDirectoryOf(settings),
-            LibvirtNode = settings.Hypervisor.Has("libvirt") ? settings.Node : null,
-            Cgroups = settings.Hypervisor.Has("qemu") ? GuestGroup.ParentDirectories : [],
-        },
-        watchdogFeeder ?? [],
-        time);
+        };
+        foreach (var driver in settings.Drivers)
+            feeder = driver.AddToFeeder(feeder, settings.Node);
+        return new(feeder, watchdogFeeder ?? [], time);
+    }
 
     /// <summary>The faults that drills can inject on this node.</summary>
     internal INodeFaults Faults(NodeSettings settings) => new NodeFaults(
@@ -89,7 +88,8 @@ public sealed class DeviceFactory(
     public Task<IReadOnlyList<string>> UnitProblemsAsync(NodeSettings settings, CancellationToken stop) =>
         settings.Self.IsArbiter
             ? Task.FromResult<IReadOnlyList<string>>([])
-            : ServiceUnit.ProblemsAsync(settings.Hypervisor.RunDirectory, settings.Hypervisor.Has("libvirt"), tools, stop);
+            : ServiceUnit.ProblemsAsync(
+                settings.Hypervisor.RunDirectory, settings.Drivers.Any(driver => driver.NeedsUnitOrder), tools, stop);
 
     /// <summary>
     /// Whether the host is shutting down or rebooting, so that no next daemon will manage its guests; null if only the
@@ -130,10 +130,11 @@ public sealed class DeviceFactory(
 
     internal IHypervisor Hypervisor(NodeSettings settings, IReadOnlyList<StorageDefinition> storages)
     {
-        var host = new DriverTools(tools, time, embeddedGuest) { Storages = storages };
+        var host = new DriverTools(
+            tools, time, storages, () => BootDirectoryOf(settings), embeddedGuest, settings.Plugins.Services);
         return settings.Self.IsArbiter
             ? new NoHypervisor(settings.Node)
-            : DriverSet.Of([.. settings.Hypervisor.Types.Select(name => Driver(name, settings, host))]);
+            : DriverSet.Of([.. settings.Drivers.Select(driver => driver.Create(settings.ForDrivers, host))]);
     }
 
     /// <summary>Each node's fence devices, by level.</summary>
@@ -212,10 +213,6 @@ public sealed class DeviceFactory(
     /// <summary>The logical volumes that this node shares with others.</summary>
     public SharedVolumes SharedVolumes(NodeSettings settings) =>
         new(settings.Storages.Values.Where(s => s.IsOn(settings.Node)).Select(s => s.Definition), tools);
-
-    private static IHypervisor Driver(string name, NodeSettings settings, DriverTools host) =>
-        settings.Plugins.Drivers.Find(type => type.Name == name)?.Create(settings, host)
-        ?? throw new InvalidOperationException($"There is no driver '{name}'.");
 
     private IFenceDevice Device(FenceDeviceSettings device, NodeSettings node) =>
         device.Own?.Create(new(

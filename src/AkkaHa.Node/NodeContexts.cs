@@ -69,7 +69,7 @@ internal static class NodeContexts
                 AuthorityTtl = timing.AuthorityTtl,
                 StopTimeout = timing.StopTimeout,
                 IsStopTimeoutAuto = timing.IsStopTimeoutAuto,
-                PlatformStopTimeout = settings.Hypervisor.PlatformStopTimeout,
+                PlatformStopTimeout = settings.Drivers.Max(driver => driver.StopTimeout),
             },
             Manager = new ManagerSettings(timing.RejoinGrace)
             {

@@ -15,8 +15,6 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Canary;
 using AkkaHa.Devices.Drivers;
-using AkkaHa.Devices.Drivers.Commands;
-using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Devices.Drivers.Qmp;
 using AkkaHa.Devices.Drivers.Unmanaged;
 using AkkaHa.Devices.Events;
@@ -34,7 +32,6 @@ using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Storage.Ceph;
 using AkkaHa.Node.Checks;
 using AkkaHa.Node.Diagnostics;
-using AkkaHa.Node.Drivers;
 using AkkaHa.Node.Guard;
 using AkkaHa.Node.Reload;
 using AkkaHa.Node.Remoting;
@@ -89,6 +86,9 @@ public sealed class NodeDaemon
     /// <summary>The entry point to the node for other code in this process.</summary>
     public NodeGateway Gateway { get; } = new();
 
+    /// <summary>Whether no resource of the node can outlive its process.</summary>
+    private bool AreGuestsInProcess => _settings.Drivers.All(driver => driver.IsInProcess);
+
     /// <summary>Runs the node until it is canceled. Guests keep running.</summary>
     /// <exception cref="InvalidOperationException">
     /// The node cannot start: its lock is held, its port is in use, or host files cannot be read.
@@ -128,8 +128,7 @@ public sealed class NodeDaemon
         {
             StaleLocks = new StaleRbdLocks(storages, storageDeadline, _time, _log.Warn),
         };
-        // Proxmox activates its volumes itself, also for backups of stopped guests.
-        var volumes = new SharedVolumes(_settings.Hypervisor.Type == DriverDefinition.Proxmox ? [] : storages, _devices.Tools);
+        var volumes = new SharedVolumes(_settings.DefaultDriver.ActivatesVolumes ? [] : storages, _devices.Tools);
         using var released = hypervisor.Watch(exit => _ = exit.Id is { } id ? volumes.EndedAsync(id) : Task.CompletedTask);
         var migratedAway = OutgoingMigrationFile.Open(_settings.Hypervisor.RunDirectory, (bootDirectory, _time));
         var vmHost = new VmHost(
@@ -174,8 +173,8 @@ public sealed class NodeDaemon
         var events = new SqliteEventStore(Path.Combine(_settings.DataDirectory, "events.db"), _settings.EventRetention, _time);
         var migrationHost = _settings.Network.MigrationHost(_settings.Self);
         await using var sentry = _devices.Sentry(_settings, vmHost);
-        await using var startGuard = NodeGuard.Served(_settings, _time) is { } hook
-            ? new GuardService(boot, NodeGuard.Files(_settings), hook, vmHost, Gateway, _time)
+        await using var startGuard = _settings.StartGuard(_time) is { } hook
+            ? new GuardService(boot, _settings.ForDrivers.GuardFiles, hook, vmHost, Gateway, _time)
             : null;
         var systemUuid = HostFacts.ReadSystemUuid(_settings.SystemUuidFile);
         await using var drivers = new DriverServices(
@@ -185,11 +184,11 @@ public sealed class NodeDaemon
             },
             hypervisor,
             vmHost);
+        var reports = DriverSet.Members(hypervisor).OfType<IDriverReports>().ToList();
         var concerns = new Concerns(_settings.Tls is null ? () => [] : new CertificateCheck(_settings, _time).All)
         {
             OfGuard = () => startGuard?.Problems ?? [],
-            OfGuests = () => drivers.Warnings
-                .Concat(DriverSet.Find<CommandHypervisor>(hypervisor)?.Warnings(_settings.Node) ?? []),
+            OfGuests = () => drivers.Warnings.Concat(reports.SelectMany(driver => driver.Warnings(_settings.Node))),
         };
         var reloadable = Reloadable();
         var configHost = new DaemonConfigHost(_settings, _devices, _time, Reload);
@@ -202,7 +201,7 @@ public sealed class NodeDaemon
                 Reloaded = () => reloadable,
                 ConfigStore = configStore,
                 MigratesLive = capabilities.LiveMigration,
-                HasManualTools = hypervisor is not QmpHypervisor && !CustomDriverType.AreAllInProcess(_settings),
+                HasManualTools = hypervisor is not QmpHypervisor && !AreGuestsInProcess,
                 GuestDefaults = () => (capabilities.Machine, capabilities.Cpu),
                 Events = events,
                 HostJobs = jobs,
@@ -221,7 +220,7 @@ public sealed class NodeDaemon
                 Concerns = concerns,
                 CannotRun = () => drivers.CannotRun,
                 CannotReceive = () => drivers.CannotReceive,
-                Replicas = () => DriverSet.Find<ProxmoxHypervisor>(hypervisor)?.Replicas,
+                Replicas = () => reports.Select(driver => driver.Replicas).FirstOrDefault(found => found is not null),
                 Witness = (ILinkWitness?)links ?? probe,
             };
             await RunIncarnation(context, configHost, isFirst, stop).ConfigureAwait(false);
@@ -255,10 +254,9 @@ public sealed class NodeDaemon
             Gateway.Publish(new SettingsReloaded(hasNewFences));
         }
 
-        // libvirt may start after the daemon, so poll until it reports the defaults for new guests.
         async Task PollCapabilitiesAsync()
         {
-            while (_settings.Hypervisor.Type == "libvirt" && capabilities.Machine is null)
+            while (_settings.DefaultDriver.ReportsDefaultsLate && capabilities.Machine is null)
             {
                 await Task.Delay(HypervisorPause, _time, stop).ConfigureAwait(false);
                 capabilities = await vmHost.CapabilitiesAsync(stop).ConfigureAwait(false);
@@ -349,14 +347,14 @@ public sealed class NodeDaemon
     }
 
     // In-process services stop with the daemon, so they are handed over as in a host shutdown.
-    private Task<LeaveKind?> HostShutdownKindAsync() => CustomDriverType.AreAllInProcess(_settings)
+    private Task<LeaveKind?> HostShutdownKindAsync() => AreGuestsInProcess
         ? Task.FromResult<LeaveKind?>(LeaveKind.Shutdown)
         : _devices.HostShutdownKindAsync();
 
     // The LRM learns of a stopped service a moment after its driver. A node that exits in between would be fenced.
     private async Task<LeaveReply> TryCleanLeaveAsync(ActorSystem system)
     {
-        for (var retries = CustomDriverType.AreAllInProcess(_settings) ? LeaveRetries : 0; ; retries--)
+        for (var retries = AreGuestsInProcess ? LeaveRetries : 0; ; retries--)
         {
             var reply = await CleanLeave.TryAsync(system).ConfigureAwait(false);
             if (retries == 0 || reply is not { IsCommitted: false, Warning: null })

@@ -1,8 +1,7 @@
-using AkkaHa.Cli.Commands.Proxmox;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Devices.Processes;
-using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Cli.Tests;
 
@@ -29,7 +28,7 @@ public sealed class ProxmoxFirewallTests : IDisposable
             *) echo "ACTION: DROP" ;;
             esac
             """);
-        var nodes = "123".Select(n => new PeerSettings(new($"pve{n}"), $"127.0.0.{n}", 4400, 1)).ToList();
+        var nodes = "123".Select(n => new SetupPeer(new($"pve{n}"), $"127.0.0.{n}", 4400, null, false)).ToList();
         var view = new ProxmoxView(
             "pve1", true, new Dictionary<string, string> { ["pve1"] = "127.0.0.1" },
             new Dictionary<ResourceId, ProxmoxConfig>(), ProxmoxFile.Storages([]), [], []);

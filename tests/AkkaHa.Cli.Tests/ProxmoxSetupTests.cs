@@ -26,9 +26,9 @@ public sealed class ProxmoxSetupTests : IDisposable
             $"node {{\r\n name: pve{n}\n ring1_addr: 127.0.1.{n}\n ring0_addr: 127.0.0.{n} # first\n}}\n")));
         Write("etc/pve/storage.cfg", "nfs: vm\n\tnodes pve1,pve2\nnfs: iso\n\tcontent iso\nrbd: ceph\n\tpool vms\n"
             + "lvm: san\n\tvgname vg\n\tshared 1\nzfspool: zfs\n\tpool tank\n");
-        var typed = new SetupAnswers { Nodes = SetupAnswers.Addresses([], ""), Hypervisor = "proxmox" };
+        var typed = new SetupAnswers { Nodes = SetupAnswers.Addresses([], ""), Driver = new ProxmoxDriverType() };
 
-        var text = new SetupFiles(_host.Root).ClusterText(ProxmoxSetup.Complete(typed, _host));
+        var text = new SetupFiles(_host.Root).ClusterText(typed.CompletedBy(new ProxmoxSetup(_host)));
 
         var own = "akkaha { node = pve1, data-directory = /var/lib/akkaha, tls.authority = \"\", api.users = \"\" }";
         var settings = SettingsReader.ReadFile(Write("node.conf", text + own));
@@ -49,7 +49,7 @@ public sealed class ProxmoxSetupTests : IDisposable
             return Task.CompletedTask;
         });
         Task Take(bool accepts) =>
-            watchdog.Take(new(null, TimeSpan.Zero) { ProvesWithSoftdog = accepts }, ProxmoxView.Read(_host));
+            watchdog.Take(null, accepts, ProxmoxView.Read(_host));
 
         await Take(accepts: false);
         await Assert.ThrowsAsync<InvalidOperationException>(() => Take(accepts: true));

@@ -17,7 +17,7 @@ public sealed class StorageFailoverCheckTests
     {
         var storage = StorageDefinition.Create("nfs", StorageType.Nfs, "/mnt/vm");
 
-        var finding = StorageFailoverCheck.Of(storage, new NfsMount(version, hasServerLocks), usesLibvirt)!;
+        var finding = StorageFailoverCheck.Of(storage, new NfsMount(version, hasServerLocks), usesLibvirt ? "libvirt" : null)!;
 
         Assert.Matches(pattern, finding.Text);
         Assert.Equal(isProblem, finding.IsProblem);

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net.Sockets;
+using AkkaHa.Devices.Drivers;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
@@ -68,7 +69,9 @@ internal sealed class FirstStart(string file, TimeProvider time)
             [
                 [
                     "drill", "canary", Canary, "--disk",
-                    $"{storage.Name}:{(settings.Hypervisor.Type == "proxmox" ? "auto" : storage.PathOf("akkaha-canary.raw"))}",
+                    settings.DefaultDriver.Setup is IClusterPlatform
+                        ? $"{storage.Name}:auto"
+                        : $"{storage.Name}:{storage.PathOf("akkaha-canary.raw")}",
                     "--on", node.Name.Value, "--wait",
                 ],
                 ["drill", "run", "power-off", node.Name.Value],

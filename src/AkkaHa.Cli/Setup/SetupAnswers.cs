@@ -1,6 +1,10 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using System.Net;
+using AkkaHa.Cli.Import;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers;
+using AkkaHa.Node.Hocon;
 
 namespace AkkaHa.Cli.Setup;
 
@@ -19,8 +23,7 @@ internal sealed record SetupAnswers
     /// <summary>A node that only votes; null if all nodes run guests.</summary>
     public NodeName? Arbiter { get; init; }
 
-    /// <summary>qemu, libvirt or proxmox.</summary>
-    public string Hypervisor { get; init; } = "qemu";
+    public required DriverType Driver { get; init; }
 
     /// <summary>Storages that all nodes share, each with its directory or Ceph pool.</summary>
     public ImmutableSortedDictionary<string, string> Storages { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
@@ -58,6 +61,22 @@ internal sealed record SetupAnswers
             ? throw new FormatException(
                 $"{option}: '{locations[wrong]}' is not an absolute path; expected for example {wrong}=/mnt/vm.")
             : locations;
+    }
+
+    /// <summary>Fills in the answers from the platform's configuration. The operator's answers take precedence.</summary>
+    public SetupAnswers CompletedBy(IClusterPlatform platform)
+    {
+        static string Bracketed(string host) => host.Contains(':', StringComparison.Ordinal) ? $"[{host}]" : host;
+        var links = platform.Links(ImportFile.Lines);
+        var hasSecondLink = Nodes.IsEmpty
+            && links.Values.All(each => IPAddress.TryParse(each.ElementAtOrDefault(1), out _));
+        return this with
+        {
+            Nodes = links.ToImmutableSortedDictionary(n => n.Key, n => Bracketed(n.Value[0])).SetItems(Nodes),
+            SecondAddresses = links.Where(_ => hasSecondLink).ToImmutableSortedDictionary(n => n.Key, n => n.Value[1]),
+            PlatformStorages = platform.Storages(links.Keys, Conversions.Quoted)
+                .ExceptBy(Storages.Keys, storage => storage.Key).ToImmutableSortedDictionary(),
+        };
     }
 
     /// <summary>A warning for each requirement of automatic failover that this cluster does not meet.</summary>

@@ -2,12 +2,15 @@ using System.Collections.Immutable;
 using System.CommandLine;
 using System.Security.Cryptography;
 using System.Text;
+using AkkaHa.Cli.Commands.Doctor;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers.Proxmox;
+using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Linux.Security;
+using AkkaHa.Node.Embedding;
+using AkkaHa.Node.Settings;
 using AkkaHa.Operator;
 using Spectre.Console;
 
@@ -16,6 +19,10 @@ namespace AkkaHa.Cli.Setup;
 /// <summary><c>akkaha setup</c>: configures the first node of a cluster, or with <c>--join</c> another one.</summary>
 internal static class SetupCommand
 {
+    private const string SoftdogRisk =
+        "This host has only softdog, which is also what Proxmox's HA relies on by default. It is a timer of the kernel "
+        + "that it guards: if that kernel hangs in part, a guest can run twice and corrupt its disks.";
+
     private static readonly TimeSpan NodeValidity = TimeSpan.FromDays(825);
     private static readonly TimeSpan AuthorityValidity = TimeSpan.FromDays(3650);
 
@@ -35,7 +42,8 @@ internal static class SetupCommand
         {
             Description = "qemu, libvirt or proxmox. Default: the one that runs on this host.",
         };
-        hypervisor.AcceptOnlyFromAmong("qemu", "libvirt", DriverDefinition.Proxmox);
+        var offered = Plugins.BuiltIn.Drivers.FindAll(driver => driver.Setup.IsOffered);
+        hypervisor.AcceptOnlyFromAmong([.. offered.Select(driver => driver.Name)]);
         var softdog = new Option<bool>("--softdog")
         {
             Description =
@@ -104,12 +112,12 @@ internal static class SetupCommand
                 throw new InvalidOperationException(
                     $"{files.Node} already exists and was not changed. Edit it, or remove it to start over.");
             }
-            var proxmox = new ProxmoxHost();
-            var driver = parsed.GetValue(hypervisor)
-                ?? (proxmox.IsPresent ? DriverDefinition.Proxmox : LibvirtSetup.IsPresent ? "libvirt" : "qemu");
-            var isProxmox = driver == DriverDefinition.Proxmox;
+            var driver = parsed.GetValue(hypervisor) is { } chosen
+                ? Plugins.BuiltIn.Driver(chosen)
+                : offered.FindLast(each => each.Setup.IsPresent)!;
+            var platform = driver.Setup as IClusterPlatform;
             var own = parsed.GetValue(name)
-                ?? (isProxmox ? ProxmoxView.Read(proxmox).Self : Environment.MachineName.Split('.')[0].ToLowerInvariant());
+                ?? platform?.OwnNodeName ?? Environment.MachineName.Split('.')[0].ToLowerInvariant();
             fullName ??= JoinRequest.LocalFqdn();
             if (parsed.GetValue(join) is { } from)
             {
@@ -125,25 +133,26 @@ internal static class SetupCommand
             var answers = new SetupAnswers
             {
                 Nodes = SetupAnswers.Addresses(
-                    isProxmox ? parsed.GetValue(nodes) ?? [] : Given(
+                    platform is not null ? parsed.GetValue(nodes) ?? [] : Given(
                         parsed, nodes, "Node names and addresses (pve1=10.0.0.1, pve2=10.0.0.2, pve3=10.0.0.3):"),
                     nodes.Name),
                 Arbiter = parsed.GetValue(arbiter) is { } voter ? Commands.Input.Node(voter) : null,
-                Hypervisor = driver,
-                Storages = isProxmox
+                Driver = driver,
+                Storages = platform is not null
                     ? SetupAnswers.StorageLocations(parsed.GetValue(storages) ?? [], storages.Name)
                     : await SetupStorages.Choose(parsed.GetValue(storages) ?? []).ConfigureAwait(false),
                 Bmcs = SetupAnswers.Addresses(
                     Given(parsed, bmcOption, "BMC addresses (pve1=10.0.1.1, …), empty for none:"), bmcOption.Name),
                 BmcUser = parsed.GetValue(user)!,
-                AcceptsSoftdog = (isProxmox || parsed.GetValue(softdog)) && ProxmoxSetup.AcceptsSoftdog(parsed.GetValue(softdog)),
+                AcceptsSoftdog = (parsed.GetValue(softdog) || platform is { HasOnlySoftdog: true })
+                    && AcceptsSoftdog(parsed.GetValue(softdog)),
             };
-            if (isProxmox)
+            if (platform is not null)
             {
-                answers = ProxmoxSetup.Complete(answers, proxmox);
+                answers = answers.CompletedBy(platform);
                 Console.WriteLine($"Nodes: {string.Join(", ", answers.Nodes.Select(node => $"{node.Key}={node.Value}"))}");
-                Console.WriteLine(
-                    $"Storages from Proxmox: {string.Join(", ", answers.PlatformStorages.Keys.DefaultIfEmpty("none"))}");
+                var found = string.Join(", ", answers.PlatformStorages.Keys.DefaultIfEmpty("none"));
+                Console.WriteLine($"Storages from {platform.Title}: {found}");
             }
 
             var secret = answers.Bmcs.IsEmpty ? null
@@ -169,22 +178,39 @@ internal static class SetupCommand
 
             async Task<int> Finish(bool? starts, IEnumerable<string> next, CancellationToken stopping)
             {
-                if (files.Node == NodeOption.DefaultFile)
-                    await ProxmoxSetup.Run(files.Node).ConfigureAwait(false);
+                await EachDriver(files, (setup, host) => setup.PrepareAsync(host)).ConfigureAwait(false);
                 // The result is ignored: the files stay, and the operator can fix the problems there.
                 await check(new FileInfo(files.Node)).ConfigureAwait(false);
-                // A configuration in another directory is not the one that this host's service runs.
-                if (files.Node == NodeOption.DefaultFile)
-                    await LibvirtSetup.Run(Node.Settings.SettingsReader.ReadFile(files.Node), stopping).ConfigureAwait(false);
-                foreach (var line in Cli.Commands.Doctor.ToleranceCheck.TradeOff(Node.Settings.SettingsReader.ReadFile(files.Node)))
+                await EachDriver(files, (setup, host) => setup.FinishAsync(host, stopping)).ConfigureAwait(false);
+                var settings = SettingsReader.ReadFile(files.Node);
+                foreach (var line in ToleranceCheck.TradeOff(settings))
                     Console.WriteLine(line);
-                foreach (var finding in Cli.Commands.Doctor.StorageFailoverCheck.Run(Node.Settings.SettingsReader.ReadFile(files.Node)))
+                foreach (var finding in StorageFailoverCheck.Run(settings))
                     Console.WriteLine(finding.Text);
                 await new FirstStart(files.Node, SystemClock.Instance).Run(starts, next, stopping).ConfigureAwait(false);
                 return ExitCodes.Ok;
             }
         }));
         return command;
+    }
+
+    private static async Task EachDriver(SetupFiles files, Func<DriverSetup, SetupHost, Task> step)
+    {
+        // A configuration in another directory is not the one that this host's service runs.
+        if (files.Node != NodeOption.DefaultFile)
+            return;
+        var settings = SettingsReader.ReadFile(files.Node);
+        foreach (var driver in settings.OwnDrivers)
+            await step(driver.Setup, settings.SetupHost()).ConfigureAwait(false);
+    }
+
+    private static bool AcceptsSoftdog(bool isGiven)
+    {
+        Console.WriteLine(SoftdogRisk);
+        if (isGiven || (Terminal.CanAsk && AnsiConsole.Confirm("Fail over on softdog's timeout, as Proxmox does?", false)))
+            return true;
+        Console.WriteLine("softdog is not used. To accept it: --softdog, or akkaha.watchdog.proves-with-softdog = on");
+        return false;
     }
 
     /// <summary>Sets up the first node, with the authority that issues the certificates of all nodes.</summary>
@@ -222,14 +248,14 @@ internal static class SetupCommand
         await Console.Out.WriteLineAsync(
             $"Web page: https://{address}:{SetupAnswers.ApiPort}/; sign in as admin with {adminPassword}")
             .ConfigureAwait(false);
-        await Console.Out.WriteLineAsync($"Hypervisor: {answers.Hypervisor}").ConfigureAwait(false);
+        await Console.Out.WriteLineAsync($"Hypervisor: {answers.Driver.Name}").ConfigureAwait(false);
         foreach (var warning in answers.Warnings())
             await Console.Out.WriteLineAsync($"!!  {warning}").ConfigureAwait(false);
     }
 
     private static async Task<int> Invite(SetupFiles files, JoinRequest request)
     {
-        var settings = Node.Settings.SettingsReader.ReadFile(files.Node);
+        var settings = SettingsReader.ReadFile(files.Node);
         var invitee = request.Node;
         if (!Authority(files).Exists)
         {
@@ -243,7 +269,7 @@ internal static class SetupCommand
         if (!settings.Nodes.TryGetValue(invitee, out var peer))
         {
             await request.AddTo(settings).ConfigureAwait(false);
-            peer = Node.Settings.SettingsReader.ReadFile(files.Node).Nodes[invitee];
+            peer = SettingsReader.ReadFile(files.Node).Nodes[invitee];
         }
         else if (request.Bmc is not null)
         {

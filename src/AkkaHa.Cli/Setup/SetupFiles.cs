@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Storage;
 using static AkkaHa.Node.Hocon.Conversions;
 
 namespace AkkaHa.Cli.Setup;
@@ -44,11 +45,8 @@ internal sealed class SetupFiles(string directory)
                 CultureInfo.InvariantCulture,
                 $"    {name} {{ address = {Quoted($"{address}:{SetupAnswers.Port}")}, {(name == answers.Arbiter ? "role = arbiter" : "votes = 1")} }}\n");
         }
-        text.Append(CultureInfo.InvariantCulture, $"  }}\n  hypervisor.type = {answers.Hypervisor}\n");
-        if (answers.Hypervisor == "libvirt")
-            text.Append("  hypervisor.libvirt.migration-uri = ").Append(Quoted(LibvirtSetup.MigrationUri)).Append('\n');
-        if (answers.Hypervisor == DriverDefinition.Proxmox)
-            text.Append("  # Mail to root feeds Proxmox's notification system.\n  alerts.mail = root\n");
+        text.Append(CultureInfo.InvariantCulture, $"  }}\n  hypervisor.type = {answers.Driver.Name}\n");
+        text.Append(answers.Driver.Setup.ClusterSettings);
         text.Append(CultureInfo.InvariantCulture, $"  tls.authority = {Quoted(Authority)}\n  api.users = {Quoted(Users)}\n");
         foreach (var (name, address) in answers.SecondAddresses)
             text.Append(CultureInfo.InvariantCulture, $"  nodes.{name}.second-address = {Quoted(address)}\n");
@@ -100,13 +98,5 @@ internal sealed class SetupFiles(string directory)
         """);
 
     private static string StorageSettings(string location) => SetupStorages.CephSettings(location)
-        ?? $"type = dir, path = {Quoted(location)}, shared = on, mount-point = {Quoted(MountPoint(location))}";
-
-    /// <summary>
-    /// The mount that a shared directory depends on. Without checking it, an empty mount point would be mistaken for
-    /// the storage.
-    /// </summary>
-    public static string MountPoint(string directory) => DriveInfo.GetDrives().Select(mount => mount.Name)
-        .Where(mount => mount != "/" && (directory == mount || directory.StartsWith(mount + "/", StringComparison.Ordinal)))
-        .MaxBy(mount => mount.Length) ?? directory;
+        ?? $"type = dir, path = {Quoted(location)}, shared = on, mount-point = {Quoted(Mounts.PointOf(location))}";
 }

@@ -26,6 +26,14 @@ internal static partial class Mounts
         .OrderBy(fields => fields[1].Length)
         .LastOrDefault();
 
+    /// <summary>
+    /// The mount that a shared directory depends on. Without checking it, an empty mount point would be mistaken for
+    /// the storage.
+    /// </summary>
+    public static string PointOf(string directory) => DriveInfo.GetDrives().Select(mount => mount.Name)
+        .Where(mount => mount != "/" && (directory == mount || directory.StartsWith(mount + "/", StringComparison.Ordinal)))
+        .MaxBy(mount => mount.Length) ?? directory;
+
     /// <summary>The mount points: the fifth field.</summary>
     internal static IReadOnlySet<string> Parse(IEnumerable<string> mountInfo) =>
         mountInfo.Select(line => line.Split(' ')).Where(fields => fields.Length > 4)

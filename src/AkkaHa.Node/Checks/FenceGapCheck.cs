@@ -14,7 +14,7 @@ internal static class FenceGapCheck
         NodeSettings settings, ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<IFenceDevice>>> levels)
     {
         var shared = settings.Storages.Values.Select(storage => storage.Definition).Where(s => s.IsShared).ToList();
-        var hasKnownClients = settings.Hypervisor.Types.All(type => type is "qemu" or "libvirt");
+        var hasKnownClients = settings.Drivers.All(driver => driver.HasKnownCephClients);
         if (hasKnownClients && shared.Count > 0 && shared.TrueForAll(storage => storage.Fences))
             return null;
         // Assumes that the other nodes have the same watchdog settings.

@@ -1,4 +1,4 @@
-using AkkaHa.Devices.Drivers.Commands;
+using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Events;
 using AkkaHa.Devices.Fencing.Watchdog;
 using AkkaHa.Devices.Linux.Host;
@@ -17,8 +17,6 @@ namespace AkkaHa.Node.Checks;
 /// </summary>
 public sealed class NodeCheck(NodeSettings settings, DeviceFactory devices, IToolRunner tools, TimeProvider time)
 {
-    private static readonly TimeSpan LibvirtTimeout = TimeSpan.FromSeconds(10);
-
     private bool RunsGuests => !settings.Self.IsArbiter;
 
     /// <summary>One message for each problem found.</summary>
@@ -45,7 +43,8 @@ public sealed class NodeCheck(NodeSettings settings, DeviceFactory devices, IToo
             problems.Add(ErrorOf(() => settings.Network.MigrationHost(settings.Self)));
             problems.AddRange(Programs());
             problems.Add(Accelerator());
-            problems.Add(await LibvirtAsync().ConfigureAwait(false));
+            foreach (var driver in settings.OwnDrivers)
+                problems.Add(await driver.ProblemAsync(settings.ForDrivers, tools).ConfigureAwait(false));
             var storages = settings.OwnStorages;
             var checks = storages.Select(s => StorageCheck.StartProblemAsync(s, storages, settings.Node, tools, time));
             problems.AddRange(await Task.WhenAll(checks).ConfigureAwait(false));
@@ -134,49 +133,27 @@ public sealed class NodeCheck(NodeSettings settings, DeviceFactory devices, IToo
 
     private IEnumerable<string> Programs()
     {
-        var hypervisor = settings.Hypervisor;
-        string? ProgramOf(string type) => type switch
-        {
-            "qemu" => hypervisor.Program,
-            "libvirt" => "virsh",
-            "proxmox" when !settings.Self.IsArbiter => "qm",
-            "exec" => hypervisor.Command[0],
-            "ocf" => hypervisor.Command[0],
-            _ => null,
-        };
         var uses = new List<(string Key, string? Program)>
         {
             ("akkaha.alerts.command", settings.Alerts?.Command.FirstOrDefault()),
             ("akkaha.alerts.mail", settings.Alerts?.Mail is null ? null : AlertMail.Sendmail),
         };
-        uses.InsertRange(0, hypervisor.Types.Select(type => ("akkaha.hypervisor", ProgramOf(type))));
+        uses.InsertRange(0, settings.Drivers.Select(d => ("akkaha.hypervisor", d.Program(settings.ForDrivers))));
         uses.AddRange(settings.HealthCommands.Select(c => ($"akkaha.health.commands.{c.Key}", (string?)c.Value[0])));
-        if (hypervisor.Has("exec") || hypervisor.Has("ocf"))
-            uses.Add(("akkaha.hypervisor (to clean up after a failed start)", StartKeeper.Interpreter));
+        uses.AddRange(
+            settings.Drivers.Select(d => ("akkaha.hypervisor (to clean up after a failed start)", d.CleanupProgram)));
         if (settings.Self.SecondAddress is not null)
             uses.Add(("akkaha.nodes (second-address)", "ip"));
         return uses.Where(u => u.Program is not null && ToolPath.Find(u.Program) is null).Select(u =>
             $"{u.Key} needs {u.Program}. {new ToolMissingException(u.Program!, ToolPath.PackageOf(u.Program!)).Message}");
     }
 
-    private string? Accelerator() => settings.Hypervisor is { Type: "qemu" or "libvirt", Accelerator: "kvm" } && !HostFacts.HasKvm
+    private string? Accelerator() =>
+        settings is { DefaultDriver.Acceleration: Acceleration.NodeSetting, Hypervisor.Accelerator: "kvm" }
+        && !HostFacts.HasKvm
         ? "akkaha.hypervisor.qemu.accelerator is kvm, but this host has no /dev/kvm, so guests cannot start here. "
             + "Enable hardware virtualization (VT-x, AMD-V) in the host's firmware."
         : null;
-
-    private async Task<string?> LibvirtAsync()
-    {
-        if (!settings.Hypervisor.Has("libvirt") || ToolPath.Find("virsh") is null)
-            return null;
-        var uri = settings.Hypervisor.LibvirtUri;
-        var answer = await tools
-            .RunAsync(new ToolCommand("virsh", ["--quiet", "--connect", uri, "uri"], LibvirtTimeout))
-            .ConfigureAwait(false);
-        return answer.Succeeded
-            ? null
-            : $"akkaha.hypervisor.libvirt.uri is {uri}, but libvirt is not responding there ({answer.LastWords}), "
-                + "so guests cannot start here. Start libvirt, or correct the URI.";
-    }
 
     private static string? ErrorOf<T>(Func<T> read)
     {

@@ -3,7 +3,6 @@ using AkkaHa.Client;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
-using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Node.Answers;
 using AkkaHa.Protocol.Operator;
 using AkkaHa.Protocol.Wire;
@@ -170,21 +169,17 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
     {
         if (resource.DriverConfiguration is not null && !Plugins.IsCustomDriver(resource.Driver))
             throw new FormatException("driverConfiguration is only for custom drivers; set driver, or leave it out");
-        if (resource.Guest?.Uuid == ProxmoxHost.UuidOf(ResourceId.Parse(resource.Id)))
-            return ProxmoxDriverOf(resource);
+        var from = resource.TakeOver ? resource.Node : null;
+        foreach (var driver in Plugins.BuiltIn.Drivers)
+        {
+            if (driver.Recognize(resource.Id, resource.Guest?.Uuid, from, resource.Replicated) is { } own)
+                return own;
+        }
+
         if (resource.Replicated)
             throw new FormatException("replicated is only for the Proxmox guests that /v1/found lists");
         return resource.Driver is { } name ? new(name) { Content = resource.DriverConfiguration ?? "" } : null;
     }
-
-    private static DriverDefinition ProxmoxDriverOf(NewResource resource) =>
-        resource is { TakeOver: true, Node: { } node }
-            ? new(DriverDefinition.Proxmox)
-            {
-                Source = new NodeName(node),
-                Content = resource.Replicated ? DriverDefinition.Replicated : "",
-            }
-            : throw new FormatException($"{resource.Id} is a Proxmox guest; add it with takeOver and its node");
 
     private static MoveResource Moving(string id, Move move, MoveKind kind) =>
         new(ResourceId.Parse(id), new NodeName(move.Target), kind, "an operator asked for it");

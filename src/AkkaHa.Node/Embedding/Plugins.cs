@@ -1,6 +1,12 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
+using AkkaHa.Devices.Drivers;
+using AkkaHa.Devices.Drivers.Commands;
+using AkkaHa.Devices.Drivers.Embedded;
+using AkkaHa.Devices.Drivers.Libvirt;
+using AkkaHa.Devices.Drivers.Proxmox;
+using AkkaHa.Devices.Drivers.Qemu;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Fencing.Agents;
 using AkkaHa.Devices.Fencing.Exec;
@@ -8,7 +14,7 @@ using AkkaHa.Devices.Fencing.Ipmi;
 using AkkaHa.Devices.Fencing.Manual;
 using AkkaHa.Devices.Fencing.Sbd;
 using AkkaHa.Devices.Fencing.Ssh;
-using AkkaHa.Node.Drivers;
+using AkkaHa.Devices.Hypervisors;
 
 namespace AkkaHa.Node.Embedding;
 
@@ -47,6 +53,9 @@ internal sealed record Plugins
     public static bool IsCustomDriver(string? name) =>
         name is not null && !BuiltIn.Drivers.Exists(type => type.Name == name);
 
+    /// <summary>The driver of that name. An embedder's own settings may name one that does not exist.</summary>
+    public DriverType Driver(string name) => Drivers.Find(type => type.Name == name) ?? new UnknownDriver(name);
+
     public void StartActors(ActorSystem system)
     {
         foreach (var start in ActorStarters)
@@ -61,5 +70,11 @@ internal sealed record Plugins
                 system.Log.Error(e, "A WithActors callback failed. The node continues without its actors.");
             }
         }
+    }
+
+    private sealed class UnknownDriver(string name) : DriverType(name)
+    {
+        public override IHypervisor Create(DriverNode node, DriverTools host) =>
+            throw new InvalidOperationException($"There is no driver '{Name}'.");
     }
 }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using AkkaHa.Cluster;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices;
 using AkkaHa.Devices.Events;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Storage;

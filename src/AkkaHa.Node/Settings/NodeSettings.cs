@@ -3,10 +3,11 @@ using System.Net;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers;
+using AkkaHa.Devices.Drivers.Guard;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Fencing.Watchdog;
 using AkkaHa.Devices.Host;
-using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Watchdog;
@@ -68,73 +69,6 @@ public sealed record QuorumSettings(string Resolver, string LeaseClass)
             + "A guest that is down may stay down until the link is restored.",
         _ => null,
     };
-}
-
-/// <summary>The configured hypervisor.</summary>
-/// <param name="Type">The default driver, such as <c>qemu</c> or <c>libvirt</c>.</param>
-/// <param name="RunDirectory">Pidfiles, sockets and logs of the guests.</param>
-/// <param name="Program">The QEMU executable.</param>
-/// <param name="Accelerator"><c>tcg</c> or <c>kvm</c>.</param>
-/// <param name="Machine">QEMU's machine type.</param>
-/// <param name="AllowHostCache">For labs on a file system without O_DIRECT.</param>
-public sealed record HypervisorSettings(
-    string Type, string RunDirectory, string Program, string Accelerator, string Machine, bool AllowHostCache)
-{
-    /// <summary>The drivers that run beside the default one.</summary>
-    public ImmutableList<string> AdditionalTypes { get; init; } = [];
-
-    /// <summary>The settings of each custom driver, which reads them itself.</summary>
-    internal ImmutableDictionary<string, Section> DriverSections { get; init; } = [];
-
-    /// <summary>All configured drivers, the default one first.</summary>
-    public IEnumerable<string> Types => AdditionalTypes.Prepend(Type);
-
-    /// <summary>Whether a driver is configured.</summary>
-    public bool Has(string type) => Types.Contains(type);
-
-    /// <summary>The CPU model of new guests; null for the highest level that the host supports.</summary>
-    public string? Cpu { get; init; }
-
-    /// <summary>The user that QEMU runs as: a name or <c>auto</c>. Null for the daemon's.</summary>
-    public string? QemuUser { get; init; }
-
-    /// <summary>Whether QEMU runs under its seccomp filter.</summary>
-    public bool QemuSandbox { get; init; }
-
-    /// <summary>Whether Proxmox guests get the start guard as their hookscript.</summary>
-    public bool ProxmoxHookscript { get; init; } = true;
-
-    /// <summary>How long the host's platform lets a guest shut down by default; zero if it has no such limit.</summary>
-    internal TimeSpan PlatformStopTimeout { get; init; }
-
-    /// <summary>The limits of live migrations.</summary>
-    public MigrationLimits Migration { get; init; } = new();
-
-    /// <summary>The certificate directory for migrations over TLS; null for unencrypted migrations.</summary>
-    public string? MigrationTlsFolder { get; init; }
-
-    /// <summary>The memory that QEMU's cgroup allows on top of the guest's; null for no cgroup limit.</summary>
-    public long? MemoryOverheadBytes { get; init; }
-
-    /// <summary>The command of <c>exec</c>, or the agent of <c>ocf</c>.</summary>
-    public ImmutableList<string> Command { get; init; } = [];
-
-    /// <summary>The URI of this host's libvirt.</summary>
-    public string LibvirtUri { get; init; } = "";
-
-    /// <summary>The URI at which other nodes reach this host's libvirt; null disables live migration.</summary>
-    public string? LibvirtMigrationUri { get; init; }
-
-    /// <summary>The parameters of an OCF agent.</summary>
-    public ImmutableSortedDictionary<string, string> Parameters { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
-
-    /// <summary>The start timeout of <c>exec</c> and <c>ocf</c> guests.</summary>
-    public TimeSpan StartTimeout { get; init; }
-
-    internal bool IsStartTimeoutAuto { get; init; }
-
-    /// <summary>How often <c>exec</c> and <c>ocf</c> poll whether a guest still runs.</summary>
-    public TimeSpan MonitorInterval { get; init; }
 }
 
 /// <summary>The configured watchdog.</summary>
@@ -331,9 +265,25 @@ public sealed record NodeSettings
     /// <summary>This node's own entry.</summary>
     public PeerSettings Self => Nodes[Node];
 
+    /// <summary>The configured drivers, the default one first.</summary>
+    internal IEnumerable<DriverType> Drivers => Hypervisor.Types.Select(Plugins.Driver);
+
+    internal DriverType DefaultDriver => Plugins.Driver(Hypervisor.Type);
+
+    /// <summary>The drivers that run here, in the order of their registration. An arbiter has none.</summary>
+    internal IEnumerable<DriverType> OwnDrivers => Plugins.Drivers.Where(d => !Self.IsArbiter && Hypervisor.Has(d.Name));
+
+    internal DriverNode ForDrivers => new(
+        Node, DataDirectory, Hypervisor.RunDirectory, DefaultDriver, Hypervisor.Options, Network.Migration,
+        Hypervisor.MigrationTlsFolder);
+
     /// <summary>The devices that fence this node.</summary>
     internal IEnumerable<(string Name, IFenceSettings? Settings)> OwnFenceDevices =>
         FenceLevels.GetValueOrDefault(Node, []).SelectMany(level => level, (_, name) => (name, FenceDevices[name].Own));
+
+    /// <summary>The hook that checks manual starts on this node; null if it has none.</summary>
+    internal IGuardHook? StartGuard(TimeProvider time) =>
+        OwnDrivers.Select(driver => driver.StartGuard(ForDrivers, time)).LastOrDefault(hook => hook is not null);
 
     /// <summary>The storages that this node uses. An arbiter has none.</summary>
     internal ImmutableList<StorageDefinition> OwnStorages =>

@@ -207,19 +207,18 @@ public static class SettingsReader
             Migration = Migration(migration),
             MigrationTlsFolder = migration.IsOff("tls") ? null : migration.Text("tls"),
         };
-        return plugins.Drivers.Aggregate(common, (settings, driver) => driver.Read(section, settings));
+        return plugins.Drivers.Aggregate(common, (settings, driver) => settings.With(driver.Read(section, common.Types)));
     }
 
     private static ImmutableList<string> AdditionalTypes(Section section, string type, Plugins plugins)
     {
         const string Key = "additional-types";
         var types = section.Texts(Key);
-        var known = plugins.Drivers.Select(driver => driver.Name).Except(["embedded"]).ToList();
+        var known = plugins.Drivers.Where(driver => driver.CanBeAdditional).Select(driver => driver.Name).ToList();
         if (types.Find(each => !known.Contains(each)) is { } unknown)
             throw section.Wrong(Key, $"names '{unknown}'; expected {string.Join(", ", known[..^1])} or {known[^1]}");
 
-        // The two drivers of each pair use the same files in the run directory.
-        var clash = types.Prepend(type).GroupBy(each => each switch { "ocf" => "exec", "embedded" => "qemu", _ => each })
+        var clash = types.Prepend(type).GroupBy(each => plugins.Driver(each).RunFilesOwner ?? (object)each)
             .FirstOrDefault(family => family.Count() > 1);
         return clash is null
             ? types

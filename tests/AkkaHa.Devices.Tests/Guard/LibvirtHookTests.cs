@@ -2,6 +2,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Starts;
 using AkkaHa.Devices.Drivers.Guard;
 using AkkaHa.Devices.Drivers.Hosting;
+using AkkaHa.Devices.Drivers.Libvirt;
 using AkkaHa.Devices.Guard;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Processes;
@@ -138,7 +139,7 @@ public sealed class LibvirtHookTests : IDisposable
     {
         var current = File.ReadAllText(_folder["hook"]);
         var hook = new LibvirtHook(_files, "", Real.Tools, _folder["hook"]);
-        var program = LibvirtHook.Quoted(_folder["akkaha"]);
+        var program = GuardFiles.Quoted(_folder["akkaha"]);
         File.WriteAllText(_folder["hook"], $"""printf '%s\n' "$xml" | /usr/bin/env {program} guard libvirt-hook 'a' 'b' "$PPID" """);
 
         hook.Upgrade();

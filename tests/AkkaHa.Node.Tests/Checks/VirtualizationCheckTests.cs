@@ -1,4 +1,5 @@
 using AkkaHa.Node.Checks;
+using AkkaHa.Node.Embedding;
 
 namespace AkkaHa.Node.Tests.Checks;
 
@@ -11,11 +12,11 @@ public sealed class VirtualizationCheckTests
     [InlineData("qemu", "kvm")]
     public void A_host_that_needs_KVM_passes_only_if_it_has_it(string hypervisor, string accelerator)
     {
-        var missing = VirtualizationCheck.Judge(hypervisor, accelerator, isArbiter: false, hasKvm: false);
+        var missing = VirtualizationCheck.Judge(Plugins.BuiltIn.Driver(hypervisor), accelerator, isArbiter: false, hasKvm: false);
 
         Assert.Contains("no /dev/kvm", missing.Problem);
         Assert.Equal("Enable VT-x or AMD-V in the firmware", missing.Remedy);
-        Assert.Null(VirtualizationCheck.Judge(hypervisor, accelerator, isArbiter: false, hasKvm: true).Problem);
+        Assert.Null(VirtualizationCheck.Judge(Plugins.BuiltIn.Driver(hypervisor), accelerator, isArbiter: false, hasKvm: true).Problem);
     }
 
     [Theory]
@@ -23,7 +24,7 @@ public sealed class VirtualizationCheckTests
     [InlineData(false, "Enable VT-x or AMD-V in the firmware. Set akkaha.hypervisor.qemu.accelerator = kvm")]
     public void Emulation_is_reported_with_the_steps_that_are_left(bool hasKvm, string remedy)
     {
-        var point = VirtualizationCheck.Judge("qemu", "tcg", isArbiter: false, hasKvm);
+        var point = VirtualizationCheck.Judge(Plugins.BuiltIn.Driver("qemu"), "tcg", isArbiter: false, hasKvm);
 
         Assert.Contains("emulated CPU", point.Problem);
         Assert.StartsWith(remedy, point.Remedy);
@@ -33,5 +34,5 @@ public sealed class VirtualizationCheckTests
     [InlineData("qemu", true)]
     [InlineData("command", false)]
     public void An_arbiter_and_a_driver_without_QEMU_need_no_KVM(string hypervisor, bool isArbiter) =>
-        Assert.Null(VirtualizationCheck.Judge(hypervisor, "tcg", isArbiter, hasKvm: false).Problem);
+        Assert.Null(VirtualizationCheck.Judge(Plugins.BuiltIn.Driver(hypervisor), "tcg", isArbiter, hasKvm: false).Problem);
 }

@@ -1,8 +1,7 @@
 using System.Collections.Immutable;
 using System.CommandLine;
-using AkkaHa.Cli.Commands.Proxmox;
 using AkkaHa.Cli.Setup;
-using AkkaHa.Devices.Drivers.Commands;
+using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
@@ -41,15 +40,17 @@ internal static class DoctorCommand
         var networks = Networks(settings);
         var fencing = await FenceCheck.Run(settings).ConfigureAwait(false);
         var spare = await SpareCheck.Run(settings).ConfigureAwait(false);
+        var (host, cluster) = (settings.SetupHost(), new ClusterQueries(settings));
         IReadOnlyList<Finding> findings =
         [
             .. networks, .. Tools(settings), .. Node(settings), .. Records(settings),
-            .. await Agent(settings).ConfigureAwait(false), .. fencing,
-            .. await QemuCheck.Run(settings).ConfigureAwait(false), .. spare,
+            .. await Drivers(settings, driver => driver.CheckSettingsAsync(host)).ConfigureAwait(false),
+            .. fencing,
+            .. await Drivers(settings, driver => driver.CheckGuestsAsync(host, cluster)).ConfigureAwait(false),
+            .. spare,
+            .. await Drivers(settings, driver => driver.CheckPlatformAsync(host, cluster)).ConfigureAwait(false),
+            .. ToleranceCheck.Run(settings), .. StorageFailoverCheck.Run(settings),
         ];
-        findings = [.. findings, .. await LibvirtSetup.Check(settings).ConfigureAwait(false)];
-        findings = [.. findings, .. await ProxmoxCheck.Run(settings).ConfigureAwait(false)];
-        findings = [.. findings, .. ToleranceCheck.Run(settings), .. StorageFailoverCheck.Run(settings)];
         foreach (var finding in findings)
         {
             await Console.Out.WriteLineAsync(
@@ -116,10 +117,12 @@ internal static class DoctorCommand
 
     private static IEnumerable<Finding> Tools(NodeSettings settings)
     {
-        if (!settings.Self.IsArbiter && settings.Hypervisor.Has("qemu"))
-            yield return Tool(settings.Hypervisor.Program, "runs the guests");
-        if (!settings.Self.IsArbiter && settings.Hypervisor.Has("libvirt"))
-            yield return Tool("virsh", "controls libvirt");
+        foreach (var driver in settings.OwnDrivers)
+        {
+            if (driver.Setup.ProgramPurpose is { } purpose)
+                yield return Tool(driver.Program(settings.ForDrivers)!, purpose);
+        }
+
         if (settings.Self.SecondAddress is not null)
             yield return Tool("ip", "routes traffic over the second link");
     }
@@ -135,17 +138,13 @@ internal static class DoctorCommand
             yield return new Finding(true, problem);
     }
 
-    private static async Task<IEnumerable<Finding>> Agent(NodeSettings settings)
+    private static async Task<List<Finding>> Drivers(
+        NodeSettings settings, Func<DriverSetup, Task<IEnumerable<Finding>>> check)
     {
-        if (settings.Self.IsArbiter || !settings.Hypervisor.Has("ocf"))
-            return [];
-        var agent = settings.Hypervisor.Command[0];
-        var problems = await OcfAgentCheck
-            .ProblemsAsync(agent, [.. settings.Hypervisor.Parameters.Keys], new ToolRunner(SystemClock.Instance))
-            .ConfigureAwait(false);
-        return problems.Count == 0
-            ? [new Finding(false, $"{agent} runs the guests.")]
-            : problems.Select(problem => new Finding(true, problem));
+        List<Finding> findings = [];
+        foreach (var driver in settings.OwnDrivers)
+            findings.AddRange(await check(driver.Setup).ConfigureAwait(false));
+        return findings;
     }
 
     private static Finding Tool(string program, string what) => ToolPath.Find(program) is { } path

@@ -10,11 +10,11 @@ internal static class StorageFailoverCheck
     public static IEnumerable<Finding> Run(NodeSettings settings) => settings.Storages.Values
         .Where(storage => storage.IsOn(settings.Node) && storage.Definition.IsShared && !settings.Self.IsArbiter)
         .Select(storage => storage.Definition)
-        .Select(storage => Of(storage, NfsMount.Of(storage.Path), settings.Hypervisor.Has("libvirt"))
+        .Select(storage => Of(storage, NfsMount.Of(storage.Path), LockingDriver(settings))
             ?? OfShare(storage, Mounts.EntryOf(storage.Path)?[2]))
         .OfType<Finding>();
 
-    public static Finding? Of(StorageDefinition storage, NfsMount? mount, bool usesLibvirt)
+    public static Finding? Of(StorageDefinition storage, NfsMount? mount, string? lockingDriver)
     {
         if (storage.Fences)
         {
@@ -24,7 +24,7 @@ internal static class StorageFailoverCheck
 
         if (mount is null)
             return null;
-        var delay = LockDelay(storage, mount, usesLibvirt) ?? DelegationDelay(storage, mount);
+        var delay = LockDelay(storage, mount, lockingDriver) ?? DelegationDelay(storage, mount);
         var text = delay ?? "AkkaHa leaves no lock or delegation on the server that would delay a failover.";
         // Guests still fail over once the NFS lease expires, so only an unbounded wait fails the check.
         var isEndless = delay is not null && mount.Version == "3";
@@ -43,18 +43,21 @@ internal static class StorageFailoverCheck
         _ => null,
     };
 
+    private static string? LockingDriver(NodeSettings settings) =>
+        settings.Drivers.FirstOrDefault(driver => driver.AlwaysLocksImages)?.Name;
+
     private static Finding Delay(StorageDefinition storage, string kind, string time) =>
         new(false, $"Storage '{storage.Name}' ({kind}): a dead node's locks delay a failover by {time}.")
         {
             IsOpen = true,
         };
 
-    private static string? LockDelay(StorageDefinition storage, NfsMount mount, bool usesLibvirt)
+    private static string? LockDelay(StorageDefinition storage, NfsMount mount, string? lockingDriver)
     {
-        if (!mount.HasServerLocks || !(usesLibvirt || storage.ForcesImageLocks))
+        if (!mount.HasServerLocks || !(lockingDriver is not null || storage.ForcesImageLocks))
             return null;
-        var remedy = usesLibvirt
-            ? $"libvirt always locks images: mount {storage.Path} with vers=3,nolock on every node"
+        var remedy = lockingDriver is not null
+            ? $"{lockingDriver} always locks images: mount {storage.Path} with vers=3,nolock on every node"
             : $"Remove akkaha.storage.{storage.Name}.image-locks";
         return mount.Version == "3"
             ? $"a dead node's image locks can block its guests until it has rebooted. {remedy}."

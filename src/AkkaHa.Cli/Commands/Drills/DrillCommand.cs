@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Globalization;
 using System.Security.Cryptography;
 using AkkaHa.Cli.Commands.Guests;
-using AkkaHa.Cli.Commands.Proxmox;
 using AkkaHa.Client;
 using AkkaHa.Core.Decisions.Drills;
 using AkkaHa.Core.Log;
@@ -272,9 +271,9 @@ internal static class DrillCommand
             var waiting = wait.Read(parsed);
             return async (client, endpoint, stop) =>
             {
-                if (ProxmoxCanary.For(parsed.GetValue<FileInfo?>("--config")) is { } proxmox)
+                if (PlatformCanary.For(parsed.GetValue<FileInfo?>("--config")) is { } platform)
                 {
-                    await proxmox.Add(client, endpoint, resource, canaryDisk.Storage, node).ConfigureAwait(false);
+                    await platform.Add(client, endpoint, resource, canaryDisk.Storage, node).ConfigureAwait(false);
                     return await WaitOption
                         .Until(waiting, client, endpoint, resource, Core.Model.RequestedState.Started, stop)
                         .ConfigureAwait(false);

@@ -134,7 +134,7 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
             Console.WriteLine($"  {line}");
     }
 
-    private static bool IsProxmox(Copy copy) => copy.Guest.Definition.Driver?.Name == DriverDefinition.Proxmox;
+    private static bool IsShared(Copy copy) => copy.Guest.Definition.Driver is { IsShared: true };
 
     private static bool IsFollowed(ResourceDefinition guest) => guest.Driver is { IsFollowed: true };
 
@@ -163,7 +163,7 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
         {
             var meant = all.FindAll(copy => copy.Guest.Name == wanted) is { Count: > 0 } named
                 ? named
-                : all.FindAll(copy => IsProxmox(copy)
+                : all.FindAll(copy => IsShared(copy)
                     ? copy.Guest.Definition.Id.Number == request.Id?.Number
                     : copy.Guest.HasId && copy.Guest.Definition.Id == request.Id);
             bool IsWanted(ResourceRecord each) =>
@@ -177,7 +177,7 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
         }
 
         List<Candidate> candidates = [];
-        var byGuest = all.GroupBy(copy => IsProxmox(copy) ? copy.Guest.Definition.Id.ToString() : copy.Guest.Name);
+        var byGuest = all.GroupBy(copy => IsShared(copy) ? copy.Guest.Definition.Id.ToString() : copy.Guest.Name);
         foreach (var copies in byGuest.OrderBy(same => same.Key, StringComparer.Ordinal))
         {
             try
@@ -200,10 +200,10 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
     {
         static string Nodes(List<Copy> copies) => string.Join(" and ", copies.Select(copy => copy.Node));
         var name = copies[0].Guest.Name;
-        var isProxmox = copies.TrueForAll(IsProxmox);
-        if (isProxmox && copies.Count > 1)
+        var isShared = copies.TrueForAll(IsShared);
+        if (isShared && copies.Count > 1)
             throw new FormatException($"Several guests are named '{name}'. Give the id that 'akkaha add' lists.");
-        if (isProxmox && request.Id is { } other && other.Number != copies[0].Guest.Definition.Id.Number)
+        if (isShared && request.Id is { } other && other.Number != copies[0].Guest.Definition.Id.Number)
             throw new FormatException($"{name} keeps its Proxmox id {copies[0].Guest.Definition.Id}. Leave out --id.");
         var running = copies.FindAll(copy => !copy.Guest.IsOff);
         if (running.Count > 1)
@@ -214,7 +214,7 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
             throw new FormatException(
                 $"{name} is defined on {Nodes(copies)}. Name the definition to keep with --on NODE.");
         var refused = $"{name} {(guest.IsOff ? "is defined" : "runs")} on {node} and was not added.";
-        if (!isProxmox && guest.IsOff && !report.Silent.IsEmpty && request.Node is null)
+        if (!isShared && guest.IsOff && !report.Silent.IsEmpty && request.Node is null)
             throw new FormatException(
                 $"{refused} {string.Join(", ", report.Silent)} did not answer, and may run it or have a newer "
                 + $"definition. If you are sure that neither is the case, repeat the command with --on {node}.");
@@ -223,8 +223,8 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
         var definition = request.Change(guest.Definition);
         if (IsFollowed(definition) && !definition.HasHardwareOf(guest.Definition))
             throw new FormatException(
-                $"{refused} Its hardware is set {(isProxmox ? "in Proxmox" : "with 'virsh edit'")}, not with options of 'add'.");
-        var id = (isProxmox ? null : request.Id)
+                $"{refused} Its hardware is set {(isShared ? "in Proxmox" : "with 'virsh edit'")}, not with options of 'add'.");
+        var id = (isShared ? null : request.Id)
             ?? (guest.HasId
                 ? definition.Id
                 : ResourceId.Vm(Enumerable.Range(FirstNumber, taken.Count + 1).First(taken.Add)));

@@ -1,9 +1,9 @@
 using System.CommandLine;
+using AkkaHa.Cli.Setup;
 using AkkaHa.Devices.Drivers.Guard;
+using AkkaHa.Devices.Drivers.Libvirt;
 using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Devices.Linux.Network;
-using AkkaHa.Devices.Processes;
-using AkkaHa.Node.Guard;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;
 
@@ -12,7 +12,6 @@ namespace AkkaHa.Cli.Commands.Guests;
 /// <summary><c>akkaha guard install | uninstall | status</c>, and the entry point of libvirt's hook.</summary>
 internal static class GuardCommand
 {
-    private static readonly TimeSpan ReloadTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan ConfirmTimeout = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
@@ -25,42 +24,25 @@ internal static class GuardCommand
         Hookscript(),
     };
 
-    public static async Task<int> Install(NodeSettings settings, CancellationToken stop)
+    private static async Task<int> Install(NodeSettings settings, CancellationToken stop)
     {
-        RequireLibvirt(settings);
-        NodeGuard.Hook(settings, SystemClock.Instance).Install([Path.Combine(AppContext.BaseDirectory, "akkaha")]);
-        var next = await ReloadLibvirt(stop).ConfigureAwait(false) ? "" : " Restart libvirtd to activate it.";
-        Console.WriteLine($"Installed the start guard as {LibvirtHook.DefaultPath}.{next}");
+        var hook = Required(settings) as LibvirtHook ?? throw SetPerGuest();
+        await LibvirtSetup.InstallGuardAsync(settings.SetupHost(), hook, stop).ConfigureAwait(false);
         return ExitCodes.Ok;
-    }
-
-    /// <summary>The guard's state on this host.</summary>
-    public static async Task<Finding> Check(NodeSettings settings)
-    {
-        if (NodeGuard.IsProxmox(settings) && !settings.Hypervisor.ProxmoxHookscript)
-            return new(false, "The start guard is off (akkaha.hypervisor.proxmox.hookscript).") { IsOpen = true };
-        if (NodeGuard.Served(settings, SystemClock.Instance) is not { IsInstalled: true })
-            return new(true, "No start guard is installed: virsh can start a guest twice. Run: akkaha guard install");
-        var socket = NodeGuard.Files(settings).Socket;
-        return await GuardSocket.AskAsync(socket, GuardSocket.Status).ConfigureAwait(false) is { } reason
-            ? new(false, $"The start guard is installed, but not verified. {reason}") { IsOpen = true }
-            : new(false, "The start guard is active.");
     }
 
     private static async Task<int> Status(NodeSettings settings, CancellationToken stop)
     {
-        if (!NodeGuard.IsProxmox(settings))
-            RequireLibvirt(settings);
-        var finding = await Check(settings).WaitAsync(stop).ConfigureAwait(false);
+        var finding = await Required(settings).StatusAsync().WaitAsync(stop).ConfigureAwait(false);
         Console.WriteLine(finding.Text);
         return finding.IsProblem || finding.IsOpen ? ExitCodes.Failed : ExitCodes.Ok;
     }
 
     private static async Task<int> Uninstall(NodeSettings settings, CancellationToken stop)
     {
-        if (NodeGuard.IsProxmox(settings))
-            RequireLibvirt(settings);
         var time = SystemClock.Instance;
+        if (settings.StartGuard(time) is ProxmoxHook)
+            throw SetPerGuest();
         if (!File.Exists(LibvirtHook.DefaultPath))
         {
             Console.WriteLine("No start guard is installed.");
@@ -69,7 +51,7 @@ internal static class GuardCommand
 
         File.Delete(LibvirtHook.DefaultPath);
         Console.WriteLine("Removed the start guard.");
-        var socket = NodeGuard.Files(settings).Socket;
+        var socket = settings.ForDrivers.GuardFiles.Socket;
         var began = time.GetTimestamp();
         while (LocalSocket.Refusal(socket) is null && time.GetElapsedTime(began) < ConfirmTimeout)
         {
@@ -83,26 +65,12 @@ internal static class GuardCommand
         return ExitCodes.Ok;
     }
 
-    private static async Task<bool> ReloadLibvirt(CancellationToken stop)
-    {
-        if (!Directory.Exists("/run/systemd/system"))
-            return false;
-        // Patterns match loaded units only, and a host has either the monolithic daemon or the modular one.
-        string[] arguments = ["try-reload-or-restart", "libvirt[d].service", "virtqemu[d].service"];
-        var reload = new ToolCommand("systemctl", arguments, ReloadTimeout);
-        return (await new ToolRunner(SystemClock.Instance).RunAsync(reload, stop).ConfigureAwait(false)).Succeeded;
-    }
+    private static IGuardHook Required(NodeSettings settings) => settings.StartGuard(SystemClock.Instance)
+        ?? throw new InvalidOperationException($"{settings.Node} cannot use the start guard. It is for nodes that run "
+            + "guests on qemu:///system, with hypervisor.type libvirt or qemu.");
 
-    private static void RequireLibvirt(NodeSettings settings)
-    {
-        if (NodeGuard.IsProxmox(settings))
-            throw new InvalidOperationException("On Proxmox, 'akkaha add' and 'akkaha remove' set each guest's guard.");
-        if (!NodeGuard.Applies(settings))
-        {
-            throw new InvalidOperationException($"{settings.Node} cannot use the start guard. It is for nodes that run "
-                + "guests on qemu:///system, with hypervisor.type libvirt or qemu.");
-        }
-    }
+    private static InvalidOperationException SetPerGuest() =>
+        new("On Proxmox, 'akkaha add' and 'akkaha remove' set each guest's guard.");
 
     private static Command OnThisHost(string name, string help, Func<NodeSettings, CancellationToken, Task<int>> run)
     {

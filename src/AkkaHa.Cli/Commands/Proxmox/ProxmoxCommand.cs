@@ -1,5 +1,4 @@
 using System.CommandLine;
-using AkkaHa.Cli.Setup;
 using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;
@@ -39,11 +38,12 @@ internal static class ProxmoxCommand
         var command = new Command("watchdog", "Take this host's watchdog over from watchdog-mux.") { release, config };
         command.SetAction(parsed => CommandRunner.Run(async () =>
         {
-            var (file, steps) = (parsed.GetValue(config)!.FullName, new ProxmoxSteps(isDryRun: false));
+            var (file, steps) = (parsed.GetValue(config)!.FullName, new SwitchSteps(isDryRun: false));
             var watchdog = new ProxmoxWatchdog(steps.Host, file, steps.Run);
-            var done = parsed.GetValue(release)
+            var own = parsed.GetValue(release) ? null : SettingsReader.ReadFile(file).Watchdog;
+            var done = own is null
                 ? watchdog.Release()
-                : watchdog.Take(SettingsReader.ReadFile(file).Watchdog, ProxmoxView.Read(steps.Host));
+                : watchdog.Take(own.Device, own.ProvesWithSoftdog, ProxmoxView.Read(steps.Host));
             Console.WriteLine(await done.ConfigureAwait(false));
             return ExitCodes.Ok;
         }));

@@ -10,7 +10,7 @@ namespace AkkaHa.Cli.Commands.Proxmox;
 internal static class SwitchBack
 {
     public static async Task<int> Run(
-        OperatorClient client, NodeEndpoint endpoint, ProxmoxSteps steps, CancellationToken stop)
+        OperatorClient client, NodeEndpoint endpoint, SwitchSteps steps, CancellationToken stop)
     {
         var view = steps.ReadQuorate();
         var known = await client.Resources(endpoint, null).ConfigureAwait(false);
@@ -26,7 +26,7 @@ internal static class SwitchBack
         var handed = guests.FindAll(guest => !guest.Definition.IsCanary && !view.IsHaManaged(guest.Id));
         var hasRules = File.Exists("/usr/share/perl5/PVE/HA/Rules.pm");
         var directory = steps.Host.Etc + "/ha";
-        var ha = ProxmoxHa.Read(directory, await ProxmoxSteps.Nodes(client, endpoint).ConfigureAwait(false));
+        var ha = ProxmoxHa.Read(directory, await SwitchSteps.Nodes(client, endpoint).ConfigureAwait(false));
         var export = new ProxmoxHaExport(ha, hasRules, handed.ConvertAll(guest => guest.Definition));
         foreach (var loss in export.Losses(known.Groups, known.Rules))
             Console.WriteLine($"Not carried over: {loss}");

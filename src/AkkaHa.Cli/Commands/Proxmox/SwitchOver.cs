@@ -12,7 +12,7 @@ using AkkaHa.Protocol.Operator;
 namespace AkkaHa.Cli.Commands.Proxmox;
 
 /// <summary>Hands guests from ha-manager to AkkaHa. Each is adopted only after ha-manager has released it.</summary>
-internal sealed class SwitchOver(OperatorClient client, NodeEndpoint endpoint, ProxmoxSteps steps)
+internal sealed class SwitchOver(OperatorClient client, NodeEndpoint endpoint, SwitchSteps steps)
 {
     private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(45);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
@@ -22,7 +22,7 @@ internal sealed class SwitchOver(OperatorClient client, NodeEndpoint endpoint, P
     public async Task<int> Run(bool acceptsDataLoss, CancellationToken stop)
     {
         var (view, policy) = (steps.ReadQuorate(), Policy());
-        var ha = ProxmoxHa.Read(HaDirectory, await ProxmoxSteps.Nodes(client, endpoint).ConfigureAwait(false));
+        var ha = ProxmoxHa.Read(HaDirectory, await SwitchSteps.Nodes(client, endpoint).ConfigureAwait(false));
         var known = await client.Resources(endpoint, null).ConfigureAwait(false);
         var guests = await Plan(view, ha, acceptsDataLoss).ConfigureAwait(false);
         // ha-manager still lists the guests that an interrupted run has added, as ignored.

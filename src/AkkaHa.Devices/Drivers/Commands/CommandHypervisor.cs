@@ -14,7 +14,7 @@ namespace AkkaHa.Devices.Drivers.Commands;
 /// guest paused. The spawn therefore only writes a record, and the real start happens in the continue step, which the
 /// VM host begins under its gate's lock.
 /// </summary>
-internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair
+internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGuestRepair, IDriverReports
 {
     // A single status call may time out on a busy host.
     private const int FailuresBeforeWarning = 3;

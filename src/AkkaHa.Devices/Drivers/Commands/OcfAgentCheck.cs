@@ -1,14 +1,23 @@
 using System.ComponentModel;
 using AkkaHa.Devices.Fencing.Agents;
+using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Drivers.Commands;
 
 /// <summary>Checks an OCF agent's configuration against the agent's <c>meta-data</c>.</summary>
-internal static class OcfAgentCheck
+internal sealed class OcfAgentCheck : DriverSetup
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
     private static readonly string[] NeededActions = ["start", "stop", "monitor"];
+
+    public override async Task<IEnumerable<Finding>> CheckSettingsAsync(SetupHost host)
+    {
+        var options = host.Node.Options<CommandOptions>();
+        var agent = options.Command[0];
+        var problems = await ProblemsAsync(agent, [.. options.Parameters.Keys], host.Tools).ConfigureAwait(false);
+        return problems.Select(text => new Finding(true, text)).DefaultIfEmpty(new(false, $"{agent} runs the guests."));
+    }
 
     /// <summary>The problems of an agent with these configured parameters, one sentence each.</summary>
     public static async Task<IReadOnlyList<string>> ProblemsAsync(

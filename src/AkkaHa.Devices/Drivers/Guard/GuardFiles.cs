@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Starts;
+using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Drivers.Guard;
@@ -22,6 +23,15 @@ internal sealed record GuardFiles(string DataDirectory, string RunDirectory)
 
     public void WriteList(IEnumerable<GuardEntry> entries) => DurableFile.Replace(List, string.Concat(
         entries.Select(e => $"{e.Id} {e.Uuid}{string.Concat(e.Disks.Select(d => " " + Uri.EscapeDataString(d)))}\n")));
+
+    /// <summary>Asks the daemon whether an installed guard works.</summary>
+    public async Task<Finding> VerifyAsync() =>
+        await GuardSocket.AskAsync(Socket, GuardSocket.Status).ConfigureAwait(false) is { } reason
+            ? new(false, $"The start guard is installed, but not verified. {reason}") { IsOpen = true }
+            : new(false, "The start guard is active.");
+
+    /// <summary>Quotes a word for a hook's shell script.</summary>
+    public static string Quoted(string word) => $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 
     private GuardEntry Parse(string line) => line.Split(' ') is [var id, var uuid, .. var disks]
         ? new GuardEntry(ResourceId.Parse(id), Guid.Parse(uuid), [.. disks.Select(d => Uri.UnescapeDataString(d))])

@@ -1,3 +1,5 @@
+using AkkaHa.Devices.Linux.Network;
+
 namespace AkkaHa.Devices.Drivers.Guard;
 
 /// <summary>A platform's hook, as the daemon sees it.</summary>
@@ -5,6 +7,9 @@ internal interface IGuardHook
 {
     /// <summary>Whether the hook is in place for this node.</summary>
     bool IsInstalled { get; }
+
+    /// <summary>The hook's state on this host, for an operator.</summary>
+    Task<Finding> StatusAsync();
 
     /// <summary>Whether the daemon starts guests paused, so that the gate is checked again before they run.</summary>
     bool StartsPaused => true;

@@ -2,6 +2,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Starts;
 using AkkaHa.Devices.Drivers.Guard;
 using AkkaHa.Devices.Guard;
+using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
@@ -23,6 +24,10 @@ internal sealed class ProxmoxHook(ProxmoxHost host, GuardFiles files, string pro
 
     /// <summary>False if the settings disable the guard. Otherwise the driver writes and assigns the scripts.</summary>
     public bool IsInstalled { get; init; } = true;
+
+    public async Task<Finding> StatusAsync() => IsInstalled
+        ? await files.VerifyAsync().ConfigureAwait(false)
+        : new(false, "The start guard is off (akkaha.hypervisor.proxmox.hookscript).") { IsOpen = true };
 
     public bool StartsPaused => false;
 
@@ -112,5 +117,5 @@ internal sealed class ProxmoxHook(ProxmoxHost host, GuardFiles files, string pro
 
         """;
 
-    private static string Quoted(string word) => LibvirtHook.Quoted(word);
+    private static string Quoted(string word) => GuardFiles.Quoted(word);
 }

@@ -11,7 +11,7 @@ namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>Runs the VMs and containers of Proxmox VE in place, through <c>qm</c> and <c>pct</c>.</summary>
 internal sealed class ProxmoxHypervisor
-    : IHypervisor, ILiveMigration, IGuestControl, IGuestSearch, IGuestFinder, ICopyFinder
+    : IHypervisor, ILiveMigration, IGuestControl, IGuestSearch, IGuestFinder, ICopyFinder, IDriverReports
 {
     /// <summary>A file in the run directory that holds the node's name, so that a canary knows where it runs.</summary>
     public const string NodeNameFile = "node-name";

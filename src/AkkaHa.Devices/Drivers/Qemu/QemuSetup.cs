@@ -1,37 +1,36 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers.Qemu;
 using AkkaHa.Devices.Hypervisors.Qemu;
 using AkkaHa.Devices.Linux.Network;
-using AkkaHa.Node.Settings;
-using AkkaHa.Operator;
 
-namespace AkkaHa.Cli.Commands.Doctor;
+namespace AkkaHa.Devices.Drivers.Qemu;
 
-/// <summary>Checks that guests can attach to this host's bridges, and lists those that would run as root.</summary>
-internal static class QemuCheck
+internal sealed class QemuSetup : DriverSetup
 {
-    public static async Task<IReadOnlyList<Finding>> Run(NodeSettings settings)
+    public override bool IsOffered => true;
+
+    public override bool IsPresent => true;
+
+    public override string ProgramPurpose => "runs the guests";
+
+    /// <summary>Checks that guests can attach to this host's bridges, and lists those that would run as root.</summary>
+    public override async Task<IEnumerable<Finding>> CheckGuestsAsync(SetupHost host, IClusterQueries cluster)
     {
-        if (settings.Self.IsArbiter || !settings.Hypervisor.Has("qemu"))
-            return [];
-        var endpoint = NodeEndpoint.Of(settings);
-        await using var client = OperatorClient.Start(endpoint);
         try
         {
-            var reply = await client.Resources(endpoint, null).ConfigureAwait(false);
+            var guests = await cluster.GuestsAsync().ConfigureAwait(false);
             var access = new BridgeAccess();
             return
             [
-                .. reply.Resources.SelectMany(r => r.Definition.Hardware.Nics).Select(nic => nic.Bridge)
+                .. guests.SelectMany(guest => guest.Hardware.Nics).Select(nic => nic.Bridge)
                     .Where(bridge => bridge != NicDefinition.UserNetwork)
                     .Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)
                     .Select(bridge => access.Problem(bridge) is { } problem
                         ? new Finding(true, $"Guests on bridge {bridge} cannot start here: {problem}")
                         : new Finding(false, $"Guests can attach to bridge {bridge}.")),
-                .. Privileged(settings.Hypervisor.QemuUser, reply.Resources.Select(r => r.Definition)),
+                .. Privileged(host.Node.Options<QemuDriverOptions>().User, guests),
             ];
         }
-        catch (OperatorException)
+        catch (ClusterQueryException)
         {
             // The other checks already report that the daemon does not answer.
             return [];

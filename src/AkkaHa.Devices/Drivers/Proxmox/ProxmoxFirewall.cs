@@ -1,12 +1,10 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
-using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Processes;
-using AkkaHa.Node.Settings;
 
-namespace AkkaHa.Cli.Commands.Proxmox;
+namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>
 /// Asks Proxmox's firewall whether it lets the cluster's traffic in. Established connections outlive a rule that
@@ -19,7 +17,7 @@ internal sealed class ProxmoxFirewall(ProxmoxHost host, ProxmoxView view, IToolR
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
     private static readonly string[] Protocols = ["tcp", "udp"];
 
-    public async Task<Finding> Check(PeerSettings node, IEnumerable<PeerSettings> all)
+    public async Task<Finding> Check(SetupPeer node, IEnumerable<SetupPeer> all)
     {
         if (!view.Online.ContainsKey(node.Name.Value))
             return Open(node, "it is not in corosync");
@@ -58,6 +56,6 @@ internal sealed class ProxmoxFirewall(ProxmoxHost host, ProxmoxView view, IToolR
     private static bool IsIPv4(string text) =>
         IPAddress.TryParse(text, out var address) && address.AddressFamily == AddressFamily.InterNetwork;
 
-    private static Finding Open(PeerSettings node, string reason) =>
+    private static Finding Open(SetupPeer node, string reason) =>
         new(false, $"Proxmox's firewall on {node.Name} was not checked: {reason}") { IsOpen = true };
 }

@@ -1,8 +1,6 @@
-using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Devices.Fencing.Watchdog;
-using AkkaHa.Node.Settings;
 
-namespace AkkaHa.Cli.Setup;
+namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>
 /// Hands a host's watchdog between watchdog-mux and AkkaHa. Only one process can open the device, and as a client of
@@ -32,13 +30,13 @@ internal sealed class ProxmoxWatchdog(ProxmoxHost host, string nodeFile, Func<st
     public static WatchdogFacts? Facts(ProxmoxHost host) =>
         WatchdogFacts.Read(Device, sysfsDirectory: host.Root + WatchdogFacts.SysfsDirectory);
 
-    public async Task<string> Take(WatchdogSettings settings, ProxmoxView view)
+    public async Task<string> Take(string? configured, bool provesWithSoftdog, ProxmoxView view)
     {
-        if (settings.Device is not null && !File.Exists(DropIn) && WatchdogFacts.HolderOf(settings.Device) is null)
-            return $"AkkaHa is configured for {settings.Device} already.";
+        if (configured is not null && !File.Exists(DropIn) && WatchdogFacts.HolderOf(configured) is null)
+            return $"AkkaHa is configured for {configured} already.";
         if (Facts(host) is not { } facts)
             return "This host has no watchdog, so failover needs a fence device.";
-        if (facts.Warning(settings.ProvesWithSoftdog) is { } warning)
+        if (facts.Warning(provesWithSoftdog) is { } warning)
             return $"watchdog-mux keeps the watchdog of this host: {warning}.";
         if (facts.NoWayOut == true)
             return "watchdog-mux keeps the watchdog: its driver has nowayout set, so a handover would reset this host.";
@@ -55,7 +53,7 @@ internal sealed class ProxmoxWatchdog(ProxmoxHost host, string nodeFile, Func<st
         Directory.CreateDirectory(Path.GetDirectoryName(DropIn)!);
         await File.WriteAllTextAsync(DropIn, LoadDriver).ConfigureAwait(false);
         await Systemctl(["mask", "--now", .. _managers, "watchdog-mux"]).ConfigureAwait(false);
-        if (settings.Device is null)
+        if (configured is null)
             await File.AppendAllTextAsync(nodeFile, $"\n{Setting}\n").ConfigureAwait(false);
         await Systemctl(["try-restart", "akkaha"]).ConfigureAwait(false);
         return $"AkkaHa has the watchdog ({facts.Identity}). Proxmox's HA services are masked.";

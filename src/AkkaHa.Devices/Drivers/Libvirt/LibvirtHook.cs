@@ -1,10 +1,12 @@
 using System.Text.RegularExpressions;
-using AkkaHa.Devices.Drivers.Libvirt;
+using AkkaHa.Devices.Drivers.Guard;
 using AkkaHa.Devices.Guard;
+using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
+using static AkkaHa.Devices.Drivers.Guard.GuardFiles;
 
-namespace AkkaHa.Devices.Drivers.Guard;
+namespace AkkaHa.Devices.Drivers.Libvirt;
 
 /// <summary>The script through which libvirt calls the start guard.</summary>
 internal sealed partial class LibvirtHook(
@@ -50,6 +52,10 @@ internal sealed partial class LibvirtHook(
     /// <summary>Writes the script. Libvirt notices its first hook only after a reload or restart.</summary>
     /// <param name="program">The command that runs <c>akkaha</c>.</param>
     public void Install(IEnumerable<string> program) => Write(Script(string.Join(' ', program.Select(Quoted))));
+
+    public async Task<Finding> StatusAsync() => IsInstalled
+        ? await files.VerifyAsync().ConfigureAwait(false)
+        : new(true, "No start guard is installed: virsh can start a guest twice. Run: akkaha guard install");
 
     public void Upgrade()
     {
@@ -118,6 +124,4 @@ internal sealed partial class LibvirtHook(
 
     [GeneratedRegex(@"(?<=\| (/usr/bin/env|run) )'.*'(?= guard libvirt-hook )")]
     private static partial Regex Program();
-
-    internal static string Quoted(string word) => $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 }

@@ -1,6 +1,6 @@
 using System.Collections;
 
-namespace AkkaHa.Node.Reload;
+namespace AkkaHa.Devices;
 
 /// <summary>A list that is computed at each use, so that its holder follows a reload.</summary>
 internal sealed class LiveList<T>(Func<IEnumerable<T>> items) : IReadOnlyList<T>

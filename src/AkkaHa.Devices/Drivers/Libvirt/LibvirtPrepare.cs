@@ -1,8 +1,9 @@
 using System.Xml;
 using System.Xml.Linq;
+using AkkaHa.Devices.Drivers.Guard;
 using AkkaHa.Devices.Guard;
 
-namespace AkkaHa.Devices.Drivers.Guard;
+namespace AkkaHa.Devices.Drivers.Libvirt;
 
 /// <summary>Libvirt's <c>prepare</c> hook, which precedes every start, restore and incoming migration.</summary>
 internal sealed class LibvirtPrepare(GuardFiles files, TimeProvider time, string configuration = "/etc/libvirt")

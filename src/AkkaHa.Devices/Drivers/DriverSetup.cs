@@ -1,0 +1,75 @@
+using System.Collections.Immutable;
+using System.Net;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Linux.Network;
+using AkkaHa.Devices.Processes;
+
+namespace AkkaHa.Devices.Drivers;
+
+/// <summary>A driver's steps of <c>akkaha setup</c> and checks of <c>akkaha doctor</c>, each in their order.</summary>
+internal class DriverSetup
+{
+    private static readonly Task<IEnumerable<Finding>> Nothing = Task.FromResult<IEnumerable<Finding>>([]);
+
+    /// <summary>Whether <c>setup --hypervisor</c> accepts the driver.</summary>
+    public virtual bool IsOffered => false;
+
+    /// <summary>Whether this host runs its platform. By default, setup picks the last such driver.</summary>
+    public virtual bool IsPresent => false;
+
+    /// <summary>Its lines in a new <c>cluster.conf</c>.</summary>
+    public virtual string ClusterSettings => "";
+
+    /// <summary>What its program does, such as "runs the guests"; null if doctor does not list the program.</summary>
+    public virtual string? ProgramPurpose => null;
+
+    /// <summary>Prepares the host before the new configuration is checked.</summary>
+    public virtual Task PrepareAsync(SetupHost host) => Task.CompletedTask;
+
+    /// <summary>Completes the host after that check.</summary>
+    public virtual Task FinishAsync(SetupHost host, CancellationToken stop) => Task.CompletedTask;
+
+    public virtual Task<IEnumerable<Finding>> CheckSettingsAsync(SetupHost host) => Nothing;
+
+    public virtual Task<IEnumerable<Finding>> CheckGuestsAsync(SetupHost host, IClusterQueries cluster) => Nothing;
+
+    public virtual Task<IEnumerable<Finding>> CheckPlatformAsync(SetupHost host, IClusterQueries cluster) => Nothing;
+}
+
+/// <summary>The setup of a platform that has a cluster of its own, with nodes, storages and a watchdog.</summary>
+internal interface IClusterPlatform
+{
+    string Title { get; }
+
+    string OwnNodeName { get; }
+
+    bool HasOnlySoftdog { get; }
+
+    /// <summary>Each node's addresses by link number.</summary>
+    Dictionary<NodeName, List<string>> Links(Func<string, string[]> readLines);
+
+    /// <summary>The storages that hold shared disks, each with its settings as HOCON.</summary>
+    IEnumerable<KeyValuePair<string, string>> Storages(IEnumerable<NodeName> nodes, Func<string, string> quote);
+
+    /// <summary>Creates a canary as the platform's guest, so that a drill takes the path of a real failover.</summary>
+    /// <returns>The command that removes it.</returns>
+    Task<string> CreateCanaryAsync(SetupHost host, ResourceId id, string storage, NodeName? node);
+}
+
+/// <summary>The host on which a command runs, with the configuration from <c>File</c>.</summary>
+internal sealed record SetupHost(
+    DriverNode Node, string File, IReadOnlyList<SetupPeer> Nodes, string? Watchdog, bool ProvesWithSoftdog,
+    IToolRunner Tools, TimeProvider Time, Action<string> Print);
+
+internal sealed record SetupPeer(NodeName Name, string Host, int Port, IPAddress? SecondAddress, bool IsArbiter);
+
+/// <summary>What checks can ask the running cluster. Each may throw <see cref="ClusterQueryException"/>.</summary>
+internal interface IClusterQueries
+{
+    Task<ImmutableList<ResourceDefinition>> GuestsAsync();
+
+    /// <summary>A finding for each node that cannot run one of the guests, or does not answer.</summary>
+    Task<IEnumerable<Finding>> ReadinessAsync(ImmutableList<ResourceDefinition> guests);
+}
+
+internal sealed class ClusterQueryException(Exception cause) : Exception(cause.Message, cause);

@@ -1,0 +1,53 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Guard;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Processes;
+
+namespace AkkaHa.Devices.Drivers.Proxmox;
+
+/// <summary>The keys below <c>akkaha.hypervisor.proxmox</c>.</summary>
+internal sealed record ProxmoxOptions(bool Hookscript);
+
+/// <summary>Proxmox VE's VMs and containers.</summary>
+internal sealed class ProxmoxDriverType : DriverType
+{
+    public ProxmoxDriverType()
+        : base(DriverDefinition.Proxmox)
+    {
+        Setup = new ProxmoxSetup(new ProxmoxHost());
+        Acceleration = Acceleration.GuestSetting;
+        ActivatesVolumes = true;
+        StopTimeout = TimeSpan.FromSeconds(180);
+    }
+
+    public static ProxmoxHook Hook(DriverNode node, TimeProvider time) =>
+        new(new ProxmoxHost(), node.GuardFiles, Path.Combine(AppContext.BaseDirectory, "akkaha"), new ToolRunner(time))
+        {
+            IsInstalled = node.Options<ProxmoxOptions>().Hookscript,
+        };
+
+    // A node has one start guard, and Proxmox's would not see the manual starts of another platform.
+    public override object Read(ISettingsSection section, IEnumerable<string> types) =>
+        types.Contains(Name) && types.FirstOrDefault(type => type != Name && type != "qemu") is { } other
+            ? throw section.Wrong("additional-types", $"combines proxmox with {other}; only qemu can run beside it")
+            : new ProxmoxOptions(section.Child("proxmox").Flag("hookscript"));
+
+    public override IHypervisor Create(DriverNode node, DriverTools host) => new ProxmoxHypervisor(
+        node.Name, node.RunDirectory, new ProxmoxHost(), Hook(node, host.Time), host.Tools, host.Time)
+    {
+        MigrationNetwork = node.MigrationNetwork,
+    };
+
+    public override string Program(DriverNode node) => "qm";
+
+    public override IGuardHook StartGuard(DriverNode node, TimeProvider time) => Hook(node, time);
+
+    public override DriverDefinition? Recognize(string id, Guid? uuid, string? takenOverFrom, bool isReplicated)
+    {
+        if (uuid != ProxmoxHost.UuidOf(ResourceId.Parse(id)))
+            return null;
+        return takenOverFrom is { } node
+            ? new(Name) { Source = new NodeName(node), Content = isReplicated ? DriverDefinition.Replicated : "" }
+            : throw new FormatException($"{id} is a Proxmox guest; add it with takeOver and its node");
+    }
+}

@@ -1,0 +1,159 @@
+using System.Collections.Immutable;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drills.Canary;
+using AkkaHa.Devices.Drivers.Qemu;
+using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Network;
+using AkkaHa.Devices.Storage;
+
+namespace AkkaHa.Devices.Drivers.Proxmox;
+
+/// <summary>Reads nodes, links and storages from Proxmox, takes over its watchdog, and checks all its nodes.</summary>
+internal sealed class ProxmoxSetup(ProxmoxHost proxmox) : DriverSetup, IClusterPlatform
+{
+    public override bool IsOffered => true;
+
+    public override bool IsPresent => proxmox.IsPresent;
+
+    public override string ClusterSettings =>
+        "  # Mail to root feeds Proxmox's notification system.\n  alerts.mail = root\n";
+
+    public string Title => "Proxmox";
+
+    public string OwnNodeName => ProxmoxView.Read(proxmox).Self;
+
+    public bool HasOnlySoftdog => ProxmoxWatchdog.Facts(proxmox) is { IsSoftware: true };
+
+    public override async Task PrepareAsync(SetupHost host)
+    {
+        var steps = new ProxmoxSteps(isDryRun: false, host.Tools, host.Print);
+        try
+        {
+            await steps.Run("systemctl", "enable", "--now", "--no-block", "akkaha-proxmox").ConfigureAwait(false);
+            var (watchdog, view) = (new ProxmoxWatchdog(proxmox, host.File, steps.Run), ProxmoxView.Read(proxmox));
+            host.Print(await watchdog.Take(host.Watchdog, host.ProvesWithSoftdog, view).ConfigureAwait(false));
+        }
+        catch (InvalidOperationException e)
+        {
+            host.Print($"!!  {e.Message} Repeat that step, then run: akkaha proxmox watchdog");
+        }
+    }
+
+    public override async Task<IEnumerable<Finding>> CheckPlatformAsync(SetupHost host, IClusterQueries cluster)
+    {
+        if (!IsPresent)
+            return [];
+        ProxmoxView view;
+        try
+        {
+            view = ProxmoxView.Read(proxmox);
+        }
+        catch (IOException e)
+        {
+            return [new(true, e.Message)];
+        }
+
+        var firewall = new ProxmoxFirewall(proxmox, view, host.Tools);
+        var firewalls = Task.WhenAll(host.Nodes.Where(n => !n.IsArbiter).Select(n => firewall.Check(n, host.Nodes)));
+        List<Finding> findings = [await ProxmoxDriverType.Hook(host.Node, host.Time).StatusAsync().ConfigureAwait(false)];
+        HashSet<ResourceId> known = [];
+        try
+        {
+            var guests = (await cluster.GuestsAsync().ConfigureAwait(false))
+                .FindAll(guest => guest.Driver?.Name == DriverDefinition.Proxmox);
+            known.UnionWith(guests.Select(guest => guest.Id));
+            findings.AddRange((await cluster.ReadinessAsync(guests).ConfigureAwait(false)).DefaultIfEmpty(
+                new(false, "Every node has the bridges, storages and hookscripts of every Proxmox guest.")));
+        }
+        catch (ClusterQueryException e)
+        {
+            findings.Add(new(false, $"The guests were not checked: {e.Message}") { IsOpen = true });
+        }
+
+        findings.AddRange(ProxmoxProblems.Of(host.Node.Name, proxmox, view, known).Select(p => new Finding(true, p.Text)));
+        return [.. findings, .. await firewalls.ConfigureAwait(false)];
+    }
+
+    public async Task<string> CreateCanaryAsync(SetupHost host, ResourceId id, string storage, NodeName? node)
+    {
+        var steps = new ProxmoxSteps(isDryRun: false, host.Tools, host.Print);
+        var (vmid, image) = (ProxmoxHost.Vmid(id), Path.GetTempFileName());
+        var writer = Path.Combine(host.Node.RunDirectory, ProxmoxHypervisor.NodeNameFile);
+        try
+        {
+            CanaryDisk.Create(image);
+            await steps.Run(
+                "qm", "create", vmid, "--name", "canary", "--memory", "32", "--vga", "none", "--boot", "order=ide0",
+                "--kvm", host.Node.Options<QemuDriverOptions>().Accelerator == "kvm" && HostFacts.HasKvm ? "1" : "0",
+                "--ide0", $"{storage}:0,import-from={image},format=raw",
+                "--args", $"-boot menu=off -fw_cfg name=opt/i,file={writer}").ConfigureAwait(false);
+        }
+        finally
+        {
+            File.Delete(image);
+        }
+
+        if (node is { } target && target != host.Node.Name)
+            await steps.Run("qm", "migrate", vmid, target.Value).ConfigureAwait(false);
+        return $"qm destroy {vmid}";
+    }
+
+    public Dictionary<NodeName, List<string>> Links(Func<string, string[]> readLines)
+    {
+        var (self, file) = (OwnNodeName, proxmox.Etc + "/corosync.conf");
+        if (!File.Exists(file))
+            throw new InvalidOperationException($"{self} is in no Proxmox cluster. Create one first: pvecm create NAME");
+        Dictionary<NodeName, List<string>> nodes = [];
+        SortedDictionary<string, string> keys = new(StringComparer.Ordinal);
+        foreach (var line in readLines(file).Select(line => line.Split('#')[0].Trim()))
+        {
+            if (line.Split(':', 2, StringSplitOptions.TrimEntries) is [var key, var value])
+                keys[key] = value;
+            if (line is not [.., '{' or '}'])
+                continue;
+            var addresses = keys.Where(each => each.Key is ['r', 'i', 'n', 'g', _, '_', ..]).Select(each => each.Value).ToList();
+            if (addresses.Count > 0)
+                nodes[new NodeName(keys.GetValueOrDefault("name", addresses[0]))] = addresses;
+            keys.Clear();
+        }
+
+        return nodes;
+    }
+
+    public IEnumerable<KeyValuePair<string, string>> Storages(IEnumerable<NodeName> nodes, Func<string, string> quote) =>
+        ProxmoxView.Read(proxmox).Storages.Values.Where(HoldsSharedDisks)
+            .Select(storage => KeyValuePair.Create(storage.Name, Settings(storage, nodes, quote)));
+
+    private static bool HoldsSharedDisks(ProxmoxStorage storage) =>
+        storage.IsProbed && !ProxmoxFile.IsOn(storage.Property("disable"))
+        && ProxmoxFile.List(storage.Property("content") ?? "images").Any(content => content is "images" or "rootdir");
+
+    private static string Settings(ProxmoxStorage storage, IEnumerable<NodeName> nodes, Func<string, string> quote)
+    {
+        string? Text(string key, string? value) => value is null ? null : $"{key} = {quote(value)}";
+        string? List(string key, string[] values) =>
+            values.Length == 0 ? null : $"{key} = [{string.Join(", ", values.Select(quote))}]";
+        var mount = storage.Property("is_mountpoint");
+        var (isExternal, keyring) = (storage.Keyring is not null, $"/etc/pve/priv/ceph/{storage.Name}.keyring");
+        string?[] settings = storage.Type switch
+        {
+            "rbd" =>
+            [
+                "type = rbd", Text("pool", storage.Property("pool") ?? "rbd"), Text("namespace", storage.Property("namespace")),
+                Text("user", storage.Property("username") ?? "admin"), Text("keyring", File.Exists(keyring) ? keyring : null),
+                isExternal
+                    ? List("monitors", ProxmoxFile.List(storage.Property("monhost")!))
+                    : Text("config-file", "/etc/pve/ceph.conf"),
+            ],
+            "lvm" => ["type = lvm, shared = on", Text("path", $"/dev/{storage.Property("vgname")}")],
+            "nfs" or "cifs" or "glusterfs" => [$"type = {storage.Type}", Text("path", storage.Root)],
+            _ =>
+            [
+                "type = dir, shared = on", Text("path", storage.Root),
+                Text("mount-point", mount is ['/', ..] ? mount : Mounts.PointOf(storage.Root)),
+            ],
+        };
+        var only = ProxmoxFile.List(storage.Property("nodes") ?? "").Intersect(nodes.Select(node => node.Value));
+        return string.Join(", ", settings.Append(List("nodes", [.. only])).OfType<string>());
+    }
+}

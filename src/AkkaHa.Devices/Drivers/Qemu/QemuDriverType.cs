@@ -1,0 +1,66 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Qmp;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Watchdog;
+
+namespace AkkaHa.Devices.Drivers.Qemu;
+
+/// <summary>The keys below <c>akkaha.hypervisor.qemu</c>. Platforms that run QEMU use some of them too.</summary>
+internal sealed record QemuDriverOptions(
+    string Program, string Accelerator, string Machine, bool AllowHostCache, string? Cpu, string? User, bool Sandbox,
+    long? MemoryOverheadBytes);
+
+/// <summary>QEMU without a management layer.</summary>
+internal sealed class QemuDriverType : DriverType
+{
+    public QemuDriverType()
+        : base("qemu")
+    {
+        Setup = new QemuSetup();
+        Acceleration = Acceleration.NodeSetting;
+        RunFilesOwner = typeof(QmpHypervisor);
+        CanBypassGuard = false;
+        HasKnownCephClients = true;
+    }
+
+    public override object Read(ISettingsSection section, IEnumerable<string> types)
+    {
+        var qemu = section.Child("qemu");
+        return new QemuDriverOptions(
+            qemu.Text("program"),
+            qemu.Choice("accelerator", "tcg", "kvm"),
+            qemu.Text("machine"),
+            qemu.Flag("allow-host-cache"),
+            qemu.Text("cpu") is var cpu and not "auto" ? cpu : null,
+            qemu.Text("user") is var user and not "root" ? user : null,
+            qemu.Flag("sandbox"),
+            qemu.Choice("cgroup", "auto", "off") == "auto" ? qemu.Bytes("memory-overhead") : null);
+    }
+
+    public override IHypervisor Create(DriverNode node, DriverTools host)
+    {
+        var options = node.Options<QemuDriverOptions>();
+        var settings = new QemuSettings(node.Name, node.RunDirectory)
+        {
+            Program = options.Program,
+            Accelerator = options.Accelerator,
+            Machine = options.Machine,
+            Cpu = options.Cpu,
+            User = options.User,
+            Sandbox = options.Sandbox,
+            Storages = host.Storages,
+            AllowHostCache = options.AllowHostCache,
+            MigrationTlsDirectory = node.MigrationTlsDirectory,
+            Cgroup = options.MemoryOverheadBytes is { } overhead
+                ? new GuestCgroup(GuestCgroup.DefaultRoot, "akkaha", overhead)
+                : null,
+        };
+        return new QemuHypervisor(settings, host.Tools, host.Time);
+    }
+
+    public override string Program(DriverNode node) => node.Options<QemuDriverOptions>().Program;
+
+    public override FeederSettings AddToFeeder(FeederSettings feeder, NodeName node) =>
+        feeder with { Cgroups = GuestGroup.ParentDirectories };
+}
