@@ -1,0 +1,100 @@
+using System.Text.RegularExpressions;
+using AkkaHa.Node.Embedding;
+
+namespace AkkaHa.Node.Tests;
+
+/// <summary>Code outside the directory of a driver or fence device asks for capabilities, not for its name.</summary>
+public sealed class PluginBoundaryTests
+{
+    private static readonly (string Name, string Directory)[] _plugins =
+    [
+        .. Plugins.BuiltIn.Drivers.Select(type => (type.Name, DirectoryOf(type.GetType()))),
+        .. Plugins.BuiltIn.FenceDevices.Select(type => (type.Name, DirectoryOf(type.Read.Method.DeclaringType!))),
+    ];
+
+    private static readonly string[] _mayTestNames =
+    [
+        // Stored state, and the records of running guests, carry only the name.
+        "Core/Model/Guests/DriverCapabilities.cs", "Devices/Drivers/Inventory/Platforms.cs",
+        // An embedder's device can say only through its Kind that an operator does the fencing.
+        "Cluster/Fencing/FenceGap.cs",
+        // The error message names the one driver that can run beside Proxmox.
+        "Devices/Drivers/Proxmox/ProxmoxDriverType.cs",
+        // Released commands.
+        "Cli/Commands/Proxmox/", "Cli/Import/",
+        // The same words with other meanings: QEMU's ssh block driver, its program, and libvirt's URI scheme.
+        "Core/Model/Disks/", "Devices/Drivers/Hosting/UnsentWrites.cs", "Devices/Drivers/Inventory/HostProcess.cs",
+        "Devices/Drivers/Libvirt/LibvirtSettings.cs",
+    ];
+
+    private static readonly string[] _mayUseTypes =
+    [
+        // The registration.
+        "Node/Embedding/Plugins.cs",
+        // Released types.
+        "Node/Settings/HypervisorSettings.cs", "Node/Settings/FenceDeviceSettings.cs", "Cluster/Fencing/SentryActor.cs",
+        // Released commands.
+        "Cli/Commands/Proxmox/", "Cli/Import/", "Cli/Commands/Guests/ImportCommand.cs",
+        "Cli/Commands/Guests/GuardCommand.cs", "Cli/Commands/Guests/ConsoleCommand.cs",
+        // The lab's guest is the other half of the embedded driver.
+        "Lab/Canary/EmbeddedGuest.cs",
+    ];
+
+    [Fact]
+    public void Only_its_own_directory_tests_the_name_of_a_driver_or_fence_device() => AssertOnlyIn(
+        _mayTestNames,
+        from file in Sources()
+        where _plugins.GroupBy(plugin => plugin.Name, plugin => plugin.Directory)
+            .Any(homes => !IsIn(file.Path, homes) && TestsName(file.Code, homes.Key))
+        select file.Path);
+
+    // Within Devices, drivers build on each other: libvirt runs QEMU, and the host inventory knows every platform.
+    [Fact]
+    public void Other_projects_use_no_type_of_a_driver_or_fence_device() => AssertOnlyIn(
+        _mayUseTypes,
+        from file in Sources()
+        where !file.Path.StartsWith("Devices/", StringComparison.Ordinal)
+        where _plugins.Any(p => Regex.IsMatch(file.Code, $@"\b{p.Directory.TrimEnd('/').Replace("/", @"\.")}\b"))
+        select file.Path);
+
+    [Theory]
+    [InlineData("""settings.Hypervisor.Has("libvirt")""", true)]
+    [InlineData("""type is "qemu" or "libvirt";""", true)]
+    [InlineData("""{ Name: "libvirt" }""", true)]
+    [InlineData(""" "libvirt" => 1,""", true)]
+    [InlineData("""["libvirt"] = "libvirt-clients",""", false)]
+    public void A_comparison_counts_as_a_test_of_the_name(string code, bool expected) =>
+        Assert.Equal(expected, TestsName(code, "libvirt"));
+
+    private static bool TestsName(string code, string name) => Regex.IsMatch(
+        code,
+        $"""
+        (==|!=|\b(is|not|or|case)|\b(Name|Kind|Type|Driver):|\.(Has|Contains|Equals)\()\s*"{name}"
+        | "{name}"\s*(==|!=|=>|\b(when|or)\b)
+        | (?i:\bDriverDefinition\.{name}\b)
+        """,
+        RegexOptions.IgnorePatternWhitespace);
+
+    private static void AssertOnlyIn(string[] exceptions, IEnumerable<string> files)
+    {
+        var wrong = files.Where(file => !IsIn(file, exceptions)).ToList();
+        Assert.True(wrong.Count == 0, $"Declare a capability instead of naming a plugin in: {string.Join(", ", wrong)}");
+    }
+
+    private static bool IsIn(string file, IEnumerable<string> paths) =>
+        paths.Any(path => file.StartsWith(path, StringComparison.Ordinal));
+
+    private static string DirectoryOf(Type type) => type.Namespace!["AkkaHa.".Length..].Replace('.', '/') + "/";
+
+    private static IEnumerable<(string Path, string Code)> Sources()
+    {
+        var root = AppContext.BaseDirectory;
+        while (!File.Exists(Path.Combine(root, "AkkaHa.sln")))
+            root = Path.GetDirectoryName(root) ?? throw new InvalidOperationException("The repository was not found.");
+        return
+            from file in Directory.EnumerateFiles(Path.Combine(root, "src"), "*.cs", SearchOption.AllDirectories)
+            let path = Path.GetRelativePath(Path.Combine(root, "src"), file)["AkkaHa.".Length..]
+            where path.Split('/')[1] is not ("obj" or "bin")
+            select (path, Regex.Replace(File.ReadAllText(file), @"^\s*//.*", "", RegexOptions.Multiline));
+    }
+}
