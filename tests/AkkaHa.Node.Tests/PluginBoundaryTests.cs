@@ -78,7 +78,7 @@ public sealed class PluginBoundaryTests
     private static void AssertOnlyIn(string[] exceptions, IEnumerable<string> files)
     {
         var wrong = files.Where(file => !IsIn(file, exceptions)).ToList();
-        Assert.True(wrong.Count == 0, $"Declare a capability instead of naming a plugin in: {string.Join(", ", wrong)}");
+        Assert.True(wrong.Count == 0, $"Ask for a capability, not for a name, in: {string.Join(", ", wrong)}");
     }
 
     private static bool IsIn(string file, IEnumerable<string> paths) =>

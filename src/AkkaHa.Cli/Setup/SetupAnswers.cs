@@ -63,7 +63,7 @@ internal sealed record SetupAnswers
             : locations;
     }
 
-    /// <summary>Fills in the answers from the platform's configuration. The operator's answers take precedence.</summary>
+    /// <summary>Adds what the platform's configuration says. The operator's answers take precedence.</summary>
     public SetupAnswers CompletedBy(IClusterPlatform platform)
     {
         static string Bracketed(string host) => host.Contains(':', StringComparison.Ordinal) ? $"[{host}]" : host;

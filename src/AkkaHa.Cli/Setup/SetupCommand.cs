@@ -207,7 +207,8 @@ internal static class SetupCommand
     private static bool AcceptsSoftdog(bool isGiven)
     {
         Console.WriteLine(SoftdogRisk);
-        if (isGiven || (Terminal.CanAsk && AnsiConsole.Confirm("Fail over on softdog's timeout, as Proxmox does?", false)))
+        const string Question = "Fail over on softdog's timeout, as Proxmox does?";
+        if (isGiven || (Terminal.CanAsk && AnsiConsole.Confirm(Question, false)))
             return true;
         Console.WriteLine("softdog is not used. To accept it: --softdog, or akkaha.watchdog.proves-with-softdog = on");
         return false;

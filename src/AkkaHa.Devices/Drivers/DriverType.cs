@@ -40,7 +40,7 @@ internal abstract class DriverType(string name)
     /// <summary>Whether systemd kills its guests at a shutdown, unless the daemon's unit is ordered for them.</summary>
     public bool NeedsUnitOrder { get; protected init; }
 
-    /// <summary>Whether its platform may start after the daemon, and report the defaults for new guests only then.</summary>
+    /// <summary>Whether its platform may start after the daemon, which then polls for the guest defaults.</summary>
     public bool ReportsDefaultsLate { get; protected init; }
 
     /// <summary>How long its platform lets a guest shut down by default; zero if it has no such limit.</summary>
@@ -49,7 +49,7 @@ internal abstract class DriverType(string name)
     /// <summary>The program that cleans up after a failed start, if it needs one.</summary>
     public string? CleanupProgram { get; protected init; }
 
-    /// <summary>Reads its keys below <c>akkaha.hypervisor</c>. Unused drivers are asked too, so typos are found.</summary>
+    /// <summary>Reads its keys below <c>akkaha.hypervisor</c>. Unused drivers do too, to find typos.</summary>
     /// <param name="section">That section.</param>
     /// <param name="types">The names of the node's drivers.</param>
     /// <returns>What <see cref="DriverNode.Options{T}"/> later returns; null if it has no settings.</returns>
@@ -69,7 +69,7 @@ internal abstract class DriverType(string name)
     /// <summary>Tells the watchdog feeder where to find guests that left no trace in the run directory.</summary>
     public virtual FeederSettings AddToFeeder(FeederSettings feeder, NodeName node) => feeder;
 
-    /// <summary>The definition of a guest that the API adds, if its UUID identifies this driver; otherwise null.</summary>
+    /// <summary>The definition of a guest that the API adds; null unless its UUID identifies this driver.</summary>
     /// <exception cref="FormatException">The request does not suit the driver.</exception>
     public virtual DriverDefinition? Recognize(string id, Guid? uuid, string? takenOverFrom, bool isReplicated) => null;
 }

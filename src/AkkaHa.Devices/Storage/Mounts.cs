@@ -31,7 +31,7 @@ internal static partial class Mounts
     /// the storage.
     /// </summary>
     public static string PointOf(string directory) => DriveInfo.GetDrives().Select(mount => mount.Name)
-        .Where(mount => mount != "/" && (directory == mount || directory.StartsWith(mount + "/", StringComparison.Ordinal)))
+        .Where(mount => mount != "/" && Contains(mount, directory))
         .MaxBy(mount => mount.Length) ?? directory;
 
     /// <summary>The mount points: the fifth field.</summary>

@@ -271,7 +271,8 @@ public sealed record NodeSettings
     internal DriverType DefaultDriver => Plugins.Driver(Hypervisor.Type);
 
     /// <summary>The drivers that run here, in the order of their registration. An arbiter has none.</summary>
-    internal IEnumerable<DriverType> OwnDrivers => Plugins.Drivers.Where(d => !Self.IsArbiter && Hypervisor.Has(d.Name));
+    internal IEnumerable<DriverType> OwnDrivers =>
+        Plugins.Drivers.Where(driver => !Self.IsArbiter && Hypervisor.Has(driver.Name));
 
     internal DriverNode ForDrivers => new(
         Node, DataDirectory, Hypervisor.RunDirectory, DefaultDriver, Hypervisor.Options, Network.Migration,

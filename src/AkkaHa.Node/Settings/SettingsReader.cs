@@ -207,7 +207,7 @@ public static class SettingsReader
             Migration = Migration(migration),
             MigrationTlsFolder = migration.IsOff("tls") ? null : migration.Text("tls"),
         };
-        return plugins.Drivers.Aggregate(common, (settings, driver) => settings.With(driver.Read(section, common.Types)));
+        return plugins.Drivers.Aggregate(common, (read, driver) => read.With(driver.Read(section, common.Types)));
     }
 
     private static ImmutableList<string> AdditionalTypes(Section section, string type, Plugins plugins)

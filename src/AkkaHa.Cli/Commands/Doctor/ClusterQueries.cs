@@ -8,7 +8,7 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cli.Commands.Doctor;
 
-/// <summary>Asks this host's daemon on behalf of a driver's checks.</summary>
+/// <summary>Asks this host's daemon on behalf of doctor's checks.</summary>
 internal sealed class ClusterQueries(NodeSettings settings) : IClusterQueries
 {
     public async Task<ImmutableList<ResourceDefinition>> GuestsAsync() =>
@@ -23,11 +23,12 @@ internal sealed class ClusterQueries(NodeSettings settings) : IClusterQueries
         [
             .. report.Nodes.SelectMany(node => node.CannotRun, (node, guest) =>
                 new Finding(true, $"{node.Node} cannot run {guest.Key}: {guest.Value}.")),
-            .. report.Silent.Select(node => new Finding(false, $"{node} has not checked the guests.") { IsOpen = true }),
+            .. report.Silent.Select(node =>
+                new Finding(false, $"{node} has not checked the guests.") { IsOpen = true }),
         ];
     }
 
-    private async Task<T> Ask<T>(Func<OperatorClient, NodeEndpoint, Task<T>> query)
+    public async Task<T> Ask<T>(Func<OperatorClient, NodeEndpoint, Task<T>> query)
     {
         var endpoint = NodeEndpoint.Of(settings);
         await using var client = OperatorClient.Start(endpoint);

@@ -60,22 +60,20 @@ internal static class DoctorCommand
         var (minimum, production) = await checklist.RunAsync(
             fencing.FirstOrDefault(finding => finding.IsProblem)?.Text,
             spare.Any(finding => finding.IsOpen) ? Checklist.NoAnswer : spare.FirstOrDefault(f => f.IsProblem)?.Text,
-            await Drills(settings).ConfigureAwait(false)).ConfigureAwait(false);
+            await Drills(cluster).ConfigureAwait(false)).ConfigureAwait(false);
         await Write("Minimum requirements", "!!", minimum).ConfigureAwait(false);
         await Write("Production checklist", "--", production).ConfigureAwait(false);
         var hasProblem = findings.Any(f => f.IsProblem) || minimum.Exists(p => p.Problem is not null);
         return hasProblem ? ExitCodes.Failed : ExitCodes.Ok;
     }
 
-    private static async Task<DrillReply?> Drills(NodeSettings settings)
+    private static async Task<DrillReply?> Drills(ClusterQueries cluster)
     {
-        var endpoint = NodeEndpoint.Of(settings);
-        await using var client = OperatorClient.Start(endpoint);
         try
         {
-            return await client.Ask(endpoint, DrillQuery.Instance).ConfigureAwait(false);
+            return await cluster.Ask((client, node) => client.Ask(node, DrillQuery.Instance)).ConfigureAwait(false);
         }
-        catch (OperatorException)
+        catch (ClusterQueryException)
         {
             return null;
         }

@@ -52,7 +52,8 @@ internal sealed class LibvirtSetup : DriverSetup
         // Patterns match loaded units only, and a host has either the monolithic daemon or the modular one.
         string[] reload = ["try-reload-or-restart", "libvirt[d].service", "virtqemu[d].service"];
         var isReloaded = Directory.Exists("/run/systemd/system")
-            && (await host.Tools.RunAsync(new("systemctl", reload, ReloadTimeout), stop).ConfigureAwait(false)).Succeeded;
+            && (await host.Tools.RunAsync(new("systemctl", reload, ReloadTimeout), stop)
+                .ConfigureAwait(false)).Succeeded;
         var next = isReloaded ? "" : " Restart libvirtd to activate it.";
         host.Print($"Installed the start guard as {LibvirtHook.DefaultPath}.{next}");
     }

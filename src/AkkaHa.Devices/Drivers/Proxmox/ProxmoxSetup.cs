@@ -55,7 +55,8 @@ internal sealed class ProxmoxSetup(ProxmoxHost proxmox) : DriverSetup, IClusterP
 
         var firewall = new ProxmoxFirewall(proxmox, view, host.Tools);
         var firewalls = Task.WhenAll(host.Nodes.Where(n => !n.IsArbiter).Select(n => firewall.Check(n, host.Nodes)));
-        List<Finding> findings = [await ProxmoxDriverType.Hook(host.Node, host.Time).StatusAsync().ConfigureAwait(false)];
+        var hook = ProxmoxDriverType.Hook(host.Node, host.Time);
+        List<Finding> findings = [await hook.StatusAsync().ConfigureAwait(false)];
         HashSet<ResourceId> known = [];
         try
         {
@@ -70,8 +71,8 @@ internal sealed class ProxmoxSetup(ProxmoxHost proxmox) : DriverSetup, IClusterP
             findings.Add(new(false, $"The guests were not checked: {e.Message}") { IsOpen = true });
         }
 
-        findings.AddRange(ProxmoxProblems.Of(host.Node.Name, proxmox, view, known).Select(p => new Finding(true, p.Text)));
-        return [.. findings, .. await firewalls.ConfigureAwait(false)];
+        var problems = ProxmoxProblems.Of(host.Node.Name, proxmox, view, known).Select(p => new Finding(true, p.Text));
+        return [.. findings, .. problems, .. await firewalls.ConfigureAwait(false)];
     }
 
     public async Task<string> CreateCanaryAsync(SetupHost host, ResourceId id, string storage, NodeName? node)
@@ -102,7 +103,8 @@ internal sealed class ProxmoxSetup(ProxmoxHost proxmox) : DriverSetup, IClusterP
     {
         var (self, file) = (OwnNodeName, proxmox.Etc + "/corosync.conf");
         if (!File.Exists(file))
-            throw new InvalidOperationException($"{self} is in no Proxmox cluster. Create one first: pvecm create NAME");
+            throw new InvalidOperationException(
+                $"{self} is in no Proxmox cluster. Create one first: pvecm create NAME");
         Dictionary<NodeName, List<string>> nodes = [];
         SortedDictionary<string, string> keys = new(StringComparer.Ordinal);
         foreach (var line in readLines(file).Select(line => line.Split('#')[0].Trim()))
@@ -111,7 +113,8 @@ internal sealed class ProxmoxSetup(ProxmoxHost proxmox) : DriverSetup, IClusterP
                 keys[key] = value;
             if (line is not [.., '{' or '}'])
                 continue;
-            var addresses = keys.Where(each => each.Key is ['r', 'i', 'n', 'g', _, '_', ..]).Select(each => each.Value).ToList();
+            var addresses = keys.Where(each => each.Key is ['r', 'i', 'n', 'g', _, '_', ..])
+                .Select(each => each.Value).ToList();
             if (addresses.Count > 0)
                 nodes[new NodeName(keys.GetValueOrDefault("name", addresses[0]))] = addresses;
             keys.Clear();
@@ -120,7 +123,8 @@ internal sealed class ProxmoxSetup(ProxmoxHost proxmox) : DriverSetup, IClusterP
         return nodes;
     }
 
-    public IEnumerable<KeyValuePair<string, string>> Storages(IEnumerable<NodeName> nodes, Func<string, string> quote) =>
+    public IEnumerable<KeyValuePair<string, string>> Storages(
+        IEnumerable<NodeName> nodes, Func<string, string> quote) =>
         ProxmoxView.Read(proxmox).Storages.Values.Where(HoldsSharedDisks)
             .Select(storage => KeyValuePair.Create(storage.Name, Settings(storage, nodes, quote)));
 
@@ -139,8 +143,10 @@ internal sealed class ProxmoxSetup(ProxmoxHost proxmox) : DriverSetup, IClusterP
         {
             "rbd" =>
             [
-                "type = rbd", Text("pool", storage.Property("pool") ?? "rbd"), Text("namespace", storage.Property("namespace")),
-                Text("user", storage.Property("username") ?? "admin"), Text("keyring", File.Exists(keyring) ? keyring : null),
+                "type = rbd", Text("pool", storage.Property("pool") ?? "rbd"),
+                Text("namespace", storage.Property("namespace")),
+                Text("user", storage.Property("username") ?? "admin"),
+                Text("keyring", File.Exists(keyring) ? keyring : null),
                 isExternal
                     ? List("monitors", ProxmoxFile.List(storage.Property("monhost")!))
                     : Text("config-file", "/etc/pve/ceph.conf"),
