@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 
 namespace AkkaHa.Cli.Tests;
@@ -12,11 +13,16 @@ public sealed class CephFenceTests
     {
         using var scratch = new Scratch();
 
-        var result = await Akkaha.Run(
-            scratch.Folder, "lab drill freeze-host --storage ceph --osds 3 --power none --vms 3 --json".Split(' '));
+        var documented = File.ReadLines(ManualPage())
+            .Single(line => line.StartsWith("akkaha lab drill ", StringComparison.Ordinal));
+
+        var result = await Akkaha.Run(scratch.Folder, [.. documented.Split(' ').Skip(1), "--json"]);
 
         Assert.True(result.ExitCode == 0, $"{result.Output}\n{result.Error}");
         Assert.Equal(0, (int)JsonNode.Parse(result.Output)!["conflicts"]!);
         Assert.Contains("Ceph has blocklisted", result.Output, StringComparison.Ordinal);
     }
+
+    private static string ManualPage([CallerFilePath] string here = "") =>
+        Path.Combine(Path.GetDirectoryName(here)!, "../../docs/ceph-fence.md");
 }
