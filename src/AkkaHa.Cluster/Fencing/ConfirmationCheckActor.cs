@@ -14,7 +14,7 @@ namespace AkkaHa.Cluster.Fencing;
 internal sealed record ConfirmationChecked(ConfirmOff Request, IActorRef Asker, string? Objection);
 
 /// <summary>Reads a node's power before a manual confirmation is accepted, because operators confuse hosts.</summary>
-internal sealed class ConfirmationCheckActor : DeviceActor
+internal sealed class ConfirmationCheckActor : TimedActor
 {
     private readonly FenceDevices _fencing;
     private readonly ConfirmOff _request;

@@ -7,7 +7,7 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Cluster.Fencing;
 
 /// <summary>Executes <see cref="DrillRescue"/>. It runs only while its node is not in a cluster.</summary>
-internal sealed class DrillRescueActor : ReceiveActor, IWithTimers
+internal sealed class DrillRescueActor : TimedActor
 {
     private sealed record AskDue;
 
@@ -36,9 +36,6 @@ internal sealed class DrillRescueActor : ReceiveActor, IWithTimers
             Context.Stop(Self);
         });
     }
-
-    /// <inheritdoc />
-    public ITimerScheduler Timers { get; set; } = null!;
 
     /// <inheritdoc />
     /// <remarks>The replica may not be up yet, so it is asked until it answers.</remarks>

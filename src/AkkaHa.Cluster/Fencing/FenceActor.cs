@@ -16,7 +16,7 @@ namespace AkkaHa.Cluster.Fencing;
 /// Executes one <see cref="FenceOperation"/>: operates the target's fence devices and polls the other nodes. It holds no
 /// rules.
 /// </summary>
-internal sealed class FenceActor : DeviceActor, IWithTimers
+internal sealed class FenceActor : TimedActor
 {
     private sealed record LevelSwitched(int Level, ImmutableList<FenceOutcome> Outcomes);
 
@@ -89,9 +89,6 @@ internal sealed class FenceActor : DeviceActor, IWithTimers
             _operation.Identified(m.Level, _fencing.Owners.AreConfirmed(Target, _levels[m.Level], m.Uuids), CurrentView())));
     }
 
-    /// <inheritdoc />
-    public ITimerScheduler Timers { get; set; } = null!;
-
     private FenceTask Fence =>
         _operation.Unlogged.AddTo(_permission.Fence ?? _order, _node.Nodes.Keys, n => UsesOf(n).Any());
 
@@ -122,7 +119,7 @@ internal sealed class FenceActor : DeviceActor, IWithTimers
         var others = (read ?? []).ToLookup(r => r.Use.Node);
         var fence = Fence;
         return new FenceView(
-            Context.System.Scheduler.MonotonicClock,
+            Now,
             fence,
             [
                 .. _levels.Select(level =>

@@ -29,8 +29,6 @@ internal sealed partial class FenceTestActor
     private DeviceReadings _readings = new([]);
     private int _lastPoll;
 
-    private TimeSpan Now => Context.System.Scheduler.MonotonicClock;
-
     private void ReceiveCrossChecks()
     {
         Receive<MembershipView>(OnMembership);

@@ -22,7 +22,7 @@ namespace AkkaHa.Cluster.Fencing;
 /// Crossed devices of two nodes go unnoticed while both are on. Once one is off, the other's device reads off although
 /// that node responds. The log then records the device as distrusted.
 /// </remarks>
-internal sealed partial class FenceTestActor : DeviceActor, IWithTimers
+internal sealed partial class FenceTestActor : TimedActor
 {
     private sealed record TestAll
     {
@@ -72,9 +72,6 @@ internal sealed partial class FenceTestActor : DeviceActor, IWithTimers
             _node.Self.Value,
             $"{_node.Self}: the fence devices could not be tested: {m.Cause.Message}")));
     }
-
-    /// <inheritdoc />
-    public ITimerScheduler Timers { get; set; } = null!;
 
     /// <inheritdoc />
     protected override void PreStart()

@@ -7,7 +7,7 @@ using AkkaHa.Devices.Fencing;
 namespace AkkaHa.Cluster.Fencing;
 
 /// <summary>Executes one <see cref="PowerOperation"/> with the node's fence devices.</summary>
-internal sealed class PowerActor : DeviceActor
+internal sealed class PowerActor : TimedActor
 {
     private sealed record Switched(ImmutableList<IFenceDevice> Devices, ImmutableList<FenceOutcome> Outcomes);
 
@@ -40,7 +40,7 @@ internal sealed class PowerActor : DeviceActor
         if (_operation.Result is not null)
             return;
         (_operation, var use) = _operation.Proceed(
-            Context.System.Scheduler.MonotonicClock,
+            Now,
             permission.Until,
             name => _fencing.Refusal(_task.Node, Device(name), permission.Distrusted));
         if (_operation.Result is { } result)

@@ -17,7 +17,7 @@ internal sealed record PowerLossFound(ResolverStep.ReadPower Reading, ImmutableL
 /// Executes <see cref="PowerLoss"/>: reads a silent member's power, and notifies its parent if it is off. It reads only
 /// devices that can prove a node off, and switches nothing.
 /// </summary>
-internal sealed class PowerLossActor : DeviceActor, IWithTimers
+internal sealed class PowerLossActor : TimedActor
 {
     private sealed record ReadAgain(int Level, int Number) : INoSerializationVerificationNeeded;
 
@@ -60,9 +60,6 @@ internal sealed class PowerLossActor : DeviceActor, IWithTimers
         Receive<Status.Failure>(_ => Do(_loss.Fail()));
         Receive<ReceiveTimeout>(_ => Context.Stop(Self));
     }
-
-    /// <inheritdoc />
-    public ITimerScheduler Timers { get; set; } = null!;
 
     private NodeName Target => _reading.Member.Node;
 

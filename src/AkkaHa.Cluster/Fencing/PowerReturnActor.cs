@@ -17,7 +17,7 @@ internal sealed record OffHostRead(NodeName Node, long AsOf, string? OnBy) : INo
 /// Executes <see cref="PowerReturn"/>: reads the power of a host that is presumed off, and notifies its parent. The
 /// host and all relevant devices are queried in parallel.
 /// </summary>
-internal sealed class PowerReturnActor : DeviceActor
+internal sealed class PowerReturnActor : TimedActor
 {
     private sealed record DeviceRead(IFenceDevice Device, FenceReading Reading) : INoSerializationVerificationNeeded;
 
