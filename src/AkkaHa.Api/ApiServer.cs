@@ -34,7 +34,6 @@ internal sealed class ApiServer : IAsyncDisposable
 
     private ApiServer(WebApplication web, IDisposable? resource) => (_web, _resource) = (web, resource);
 
-    /// <summary>The network address that it listens on.</summary>
     public string Address => _web.Urls.Single();
 
     /// <summary>

@@ -8,22 +8,17 @@ internal static class ActorNames
     /// <summary>Finds or forms a cluster.</summary>
     public const string Bootstrap = "bootstrap";
 
-    /// <summary>Tracks the cluster's membership.</summary>
     public const string Membership = "membership";
 
-    /// <summary>The proxy of the split-brain resolver.</summary>
     public const string Resolver = "resolver";
 
-    /// <summary>Handles operators' quorum requests.</summary>
     public const string Quorum = "quorum";
 
     /// <summary>Delays the daemon's shutdown while its vote is needed.</summary>
     public const string Departure = "departure";
 
-    /// <summary>The event log.</summary>
     public const string Events = "events";
 
-    /// <summary>The replica of the state log.</summary>
     public const string Replica = "statelog";
 
     /// <summary>Grants leases on behalf of this voter.</summary>
@@ -40,10 +35,8 @@ internal static class ActorNames
     /// <summary>The CRM singleton itself, below its manager.</summary>
     public const string CrmSingleton = "acting";
 
-    /// <summary>Probes the storages.</summary>
     public const string Storage = "storage";
 
-    /// <summary>Tests the fence devices.</summary>
     public const string FenceTest = "fence-test";
 
     /// <summary>Operates this node's fence devices on behalf of the CRM.</summary>
@@ -61,7 +54,6 @@ internal static class ActorNames
     /// <summary>Answers operators.</summary>
     public const string Gateway = "gateway";
 
-    /// <summary>Selects a top-level actor of this node by its name.</summary>
     public static ActorSelection Local(this IActorContext context, string actor) =>
         context.ActorSelection($"/user/{actor}");
 }

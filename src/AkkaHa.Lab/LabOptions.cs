@@ -10,7 +10,6 @@ internal sealed record LabOptions(string DirectoryPath, int Nodes, int Vms, bool
     /// <summary>In bytes per second; null for no limit.</summary>
     public long? MigrationBandwidth { get; init; }
 
-    /// <summary>Whether each machine has its own network namespace.</summary>
     public bool HasNamespaces { get; init; }
 
     public bool UsesCeph { get; init; }

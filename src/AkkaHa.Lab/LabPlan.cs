@@ -34,7 +34,6 @@ internal sealed record LabPlan(
     /// <summary>Whether nodes and operator authenticate with certificates.</summary>
     public bool HasTls { get; init; }
 
-    /// <summary>Whether flapping nodes are quarantined.</summary>
     public bool HasQuarantine { get; init; } = true;
 
     /// <summary>Whether the disks are images in the lab's own Ceph cluster.</summary>
@@ -59,7 +58,6 @@ internal sealed record LabPlan(
     /// <summary>All nodes, with the arbiter last.</summary>
     public IEnumerable<NodeName> Nodes => Enumerable.Range(1, NodeCount + (HasArbiter ? 1 : 0)).Select(Name);
 
-    /// <summary>The nodes that run VMs.</summary>
     public IEnumerable<NodeName> Hosts => Enumerable.Range(1, NodeCount).Select(Name);
 
     public NodeName? Arbiter => HasArbiter ? Name(NodeCount + 1) : null;
@@ -107,7 +105,6 @@ internal sealed record LabPlan(
 
     public NodeEndpoint Endpoint(NodeName node) => new(Address(node), RemotingPort) { Tls = HasTls ? Tls("operator") : null };
 
-    /// <summary>The URL of a node's web page, in a lab with TLS.</summary>
     public string Page(NodeName node) => string.Create(CultureInfo.InvariantCulture, $"https://{Address(node)}:{PagePort}/");
 
     /// <summary>The users of the web pages. They share the password in <see cref="PagePasswordFile"/>.</summary>
@@ -115,7 +112,6 @@ internal sealed record LabPlan(
 
     public string PagePasswordFile => Path.Combine(TlsDirectory, "page-password");
 
-    /// <summary>The directory of the lab's certificate authority.</summary>
     public string TlsDirectory => Path.Combine(DirectoryPath, "tls");
 
     public TlsSettings Tls(string name) => new(Path.Combine(TlsDirectory, $"{name}.p12"), null, Path.Combine(TlsDirectory, "ca.pem"));

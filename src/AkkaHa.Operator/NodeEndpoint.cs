@@ -43,7 +43,6 @@ internal sealed record NodeEndpoint(string Host, int Port)
         }
     }
 
-    /// <summary>The node that the settings describe, using its own certificate.</summary>
     public static NodeEndpoint Of(NodeSettings settings) => Of(ConnectionSettings.Of(settings));
 
     /// <inheritdoc cref="Of(NodeSettings)" />
@@ -57,7 +56,6 @@ internal sealed record NodeEndpoint(string Host, int Port)
         Socket = node.Name == settings.Node ? settings.Socket : null,
     };
 
-    /// <summary>The daemon that listens on a Unix socket.</summary>
     public static NodeEndpoint Of(string socket) => new("", 0) { Socket = socket };
 
     public static NodeEndpoint Parse(string text)

@@ -9,7 +9,6 @@ namespace AkkaHa.Operator;
 internal sealed class NodeOption
 {
     private const string DefaultSocket = "/run/akkaha/api.sock";
-    /// <summary>The local node's configuration file.</summary>
     public const string DefaultFile = "/etc/akkaha/node.conf";
     private const string Variable = "AKKAHA_NODE";
 

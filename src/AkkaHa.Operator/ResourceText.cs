@@ -8,7 +8,6 @@ namespace AkkaHa.Operator;
 /// <summary>Formats a resource's committed record as text.</summary>
 internal static class ResourceText
 {
-    /// <summary>Its configuration and state, one line each.</summary>
     public static IEnumerable<(string Key, string Value)> Of(ResourceRecord resource, IEnumerable<AffinityRule> rules)
     {
         var d = resource.Definition;
@@ -45,7 +44,6 @@ internal static class ResourceText
             yield return ("affinity", $"{rule.Name}: {rule.Describe()}");
     }
 
-    /// <summary>Its disks, NICs and other hardware, as configured.</summary>
     public static IEnumerable<(string Key, string Value)> Hardware(ResourceDefinition definition)
     {
         foreach (var disk in definition.Disks)

@@ -33,15 +33,11 @@ internal sealed class AkkaHaSerializer : SerializerWithStringManifest
         GuardedSerializer.Configuration,
     ]);
 
-    /// <inheritdoc />
     public override int Identifier => Id;
 
-    /// <inheritdoc />
     public override string Manifest(object o) => WireFormat.ManifestOf(o);
 
-    /// <inheritdoc />
     public override byte[] ToBinary(object obj) => WireFormat.Write(obj);
 
-    /// <inheritdoc />
     public override object FromBinary(byte[] bytes, string manifest) => WireFormat.Read(manifest, bytes);
 }

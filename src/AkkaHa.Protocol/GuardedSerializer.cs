@@ -66,17 +66,13 @@ internal sealed class GuardedSerializer : SerializerWithStringManifest
             """)),
     ]);
 
-    /// <inheritdoc />
     public override int Identifier { get; }
 
-    /// <inheritdoc />
     public override string Manifest(object o) =>
         Allowed(o, out var manifest) is null ? throw Refused(o.GetType().FullName) : manifest;
 
-    /// <inheritdoc />
     public override byte[] ToBinary(object obj) => (Allowed(obj, out _) ?? throw Refused(obj.GetType().FullName)).ToBinary(obj);
 
-    /// <inheritdoc />
     public override object FromBinary(byte[] bytes, string? manifest)
     {
         manifest ??= "";

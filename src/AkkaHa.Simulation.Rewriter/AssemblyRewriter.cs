@@ -58,7 +58,6 @@ internal sealed class AssemblyRewriter
     /// <summary>The suspicious calls that remain, each as "Assembly Type.Method calls Call".</summary>
     public SortedSet<string> Remaining { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>How many calls were redirected.</summary>
     public int Redirected { get; private set; }
 
     public void Rewrite(string from, string to)
@@ -94,7 +93,6 @@ internal sealed class AssemblyRewriter
     private static bool IsCall(Instruction instruction) =>
         instruction.OpCode.Code is Code.Call or Code.Callvirt or Code.Newobj or Code.Ldftn;
 
-    /// <summary>Makes a method return its cached result for the same arguments.</summary>
     private static void AddCaching(MethodDefinition method)
     {
         var module = method.Module;

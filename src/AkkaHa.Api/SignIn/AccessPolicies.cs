@@ -10,7 +10,6 @@ namespace AkkaHa.Api.SignIn;
 /// <summary>One authorization policy per role, and a fallback policy that protects every endpoint.</summary>
 internal static class AccessPolicies
 {
-    /// <summary>Registers the policies, and one authentication scheme per handler.</summary>
     public static void AddAccessPolicies(this IServiceCollection services, params Type[] handlers)
     {
         // AddAuthentication would also create data protection keys, which no scheme here uses.

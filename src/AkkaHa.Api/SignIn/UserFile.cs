@@ -20,7 +20,6 @@ internal static class UserFile
             .FirstOrDefault(user => user is not null);
     }
 
-    /// <summary>Parses a role name; null if it is unknown.</summary>
     public static Role? RoleOf(string name) => name switch
     {
         "viewer" => Role.Viewer,

@@ -28,7 +28,6 @@ internal static class CommandLine
     // At host shutdown the daemon first handles its guests. This covers HostShutdown.Limit plus a clean leave.
     private static readonly TimeSpan DaemonStopTimeout = TimeSpan.FromMinutes(13);
 
-    /// <summary>Runs a command line, and returns the exit code.</summary>
     public static Task<int> Run(string[] args, Func<FileInfo, CancellationToken, Task<int>> runNode)
     {
         Terminal.Adapt();
@@ -52,7 +51,6 @@ internal static class CommandLine
         });
     }
 
-    /// <summary>Builds the command tree. <paramref name="runNode"/> runs the daemon for <c>node run</c>.</summary>
     public static RootCommand Root(Func<FileInfo, CancellationToken, Task<int>> runNode)
     {
         var root = new RootCommand(

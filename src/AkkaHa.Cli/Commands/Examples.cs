@@ -58,7 +58,6 @@ internal static class Examples
         : All.Where(example => $"{example.Line} ".StartsWith($"akkaha {path} ", StringComparison.Ordinal)
             || example.AlsoAt.Contains(path));
 
-    /// <summary>Adds the examples to the help of every command.</summary>
     public static void AddTo(RootCommand root)
     {
         var help = root.Options.OfType<HelpOption>().Single();

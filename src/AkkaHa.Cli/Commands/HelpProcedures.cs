@@ -50,7 +50,6 @@ internal static class HelpProcedures
         ],
     }.ToImmutableDictionary();
 
-    /// <summary>All commands that the steps name.</summary>
     public static IEnumerable<string> Commands => _all.Values.SelectMany(procedures => procedures)
         .SelectMany(procedure => procedure.Lines).Select(line => line.Command)
         .Where(command => command.StartsWith("akkaha ", StringComparison.Ordinal));

@@ -32,7 +32,6 @@ internal static class Input
 
     public static NodeName Node(string text) => new(text.Trim());
 
-    /// <summary>An option's duration; null if the option is omitted.</summary>
     public static TimeSpan? Duration(ParseResult parsed, Option<string?> option) =>
         parsed.GetValue(option) is { } text ? Duration(text, option.Name) : null;
 

@@ -52,7 +52,6 @@ internal static class OperatorCommand
     public static Task Commit(OperatorClient client, NodeEndpoint endpoint, LogCommand command) =>
         PrintCommit(client.Ask(endpoint, new Submit(command)));
 
-    /// <summary>Waits for a command to be committed, and prints the index of its entry.</summary>
     public static async Task PrintCommit(Task<CommandAccepted> order) =>
         await Console.Out.WriteLineAsync(
             FormattableString.Invariant($"committed as entry {(await order.ConfigureAwait(false)).Index}"))

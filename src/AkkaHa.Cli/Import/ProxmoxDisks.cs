@@ -34,7 +34,6 @@ internal sealed partial class ProxmoxDisks(
         ["ssd"] = "rotation_rate",
     }.ToImmutableDictionary();
 
-    /// <summary>Whether a key names a disk or a CD-ROM drive.</summary>
     public static bool IsDrive(string key) => DriveKey().IsMatch(key);
 
     /// <summary>Whether a drive is a CD-ROM drive. This includes the cloud-init drive.</summary>
@@ -96,10 +95,8 @@ internal sealed partial class ProxmoxDisks(
         return new DiskDefinition(name, storage.PathOf(volume)) { Format = storage.FormatOf(volume) };
     }
 
-    /// <summary>The bus in a drive's name.</summary>
     public static string Bus(string key) => key.TrimEnd("0123456789".ToCharArray());
 
-    /// <summary>The number in a drive's name.</summary>
     public static int Number(string key) => int.Parse(key.AsSpan(Bus(key).Length), CultureInfo.InvariantCulture);
 
     private static IEnumerable<string> Options(ProxmoxValue value)

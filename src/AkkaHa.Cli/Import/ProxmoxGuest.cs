@@ -11,7 +11,6 @@ namespace AkkaHa.Cli.Import;
 /// <param name="Notes">What was not imported, for the operator to review.</param>
 internal sealed record ImportedGuest(ResourceDefinition Definition, ImmutableList<string> Notes)
 {
-    /// <summary>Its group; null if it has none.</summary>
     public ResourceGroup? Group { get; init; }
 
     /// <summary>The affinity rules that name it, with all their resources.</summary>
@@ -110,7 +109,6 @@ internal static class ProxmoxGuest
         return new ImportedGuest(definition, notes.ToImmutable()) { Group = ours.Group, Rules = ours.Rules };
     }
 
-    /// <summary>The QEMU option for a device's position in the boot order.</summary>
     public static string BootIndex(int position) => string.Create(CultureInfo.InvariantCulture, $"bootindex={FirstBootIndex + position}");
 
     private static bool IsNic(string key) => ProxmoxDisks.Bus(key) == "net" && key.Length > "net".Length;

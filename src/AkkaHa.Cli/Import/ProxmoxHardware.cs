@@ -26,7 +26,6 @@ internal static partial class ProxmoxHardware
     private const string WindowsMachine = "5.1";
     private static readonly Version _pinsWindows = new(9, 1);
 
-    /// <summary>Whether an <c>ostype</c> is Windows.</summary>
     public static bool IsWindows(string? osType) => osType is not null && osType.StartsWith('w');
 
     /// <summary>The machine type without Proxmox's revision (<c>+pve0</c>), which other QEMU builds reject.</summary>

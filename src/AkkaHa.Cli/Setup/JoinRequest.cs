@@ -51,7 +51,6 @@ internal sealed record JoinRequest(NodeName Node, string? Address, string? Fqdn,
             ? text
             : throw new FormatException($"{option}: '{text}' is not a host name or an IP address.");
 
-    /// <summary>The options for the inviting node, quoted for its shell.</summary>
     public IEnumerable<string> RemoteArguments()
     {
         (string Option, string? Value)[] options =

@@ -17,7 +17,6 @@ internal sealed record SetupAnswers
     /// <summary>The port of the web page and the API.</summary>
     public const int ApiPort = 4480;
 
-    /// <summary>Each node with its address.</summary>
     public required ImmutableSortedDictionary<NodeName, string> Nodes { get; init; }
 
     /// <summary>A node that only votes; null if all nodes run guests.</summary>
@@ -39,10 +38,8 @@ internal sealed record SetupAnswers
     /// <summary>Whether softdog's timeout counts as a proof.</summary>
     public bool AcceptsSoftdog { get; init; }
 
-    /// <summary>The address of each node's BMC.</summary>
     public ImmutableSortedDictionary<NodeName, string> Bmcs { get; init; } = ImmutableSortedDictionary<NodeName, string>.Empty;
 
-    /// <summary>The user name for the BMCs.</summary>
     public string BmcUser { get; init; } = "";
 
     /// <summary>Parses <c>pve1=10.0.0.1,pve2=10.0.0.2</c>. Spaces and semicolons also separate entries.</summary>

@@ -80,7 +80,6 @@ internal sealed class SetupFiles(string directory)
         return text.Append("}\n").ToString();
     }
 
-    /// <summary>The content of a node's <c>node.conf</c>.</summary>
     public string NodeText(NodeName node, string address, int memoryMib, bool hasKvm) => string.Create(CultureInfo.InvariantCulture, $$"""
         # This node's settings. See reference.conf for all settings and their defaults.
         include {{Quoted(Cluster)}}

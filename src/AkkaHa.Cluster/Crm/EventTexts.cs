@@ -11,7 +11,6 @@ namespace AkkaHa.Cluster.Crm;
 /// <summary>Translates committed entries into events for operators.</summary>
 internal static class EventTexts
 {
-    /// <summary>The events of an applied entry; empty if it is not worth reporting.</summary>
     public static IEnumerable<RecordEvent> Of(LogEntry entry, ClusterState before, ClusterState after) =>
         new[] { Of(entry, after), SlowRecovery(entry, before, after), Reset(entry, before) }
             .OfType<RecordEvent>()

@@ -149,7 +149,6 @@ internal sealed class StatusReport(
         return seconds > 0 ? FormattableString.Invariant($"in progress for {seconds} s") : null;
     }
 
-    /// <summary>The progress of a live migration, as last reported by its source.</summary>
     private static string? MigrationProgressText(ResourceRecord resource, Observations? observed) =>
         resource.Migration is { } migration
             ? MigrationText.Progress(observed?.Reports.GetValueOrDefault(migration.Source.Node)?.Of(resource.Id))

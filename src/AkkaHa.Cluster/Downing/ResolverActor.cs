@@ -19,7 +19,6 @@ namespace AkkaHa.Cluster.Downing;
 /// </summary>
 internal sealed class ResolverActor : TimedActor
 {
-    /// <summary>The role of nodes that may host the CRM.</summary>
     public const string CrmRole = "crm";
 
     private sealed record CheckDue : INoSerializationVerificationNeeded;

@@ -39,7 +39,6 @@ internal sealed class ConfirmationCheckActor : TimedActor
         Receive<ReceiveTimeout>(_ => End(null));
     }
 
-    /// <inheritdoc />
     protected override void PreStart()
     {
         Context.SetReceiveTimeout(Confirmation.DeviceTimeout);

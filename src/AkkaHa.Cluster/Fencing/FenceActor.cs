@@ -94,13 +94,10 @@ internal sealed class FenceActor : TimedActor
 
     private NodeName Target => _order.Attempt.Boot.Node;
 
-    /// <inheritdoc />
     protected override void PreStart() => Do(_operation.Begin(_order, _node.Nodes.Keys));
 
-    /// <inheritdoc />
     protected override void PostRestart(Exception reason) => Do(_operation.Begin(_order with { IsResumed = true }, _node.Nodes.Keys));
 
-    /// <inheritdoc />
     protected override void PostStop()
     {
         base.PostStop();

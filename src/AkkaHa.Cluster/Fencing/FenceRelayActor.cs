@@ -27,7 +27,6 @@ internal sealed class FenceRelayActor : ReceiveActor
         Receive<FenceRelay>(OnOrder);
     }
 
-    /// <inheritdoc />
     protected override void PostStop()
     {
         foreach (var node in _inProgress.Keys.ToList())

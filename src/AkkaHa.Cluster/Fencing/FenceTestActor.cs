@@ -73,7 +73,6 @@ internal sealed partial class FenceTestActor : TimedActor
             $"{_node.Self}: the fence devices could not be tested: {m.Cause.Message}")));
     }
 
-    /// <inheritdoc />
     protected override void PreStart()
     {
         if (_uuid is { } own)

@@ -28,7 +28,6 @@ internal sealed class FencingSupervisor : ReceiveActor
         Context.System.EventStream.Subscribe(Self, typeof(SettingsReloaded));
     }
 
-    /// <inheritdoc />
     protected override SupervisorStrategy SupervisorStrategy() =>
         new OneForOneStrategy(maxNrOfRetries: -1, withinTimeMilliseconds: -1, localOnlyDecider: _ => Directive.Restart);
 

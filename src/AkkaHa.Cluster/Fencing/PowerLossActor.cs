@@ -63,7 +63,6 @@ internal sealed class PowerLossActor : TimedActor
 
     private NodeName Target => _reading.Member.Node;
 
-    /// <inheritdoc />
     protected override void PreStart()
     {
         // The replica knows which devices are trusted. If it does not reply, nothing is read.

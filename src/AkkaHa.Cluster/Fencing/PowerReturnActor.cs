@@ -46,7 +46,6 @@ internal sealed class PowerReturnActor : TimedActor
         Receive<ReceiveTimeout>(_ => End());
     }
 
-    /// <inheritdoc />
     protected override void PreStart()
     {
         Context.SetReceiveTimeout(PowerReturn.ReadTimeout);

@@ -37,13 +37,11 @@ internal sealed class SentryActor : ReceiveActor
         });
     }
 
-    /// <inheritdoc />
     protected override void PreStart()
     {
         var self = Self;
         _watch = _sentry.Watch(observation => self.Tell(observation));
     }
 
-    /// <inheritdoc />
     protected override void PostStop() => _watch?.Dispose();
 }

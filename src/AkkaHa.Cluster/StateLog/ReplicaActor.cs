@@ -16,7 +16,6 @@ namespace AkkaHa.Cluster.StateLog;
 /// </summary>
 internal sealed class ReplicaActor : ReceivePersistentActor
 {
-    /// <summary>The replica's id in its journal.</summary>
     public const string Id = "akkaha-statelog";
 
     private readonly LocalNode _node;

@@ -79,7 +79,6 @@ public sealed partial record Observations
     /// <summary>When this CRM first saw a resource's current start or stop; null if it has none.</summary>
     internal Func<ResourceRecord, TimeSpan?>? OrderedAt { get; init; }
 
-    /// <summary>How long a resource has been starting or stopping; zero if it is doing neither.</summary>
     internal TimeSpan TimeTakenBy(ResourceRecord resource) => Now - (OrderedAt?.Invoke(resource) ?? Now);
 
     /// <summary>The resources that are not moved for a while, because a migration has just failed.</summary>

@@ -28,7 +28,6 @@ internal sealed record BoundProof(BoundCase Case, Configuration Configuration, E
     public BoundQuestion Question =>
         new(Case.Boot, Case.DenialIndex, Configuration.Version, Epoch) { CountsStorage = Case.HasAreas };
 
-    /// <summary>Whether the boot is proven dead.</summary>
     public bool IsProven => HasEnded || (HasLeaseExpired && StorageRemaining == TimeSpan.Zero);
 
     private bool HasLeaseExpired =>
@@ -47,7 +46,6 @@ internal sealed record BoundProof(BoundCase Case, Configuration Configuration, E
     public Proof Proof =>
         new(Case.Boot, ProofKind.Bound, HasEnded ? "its storage heartbeat" : "the self-fence bound", Case.DenialIndex);
 
-    /// <summary>What the proof is waiting for, as a text for operators.</summary>
     public string Describe()
     {
         // Without a watchdog there is no deadline to report.

@@ -18,7 +18,6 @@ internal abstract record BoundStep
     /// <summary>Report a node's progress to operators. The text is empty once the wait is over.</summary>
     public sealed record Report(NodeName Node, string Text) : BoundStep;
 
-    /// <summary>The boot is dead.</summary>
     public sealed record Prove(Proof Proof) : BoundStep;
 }
 

@@ -46,7 +46,6 @@ internal sealed record Confirmation(BoundCase Case, string By, Configuration Con
                 + "Check 'akkaha status' and the machine again."
         : null;
 
-    /// <summary>Whether the node is already proven off, so that a confirmation changes nothing.</summary>
     public static bool IsNeedless(ClusterState committed, NodeName name) =>
         committed.Nodes[name] is { Condition: NodeCondition.Offline, HostMayBeOn: false };
 
@@ -78,7 +77,6 @@ internal sealed record Confirmation(BoundCase Case, string By, Configuration Con
     public bool IsAccepted => !IsContradicted
         && Configuration.IsMajority(Answers.Values.Where(a => a.LeaseLeft == TimeSpan.Zero).Select(a => a.From.Node));
 
-    /// <summary>Whether every voter has answered.</summary>
     public bool IsAnswered => Configuration.Voters.Keys.All(Answers.ContainsKey);
 
     /// <summary>Whether no further answer can change the result.</summary>
@@ -96,7 +94,6 @@ internal sealed record Confirmation(BoundCase Case, string By, Configuration Con
             AsksHosts = true,
         };
 
-    /// <summary>Why the confirmation is refused, as a sentence.</summary>
     public string RefusalReason => IsContradicted
         ? string.Create(
             CultureInfo.InvariantCulture,

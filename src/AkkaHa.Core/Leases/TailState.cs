@@ -17,7 +17,6 @@ internal sealed record TailState
 
     public static TailState Empty { get; } = new();
 
-    /// <summary>The state after the committed entries.</summary>
     public ClusterState Committed { get; private init; } = ClusterState.Empty;
 
     /// <summary>The state after all entries.</summary>

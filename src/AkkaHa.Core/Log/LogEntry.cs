@@ -13,7 +13,6 @@ namespace AkkaHa.Core.Log;
 /// <param name="Command">Its command.</param>
 public sealed record LogEntry(long Index, Epoch Epoch, LogCommand Command)
 {
-    /// <summary>The token of the orders that this entry causes.</summary>
     internal Token Token => new(Epoch, Index);
 
     /// <summary>A one-line description: <c>5@3.pve1.a SetPlacement</c>.</summary>

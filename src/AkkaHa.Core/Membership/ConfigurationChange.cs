@@ -9,7 +9,6 @@ namespace AkkaHa.Core.Membership;
 /// </summary>
 internal static class ConfigurationChange
 {
-    /// <summary>Why the voters cannot change to these in one step; null if they can.</summary>
     public static string? Refuse(Configuration current, ImmutableSortedDictionary<NodeName, Voter> next)
     {
         if (RefuseSet(next) is { } wrong)
@@ -45,7 +44,6 @@ internal static class ConfigurationChange
             _ => null,
         };
 
-    /// <summary>Why these voters cannot form a configuration; null if they can.</summary>
     public static string? RefuseSet(ImmutableSortedDictionary<NodeName, Voter> voters)
     {
         if (voters.Count is 0 or > Configuration.MaxVoters)

@@ -20,7 +20,6 @@ internal static class SilentVotes
         ImmutableSortedSet<NodeName> reached, ImmutableSortedSet<NodeName>? silent) =>
         silent is null ? reached : reached.Except(silent);
 
-    /// <summary>Whether a problem in the status is about a silent vote.</summary>
     public static bool IsProblem(string problem) => problem.StartsWith(Lead, StringComparison.Ordinal);
 
     public static IEnumerable<string> Problems(ImmutableSortedSet<NodeName> silent) => silent.Select(node => $"{Lead}{Text(node)}");

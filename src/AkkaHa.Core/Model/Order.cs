@@ -38,7 +38,6 @@ internal abstract record Order(Session Session, ResourceId Id, Token Token)
         public bool ClaimsDisks { get; init; }
     }
 
-    /// <summary>Stop the guest.</summary>
     public sealed record Stop(Session Session, ResourceId Id, Token Token) : Order(Session, Id, Token)
     {
         /// <summary>The shutdown timeout before a kill; null for the node's setting.</summary>

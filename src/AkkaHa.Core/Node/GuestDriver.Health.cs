@@ -10,10 +10,8 @@ namespace AkkaHa.Core.Node;
 /// </content>
 internal sealed partial record GuestDriver
 {
-    /// <summary>Whether this node can run health checks.</summary>
     public bool ChecksHealth { get; init; }
 
-    /// <summary>Whether the hypervisor can reset guests.</summary>
     public bool Resets { get; init; }
 
     private HealthCheck? Check { get; init; }
@@ -22,7 +20,6 @@ internal sealed partial record GuestDriver
 
     private bool IsStartingUp { get; init; }
 
-    /// <summary>Sets the guest's health check.</summary>
     public GuestStep SetHealthCheck(HealthCheck? check)
     {
         if (Check == check)

@@ -13,10 +13,8 @@ internal sealed partial record GuestDriver
     /// <summary>Progress is reported in steps of this many percent of the guest's memory.</summary>
     private const int ProgressStep = 10;
 
-    /// <summary>Whether this node supports incoming migration.</summary>
     public bool Receives { get; init; }
 
-    /// <summary>Whether the hypervisor supports live migration.</summary>
     public bool Migrates { get; init; }
 
     private string? Address { get; init; }

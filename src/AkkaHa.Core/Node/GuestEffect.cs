@@ -6,16 +6,13 @@ namespace AkkaHa.Core.Node;
 /// <summary>An action that a <see cref="GuestDriver"/> requests.</summary>
 internal abstract record GuestEffect
 {
-    /// <summary>Report the guest's state to the LRM.</summary>
     public sealed record Report(GuestReport Guest) : GuestEffect;
 
-    /// <summary>Log a warning.</summary>
     public sealed record Warn(string Text) : GuestEffect;
 
     /// <summary>Record that the node had to kill the guest.</summary>
     public sealed record Killed(string Text) : GuestEffect;
 
-    /// <summary>Record why an outgoing migration failed.</summary>
     public sealed record NotSent(string Reason) : GuestEffect;
 
     /// <summary>Run the health check on this process only; null stops the checks.</summary>

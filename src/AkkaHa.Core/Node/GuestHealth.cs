@@ -44,7 +44,6 @@ internal sealed record GuestHealth(TimeSpan Since)
     /// <summary>Whether a check has passed since then.</summary>
     public bool HasPassed { get; init; }
 
-    /// <summary>Consecutive failed checks.</summary>
     public int Failures { get; init; }
 
     /// <summary>When it was reset, newest last.</summary>
@@ -91,7 +90,6 @@ internal sealed record GuestHealth(TimeSpan Since)
         is { SeemsPaused: true }
         or { State: RunState.Paused, Standstill: not (Standstill.Watchdog or Standstill.Asleep) };
 
-    /// <summary>Applies the result of a check.</summary>
     public (GuestHealth Next, HealthStep Step) After(HealthCheck check, bool hasPassed, TimeSpan now)
     {
         if (hasPassed)

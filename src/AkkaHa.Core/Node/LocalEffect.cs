@@ -7,7 +7,6 @@ namespace AkkaHa.Core.Node;
 /// <summary>An action that the <see cref="LocalManager"/> requests.</summary>
 internal abstract record LocalEffect
 {
-    /// <summary>Send a full report to the CRM.</summary>
     public sealed record Report : LocalEffect;
 
     /// <summary>Request a fresh lease round, for which the order waits.</summary>
@@ -45,7 +44,6 @@ internal abstract record LocalEffect
     /// <param name="Warning">Why it is unknown whether a guest runs here; null if it is known.</param>
     public sealed record EndLeave(bool IsCommitted, string? Warning = null) : LocalEffect;
 
-    /// <summary>Log a message.</summary>
     public sealed record WriteLog(string Text, bool IsWarning = false) : LocalEffect;
 
     /// <summary>An input for one guest's <see cref="GuestDriver"/>.</summary>
@@ -74,6 +72,5 @@ internal abstract record LocalEffect
     /// <summary>A copy was spawned and never resumed, and no start is in progress.</summary>
     public sealed record LeftOver(ResourceId Id) : ForGuest(Id);
 
-    /// <summary>A process of the guest has exited.</summary>
     public sealed record Exited(ResourceId Id, GuestExit Exit) : ForGuest(Id);
 }

@@ -117,7 +117,6 @@ internal sealed partial record LocalManager
         .Do(new LocalEffect.WriteLog(
             $"running guests could not be listed ({why}); the CRM's query is still pending", IsWarning: true));
 
-    /// <summary>Applies the result of a scan.</summary>
     public LocalStep Scanned(IReadOnlyList<RunningGuest> guests, bool isArmed = true)
     {
         var next = this with

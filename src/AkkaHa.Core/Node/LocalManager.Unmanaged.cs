@@ -77,7 +77,6 @@ internal sealed partial record LocalManager
             : (next with { IsClosed = true }).Do(new LocalEffect.FindUnmanaged(Guests, IsLeaving: true));
     }
 
-    /// <summary>Applies the result of the search for unmanaged instances.</summary>
     public LocalStep UnmanagedFound(LocalEffect.FindUnmanaged search, IReadOnlyList<RunningGuest> unmanaged)
     {
         if (!search.IsLeaving && IsFindingUnmanaged)
@@ -104,7 +103,6 @@ internal sealed partial record LocalManager
     public LocalStep Stay(string? warning = null) =>
         (this with { IsClosed = false }).Do(new LocalEffect.EndLeave(IsCommitted: false, warning));
 
-    /// <summary>A session's leave is committed.</summary>
     public LocalStep Left(Session session) =>
         session == Session && IsLeaving ? Do(new LocalEffect.EndLeave(IsCommitted: true)) : Do();
 }

@@ -55,13 +55,11 @@ internal sealed partial record LocalManager(Session Session)
         : fault.Kind == DrillKind.Storage ? (this, true)
         : (this with { LastDrill = Math.Max(LastDrill, fault.Drill) }, fault.Drill > LastDrill);
 
-    /// <summary>The guests that were removed from HA and are still alive here.</summary>
     public IEnumerable<ResourceDefinition> RemovedButAlive(ClusterState committed) =>
         from resource in committed.Resources.Values
         where resource.Removed && Guests.GetValueOrDefault(resource.Id) is { IsReleased: false }
         select resource.Definition;
 
-    /// <summary>Handles an order from the CRM.</summary>
     public LocalStep Take(Order order)
     {
         if (IsClosed
@@ -148,7 +146,6 @@ internal sealed partial record LocalManager(Session Session)
             .Then(m => m.IsLeaveDeferred ? m.Leave() : m.Do());
     }
 
-    /// <summary>A guest's process has exited.</summary>
     public LocalStep OnExit(GuestExit exit)
     {
         var next = this with { ExitedDuringScan = ExitedDuringScan.Add(exit.ProcessId) };

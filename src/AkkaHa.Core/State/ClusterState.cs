@@ -80,7 +80,6 @@ public sealed record ClusterState : IStateSnapshot
     /// </summary>
     public ImmutableSortedSet<NodeName> LeftOut { get; init; } = [];
 
-    /// <summary>The refusal of a command that names a node which <see cref="Nodes"/> lacks.</summary>
     internal string NoSuchHost(NodeName name) =>
         $"{name}: "
         + $"{(Configuration?.Voters.ContainsKey(name) == true ? "it is an arbiter" : "it is not a cluster node")}, "

@@ -111,7 +111,6 @@ internal static class ClusterStateMachine
         return applied with { State = applied.State with { AppliedIndex = entry.Index } };
     }
 
-    /// <summary>Why the state machine would refuse the command; null if it would apply it.</summary>
     public static string? Refusal(ClusterState state, LogCommand command) => command switch
     {
         // These come by the thousand, so they are checked without building a new state.

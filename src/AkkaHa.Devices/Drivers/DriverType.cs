@@ -57,7 +57,6 @@ internal abstract class DriverType(string name)
 
     public abstract IHypervisor Create(DriverNode node, DriverTools host);
 
-    /// <summary>The program that must be installed, if any.</summary>
     public virtual string? Program(DriverNode node) => null;
 
     /// <summary>For <c>akkaha node check</c>: why no guest can start here; null if nothing is wrong.</summary>

@@ -23,10 +23,8 @@ public interface IAlert
 internal sealed class AlertCommand(
     IReadOnlyList<string> command, IReadOnlySet<string> kinds, TimeSpan timeout, IToolRunner tools) : IAlert
 {
-    /// <inheritdoc />
     public bool Tells(string kind) => kinds.Contains(kind);
 
-    /// <inheritdoc />
     public async Task<string?> RaiseAsync(NodeName node, StoredEvent happened)
     {
         try

@@ -18,28 +18,20 @@ internal sealed class IdentifiedDevice(IFenceDevice device, PowerOwners owners, 
 
     private readonly ConcurrentDictionary<NodeName, (long At, TimeSpan Took)> _identified = new();
 
-    /// <inheritdoc />
     public string Name => device.Name;
 
-    /// <inheritdoc />
     public string Kind => device.Kind;
 
-    /// <inheritdoc />
     public string Means => device.Means;
 
-    /// <inheritdoc />
     public bool ReadsMachine => device.ReadsMachine;
 
-    /// <inheritdoc />
     public bool MayBeOutlet => device.MayBeOutlet;
 
-    /// <inheritdoc />
     public bool ProvesOff => device.ProvesOff;
 
-    /// <inheritdoc />
     public bool SwitchesPower => device.SwitchesPower;
 
-    /// <inheritdoc />
     public SystemUuid? ExpectedUuid => device.ExpectedUuid;
 
     /// <summary>Wraps every device in the levels. A device that serves several nodes gets one wrapper.</summary>
@@ -54,19 +46,15 @@ internal sealed class IdentifiedDevice(IFenceDevice device, PowerOwners owners, 
             node => node.Key, node => node.Value.ConvertAll(level => level.ConvertAll(d => identified[d])));
     }
 
-    /// <inheritdoc />
     public Task<IReadOnlyList<string>> CheckAsync(
         IReadOnlyCollection<NodeName> nodes, CancellationToken cancellationToken = default) =>
         device.CheckAsync(nodes, cancellationToken);
 
-    /// <inheritdoc />
     public Task<SystemUuid?> IdentifyAsync(NodeName node, CancellationToken cancellationToken = default) =>
         device.IdentifyAsync(node, cancellationToken);
 
-    /// <inheritdoc />
     public Task WithdrawAsync(NodeName node) => device.WithdrawAsync(node);
 
-    /// <inheritdoc />
     public async Task<PowerReading> StatusAsync(NodeName node, CancellationToken cancellationToken = default)
     {
         var reading = await device.StatusAsync(node, cancellationToken).ConfigureAwait(false);
@@ -76,15 +64,12 @@ internal sealed class IdentifiedDevice(IFenceDevice device, PowerOwners owners, 
                 : reading;
     }
 
-    /// <inheritdoc />
     public Task<FenceOutcome> OffAsync(NodeName node, CancellationToken cancellationToken = default) =>
         SwitchAsync(node, PowerState.Off, device.OffAsync, cancellationToken);
 
-    /// <inheritdoc />
     public Task<FenceOutcome> FenceAsync(Boot boot, CancellationToken cancellationToken = default) =>
         SwitchAsync(boot.Node, PowerState.Off, (_, stop) => device.FenceAsync(boot, stop), cancellationToken);
 
-    /// <inheritdoc />
     public Task<FenceOutcome> OnAsync(NodeName node, CancellationToken cancellationToken = default) =>
         SwitchAsync(node, PowerState.On, device.OnAsync, cancellationToken);
 

@@ -95,7 +95,6 @@ public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
         return [.. found.Values];
     }
 
-    /// <summary>The links that udev has created for a device.</summary>
     internal static IEnumerable<string> LinksOf(DeviceNumber device) =>
         Lines($"/run/udev/data/b{device}").Where(line => line.StartsWith("S:", StringComparison.Ordinal))
             .Select(line => "/dev/" + line[2..]);

@@ -5,7 +5,6 @@ namespace AkkaHa.Devices.Storage;
 /// <summary>Where a storage keeps its owner records. Reads and updates may hang with the storage.</summary>
 internal interface IRecordStore
 {
-    /// <summary>The store of a storage that keeps records.</summary>
     static IRecordStore Of(StorageDefinition storage) =>
         storage.Ceph is { } pool ? new CephRecordStore(pool) : new FileRecordStore(storage);
 

@@ -84,7 +84,6 @@ public sealed record StorageDefinition(string Name, StorageType Type, string Pat
         return Type is StorageType.Rbd or StorageType.Iscsi ? disk : $"{Path.TrimEnd('/')}/{disk}";
     }
 
-    /// <summary>Whether a disk that QEMU reaches over the network is on it.</summary>
     internal bool HasRemoteDisk(string path)
     {
         if (Ceph is not null)

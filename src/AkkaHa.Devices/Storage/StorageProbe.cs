@@ -66,7 +66,6 @@ internal sealed class StorageProbe(StorageDefinition storage, NodeName node, ITo
 
     public StorageDefinition Storage => storage;
 
-    /// <summary>The probe that suits one of a node's storages.</summary>
     public static IStorageProbe For(
         StorageDefinition storage, IEnumerable<StorageDefinition> all, NodeName node,
         IToolRunner tools, TimeProvider time)

@@ -43,7 +43,6 @@ internal sealed record DrillReport
 
     public bool Passed => Issues.IsEmpty;
 
-    /// <summary>Converts it to the client's model, which is printed and saved.</summary>
     public Client.DrillReport ToClientReport() => new()
     {
         Drill = Drill,

@@ -42,7 +42,6 @@ internal static class FirstWrites
         return [.. timeline.Concat(writes).OrderBy(moment => moment.At)];
     }
 
-    /// <summary>An issue for each VM that did not write.</summary>
     public static IEnumerable<string> Missing(IEnumerable<VmRecovery> vms) =>
         from vm in vms where vm.Recovery is null select $"{vm.Id} did not fail over from {vm.From} and write in time";
 }

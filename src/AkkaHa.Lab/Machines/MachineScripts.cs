@@ -91,7 +91,6 @@ internal static class MachineScripts
 
         """;
 
-    /// <summary>Quotes a string as one shell argument.</summary>
     public static string Quote(string text) => "'" + text.Replace("'", "'\\''", StringComparison.Ordinal) + "'";
 
     private static IEnumerable<string> Starter(LabMachineSettings settings) =>

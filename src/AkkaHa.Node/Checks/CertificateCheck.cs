@@ -10,7 +10,6 @@ internal sealed class CertificateCheck(NodeSettings settings, TimeProvider time)
 {
     private static readonly string[] _migrationFiles = ["ca-cert.pem", "server-cert.pem", "client-cert.pem"];
 
-    /// <summary>The reasons why a certificate would be rejected now.</summary>
     public IReadOnlyList<string> Problems()
     {
         var inspection = Inspect();

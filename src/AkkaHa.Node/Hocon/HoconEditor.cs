@@ -23,7 +23,6 @@ internal sealed class HoconEditor
         ReadEntries([], isList: false, depth: 0);
     }
 
-    /// <summary>The fields and items in the order of the text.</summary>
     public IEnumerable<HoconSpan> Spans => _spans.OrderBy(span => span.Start);
 
     private TokenKind Kind => _tokens[_next].Kind;

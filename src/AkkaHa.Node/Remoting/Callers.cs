@@ -27,6 +27,5 @@ internal sealed class Callers
         return !_since.TryRemove(address, out var caller) || caller is null || caller.Equals(peer);
     }
 
-    /// <summary>The address that a peer listens on.</summary>
     public static string AddressOf(Handshake peer) => FormattableString.Invariant($"{peer.Origin?.Host}:{peer.Origin?.Port}");
 }

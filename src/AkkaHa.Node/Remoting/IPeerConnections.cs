@@ -5,7 +5,6 @@ namespace AkkaHa.Node.Remoting;
 /// <summary>The remoting connections to other nodes.</summary>
 internal interface IPeerConnections
 {
-    /// <summary>Whether messages flow to and from a peer.</summary>
     bool IsFlowing(Address peer);
 
     /// <summary>Closes all connections to a stalled peer. Akka.Remote reconnects for the next message.</summary>

@@ -43,7 +43,6 @@ internal sealed class NodeAssociation : AssociationHandle
     /// <summary>Called with the reason when the peer refuses the connection.</summary>
     public Action<string> Refused { get; init; } = _ => { };
 
-    /// <summary>Called when the peer's handshake arrives.</summary>
     public Action<Handshake> HandshakeReceived { get; init; } = _ => { };
 
     /// <summary>Returns the message to send before closing, or null.</summary>
@@ -72,7 +71,6 @@ internal sealed class NodeAssociation : AssociationHandle
             _end.CancelAfter(FlushTimeout);
     }
 
-    /// <summary>Whether this side has aborted the connection.</summary>
     public bool IsAborted { get; private set; }
 
     /// <summary>Aborts the connection, unless it closes by itself within <paramref name="after"/>.</summary>

@@ -21,7 +21,6 @@ internal sealed class SettingsFile(string name, Config own, HoconObject defaults
 
     public KnownKeys Known { get; } = new();
 
-    /// <summary>Warnings about values that are valid but probably unintended.</summary>
     public List<string> Warnings { get; } = [];
 
     /// <summary>The whole file, merged with the defaults.</summary>
@@ -33,7 +32,6 @@ internal sealed class SettingsFile(string name, Config own, HoconObject defaults
     /// <summary>Whether a value comes from the file and not from the defaults.</summary>
     public static bool IsExplicit(HoconValue value) => value.Position is { IsNone: false, Source: not ReferenceName };
 
-    /// <summary>Whether there is a section <c>akkaha.NAME</c>.</summary>
     public static bool IsSection(string name) =>
         Reference.Value.Fields["akkaha"].GetObject().Fields.TryGetValue(name, out var section)
         && section is HoconObject;

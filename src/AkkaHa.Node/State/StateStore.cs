@@ -137,7 +137,6 @@ public static class StateStore
         }
     }
 
-    /// <summary>Starts a reader that replies to a caller outside the actor system.</summary>
     private sealed class ReaderLauncher : ReceiveActor
     {
         public ReaderLauncher(NodeName node, Func<Replica, ImmutableArray<JournalEvent>> then) => Receive<Begin>(_ =>

@@ -43,7 +43,6 @@ internal sealed class Guest(VmDefinition definition, Token token, Boot boot, int
     /// <summary>Whether it was paused manually, outside any migration.</summary>
     public bool IsSuspended { get; set; }
 
-    /// <summary>The stage of its outgoing migration.</summary>
     public MigrationStage Stage { get; set; }
 
     /// <summary>The target of that migration, as <c>node:pid</c>.</summary>

@@ -16,7 +16,6 @@ internal sealed class Mailbox(Machine machine)
 
     public bool HasOrder => _order != SbdCommand.Clear;
 
-    /// <summary>Whether the machine can read the SBD disks.</summary>
     public bool IsReadable
     {
         get => _isReadable;

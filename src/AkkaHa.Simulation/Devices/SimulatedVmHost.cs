@@ -195,7 +195,6 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
         return new Subscription(() => _watchers.Remove(onExit));
     }
 
-    /// <summary>Reports a guest's exit to the watchers, as a step of this process.</summary>
     public void ReportExit(GuestExit exit) => process.Post(
         _ =>
         {

@@ -53,7 +53,6 @@ internal sealed class EventLoop : ISimulatedMachine
     /// <summary>The process for work that belongs to no machine: the network, faults and operators.</summary>
     public SimulatedProcess Outside => _outside;
 
-    /// <summary>The process whose step is running.</summary>
     public SimulatedProcess Running => _running ?? _outside;
 
     TimeProvider ISimulatedMachine.Clock => Running.Time;

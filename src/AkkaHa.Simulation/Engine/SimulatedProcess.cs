@@ -36,7 +36,6 @@ internal sealed class SimulatedProcess
     /// <summary>Runs continuations of tasks as steps of the process.</summary>
     public TaskScheduler TaskScheduler => _tasks;
 
-    /// <summary>The random number generator that Akka.NET uses in this process.</summary>
     public Random Random { get; }
 
     public TimeSpan WallClockOffset { get; private set; }

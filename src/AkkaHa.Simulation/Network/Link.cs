@@ -24,6 +24,5 @@ internal sealed class Host
 {
     public bool HasPower { get; set; } = true;
 
-    /// <summary>The ports that its processes listen on.</summary>
     public Dictionary<int, SimulatedTransport> Listeners { get; } = [];
 }

@@ -37,7 +37,6 @@ internal sealed class Shortcut(SimulatedTransport from, Address to)
         return false;
     }
 
-    /// <summary>Records that a message was passed to Akka.Remote.</summary>
     public void NoteRemoteSend() => _lastRemoteSend = from.Process.Loop.Elapsed;
 
     /// <summary>If the connection is unknown, sends a signpost behind the messages passed to Akka.Remote.</summary>
@@ -72,7 +71,6 @@ internal sealed class Shortcut(SimulatedTransport from, Address to)
         /// <summary>Called just before Akka.Remote writes it to a connection.</summary>
         public void OnSending() => shortcut.From.OutgoingSignpost = this;
 
-        /// <summary>Called when the peer reads it.</summary>
         public void OnReceived()
         {
             if (Connection is not null)
@@ -93,13 +91,10 @@ internal sealed class SignpostSerializer(ExtendedActorSystem system) : Serialize
 {
     private readonly Dictionary<long, Shortcut.Signpost> _signposts = system.Settings.Setup.Get<NetworkSetup>().Value.Network.Signposts;
 
-    /// <inheritdoc/>
     public override int Identifier => 4401;
 
-    /// <inheritdoc/>
     public override bool IncludeManifest => false;
 
-    /// <inheritdoc/>
     public override byte[] ToBinary(object obj)
     {
         var signpost = (Shortcut.Signpost)obj;
@@ -111,7 +106,6 @@ internal sealed class SignpostSerializer(ExtendedActorSystem system) : Serialize
         return bytes;
     }
 
-    /// <inheritdoc/>
     public override object FromBinary(byte[] bytes, Type? type)
     {
         var signpost = _signposts[BinaryPrimitives.ReadInt64LittleEndian(bytes)];

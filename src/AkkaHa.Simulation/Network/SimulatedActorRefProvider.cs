@@ -13,7 +13,6 @@ internal sealed class SimulatedActorRefProvider(string systemName, Settings sett
     /// <summary>Null until the actor system has created its transport.</summary>
     public SimulatedTransport? Network { get; set; }
 
-    /// <inheritdoc/>
     protected override IInternalActorRef CreateRemoteRef(ActorPath actorPath, Address localAddress) =>
         new ShortcutRef(this, localAddress, actorPath);
 }
@@ -26,14 +25,12 @@ internal sealed class ShortcutRef(SimulatedActorRefProvider provider, Address lo
 
     private Shortcut? Shortcut => _shortcut ??= provider.Network?.ShortcutTo(Path.Address);
 
-    /// <inheritdoc/>
     public override void SendSystemMessage(ISystemMessage message)
     {
         Shortcut?.NoteRemoteSend();
         base.SendSystemMessage(message);
     }
 
-    /// <inheritdoc/>
     protected override void TellInternal(object message, IActorRef sender)
     {
         if (Shortcut?.TrySend(this, message, sender) == true)

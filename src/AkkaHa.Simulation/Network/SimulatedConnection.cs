@@ -100,16 +100,12 @@ internal sealed class SimulatedConnection
 
         public SimulatedTransport Transport { get; }
 
-        /// <summary>The peer's transport.</summary>
         public SimulatedTransport There => Other.Transport;
 
-        /// <summary>Whether the peer's handshake has arrived.</summary>
         public bool HasHandshake { get; private set; }
 
-        /// <summary>When the last frame arrived.</summary>
         public TimeSpan? ReceivedAt { get; private set; }
 
-        /// <summary>Whether this side has aborted the connection.</summary>
         public bool IsAborted { get; private set; }
 
         public SimulatedStream Out { get; }

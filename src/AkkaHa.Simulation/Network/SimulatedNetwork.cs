@@ -26,7 +26,6 @@ internal sealed class SimulatedNetwork(EventLoop loop)
 
     public Dictionary<long, Shortcut.Signpost> Signposts { get; } = [];
 
-    /// <summary>The process in which the network's own steps run.</summary>
     public SimulatedProcess Process => loop.Outside;
 
     public Link Link(string from, string to)
@@ -111,7 +110,6 @@ internal sealed class SimulatedNetwork(EventLoop loop)
         return answer.Task;
     }
 
-    /// <summary>An actor system's ends of its open connections.</summary>
     internal IEnumerable<SimulatedConnection.End> EndsOf(SimulatedTransport transport) =>
         _connections.SelectMany(c => new[] { c.Dialler, c.Dialled }).Where(e => e.Transport == transport && !e.IsClosed);
 

@@ -46,7 +46,6 @@ internal sealed class AvailabilityOracle(OracleBoard board, SimulatedWorld world
         _mayReadOff |= kind is FaultKind.BmcReset or FaultKind.BmcsCrossed or FaultKind.BmcOfStranger;
     }
 
-    /// <summary>The lease guard kills a guest.</summary>
     public void GateKills(Machine machine, Guest guest)
     {
         Check(machine, guest, "kills");

@@ -36,7 +36,6 @@ internal sealed class LogOracle(OracleBoard board)
 
     public IReadOnlyList<LogEntry> CommittedEntries => _committed;
 
-    /// <summary>The voters of the latest committed configuration.</summary>
     public ImmutableSortedDictionary<NodeName, Voter> Voters { get; private set; } = ImmutableSortedDictionary<NodeName, Voter>.Empty;
 
     /// <summary>The node whose CRM committed last; null before the first.</summary>

@@ -50,7 +50,6 @@ internal sealed class OracleBoard
 
     public BlockerOracle Blockers { get; }
 
-    /// <summary>The state that results from the committed entries.</summary>
     public ClusterState State => _mayRun.State;
 
     public OutageRecord Outages { get; }

@@ -8,7 +8,6 @@ internal sealed class OutageRecord(SimulatedWorld world)
 {
     private readonly Dictionary<ResourceId, TimeSpan> _since = [];
 
-    /// <summary>The outages that ended, in seconds.</summary>
     public List<double> Seconds { get; } = [];
 
     public void Exits(ResourceId id, bool isMachineOn)

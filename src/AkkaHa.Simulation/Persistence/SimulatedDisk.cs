@@ -12,7 +12,6 @@ internal enum DiskHealth
     /// <summary>Every write takes seconds.</summary>
     Slow,
 
-    /// <summary>Writes fail: no space left.</summary>
     Full,
 
     /// <summary>Writes and reads fail.</summary>
@@ -100,7 +99,6 @@ internal sealed class SimulatedDisk(string node, Chance chance, Trace trace)
     public void DeleteTo(string persistenceId, long sequenceNr) =>
         _journals.GetValueOrDefault(persistenceId)?.RemoveAll(e => e.SequenceNr <= sequenceNr);
 
-    /// <summary>Takes a backup of one journal.</summary>
     public DiskCopy Copy(string persistenceId) => new(
         [.. Read(persistenceId)],
         _highest.GetValueOrDefault(persistenceId),
@@ -116,7 +114,6 @@ internal sealed class SimulatedDisk(string node, Chance chance, Trace trace)
         Keep([.. then.Select((e, n) => new Persistent(e, copy.Highest + 1 + n, persistenceId))]);
     }
 
-    /// <summary>Replaces the disk with an empty one.</summary>
     public void Wipe()
     {
         _journals.Clear();

@@ -10,7 +10,6 @@ internal sealed class SimulatedJournal : AsyncWriteJournal
 {
     private readonly SimulatedDiskSetup _setup = SimulatedDiskSetup.Of(Context.System);
 
-    /// <inheritdoc/>
     protected override Task<IImmutableList<Exception?>?> WriteMessagesAsync(IEnumerable<AtomicWrite> messages, CancellationToken stop)
     {
         var write = _setup.Disk.Begin([.. messages.SelectMany(m => (IEnumerable<IPersistentRepresentation>)m.Payload)]);
@@ -22,11 +21,9 @@ internal sealed class SimulatedJournal : AsyncWriteJournal
         });
     }
 
-    /// <inheritdoc/>
     public override Task<long> ReadHighestSequenceNrAsync(string persistenceId, long fromSequenceNr, CancellationToken stop) =>
         Task.FromResult(_setup.Disk.Highest(persistenceId));
 
-    /// <inheritdoc/>
     public override Task ReplayMessagesAsync(
         IActorContext context, string persistenceId, long fromSequenceNr, long toSequenceNr, long max,
         Action<IPersistentRepresentation> recoveryCallback)
@@ -43,7 +40,6 @@ internal sealed class SimulatedJournal : AsyncWriteJournal
         return Task.CompletedTask;
     }
 
-    /// <inheritdoc/>
     protected override Task DeleteMessagesToAsync(string persistenceId, long toSequenceNr, CancellationToken stop)
     {
         _setup.Disk.DeleteTo(persistenceId, toSequenceNr);

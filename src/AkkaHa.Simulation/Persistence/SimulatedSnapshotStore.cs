@@ -10,7 +10,6 @@ internal sealed class SimulatedSnapshotStore : SnapshotStore
 
     private List<(SnapshotMetadata Metadata, object Snapshot)> Snapshots => _setup.Disk.Snapshots;
 
-    /// <inheritdoc/>
     protected override Task<SelectedSnapshot?> LoadAsync(
         string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken stop)
     {
@@ -20,7 +19,6 @@ internal sealed class SimulatedSnapshotStore : SnapshotStore
         return Task.FromResult(newest.Metadata is null ? null : new SelectedSnapshot(newest.Metadata, newest.Snapshot));
     }
 
-    /// <inheritdoc/>
     protected override Task SaveAsync(SnapshotMetadata metadata, object snapshot, CancellationToken stop) =>
         _setup.Process.Run(async () =>
         {
@@ -32,14 +30,12 @@ internal sealed class SimulatedSnapshotStore : SnapshotStore
             Snapshots.Add((metadata, snapshot));
         });
 
-    /// <inheritdoc/>
     protected override Task DeleteAsync(SnapshotMetadata metadata, CancellationToken stop)
     {
         Snapshots.RemoveAll(s => s.Metadata.PersistenceId == metadata.PersistenceId && s.Metadata.SequenceNr == metadata.SequenceNr);
         return Task.CompletedTask;
     }
 
-    /// <inheritdoc/>
     protected override Task DeleteAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken stop)
     {
         Snapshots.RemoveAll(s => s.Metadata.PersistenceId == persistenceId

@@ -51,7 +51,6 @@ internal sealed class OperatorClient(SimulatedWorld world)
             onStatus(status);
     });
 
-    /// <summary>Adds, removes or replaces a node's vote.</summary>
     public void Change(NodeName node, ChangeVoter change)
     {
         var isSent = world.Machine(node).Daemon?.Ask(change, reply => OnChanged(change, reply)) == true;
@@ -62,7 +61,6 @@ internal sealed class OperatorClient(SimulatedWorld world)
         world.Loop.After(TimeSpan.FromSeconds(0.1), () => world.Oracles.Log.LosesVote = null);
     }
 
-    /// <summary>Asks a node for its own view of the voters.</summary>
     public void Quorum(NodeName node, Action<QuorumStatus> onStatus) =>
         world.Machine(node).Daemon?.Ask(QuorumRequest.Instance, reply =>
         {

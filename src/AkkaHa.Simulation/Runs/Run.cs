@@ -27,7 +27,6 @@ public sealed class Run
 
     private static readonly TimeSpan FirstAdd = TimeSpan.FromSeconds(10);
 
-    /// <summary>The group that some VMs are restricted to.</summary>
     private static readonly ResourceGroup Restricted = new(
         new GroupName("few"), ImmutableSortedDictionary<NodeName, int>.Empty.Add(new NodeName(Swarm.Node(1)), 1))
     {

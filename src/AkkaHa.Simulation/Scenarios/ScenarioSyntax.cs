@@ -34,7 +34,6 @@ internal static class ScenarioSyntax
     public static string Of<T>(T value)
         where T : struct, Enum => value.ToString().ToLowerInvariant();
 
-    /// <summary>Lists all values of an enum, for an error message.</summary>
     public static string AnyOf<T>()
         where T : struct, Enum => string.Join(", ", Enum.GetValues<T>().Select(Of));
 

@@ -45,7 +45,6 @@ internal sealed class WorkerProcess : IDisposable
 
     public void Kill() => _process.Kill();
 
-    /// <inheritdoc />
     public void Dispose()
     {
         Kill();

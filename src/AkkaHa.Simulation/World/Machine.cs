@@ -145,7 +145,6 @@ internal sealed class Machine
     /// </summary>
     public HashSet<string> AttachedDisks { get; } = [];
 
-    /// <summary>Whether a disk of a guest is among the <see cref="AttachedDisks"/>.</summary>
     public bool Rescues(VmDefinition guest) => guest.Disks.Any(disk => AttachedDisks.Contains(disk.Path));
 
     /// <summary>Whether this machine cannot reach any power device, although they work.</summary>
@@ -361,7 +360,6 @@ internal sealed class Machine
         then?.Invoke();
     }
 
-    /// <summary>Suspends the daemon's process.</summary>
     public void SuspendDaemon()
     {
         Daemon?.Suspend();

@@ -128,7 +128,6 @@ internal sealed class SimulatedWorld
         });
     }
 
-    /// <summary>Where a resource's guest runs now.</summary>
     public ImmutableList<NodeName> RunningOn(ResourceId id) =>
         [.. Machines.Values.Where(m => m.Guests.TryGetValue(id, out var g) && g.State == RunState.Running).Select(m => m.Name)];
 

@@ -16,7 +16,6 @@ internal sealed class Trace(Func<TimeSpan> elapsed, Action<string>? sink)
     /// <summary>The hash of all lines and steps so far.</summary>
     public string Hash => _hash.ToString("x16", CultureInfo.InvariantCulture);
 
-    /// <summary>Adds a line about a node or component.</summary>
     public void Add(string who, string text)
     {
         var line = string.Create(CultureInfo.InvariantCulture, $"{elapsed().TotalSeconds,10:0.0000} {who,-8} {text}");

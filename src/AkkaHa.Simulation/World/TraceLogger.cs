@@ -16,7 +16,6 @@ internal sealed class TraceLogger : DefaultLogger
 {
     private readonly TraceSetup _setup = Context.System.Settings.Setup.Get<TraceSetup>().Value;
 
-    /// <inheritdoc/>
     protected override void Print(LogEvent logEvent) =>
         _setup.Trace.Add(_setup.Node, $"log {logEvent.LogLevel()} {logEvent.Message}{Cause(logEvent)}");
 

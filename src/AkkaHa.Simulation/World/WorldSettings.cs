@@ -17,13 +17,11 @@ internal sealed record WorldSettings
 
     public bool HasBmcs { get; init; } = true;
 
-    /// <summary>Whether machines and their BMCs report system UUIDs.</summary>
     public bool HasSystemUuids { get; init; }
 
     /// <summary>Whether each machine is fed by two switched PDUs, as the fence level after the BMC.</summary>
     public bool HasPdus { get; init; }
 
-    /// <summary>Whether the PDUs are the first level instead.</summary>
     public bool ArePdusFirst { get; init; }
 
     /// <summary>Whether machines have mailboxes on SBD disks, as the last fence level.</summary>
@@ -108,7 +106,6 @@ internal sealed record WorldSettings
     /// <summary>The lowest level of actor logs to include in the trace; null for none.</summary>
     public string? ActorLogLevel { get; init; }
 
-    /// <summary>Whether every step of the loop goes into the trace's hash.</summary>
     public bool HashSteps { get; init; }
 
     /// <summary>Cancels the run between two steps.</summary>

@@ -23,7 +23,6 @@ internal static class ConfigCommand
             _ => async (client, node, _) => Print(await client.Ask(node, new ReloadConfig()).ConfigureAwait(false), Console.Out)),
     };
 
-    /// <summary>Prints a report, and returns the exit code for it.</summary>
     public static int Print(ConfigReport report, TextWriter output)
     {
         var changes = report.Nodes.GroupBy(node => string.Join('\n', node.Changes), node => node.Node).ToList();

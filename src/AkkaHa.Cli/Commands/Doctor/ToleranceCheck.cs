@@ -9,7 +9,6 @@ namespace AkkaHa.Cli.Commands.Doctor;
 /// <summary>Reports how long an outage a node tolerates, and how long each kind of failover takes.</summary>
 internal static class ToleranceCheck
 {
-    /// <summary>The findings for the running node.</summary>
     public static IEnumerable<Finding> Run(NodeSettings settings)
     {
         if (settings.Self.IsArbiter)

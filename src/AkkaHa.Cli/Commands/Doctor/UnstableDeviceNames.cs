@@ -9,7 +9,6 @@ namespace AkkaHa.Cli.Commands.Doctor;
 /// </summary>
 internal static partial class UnstableDeviceNames
 {
-    /// <summary>A warning for each disk of a guest that has such a name.</summary>
     public static IEnumerable<string> Warnings(ResourceDefinition guest) =>
         from use in DiskUse.Of(guest)
         where use.Identity.Path is { } path && UnstableName().IsMatch(path)

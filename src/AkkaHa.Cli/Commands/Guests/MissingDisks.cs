@@ -56,7 +56,6 @@ internal static class MissingDisks
             && Enum.TryParse<StorageType>(storage.Type, ignoreCase: true, out var type)
             && new StorageDefinition(storage.Storage, type, "", storage.IsShared).HasFiles);
 
-    /// <summary>The warning for one missing disk, with the commands that fix it.</summary>
     internal static string Text(ResourceDefinition guest, DiskUse missing, NodeName node)
     {
         var path = missing.Identity.Path!;

@@ -43,7 +43,6 @@ internal sealed class ResourceOptions
 
     public bool ChangesPlacement(ParseResult parsed) => Given(parsed).Any(option => option.Name is "--group" or "--failback");
 
-    /// <summary>Returns a function that applies the given options to a definition.</summary>
     public Func<ResourceDefinition, ResourceDefinition> Read(ParseResult parsed)
     {
         var ofFile = parsed.GetValue(_from) is { } file ? GuestReader.ReadFile(file.FullName) : null;

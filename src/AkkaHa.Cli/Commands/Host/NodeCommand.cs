@@ -36,7 +36,6 @@ internal static class NodeCommand
         };
     }
 
-    /// <summary>Prints the problems and warnings of a configuration, and returns the exit code.</summary>
     public static async Task<int> Check(FileInfo config)
     {
         var settings = SettingsReader.ReadFile(config.FullName);

@@ -12,7 +12,6 @@ internal sealed class Hold(long token, Action<Exception?>? whenLost)
     /// <summary>The timestamp at which it expires unless renewed.</summary>
     public long Until { get; set; }
 
-    /// <summary>Why the last renewal failed, if it did.</summary>
     public Exception? LastFailure { get; set; }
 
     /// <summary>Only one renewal runs at a time.</summary>

@@ -10,7 +10,6 @@ namespace AkkaHa.Core.Decisions.Audit;
 /// </summary>
 public static class Strangers
 {
-    /// <summary>For each resource, the unadmitted nodes that run it.</summary>
     internal static ILookup<ResourceId, NodeName> Guests(ClusterState state, Observations seen) => Of(state, seen)
         .SelectMany(LiveGuests, (report, id) => (Id: id, report.Session.Node))
         .ToLookup(copy => copy.Id, copy => copy.Node);

@@ -18,7 +18,6 @@ internal sealed class Rebalancing
     /// <summary>The running plan with the moves that remain; null if none runs.</summary>
     public BalancePlan? Running { get; private set; }
 
-    /// <summary>Why the cluster is not rebalanced now; null if it can be.</summary>
     public static string? Obstacle(ClusterState state, Observations seen)
     {
         if (!state.IsArmed)

@@ -12,7 +12,6 @@ internal abstract record CampaignStep
     {
     }
 
-    /// <summary>Ask the local replica for its status.</summary>
     public sealed record AskReplica : CampaignStep;
 
     /// <summary>Campaign for an epoch, with the newest known configuration (null before genesis).</summary>

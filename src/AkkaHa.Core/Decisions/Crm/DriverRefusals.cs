@@ -10,7 +10,6 @@ namespace AkkaHa.Core.Decisions.Crm;
 /// </summary>
 internal static class DriverRefusals
 {
-    /// <summary>Why the command is refused; null if it is not.</summary>
     public static string? Of(ClusterState state, LogCommand command, Observations seen) => command switch
     {
         AddResource add when OfTimeouts(add.Definition, seen) is { } refusal => refusal,

@@ -16,7 +16,6 @@ namespace AkkaHa.Core.Decisions.Crm;
 /// </summary>
 internal static class Orders
 {
-    /// <summary>The orders that members have not answered yet.</summary>
     public static ImmutableList<Order> Outstanding(ClusterState committed, Observations seen)
     {
         var orders = ImmutableList.CreateBuilder<Order>();

@@ -32,7 +32,6 @@ internal sealed record SlowRounds(Func<int, TimeSpan> StopTimeout)
     public TimeSpan? OrderedAt(ResourceRecord resource) =>
         Ordered.TryGetValue((resource.Id, resource.Token), out var wait) ? wait.Since : null;
 
-    /// <summary>Checks the pending commit.</summary>
     public (SlowRounds Next, SlowRound? Slow) OfCommit(Leader leader, TimeSpan now)
     {
         var next = leader.CommitIndex + 1;
@@ -48,7 +47,6 @@ internal sealed record SlowRounds(Func<int, TimeSpan> StopTimeout)
         return (this with { Commit = (next, known.Wait with { IsReported = true }) }, slow);
     }
 
-    /// <summary>Checks the guests that are starting or stopping.</summary>
     public (SlowRounds Next, ImmutableList<SlowRound> Slow) OfOrders(ClusterState committed, Observations seen)
     {
         if (seen.Now - CheckedAt < _interval)

@@ -47,7 +47,6 @@ internal static class Submissions
             ? DiskRefusals.Inspector(projected, definition, seen, self)
             : self;
 
-    /// <summary>Why a command is refused; null if it can be proposed.</summary>
     public static string? Refusal(
         ClusterState projected, LogCommand command, Observations seen, ManagerSettings settings) => command switch
     {
@@ -129,7 +128,6 @@ internal static class Submissions
     /// <summary>Adds the operator's name to the commands that log it.</summary>
     public static LogCommand Signed(LogCommand command, string by) => command is BeginDrill drill ? drill with { By = by } : command;
 
-    /// <summary>The commands to propose for an operator's command, or why it is refused.</summary>
     public static (ImmutableArray<LogCommand> Commands, string? Refusal) Decide(
         ClusterState projected, LogCommand given, Observations seen, ManagerSettings settings)
     {

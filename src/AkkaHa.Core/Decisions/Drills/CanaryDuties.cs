@@ -13,7 +13,6 @@ internal static class CanaryDuties
     // A hung storage never answers.
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(15);
 
-    /// <summary>The canaries whose disks must be read now.</summary>
     public static ImmutableList<ResourceDefinition> ToBeRead(ClusterState committed, Observations seen) =>
         committed.OpenDrill is { Phase: DrillPhase.Preparing or DrillPhase.Returning } drill && !IsCounted(drill, seen)
             ? [.. Canaries(committed).Select(r => r.Definition)]

@@ -7,14 +7,12 @@ namespace AkkaHa.Core.Decisions.Drills;
 /// <summary>Decides when scheduled drills are due, and whether the cluster is healthy enough for them.</summary>
 internal static class DrillCalendar
 {
-    /// <summary>The next due time; null for never.</summary>
     public static DateTimeOffset? Next(DrillSchedule schedule) =>
         CronExpression.TryParse(schedule.Cron, out var cron)
         && cron.GetNextOccurrence(schedule.After.UtcDateTime) is { } next
             ? new DateTimeOffset(next, TimeSpan.Zero)
             : null;
 
-    /// <summary>Why a schedule is invalid; null if it is valid.</summary>
     public static string? Problem(DrillSchedule schedule) =>
         !CronExpression.TryParse(schedule.Cron, out _)
             ? $"'{schedule.Cron}' is not a cron expression: expected minute, hour, day, month and day of the week, "

@@ -16,7 +16,6 @@ internal sealed record DrillFault(Session Session, long Drill, DrillKind Kind, T
     // A late fault would hit a cluster that has moved on.
     private static readonly TimeSpan SendWindow = TimeSpan.FromSeconds(10);
 
-    /// <summary>The order to send to the drill's node now, if any.</summary>
     public static DrillFault? Due(ClusterState committed, Observations seen)
     {
         if (committed.OpenDrill is not { StruckAt: { } struck, StruckSession: { } session } drill

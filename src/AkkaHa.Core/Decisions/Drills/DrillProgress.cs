@@ -24,7 +24,6 @@ internal static class DrillProgress
         return step with { Moments = [.. moments], Recovered = recovered };
     }
 
-    /// <summary>Whether the drill's node has recovered.</summary>
     public static bool IsBack(NodeRecord node, Drill drill, Observations seen) =>
         node.IsOnline && seen.Reached.Contains(node.Name) && drill.Kind switch
         {

@@ -31,7 +31,6 @@ internal static class DrillRefusals
             : $"{node.Name}: the drill was not started. {string.Join(" ", warnings)} Use --force to start it anyway.";
     }
 
-    /// <summary>Whether the drill's fault would cost the cluster its quorum.</summary>
     public static bool CostsMajority(ClusterState state, DrillKind kind, NodeName node, Observations seen) =>
         (Drill.TakesDown(kind) || kind == DrillKind.Crm) && !RemainingVotes.AreMajority(state, seen, node);
 

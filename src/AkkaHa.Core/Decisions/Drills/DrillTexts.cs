@@ -55,7 +55,6 @@ internal static class DrillTexts
         _ => throw new InvariantViolation($"the drill of {drill.Node} is of the unknown kind {drill.Kind}"),
     };
 
-    /// <summary>Describes how the cluster should react.</summary>
     public static string Expected(Drill drill) => drill.Kind switch
     {
         DrillKind.Maintenance => $"{drill.Node} is emptied while every guest runs on, and they come back",

@@ -13,7 +13,6 @@ internal static class DistrustedDevices
 {
     private const string Prefix = "A FENCE DEVICE IS NOT BELIEVED: ";
 
-    /// <summary>Whether a problem in the status is about such a device.</summary>
     public static bool IsProblem(string problem) => problem.StartsWith(Prefix, StringComparison.Ordinal);
 
     /// <summary>The distrusted devices, each with the node that it is configured for.</summary>

@@ -11,10 +11,8 @@ internal static class FalseProofs
 {
     private const string Alarm = "FALSE PROOF: ";
 
-    /// <summary>Whether a problem in the status is such an alarm.</summary>
     public static bool IsAlarm(string problem) => problem.StartsWith(Alarm, StringComparison.Ordinal);
 
-    /// <summary>The incident for a report that contradicts a proof; null if it contradicts none.</summary>
     internal static RecordIncident? Of(ClusterState state, NodeRecord node, NodeReport report)
     {
         var boot = report.Session.Boot;

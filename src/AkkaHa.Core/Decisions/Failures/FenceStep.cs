@@ -40,7 +40,6 @@ internal abstract record FenceStep
     /// <summary>Log that a device is no longer trusted.</summary>
     public sealed record Distrust(JudgeDevice Finding) : FenceStep;
 
-    /// <summary>Report progress to operators.</summary>
     public sealed record Report(string Text) : FenceStep;
 
     /// <summary>Record that a level has failed, or that all have.</summary>

@@ -20,7 +20,6 @@ internal static class FenceStorm
     public static bool HoldsBack(ClusterState state, NodeRecord node, DateTimeOffset now, int limit) =>
         limit > 0 && !node.IsFencingApproved && Size(state, now) > limit;
 
-    /// <summary>The incident, which is recorded once and stays until the node is proven off.</summary>
     internal static RecordIncident Incident(NodeRecord node, int limit) => new(
         node.Name.Value,
         FormattableString.Invariant(

@@ -11,7 +11,6 @@ namespace AkkaHa.Core.Decisions.Failures;
 /// </summary>
 internal static class LostNodes
 {
-    /// <summary>The commands that declare boots lost, and that start fencing the lost ones.</summary>
     public static IEnumerable<LogCommand> Decide(ClusterState state, Observations seen, ManagerSettings settings)
     {
         foreach (var node in state.Nodes.Values)

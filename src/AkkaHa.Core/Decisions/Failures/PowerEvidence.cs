@@ -42,7 +42,6 @@ internal sealed record PowerEvidence(NodeName Node, ImmutableList<FenceReading> 
     /// <summary>The readings that are not "off".</summary>
     public IEnumerable<FenceReading> Objections => Readings.Where(reading => !reading.IsOff);
 
-    /// <summary>The first reading that shows power, or null. One is enough to refute an operator.</summary>
     public string? SignOfPower => Readings.Find(reading => reading.IsOn)?.Detail;
 
     private bool IsMachineOn { get; init; }

@@ -72,7 +72,6 @@ internal sealed record PowerLoss(int Levels, int Times)
     /// </summary>
     public (PowerLoss Next, PowerLossStep Step) Identified(bool isTarget) => isTarget ? (this, PowerLossStep.Found) : Fail();
 
-    /// <summary>A level was inconclusive.</summary>
     public (PowerLoss Next, PowerLossStep Step) Fail() =>
         (this with { Ended = Ended + 1 }, Ended + 1 == Levels ? PowerLossStep.GiveUp : PowerLossStep.Wait);
 }

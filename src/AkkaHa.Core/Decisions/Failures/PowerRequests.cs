@@ -16,7 +16,6 @@ internal static class PowerRequests
             where committed.IsArmed && node is { Condition: NodeCondition.Offline, Power.Open: true } && !IsOutdated(committed, node)
             select new PowerTask(node.Name, node.Power!)];
 
-    /// <summary>Why an operator's request is refused; null if it is accepted.</summary>
     public static string? Refusal(ClusterState projected, SwitchPower command, Observations seen, ManagerSettings settings)
     {
         if (ClusterStateMachine.Refusal(projected, command) is { } refusal)

@@ -48,7 +48,6 @@ internal static class StorageFences
         && state.Resources.GetValueOrDefault(instance.Id) is { Actual: ActualState.Fence } guest
         && InstanceOf(state, guest, settings) == instance;
 
-    /// <summary>The instances of the guests in a state.</summary>
     public static IEnumerable<GuestInstance> Instances(
         ClusterState state, ActualState actual, ManagerSettings settings) => IsEnabled(state, settings)
         ? state.Resources.Values.Where(guest => guest.Actual == actual)

@@ -6,7 +6,6 @@ namespace AkkaHa.Core.Decisions.Failures;
 /// <summary>A fence device, and a node that it is configured for.</summary>
 internal readonly record struct DeviceUse(NodeName Node, string Device) : IComparable<DeviceUse>
 {
-    /// <inheritdoc />
     public int CompareTo(DeviceUse other) =>
         (Node.CompareTo(other.Node), string.CompareOrdinal(Device, other.Device)) is (0, var byDevice)
             ? byDevice
@@ -25,7 +24,6 @@ internal sealed record TestedDevices
     /// </summary>
     public static readonly TimeSpan RetestInterval = TimeSpan.FromMinutes(1);
 
-    /// <summary>The delay of the test after a node has joined.</summary>
     public static readonly TimeSpan AfterNewNode = TimeSpan.FromSeconds(10);
 
     public static TestedDevices None { get; } = new();
@@ -35,7 +33,6 @@ internal sealed record TestedDevices
 
     private ImmutableSortedSet<DeviceUse> Suspected { get; init; } = [];
 
-    /// <summary>Forgets the devices that are no longer configured.</summary>
     internal TestedDevices Keep(Func<DeviceUse, bool> isConfigured) =>
         new() { Failing = [.. Failing.Where(isConfigured)], Suspected = [.. Suspected.Where(isConfigured)] };
 

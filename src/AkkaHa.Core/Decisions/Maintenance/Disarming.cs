@@ -19,10 +19,8 @@ internal static class Disarming
 {
     private const string Disarmed = "the cluster is disarmed";
 
-    /// <summary>Whether a problem in the status says that the cluster is disarmed now.</summary>
     public static bool IsInForce(string problem) => problem.StartsWith(Disarmed, StringComparison.Ordinal);
 
-    /// <summary>The rules that members have not acknowledged yet.</summary>
     public static ImmutableList<LeaseRule> Unacknowledged(ClusterState committed, Observations seen)
     {
         var rules = ImmutableList.CreateBuilder<LeaseRule>();

@@ -19,7 +19,6 @@ internal static class Evacuation
     /// <summary>After this many failed migrations, a guest of a leaving node is restarted elsewhere instead.</summary>
     public const int MigrationTries = 3;
 
-    /// <summary>The moves and stops that are due.</summary>
     public static IEnumerable<LogCommand> Decide(ClusterState state, Observations seen, PlacementSettings settings)
     {
         if (state.OpenDrill is null && !state.Nodes.Values.Any(n => n.Maintenance || n.Leaving is not null || n.Condemned is not null)

@@ -17,7 +17,6 @@ internal sealed class RollingSteps(ClusterState state, RollingRun run, Observati
     /// <summary>The newest job result that this CRM has received.</summary>
     public HostJobResult? Result { get => field?.Id == HostJob.IdOf(run) ? field : null; init; }
 
-    /// <summary>How long this CRM has watched the step.</summary>
     public TimeSpan Elapsed { get; init; }
 
     /// <summary>The voters whose replicas do not answer.</summary>

@@ -11,7 +11,6 @@ namespace AkkaHa.Core.Decisions.Moves;
 /// </summary>
 internal static class DirectHandOvers
 {
-    /// <summary>The next command of each such migration.</summary>
     public static IEnumerable<LogCommand> Decide(ClusterState state, Observations seen)
     {
         foreach (var (_, resource) in state.Resources)

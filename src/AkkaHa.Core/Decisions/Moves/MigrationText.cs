@@ -5,7 +5,6 @@ namespace AkkaHa.Core.Decisions.Moves;
 /// <summary>Describes a running migration.</summary>
 internal static class MigrationText
 {
-    /// <summary>The progress in its source's report; null if there is none.</summary>
     public static string? Progress(GuestReport? source) => source?.SentPercent is { } percent
         ? FormattableString.Invariant($"{percent} % of memory transferred")
             + (source.Reason is { } tuning ? $", {tuning}" : "")

@@ -27,7 +27,6 @@ internal sealed class MovePauses
         }
     }
 
-    /// <summary>The resources that are still in their pause.</summary>
     public ImmutableSortedSet<ResourceId> Running(TimeSpan now)
     {
         if (_until.Count == 0)

@@ -7,7 +7,6 @@ namespace AkkaHa.Core.Decisions.Placement;
 /// <summary>Decides from the nodes' own checks where a guest's driver could start it.</summary>
 internal static class DriverFit
 {
-    /// <summary>Why the node cannot start the guest; null if it can, or has not checked yet.</summary>
     public static string? Refusal(ResourceRecord resource, NodeReport report)
     {
         var node = report.Session.Node;

@@ -19,7 +19,6 @@ public sealed record Explanation(
 /// <summary>Explains placements.</summary>
 internal static class Explain
 {
-    /// <summary>The explanation for a resource; null if the ID is unknown.</summary>
     public static Explanation? Of(ClusterState state, Observations seen, PlacementSettings settings, ResourceId id)
     {
         if (!state.Resources.TryGetValue(id, out var resource) || resource.Removed)

@@ -25,7 +25,6 @@ internal sealed class NodeSlot(int index, NodeRecord node, NodeReport? report, O
     /// <summary>How many guests run there or are bound to it.</summary>
     public int Running { get; private set; } = report?.Foreign.Guests ?? 0;
 
-    /// <summary>How many starts are under way there.</summary>
     public int Starting { get; private set; }
 
     public long FreeMemoryMib => _memoryLimit - _memory;

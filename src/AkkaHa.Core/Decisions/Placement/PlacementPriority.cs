@@ -22,7 +22,6 @@ internal readonly record struct PlacementPriority(int BootOrder, int Nodes, int 
         return new PriorityQueue<ResourceRecord, PlacementPriority>(waiting);
     }
 
-    /// <inheritdoc />
     public int CompareTo(PlacementPriority other)
     {
         var order = BootOrder.CompareTo(other.BootOrder);

@@ -6,7 +6,6 @@ namespace AkkaHa.Core.Decisions.Placement;
 /// <content>Describes the obstacles as text.</content>
 internal sealed partial class PlacementRound
 {
-    /// <summary>Why the node cannot run the resource; null if it can.</summary>
     public string? Refusal(ResourceRecord resource, NodeName node)
     {
         if (!_byName.TryGetValue(node, out var slot))

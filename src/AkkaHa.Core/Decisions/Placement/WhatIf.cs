@@ -16,7 +16,6 @@ internal sealed record FailurePlan(bool KeepsQuorum, ImmutableList<PlannedMove> 
 /// <summary>Simulates a failure on a copy of the current state.</summary>
 internal static class WhatIf
 {
-    /// <summary>What would move where if these nodes were proven dead now.</summary>
     public static FailurePlan Fail(
         ClusterState state, Observations seen, PlacementSettings settings, ImmutableSortedSet<NodeName> nodes)
     {

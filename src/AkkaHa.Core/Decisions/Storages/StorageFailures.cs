@@ -14,7 +14,6 @@ internal static class StorageFailures
     // Such a start usually fails by itself before this.
     private static readonly TimeSpan StuckStart = TimeSpan.FromSeconds(15);
 
-    /// <summary>The guests to stop or to move off their nodes.</summary>
     public static IEnumerable<LeaveStorage> Decide(ClusterState state, Observations seen, PlacementSettings settings)
     {
         PlacementRound? round = null;

@@ -7,7 +7,6 @@ namespace AkkaHa.Core.Log.Leading;
 /// <param name="Source">The promise of the voter that has this log.</param>
 internal sealed record Adoption(Promise Source)
 {
-    /// <summary>The entries fetched so far.</summary>
     public EntryLog Log { get; private init; } = EntryLog.Empty;
 
     public NodeName From => Source.Header.From;

@@ -57,7 +57,6 @@ internal static partial class DiskNames
     public static DiskIdentity Remote(string driver, string host, string path) =>
         new($"{driver}:{Normalize(path)}", [DiskIdentity.Server(host)]);
 
-    /// <summary>A local file or device.</summary>
     public static DiskIdentity File(string storage, string path)
     {
         var isAbsolute = path.StartsWith('/');

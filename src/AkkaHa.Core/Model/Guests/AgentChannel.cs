@@ -19,7 +19,6 @@ public enum AgentChannel
 /// <summary>Keeps a guest's PCI addresses when its health check changes. Guests name their NICs after them.</summary>
 internal static class AgentChannels
 {
-    /// <summary>The channel that a guest is started with.</summary>
     public static AgentChannel Of(ResourceDefinition guest) => guest.Hardware.AgentChannel switch
     {
         AgentChannel.ByHealthCheck => UsesAgent(guest) ? AgentChannel.FirstSlot : AgentChannel.None,

@@ -17,14 +17,11 @@ internal static partial class DeviceOptions
 
     private static readonly string[] _nic = ["host_mtu", "bootindex", "bus", "addr"];
 
-    /// <summary>Why a disk's options are invalid; null if they are valid.</summary>
     public static string? DiskProblem(string options) =>
         Problem(options, name => IsOfImage(name) || _disk.Contains(name), [.. _image, "throttling.…", .. _disk]);
 
-    /// <summary>Why a NIC's options are invalid; null if they are valid.</summary>
     public static string? NicProblem(string options) => Problem(options, _nic.Contains, _nic);
 
-    /// <summary>The value of an option; null if it is not given.</summary>
     public static string? Value(string options, string name) =>
         options.Length == 0 ? null : Parts(options).LastOrDefault(part => part.Name == name).Value;
 

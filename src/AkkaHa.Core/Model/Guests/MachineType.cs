@@ -31,7 +31,6 @@ internal static partial class MachineType
     /// <summary>The family that the alias <c>pc</c> or <c>q35</c> stands for; null for other names.</summary>
     public static string? FamilyOf(string alias) => alias switch { "pc" => "pc-i440fx", "q35" => "pc-q35", _ => null };
 
-    /// <summary>Whether the guest has the Q35 chipset, whose PCI buses differ.</summary>
     public static bool IsQ35(string machine) => machine.Contains("q35", StringComparison.Ordinal);
 
     private static (string Family, int Major, int Minor)? Version(string? machine) =>

@@ -8,7 +8,6 @@ namespace AkkaHa.Core.Model;
 /// <param name="Down">How long it may take to shut down; null for the platform's default.</param>
 public sealed record PlatformStartup(int? Order, TimeSpan Up, TimeSpan? Down)
 {
-    /// <summary>The boot order that applies to a guest.</summary>
     internal static int? OrderOf(ResourceDefinition guest) => guest.BootOrder ?? guest.Driver?.Startup?.Order;
 
     /// <summary>The stop timeout that applies to a guest; null for the node's setting.</summary>

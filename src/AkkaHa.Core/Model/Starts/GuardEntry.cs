@@ -19,7 +19,6 @@ internal sealed record GuardEntry(ResourceId Id, Guid Uuid, ImmutableArray<strin
     public long Fingerprint { get; } = BinaryPrimitives.ReadInt64LittleEndian(
         SHA256.HashData(Encoding.UTF8.GetBytes($"{Id}\0{Uuid}\0{string.Join('\0', Disks)}")));
 
-    /// <summary>The entry for a definition.</summary>
     public static GuardEntry Of(ResourceDefinition definition) => _cache.GetValue(definition, static guest =>
         new GuardEntry(guest.Id, guest.Uuid, [.. guest.AllDisks.Where(IsExclusive).Select(disk => disk.Path)]));
 

@@ -5,7 +5,6 @@ namespace AkkaHa.Core.State.Moves;
 /// <summary>Why the committed state forbids a move. Placement decides whether it is feasible now.</summary>
 internal static class MoveRefusals
 {
-    /// <summary>Why the move is refused; null if it can begin.</summary>
     public static string? Of(ClusterState state, MoveResource command)
     {
         var id = command.Id;

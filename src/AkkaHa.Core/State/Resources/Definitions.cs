@@ -7,7 +7,6 @@ namespace AkkaHa.Core.State.Resources;
 /// <summary>Validates a resource definition, by itself and against the cluster.</summary>
 internal static class Definitions
 {
-    /// <summary>Why the definition is invalid; null if it is valid.</summary>
     public static string? Refusal(ClusterState state, ResourceDefinition definition)
     {
         var id = definition.Id;

@@ -79,7 +79,6 @@ internal static class RuleTransitions
             ? new Applied(state, $"{command.Name}: there is no such affinity rule; {AnyOf(state.Affinity.Select(r => r.Name))}.")
             : state with { Affinity = state.Affinity.Without(command.Name) };
 
-    /// <summary>The refusal of a definition that names an unknown group; otherwise null.</summary>
     public static string? GroupRefusal(ClusterState state, ResourceDefinition definition) =>
         definition.Group is { } group && !state.Groups.ContainsKey(group)
             ? $"{definition.Id}: {Unknown(state, group)} To create it, run: akkaha group add {group} NODE"

@@ -29,7 +29,6 @@ internal sealed class CanaryReader(TimeSpan timeout, TimeProvider time) : ICanar
     /// <summary>The storages of this node, for the logins to Ceph.</summary>
     public IReadOnlyCollection<StorageDefinition> Storages { get; init; } = [];
 
-    /// <inheritdoc />
     public async Task<(long? Conflicts, string Problem)> CountAsync(IReadOnlyCollection<ResourceDefinition> canaries)
     {
         try
@@ -43,7 +42,6 @@ internal sealed class CanaryReader(TimeSpan timeout, TimeProvider time) : ICanar
         }
     }
 
-    /// <inheritdoc />
     public async Task<bool?> WritesAsync(ResourceDefinition canary)
     {
         var started = time.GetTimestamp();

@@ -36,7 +36,6 @@ public enum GuestStatus
 /// <summary>How one kind of command is called, and how its results are interpreted.</summary>
 internal abstract class GuestCommands
 {
-    /// <summary>The type in the configuration: <c>exec</c>, <c>ocf</c>.</summary>
     public abstract string Kind { get; }
 
     public abstract string Description { get; }

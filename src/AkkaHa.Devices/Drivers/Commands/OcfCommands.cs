@@ -45,7 +45,6 @@ internal sealed class OcfCommands(
             MonitorInterval = MonitorInterval,
         };
 
-    /// <summary>How often a running guest is polled.</summary>
     public TimeSpan MonitorInterval { get; init; } = TimeSpan.FromSeconds(1);
 
     public override ToolCommand Call(GuestAction action, GuestRecord guest, TimeSpan timeout)

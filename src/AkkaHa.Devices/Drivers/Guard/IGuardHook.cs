@@ -5,10 +5,8 @@ namespace AkkaHa.Devices.Drivers.Guard;
 /// <summary>A platform's hook, as the daemon sees it.</summary>
 internal interface IGuardHook
 {
-    /// <summary>Whether the hook is in place for this node.</summary>
     bool IsInstalled { get; }
 
-    /// <summary>The hook's state on this host, for an operator.</summary>
     Task<Finding> StatusAsync();
 
     /// <summary>Whether the daemon starts guests paused, so that the gate is checked again before they run.</summary>

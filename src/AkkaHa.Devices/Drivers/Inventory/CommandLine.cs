@@ -31,7 +31,6 @@ internal sealed class CommandLine(string[] arguments)
     /// <summary>The writable disks. A network disk has no path.</summary>
     public IEnumerable<DiskIdentity> WrittenDisks => DiskUse.WrittenBy(arguments);
 
-    /// <summary>The writable files and devices.</summary>
     public IEnumerable<string> WrittenPaths => WrittenDisks.Select(disk => disk.Path).OfType<string>();
 
     /// <summary>

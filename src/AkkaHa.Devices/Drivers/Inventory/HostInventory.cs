@@ -10,7 +10,6 @@ namespace AkkaHa.Devices.Drivers.Inventory;
 /// </summary>
 internal static class HostInventory
 {
-    /// <summary>The processes that are alive now.</summary>
     public static IEnumerable<HostProcess> Processes() =>
         ProcessStat.ReadAll().Where(stat => !stat.IsDead).Select(stat => new HostProcess(stat));
 

@@ -47,10 +47,8 @@ internal sealed class HostProcess(ProcessStat stat)
     /// <summary>False if it has exited or is inaccessible, and only appears to have no files open.</summary>
     public bool HasReadableFiles => OpenFile.Descriptors(Id).Any();
 
-    /// <summary>The disks that it has open, if it is a QEMU.</summary>
     public QemuDisks Disks => new(Id, CommandLine);
 
-    /// <summary>The files that it has open for writing, among those whose paths match a filter.</summary>
     public IEnumerable<OpenFile> WrittenFiles(Func<string, bool>? filter = null) =>
         OpenFile.Of(Id, filter).Where(file => file.IsWritten);
 

@@ -67,7 +67,6 @@ internal static class Platforms
         ? commandLine.ExactValueOf("-name")?.Split(',')[0].Replace("guest=", "", StringComparison.Ordinal) ?? ""
         : null;
 
-    /// <summary>The uptimes of the libvirt daemons that this process can see.</summary>
     public static List<TimeSpan> LibvirtDaemonAges() =>
     [
         .. from process in HostInventory.Processes()

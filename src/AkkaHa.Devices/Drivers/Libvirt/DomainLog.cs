@@ -80,7 +80,6 @@ internal sealed partial class DomainLog : IDisposable
     public bool ShowsShutdown() =>
         Tails().Any(tail => ExitReason(tail, _startedAt) == "shutdown" && IsSignalFromLibvirt(tail) != false);
 
-    /// <summary>Whether libvirt has signaled QEMU to exit, as it does after a shutdown.</summary>
     public bool WasSignaledByLibvirt() => Tails().Any(tail => IsSignalFromLibvirt(tail) == true);
 
     public void Dispose() => _held.ForEach(directory => directory.Dispose());

@@ -32,7 +32,6 @@ internal sealed partial class DomainStatus : IDisposable
     /// <summary>Whether libvirt has noticed that the domain stopped, and removed the file.</summary>
     public bool IsRemoved => _file is not null && !File.Exists(_file);
 
-    /// <summary>Whether the domain is paused on either side of a migration; false if the file is unreadable.</summary>
     public bool IsPausedByMigration() => HasLine(PausedByMigration().IsMatch);
 
     /// <summary>Whether the domain is paused for a reason other than a failure of the guest itself.</summary>

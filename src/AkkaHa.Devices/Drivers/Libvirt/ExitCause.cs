@@ -6,10 +6,8 @@ internal enum ExitCause
     /// <summary>It crashed or was killed.</summary>
     Failure,
 
-    /// <summary>The guest powered itself off.</summary>
     Shutdown,
 
-    /// <summary>The guest migrated away.</summary>
     Migration,
 
     /// <summary>libvirt could not record the reason.</summary>

@@ -10,7 +10,6 @@ internal sealed class LibvirtGuest(string name, string domain, Guid uuid, Watche
     private readonly TaskCompletionSource<ExitCause> _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private string? _shutdown;
 
-    /// <summary>Its name in libvirt.</summary>
     public string Domain => domain;
 
     /// <summary>A generated domain has its token in the environment, a managed one in its live metadata.</summary>

@@ -11,7 +11,6 @@ internal sealed class MigrationMarks(string runDirectory)
 {
     private readonly ConcurrentDictionary<string, Token> _refused = new(StringComparer.Ordinal);
 
-    /// <summary>The guests that this daemon has migrated away.</summary>
     public ConcurrentDictionary<string, bool> MigratedAway { get; } = new(StringComparer.Ordinal);
 
     public void NoteSending(string name, string address) => File.WriteAllText(SendingOf(name), address);
@@ -27,7 +26,6 @@ internal sealed class MigrationMarks(string runDirectory)
     /// <summary>Whether a paused guest arrived by migration and has never run here.</summary>
     public bool IsArrival(LibvirtGuest guest) => ExpectedToken(guest.Name) is { } token && guest.Token == token;
 
-    /// <summary>Whether it arrived by a migration that was cancelled.</summary>
     public bool IsRefused(LibvirtGuest guest) =>
         _refused.TryGetValue(guest.Name, out var token) && guest.Token == token;
 

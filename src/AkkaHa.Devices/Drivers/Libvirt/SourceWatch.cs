@@ -32,7 +32,6 @@ internal sealed class SourceWatch : IDisposable
         }
     }
 
-    /// <summary>Completes when the guest has migrated away.</summary>
     public Task MigratedAway => _migratedAway.Task;
 
     /// <summary>Whether a status file shows that phase. The domain XML that follows is not read.</summary>
@@ -41,7 +40,6 @@ internal sealed class SourceWatch : IDisposable
         .Any(line => line.StartsWith("  <job ", StringComparison.Ordinal)
             && line.Contains(" async='migration out' phase='confirm3'", StringComparison.Ordinal));
 
-    /// <summary>Records that the guest has migrated away.</summary>
     public void Confirm()
     {
         lock (_confirming)

@@ -15,7 +15,6 @@ internal sealed class MigrationTuner(ResourceId id, MigrationLimits limits)
     private long _raisedInPass = FirstRaisingPass - 1;
     private MigrationProgress? _progress;
 
-    /// <summary>The downtime that is allowed now.</summary>
     public TimeSpan Downtime { get; private set; } = limits.Downtime;
 
     /// <summary>Takes the hypervisor's progress, which may raise <see cref="Downtime"/>.</summary>

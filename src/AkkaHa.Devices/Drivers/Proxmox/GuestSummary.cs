@@ -37,7 +37,6 @@ internal sealed class GuestSummary
         }
     }
 
-    /// <summary>Its replicated ZFS datasets.</summary>
     public List<string> Datasets { get; } = [];
 
     public List<ProxmoxStorage> Storages { get; } = [];

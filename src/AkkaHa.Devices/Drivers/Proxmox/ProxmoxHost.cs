@@ -14,7 +14,6 @@ internal sealed record ProxmoxHost(string Root = "")
 
     public string Tool(string name) => $"{Root}/usr/sbin/{name}";
 
-    /// <summary>The guest's number, as Proxmox's tools take it.</summary>
     public static string Vmid(ResourceId id) => id.Number.ToString(CultureInfo.InvariantCulture);
 
     /// <summary>Proxmox identifies a guest by number: containers have no UUID, and a VM's can change.</summary>

@@ -69,7 +69,6 @@ internal sealed record ProxmoxView(
         }
     }
 
-    /// <summary>Whether Proxmox's own HA manages the guest.</summary>
     public bool IsHaManaged(ResourceId id) =>
         HaResources.Exists(each => each.Name == ProxmoxHost.Vmid(id) && each.Property("state") != "ignored");
 

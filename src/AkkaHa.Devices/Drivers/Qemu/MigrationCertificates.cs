@@ -10,7 +10,6 @@ internal sealed class MigrationCertificates : IDisposable
 
     private MigrationCertificates(string path, bool isCopy) => (Path, _isCopy) = (path, isCopy);
 
-    /// <summary>The directory that QEMU can read.</summary>
     public string Path { get; }
 
     /// <summary>Makes the files of one endpoint, <c>client</c> or <c>server</c>, readable for a process.</summary>

@@ -32,7 +32,6 @@ internal sealed record QemuSettings(NodeName Node, string RunDirectory)
     /// <summary>The user that QEMU runs as: a name or <see cref="QemuUser.Auto"/>. Null for the daemon's.</summary>
     public string? User { get; init; }
 
-    /// <summary>Whether QEMU uses its seccomp filter.</summary>
     public bool Sandbox { get; init; }
 
     /// <summary>The storages, which supply the logins for disks that QEMU accesses directly.</summary>

@@ -14,7 +14,6 @@ internal sealed record GuestFiles(string RunDirectory, string Name)
     /// <summary>Locked by the guest's process.</summary>
     public string PidFile => Path.Combine(RunDirectory, Name + ".pid");
 
-    /// <summary>The daemon's QMP socket.</summary>
     public string Socket => Path.Combine(RunDirectory, Name + ".qmp");
 
     /// <summary>A second socket, for operators and tools: a QMP socket serves one client at a time.</summary>

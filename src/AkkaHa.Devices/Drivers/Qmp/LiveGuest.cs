@@ -112,7 +112,6 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
         return await qmp.ExecuteAsync(command, arguments, timeout, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>The current run state; unknown if QEMU does not answer.</summary>
     public async Task<RunState> StateAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         try

@@ -5,7 +5,6 @@ namespace AkkaHa.Devices.Drivers.Qmp;
 /// <summary>Interprets QEMU's <c>query-status</c> (its enum RunState).</summary>
 internal static class QemuStatus
 {
-    /// <summary>The guest's run state and pause reason.</summary>
     public static (RunState State, Standstill Standstill) Of(string? status) => status switch
     {
         "running" => (RunState.Running, Standstill.None),

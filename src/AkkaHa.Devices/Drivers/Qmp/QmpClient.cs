@@ -53,7 +53,6 @@ internal sealed class QmpClient : IDisposable
     /// <summary>The peer's process id, from the kernel (<c>SO_PEERCRED</c>).</summary>
     public int PeerId { get; }
 
-    /// <summary>Completes when the connection closes.</summary>
     public Task Closed => _closed.Task;
 
     /// <summary>

@@ -83,7 +83,6 @@ public readonly record struct KnownProcess(int Id, long StartTicks)
     internal static KnownProcess? Of(int id) =>
         ProcessStat.Read(id) is { } process ? new KnownProcess(id, process.StartTicks) : null;
 
-    /// <summary>Whether it is still in the process table.</summary>
     internal bool Exists() => Of(Id) == this;
 }
 

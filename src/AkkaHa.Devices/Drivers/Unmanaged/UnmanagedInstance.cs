@@ -43,7 +43,6 @@ internal sealed class UnmanagedInstance : IDisposable
 
     public WatchedProcess Process { get; }
 
-    /// <summary>Whether the driver now knows the process, and therefore reports its exit.</summary>
     public bool IsKnownToDriver { get; set; }
 
     /// <summary>

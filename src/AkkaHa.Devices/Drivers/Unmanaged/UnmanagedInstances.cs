@@ -105,7 +105,6 @@ internal sealed class UnmanagedInstances(
         return seen with { SeemsGone = false, SeemsPaused = states.TrueForAll(state => state.SeemsPaused) };
     }
 
-    /// <summary>Records that the command is about to stop a guest.</summary>
     public void NoteStopping(ResourceId id)
     {
         foreach (var instance in _instances.Values.Where(instance => instance.Id == id && instance.IsOfCommand))

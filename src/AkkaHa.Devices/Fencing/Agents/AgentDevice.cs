@@ -27,25 +27,19 @@ internal sealed class AgentDevice : IFenceDevice
         _queries = new DeviceQueryQueue(time);
     }
 
-    /// <inheritdoc />
     public string Name => _settings.Name;
 
-    /// <inheritdoc />
     public string Kind => "agent";
 
-    /// <inheritdoc />
     public string Means => $"agent {Path.GetFileName(_settings.Agent)}";
 
-    /// <inheritdoc />
     public bool ReadsMachine => _settings.IsOfBmc;
 
-    /// <inheritdoc />
     public bool ProvesOff => _settings.ProvesOff ?? !IsKnownNotToReadPower;
 
     private bool IsKnownNotToReadPower =>
         PowerlessAgents.Contains(_settings.Agent, _settings.Parameters) || _metadata?.IsForFabric == true;
 
-    /// <inheritdoc />
     public async Task<IReadOnlyList<string>> CheckAsync(
         IReadOnlyCollection<NodeName> nodes, CancellationToken cancellationToken = default)
     {
@@ -68,7 +62,6 @@ internal sealed class AgentDevice : IFenceDevice
         return problems;
     }
 
-    /// <inheritdoc />
     public async Task<PowerReading> StatusAsync(NodeName node, CancellationToken cancellationToken = default)
     {
         var (result, problem) = await _queries.AskAsync(
@@ -92,11 +85,9 @@ internal sealed class AgentDevice : IFenceDevice
         result.Output.Split('\n').Any(line => line.TrimEnd().EndsWith("OFF", StringComparison.OrdinalIgnoreCase))
         || (string.IsNullOrWhiteSpace(result.Output) && string.IsNullOrWhiteSpace(result.Error));
 
-    /// <inheritdoc />
     public Task<FenceOutcome> OffAsync(NodeName node, CancellationToken cancellationToken = default) =>
         _switch.ToAsync(node, PowerState.Off, cancellationToken);
 
-    /// <inheritdoc />
     public Task<FenceOutcome> OnAsync(NodeName node, CancellationToken cancellationToken = default) =>
         _switch.ToAsync(node, PowerState.On, cancellationToken);
 

@@ -40,26 +40,20 @@ internal sealed class ExecDevice : IFenceDevice
         _switch = new PowerSwitch(this, settings.Timing, time, SendCommandAsync);
     }
 
-    /// <inheritdoc />
     public string Name => _settings.Name;
 
-    /// <inheritdoc />
     public string Kind => "exec";
 
-    /// <inheritdoc />
     public string Means => $"exec {CommandType.Of(_settings.Command)}";
 
-    /// <inheritdoc />
     public bool ProvesOff => _settings.ProvesOff;
 
-    /// <inheritdoc />
     public Task<IReadOnlyList<string>> CheckAsync(
         IReadOnlyCollection<NodeName> nodes, CancellationToken cancellationToken = default) =>
         Task.FromResult<IReadOnlyList<string>>(ToolPath.Find(_settings.Command[0]) is null
             ? [$"Exec device '{Name}': {new ToolMissingException(_settings.Command[0], ToolPath.PackageOf(_settings.Command[0])).Message}"]
             : []);
 
-    /// <inheritdoc />
     public async Task<PowerReading> StatusAsync(NodeName node, CancellationToken cancellationToken = default)
     {
         if (!_settings.HasStatus)
@@ -79,11 +73,9 @@ internal sealed class ExecDevice : IFenceDevice
     private static bool HasErrorMessage(ToolResult result) =>
         _errorPhrases.Any(phrase => result.Error.Contains(phrase, StringComparison.OrdinalIgnoreCase));
 
-    /// <inheritdoc />
     public Task<FenceOutcome> OffAsync(NodeName node, CancellationToken cancellationToken = default) =>
         SwitchAsync(node, PowerState.Off, cancellationToken);
 
-    /// <inheritdoc />
     public Task<FenceOutcome> OnAsync(NodeName node, CancellationToken cancellationToken = default) =>
         SwitchAsync(node, PowerState.On, cancellationToken);
 

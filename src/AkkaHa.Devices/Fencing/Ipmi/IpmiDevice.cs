@@ -30,21 +30,16 @@ internal sealed class IpmiDevice : IFenceDevice
         _session = new SessionOptions(settings.Cipher, WaitsLonger: false);
     }
 
-    /// <inheritdoc />
     public string Name => _settings.Name;
 
-    /// <inheritdoc />
     public string Kind => "ipmi";
 
-    /// <inheritdoc />
     public bool ProvesOff => true;
 
-    /// <inheritdoc />
     public bool ReadsMachine => true;
 
     private string Address => string.Create(CultureInfo.InvariantCulture, $"{_settings.Host}:{_settings.Port}");
 
-    /// <inheritdoc />
     public Task<IReadOnlyList<string>> CheckAsync(
         IReadOnlyCollection<NodeName> nodes, CancellationToken cancellationToken = default)
     {
@@ -60,7 +55,6 @@ internal sealed class IpmiDevice : IFenceDevice
         return Task.FromResult<IReadOnlyList<string>>(problems);
     }
 
-    /// <inheritdoc />
     public async Task<PowerReading> StatusAsync(NodeName node, CancellationToken cancellationToken = default)
     {
         var (result, problem) =
@@ -86,7 +80,6 @@ internal sealed class IpmiDevice : IFenceDevice
             : new PowerReading(PowerState.Off, $"{node} is off, according to the BMC at {Address}.");
     }
 
-    /// <inheritdoc />
     public async Task<SystemUuid?> IdentifyAsync(NodeName node, CancellationToken cancellationToken = default)
     {
         var (result, _) = await AskAsync(node, "guid", ["mc", "guid"], cancellationToken).ConfigureAwait(false);
@@ -96,14 +89,11 @@ internal sealed class IpmiDevice : IFenceDevice
             .FirstOrDefault(uuid => uuid is not null);
     }
 
-    /// <inheritdoc />
     public SystemUuid? ExpectedUuid => _settings.Uuid;
 
-    /// <inheritdoc />
     public Task<FenceOutcome> OffAsync(NodeName node, CancellationToken cancellationToken = default) =>
         _switch.ToAsync(node, PowerState.Off, cancellationToken);
 
-    /// <inheritdoc />
     public Task<FenceOutcome> OnAsync(NodeName node, CancellationToken cancellationToken = default) =>
         _switch.ToAsync(node, PowerState.On, cancellationToken);
 

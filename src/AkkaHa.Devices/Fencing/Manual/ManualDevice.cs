@@ -8,31 +8,24 @@ namespace AkkaHa.Devices.Fencing.Manual;
 /// </summary>
 internal sealed class ManualDevice(string name) : IFenceDevice
 {
-    /// <inheritdoc />
     public string Name => name;
 
-    /// <inheritdoc />
     public string Kind => "manual";
 
-    /// <inheritdoc />
     public bool ProvesOff => false;
 
-    /// <inheritdoc />
     public bool SwitchesPower => false;
 
-    /// <inheritdoc />
     public Task<PowerReading> StatusAsync(NodeName node, CancellationToken cancellationToken = default) =>
         Task.FromResult(
             PowerReading.Unknown($"{node}: only an operator can confirm that it is off (manual device '{name}')."));
 
-    /// <inheritdoc />
     public Task<FenceOutcome> OffAsync(NodeName node, CancellationToken cancellationToken = default) =>
         Task.FromResult(new FenceOutcome(PowerState.Off, FenceVerdict.Failed, false,
             $"{node} must be powered off manually. Make sure that it has no power, then run: "
             + $"akkaha fence confirm {node} --i-know-it-is-off",
             TimeSpan.Zero));
 
-    /// <inheritdoc />
     public Task<FenceOutcome> OnAsync(NodeName node, CancellationToken cancellationToken = default) =>
         Task.FromResult(new FenceOutcome(
             PowerState.On, FenceVerdict.Failed, false, $"{node} must be powered on manually.", TimeSpan.Zero));

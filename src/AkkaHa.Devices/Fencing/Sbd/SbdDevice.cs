@@ -21,19 +21,14 @@ internal sealed class SbdDevice : IFenceDevice
         _disks = [.. settings.Disks.Select(path => new SbdDisk(path, settings.IoTimeout, time))];
     }
 
-    /// <inheritdoc />
     public string Name => _settings.Name;
 
-    /// <inheritdoc />
     public string Kind => "sbd";
 
-    /// <inheritdoc />
     public bool ProvesOff => false;
 
-    /// <inheritdoc />
     public bool SwitchesPower => false;
 
-    /// <inheritdoc />
     public async Task<IReadOnlyList<string>> CheckAsync(
         IReadOnlyCollection<NodeName> nodes, CancellationToken cancellationToken = default)
     {
@@ -74,7 +69,6 @@ internal sealed class SbdDevice : IFenceDevice
                 await disk.ListAsync(cancellation).ConfigureAwait(false));
     }
 
-    /// <inheritdoc />
     public async Task<PowerReading> StatusAsync(NodeName node, CancellationToken cancellationToken = default)
     {
         var found = await OnEachAsync(
@@ -85,7 +79,6 @@ internal sealed class SbdDevice : IFenceDevice
             $"{node}: SBD device '{Name}' cannot read the power state. {string.Join("; ", texts)}");
     }
 
-    /// <inheritdoc />
     public async Task<FenceOutcome> OffAsync(NodeName node, CancellationToken cancellationToken = default)
     {
         var started = _time.GetTimestamp();
@@ -108,7 +101,6 @@ internal sealed class SbdDevice : IFenceDevice
             _time.GetElapsedTime(started));
     }
 
-    /// <inheritdoc />
     public Task WithdrawAsync(NodeName node) => OnEachAsync(
         async (disk, cancellation) => await disk.FindAsync(node.Value, cancellation).ConfigureAwait(false) is { } slot
             && Sentry.IsDeadly(slot.Message.Command)

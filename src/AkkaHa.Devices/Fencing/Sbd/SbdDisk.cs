@@ -43,7 +43,6 @@ internal sealed class SbdDisk(string path, TimeSpan ioTimeout, TimeProvider time
         }
     }
 
-    /// <summary>The allocated slots.</summary>
     public async Task<IReadOnlyList<SbdSlot>> ListAsync(CancellationToken cancellationToken = default)
     {
         var header = await ReadHeaderAsync(cancellationToken).ConfigureAwait(false);

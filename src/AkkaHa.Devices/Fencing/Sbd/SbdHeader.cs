@@ -5,7 +5,6 @@ namespace AkkaHa.Devices.Fencing.Sbd;
 /// <summary>The first sector of an SBD disk (version 2.1, as the <c>sbd</c> tool writes it).</summary>
 internal sealed record SbdHeader(Guid Uuid, int SectorSize)
 {
-    /// <summary>Slots on a disk.</summary>
     public const int Slots = 255;
 
     private const byte Version = 2;

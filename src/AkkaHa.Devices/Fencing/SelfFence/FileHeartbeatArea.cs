@@ -11,13 +11,10 @@ internal sealed class FileHeartbeatArea(StorageDefinition storage, TimeProvider 
     private readonly DeviceThread _thread = new($"heartbeat {storage.Name}");
     private IDisposable? _held;
 
-    /// <inheritdoc />
     public string Storage => storage.Name;
 
-    /// <inheritdoc />
     public Task<byte[]?> ReadAsync(Guid cluster) => RunAsync(() => File.Exists(PathOf(cluster)) ? Read(cluster) : null);
 
-    /// <inheritdoc />
     public Task CreateAsync(Guid cluster, byte[] header) => RunAsync(() =>
     {
         if (Mounts.Problem(storage) is { } problem)
@@ -37,7 +34,6 @@ internal sealed class FileHeartbeatArea(StorageDefinition storage, TimeProvider 
         return true;
     });
 
-    /// <inheritdoc />
     public Task WriteAsync(Guid cluster, long offset, byte[] block) => RunAsync(() =>
     {
         var file = Open(cluster, LibC.OReadWrite);
@@ -50,7 +46,6 @@ internal sealed class FileHeartbeatArea(StorageDefinition storage, TimeProvider 
         return true;
     });
 
-    /// <inheritdoc />
     public void Close() => _ = RunAsync(() =>
     {
         Interlocked.Exchange(ref _held, null)?.Dispose();

@@ -28,7 +28,6 @@ internal sealed class FreezeFile(string directory) : IFreezeStore
 
     private readonly string _path = Path.Combine(directory, "freeze");
 
-    /// <inheritdoc />
     public SavedFreeze? Load()
     {
         try
@@ -43,7 +42,6 @@ internal sealed class FreezeFile(string directory) : IFreezeStore
         }
     }
 
-    /// <inheritdoc />
     public bool Save(SavedFreeze saved)
     {
         var isReplaced = saved.State.Permit is { } permit && Try(() =>

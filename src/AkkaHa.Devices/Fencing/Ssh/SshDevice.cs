@@ -14,19 +14,14 @@ internal sealed class SshDevice(SshSettings settings, IToolRunner tools, TimePro
     // ssh's own exit code for "no connection"; the remote command's code otherwise.
     private const int NoConnection = 255;
 
-    /// <inheritdoc />
     public string Name => settings.Name;
 
-    /// <inheritdoc />
     public string Kind => "ssh";
 
-    /// <inheritdoc />
     public bool ProvesOff => false;
 
-    /// <inheritdoc />
     public bool SwitchesPower => false;
 
-    /// <inheritdoc />
     public Task<IReadOnlyList<string>> CheckAsync(
         IReadOnlyCollection<NodeName> nodes, CancellationToken cancellationToken = default)
     {
@@ -43,7 +38,6 @@ internal sealed class SshDevice(SshSettings settings, IToolRunner tools, TimePro
         return Task.FromResult<IReadOnlyList<string>>(problems);
     }
 
-    /// <inheritdoc />
     public async Task<PowerReading> StatusAsync(NodeName node, CancellationToken cancellationToken = default)
     {
         var (result, problem) = await RunAsync(node, "true", cancellationToken).ConfigureAwait(false);
@@ -52,7 +46,6 @@ internal sealed class SshDevice(SshSettings settings, IToolRunner tools, TimePro
             : PowerReading.Unknown(problem);
     }
 
-    /// <inheritdoc />
     public async Task<FenceOutcome> OffAsync(NodeName node, CancellationToken cancellationToken = default)
     {
         var started = time.GetTimestamp();
@@ -87,7 +80,6 @@ internal sealed class SshDevice(SshSettings settings, IToolRunner tools, TimePro
             : await OffAsync(boot.Node, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <inheritdoc />
     public Task<FenceOutcome> OnAsync(NodeName node, CancellationToken cancellationToken = default) =>
         Task.FromResult(new FenceOutcome(PowerState.On, FenceVerdict.Failed, false,
             $"{node} cannot be powered on over SSH (device '{Name}'); use its power device, or power it on manually.",

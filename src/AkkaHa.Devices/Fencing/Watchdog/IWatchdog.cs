@@ -3,7 +3,6 @@ namespace AkkaHa.Devices.Fencing.Watchdog;
 /// <summary>A timer that resets the node unless it is fed. Opening it arms it.</summary>
 internal interface IWatchdog : IDisposable
 {
-    /// <summary>The name that the driver reports.</summary>
     string Identity { get; }
 
     /// <summary>The time from the last feed until it fires, as read back from the driver.</summary>
@@ -12,8 +11,6 @@ internal interface IWatchdog : IDisposable
     /// <summary>Whether it can be disarmed; with <c>nowayout</c> it cannot.</summary>
     bool CanDisarm { get; }
 
-    /// <summary>Restarts the timer.</summary>
-    /// <exception cref="IOException">The driver refused.</exception>
     void Feed();
 
     /// <summary>Stops the timer without a reset. Merely closing the watchdog leaves it running.</summary>

@@ -26,7 +26,6 @@ internal sealed class KnownRecords(string runDirectory, string? secondDirectory)
 
     private string MarkFile => Path.Combine(secondDirectory!, "known-to-feeder");
 
-    /// <summary>Marks the second directory's current content as complete.</summary>
     public void Mark()
     {
         try

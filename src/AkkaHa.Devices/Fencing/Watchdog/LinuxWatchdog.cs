@@ -30,13 +30,10 @@ internal sealed unsafe class LinuxWatchdog : IWatchdog
         Identity = "";
     }
 
-    /// <inheritdoc />
     public string Identity { get; private set; }
 
-    /// <inheritdoc />
     public TimeSpan Timeout { get; private set; }
 
-    /// <inheritdoc />
     public bool CanDisarm { get; private set; }
 
     /// <summary>
@@ -72,7 +69,6 @@ internal sealed unsafe class LinuxWatchdog : IWatchdog
         }
     }
 
-    /// <inheritdoc />
     public void Feed()
     {
         // The kernel ignores the argument, but the ioctl number declares one, and out-of-tree drivers write to it.
@@ -80,7 +76,6 @@ internal sealed unsafe class LinuxWatchdog : IWatchdog
         Control(KeepAlive, &ignored, "accept the keepalive");
     }
 
-    /// <inheritdoc />
     public void Disarm()
     {
         if (_descriptor < 0)

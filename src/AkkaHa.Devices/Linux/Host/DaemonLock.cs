@@ -31,7 +31,6 @@ internal sealed class DaemonLock : IDisposable
         throw new InvalidOperationException($"Another daemon of this node holds {path}; stop it first.");
     }
 
-    /// <summary>Whether a running daemon holds the lock.</summary>
     public static bool IsHeld(string dataDirectory)
     {
         try
@@ -45,7 +44,6 @@ internal sealed class DaemonLock : IDisposable
         }
     }
 
-    /// <inheritdoc />
     public void Dispose() => _file.Dispose();
 
     private static string FileIn(string dataDirectory) => Path.Combine(dataDirectory, "daemon.lock");

@@ -17,7 +17,6 @@ internal static class GuestGroup
     // Processes left behind by a command are not guests. Guests run by commands are tracked by their records.
     private static readonly string[] _nonGuestGroups = ["feeder", "commands"];
 
-    /// <summary>Moves a process into the named group.</summary>
     public static void Enter(string group, int processId)
     {
         foreach (var file in Create(group))

@@ -13,7 +13,6 @@ internal static partial class HostClock
     private const int TimexBytes = 256;
     private const int TimeError = 5;
 
-    /// <summary>Whether the kernel considers the wall clock synchronized.</summary>
     public static unsafe bool IsSynchronized
     {
         get
@@ -31,7 +30,6 @@ internal static partial class HostClock
         public long Nanoseconds;
     }
 
-    /// <summary>Nanoseconds since the kernel booted, including time suspended.</summary>
     public static long BoottimeNanos()
     {
         if (GetTime(ClockBoottime, out var time) != 0)

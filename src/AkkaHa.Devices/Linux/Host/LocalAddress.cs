@@ -23,11 +23,9 @@ internal static class LocalAddress
         }
     }
 
-    /// <summary>Whether an address belongs to this host.</summary>
     internal static bool IsOwn(System.Net.IPAddress address) => System.Net.IPAddress.IsLoopback(address)
         || IPGlobalProperties.GetIPGlobalProperties().GetUnicastAddresses().Any(own => own.Address.Equals(address));
 
-    /// <summary>Whether a TCP port of a local address can be listened on now.</summary>
     public static bool IsFree(string address, int port)
     {
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);

@@ -8,7 +8,6 @@ internal static class MachineMark
     /// <summary>Set to the machine's directory in each of its processes; unset on a real host.</summary>
     public const string Variable = "AKKAHA_MACHINE";
 
-    /// <summary>Whether a process belongs to another machine than this one.</summary>
     internal static bool IsOfAnother(int pid) =>
         ProcFs.VariableOf(pid, Variable) is { } machine && machine != Environment.GetEnvironmentVariable(Variable);
 }

@@ -19,12 +19,10 @@ internal sealed record LinkHealth(TimeSpan Since, LinkChoice Choice)
     /// <summary>Since when the first link has answered without a break.</summary>
     public TimeSpan? FirstUpSince { get; private init; }
 
-    /// <summary>A round trip over a link was completed.</summary>
     public LinkHealth WithAnswer(bool isFirst, TimeSpan now, TimeSpan linkTimeout) => isFirst
         ? this with { FirstAnsweredAt = now, FirstUpSince = IsUp(FirstAnsweredAt, now, linkTimeout) ? FirstUpSince : now }
         : this with { SecondAnsweredAt = now };
 
-    /// <summary>Chooses the link to use now.</summary>
     public LinkHealth Decide(TimeSpan now, LinkSettings settings)
     {
         var isFirstUp = IsUp(FirstAnsweredAt, now, settings.LinkTimeout);
@@ -38,7 +36,6 @@ internal sealed record LinkHealth(TimeSpan Since, LinkChoice Choice)
         return this with { Choice = choice };
     }
 
-    /// <summary>Which links answer.</summary>
     public (bool First, bool Second) Up(TimeSpan now, TimeSpan linkTimeout) =>
         (IsUp(FirstAnsweredAt, now, linkTimeout), IsUp(SecondAnsweredAt, now, linkTimeout));
 

@@ -104,7 +104,6 @@ internal sealed class LocalSocket : IDisposable
         }
     }
 
-    /// <inheritdoc />
     public void Dispose()
     {
         Socket.Dispose();

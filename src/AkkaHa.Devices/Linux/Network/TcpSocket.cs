@@ -10,7 +10,6 @@ namespace AkkaHa.Devices.Linux.Network;
 /// <param name="Inode">The inode by which processes have it open; 0 if none has.</param>
 internal sealed record TcpSocket(string Local, string Remote, uint State, uint Unsent, long Inode)
 {
-    /// <summary>The names of the tables.</summary>
     public static IReadOnlyList<string> Tables { get; } = ["tcp", "tcp6"];
 
     public int LocalPort => (int)Number(Local.AsSpan()[^4..]);
@@ -22,7 +21,6 @@ internal sealed record TcpSocket(string Local, string Remote, uint State, uint U
     /// <summary>Whether it is in FIN-WAIT-1, LAST-ACK or CLOSING: closed locally, with an unacknowledged FIN.</summary>
     public bool IsClosing => State is 0x04 or 0x09 or 0x0B;
 
-    /// <summary>The sockets of one table.</summary>
     public static IEnumerable<TcpSocket> Read(IEnumerable<string> lines) =>
         from line in lines.Skip(1)
         let fields = line.Split(' ', StringSplitOptions.RemoveEmptyEntries)

@@ -11,10 +11,8 @@ internal abstract record ChildStream
 {
     public static ChildStream Null { get; } = new ToFile("/dev/null", false);
 
-    /// <summary>A pipe to this process.</summary>
     public static ChildStream Pipe { get; } = new ToPipe();
 
-    /// <summary>Appended to a file.</summary>
     public static ChildStream AppendTo(string path) => new ToFile(path, true);
 
     internal sealed record ToFile(string Path, bool Append) : ChildStream;

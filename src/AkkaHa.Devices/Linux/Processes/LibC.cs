@@ -212,7 +212,6 @@ internal static unsafe partial class LibC
     [LibraryImport(Library, EntryPoint = "posix_spawn_file_actions_addchdir_np", StringMarshalling = StringMarshalling.Utf8)]
     public static partial int FileActionsAddChdir(void* actions, string path);
 
-    /// <summary>The system's message for an errno.</summary>
     public static string Describe(int errno) =>
         $"{Marshal.GetPInvokeErrorMessage(errno)} (errno {errno.ToString(System.Globalization.CultureInfo.InvariantCulture)})";
 }

@@ -21,7 +21,6 @@ internal sealed class CertificateAuthority(string directory, TimeProvider time)
     /// <summary>The root certificate (PEM).</summary>
     public string CertificateFile => Path.Combine(directory, "ca.pem");
 
-    /// <summary>Whether the directory holds an authority with its key.</summary>
     public bool Exists => File.Exists(CertificateFile) && File.Exists(KeyFile);
 
     private string KeyFile => Path.Combine(directory, "ca-key.pem");

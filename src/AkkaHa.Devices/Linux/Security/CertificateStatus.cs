@@ -60,7 +60,6 @@ internal sealed record CertificateStatus(IReadOnlyList<string> Faults, IReadOnly
         return new CertificateStatus(faults, [.. warnings.OfType<string>()], isValidNow);
     }
 
-    /// <summary>Whether the files can be read and parsed.</summary>
     public static bool CanBeRead(CertificateFiles files)
     {
         try

@@ -12,7 +12,6 @@ internal static class RefusalNote
     /// <summary>The invalid message length that marks a note.</summary>
     public const uint Mark = uint.MaxValue;
 
-    /// <summary>The maximum size of a note's text.</summary>
     public const int MaxTextBytes = 4096;
 
     private static readonly TimeSpan SendTimeout = TimeSpan.FromSeconds(1);

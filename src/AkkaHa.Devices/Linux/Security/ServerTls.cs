@@ -45,7 +45,6 @@ internal sealed class ServerTls
         };
     }
 
-    /// <summary>The name of a certificate's holder.</summary>
     public static string NameOf(X509Certificate2 certificate)
     {
         ArgumentNullException.ThrowIfNull(certificate);

@@ -39,7 +39,6 @@ internal static class RbdPath
             value is null || name.Option(key) is not null ? "" : $":{key}={Escape(value)}";
     }
 
-    /// <summary>Whether a path names an image in that pool and namespace.</summary>
     internal static bool IsIn(string path, CephAccess pool) => Parse(path) is { } name && IsIn(name, pool);
 
     private static bool IsIn(RbdName name, CephAccess pool) =>

@@ -13,7 +13,6 @@ internal sealed class AcknowledgedCommands
 
     public int Count { get; private set; }
 
-    /// <summary>The subjects that have an acknowledged value.</summary>
     public IEnumerable<string> Subjects => _acknowledged.Keys;
 
     public void Acknowledge(string subject, string value)

@@ -53,7 +53,6 @@ internal static class PathExpression
         return path;
     }
 
-    /// <summary>Formats a path, with quotes where needed.</summary>
     public static string Render(IEnumerable<string> path) => string.Join('.', path.Select(Render));
 
     private static string Render(string key) =>

@@ -24,7 +24,6 @@ internal sealed record Token(TokenKind Kind, SourcePosition Position, string Tex
     /// <summary>The offset after its last character.</summary>
     public int End { get; set; }
 
-    /// <summary>The token as an error message shows it.</summary>
     public string Describe() => Kind switch
     {
         TokenKind.End => "the end of the text",

@@ -45,7 +45,6 @@ internal sealed class DomainClient(Virsh virsh, TimeSpan timeout)
     public async Task<string[]> LinesAsync(params IReadOnlyList<string> command) =>
         (await RunAsync(command).ConfigureAwait(false)).Split('\n', StringSplitOptions.RemoveEmptyEntries);
 
-    /// <summary>The names of all domains by UUID.</summary>
     public async Task<Dictionary<Guid, string>> ListAsync() =>
         (await LinesAsync("list", "--all", "--uuid", "--name").ConfigureAwait(false))
         .Select(line => line.Split(' ', 2, StringSplitOptions.TrimEntries))

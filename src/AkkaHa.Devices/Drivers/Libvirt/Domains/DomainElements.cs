@@ -33,7 +33,6 @@ internal static class DomainElements
 
     public static string Text(this XElement element) => element.ToString(SaveOptions.DisableFormatting);
 
-    /// <summary>Whether the guest can write a <c>disk</c>.</summary>
     public static bool IsWritable(this XElement disk) =>
         disk.Element("readonly") is null && disk.Get("device") != "cdrom";
 
