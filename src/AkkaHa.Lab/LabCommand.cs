@@ -11,7 +11,7 @@ namespace AkkaHa.Lab;
 /// <summary><c>akkaha lab</c>: runs a test cluster on this host and injects faults into it.</summary>
 internal static class LabCommand
 {
-    private static readonly Option<string?> _folder = new("--folder")
+    private static readonly Option<string?> _path = new("--folder")
     {
         Description = "The lab's directory. Created if missing.",
     };
@@ -82,13 +82,13 @@ internal static class LabCommand
     {
         var up = new Command("up", "Start a lab and leave it running.")
         {
-            _folder, _nodes, _vms, _arbiter, _hypervisor, _storage, _osds, _power, _watchdog, _tls, _bandwidth,
+            _path, _nodes, _vms, _arbiter, _hypervisor, _storage, _osds, _power, _watchdog, _tls, _bandwidth,
             _settings, _namespaces,
         };
         up.SetAction((parsed, stop) => CommandRunner.Run(() => Up(parsed, stop)));
-        var status = new Command("status", "Show a lab's status.") { _folder };
+        var status = new Command("status", "Show a lab's status.") { _path };
         status.SetAction((parsed, stop) => CommandRunner.Run(() => Status(LabDirectory(parsed), stop)));
-        var down = new Command("down", "Stop a lab and remove its directory.") { _folder };
+        var down = new Command("down", "Stop a lab and remove its directory.") { _path };
         down.SetAction((parsed, stop) => CommandRunner.Run(() => Down(LabDirectory(parsed), stop)));
         const string Description =
             "Run a test cluster on this machine. It uses real processes, TCP, VMs and fence devices.";
@@ -106,7 +106,7 @@ internal static class LabCommand
             "Migrate a VM repeatedly, powering off the source or destination in every second round.";
         var migrate = new Command("migrate", MigrateDescription)
         {
-            rounds, _folder, _nodes, _vms, _hypervisor, _storage, _osds, _power, _watchdog, _tls, _bandwidth, _settings,
+            rounds, _path, _nodes, _vms, _hypervisor, _storage, _osds, _power, _watchdog, _tls, _bandwidth, _settings,
             _namespaces, _json, _reports,
         };
         migrate.SetAction((parsed, stop) => CommandRunner.Run(() =>
@@ -138,7 +138,7 @@ internal static class LabCommand
             + "and no VM is forgotten or runs twice.";
         var command = new Command("commands", Description)
         {
-            minutes, seed, _folder, _nodes, _vms, _arbiter, _hypervisor, _storage, _osds, _power, _watchdog, _tls,
+            minutes, seed, _path, _nodes, _vms, _arbiter, _hypervisor, _storage, _osds, _power, _watchdog, _tls,
             _bandwidth, _settings, _namespaces, _json, _reports,
         };
         command.SetAction((parsed, stop) => CommandRunner.Run(() =>
@@ -167,7 +167,7 @@ internal static class LabCommand
         {
             var command = new Command(name, description)
             {
-                _folder, _nodes, _vms, _arbiter, _hypervisor, _storage, _osds, _power, _watchdog, _tls, _bandwidth,
+                _path, _nodes, _vms, _arbiter, _hypervisor, _storage, _osds, _power, _watchdog, _tls, _bandwidth,
                 _settings, _namespaces, _json, limit, _reports,
             };
             command.SetAction((parsed, stop) => CommandRunner.Run(() => RunDrill(
@@ -318,7 +318,7 @@ internal static class LabCommand
     }
 
     private static LabOptions Options(ParseResult parsed, string defaultDirectory) => new(
-        parsed.GetValue(_folder) ?? defaultDirectory,
+        parsed.GetValue(_path) ?? defaultDirectory,
         InRange(parsed.GetValue(_nodes), "--nodes", parsed.GetValue(_arbiter) ? 2 : 3, parsed.GetValue(_arbiter) ? 6 : 7),
         InRange(parsed.GetValue(_vms), "--vms", 1, 300), parsed.GetValue(_arbiter),
         parsed.GetValue(_hypervisor)!, parsed.GetValue(_power)!)
@@ -336,7 +336,8 @@ internal static class LabCommand
 
     private static string ScratchDirectory => Path.Combine(Path.GetTempPath(), Path.GetRandomFileName());
 
-    private static string LabDirectory(ParseResult parsed) => Path.GetFullPath(parsed.GetValue(_folder) ?? DefaultDirectory);
+    private static string LabDirectory(ParseResult parsed) =>
+        Path.GetFullPath(parsed.GetValue(_path) ?? DefaultDirectory);
 
     private static int InRange(int value, string option, int min, int max) =>
         value >= min && value <= max

@@ -33,7 +33,7 @@ internal sealed record FenceProgress(NodeName Node, string Text);
 
 /// <summary>
 /// The CRM has authority, so a fence actor may start its next level. No device is used without this message, so a CRM
-/// that has lost its majority stops fencing (S2).
+/// that has lost its majority stops fencing (S2 in docs/safety.md).
 /// </summary>
 /// <param name="Until">When the authority expires, on the monotonic clock.</param>
 internal sealed record Proceed(TimeSpan Until)

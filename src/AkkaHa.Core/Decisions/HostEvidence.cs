@@ -14,7 +14,7 @@ internal sealed record HostReading(long AsOf, TimeSpan At, string? OnBy)
     public bool IsFresh(TimeSpan now) => now - At <= HostEvidence.MaxAge;
 }
 
-/// <summary>What the CRM knows about hosts beyond the log and their newest reports. It holds no rule.</summary>
+/// <summary>What the CRM knows about hosts beyond the log and their newest reports. It decides nothing.</summary>
 internal sealed record HostEvidence
 {
     /// <summary>How old an answer or a reading may be when a start relies on it.</summary>
@@ -35,7 +35,9 @@ internal sealed record HostEvidence
     /// <summary>Where another writer of a guest's disks was reported. This outlasts a restart of that daemon.</summary>
     public ImmutableHashSet<(NodeName Host, ResourceId Guest)> Writers { get; private init; } = [];
 
-    /// <summary>When such a writer last disappeared. It may have been migrated to a node that had answered.</summary>
+    /// <summary>
+    /// When such a writer last disappeared. It may have migrated, so other nodes' earlier answers are outdated.
+    /// </summary>
     public ImmutableDictionary<ResourceId, TimeSpan> WriterGoneAt { get; private init; } = [];
 
     public HostEvidence WithPower(NodeName host, HostReading reading) =>

@@ -17,6 +17,12 @@ internal sealed record BoundCase(Boot Boot, long DenialIndex, LeaseTerms Terms)
 /// denial, and that the bound has passed on its own clocks. Majorities overlap, so one of these voters took part in the
 /// boot's last lease.
 /// </summary>
+/// <remarks>
+/// Time is a proof because voters grant a denied boot no lease (<see cref="GrantLedger"/>). When its lease expires
+/// (<see cref="LeaseHolder"/>), <c>LeaseGuard</c> kills its guests, or else <c>WatchdogFeeder</c> lets the watchdog
+/// reset the host. <see cref="LeaseSettings.Bound"/> adds up these times. If shared storage can extend the lease
+/// (<see cref="FreezeState"/>), the proof also waits for that extension to end.
+/// </remarks>
 /// <param name="Case">The boot.</param>
 /// <param name="Configuration">The newest configuration in the CRM's log.</param>
 /// <param name="Epoch">The CRM's epoch. Answers to an earlier epoch do not count.</param>

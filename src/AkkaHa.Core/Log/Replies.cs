@@ -21,7 +21,7 @@ public abstract record ReplicaReply(ReplyHeader Header);
 /// <param name="AcceptedEpoch">The epoch of the newest leader whose log it has matched.</param>
 /// <param name="CommitIndex">The highest index that it knows to be committed.</param>
 /// <param name="Configuration">The newest configuration that it knows; null if it knows none.</param>
-/// <param name="Remembered">What it remembers each voter acknowledging.</param>
+/// <param name="Remembered">Each voter's acknowledgement as it recorded it, to detect rolled-back disks.</param>
 /// <param name="Earlier">The earlier configurations, oldest first, from the last one known to be committed.</param>
 public sealed record Promise(
     ReplyHeader Header,

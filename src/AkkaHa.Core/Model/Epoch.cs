@@ -2,7 +2,7 @@ namespace AkkaHa.Core.Model;
 
 /// <summary>
 /// One CRM's term as leader of the state log. Epochs are ordered by number, node and process, so two CRMs never share
-/// one (S5).
+/// one (S5 in docs/safety.md).
 /// </summary>
 /// <param name="Number">Chosen above every number the candidate has seen.</param>
 /// <param name="Node">The candidate's node.</param>

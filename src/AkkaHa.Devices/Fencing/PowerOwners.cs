@@ -80,8 +80,8 @@ public sealed class PowerOwners
     }
 
     /// <summary>
-    /// Records that a device read a responding node as on while others had long been offline. The device therefore
-    /// controls none of those.
+    /// Records that a device reported a responding node as on while others had long been offline. This is the evidence
+    /// for <see cref="AreApart"/>.
     /// </summary>
     /// <param name="node">The responding node.</param>
     /// <param name="device">The device.</param>
@@ -93,9 +93,9 @@ public sealed class PowerOwners
     }
 
     /// <summary>
-    /// Whether a node's device is known not to control another, offline node, because it read on while that node was
-    /// off. If both were on, it may have read either. The other node's readings <paramref name="now"/> must still
-    /// match, or cables or addresses may have been swapped since.
+    /// Whether a node's device is known not to control another, offline node: it reported "on" while that node's
+    /// devices reported "off" or did not respond. Those that reported "off" must still do so <paramref name="now"/>,
+    /// or cables or addresses may have been swapped since.
     /// </summary>
     private bool IsKnownDistinct(
         NodeName node, IFenceDevice device, NodeName other, IReadOnlyDictionary<string, PowerState> now) =>

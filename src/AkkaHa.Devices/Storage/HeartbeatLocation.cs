@@ -4,7 +4,7 @@ using AkkaHa.Devices.Storage.Ceph;
 
 namespace AkkaHa.Devices.Storage;
 
-/// <summary>Tells the watchdog feeder, which reads no settings, where a storage keeps its heartbeat area.</summary>
+/// <summary>Where a storage keeps its heartbeat area, for the watchdog feeder, which reads no settings.</summary>
 internal static class HeartbeatLocation
 {
     /// <summary>The storage's directory or, for Ceph, an RBD path that carries the pool and the login.</summary>

@@ -30,7 +30,7 @@ public sealed record Submit(LogCommand Command) : IOperatorRequest<CommandAccept
     object IAttributedRequest.AttributedTo(string author) => this with { By = author };
 }
 
-/// <summary>The command is committed: it survives the loss of any minority of the voters (S4).</summary>
+/// <summary>The command is committed: it survives the loss of any minority of the voters.</summary>
 /// <param name="Index">Its log index.</param>
 public sealed record CommandAccepted(long Index);
 

@@ -114,7 +114,7 @@ internal sealed class WorldConfiguration
           loglevel = {{world.ActorLogLevel ?? "OFF"}}
           stdout-loglevel = OFF
           loggers = [{{(world.ActorLogLevel is null ? "" : $"\"{typeof(TraceLogger).FullName}, AkkaHa.Simulation\"")}}]
-          # Clients from outside find gateways by it, and there are none here.
+          # Only external clients need this gossip, to find gateways. The simulation has no such clients.
           cluster.pub-sub.gossip-interval = 10s
           persistence {
             journal {

@@ -87,7 +87,7 @@ internal sealed record Campaigns(CampaignSettings Settings, TimeSpan StartedAt)
 
     /// <summary>
     /// Whether a majority follows the CRM, so that it may answer for the cluster, accept commands and act on commits
-    /// (S2, S5).
+    /// (S2 and S5 in docs/safety.md).
     /// </summary>
     public bool HasAuthority(Leader? leader, TimeSpan now) => leader?.HasAuthority(now, Settings.AuthorityTtl) == true;
 

@@ -78,7 +78,7 @@ public static class Manager
     /// state machine would refuse is never proposed: it would change nothing and be proposed again forever.
     /// </summary>
     /// <remarks>
-    /// A CRM whose node cannot reach a majority of the votes decides nothing (S2), even if it can still commit: from a
+    /// A CRM whose node cannot reach a majority of the votes decides nothing, even if it can still commit: from a
     /// separate cluster, all other nodes appear lost.
     /// </remarks>
     public static ImmutableList<LogCommand> Decide(ClusterState projected, Observations seen, ManagerSettings settings)

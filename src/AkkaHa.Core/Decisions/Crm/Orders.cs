@@ -65,7 +65,7 @@ internal static class Orders
             return [];
         return resource.Actual switch
         {
-            // A committed start is not sent once the guest is no longer wanted (S6). Nor is it sent while a copy may be
+            // A committed start is not sent once the guest is no longer wanted. Nor is it sent while a copy may be
             // alive elsewhere, but the owner must then attest, or the other copy is never adopted.
             ActualState.Starting when resource is { Requested: RequestedState.Started, Removed: false } =>
                 [resource.MayStartOn(session.Boot)

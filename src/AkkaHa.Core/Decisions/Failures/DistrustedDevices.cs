@@ -40,14 +40,14 @@ internal static class DistrustedDevices
         level.All(device => device.ProvesOff && device.Refusal is null);
 
     /// <summary>
-    /// The hosts without fencing: no level proves them off or deliberately leaves that to an operator. A single host
-    /// needs none, since its guests cannot fail over.
+    /// The hosts that have neither a level that proves them off nor a level with manual fencing. A single host needs
+    /// no fencing, since its guests cannot fail over.
     /// </summary>
     public static ImmutableList<NodeName> HostsWithoutFencing(
         IReadOnlyCollection<NodeName> hosts,
-        IEnumerable<(NodeName Node, IEnumerable<(bool ProvesOff, bool IsPerson)> Devices)> levels) =>
+        IEnumerable<(NodeName Node, IEnumerable<(bool ProvesOff, bool IsManual)> Devices)> levels) =>
         hosts.Count < 2 ? [] : [.. hosts.Except(levels
-            .Where(level => level.Devices.All(d => d.ProvesOff) || level.Devices.Any(d => d.IsPerson))
+            .Where(level => level.Devices.All(d => d.ProvesOff) || level.Devices.Any(d => d.IsManual))
             .Select(level => level.Node))];
 
     /// <summary>A status message for each distrusted device, with the remedy.</summary>

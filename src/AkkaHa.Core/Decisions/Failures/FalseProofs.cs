@@ -51,7 +51,8 @@ internal static class FalseProofs
             + $"Its guests' disks may have had two writers: check them. Find out what {node.Proof.By} really controls "
             + $"('akkaha fence test {node.Name}'), fix it, and restart {node.Name}.";
 
-    // A boot may outlive its bound if its guests do not. One that reported no guests may run some later.
+    // The self-fence bound proves only that the guests are dead; the host may stay up. A boot that was empty or left
+    // cleanly may run guests again later.
     private static bool IsContradicted(Proof proof, NodeReport report) => proof.Kind switch
     {
         ProofKind.Device or ProofKind.Operator => true,

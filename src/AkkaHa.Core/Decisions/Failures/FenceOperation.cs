@@ -284,6 +284,6 @@ internal sealed record FenceOperation(
 
     private static string Title(int level) => FormattableString.Invariant($"level {level + 1}");
 
-    // The next pause, and what operators were told, so that no event is recorded twice.
+    // The next pause, and what was reported to operators, so that no event is recorded twice.
     private sealed record Setbacks(TimeSpan Pause, string Last = "", string Warning = "", bool IsExhausted = false);
 }

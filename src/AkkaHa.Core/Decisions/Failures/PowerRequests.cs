@@ -50,8 +50,8 @@ internal static class PowerRequests
                 $"{node.Name} was not powered on: 'akkaha quorum expected' declared it dead after the request");
         foreach (var notice in EvidenceNotes.PowerReturns(state, seen))
             yield return notice;
-        // Excluded voters do not know that they are, and would form the old majority. Only an operator knows when they
-        // can reach this cluster.
+        // Voters excluded by 'quorum expected' stay off: unaware of it, they could form the old majority. Only an
+        // operator knows when they can reach this cluster.
         foreach (var name in settings.SwitchedOnAgain.Except(state.LeftOut).Where(n => settings.Fenceable?.Contains(n) != false))
         {
             // Skip a node that keeps failing, or that an operator has confirmed off or shut down.

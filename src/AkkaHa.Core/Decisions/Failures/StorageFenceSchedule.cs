@@ -6,12 +6,12 @@ namespace AkkaHa.Core.Decisions.Failures;
 /// <summary>Decides when the CRM has a guest's storage clients registered, and when it fences them.</summary>
 internal sealed class StorageFenceSchedule(Func<ManagerSettings> settings)
 {
-    /// <summary>How long to wait for a likely proof that also kills the guest's process.</summary>
+    /// <summary>How long a storage fence waits if a node fence is likely, since that also kills the guest.</summary>
     public static readonly TimeSpan HeadStart = TimeSpan.FromSeconds(5);
 
     public static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(5);
 
-    /// <summary>Requests are not acknowledged, and a platform can restart a guest in place.</summary>
+    /// <summary>Registration repeats: it is not acknowledged, and a platform can restart a guest in place.</summary>
     public static readonly TimeSpan RegistrationInterval = TimeSpan.FromSeconds(15);
 
     private Dictionary<GuestInstance, TimeSpan> _fenceAt = [];
@@ -47,7 +47,8 @@ internal sealed class StorageFenceSchedule(Func<ManagerSettings> settings)
     /// <summary>An attempt has ended. It is repeated unless its result is committed.</summary>
     public void Finish(GuestInstance instance, TimeSpan now) => _fenceAt[instance] = now + RetryInterval;
 
-    // A node that still writes its heartbeat reads its denial there, and kills its guests itself.
+    // A proof is likely if a device can power the node off, or if the node still writes its storage heartbeat: it then
+    // reads its denial there, and kills its guests itself.
     private TimeSpan FirstAttempt(GuestInstance instance, Observations seen)
     {
         var node = instance.Boot.Node;

@@ -19,12 +19,14 @@ internal sealed class CheckedStart
     /// <summary>Why it is not started, routine waits last. Empty if it may start.</summary>
     public ImmutableArray<StartBlocker> Blockers { get; }
 
-    /// <summary>The probes to run because it is this guest's turn, including those that have timed out.</summary>
+    /// <summary>
+    /// The blockers that need a probe, including expired ones. Empty until this guest is due to start.
+    /// </summary>
     public ImmutableArray<StartBlocker> Probes { get; init; } = [];
 
     /// <summary>What the CRM proposes for it now.</summary>
     public LogCommand? Command { get; init; }
 
-    /// <summary>Every node with its reason. Set in a full check, for guests that need a node.</summary>
+    /// <summary>Why each node was chosen or rejected. Set in a full check, for guests that need a node.</summary>
     public PlacementDecision? Placement { get; init; }
 }

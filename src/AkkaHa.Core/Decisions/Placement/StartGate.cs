@@ -5,7 +5,8 @@ namespace AkkaHa.Core.Decisions.Placement;
 
 /// <summary>
 /// Finds what a resource waits for although a node could run it: its dependencies, its start delay, or the start of a
-/// guest with a lower boot order. Every wait ends, with the awaited event or a deadline.
+/// guest with a lower boot order. Every wait ends, with the awaited event or a deadline. This only orders starts;
+/// <see cref="ResourceRecord.MayStartOn"/> decides whether one is safe.
 /// </summary>
 internal sealed class StartGate
 {

@@ -80,7 +80,7 @@ internal abstract class LeaderRole
         Learners = Learners.SetItem(found.Node, found);
     }
 
-    /// <summary>A replica has less in its log than it once acknowledged. It loses its vote, and is told so.</summary>
+    /// <summary>A replica has less in its log than it once acknowledged. It loses its vote, and is notified.</summary>
     protected void MarkRolledBack(ReplyHeader header, Acknowledgement acknowledged)
     {
         MarkLearner(new LearnerFound(header.From, header.Replica, header.StartCounter, LearnerReason.RolledBack));

@@ -21,11 +21,19 @@ internal enum CopyEvent { Ordered, Reported, Asked, Released }
 /// changes it. Each transition returns the new record.
 /// </summary>
 /// <remarks>
-/// No guest runs twice because a boot leaves <c>Absent</c> in the log before it receives an order, a start needs all
-/// other boots <c>Absent</c> (<see cref="MayStartOn"/>), and only an answer or a proof brings one back
-/// (<see cref="Releases"/>). Manual starts and migrations bypass the log, so every boot that can have had one is asked
-/// (<see cref="MayRunTransitions"/>). Marks record what is suspected, and so who is asked and how long a start waits.
-/// No entry is refused because of a mark.
+/// No guest runs twice (rule S1 in docs/safety.md) because:
+/// <list type="number">
+/// <item>A boot leaves <c>Absent</c> in the log before it receives an order (<see cref="Ordered"/>).</item>
+/// <item>A start needs all other boots <c>Absent</c> (<see cref="MayStartOn"/>).</item>
+/// <item>Only an answer, a proof or a storage fence makes a boot <c>Absent</c> again (<see cref="Releases"/>).</item>
+/// <item>An answer stays true, since the node then refuses older orders (<see cref="Token"/>).</item>
+/// <item>A migration holds two boots, but its target is paused until the source can never run again
+/// (<see cref="Moves.MoveTransitions"/>).</item>
+/// <item>Manual starts and migrations bypass the log, so every boot that can have had one is asked
+/// (<see cref="MayRunTransitions"/>).</item>
+/// </list>
+/// The marks below record what is suspected, and so who is asked and how long a start waits. No entry is refused
+/// because of a mark.
 /// <code>
 /// mark               set by                                cleared by
 /// MayHaveMoved       Exited, MigratedAway                  Ordered, Adopted
@@ -60,7 +68,7 @@ internal readonly struct CopyEvidence(ResourceRecord guest)
         : guest.Unheard.Contains(boot) ? CopyState.Unheard
         : CopyState.Held;
 
-    /// <summary>S1: no copy may be alive on another boot.</summary>
+    /// <summary>Whether no copy can be alive on another boot. Every start requires this.</summary>
     public bool MayStartOn(Boot? boot) => guest.MayRun.IsEmpty || (guest.MayRun.Count == 1 && guest.MayRun[0] == boot);
 
     public bool IsNowhere => guest is { Owner: null, MayRun.IsEmpty: true };
@@ -194,7 +202,7 @@ internal readonly struct CopyEvidence(ResourceRecord guest)
 
     public ResourceRecord WentDown(DateTimeOffset? at) =>
         guest.Actual != ActualState.Started ? guest with { AwaySince = guest.AwaySince ?? at }
-        // If it ran until now and all other nodes have answered, the doubt from a disarming is resolved.
+        // It ran until now and all other nodes have answered, so its unmonitored time no longer counts.
         : guest.Unheard.IsEmpty && at is not null ? guest with { AwaySince = at, UnseenSince = null }
         : guest with { AwaySince = at };
 

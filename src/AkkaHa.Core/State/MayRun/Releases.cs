@@ -8,8 +8,8 @@ using static AkkaHa.Core.State.MayRun.MayRunTransitions;
 namespace AkkaHa.Core.State.MayRun;
 
 /// <summary>
-/// The ways out of may-run: a node's answer to the newest order or question, and a proof that its boot is dead. The
-/// only others are <see cref="SessionReports"/> and <see cref="ConfirmStorageFence"/>.
+/// The ways out of may-run: a node's answer to the newest order or question, and a proof that its boot is dead
+/// (<see cref="ProofKind"/>). The only others are <see cref="SessionReports"/> and <see cref="ConfirmStorageFence"/>.
 /// </summary>
 internal static class Releases
 {

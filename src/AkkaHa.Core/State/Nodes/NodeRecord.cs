@@ -22,7 +22,10 @@ public enum ProofKind
     /// <summary>A fence device switched the node off and read that back.</summary>
     Device,
 
-    /// <summary>The self-fence bound passed.</summary>
+    /// <summary>
+    /// The self-fence bound passed: the node must have killed its guests, or been reset by its watchdog
+    /// (<see cref="Leases.BoundProof"/>).
+    /// </summary>
     Bound,
 
     /// <summary>The node came back under its pinned identity with another boot.</summary>
@@ -174,7 +177,9 @@ public sealed record NodeRecord(NodeName Name, string Identity, NodeCondition Co
     /// </summary>
     public long? LeaseFreeSince { get; init; }
 
-    /// <summary>The log index of the denial in force; null while none is.</summary>
+    /// <summary>
+    /// The log index of its denial, the entry after which voters grant its boot no lease; null if it is not denied.
+    /// </summary>
     public long? DenialIndex { get; init; }
 
     /// <summary>

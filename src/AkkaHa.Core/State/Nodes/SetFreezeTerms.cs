@@ -4,8 +4,8 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Core.State;
 
 /// <summary>
-/// Commits the freeze terms of a boot. They are not part of the admission, because an earlier version would silently
-/// drop them there and then prove the boot dead too early.
+/// Commits the terms on which a boot's guests keep running after its lease has ended. They are not part of the
+/// admission, because an earlier version would silently drop them there and then prove the boot dead too early.
 /// </summary>
 /// <param name="Session">The session that proposes them.</param>
 /// <param name="Terms">The terms.</param>
@@ -19,7 +19,7 @@ public sealed record SetFreezeTerms(Session Session, FreezeTerms Terms) : LogCom
             return new Applied(state, $"{Session.Node}: these or newer freeze terms are already committed.");
 
         var slot = node.HeartbeatSlot > 0 ? node.HeartbeatSlot : state.Roster.SlotFor(node.Name, state.Nodes.Values);
-        // Voters count the bound again from here, which covers the last extension under the previous terms.
+        // Voters restart the self-fence bound here, so it covers a lease that was extended under the old terms.
         return state.With(node with { Freeze = Terms, HeartbeatSlot = slot, TermsIndex = entry.Index });
     }
 }

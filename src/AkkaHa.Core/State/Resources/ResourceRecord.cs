@@ -21,7 +21,10 @@ public sealed record ResourceRecord(ResourceDefinition Definition, RequestedStat
     /// <summary>The token of the newest committed order for it.</summary>
     public Token Token { get; init; }
 
-    /// <summary>The boots on which a copy may be alive. Only a node's own answer or a proof removes one.</summary>
+    /// <summary>
+    /// The boots on which a copy may be alive. Only a node's own answer, a proof or a storage fence removes one.
+    /// <see cref="CopyEvidence"/> explains why this keeps a guest from running twice.
+    /// </summary>
     public ImmutableSortedSet<Boot> MayRun { get; init; } = [];
 
     /// <summary>
@@ -217,7 +220,7 @@ public sealed record ResourceRecord(ResourceDefinition Definition, RequestedStat
     /// <summary>Marks the guest as unseen for an unknown time, so that its next start counts as late.</summary>
     public ResourceRecord LongUnseen() => Evidence.LongUnseen();
 
-    /// <summary>Whether a start on this boot keeps S1: no copy may be alive on another one.</summary>
+    /// <summary>Whether no copy can be alive on another boot. Every start requires this.</summary>
     public bool MayStartOn(Boot boot) => Evidence.MayStartOn(boot);
 
     /// <summary>Whether the node owns it, or may run it because of an order.</summary>

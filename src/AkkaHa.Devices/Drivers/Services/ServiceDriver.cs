@@ -75,7 +75,7 @@ public abstract class ServiceDriver(DriverContext context) : IHypervisor
     public IDisposable Watch(Action<GuestExit> onExit) => _watchers.Add(onExit);
 
     /// <summary>Stops all services, and waits however long that takes.</summary>
-    /// <remarks>The node holds its lock until then. A successor would report them as gone.</remarks>
+    /// <remarks>The node keeps its lock until then, or its next run would report live services as gone.</remarks>
     public virtual async ValueTask DisposeAsync()
     {
         GC.SuppressFinalize(this);

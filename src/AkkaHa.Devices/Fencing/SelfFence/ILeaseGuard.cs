@@ -8,6 +8,10 @@ namespace AkkaHa.Devices.SelfFence;
 /// longer fed. Like the VM host, the guard belongs to the process, so it works while the actor system is dead or
 /// restarting.
 /// </summary>
+/// <remarks>
+/// <see cref="FreezeKeeper"/> can postpone the expiry. The other nodes rely on this guard and the watchdog when they
+/// prove the boot dead by elapsed time (<c>BoundProof</c>).
+/// </remarks>
 public interface ILeaseGuard
 {
     /// <summary>The boot that holds the lease.</summary>

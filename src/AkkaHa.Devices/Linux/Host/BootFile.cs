@@ -6,7 +6,7 @@ namespace AkkaHa.Devices.Linux.Host;
 /// A file in the run directory that a later daemon of the same boot must find. If <c>copy</c> is given, it has a copy
 /// in the <see cref="BootDirectory"/>, which service managers do not empty.
 /// </summary>
-internal sealed class BootFile(string name, string runDirectory, (string Folder, TimeProvider Time)? copy)
+internal sealed class BootFile(string name, string runDirectory, (string Directory, TimeProvider Time)? copy)
 {
     private volatile string _text = "";
 
@@ -15,7 +15,7 @@ internal sealed class BootFile(string name, string runDirectory, (string Folder,
 
     /// <summary>The path of the previous daemon's file, or else of its copy; null if it left neither.</summary>
     public string? InheritedPath =>
-        ((string?[])[runDirectory, copy?.Folder]).OfType<string>()
+        ((string?[])[runDirectory, copy?.Directory]).OfType<string>()
             .Select(directory => System.IO.Path.Combine(directory, name))
             .FirstOrDefault(file => new FileInfo(file) is { Exists: true, Length: > 0 });
 
@@ -46,7 +46,7 @@ internal sealed class BootFile(string name, string runDirectory, (string Folder,
     {
         try
         {
-            AtomicFile.Write(System.IO.Path.Combine(copy!.Value.Folder, name), _text);
+            AtomicFile.Write(System.IO.Path.Combine(copy!.Value.Directory, name), _text);
             return true;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
