@@ -49,12 +49,14 @@ public sealed record ProcessStat(int Id, char State, int ParentId, int SessionId
     }
 
     /// <summary>A surviving thread of a process whose main thread has exited; null if there is none.</summary>
-    private static ProcessStat? LivingThread(int pid) =>
-        ProcFs.OrDefault(() => Threads(pid).FirstOrDefault(thread => thread is { IsDead: false }));
+    private static ProcessStat? LivingThread(int pid) => ProcFs.OrDefault(() => Tasks(pid)
+        // A thread that exits during the scan must not hide one that is still writing.
+        .Select(task => ProcFs.OrDefault(() => ReadThread(task)))
+        .FirstOrDefault(thread => thread is { IsDead: false }));
 
-    private static IEnumerable<ProcessStat?> Threads(int pid) =>
-        Directory.EnumerateDirectories(ProcFs.PathOf(pid, "task"))
-            .Select(task => Parse(File.ReadAllText(task + "/stat")));
+    private static IEnumerable<string> Tasks(int pid) => Directory.EnumerateDirectories(ProcFs.PathOf(pid, "task"));
+
+    private static ProcessStat? ReadThread(string task) => Parse(File.ReadAllText(task + "/stat"));
 
     /// <summary>Reads all current processes.</summary>
     public static IReadOnlyList<ProcessStat> ReadAll() => [.. ProcFs.ProcessIds().Select(Read).OfType<ProcessStat>()];
@@ -74,7 +76,8 @@ public sealed record ProcessStat(int Id, char State, int ParentId, int SessionId
     {
         try
         {
-            return Threads(pid).All(thread => thread is null or { State: 'T' or 't' } or { IsDead: true });
+            return Tasks(pid).Select(ReadThread)
+                .All(thread => thread is null or { State: 'T' or 't' } or { IsDead: true });
         }
         catch (IOException)
         {
