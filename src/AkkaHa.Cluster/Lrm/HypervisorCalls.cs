@@ -24,10 +24,10 @@ internal sealed class HypervisorCalls(
     {
         switch (effect)
         {
-            case GuestEffect.BreakOff:
+            case GuestEffect.AbortCopy:
                 _sending?.Cancel();
                 break;
-            case GuestEffect.CallBack:
+            case GuestEffect.AbortStart:
                 _starting?.Cancel();
                 break;
             case GuestEffect.Forget forget:
@@ -47,7 +47,7 @@ internal sealed class HypervisorCalls(
             case GuestEffect.Reset:
                 Await(((IGuestHost)devices.VmHost).Control!.ResetAsync(id, stopped));
                 break;
-            case GuestEffect.Look:
+            case GuestEffect.QueryState:
                 Await(devices.VmHost.ListAsync(stopped), guests => guests.FirstOrDefault(g => g.Id == id));
                 break;
             case GuestEffect.Prepare prepare:

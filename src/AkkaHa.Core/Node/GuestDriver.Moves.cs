@@ -158,7 +158,7 @@ internal sealed partial record GuestDriver
     private GuestStep LetArrivedRun(Order.Continue order, TimeSpan? since = null) => !Receives
         ? Stay()
         : Ask<RunningGuest?>(
-            new GuestEffect.Look(),
+            new GuestEffect.QueryState(),
             (g, guest) => guest switch
             {
                 null => g.Done(null, GuestState.Failed, $"the incoming copy of {Id} on {Node} is gone"),

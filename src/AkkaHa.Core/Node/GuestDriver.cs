@@ -131,8 +131,8 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
             return next.Report(GuestState.Starting);
         if (IsBusy)
             return next.Report(UnderWay(order)).Then(g => order is Order.Stop
-                ? g.Do(new GuestEffect.BreakOff(), new GuestEffect.CallBack())
-                : g.Do(new GuestEffect.BreakOff()));
+                ? g.Do(new GuestEffect.AbortCopy(), new GuestEffect.AbortStart())
+                : g.Do(new GuestEffect.AbortCopy()));
         var isAnsweredAtOnce = order is Order.Attest || (order is Order.Start or Order.Continue && State == GuestState.Running);
         return (isAnsweredAtOnce ? next.Do() : next.Report(UnderWay(order))).Then(g => (g with { Waiting = null }).Begin(order));
     }

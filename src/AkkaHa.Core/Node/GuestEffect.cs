@@ -19,10 +19,10 @@ internal abstract record GuestEffect
     public sealed record MonitorHealth((int Process, HealthCheck Check)? Guest) : GuestEffect;
 
     /// <summary>Abort a migration's copying, if that is in progress.</summary>
-    public sealed record BreakOff : GuestEffect;
+    public sealed record AbortCopy : GuestEffect;
 
     /// <summary>Abort a start in progress. The guest may have been started elsewhere in the meantime.</summary>
-    public sealed record CallBack : GuestEffect;
+    public sealed record AbortStart : GuestEffect;
 
     /// <summary>Discard a disk's ownership record, whose guest no longer runs with the disk.</summary>
     public sealed record Forget(OwnershipRecord Holder) : GuestEffect;
@@ -65,7 +65,7 @@ internal abstract record GuestEffect
     public sealed record AskStage : Work;
 
     /// <summary>Query the guest's state. Returns the <see cref="RunningGuest"/>, or null.</summary>
-    public sealed record Look : Work;
+    public sealed record QueryState : Work;
 
     /// <summary>Resume a copy that has arrived. Returns a <see cref="StartOutcome"/>.</summary>
     public sealed record Continue(ResourceDefinition Definition, Token Token) : Work;

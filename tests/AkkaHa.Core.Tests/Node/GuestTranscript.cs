@@ -50,7 +50,7 @@ public sealed class GuestTranscript
             GuestEffect.Start or GuestEffect.Continue => new StartOutcome(Enum.Parse<StartVerdict>(words[1]), $"start: {words[1]}", guest) { HeldBy = words[^1] == "held" ? holder : null },
             GuestEffect.ShutDown or GuestEffect.Kill => new StopOutcome(Enum.Parse<StopVerdict>(words[1]), $"end: {words[1]}") { WasLeaving = words is [_, _, "leaving"] },
             GuestEffect.Prepare => new IncomingOutcome(new StartOutcome(Enum.Parse<StartVerdict>(words[1]), $"copy: {words[1]}", guest), LocalTranscript.Option(words, "address")),
-            GuestEffect.Look => words[1] == "none" ? null : new RunningGuest("vm-100", default, 70, Enum.Parse<RunState>(words[1])),
+            GuestEffect.QueryState => words[1] == "none" ? null : new RunningGuest("vm-100", default, 70, Enum.Parse<RunState>(words[1])),
             GuestEffect.AskAbout => words[1] == "nobody-says" ? null : words[1] == "may-run",
             GuestEffect.Reset => words[1] == "done" ? null : words[1],
             GuestEffect.Wait => null,
