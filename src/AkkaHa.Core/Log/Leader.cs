@@ -9,7 +9,7 @@ namespace AkkaHa.Core.Log;
 /// <summary>
 /// Leads the log for one epoch on behalf of the CRM: Preparing → Adopting → Confirming → Leading, or Deposed from any
 /// phase. Immutable to its callers: <see cref="Step"/> returns the next state. It passes each input to the
-/// current role: an <c>Election</c>, with an <c>Adoption</c> of the most recent log, and then <c>Replication</c>.
+/// current role: an <c>Election</c>, with an <c>LogFetch</c> of the most recent log, and then <c>Replication</c>.
 /// </summary>
 /// <remarks>
 /// Adopted entries of older epochs are never committed by counting copies, only by the commit of the leader's no-op
@@ -19,7 +19,7 @@ namespace AkkaHa.Core.Log;
 public sealed class Leader
 {
     private LeaderRole _role;
-    private Adoption? _adoption;
+    private LogFetch? _adoption;
 
     private Leader(LeaderRole role) => _role = role;
 
@@ -226,11 +226,11 @@ public sealed class Leader
         else if (election.LogToAdopt() is { } source)
         {
             election.Emit(new PhaseChanged(LeaderPhase.Adopting));
-            _adoption = new Adoption(source).FetchNext(election);
+            _adoption = new LogFetch(source).FetchNext(election);
         }
     }
 
-    private void FetchAgain(Election election, Adoption adoption)
+    private void FetchAgain(Election election, LogFetch adoption)
     {
         _adoption = adoption.FetchAgain(election);
         if (_adoption is not null)
@@ -242,7 +242,7 @@ public sealed class Leader
         TryAdopt(election);
     }
 
-    private void OnFetched(Election election, Adoption adoption)
+    private void OnFetched(Election election, LogFetch adoption)
     {
         _adoption = adoption;
         if (!adoption.IsComplete)

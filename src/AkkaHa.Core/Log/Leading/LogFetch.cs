@@ -5,7 +5,7 @@ namespace AkkaHa.Core.Log.Leading;
 
 /// <summary>Fetches the most recent log among an election's promises.</summary>
 /// <param name="Source">The promise of the voter that has this log.</param>
-internal sealed record Adoption(Promise Source)
+internal sealed record LogFetch(Promise Source)
 {
     public EntryLog Log { get; private init; } = EntryLog.Empty;
 
@@ -17,7 +17,7 @@ internal sealed record Adoption(Promise Source)
 
     private TimeSpan AskedAt { get; init; }
 
-    public Adoption FetchNext(Election election)
+    public LogFetch FetchNext(Election election)
     {
         var max = election.Options.Settings.MaxEntriesPerMessage;
         election.Send(From, new Fetch(election.HeaderFor(From), Log.LastIndex + 1, max));
@@ -25,14 +25,14 @@ internal sealed record Adoption(Promise Source)
     }
 
     /// <summary>Repeats an overdue request. Returns null once the voter has ignored too many.</summary>
-    public Adoption? FetchAgain(Election election) =>
+    public LogFetch? FetchAgain(Election election) =>
         election.Now - AskedAt < election.Options.Settings.RetryAfter ? this
         : Attempts < election.Options.Settings.MaxFetchAttempts ? FetchNext(election)
         : null;
 
     public bool Awaits(Fetched fetched) => fetched.Header.From == From && fetched.FromIndex == Log.LastIndex + 1;
 
-    public Adoption Add(Fetched fetched, Election election)
+    public LogFetch Add(Fetched fetched, Election election)
     {
         var log = fetched.Snapshot is { } snapshot ? Log.CutAt(snapshot) : Log;
         var next = this with { Log = log.Append(fetched.Entries) };
