@@ -9,7 +9,7 @@ namespace AkkaHa.Core.Log;
 /// <summary>
 /// Leads the log for one epoch on behalf of the CRM: Preparing → Adopting → Confirming → Leading, or Deposed from any
 /// phase. Immutable to its callers: <see cref="Step"/> returns the next state. It passes each input to the
-/// current role: an <c>Election</c>, with an <c>LogFetch</c> of the most recent log, and then <c>Replication</c>.
+/// current role: an <c>Election</c>, with a <c>LogFetch</c> of the most recent log, and then <c>Replication</c>.
 /// </summary>
 /// <remarks>
 /// Adopted entries of older epochs are never committed by counting copies, only by the commit of the leader's no-op
@@ -19,7 +19,7 @@ namespace AkkaHa.Core.Log;
 public sealed class Leader
 {
     private LeaderRole _role;
-    private LogFetch? _adoption;
+    private LogFetch? _logFetch;
 
     private Leader(LeaderRole role) => _role = role;
 
@@ -30,14 +30,14 @@ public sealed class Leader
     public LeaderPhase Phase =>
         Deposed is not null ? LeaderPhase.Deposed
         : Replication is { } replication ? (replication.IsLeading ? LeaderPhase.Leading : LeaderPhase.Confirming)
-        : _adoption is null ? LeaderPhase.Preparing
+        : _logFetch is null ? LeaderPhase.Preparing
         : LeaderPhase.Adopting;
 
     /// <summary>Why the leader was deposed; null until then.</summary>
     public DeposedReason? Deposed { get; private set; }
 
     /// <summary>The entries adopted so far, followed by the leader's own.</summary>
-    public EntryLog Log => Replication?.Log ?? _adoption?.Log ?? EntryLog.Empty;
+    public EntryLog Log => Replication?.Log ?? _logFetch?.Log ?? EntryLog.Empty;
 
     /// <summary>The highest index known to be committed; -1 if there is none.</summary>
     public long CommitIndex => Replication?.CommitIndex ?? -1;
@@ -129,7 +129,7 @@ public sealed class Leader
     public string? Refusal(SetConfiguration change, TimeSpan now) => RefuseProposal([change], now);
 
     /// <summary>What the leader is waiting for while it has no authority, as a phrase that names the nodes.</summary>
-    public string WaitsFor() => Deposed?.Describe() ?? _adoption?.WaitsFor() ?? _role.WaitsFor();
+    public string WaitsFor() => Deposed?.Describe() ?? _logFetch?.WaitsFor() ?? _role.WaitsFor();
 
     private string? RefuseProposal(ImmutableArray<LogCommand> commands, TimeSpan now) => Phase == LeaderPhase.Leading
         ? new ProposalCheck(Replication!, now).Refusal(commands)
@@ -151,13 +151,13 @@ public sealed class Leader
             case (Tick, Replication replication):
                 replication.SendAgain();
                 break;
-            case (Tick, Election election) when _adoption is { } adoption:
-                FetchAgain(election, adoption);
+            case (Tick, Election election) when _logFetch is { } logFetch:
+                FetchAgain(election, logFetch);
                 break;
             case (Tick, Election election):
                 election.AskAgain();
                 break;
-            case (ForceGenesis, Election election) when _adoption is null:
+            case (ForceGenesis, Election election) when _logFetch is null:
                 election.IsGenesisForced = true;
                 TryAdopt(election);
                 break;
@@ -197,11 +197,11 @@ public sealed class Leader
                 break;
             case (Promise promise, Election election):
                 election.OnPromise(promise);
-                if (_adoption is null)
+                if (_logFetch is null)
                     TryAdopt(election);
                 break;
-            case (Fetched fetched, Election election) when _adoption?.Awaits(fetched) == true:
-                OnFetched(election, _adoption.Add(fetched, election));
+            case (Fetched fetched, Election election) when _logFetch?.Awaits(fetched) == true:
+                OnFetched(election, _logFetch.Add(fetched, election));
                 break;
             case (Appended appended, Replication replication):
                 replication.OnAppended(appended);
@@ -226,31 +226,31 @@ public sealed class Leader
         else if (election.LogToAdopt() is { } source)
         {
             election.Emit(new PhaseChanged(LeaderPhase.Adopting));
-            _adoption = new LogFetch(source).FetchNext(election);
+            _logFetch = new LogFetch(source).FetchNext(election);
         }
     }
 
-    private void FetchAgain(Election election, LogFetch adoption)
+    private void FetchAgain(Election election, LogFetch logFetch)
     {
-        _adoption = adoption.FetchAgain(election);
-        if (_adoption is not null)
+        _logFetch = logFetch.FetchAgain(election);
+        if (_logFetch is not null)
             return;
         // The voter stopped responding after its promise. Without its log, the promise cannot count toward a majority.
-        election.DropPromise(adoption.From);
+        election.DropPromise(logFetch.From);
         election.Emit(new PhaseChanged(LeaderPhase.Preparing));
         election.AskForPromises();
         TryAdopt(election);
     }
 
-    private void OnFetched(Election election, LogFetch adoption)
+    private void OnFetched(Election election, LogFetch logFetch)
     {
-        _adoption = adoption;
-        if (!adoption.IsComplete)
+        _logFetch = logFetch;
+        if (!logFetch.IsComplete)
             return;
         var furthest = election.FurthestCommitted;
-        adoption.Verify(furthest);
-        _adoption = null;
-        _role = new Replication(election, adoption.Log, furthest.CommitIndex, election.ForcedChange());
+        logFetch.Verify(furthest);
+        _logFetch = null;
+        _role = new Replication(election, logFetch.Log, furthest.CommitIndex, election.ForcedChange());
     }
 
     private void Depose(DeposedReason reason)
