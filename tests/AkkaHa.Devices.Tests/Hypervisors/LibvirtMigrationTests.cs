@@ -183,11 +183,26 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task One_that_comes_after_it_was_refused_is_ended()
+    public async Task A_refused_copy_is_killed_as_it_starts_and_the_source_keeps_running()
+    {
+        await RunsAsync(LargeMib);
+        var address = await AwaitedAsync(5);
+        await _target.KillAsync(Id);
+
+        var outcome = await _source.CopyToSwitchOverAsync(Id, address, Slow, _ => { });
+
+        Assert.Equal(MigrationStage.Failed, outcome.Stage);
+        await ProgressAsync();
+    }
+
+    [Fact]
+    public async Task A_refused_copy_whose_event_was_missed_is_killed_by_the_next_scan()
     {
         await RunsAsync();
         var address = await AwaitedAsync(5);
         await _target.KillAsync(Id);
+        // It stops following libvirt's events, but still scans on request.
+        await _target.DisposeAsync();
 
         Assert.Equal(MigrationStage.AtSwitchOver, (await _source.CopyToSwitchOverAsync(Id, address, new MigrationLimits(), _ => { })).Stage);
 
