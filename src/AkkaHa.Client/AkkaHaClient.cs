@@ -265,23 +265,23 @@ public sealed class AkkaHaClient(HttpClient http) : IAkkaHaClient, IDisposable
 
     private static HttpClient Https(
         Uri node, X509Certificate2 authority, X509Certificate2? certificate) => new(new SocketsHttpHandler
-    {
-        SslOptions = new SslClientAuthenticationOptions
         {
-            CertificateChainPolicy = new X509ChainPolicy
+            SslOptions = new SslClientAuthenticationOptions
             {
-                TrustMode = X509ChainTrustMode.CustomRootTrust,
-                CustomTrustStore = { authority },
-                RevocationMode = X509RevocationMode.NoCheck,
+                CertificateChainPolicy = new X509ChainPolicy
+                {
+                    TrustMode = X509ChainTrustMode.CustomRootTrust,
+                    CustomTrustStore = { authority },
+                    RevocationMode = X509RevocationMode.NoCheck,
+                },
+                ClientCertificates = certificate is null ? null : [certificate],
+                // The node sends no list of accepted CAs, so the certificate must be selected explicitly.
+                LocalCertificateSelectionCallback = certificate is null ? null : (_, _, _, _, _) => certificate,
             },
-            ClientCertificates = certificate is null ? null : [certificate],
-            // The node sends no list of accepted CAs, so the certificate must be selected explicitly.
-            LocalCertificateSelectionCallback = certificate is null ? null : (_, _, _, _, _) => certificate,
-        },
-    })
-    {
-        BaseAddress = node,
-    };
+        })
+        {
+            BaseAddress = node,
+        };
 
     private static string Escape(string text) => Uri.EscapeDataString(text);
 

@@ -63,7 +63,9 @@ internal sealed class CrmActor : TimedActor
         (_node, _settings, _status, _membership) = (node, settings, status, membership);
         _log = new CrmLog(crm, log, replica)
         {
-            OnElected = OnElected, OnCommitted = OnCommitted, OnDeposed = OnDeposed,
+            OnElected = OnElected,
+            OnCommitted = OnCommitted,
+            OnDeposed = OnDeposed,
         };
         _observer = new CrmObserver(crm, _log, fencing, guard, readsCanaries: devices.Canaries is not null, Advance);
         _events = new CrmEvents(crm, _log, _observer, devices.DiskCheck);

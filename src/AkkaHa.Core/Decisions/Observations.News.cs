@@ -129,7 +129,8 @@ public sealed partial record Observations
     public Observations LookAgain(ManagerSettings settings, TimeSpan now) =>
         (IsOutdated(settings, now)
             ? this with { HeardAt = From(HeardAt, now), ReachedSince = From(ReachedSince, now) }
-            : this) with { TickedAt = now };
+            : this) with
+        { TickedAt = now };
 
     /// <summary>
     /// Whether the CRM's node was suspended and has not ticked since. The missed messages say nothing about the other

@@ -44,7 +44,8 @@ internal sealed record LeaseRoster(
 
     private (
         ImmutableSortedDictionary<NodeName, NodeRecord> Tail,
-        ImmutableSortedDictionary<NodeName, NodeRecord> Committed)? Source { get; init; }
+        ImmutableSortedDictionary<NodeName, NodeRecord> Committed)? Source
+    { get; init; }
 
     /// <summary>The roster of a replica; null while it has no vote, and so grants nothing.</summary>
     /// <param name="replica">The recovered replica.</param>

@@ -139,16 +139,16 @@ internal sealed partial record GuestDriver
     /// <summary>Finishes the order if the migration has ended, and otherwise polls again.</summary>
     private GuestStep Settle(
         MigrationOutcome outcome, Func<GuestDriver, GuestStep> again, string? reason = null) => outcome.Stage switch
-    {
-        MigrationStage.Completed when State == GuestState.AtSwitchOver => KillSource(),
-        // A guest that arrived by migration still reports that migration as completed.
-        MigrationStage.None or MigrationStage.Failed or MigrationStage.Completed =>
-            Done(Process, GuestState.Running, reason ?? (outcome.Stage == MigrationStage.Failed ? outcome.Detail : null)),
-        MigrationStage.Unknown when Process is { } process && ExitedMeanwhile.ContainsKey(process) =>
-            Done(Process, GuestState.Stopped, outcome.Detail),
-        MigrationStage.Unknown or MigrationStage.Copying or MigrationStage.AtSwitchOver => Again(again),
-        _ => throw new InvariantViolation($"the stage {outcome.Stage} of a migration is not known"),
-    };
+        {
+            MigrationStage.Completed when State == GuestState.AtSwitchOver => KillSource(),
+            // A guest that arrived by migration still reports that migration as completed.
+            MigrationStage.None or MigrationStage.Failed or MigrationStage.Completed =>
+                Done(Process, GuestState.Running, reason ?? (outcome.Stage == MigrationStage.Failed ? outcome.Detail : null)),
+            MigrationStage.Unknown when Process is { } process && ExitedMeanwhile.ContainsKey(process) =>
+                Done(Process, GuestState.Stopped, outcome.Detail),
+            MigrationStage.Unknown or MigrationStage.Copying or MigrationStage.AtSwitchOver => Again(again),
+            _ => throw new InvariantViolation($"the stage {outcome.Stage} of a migration is not known"),
+        };
 
     /// <summary>
     /// Resumes a guest that has arrived. The source may report before the target has loaded the last state, so this

@@ -27,8 +27,14 @@ public sealed class CopyEvidenceTests
 
     private ResourceRecord Marked => _nowhere with
     {
-        AwaitedHosts = [Two.Boot], AwaitsEveryAnswer = true, IsAskedTwice = true, IsElsewhere = true,
-        IsMovedByHand = true, IsNewlyWanted = true, IsStartInDoubt = true, MayHaveMoved = true,
+        AwaitedHosts = [Two.Boot],
+        AwaitsEveryAnswer = true,
+        IsAskedTwice = true,
+        IsElsewhere = true,
+        IsMovedByHand = true,
+        IsNewlyWanted = true,
+        IsStartInDoubt = true,
+        MayHaveMoved = true,
         UnseenSince = DateTimeOffset.MinValue,
     };
 

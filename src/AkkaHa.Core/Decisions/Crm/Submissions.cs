@@ -49,21 +49,21 @@ internal static class Submissions
 
     public static string? Refusal(
         ClusterState projected, LogCommand command, Observations seen, ManagerSettings settings) => command switch
-    {
-        AddResource c => NumberRefusal(projected, c.Definition, seen) ?? DiskRefusal(projected, c.Definition, seen)
-            ?? ClusterStateMachine.Refusal(projected, c),
-        SetResource c => DiskRefusal(projected, c.Definition, seen) ?? TimeRefusal(c.Definition.Id, c.Until, seen)
-            ?? RequestRefusal(projected, c.Definition.Id, c.Requested) ?? ClusterStateMachine.Refusal(projected, c),
-        SetRequested c => TimeRefusal(c.Id, c.Until, seen) ?? RequestRefusal(projected, c.Id, c.Requested)
-            ?? ClusterStateMachine.Refusal(projected, c),
-        RemoveResource c => MoveRefusals.OfRelease(projected, c.Id) ?? ClusterStateMachine.Refusal(projected, c),
-        MoveResource c => MoveChecks.Refusal(projected, c, seen, settings.Placement),
-        BeginRolling c => RollingChecks.Refusal(projected, c, seen, settings.Placement),
-        BeginDrill c => DrillRefusals.Of(projected, c, seen, settings),
-        ScheduleDrill c => DrillCalendar.Problem(c.Schedule) ?? ClusterStateMachine.Refusal(projected, c),
-        SwitchPower c => PowerRequests.Refusal(projected, c, seen, settings),
-        _ => ClusterStateMachine.Refusal(projected, command),
-    };
+        {
+            AddResource c => NumberRefusal(projected, c.Definition, seen) ?? DiskRefusal(projected, c.Definition, seen)
+                ?? ClusterStateMachine.Refusal(projected, c),
+            SetResource c => DiskRefusal(projected, c.Definition, seen) ?? TimeRefusal(c.Definition.Id, c.Until, seen)
+                ?? RequestRefusal(projected, c.Definition.Id, c.Requested) ?? ClusterStateMachine.Refusal(projected, c),
+            SetRequested c => TimeRefusal(c.Id, c.Until, seen) ?? RequestRefusal(projected, c.Id, c.Requested)
+                ?? ClusterStateMachine.Refusal(projected, c),
+            RemoveResource c => MoveRefusals.OfRelease(projected, c.Id) ?? ClusterStateMachine.Refusal(projected, c),
+            MoveResource c => MoveChecks.Refusal(projected, c, seen, settings.Placement),
+            BeginRolling c => RollingChecks.Refusal(projected, c, seen, settings.Placement),
+            BeginDrill c => DrillRefusals.Of(projected, c, seen, settings),
+            ScheduleDrill c => DrillCalendar.Problem(c.Schedule) ?? ClusterStateMachine.Refusal(projected, c),
+            SwitchPower c => PowerRequests.Refusal(projected, c, seen, settings),
+            _ => ClusterStateMachine.Refusal(projected, command),
+        };
 
     /// <summary>
     /// The error on a node without quorum when no CRM has answered. A CRM may have accepted a command before quorum was
@@ -162,7 +162,7 @@ internal static class Submissions
     /// <summary>A lost node cannot report whether such a guest runs there, so its disks must not be released.</summary>
     private static string? LostNodeRefusal(ClusterState projected, LogCommand command) =>
         ReleasingDisks(projected, command) is
-            { Removed: false, Owner: null, Requested: RequestedState.Ignored or RequestedState.Disabled } resource
+        { Removed: false, Owner: null, Requested: RequestedState.Ignored or RequestedState.Disabled } resource
         && projected.Nodes.Values.FirstOrDefault(node =>
             node is { Condition: NodeCondition.Lost, HoldsStrangers: true } && node.DenialIndex > resource.Token.Index)
             is { } lost

@@ -71,7 +71,8 @@ internal static class MaintenanceTransitions
             return new Applied(state, $"{command.Id}: it is not frozen.");
         // An operator who thaws a guest while its node is still away may have tried a manual start first.
         var thawed = (WaitsForItsNode(state, resource) ? resource.LongUnseen() : resource).Evidence.Unparked()
-            with { Reason = null, ReturnTo = null };
+            with
+        { Reason = null, ReturnTo = null };
         return MayRunTransitions.Store(state, thawed with { Actual = MayRunTransitions.UnorderedState(state, thawed) });
     }
 

@@ -68,7 +68,8 @@ internal static class AuditTransitions
         guest is { IsMovedByHand: false, Migration: null, Actual: not ActualState.Starting }
         && guest.Owner != note.Session && state.IsOpen(note.Session)
             ? state.With(guest.Evidence.MovedByHand()
-                with { LastNode = guest.Owner is null ? note.Session.Node : guest.LastNode })
+                with
+            { LastNode = guest.Owner is null ? note.Session.Node : guest.LastNode })
             : NoChange(state, note.Id, "its departure from", note.Session));
 
     private static Applied NoChange(ClusterState state, ResourceId id, string finding, Session session) =>

@@ -130,8 +130,11 @@ internal readonly struct CopyEvidence(ResourceRecord guest)
     /// <summary>The owner runs it, which ends every wait.</summary>
     public ResourceRecord Confirmed() => guest with
     {
-        Actual = ActualState.Started, AwaySince = null,
-        UnseenSince = null, AwaitsEveryAnswer = false, AwaitedHosts = [],
+        Actual = ActualState.Started,
+        AwaySince = null,
+        UnseenSince = null,
+        AwaitsEveryAnswer = false,
+        AwaitedHosts = [],
     };
 
     /// <summary>A node that already runs it becomes its owner. No other copy can be alive.</summary>
@@ -183,7 +186,8 @@ internal readonly struct CopyEvidence(ResourceRecord guest)
     /// </summary>
     public ResourceRecord Unmonitored(bool asksTwice = false) =>
         (guest is { Owner: not null, Actual: ActualState.Started } ? guest : LongUnseen())
-        with { IsAskedTwice = guest.IsAskedTwice || (asksTwice && guest.Owner is null) };
+        with
+        { IsAskedTwice = guest.IsAskedTwice || (asksTwice && guest.Owner is null) };
 
     /// <summary>It is no longer ignored or disabled.</summary>
     public ResourceRecord ManagedAgain(bool asksTwice) => guest with { IsAskedTwice = asksTwice };
@@ -224,8 +228,16 @@ internal readonly struct CopyEvidence(ResourceRecord guest)
 
     private ResourceRecord Owned(CopyEvent how, Session session, Token token) => On(how, session.Boot) with
     {
-        Owner = session, Token = token, LastNode = session.Node, WaitsSince = null, LostStorage = null,
-        IsElsewhere = false, IsMovedByHand = false, MayHaveMoved = false, IsAskedTwice = false, IsNewlyWanted = false,
+        Owner = session,
+        Token = token,
+        LastNode = session.Node,
+        WaitsSince = null,
+        LostStorage = null,
+        IsElsewhere = false,
+        IsMovedByHand = false,
+        MayHaveMoved = false,
+        IsAskedTwice = false,
+        IsNewlyWanted = false,
     };
 
     private ResourceRecord On(CopyEvent happened, params IEnumerable<Boot> boots)

@@ -136,11 +136,11 @@ internal static class MoveTransitions
 
     private static ResourceRecord Abort(
         ResourceRecord resource, Migration migration, LogEntry entry, string reason) => resource with
-    {
-        Token = entry.Token,
-        Reason = $"its migration to {migration.Target.Node} was aborted: {reason}",
-        Migration = migration with { Phase = MigrationPhase.Aborting },
-    };
+        {
+            Token = entry.Token,
+            Reason = $"its migration to {migration.Target.Node} was aborted: {reason}",
+            Migration = migration with { Phase = MigrationPhase.Aborting },
+        };
 
     /// <summary>Ends the migration on the remaining boot. If that is lost, the resource waits for a proof.</summary>
     private static ResourceRecord Finish(ClusterState state, ResourceRecord resource)

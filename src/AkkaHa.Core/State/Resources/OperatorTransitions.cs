@@ -37,7 +37,8 @@ internal static class OperatorTransitions
             ? new ResourceRecord(definition, command.Requested, ActualState.Stopped)
             // The tombstone keeps the may-run and the UUID of a copy that may be alive.
             : MayRunTransitions.Redefine(WithoutFailures(known), definition with { Uuid = known.Definition.Uuid })
-                with { Requested = command.Requested, Removed = false };
+                with
+            { Requested = command.Requested, Removed = false };
         added = MayRunTransitions.Unmonitored(state, added, entry.Index, command.AsksTwice).Evidence.Wanted() with
         {
             LastNode = command.Node ?? known?.LastNode,

@@ -68,18 +68,18 @@ public sealed class GuestChecker(
     /// <inheritdoc />
     public Task<CheckOutcome> CheckAsync(
         ResourceId id, HealthCheck check, CancellationToken cancellationToken = default) => check.Kind switch
-    {
-        HealthKind.GuestAgent => AgentAsync(id, check, cancellationToken),
-        HealthKind.Tcp => NetworkCheckAsync(
-            id, check, check.Target[..check.Target.LastIndexOf(':')].Trim('[', ']'),
-            stop => ConnectAsync(check.Target, stop), cancellationToken),
-        HealthKind.Http => NetworkCheckAsync(
-            id, check, new Uri(check.Target).DnsSafeHost, stop => FetchAsync(check.Target, stop), cancellationToken),
-        HealthKind.Command => RunAsync(id, check, cancellationToken),
-        _ => Task.FromResult(
-            new CheckOutcome(
-                CheckVerdict.Impossible, $"this node does not support health checks of type {check.Kind}")),
-    };
+        {
+            HealthKind.GuestAgent => AgentAsync(id, check, cancellationToken),
+            HealthKind.Tcp => NetworkCheckAsync(
+                id, check, check.Target[..check.Target.LastIndexOf(':')].Trim('[', ']'),
+                stop => ConnectAsync(check.Target, stop), cancellationToken),
+            HealthKind.Http => NetworkCheckAsync(
+                id, check, new Uri(check.Target).DnsSafeHost, stop => FetchAsync(check.Target, stop), cancellationToken),
+            HealthKind.Command => RunAsync(id, check, cancellationToken),
+            _ => Task.FromResult(
+                new CheckOutcome(
+                    CheckVerdict.Impossible, $"this node does not support health checks of type {check.Kind}")),
+        };
 
     /// <summary>Releases its connections.</summary>
     public void Dispose() => _http.Dispose();
