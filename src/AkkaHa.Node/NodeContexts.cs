@@ -92,7 +92,7 @@ internal static class NodeContexts
             },
             Resolver = ResolverSettings.Of(timing.StableAfter, timing.HeartbeatInterval + timing.AcceptablePause) with
             {
-                JoinGrace = timing.SilentGrace,
+                JoinGrace = ResolverSettings.JoinGraceFor(timing.SilentGrace),
             },
             Formation = FormationSettings.Default with { QuorumTimeout = timing.QuorumTimeout },
             Log = LogSettings.Default with { HeartbeatInterval = timing.AuthorityTtl / 4 },

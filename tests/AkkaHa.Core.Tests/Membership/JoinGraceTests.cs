@@ -11,6 +11,13 @@ public sealed class JoinGraceTests
     private static readonly Peer _new = new(new NodeName("pve2"), 1);
 
     [Theory]
+    [InlineData(0, 0)]
+    [InlineData(15, 15)]
+    [InlineData(600, 30)]
+    public void A_long_silent_grace_does_not_hold_up_an_election_for_as_long(int silentGrace, int joinGrace) =>
+        Assert.Equal(TimeSpan.FromSeconds(joinGrace), ResolverSettings.JoinGraceFor(TimeSpan.FromSeconds(silentGrace)));
+
+    [Theory]
     [InlineData(0, 14, LinkCondition.Changing)]
     [InlineData(1, 14, LinkCondition.Changing)]
     [InlineData(1, 15, LinkCondition.Cut)]
