@@ -229,10 +229,13 @@ public sealed class BrowserTests
         await browser.Page.SetViewportSizeAsync(390, 844);
         await Show(browser.Page, "nodes");
 
-        foreach (var control in new[] { "#rolling-reboot", "#start-rolling", "dialog .danger", "#plan-rebalance", "#rebalance" })
+        foreach (var control in new[] { "#rolling-reboot", "#start-rolling", "dialog .danger" })
             await browser.Page.ClickAsync(control);
-        await browser.Sees("Rebalancing requested.");
+        // The progress moves the buttons below it, so a click before it appears can miss.
         await browser.Sees("running: waiting for pve1 to answer");
+        await browser.Page.ClickAsync("#plan-rebalance");
+        await browser.Page.ClickAsync("#rebalance");
+        await browser.Sees("Rebalancing requested.");
         await Photograph(browser.Page, "rolling-390", ColorScheme.Light);
         Assert.True(run!.Request.Reboots);
         Assert.Contains(api.Asked.ToArray(), m => m is RebalanceRequest { Applies: true, By: "admin@127.0.0.1" });

@@ -6,6 +6,7 @@ import { field, h } from './dom.js';
 const ranks = { viewer: 0, operator: 1, admin: 2 };
 let role = 'viewer';
 let tell = () => {};
+let newest = 0;
 
 export function prepare(ownRole, notice) { role = ownRole; tell = notice; }
 
@@ -13,10 +14,12 @@ export const may = needed => ranks[role] >= ranks[needed];
 
 // The text is shown once the request is accepted, which may be long before it has taken effect.
 export async function order(text, method, path, body) {
+  const number = ++newest;
   tell('Sending …');
   try {
     const answer = await send(method, path, body);
-    tell(`${text}.`);
+    // A slow answer must not replace the result of a later command.
+    if (number === newest) tell(`${text}.`);
     document.dispatchEvent(new Event('changed'));
     return answer;
   } catch (error) {
