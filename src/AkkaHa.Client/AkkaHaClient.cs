@@ -95,6 +95,10 @@ public sealed class AkkaHaClient(HttpClient http) : IAkkaHaClient, IDisposable
         Get<IReadOnlyList<FoundGuest>>("v1/found", stop);
 
     /// <inheritdoc />
+    public Task<IReadOnlyList<UnmanagedGuest>> GetUnmanagedAsync(CancellationToken stop = default) =>
+        Get<IReadOnlyList<UnmanagedGuest>>("v1/unmanaged", stop);
+
+    /// <inheritdoc />
     public Task<Committed> AddResourceAsync(NewResource resource, CancellationToken stop = default) =>
         Send(HttpMethod.Post, "v1/resources", resource, stop);
 
@@ -168,6 +172,14 @@ public sealed class AkkaHaClient(HttpClient http) : IAkkaHaClient, IDisposable
     /// <inheritdoc />
     public Task<IReadOnlyList<GuestProtection>> GetProtectionAsync(CancellationToken stop = default) =>
         Get<IReadOnlyList<GuestProtection>>("v1/protection", stop);
+
+    /// <inheritdoc />
+    public Task<IReadOnlyList<ClusterProblem>> GetProblemsAsync(CancellationToken stop = default) =>
+        Get<IReadOnlyList<ClusterProblem>>("v1/problems", stop);
+
+    /// <inheritdoc />
+    public Task<Committed> MuteProblemAsync(ProblemMute mute, CancellationToken stop = default) =>
+        Send(HttpMethod.Post, "v1/problems/mute", mute, stop);
 
     /// <inheritdoc />
     public Task<IReadOnlyList<ChecklistItem>> GetChecklistAsync(CancellationToken stop = default) =>

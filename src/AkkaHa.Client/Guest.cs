@@ -226,3 +226,6 @@ public sealed record Resource(
 /// <param name="Losses">The features it would lose at its next start.</param>
 /// <param name="Obstacle">What prevents a takeover, and how to fix it; empty if nothing does.</param>
 public sealed record FoundGuest(string Name, string Node, string? Id, Guest Guest, IReadOnlyList<string> Losses, string Obstacle);
+
+/// <summary>An unmanaged guest, and whether it runs.</summary>
+public sealed record UnmanagedGuest(FoundGuest Found, bool Running);

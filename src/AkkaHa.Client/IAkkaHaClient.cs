@@ -25,6 +25,11 @@ public interface IAkkaHaClient
     /// <summary>The unmanaged guests on the nodes. Add one with <see cref="NewResource.TakeOver"/>.</summary>
     Task<IReadOnlyList<FoundGuest>> GetFoundAsync(CancellationToken stop = default);
 
+    /// <summary>The same, with whether each runs.</summary>
+    /// <exception cref="NotSupportedException">The implementation was written before 0.3.0.</exception>
+    Task<IReadOnlyList<UnmanagedGuest>> GetUnmanagedAsync(CancellationToken stop = default) =>
+        throw new NotSupportedException();
+
     /// <summary>Makes a guest highly available.</summary>
     Task<Committed> AddResourceAsync(NewResource resource, CancellationToken stop = default);
 
@@ -88,6 +93,16 @@ public interface IAkkaHaClient
 
     /// <summary>Where each running guest would fail over to, or why it cannot.</summary>
     Task<IReadOnlyList<GuestProtection>> GetProtectionAsync(CancellationToken stop = default);
+
+    /// <summary>The cluster's problems, including muted ones.</summary>
+    /// <exception cref="NotSupportedException">The implementation was written before 0.3.0.</exception>
+    Task<IReadOnlyList<ClusterProblem>> GetProblemsAsync(CancellationToken stop = default) =>
+        throw new NotSupportedException();
+
+    /// <summary>Mutes a problem, or ends its mute.</summary>
+    /// <exception cref="NotSupportedException">The implementation was written before 0.3.0.</exception>
+    Task<Committed> MuteProblemAsync(ProblemMute mute, CancellationToken stop = default) =>
+        throw new NotSupportedException();
 
     /// <summary>The checklists of 'akkaha doctor' for the node that answers.</summary>
     Task<IReadOnlyList<ChecklistItem>> GetChecklistAsync(CancellationToken stop = default);

@@ -10,6 +10,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Canary;
 using AkkaHa.Devices.Drills;
+using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Events;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Health;
@@ -162,6 +163,11 @@ public sealed record NodeContext
     /// <summary>This node's early warnings for operators; null if none are collected.</summary>
     public Concerns? Concerns { get; init; }
 
+    internal IUplinkCheck? Uplinks { get; init; }
+
+    /// <inheritdoc cref="NodeReport.LastShutDownBoot" />
+    internal string LastShutDownBoot { get; init; } = "";
+
     /// <summary>The guests that this node has checked and could not start, each with the reason.</summary>
     public Func<ImmutableSortedDictionary<ResourceId, string>> CannotRun { get; init; } =
         () => ImmutableSortedDictionary<ResourceId, string>.Empty;
@@ -274,7 +280,7 @@ public sealed record ClusterTimes(
         StopTimeout: TimeSpan.FromSeconds(60),
         FenceRetryMin: TimeSpan.FromSeconds(1),
         FenceRetryMax: TimeSpan.FromSeconds(30),
-        FenceTestInterval: TimeSpan.FromDays(1),
+        FenceTestInterval: TimeSpan.FromMinutes(5),
         StatusTimeout: TimeSpan.FromSeconds(2),
         ResignAfter: TimeSpan.FromSeconds(20));
 }

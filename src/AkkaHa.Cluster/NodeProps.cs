@@ -65,7 +65,7 @@ internal sealed class NodeProps(NodeContext context)
         var guests = new GuestDevices(
             context.VmHost, _guard, context.GuestChecker, context.DiskOwnership,
             context.Migration, context.MigrationDeadline, context.MigrationHost);
-        var host = new HostDevices(context.LoadMeter, context.HostJobs, () => context.Faults);
+        var host = new HostDevices(context.LoadMeter, context.HostJobs, () => context.Faults, context.Uplinks);
         DescribeHost describe = Describe;
         return Props.Create(
             () => new LrmActor(_node, context.NewSession, guests, host, _storages, describe, crm, lease));
@@ -96,6 +96,7 @@ internal sealed class NodeProps(NodeContext context)
         Session session, long sequence, ImmutableSortedDictionary<ResourceId, GuestReport> guests)
     {
         var (machine, cpu) = context.GuestDefaults();
+        var problems = context.Concerns?.ProblemsOf(session.Node) ?? [];
         return new NodeReport(session, context.Identity, sequence, context.MemoryMib, guests)
         {
             SystemUuid = context.SystemUuid,
@@ -107,7 +108,9 @@ internal sealed class NodeProps(NodeContext context)
             TakesMovedGuests = context.HasManualTools,
             Machine = machine,
             Cpu = cpu,
-            Concerns = context.Concerns?.Now ?? [],
+            Concerns = problems.ConvertAll(problem => problem.Text),
+            Problems = problems,
+            LastShutDownBoot = context.LastShutDownBoot,
         };
     }
 }

@@ -184,18 +184,22 @@ public sealed class DeviceFactory(
         new(control, settings.HealthCommands.ToDictionary(c => c.Key, c => (IReadOnlyList<string>)c.Value), tools, time);
 
     /// <summary>Sends alerts over all configured channels; null if there are none.</summary>
-    public IAlert? Alert(NodeSettings settings)
+    public IAlert? Alert(NodeSettings settings) =>
+        AlertChannels(settings) is { Count: > 0 } channels ? new AlertChannels(channels.Values) : null;
+
+    /// <summary>The configured channels, by the name of their setting.</summary>
+    internal Dictionary<string, IAlert> AlertChannels(NodeSettings settings)
     {
+        Dictionary<string, IAlert> channels = [];
         if (settings.Alerts is not { } alerts)
-            return null;
-        List<IAlert> channels = [];
+            return channels;
         if (!alerts.Command.IsEmpty)
-            channels.Add(new AlertCommand(alerts.Command, alerts.Events, alerts.Timeout, tools));
+            channels["command"] = new AlertCommand(alerts.Command, alerts.Events, alerts.Timeout, tools);
         if (alerts.Mail is { } recipients)
-            channels.Add(new AlertMail(recipients, alerts.Events, alerts.Timeout, tools));
+            channels["mail"] = new AlertMail(recipients, alerts.Events, alerts.Timeout, tools);
         if (alerts.WebHook is { } address)
-            channels.Add(new AlertWebHook(address, alerts.Events, alerts.Timeout));
-        return channels.Count == 0 ? null : new AlertChannels(channels);
+            channels["web-hook"] = new AlertWebHook(address, alerts.Events, alerts.Timeout);
+        return channels;
     }
 
     /// <summary>Checks the disks of guests that ran twice.</summary>
@@ -208,7 +212,8 @@ public sealed class DeviceFactory(
     /// The probes of this node's storages. They outlive the actor system, so the next one knows of a hung probe.
     /// </summary>
     public ImmutableList<IStorageProbe> StorageProbes(NodeSettings settings) =>
-        [.. settings.OwnStorages.Select(s => StorageProbe.For(s, settings.OwnStorages, settings.Node, tools, time))];
+        [.. settings.OwnStorages.Select(
+            s => StorageProbe.For(s, settings.OwnStorages, settings.Node, tools, time, settings.DataDirectory))];
 
     /// <summary>The logical volumes that this node shares with others.</summary>
     public SharedVolumes SharedVolumes(NodeSettings settings) =>

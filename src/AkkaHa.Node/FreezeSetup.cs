@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Linux.Host;
@@ -34,7 +35,11 @@ internal static class FreezeSetup
         // Guests do not start without the storage that keeps their records, so its area adds no dependency.
         CoversAllStorages: SharedStorages(settings).All(storage => HasArea(storage) || storage.RecordsIn is not null),
         DaemonGrace: settings.FencesIsolatedNodes ? settings.ReturnGrace : TimeSpan.MaxValue,
-        Directories: [.. SharedStorages(settings).Where(HasArea).Select(HeartbeatLocation.Of)]);
+        Directories: [.. SharedStorages(settings).Where(HasArea).Select(HeartbeatLocation.Of)])
+    {
+        RecordKeepers = SharedStorages(settings).Where(storage => !HasArea(storage) && storage.RecordsIn is not null)
+            .ToImmutableDictionary(storage => storage.Name, storage => storage.RecordsIn!),
+    };
 
     private static bool HasArea(StorageDefinition storage) => storage.HasFiles || storage.Ceph is not null;
 

@@ -65,7 +65,7 @@ public static class NodeActors
         system.ActorOf(props.Storage(membership, events), ActorNames.Storage);
         if (!node.IsArbiter && node.LeaseGuard.Freeze is { } freeze)
             system.ActorOf(props.Freeze(freeze, events), "freeze");
-        if (node.Concerns is { } concerns)
+        if (node.Concerns is { HasPeriodicChecks: true } concerns)
             system.ActorOf(Props.Create(() => new ConcernActor(node.Self, concerns, events)), "concerns");
         if (node.Sentry is { } sentry)
             system.ActorOf(Props.Create(() => new SentryActor(node.Self, sentry, events)), "sentry");

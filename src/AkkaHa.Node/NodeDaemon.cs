@@ -26,6 +26,8 @@ using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Hypervisors.Volumes;
 using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Network;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Network;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Storage;
@@ -89,6 +91,9 @@ public sealed class NodeDaemon
     /// <summary>Whether no resource of the node can outlive its process.</summary>
     private bool AreGuestsInProcess => _settings.Drivers.All(driver => driver.IsInProcess);
 
+    // The last host of a cluster has no quorum to which it could announce its shutdown.
+    private string ShutdownFile => Path.Combine(_settings.DataDirectory, "shut-down-boot");
+
     /// <summary>Runs the node until it is canceled. Guests keep running.</summary>
     /// <exception cref="InvalidOperationException">
     /// The node cannot start: its lock is held, its port is in use, or host files cannot be read.
@@ -97,6 +102,8 @@ public sealed class NodeDaemon
     {
         using var daemonLock = DaemonLock.Take(_settings.DataDirectory);
         _settings = new TlsMemory(_settings.DataDirectory).Keep(_settings, _log.Warn);
+        var names = new NameMonitor(_settings.Node, Path.Combine(_settings.DataDirectory, "addresses"));
+        _ = names.RunAsync(() => _settings.Nodes.Values.Select(node => node.Host), _time, stop);
         // First, because probe replies show the other nodes that a crashed daemon is back and need not be fenced.
         await using var links = await _devices.LinksAsync(_settings, stop).ConfigureAwait(false);
         await using var probe = links is null ? _devices.Probe(_settings) : null;
@@ -185,10 +192,19 @@ public sealed class NodeDaemon
             hypervisor,
             vmHost);
         var reports = DriverSet.Members(hypervisor).OfType<IDriverReports>().ToList();
+        using var alerts = new LiveAlerts(_devices, _time, _log.Warn);
+        alerts.Configure(_settings);
+        var uplinks = new UplinkCheck(reports, new Uplinks(), _time);
+        var lastShutDownBoot = HintFile.Read(ShutdownFile);
         var concerns = new Concerns(_settings.Tls is null ? () => [] : new CertificateCheck(_settings, _time).All)
         {
             OfGuard = () => startGuard?.Problems ?? [],
-            OfGuests = () => drivers.Warnings.Concat(reports.SelectMany(driver => driver.Warnings(_settings.Node))),
+            OfGuests = () => reports.SelectMany(driver => driver.Warnings(_settings.Node)),
+            OfHost = () =>
+            [
+                .. drivers.Problems, .. names.Problems, .. alerts.ProblemsOf(boot.Node),
+                .. links?.ProblemsOf(boot.Node) ?? probe?.ProblemsOf(boot.Node) ?? [],
+            ],
         };
         var reloadable = Reloadable();
         var configHost = new DaemonConfigHost(_settings, _devices, _time, Reload);
@@ -218,6 +234,9 @@ public sealed class NodeDaemon
                 GuestChecker = checker,
                 Sentry = sentry,
                 Concerns = concerns,
+                Alert = alerts,
+                Uplinks = uplinks,
+                LastShutDownBoot = lastShutDownBoot,
                 CannotRun = () => drivers.CannotRun,
                 CannotReceive = () => drivers.CannotReceive,
                 Replicas = () => reports.Select(driver => driver.Replicas).FirstOrDefault(found => found is not null),
@@ -245,6 +264,7 @@ public sealed class NodeDaemon
         void Reload(NodeSettings next)
         {
             var hasNewFences = live.Reload(next);
+            alerts.Configure(next);
             ownership.Reconfigure(storages);
             FreezeSetup.Reconfigure(guard, _settings, next, _time);
             probe?.SetPeers(DeviceFactory.PeersOf(next));
@@ -367,6 +387,7 @@ public sealed class NodeDaemon
     {
         try
         {
+            _ = HintFile.WriteAsync(ShutdownFile, context.LeaseGuard.Boot.Id.Value);
             Task<object> Ask(object message, TimeSpan timeout) => Gateway.AskAsync(message, timeout, CancellationToken.None);
             var shutdown = new HostShutdown(_settings.Node, Ask, context.VmHost, _time, _log.Warn);
             var stopWithin = await shutdown.LongestStopAsync(context.Times.StopTimeoutOf).ConfigureAwait(false);

@@ -1,3 +1,4 @@
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Operator;
@@ -12,28 +13,22 @@ internal sealed record HealthVerdict(int ExitCode, string Line)
 
     public static HealthVerdict Of(ClusterStatus status)
     {
-        var down = status.Resources
-            .Where(r => r.Requested == "started" && r.Actual is not ("started" or "migrating" or "unknown")).ToList();
-        // A guest in error that has a node may still be running there, for example after a split brain.
-        var inError = down.FindAll(r => r is { Actual: "error", Node: not null });
-        down.RemoveAll(inError.Contains);
-        var unknown = status.Resources.Where(r => r is { Requested: "started", Actual: "unknown" }).ToList();
-        var lost = status.Nodes.Where(n => n.Condition is "lost" or "offline" || !n.IsReachable).ToList();
-        string[] critical =
-        [
-            .. status.IsQuorate ? [] : (string[])["no quorum"],
-            .. down.Count == 0 ? [] : (string[])[$"not running: {string.Join(' ', down.Select(r => r.Id))}"],
-            .. inError.Count == 0 ? [] : (string[])[$"in error: {string.Join(' ', inError.Select(r => r.Id))}"],
-            .. unknown.Count == 0 ? [] : (string[])[$"not known to run: {string.Join(' ', unknown.Select(r => r.Id))}"],
-        ];
-        string[] warnings =
-        [
-            .. lost.Count == 0 ? [] : (string[])[$"nodes away: {string.Join(' ', lost.Select(n => n.Name))}"],
-            .. status.IsStale ? [$"the status from {status.AnsweredBy} is stale"] : (string[])[],
-            .. status.Problems,
-        ];
-        return critical.Length > 0 ? new HealthVerdict(2, $"CRITICAL: {string.Join("; ", critical.Concat(warnings))}")
-            : warnings.Length > 0 ? new HealthVerdict(1, $"WARNING: {string.Join("; ", warnings)}")
-            : new HealthVerdict(0, FormattableString.Invariant($"OK: {status.Resources.Count} guests, {status.Nodes.Count} nodes"));
+        var problems = ProblemList.Of(status).Where(problem => problem.NeedsAttention)
+            .OrderByDescending(problem => problem.Kind.Severity).ToList();
+        if (problems is not [{ Kind.Severity: var worst }, ..])
+            return new(0, FormattableString.Invariant($"OK: {status.Resources.Count} guests, {status.Nodes.Count} nodes"));
+        var unknown = status.Resources.Where(guest => guest.Actual == "unknown").Select(g => $"{g.Id}").ToHashSet();
+        var parts = problems.GroupBy(problem => HeadingOf(problem, unknown)).SelectMany(same => same.Key is { } heading
+            ? [$"{heading}: {string.Join(' ', same.Select(problem => problem.Subject))}"]
+            : same.Select(problem => problem.Kind == ProblemKinds.NoQuorum ? "no quorum" : problem.Text).Distinct());
+        return new((int)worst, $"{(worst == Severity.Critical ? "CRITICAL" : "WARNING")}: {string.Join("; ", parts)}");
     }
+
+    // A guest in error that has a node may still be running there, for example after a split brain.
+    private static string? HeadingOf(Problem problem, HashSet<string> unknown) =>
+        problem.Kind == ProblemKinds.NodeDown ? "nodes away"
+        : problem.Kind is not { IsState: true, Scope: ProblemScope.Guest } ? null
+        : problem.Kind == ProblemKinds.GuestError && problem.Node is not null ? "in error"
+        : unknown.Contains(problem.Subject) ? "not known to run"
+        : "not running";
 }

@@ -1,4 +1,6 @@
 using System.Globalization;
+using AkkaHa.Core.Model.Guests;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Protocol.Operator;
 using Spectre.Console;
 
@@ -48,14 +50,20 @@ internal static class StatusText
                     resource.Node?.Value ?? "-");
             }
             console.Write(resources);
-            console.WriteRemarks(status.Resources.Select(r => (r.Id.ToString(), Short(r))));
+            console.WriteRemarks(status.Resources.Select(r => (GuestTitles.Of(r.Id, r.Name), Short(r))));
         }
 
-        foreach (var problem in status.Problems)
-            console.MarkupLineInterpolated($"[yellow]note:[/] {problem}");
+        var problems = ProblemList.Of(status);
+        var notes = problems.Where(problem => problem is { Kind.IsState: false, MutedUntil: null });
+        var remarks = status.Resources.Select(guest => $"{GuestTitles.Of(guest.Id, guest.Name)}: {guest.Reason}");
+        foreach (var text in notes.Select(problem => problem.Text).Except(remarks))
+            console.MarkupLineInterpolated($"[yellow]note:[/] {text}");
+        var muted = problems.Where(problem => problem.MutedUntil is not null).DistinctBy(problem => problem.Key).ToList();
+        foreach (var problem in muted)
+            console.WriteLine($"muted: {problem.Kind.Name} {problem.Subject}, until {problem.MutedUntil:u}");
         foreach (var incident in status.Incidents)
             console.MarkupLineInterpolated($"[red]incident[/] {incident.Index} {incident.Subject}: {incident.Text}");
-        if (HealthVerdict.Of(status).ExitCode == 0 && status.Incidents.IsEmpty)
+        if (problems.TrueForAll(problem => problem.Kind.Severity == Severity.Info) && status.Incidents.IsEmpty)
             console.MarkupLine("[green]all is well[/]");
         foreach (var step in NextSteps.Of(status))
         {

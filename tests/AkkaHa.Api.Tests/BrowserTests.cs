@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
 using AkkaHa.Protocol.Operator;
 using AkkaHa.TestSupport;
@@ -30,7 +31,7 @@ public sealed class BrowserTests
         await browser.Sees("1–50 of 5000");
         await browser.Page.FillAsync("#search", "WEB04711");
 
-        Assert.Equal("vm:4711", await browser.Page.Locator(".guests tbody tr td >> nth=0").InnerTextAsync());
+        Assert.Equal("vm:4711", await browser.Page.Locator(".guests tbody tr td >> nth=1").InnerTextAsync());
         Assert.Equal(1, await browser.Page.Locator(".guests tbody tr").CountAsync());
     }
 
@@ -244,6 +245,48 @@ public sealed class BrowserTests
         await browser.Page.ClickAsync("#next");
         await browser.Sees("event 880");
         Assert.InRange(await browser.Page.EvaluateAsync<int>("document.documentElement.scrollHeight"), 0, 3000);
+    }
+
+    [BrowserFact]
+    public async Task A_guest_shows_its_settings_and_a_problem_that_can_be_muted()
+    {
+        await using var api = await ServedApi.StartWithNetwork();
+        var status = Answers.Status.WithFindings([new(ProblemKinds.GuestPaused, "vm:100", "<b>it is paused</b>")]);
+        api.Answer = message => message is StatusRequest ? status : Answers.To(message);
+        await using var browser = await Browser.SignIn(api.Address, "admin", "secret");
+
+        await Show(browser.Page, "guest/vm:100");
+        await browser.Sees("<b>it is paused</b>");
+        await browser.Sees("If its storage fails");
+        await browser.Page.ClickAsync("[id='mute-guest-paused-vm:100']");
+        await browser.Sees("guest-paused of vm:100 muted.");
+
+        var mute = new MuteProblems("guest-paused", "vm:100", TimeSpan.FromDays(1));
+        Assert.Contains(api.Asked.ToArray(), message => mute.Equals((message as Submit)?.Command));
+        Assert.Contains(
+            """akkaha_problem{kind="guest-paused",severity="critical",subject="vm:100",muted="false"} 1""",
+            await api.Http.GetStringAsync("/metrics"),
+            StringComparison.Ordinal);
+    }
+
+    [BrowserFact]
+    public async Task All_unmanaged_guests_are_added_with_their_own_ids_and_states()
+    {
+        await using var api = await ServedApi.StartWithNetwork();
+        var off = new FoundGuest("db01", Answers.Definition with { Uuid = Guid.AllBitsSet }) { IsOff = true };
+        api.Answer = message => message is FoundGuestsRequest
+            ? new FoundGuestsReport([new(Answers.Node, [new("web01", Answers.Definition), off])], [])
+            : Answers.To(message);
+        await using var browser = await Browser.SignIn(api.Address, "admin", "secret");
+
+        await Show(browser.Page, "add");
+        await browser.Sees("shut off");
+        await browser.Page.ClickAsync("#add-all");
+        await browser.Sees("db01 added as");
+
+        var added = api.Asked.ToArray().OfType<Submit>().Select(submit => (AddResource)submit.Command).ToList();
+        Assert.Equal([RequestedState.Started, RequestedState.Stopped], added.Select(add => add.Requested));
+        Assert.Distinct(added.Select(add => add.Definition.Id));
     }
 
     private static EventRecord Event(int second, string kind, string subject, string text) =>

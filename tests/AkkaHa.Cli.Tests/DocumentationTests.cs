@@ -54,6 +54,9 @@ public sealed partial class DocumentationTests
         ReferencePages.Settings(File.ReadAllText(Path.Combine(_repository, "src/AkkaHa.Node/reference.conf"))));
 
     [Fact]
+    public void The_problem_reference_is_current() => AssertGenerated("problems.md", ProblemReference.Page());
+
+    [Fact]
     public void Every_command_is_in_a_task_group() =>
         Assert.DoesNotContain(CommandGroups.Of(_commands), group => group.Key == "Other");
 

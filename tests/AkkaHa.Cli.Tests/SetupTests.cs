@@ -19,14 +19,16 @@ public sealed class SetupTests : IDisposable
             File.SetUnixFileMode(password, UnixFileMode.UserRead | UnixFileMode.UserWrite);
 
         var made = await Akkaha.Run(_scratch.Folder, "setup", "--folder", first, "--name", "pve1", "--nodes", "pve1=127.98.7.1, pve2=127.98.7.2;pve3=127.98.7.3",
-            "--storage", "nfs-vm=/mnt/vm", "--bmc", "pve1=127.98.8.1", "--bmc", "pve2=127.98.8.2,pve3=127.98.8.3", "--bmc-password-file", password);
+            "--storage", "nfs-vm=/mnt/vm", "--bmc", "pve1=127.98.8.1", "--bmc", "pve2=127.98.8.2,pve3=127.98.8.3", "--bmc-password-file", password,
+            "--alerts", "root; ops@example.org http://127.0.0.1:9/a,b");
         Assert.True(made.ExitCode == 0, made.Error);
         Assert.Contains("on pve2:  akkaha setup --join pve1", made.Output, StringComparison.Ordinal);
         Assert.Contains(
             "Shared storage: The storage nfs-vm is unavailable: /mnt/vm is not mounted", made.Output,
             StringComparison.Ordinal);
         Assert.Contains("akkaha drill run power-off pve3", made.Output, StringComparison.Ordinal);
-        Assert.Contains("it kills its guests after 7 s", made.Output, StringComparison.Ordinal);
+        Assert.Contains("Without quorum, guests keep running.", made.Output, StringComparison.Ordinal);
+        Assert.DoesNotMatch("kills its guests|Failover by watchdog|Production checklist", made.Output);
         var invitation = await Akkaha.Run(_scratch.Folder, "setup", "--folder", first, "--invite", "pve2", "--fqdn", "pve2.example.org");
         Assert.True(invitation.ExitCode == 0, invitation.Error);
         // Also for a node whose certificate lies here, as that of the node that is asked.
@@ -43,6 +45,7 @@ public sealed class SetupTests : IDisposable
         Assert.Equal("pve2", node.Node.Value);
         Assert.Equal(["pve1", "pve2", "pve3"], node.Nodes.Keys.Select(n => n.Value));
         Assert.Equal(3, node.FenceDevices.Count);
+        Assert.Equal(("root, ops@example.org", "/a,b"), (node.Alerts?.Mail, node.Alerts?.WebHook?.AbsolutePath));
         // Its empty mount point must not pass for the storage.
         Assert.Equal("/mnt/vm", node.Storages["nfs-vm"].Definition.MountPoint);
         Assert.Equal("it's \"secret\"", File.ReadAllText(Path.Combine(second, "secrets", "power-switches")));

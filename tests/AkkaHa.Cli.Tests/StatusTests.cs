@@ -1,5 +1,6 @@
 using AkkaHa.Cli.Commands.Cluster;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
 using Spectre.Console;
@@ -50,7 +51,7 @@ public sealed class StatusTests
         var text = Text(_ill with { Resources = [_ill.Resources[0] with { Reason = reason }] });
 
         Assert.All(text.Split('\n'), line => Assert.True(line.TrimEnd().Length <= 80, line));
-        Assert.Contains("vm:100: its start failed on pve2", text, StringComparison.Ordinal);
+        Assert.Contains("vm:100 (web): its start failed on pve2", text, StringComparison.Ordinal);
         Assert.Matches(@"No such\s+file\s+or\s+directory", text);
         Assert.Matches(@"akkaha\s+explain\s+vm:100", text);
         Assert.True(text.Split('\n').Length < 25, text);
@@ -59,7 +60,7 @@ public sealed class StatusTests
     [Fact]
     public void Of_a_dead_node_it_says_how_new_hardware_takes_its_place()
     {
-        var dead = _well with { Nodes = [_well.Nodes[0], Node("pve2", "offline") with { IsMember = false, Fence = "proven off by bmc-pve2" }] };
+        var dead = _well with { Nodes = [_well.Nodes[0], Node("pve2", "offline") with { IsMember = false, Fence = "proven off by bmc-pve2", Facts = NodeFacts.IsFenced }] };
 
         Assert.Contains("akkaha node replace pve2", Text(dead), StringComparison.Ordinal);
         Assert.Contains("\npve2: proven off by bmc-pve2", Text(dead), StringComparison.Ordinal);
@@ -77,17 +78,17 @@ public sealed class StatusTests
     [Fact]
     public void Of_a_voter_that_was_left_out_it_says_when_it_may_be_switched_on()
     {
-        var dead = _well with { Nodes = [_well.Nodes[0], Node("pve2", "offline") with { IsMember = false, Fence = "proven off by bmc-pve2" }] };
+        var dead = _well with { Nodes = [_well.Nodes[0], Node("pve2", "offline") with { IsMember = false, Fence = "proven off by bmc-pve2", Facts = NodeFacts.IsFenced }] };
         const string When = "only once it can reach this cluster";
 
-        Assert.Contains(When, Text(dead with { Problems = [.. Core.Membership.VoteProblems.Unaware([new("pve2"), new("pve3")])] }), StringComparison.Ordinal);
-        Assert.DoesNotContain(When, Text(dead with { Problems = [.. Core.Membership.VoteProblems.Unaware([new("pve20")])] }), StringComparison.Ordinal);
+        Assert.Contains(When, Text(dead with { Findings = [.. Core.Membership.VoteProblems.OfExcluded([new("pve2"), new("pve3")])] }), StringComparison.Ordinal);
+        Assert.DoesNotContain(When, Text(dead with { Findings = [.. Core.Membership.VoteProblems.OfExcluded([new("pve20")])] }), StringComparison.Ordinal);
     }
 
     [Fact]
     public void Of_a_node_that_is_replaced_it_says_that_the_new_machine_is_waited_for()
     {
-        var text = Text(_well with { Nodes = [_well.Nodes[0], Node("pve2", "offline") with { IsMember = false, Fence = "proven off by bmc-pve2" + NodeStatus.AwaitsMachine }] });
+        var text = Text(_well with { Nodes = [_well.Nodes[0], Node("pve2", "offline") with { IsMember = false, Facts = NodeFacts.AwaitsMachine }] });
 
         Assert.Contains("next: akkaha setup --join pve1 --name pve2\n", text, StringComparison.Ordinal);
         Assert.DoesNotContain("akkaha fence on", text, StringComparison.Ordinal);
@@ -103,7 +104,7 @@ public sealed class StatusTests
     [Fact]
     public void A_command_to_type_next_stays_on_one_line()
     {
-        var lost = Node("pve2", "lost") with { Fence = "pve2 has neither a fence device nor an armed watchdog: type 'akkaha fence confirm pve2'" };
+        var lost = Node("pve2", "lost") with { Facts = NodeFacts.NeedsConfirmation };
 
         Assert.Contains("next: akkaha fence confirm pve2 --i-know-it-is-off\n", Text(_well with { Nodes = [lost] }), StringComparison.Ordinal);
     }
@@ -124,6 +125,47 @@ public sealed class StatusTests
         Assert.Equal(2, Check(_ill).Code);
         Assert.Equal(2, Check(_well with { IsQuorate = false }).Code);
         Assert.Contains("vm:100", Check(_ill).Line, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_paused_guest_is_critical_until_it_is_muted_and_is_never_called_well()
+    {
+        var paused = _well.WithFindings([new(ProblemKinds.GuestPaused, "vm:100", "it is paused")]);
+        var muted = paused with { Mutes = [new("guest-paused", "vm:100", DateTimeOffset.UnixEpoch)] };
+
+        Assert.Equal((2, "CRITICAL: it is paused"), Check(paused));
+        Assert.Equal(2, Check(paused with { Mutes = [muted.Mutes[0] with { Subject = "vm:101" }] }).Code);
+        Assert.Equal(0, Check(muted).Code);
+        Assert.Contains("muted: guest-paused vm:100", Text(muted), StringComparison.Ordinal);
+        Assert.DoesNotContain("all is well", Text(muted), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_problems_of_an_older_daemon_still_count() =>
+        Assert.Equal((1, "WARNING: only a text"), Check(_well with { Problems = ["only a text"] }));
+
+    [Fact]
+    public void A_node_that_is_about_to_reboot_is_a_warning() =>
+        Assert.Equal(1, Check(_well with { Nodes = [_well.Nodes[0] with { Facts = NodeFacts.IsLeaving }] }).Code);
+
+    [Theory]
+    [InlineData("recovery", BlockerKind.NoNode, false, 30.0)]
+    [InlineData("fence", BlockerKind.FencePending, false, 30.0)]
+    [InlineData("frozen", BlockerKind.Frozen, false, 600.0)]
+    [InlineData("recovery", BlockerKind.StartOrder, true, null)]
+    [InlineData("recovery", BlockerKind.Disarmed, false, null)]
+    public void A_waiting_guest_raises_an_alert_unless_the_operator_chose_the_wait(
+        string actual, BlockerKind kind, bool hasDeadline, double? seconds)
+    {
+        var guest = _well.Resources[0];
+        var blocker = BlockerStatus.Of(new(kind, guest.Id, guest.Node), null) with
+        {
+            Deadline = hasDeadline ? DateTimeOffset.UnixEpoch : null,
+        };
+
+        var problems = ProblemList.Of(_well with { Resources = [guest with { Actual = actual, Blockers = [blocker] }] });
+
+        Assert.Equal(seconds, Assert.Single(problems).AlertAfter?.TotalSeconds);
     }
 
     private static NodeStatus Node(string name, string condition) => new(new(name), condition, "", "", IsMember: true, IsReachable: true, "", IsCrm: false);

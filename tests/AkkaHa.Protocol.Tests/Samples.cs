@@ -4,11 +4,13 @@ using AkkaHa.Core.Decisions.Drills;
 using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Decisions.Guard;
 using AkkaHa.Core.Decisions.Maintenance;
+using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.Model.Starts;
 using AkkaHa.Core.State;
 using AkkaHa.Protocol.Downing;
@@ -137,12 +139,16 @@ internal static class Samples
         TakesMovedGuests = true,
         SystemUuid = SystemUuid.Parse("4c4c4544-0001-4710-8052-b4c04f563233"),
         Concerns = ["its certificate ends"],
+        Problems = [new(ProblemKinds.Certificate, "pve1", "its certificate ends") { Node = new("pve1") }],
+        DeadUplinks = ImmutableSortedDictionary<ResourceId, string>.Empty.Add(ResourceId.Vm(100), "vmbr0"),
+        HasCheckedUplinks = true,
+        LastShutDownBoot = "earlier",
         Machine = "pc-i440fx-7.2",
         Cpu = "x86-64-v2",
         Storages = ImmutableSortedDictionary.Create<string, StorageSight>(StringComparer.Ordinal)
             .Add("nfs", new StorageSight(IsUp: true) { IsJustBack = true })
             .Add("local", new StorageSight(IsUp: false, IsShared: false, HasFailed: true))
-            .Add("gluster", new StorageSight(IsUp: false) { RecordsFail = true }),
+            .Add("gluster", new StorageSight(IsUp: false) { RecordsFail = true, Space = StorageSpace.Low }),
         Foreign = new ForeignLoad(2, 512, 3),
     };
 
@@ -201,6 +207,7 @@ internal static class Samples
         ConfigRevision = ConfigSamples.Revision,
         Roster = ConfigSamples.Roster,
         ExemptsHosts = true,
+        Mutes = [new("node-down", "", DateTimeOffset.UnixEpoch)],
         Nodes = ImmutableSortedDictionary<NodeName, NodeRecord>.Empty.Add(_pve1, new NodeRecord(_pve1, "machine-1", NodeCondition.Lost)
         {
             Admitted = _boot,
@@ -330,6 +337,7 @@ internal static class Samples
         new BeginWait(_vm, _time),
         new SeekGuest(_vm),
         new EnableExemptions(),
+        new MuteProblems("node-down", "pve1", TimeSpan.FromHours(1)) { At = DateTimeOffset.UnixEpoch },
         new NoteDiskWriter(_vm, _session),
         new NoteCopy(_vm, _session) { IsPermit = true },
         new AcknowledgeGuard(_pve1, [-1, 2], [3]),
@@ -442,7 +450,7 @@ internal static class Samples
         },
         new LeaseAnswer(_voter, _boot, 79, LeaseRefusal.Denied, null, _epoch) { KnowsFreeze = true, DeniedAsOf = new(2, 9) },
         new RegisterStorageClients([new(_vm, _boot, _token, [new DiskDefinition("ceph", "rbd:vms/a")]) { NeedsGuard = true }]),
-        new FreezePermit(_session, Guid.AllBitsSet, new(2, 8), _freeze, 2, [ResourceId.Vm(100)]) { IsInMaintenance = true },
+        new FreezePermit(_session, Guid.AllBitsSet, new(2, 8), _freeze, 2, [ResourceId.Vm(100)]) { IsInMaintenance = true, Storages = ["nfs"] },
         new Order.Start(_session, _definition, _token) { Epoch = _epoch, IsConfirmation = true, ClaimsDisks = true },
         new Order.Start(_session, _definition, _token),
         new Order.Stop(_session, _vm, _token) { Epoch = _epoch },
@@ -514,6 +522,9 @@ internal static class Samples
             ],
             Incidents = [new Incident(5, "vm:100", "reported twice")],
             Problems = ["vm:100 is ignored"],
+            Findings = [new(ProblemKinds.GuestIgnored, "vm:100", "vm:100 is ignored") { Remedy = new("akkaha set", "why") }],
+            Tracked = [new(new("guest-ignored", "vm:100"), DateTimeOffset.UnixEpoch, IsAnnounced: true)],
+            Mutes = [new("node-down", "pve1", DateTimeOffset.UnixEpoch)],
         },
         new DrillFault(_session, 12, DrillKind.Partition, TimeSpan.FromSeconds(90)),
         new DrillProblem(12, "nft is missing"),
@@ -534,6 +545,8 @@ internal static class Samples
         new ConfirmOff(_pve1, new BootId("b1")) { By = "root@pve2", IsForced = true },
         new CommandRefused("no"),
         new CommandRefused("no") { IsInputWrong = true, MayBeCommitted = true },
+        new ResumeGuest(_session, _vm, _token),
+        new AnnouncedProblems([new(new("node-down", "pve1"), DateTimeOffset.UnixEpoch, IsAnnounced: true)]),
         new GuestChecks(_session, ImmutableSortedDictionary<ResourceId, HealthCheck>.Empty.Add(_vm, _check)) { LeftAlone = [_vm] },
         new Submit(Commands[0]) { TakesOver = true },
         FoundGuestsRequest.Instance,

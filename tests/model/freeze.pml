@@ -94,7 +94,10 @@ active proctype world() {
   :: d_step { !deniedAt -> permit = position; permitTerms = terms; denial = 0 }
   :: d_step { !deniedAt && !denial -> lease = TTL; deadline = TTL; sinceGrant = 0 }
   :: d_step { lease -> runs = true }
+  /* The terms follow its guests' storages: they change, or widen and then narrow. One proposal is open at a time. */
   :: d_step { wish == 1 -> wish = 2 }
+  :: d_step { wish == 1 -> wish = 3 }
+  :: d_step { wish == 3 && permitTerms == 3 -> wish = 2 }
   :: d_step { reading = true; readAge = 0; readAreas = 0 }
   :: d_step { reading -> read(0) }
   :: d_step { reading -> read(1) }

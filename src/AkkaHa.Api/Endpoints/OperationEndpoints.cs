@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Routing;
 
 namespace AkkaHa.Api.Endpoints;
 
-/// <summary>Rolling maintenance, load balancing and protection.</summary>
+/// <summary>Rolling maintenance, load balancing, protection and problems.</summary>
 internal static class OperationEndpoints
 {
     public static void Map(IEndpointRouteBuilder api, Func<HttpContext, NodeClient> client)
@@ -17,6 +17,11 @@ internal static class OperationEndpoints
         group.MapGet("/protection", (HttpContext http, CancellationToken stop) => client(http).GetProtectionAsync(stop))
             .WithName("getProtection")
             .WithSummary("Get each running guest's failover target, or the reason it has none.");
+        group.MapGet("/problems", (HttpContext http, CancellationToken stop) => client(http).GetProblemsAsync(stop))
+            .WithName("getProblems").WithSummary("Get the cluster's problems, including muted ones.");
+        group.MapPost("/problems/mute", (HttpContext http, ProblemMute mute, CancellationToken stop) =>
+                client(http).MuteProblemAsync(mute, stop))
+            .WithName("muteProblem").WithSummary("Mute a problem for a time, or end its mute.");
         group.MapGet("/checklist", (HttpContext http, CancellationToken stop) => client(http).GetChecklistAsync(stop))
             .WithName("getChecklist").WithSummary("Get the checklists of 'akkaha doctor' for this node.");
         group.MapGet("/rebalance", (HttpContext http, CancellationToken stop) => client(http).PlanRebalanceAsync(stop))

@@ -59,6 +59,9 @@ internal static class ResourceEndpoints
             .WithName("explainResource").WithSummary("Explain a resource's placement, with a reason for each node.");
         api.MapGet("/v1/found", (HttpContext http, CancellationToken stop) => client(http).GetFoundAsync(stop))
             .WithTags("resources").WithName("listFound").WithSummary("List the unmanaged guests on all nodes.");
+        api.MapGet("/v1/unmanaged", (HttpContext http, CancellationToken stop) => client(http).GetUnmanagedAsync(stop))
+            .WithTags("resources").WithName("listUnmanaged")
+            .WithSummary("List the unmanaged guests, and whether they run.");
         api.MapGet("/v1/plan", (HttpContext http, [FromQuery] string[] fail, CancellationToken stop) =>
                 client(http).PlanAsync(fail, stop))
             .WithTags("resources").WithName("plan")

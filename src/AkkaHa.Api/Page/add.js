@@ -1,7 +1,7 @@
 // HA → Add: adopts a running guest, or defines a new one.
 
 import { get, seldom } from './api.js';
-import { field, h, row, select, show, table } from './dom.js';
+import { field, h, row, select, showNew, table } from './dom.js';
 import { button, may, order } from './orders.js';
 
 // A name such as disk.img or /dev/vg/disk says nothing about the format, so the user must choose.
@@ -36,12 +36,14 @@ export function build(root) {
     h('button', { class: 'primary' }, 'Add'));
   root.append(h('h1', {}, 'Add a guest'), h('h2', {}, 'Existing guests'), running, h('h2', {}, 'New guest'), form);
   load();
-  let taken = [];
+  let [taken, reserved] = [[], []];
+  const added = [];
   const isTime = seldom(5000);
   return async ({ status, changed }) => {
     taken = status.resources.map(r => r.id);
     if (!isTime(changed)) return;
-    show(running, await get('/v1/found').then(guests, error => h('p', { class: 'banner warn' }, error.message)));
+    const found = await get('/v1/unmanaged').catch(error => ({ error: error.message }));
+    showNew(running, found, () => found.error ? h('p', { class: 'banner warn' }, found.error) : guests(found));
   };
 
   function suggest() {
@@ -62,23 +64,42 @@ export function build(root) {
     group.append(...Object.keys(groups).map(g => h('option', { value: g }, g)));
   }
 
-  function guests(found) {
-    if (found.length === 0) return h('p', {}, 'No unmanaged guests were found.');
-    const columns = ['Guest', 'Node', 'Memory', ''];
-    return table('Unmanaged guests', columns, found.map(f => row(columns, [
-      f.name, f.node, `${f.guest.memoryMib} MiB`,
-      f.obstacle || [button(`take-${f.name}`, 'Add to HA', 'admin', () => take(f)), f.losses.length > 0 && h('small', {}, ` Lost at its next start: ${f.losses.join(', ')}.`)],
-    ])));
+  function guests(all) {
+    if (all.length === 0) return h('p', {}, 'No unmanaged guests were found.');
+    reserved = all.map(each => each.found.id);
+    // A domain may be defined on several nodes. Its running copy is the one to add.
+    const isChosen = one => all.every(other => other === one || (one.running && !other.running)
+      || other.found.guest.uuid !== one.found.guest.uuid);
+    const addable = all.filter(each => !each.found.obstacle && isChosen(each));
+    const columns = ['Guest', 'State', 'Node', 'Memory', ''];
+    return [
+      table('Unmanaged guests', columns, all.map(({ found: f, running }) => row(columns, [
+        f.name, running ? 'running' : 'shut off', f.node, `${f.guest.memoryMib} MiB`,
+        f.obstacle || [
+          button(`take-${f.name}`, 'Add to HA', 'admin', () => take([{ found: f, running }])),
+          f.losses.length > 0 && h('small', {}, ` Lost at its next start: ${f.losses.join(', ')}.`),
+        ],
+      ]))),
+      addable.length > 1 && h('p', {}, button('add-all', `Add all ${addable.length}`, 'admin', () => take(addable))),
+    ];
   }
 
-  async function take(found) {
-    const id = found.id ?? free();
-    if (await order(`${found.name} added as ${id}`, 'POST', '/v1/resources', { id, guest: found.guest, node: found.node, takeOver: true })) location.hash = `#/guest/${id}`;
+  // Stops at the first refusal, so that its reason stays visible.
+  async function take(chosen) {
+    let id;
+    for (const { found, running } of chosen) {
+      id = found.id ?? free();
+      const body = { id, guest: found.guest, node: found.node, takeOver: true, requested: running ? 'started' : 'stopped' };
+      if (!await order(`${found.name} added as ${id}`, 'POST', '/v1/resources', body)) return;
+      added.push(id);
+    }
+    location.hash = chosen.length === 1 ? `#/guest/${id}` : '#/';
   }
 
   function free() {
+    const used = [...taken, ...reserved, ...added];
     let number = 100;
-    while (taken.includes(`vm:${number}`) || taken.includes(`ct:${number}`)) number++;
+    while (used.includes(`vm:${number}`) || used.includes(`ct:${number}`)) number++;
     return `vm:${number}`;
   }
 

@@ -1,24 +1,32 @@
 // One guest: where it runs and why, and what can be done with it.
 
 import { cached, get } from './api.js';
-import { field, h, row, select, show, showNew, state, table, time } from './dom.js';
+import { count, field, h, row, select, show, showNew, state, table, time } from './dom.js';
 import { button, may, order, sure } from './orders.js';
 import { failover, migration, title } from './indicators.js';
+import { failoversIn } from './failovers.js';
+import { problemList } from './problems.js';
 
 export function build(root, id) {
   const head = h('section', {});
   const live = h('section', { 'aria-live': 'polite' });
+  const about = h('section', { id: 'about' });
   const why = h('section', {});
   const past = h('section', {});
-  root.append(h('p', {}, h('a', { href: '#/' }, '← All guests')), head, live, why, past);
+  root.append(h('p', {}, h('a', { href: '#/' }, '← All guests')), head, live, about, why, past);
   let known;
+  const getProblems = cached('/v1/problems', 0);
   const [getActivity, getProtection] = [cached('/v1/activity', 0), cached('/v1/protection', 10000)];
 
   return ({ status }) => Promise.all([showGuest(status), showLive(status)]);
 
   async function showLive(status) {
-    const [activity, protection] = await Promise.all([getActivity(status), getProtection(status)]);
-    showNew(live, [activity?.migrations.find(m => m.id === id), protection?.find(p => p.id === id)], ([move, forecast]) => [
+    const [activity, protection, problems] = await Promise.all([getActivity, getProtection, getProblems].map(load => load(status)));
+    const guest = status.resources.find(r => r.id === id);
+    const own = problems?.filter(p => guest && [id, guest.node].includes(p.subject)) ?? [];
+    const remark = guest?.actual !== 'migrating' && !own.some(p => p.subject === id) && guest?.reason;
+    showNew(live, [activity?.migrations.find(m => m.id === id), protection?.find(p => p.id === id), own, remark], ([move, forecast]) => [
+      own.length > 0 && problemList(own), remark && h('p', { class: 'banner warn' }, remark),
       move && h('p', {}, migration(move)),
       forecast && h('p', {}, 'If its node fails: ', failover(forecast), forecast.problem && ` (${forecast.problem})`),
     ]);
@@ -26,14 +34,18 @@ export function build(root, id) {
 
   async function showGuest(status) {
     const guest = status.resources.find(r => r.id === id);
-    if (!guest) { show(head, h('h1', {}, `${id} is not managed by HA`)); show(why); return; }
+    if (!guest) { show(head, h('h1', {}, `${id} is not managed by HA`)); show(about); show(why); return; }
     const reason = guest.actual !== 'migrating' && guest.reason;
     const now = JSON.stringify([{ ...guest, reason }, status.stale, status.nodes.map(n => n.condition)]);
     if (now === known) return;
     known = now;
     show(head, h('h1', {}, title(guest)), h('p', {}, state(guest.actual, status.stale && guest.node !== status.answeredBy), guest.node ? ` on ${guest.node}` : '', guest.requested !== guest.actual ? `, requested: ${guest.requested}` : ''),
-      reason && h('p', { class: 'banner warn' }, guest.reason), actions(guest, status.nodes));
+      actions(guest, status.nodes));
     const [explained, events] = await Promise.all([get(`/v1/resources/${id}/explain`).catch(() => null), get(`/v1/history?subject=${encodeURIComponent(id)}&limit=20`).catch(() => [])]);
+    const [resource, history] = await Promise.all([
+      get(`/v1/resources/${id}`).catch(() => null), get('/v1/history?limit=1000').catch(() => []),
+    ]);
+    show(about, lastFailover(id, history), resource && settings(resource.guest));
     if (explained) show(why, explanation(explained));
     show(past, h('h2', {}, 'History'), events.length === 0 ? h('p', {}, 'No events.')
       : h('ul', { class: 'events' }, events.reverse().map(e => h('li', {}, h('time', { datetime: e.at }, time(e.at)), ' ', e.text, e.by && ` (${e.by})`))));
@@ -57,7 +69,29 @@ function actions(guest, nodes) {
     button('remove', 'Remove from HA', 'admin', async () => {
       if (await sure(`Remove ${title(guest)} from HA? It keeps running, but will not fail over.`, 'Remove')
         && await order(`${guest.id} removed`, 'DELETE', path)) location.hash = '#/';
-    }, 'danger'));
+    }, 'danger'),
+    guest.actual === 'started' && h('small', {},
+      'Migrate moves it while it keeps running. Relocate shuts it down, and boots it on the target.'));
+}
+
+function lastFailover(id, history) {
+  const failover = failoversIn(history).findLast(each => each.recovered.some(start => start.subject === id));
+  return failover && h('p', {}, `Last failover: ${time(failover.began)}, from ${failover.node}: ${failover.lost.text}`);
+}
+
+function settings(guest) {
+  const rows = {
+    Size: `${guest.memoryMib} MiB, ${count(guest.cpus, 'CPU')}`,
+    Disks: guest.disks.map(disk => [`${disk.storage}: ${disk.path}`, h('br')]),
+    Group: guest.group ?? 'any node',
+    'If it fails': `${count(guest.maxRestart, 'restart')} in place, then ${count(guest.maxRelocate, 'other node')}`,
+    'If its storage fails': guest.onStorageFailure,
+    'If it does not stop': guest.onStopFailure,
+    'If it shuts down': guest.onShutdown,
+    'Health check': guest.health?.kind ?? 'none',
+  };
+  const known = Object.entries(rows).filter(([, value]) => value);
+  return [h('h2', {}, 'Settings'), h('dl', { class: 'settings' }, known.map(([name, value]) => [h('dt', {}, name), h('dd', {}, value)]))];
 }
 
 function explanation(explained) {

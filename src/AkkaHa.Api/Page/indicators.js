@@ -4,7 +4,7 @@ import { count, h } from './dom.js';
 
 export const runs = guest => guest.actual === 'started' || guest.actual === 'migrating';
 
-export const title = guest => guest.name ? `${guest.id} (${guest.name})` : guest.id;
+export const title = guest => guest.name ? `${guest.name} (${guest.id})` : guest.id;
 
 export function runningByNode(status) {
   const counts = new Map();

@@ -2,8 +2,9 @@
 
 import { cached } from './api.js';
 import { condition, count, h, pager, row, showNew, state, table } from './dom.js';
-import { failover, migration, runningByNode, runs, title, usage, verdict } from './indicators.js';
-import { button, may, order } from './orders.js';
+import { failover, migration, runningByNode, runs, usage, verdict } from './indicators.js';
+import { may } from './orders.js';
+import { needsAttention, problemList } from './problems.js';
 
 const mostProblems = 10;
 let filter = '';
@@ -20,9 +21,11 @@ export function build(root) {
   const add = may('admin') && h('a', { class: 'button', href: '#/add' }, 'Add');
   root.append(head, nodes, h('div', { class: 'row' }, h('h2', {}, 'Guests'), search, add), list);
   const [getActivity, getProtection] = [cached('/v1/activity', 0), cached('/v1/protection', 10000)];
-  let status, activity, protection;
+  const getProblems = cached('/v1/problems', 0);
+  let status, problems, activity, protection;
 
   return async function update(news) {
+    problems = await getProblems(news.status);
     status = news.status;
     render();
     [activity, protection] = await Promise.all([getActivity(status), getProtection(status)]);
@@ -32,11 +35,10 @@ export function build(root) {
   function render() {
     if (!status) return;
     const running = runningByNode(status);
-    const found = [...problems(status)];
     const total = status.resources.filter(runs).length;
     const summary = verdict(protection);
-    showNew(head, [found.map(p => p.text), total, status.nodes, status.waitsFor, summary?.textContent],
-      () => [headline(status, found, total), summary]);
+    showNew(head, [problems, total, status.nodes, status.waitsFor, summary?.textContent],
+      () => [headline(status, problems, total), summary]);
     showNew(nodes, status.nodes.map(n => [n, running.get(n.name) ?? 0, activity?.nodes.find(u => u.node === n.name)]),
       all => all.map(card));
     renderGuests();
@@ -48,11 +50,11 @@ export function build(root) {
     const text = r => `${r.id} ${r.name} ${r.node ?? ''} ${r.actual} ${targets.get(r.id)?.problem ? 'unprotected' : ''}`;
     const matching = status.resources.filter(r => words.every(word => text(r).toLowerCase().includes(word)));
     const visible = pages.slice(matching).map(r => [r, targets.get(r.id), activity?.migrations.find(m => m.id === r.id)]);
-    const columns = ['Guest', 'Name', 'State', 'Node', 'Failover', 'Details'];
+    const columns = ['Guest', 'ID', 'State', 'Node', 'Failover', 'Details'];
     const empty = status.resources.length > 0 ? 'No guest matches.' : 'No guests are managed yet.';
     showNew(list, [visible, matching.length, status.stale, empty], () => matching.length === 0 ? h('p', {}, empty) : [
       table('Guests', columns, visible.map(([r, target, move]) => row(columns, [
-        h('a', { id: `guest-${r.id}`, href: `#/guest/${r.id}` }, r.id), r.name,
+        h('a', { id: `guest-${r.id}`, href: `#/guest/${r.id}` }, r.name || r.id), r.name && r.id,
         state(r.actual, status.stale && r.node !== status.answeredBy), r.node ?? '–', failover(target),
         move ? migration(move) : r.reason || target?.problem,
       ])), 'brief'),
@@ -61,38 +63,19 @@ export function build(root) {
   }
 }
 
-function headline(status, found, running) {
+function headline(status, problems, running) {
+  if (!problems) return h('h1', { class: 'bad' }, 'Problems are unknown: the node did not answer.');
   const online = status.nodes.filter(n => n.condition === 'online').length;
-  const list = some => h('ul', { class: 'troubles' }, some.map(p => h('li', {}, h('span', {}, p.text), p.help?.())));
-  const more = found.slice(mostProblems);
+  const found = problems.filter(needsAttention);
+  const more = [...found.slice(mostProblems), ...problems.filter(p => !needsAttention(p))];
   return [
     status.stale && h('p', { class: 'banner warn' }, `Last known state from ${status.answeredBy}: ${status.waitsFor}.`),
     found.length === 0
       ? h('h1', {}, `${count(running, 'guest')} running on ${count(online, 'node')}`)
-      : [h('h1', { class: 'bad' }, count(found.length, 'problem')), list(found.slice(0, mostProblems))],
-    more.length > 0 && h('details', {}, h('summary', {}, `${more.length} more`), list(more)),
+      : [h('h1', { class: 'bad' }, count(found.length, 'problem')), problemList(found.slice(0, mostProblems))],
+    more.length > 0 && h('details', {},
+      h('summary', {}, `${more.length} ${found.length > mostProblems ? 'more' : 'muted or minor'}`), problemList(more)),
   ];
-}
-
-function* problems(status) {
-  const link = (href, text) => () => h('a', { href }, text);
-  if (!status.quorate) {
-    const text = `No quorum: ${status.votes} of ${status.expectedVotes} votes. Guests are not started or moved.`;
-    yield { text, help: link('#/nodes', 'Show votes') };
-  }
-  for (const n of status.nodes.filter(n => n.condition === 'lost' || (n.condition === 'online' && !n.reachable))) {
-    const parts = [`${n.name} is ${n.condition === 'lost' ? 'lost' : 'unreachable'}`, n.reason, n.fence];
-    yield { text: parts.filter(Boolean).join('; '), help: link('#/protection', 'Test fence devices') };
-  }
-  for (const text of status.problems) yield { text };
-  for (const r of status.resources) {
-    if (r.actual === 'error') {
-      const retry = () => order(`Retry of ${r.id} requested`, 'POST', `/v1/resources/${r.id}/clear`);
-      yield { text: `${title(r)} is in error: ${r.reason}`, help: () => button(`clear-${r.id}`, 'Retry', 'operator', retry) };
-    } else if (r.requested === 'started' && ['recovery', 'stopped', 'frozen'].includes(r.actual) && r.reason) {
-      yield { text: `${title(r)} is not running: ${r.reason}`, help: link(`#/guest/${r.id}`, 'Details') };
-    }
-  }
 }
 
 function card([node, running, load]) {

@@ -2,7 +2,7 @@
 
 import { cached, send } from './api.js';
 import { h, row, show, showNew, state, table, time } from './dom.js';
-import { verdict } from './indicators.js';
+import { title, verdict } from './indicators.js';
 import { button } from './orders.js';
 
 const mostGuests = 10;
@@ -28,9 +28,10 @@ export function build(root) {
   }
 }
 
-function exposed(forecast) {
+function exposed(forecast, status) {
+  const name = id => title(status.resources.find(r => r.id === id) ?? { id });
   const guests = forecast.filter(guest => !guest.target);
-  const item = ({ id, problem }) => h('li', {}, h('a', { href: `#/guest/${id}` }, id), `: ${problem}`);
+  const item = ({ id, problem }) => h('li', {}, h('a', { href: `#/guest/${id}` }, name(id)), `: ${problem}`);
   return [verdict(forecast), guests.length > 0 && h('ul', {}, guests.slice(0, mostGuests).map(item)),
     guests.length > mostGuests && h('p', {}, 'Filter the overview by "unprotected" to see them all.')];
 }

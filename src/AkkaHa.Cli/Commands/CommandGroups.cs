@@ -8,7 +8,7 @@ internal static class CommandGroups
     private static readonly (string Title, string[] Names)[] Groups =
     [
         ("Set up the cluster", ["setup", "doctor", "config", "proxmox", "guard", "certificate", "api"]),
-        ("Monitor", ["status", "events", "explain", "plan", "storage"]),
+        ("Monitor", ["status", "problems", "alerts", "events", "explain", "plan", "storage"]),
         ("Manage guests", ["add", "set", "remove", "resource", "migrate", "relocate", "console", "import"]),
         ("Place guests", ["prefer", "group", "affinity", "rebalance"]),
         ("Maintain nodes", ["maintenance", "rolling", "node", "shutdown-policy", "disarm", "arm"]),

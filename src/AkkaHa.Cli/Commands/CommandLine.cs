@@ -64,6 +64,8 @@ internal static class CommandLine
             ConfigCommand.Create(),
             DrillCommand.Create(),
             StatusCommand.Create(),
+            ProblemsCommand.Create(),
+            AlertsCommand.Create(),
             EventsCommand.Create(),
             ResourceCommands.Create(),
             GroupCommands.Create(),

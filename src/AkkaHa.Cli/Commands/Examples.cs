@@ -22,6 +22,7 @@ internal static class Examples
     public static ImmutableList<Example> All { get; } =
     [
         new("check the cluster", "akkaha status"),
+        new("mute a known problem", "akkaha problems mute node-down pve2 --for 3d") { IsEveryday = false },
         new("see why a guest is down", "akkaha explain vm:100") { AlsoAt = ["add", "clear", "set", "resource"] },
         new("retry a failed guest", "akkaha clear vm:100") { IsEveryday = false, AlsoAt = ["explain"] },
         new("show last night's events", "akkaha events --since 22:00"),

@@ -48,12 +48,14 @@ internal static class OperatorCommand
             };
         });
 
-    /// <summary>Submits a log command, and prints the index of its entry.</summary>
+    /// <summary>Submits a log command, and prints what has changed.</summary>
     public static Task Commit(OperatorClient client, NodeEndpoint endpoint, LogCommand command) =>
         PrintCommit(client.Ask(endpoint, new Submit(command)));
 
-    public static async Task PrintCommit(Task<CommandAccepted> order) =>
-        await Console.Out.WriteLineAsync(
-            FormattableString.Invariant($"committed as entry {(await order.ConfigureAwait(false)).Index}"))
-            .ConfigureAwait(false);
+    public static async Task PrintCommit(Task<CommandAccepted> order)
+    {
+        var entry = await order.ConfigureAwait(false);
+        var summary = entry.Summary.Length > 0 ? $": {entry.Summary}" : "";
+        Console.WriteLine(FormattableString.Invariant($"committed as entry {entry.Index}{summary}"));
+    }
 }

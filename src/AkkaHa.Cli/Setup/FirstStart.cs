@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using System.Net.Sockets;
 using AkkaHa.Devices.Drivers;
+using AkkaHa.Devices.Processes;
+using AkkaHa.Node.Checks;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
@@ -9,8 +11,8 @@ using Spectre.Console;
 namespace AkkaHa.Cli.Setup;
 
 /// <summary>
-/// The last part of <c>akkaha setup</c>: starts the daemon, runs <c>doctor</c>, and offers a failover drill if all
-/// nodes are up.
+/// The last part of <c>akkaha setup</c>: starts the daemon. If all nodes are up, it runs <c>doctor</c> and offers a
+/// failover drill.
 /// </summary>
 internal sealed class FirstStart(string file, TimeProvider time)
 {
@@ -34,7 +36,11 @@ internal sealed class FirstStart(string file, TimeProvider time)
         if (runs)
             await WaitForDaemon(settings, stop).ConfigureAwait(false);
         var isComplete = runs && await IsComplete(settings, stop).ConfigureAwait(false);
-        await Akkaha(stop, "doctor", "--config", file).ConfigureAwait(false);
+        // Before that, most of its findings would only say that nodes are missing.
+        if (isComplete)
+            await Akkaha(stop, "doctor", "--config", file).ConfigureAwait(false);
+        else
+            await ShowUnmetRequirements(settings).ConfigureAwait(false);
         var drill = Drill(settings);
         if (isComplete && drill.Length > 0 && Terminal.CanAsk && Confirmed(
             $"Run a failover drill now? It starts a 16 MiB test guest, then powers {drill[^1][^1]} off and on again. "
@@ -54,10 +60,20 @@ internal sealed class FirstStart(string file, TimeProvider time)
             [.. next, .. runs ? Array.Empty<string>() : [HasSystemd ? Service : $"akkaha node run --config {file}"]];
         if (!isComplete)
             steps.Add("once all nodes run: akkaha doctor");
+        if (settings.Alerts is { Mail: not null } or { WebHook: not null })
+            steps.Add("akkaha alerts test");
         steps.AddRange(drill.Select(step => $"akkaha {string.Join(' ', step)}"));
         await Console.Out.WriteLineAsync($"{Environment.NewLine}Next:").ConfigureAwait(false);
         foreach (var step in steps)
             await Console.Out.WriteLineAsync($"  {step}").ConfigureAwait(false);
+    }
+
+    private async Task ShowUnmetRequirements(NodeSettings settings)
+    {
+        var (minimum, _) = await new Checklist(settings, new ToolRunner(time), time).RunAsync(null, null, null)
+            .ConfigureAwait(false);
+        foreach (var point in minimum.Where(point => point.Problem is not null))
+            Console.WriteLine($"!!  {point.Name}: {point.Problem}.\n      {point.Remedy}");
     }
 
     /// <summary>The commands for a first failover drill; none without a fence device and a shared storage.</summary>

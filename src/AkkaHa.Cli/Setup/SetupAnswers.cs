@@ -42,6 +42,10 @@ internal sealed record SetupAnswers
 
     public string BmcUser { get; init; } = "";
 
+    public ImmutableList<string> AlertMail { get; init; } = [];
+
+    public string? AlertWebHook { get; init; }
+
     /// <summary>Parses <c>pve1=10.0.0.1,pve2=10.0.0.2</c>. Spaces and semicolons also separate entries.</summary>
     public static ImmutableSortedDictionary<NodeName, string> Addresses(IEnumerable<string> typed, string option) =>
         Pairs(typed, option, "pve1=10.0.0.1")
@@ -58,6 +62,24 @@ internal sealed record SetupAnswers
             ? throw new FormatException(
                 $"{option}: '{locations[wrong]}' is not an absolute path; expected for example {wrong}=/mnt/vm.")
             : locations;
+    }
+
+    /// <summary>Parses mail addresses and a URL. Only a space ends a URL, which may contain commas.</summary>
+    public SetupAnswers WithAlerts(IEnumerable<string> typed)
+    {
+        var isUrl = typed.SelectMany(text => text.Split(null)).Select(word => word.Trim(',', ';'))
+            .ToLookup(word => word.Contains('/', StringComparison.Ordinal));
+        var hooks = isUrl[true].ToList();
+        static bool IsHttp(string url) =>
+            Uri.TryCreate(url, UriKind.Absolute, out var uri) && uri.Scheme is "http" or "https";
+        if (hooks.Count > 1 || !hooks.TrueForAll(IsHttp))
+            throw new FormatException("--alerts: expected mail addresses and at most one https:// or http:// URL.");
+        return this with
+        {
+            AlertMail = [.. isUrl[false]
+                .SelectMany(word => word.Split([',', ';'], StringSplitOptions.RemoveEmptyEntries))],
+            AlertWebHook = hooks.FirstOrDefault(),
+        };
     }
 
     /// <summary>Adds what the platform's configuration says. The operator's answers take precedence.</summary>

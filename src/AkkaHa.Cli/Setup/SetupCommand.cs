@@ -65,6 +65,11 @@ internal static class SetupCommand
             DefaultValueFactory = _ => "fence",
         };
         var password = new Option<FileInfo?>("--bmc-password-file") { Description = "A file with the BMC password." };
+        var alerts = new Option<string[]>("--alerts")
+        {
+            Description = "Where to send alerts: mail addresses, a webhook's URL, or both.",
+            AllowMultipleArgumentsPerToken = true,
+        };
         var directory = new Option<DirectoryInfo>("--folder")
         {
             Description = "The configuration directory.",
@@ -99,7 +104,7 @@ internal static class SetupCommand
         var command = new Command("setup", Description)
         {
             nodes, arbiter, name, hypervisor, storages, bmcOption, user, password, directory, join, invite, start, address,
-            fqdn, softdog,
+            fqdn, softdog, alerts,
         };
         command.SetAction((parsed, stop) => CommandRunner.Run(async () =>
         {
@@ -123,6 +128,8 @@ internal static class SetupCommand
             {
                 if (from == "-" && new Option[] { address, fqdn }.Any(option => parsed.GetResult(option) is not null))
                     throw new FormatException("With '--join -', give --address and --fqdn to 'akkaha setup --invite'.");
+                if (parsed.GetResult(alerts) is not null)
+                    throw new FormatException("A node that joins gets the cluster's alerts. See: akkaha config edit");
                 var invitation = from == "-"
                     ? await Console.In.ReadToEndAsync(stop).ConfigureAwait(false)
                     : await RequestInvitation(from, Request(own), stop).ConfigureAwait(false);
@@ -158,6 +165,9 @@ internal static class SetupCommand
             var secret = answers.Bmcs.IsEmpty ? null
                 : parsed.GetValue(password) is { } file ? SecretFile.Read(file.FullName)
                 : Secret($"BMC password for {answers.BmcUser}:", password.Name);
+            var alertQuestion = "Send alerts to (mail addresses or a webhook's URL), empty for "
+                + (platform is null ? "none:" : $"{platform.Title}'s notifications:");
+            answers = answers.WithAlerts(Given(parsed, alerts, alertQuestion));
             var founder = Commands.Input.Node(own);
             await CreateCluster(files, answers, founder, secret, fullName).ConfigureAwait(false);
             var joinSteps = answers.Nodes.Keys.Where(n => n != founder)
@@ -183,7 +193,7 @@ internal static class SetupCommand
                 await check(new FileInfo(files.Node)).ConfigureAwait(false);
                 await EachDriver(files, (setup, host) => setup.FinishAsync(host, stopping)).ConfigureAwait(false);
                 var settings = SettingsReader.ReadFile(files.Node);
-                foreach (var line in ToleranceCheck.TradeOff(settings))
+                foreach (var line in parsed.GetValue(join) is null ? ToleranceCheck.TradeOff(settings) : [])
                     Console.WriteLine(line);
                 foreach (var finding in StorageFailoverCheck.Run(settings))
                     Console.WriteLine(finding.Text);

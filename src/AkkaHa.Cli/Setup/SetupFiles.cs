@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using System.Text;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Storage;
@@ -47,6 +48,10 @@ internal sealed class SetupFiles(string directory)
         }
         text.Append(CultureInfo.InvariantCulture, $"  }}\n  hypervisor.type = {answers.Driver.Name}\n");
         text.Append(answers.Driver.Setup.ClusterSettings);
+        if (!answers.AlertMail.IsEmpty)
+            text.Append(CultureInfo.InvariantCulture, $"  alerts.mail = {Quoted(string.Join(", ", answers.AlertMail))}\n");
+        if (answers.AlertWebHook is { } hook)
+            text.Append(CultureInfo.InvariantCulture, $"  alerts.web-hook = {Quoted(hook)}\n");
         text.Append(CultureInfo.InvariantCulture, $"  tls.authority = {Quoted(Authority)}\n  api.users = {Quoted(Users)}\n");
         foreach (var (name, address) in answers.SecondAddresses)
             text.Append(CultureInfo.InvariantCulture, $"  nodes.{name}.second-address = {Quoted(address)}\n");
@@ -91,10 +96,13 @@ internal sealed class SetupFiles(string directory)
           # kvm where the host has /dev/kvm; tcg emulates the CPU, which is many times slower.
           hypervisor.qemu.accelerator = {{(hasKvm ? "kvm" : "tcg")}}
           tls.certificate = {{Quoted(Certificate(node))}}
-          api.listen = {{Quoted($"{address}:{SetupAnswers.ApiPort}")}}
+          api.listen = {{Quoted($"{ListenAddress(address)}:{SetupAnswers.ApiPort}")}}
         }
 
         """);
+
+    // The API takes no name, so that it can listen while DNS is down.
+    private static string ListenAddress(string host) => IPAddress.TryParse(host, out _) ? host : "0.0.0.0";
 
     private static string StorageSettings(string location) => SetupStorages.CephSettings(location)
         ?? $"type = dir, path = {Quoted(location)}, shared = on, mount-point = {Quoted(Mounts.PointOf(location))}";

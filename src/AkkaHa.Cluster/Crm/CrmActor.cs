@@ -41,6 +41,7 @@ internal sealed class CrmActor : TimedActor
     private readonly CrmLog _log;
     private readonly CrmObserver _observer;
     private readonly CrmEvents _events;
+    private readonly ProblemMonitor _problems;
     private readonly LrmOrders _orders;
     private readonly FenceOperations _fencing;
     private readonly FenceConfirmations _confirmations;
@@ -68,7 +69,8 @@ internal sealed class CrmActor : TimedActor
             OnDeposed = OnDeposed,
         };
         _observer = new CrmObserver(crm, _log, fencing, guard, readsCanaries: devices.Canaries is not null, Advance);
-        _events = new CrmEvents(crm, _log, _observer, devices.DiskCheck);
+        _problems = new ProblemMonitor(crm, _log, _observer, status.Concerns, Status);
+        _events = new CrmEvents(crm, _log, _observer, _problems, devices.DiskCheck);
         _orders = new LrmOrders(crm, _log, _observer);
         _fencing = new FenceOperations(crm, _log, fencing, devices.StorageFence);
         _confirmations = new FenceConfirmations(crm, _log, _observer, fencing, this);
@@ -112,6 +114,7 @@ internal sealed class CrmActor : TimedActor
             {
                 AreAllUpgraded = view.Upgraded.IsSupersetOf(_node.Nodes.Keys),
                 Outdated = view.Outdated.Intersect(view.Members),
+                LastSeenOutdated = view.Outdated.Intersect(_node.Nodes.Keys),
             };
             _observer.Update(Observed.WithMembers(view.Members, view.Unreachable, view.Absences, Now));
         });
@@ -155,7 +158,7 @@ internal sealed class CrmActor : TimedActor
 
     private void ReceiveQueries()
     {
-        Receive<StatusRequest>(_ => Sender.Tell(Status()));
+        Receive<StatusRequest>(_ => Sender.Tell(_problems.Status()));
         Receive<VotersRequest>(_ => Sender.Tell(_voters.Describe()));
         Answer<CommittedConfigRequest>((_, state) => RosterChanges.Describe(state));
         Answer<DrillQuery>((_, state) => new DrillReply(state.Drills, state.DrillSchedules));
@@ -204,6 +207,7 @@ internal sealed class CrmActor : TimedActor
         _power.ReadAwaitedNodes();
         _rolling.OnTick();
         _balance.OnTick(_view.Upgraded);
+        _problems.OnTick();
         Advance();
     }
 
@@ -219,6 +223,7 @@ internal sealed class CrmActor : TimedActor
     {
         _observer.Observed = Observed.AsLeader(Now);
         _events.OnElected();
+        _problems.OnElected();
         _orders.OnElected();
     }
 
@@ -226,6 +231,7 @@ internal sealed class CrmActor : TimedActor
     {
         _observer.MovePauses.Note(committed.Before, _log.Committed, Now);
         _events.OnCommitted(committed);
+        _problems.OnCommitted(committed.Entry.Command);
         _fencing.OnCommitted(committed);
     }
 
@@ -282,8 +288,8 @@ internal sealed class CrmActor : TimedActor
 
     private ClusterStatus Status()
     {
-        var status = _status.Of(
-            _log.Committed, _view, _node.Self, _observer.Current(), _fencing.Progress(), _voters.Silent);
+        var seen = _observer.Current();
+        var status = _status.Of(_log.Committed, _view, _node.Self, seen, _fencing.Progress(), seen.Clock, _voters.Silent);
         return status with { Epoch = _log.Epoch, IsStale = !_log.HasAuthority, WaitsFor = _log.WaitsFor };
     }
 }

@@ -4,16 +4,16 @@ using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Audit;
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Crm;
 
 /// <summary>Records events for committed entries and for slow operations.</summary>
-internal sealed class CrmEvents(CrmContext crm, CrmLog log, CrmObserver observer, IDiskCheck? diskCheck)
+internal sealed class CrmEvents(
+    CrmContext crm, CrmLog log, CrmObserver observer, ProblemMonitor problems, IDiskCheck? diskCheck)
 {
-    private readonly FailoverAlerts _failoverAlerts = new();
-    private WaitingGuests _waiting = new();
     private OpenSplits _splits = new([]);
 
     public void OnElected() => _splits = OpenSplits.Of(log.Committed);
@@ -25,8 +25,15 @@ internal sealed class CrmEvents(CrmContext crm, CrmLog log, CrmObserver observer
         // A new CRM replays the entries of earlier ones, which have reported them.
         if (entry.Epoch != log.Epoch)
             return;
+        var defined = (entry.Command as AddResource)?.Definition ?? (entry.Command as SetResource)?.Definition;
+        if (committed.IsApplied && defined is { Name.Length: > 0 })
+            crm.Events.Tell(new NameGuests([defined]));
         foreach (var record in committed.IsApplied ? EventTexts.Of(entry, committed.Before, log.Committed) : [])
+        {
             crm.Events.Tell(record);
+            problems.OnEvent(record);
+        }
+
         foreach (var guest in resolved)
             CheckDisks(guest, entry.Epoch);
     }
@@ -42,11 +49,6 @@ internal sealed class CrmEvents(CrmContext crm, CrmLog log, CrmObserver observer
     {
         (observer.Rounds, var slow) = observer.Rounds.OfOrders(log.Committed, observed);
         slow.ForEach(Report);
-        foreach (var (id, text) in _failoverAlerts.Due(log.Committed, observed))
-            crm.Record(EventKinds.NoFailover, id.ToString(), text, log.Epoch);
-        (_waiting, var waiting) = _waiting.Check(log.Committed, observed, crm.Settings.Placement);
-        foreach (var guest in waiting)
-            crm.Record(EventKinds.ResourceWaiting, guest.Id.ToString(), guest.Text, log.Epoch);
     }
 
     private void Report(SlowRound round) => crm.Record(EventKinds.RoundSlow, round.Subject, round.Text, log.Epoch);

@@ -6,6 +6,7 @@ using AkkaHa.Cluster.StateLog;
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
 using AkkaHa.Protocol.Operator;
 
@@ -175,11 +176,21 @@ internal sealed class CrmLog(CrmContext crm, LogSettings settings, IActorRef rep
         OnCommitted(new CommittedEntry(entry, before, IsApplied: refusal is null));
         if (!_submissions.Remove(entry.Index, out var submission))
             return;
-        submission.From.Tell(refusal is null ? new CommandAccepted(entry.Index) : new CommandRefused(refusal));
-        if (refusal is not null || OperatorTexts.IsRoutine(entry.Command, before))
+        if (refusal is not null)
+        {
+            submission.From.Tell(new CommandRefused(refusal));
             return;
+        }
+
         var (subject, text) = (OperatorTexts.SubjectOf(entry.Command), OperatorTexts.Of(entry.Command, before));
-        crm.Events.Tell(new RecordEvent(EventKinds.OperatorCommand, subject, text, entry.Epoch) { By = submission.By });
+        if (ResourceId.TryParse(subject, out var id)
+            && (leadership.Committed.Resources.GetValueOrDefault(id) ?? before.Resources.GetValueOrDefault(id))
+                is { } guest)
+            text = GuestTitles.In(text, id, guest.Definition.Name);
+        submission.From.Tell(new CommandAccepted(entry.Index) { Summary = text });
+        if (!OperatorTexts.IsRoutine(entry.Command, before))
+            crm.Events.Tell(
+                new RecordEvent(EventKinds.OperatorCommand, subject, text, entry.Epoch) { By = submission.By });
     }
 
     private void Lead()

@@ -12,11 +12,11 @@ namespace AkkaHa.Cluster.Crm;
 internal static class EventTexts
 {
     public static IEnumerable<RecordEvent> Of(LogEntry entry, ClusterState before, ClusterState after) =>
-        new[] { Of(entry, after), SlowRecovery(entry, before, after), Reset(entry, before) }
+        new[] { OfCommand(entry, before, after), SlowRecovery(entry, before, after), Reset(entry, before) }
             .OfType<RecordEvent>()
             .Concat(AbortedMigrations(entry, before, after));
 
-    private static RecordEvent? Of(LogEntry entry, ClusterState after)
+    private static RecordEvent? OfCommand(LogEntry entry, ClusterState before, ClusterState after)
     {
         var epoch = entry.Epoch;
         return entry.Command switch
@@ -90,7 +90,8 @@ internal static class EventTexts
                 epoch),
             RecordIncident c => new RecordEvent(EventKinds.Incident, c.Subject, c.Text, epoch),
             PlaceStart c => new RecordEvent(
-                EventKinds.ResourcePlaced, c.Id.ToString(), $"{c.Id} is placed on {c.Session.Node}: {c.Why}", epoch),
+                EventKinds.ResourcePlaced, c.Id.ToString(),
+                $"{c.Id} is placed on {c.Session.Node} because {c.Why}", epoch),
             ConfirmStart c => new RecordEvent(
                 EventKinds.ResourceStarted, c.Id.ToString(), $"{c.Id} runs on {c.Session.Node}", epoch),
             RetryError c => new RecordEvent(
@@ -135,6 +136,11 @@ internal static class EventTexts
                 EventKinds.ResourceMoveFailed,
                 c.Id.ToString(),
                 $"the migration of {c.Id} was aborted: {c.Reason}",
+                epoch),
+            AdoptGuest c when HasJustFailedOn(before.Resources[c.Id], c.Session.Node) => new RecordEvent(
+                EventKinds.ResourceAdopted,
+                c.Id.ToString(),
+                $"{c.Id} runs on {c.Session.Node} after all, and is adopted there",
                 epoch),
             AdoptGuest c => new RecordEvent(
                 EventKinds.ResourceAdopted,
@@ -185,6 +191,11 @@ internal static class EventTexts
         };
     }
 
+    // A hypervisor that was restarting can complete a start that it did not confirm.
+    private static bool HasJustFailedOn(ResourceRecord guest, NodeName node) =>
+        guest is { Actual: ActualState.Recovery, FailedAt: not null }
+        && (guest.FailedNodes.Contains(node) || (guest.FailedStarts > 0 && guest.LastNode == node));
+
     private static RecordEvent OfRolling(RollingRun run, Epoch epoch) => run switch
     {
         { Problem: { } why } =>
@@ -229,9 +240,9 @@ internal static class EventTexts
     /// <summary>A host that was reset while running guests, and came back before it was declared lost.</summary>
     private static RecordEvent? Reset(LogEntry entry, ClusterState before)
     {
-        if (entry.Command is not AdmitBoot { Report.Session.Boot: var boot }
+        if (entry.Command is not AdmitBoot { Report: { Session.Boot: var boot } report }
             || before.Nodes.GetValueOrDefault(boot.Node) is not { IsOnline: true, Leaving: null } node
-            || node.Admitted == boot)
+            || node.Admitted == boot || node.Admitted?.Id.Value == report.LastShutDownBoot)
             return null;
         var guests = before.Resources.Values.Where(r => r.Owner?.Boot == node.Admitted).Select(r => r.Id).ToList();
         var text = $"{node.Name} rebooted unexpectedly (power, kernel or watchdog) while running "

@@ -16,20 +16,21 @@ internal sealed class FenceOperations(CrmContext crm, CrmLog log, FenceDevices f
         crm.Actor.ActorOf(Props.Create(() => new FencingSupervisor(crm.Node, fencing, crm.Events)), "fencing");
 
     private readonly IActorRef _bounds = crm.Actor.ActorOf(Props.Create(() => new BoundActor(crm.Node)), "bounds");
-    private readonly Dictionary<NodeName, string> _deviceProgress = [];
+    private readonly Dictionary<NodeName, FenceProgress> _deviceProgress = [];
     private readonly Dictionary<NodeName, string> _boundProgress = [];
-
 
     public StorageFenceOperations? Storages { get; } = storage is null ? null : new(crm, log, storage);
 
-    public void OnProgress(FenceProgress progress) => _deviceProgress[progress.Node] = progress.Text;
+    public void OnProgress(FenceProgress progress) => _deviceProgress[progress.Node] = progress;
 
     public void OnProgress(BoundProgress progress) => _boundProgress[progress.Node] = progress.Text;
 
-    public Dictionary<NodeName, string> Progress() => _deviceProgress.Concat(_boundProgress)
-        .Concat(Storages?.Progress ?? [])
-        .GroupBy(progress => progress.Key, progress => progress.Value)
-        .ToDictionary(node => node.Key, node => string.Join("; ", node.Where(text => text.Length > 0)));
+    public Dictionary<NodeName, FenceProgress> Progress() => _deviceProgress.Values
+        .Concat(_boundProgress.Concat(Storages?.Progress ?? []).Select(each => new FenceProgress(each.Key, each.Value)))
+        .Where(progress => progress.Text.Length > 0)
+        .GroupBy(progress => progress.Node)
+        .ToDictionary(node => node.Key, node => node.Aggregate((one, other) =>
+            new(one.Node, $"{one.Text}; {other.Text}", one.NeedsOperator || other.NeedsOperator)));
 
     public void CarryOut(Observations observed)
     {

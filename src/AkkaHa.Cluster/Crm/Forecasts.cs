@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Akka.Actor;
 using AkkaHa.Cluster.Fencing;
 using AkkaHa.Core.Decisions;
@@ -46,8 +45,9 @@ internal sealed class Forecasts(
     private Lazy<object> Protection(ClusterState state)
     {
         var (observed, settings, silent) = (observer.Current(), crm.Settings.Placement, voters.Silent);
-        var fenceable = state.Nodes.Keys.Where(n => !fencing.ProvingLevels(n, state).IsEmpty).ToImmutableSortedSet();
-        return new(() => new ProtectionReply(FailoverForecast.Explained(state, observed, settings, silent, fenceable)));
+        var levels = state.Nodes.Keys.ToDictionary(
+            node => node, node => fencing.ProvingLevels(node, state).Select(level => level.Select(d => d.Name)));
+        return new(() => new ProtectionReply(FailoverForecast.Explained(state, observed, settings, silent, levels)));
     }
 
     private sealed class Worker : ReceiveActor

@@ -43,6 +43,8 @@ internal static class OperatorTexts
         SwitchPower c => $"power {(c.On ? "on" : "off")} {c.Node}",
         Thaw c => $"thaw {c.Id} without waiting for its node",
         SetShutdownPolicy c => $"set the shutdown policy to {c.Policy.Word()}",
+        MuteProblems { Duration.Ticks: 0 } c => $"unmute {c.Kind} {c.Subject}".TrimEnd(),
+        MuteProblems c => $"mute {c.Kind} {c.Subject}".TrimEnd() + $" until {c.At + c.Duration:u}",
         SetArmed c => c.Armed ? "arm the cluster" : $"disarm the cluster: {c.Why}",
         BeginDrill c =>
             $"run a {DrillTexts.Name(c.Kind)} drill on {c.Node}{(c.RisksAll ? ", with all guests" : "")}"

@@ -3,19 +3,18 @@ using AkkaHa.Cluster.Events;
 using AkkaHa.Cluster.Fencing;
 using AkkaHa.Cluster.Membership;
 using AkkaHa.Core.Decisions;
-using AkkaHa.Core.Decisions.Audit;
 using AkkaHa.Core.Decisions.Drills;
 using AkkaHa.Core.Decisions.Failures;
-using AkkaHa.Core.Decisions.Lifecycle;
 using AkkaHa.Core.Decisions.Maintenance;
 using AkkaHa.Core.Decisions.Moves;
 using AkkaHa.Core.Decisions.Placement;
-using AkkaHa.Core.Decisions.Rules;
+using AkkaHa.Core.Decisions.Problems;
 using AkkaHa.Core.Decisions.Starts;
 using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
 using AkkaHa.Protocol.Operator;
 
@@ -25,17 +24,22 @@ namespace AkkaHa.Cluster.Crm;
 internal sealed class StatusReport(
     LocalNode local, Func<ManagerSettings> settings, FenceDevices devices, string hypervisor, Concerns? concerns)
 {
+    public Concerns? Concerns => concerns;
+
+    private ImmutableList<Problem> OwnProblems => concerns?.ProblemsOf(local.Self) ?? [];
+
     /// <summary>Marks the CRM's status as this node's, and adds its concerns: an arbiter has no LRM for them.</summary>
-    public ClusterStatus Relayed(ClusterStatus status) => status with
+    public ClusterStatus Relayed(ClusterStatus status)
     {
-        AnsweredBy = local.Self,
-        Hypervisor = hypervisor,
-        Problems = [.. status.Problems.Union(concerns?.Now ?? [])],
-    };
+        var known = ProblemList.FindingsOf(status).ToList();
+        var own = OwnProblems.Where(problem => !problem.Kind.IsDebounced && !known.Exists(k => k.Text == problem.Text));
+        return status.WithFindings(known.Concat(own)) with { AnsweredBy = local.Self, Hypervisor = hypervisor };
+    }
 
     public ClusterStatus Of(
         ClusterState state, MembershipView view, NodeName? crm, Observations? observed,
-        IReadOnlyDictionary<NodeName, string> fencing, ImmutableSortedSet<NodeName>? silent = null)
+        IReadOnlyDictionary<NodeName, FenceProgress> fencing, DateTimeOffset now,
+        ImmutableSortedSet<NodeName>? silent = null)
     {
         var voters = Electorate.Of(state.Configuration, local.Voters);
         var reachable = SilentVotes.Without(view.Reachable, silent);
@@ -44,7 +48,7 @@ internal sealed class StatusReport(
             ? state.Resources.Values.Select(r => new CheckedStart(r, [.. StartCheck.InLog(state, r)]))
             : Plan.Check(state, observed, settings().Placement);
         var blockers = verdicts.ToDictionary(verdict => verdict.Guest.Id, verdict => verdict.Blockers);
-        return new ClusterStatus
+        var status = new ClusterStatus
         {
             AnsweredBy = local.Self,
             Votes = votes,
@@ -63,28 +67,21 @@ internal sealed class StatusReport(
                 .. state.Resources.Values.Where(r => !r.Removed)
                     .Select(r => Resource(r, state, observed, blockers.GetValueOrDefault(r.Id, []))),
             ],
-            Problems =
-            [
-                .. FalseProofs.Problems(state),
-                .. DistrustedDevices.Problems(state),
-                .. SilentVotes.Problems(silent ?? []),
-                .. VoteProblems.Unaware(state.LeftOut.Except(view.Members)),
-                .. observed is null ? []
-                    : VoteProblems.Of(voters.Voters, local.Voters.Except(state.Roster.Removed), reachable),
-                .. Disarming.Problems(state, observed),
-                .. observed is null ? [] : Strangers.Problems(state, observed)
-                    .Concat(Copies.Problems(state, observed))
-                    .Concat(ManualMigrations.Problems(state, observed)),
-                .. RtoViolations.Problems(state, observed?.Clock),
-                .. FenceGapProblems(state),
-                .. FormerHosts(state),
-                .. RuleProblems.Of(state),
-                .. observed is null ? [] : StorageFailures.Problems(state, observed),
-                .. observed is null ? [] : DriverFit.WithoutFailover(state, observed).Values,
-                .. observed?.Reports.Values.SelectMany(report => report.Concerns).Distinct() ?? concerns?.Now ?? [],
-            ],
             Incidents = state.Incidents,
+            Tracked = concerns?.Announced ?? [],
+            Mutes = state.Mutes.FindAll(mute => mute.Until > now),
         };
+        return status.WithFindings(
+        [
+            .. SilentVotes.Problems(silent ?? [], observed?.Reports.Values ?? []),
+            .. VoteProblems.OfExcluded(state.LeftOut.Except(view.Members)),
+            .. observed is null
+                ? OwnProblems
+                : VoteProblems.Of(voters.Voters, local.Voters.Except(state.Roster.Removed), reachable),
+            .. ClusterProblems.Of(state, observed),
+            .. FenceGapProblems(state),
+            .. FormerHosts(state),
+        ]);
     }
 
     /// <summary>The remarks shown next to a guest's state: its last failure, then the blockers.</summary>
@@ -115,21 +112,24 @@ internal sealed class StatusReport(
         };
     }
 
-    private IEnumerable<string> FenceGapProblems(ClusterState state)
+    private IEnumerable<Problem> FenceGapProblems(ClusterState state)
     {
         var hosts = state.Nodes.Values
             .Where(n => n.Condition == NodeCondition.Online && !local.Arbiters.Contains(n.Name)).ToList();
         var gap = FenceGap.Of(devices.Levels, [.. hosts.Select(n => n.Name)])
             .Except(hosts.Where(n => n.Terms.IsArmed).Select(n => n.Name)).ToList();
-        return gap.Count == 0 || StorageFences.CoverAllGuests(state, settings()) ? [] : [FenceGap.Text(gap)];
+        return gap.Count == 0 || StorageFences.CoverAllGuests(state, settings())
+            ? []
+            : [new(ProblemKinds.NoFencing, Problem.WholeCluster, FenceGap.Text(gap))];
     }
 
     // An arbiter never reports guests, so only an operator's confirmation ends the wait for its report.
-    private IEnumerable<string> FormerHosts(ClusterState state) =>
+    private IEnumerable<Problem> FormerHosts(ClusterState state) =>
         from name in local.Arbiters
         where state.Nodes.GetValueOrDefault(name) is { HostMayBeOn: true } or { Condition: NodeCondition.Lost }
-        select $"{name} ran guests before it became an arbiter, and guests may be waiting for its report. "
-            + $"If no guest runs there, run: akkaha fence confirm {name} --i-know-it-is-off --force";
+        let text = $"{name} ran guests before it became an arbiter, and guests may be waiting for its report. "
+            + $"If no guest runs there, run: akkaha fence confirm {name} --i-know-it-is-off --force"
+        select new Problem(ProblemKinds.FormerHost, name.Value, text);
 
     /// <summary>Why a started guest is paused.</summary>
     private static string? PauseText(ResourceRecord resource, ClusterState state, Observations? observed) =>
@@ -156,7 +156,7 @@ internal sealed class StatusReport(
 
     private NodeStatus Node(
         ClusterState state, MembershipView view, NodeName? crm, Observations? observed,
-        IReadOnlyDictionary<NodeName, string> fencing, NodeName name)
+        IReadOnlyDictionary<NodeName, FenceProgress> fencing, NodeName name)
     {
         var record = state.Nodes.GetValueOrDefault(name);
         if (record is { IsOnline: true } && observed?.HasNeverSeen(name) == true && !local.Arbiters.Contains(name))
@@ -166,33 +166,18 @@ internal sealed class StatusReport(
             return new NodeStatus(name, "unknown", boot, reason, IsMember: false, IsReachable: false, "", IsCrm: false);
         }
 
-        var fence = record?.Condition switch
+        var progress = fencing.GetValueOrDefault(name);
+        var (fence, facts) = record?.Condition switch
         {
-            NodeCondition.Lost when observed is not null
-                && FenceStorm.Describe(state, record, observed.Clock, settings().FenceStormLimit)
-                    is { Length: > 0 } held =>
-                held,
-            NodeCondition.Lost when observed is not null && record.Fence is null && !LostNodes.EndsByTime(record)
-                && LostNodes.MayBeBooting(state, record, observed, settings()) =>
-                $"not fenced, because it may still be booting. If it is dead, {FenceOperation.Remedy(name)}",
-            NodeCondition.Lost when record.Fence is not null && !LostNodes.EndsByTime(record)
-                && StorageFences.AreOnlyFence(name, settings()) =>
-                (fencing.GetValueOrDefault(name, "") is { Length: > 0 } detail ? $"{detail}; " : "")
-                + $"only its guests on Ceph can be fenced. If it is dead, {FenceOperation.Remedy(name)}",
-            NodeCondition.Lost => fencing.GetValueOrDefault(name, "") is { Length: > 0 } progress
-                ? progress
-                : LostNodes.WaitsFor(record, view.Members.Contains(name)),
-            NodeCondition.Offline when record.Power is { Open: true } power =>
-                fencing.GetValueOrDefault(name, "") is { Length: > 0 } switching
-                    ? switching
-                    : $"power-{(power.IsOn ? "on" : "off")} pending",
-            NodeCondition.Offline when record is { IsOnAgain: true, Power.IsOn: true, Identity.Length: > 0 } =>
-                "may be on again; its daemon has not come up",
-            NodeCondition.Offline when record.Proof is { Kind: ProofKind.CleanLeave } => "left cleanly",
-            NodeCondition.Offline when record.Proof is { } proof =>
-                $"proven off by {proof.By}{(record.Identity.Length == 0 ? NodeStatus.AwaitsMachine : "")}",
-            _ => "",
+            NodeCondition.Lost => FencingOf(state, record, observed, progress, view.Members.Contains(name)),
+            NodeCondition.Offline => PowerOf(record, progress),
+            _ => ("", NodeFacts.Known),
         };
+        if (record is { IsOnline: true, Leaving: not null } or { IsAwayEmptied: true })
+            facts |= NodeFacts.IsLeaving;
+        if (record is { IsEvacuated: true } or { Leaving: not null }
+            && Evacuations.Remaining(state, record, observed?.ReportOf(record)).Any())
+            facts |= NodeFacts.HasGuests;
         return new NodeStatus(
             name,
             local.Arbiters.Contains(name) ? "arbiter" : Condition(record),
@@ -205,8 +190,47 @@ internal sealed class StatusReport(
             view.Members.Contains(name),
             view.Reachable.Contains(name),
             fence,
-            crm == name);
+            crm == name)
+        {
+            Facts = facts | NodeFacts.Known,
+        };
     }
+
+    private (string, NodeFacts) FencingOf(
+        ClusterState state, NodeRecord lost, Observations? observed, FenceProgress? progress, bool isMember)
+    {
+        var ifDead = $"If it is dead, {FenceOperation.Remedy(lost.Name)}";
+        var needsProof = !LostNodes.EndsByTime(lost);
+        if (observed is not null)
+        {
+            if (FenceStorm.Describe(state, lost, observed.Clock, settings().FenceStormLimit) is { Length: > 0 } held)
+                return (held, NodeFacts.Known);
+            if (needsProof && lost.Fence is null && LostNodes.MayBeBooting(state, lost, observed, settings()))
+                return ($"not fenced, because it may still be booting. {ifDead}", NodeFacts.NeedsConfirmation);
+        }
+
+        if (needsProof && lost.Fence is not null && StorageFences.AreOnlyFence(lost.Name, settings()))
+        {
+            var detail = progress is null ? "" : $"{progress.Text}; ";
+            return ($"{detail}only its guests on Ceph can be fenced. {ifDead}", NodeFacts.NeedsConfirmation);
+        }
+
+        progress ??= new(lost.Name, LostNodes.WaitsFor(lost, isMember), LostNodes.NeedsOperator(lost, isMember));
+        return (progress.Text, progress.NeedsOperator ? NodeFacts.NeedsConfirmation : NodeFacts.Known);
+    }
+
+    private static (string, NodeFacts) PowerOf(NodeRecord offline, FenceProgress? progress) => offline switch
+    {
+        { Power: { Open: true } power } =>
+            (progress?.Text ?? $"power-{(power.IsOn ? "on" : "off")} pending", NodeFacts.Known),
+        { IsOnAgain: true, Power.IsOn: true, Identity.Length: > 0 } =>
+            ("may be on again; its daemon has not come up", NodeFacts.Known),
+        { Proof.Kind: ProofKind.CleanLeave } => ("left cleanly", NodeFacts.Known),
+        { Proof: { } proof, Identity: "" } =>
+            ($"proven off by {proof.By}{NodeStatus.AwaitsMachine}", NodeFacts.AwaitsMachine),
+        { Proof: { } proof } => ($"proven off by {proof.By}", NodeFacts.IsFenced),
+        _ => ("", NodeFacts.Known),
+    };
 
     private static string Condition(NodeRecord? record) => record switch
     {

@@ -31,9 +31,9 @@ internal sealed class VoterChanges(CrmContext crm, CrmLog log, CrmObserver obser
 
     public void ReportSilent()
     {
-        var silent = Silent;
+        var (silent, reports) = (Silent, observer.Observed.Reports.Values);
         foreach (var node in silent.Except(_reportedSilent))
-            crm.Record(EventKinds.VoteSilent, node.Value, SilentVotes.Text(node), log.Epoch);
+            crm.Record(EventKinds.VoteSilent, node.Value, SilentVotes.Text(node, reports), log.Epoch);
         _reportedSilent = silent;
     }
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Hypervisors;
@@ -26,8 +27,8 @@ internal sealed class DefinitionSync(DriverContext node, string driver, IDefinit
     // Guests may have been removed while the daemon was down.
     private bool _isReleaseDue = true;
 
-    public IEnumerable<string> Warnings =>
-        _syncs.Values.Select(sync => sync.Warning).OfType<string>().Order(StringComparer.Ordinal);
+    public IEnumerable<Problem> Problems =>
+        _syncs.Values.Select(sync => sync.Problem).OfType<Problem>().OrderBy(p => p.Subject, StringComparer.Ordinal);
 
     public async Task RunAsync(CancellationToken stop)
     {

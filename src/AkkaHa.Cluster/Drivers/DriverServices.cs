@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Drivers.Migration;
 using AkkaHa.Devices.Hypervisors;
@@ -32,10 +33,13 @@ internal sealed class DriverServices : IAsyncDisposable
     private readonly List<DefinitionSync> _syncs;
     private readonly List<PlatformMonitor> _platforms;
     private readonly ReadinessMonitor _readiness;
+    private readonly List<IDriverReports> _reports;
+    private readonly NodeName _self;
     private readonly Task _running;
 
     public DriverServices(DriverContext node, IHypervisor drivers, IVmHost host)
     {
+        (_self, _reports) = (node.Self, [.. DriverSet.Members(drivers).OfType<IDriverReports>()]);
         _platforms =
         [
             .. DriverSet.Members(drivers).Select(driver => driver.Definitions).OfType<ISharedDefinitions>()
@@ -67,9 +71,20 @@ internal sealed class DriverServices : IAsyncDisposable
     /// <inheritdoc cref="NodeReport.CannotReceive" />
     public ImmutableSortedDictionary<ResourceId, string> CannotReceive => _readiness.CannotReceive;
 
-    /// <summary>One message for each platform problem and each change that is not replicated.</summary>
-    public IEnumerable<string> Warnings =>
-        PlatformProblems.Select(problem => problem.Text).Concat(_syncs.SelectMany(sync => sync.Warnings));
+    /// <summary>A hypervisor that is down is one problem, instead of one for each guest that it affects.</summary>
+    public IEnumerable<Problem> Problems
+    {
+        get
+        {
+            var outages = _reports.Select(driver => driver.Outage).OfType<string>()
+                .Select(text => new PlatformProblem(null, text));
+            var problems = PlatformProblems.Concat(outages).Select(problem => problem.Guest is { } guest
+                ? new Problem(ProblemKinds.NoFailover, $"{guest}", problem.Text) { Node = _self }
+                : new Problem(ProblemKinds.HypervisorDown, _self.Value, problem.Text) { Node = _self }).ToList();
+            var isDown = problems.Exists(problem => problem.Kind == ProblemKinds.HypervisorDown);
+            return isDown ? problems : problems.Concat(_syncs.SelectMany(sync => sync.Problems));
+        }
+    }
 
     private IEnumerable<PlatformProblem> PlatformProblems => _platforms.SelectMany(platform => platform.Problems);
 

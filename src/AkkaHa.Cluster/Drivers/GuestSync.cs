@@ -1,6 +1,7 @@
 using AkkaHa.Cluster.Events;
 using AkkaHa.Cluster.Lrm;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.Node;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Drivers;
@@ -18,7 +19,6 @@ internal sealed class GuestSync(DriverContext node, IDefinitionStore store)
     private static readonly TimeSpan _updateInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan _commitTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan _retry = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan _alertAfter = TimeSpan.FromSeconds(30);
 
     private readonly RepeatPause _commands = new(TimeSpan.FromSeconds(10));
 
@@ -28,12 +28,10 @@ internal sealed class GuestSync(DriverContext node, IDefinitionStore store)
     private Task _step = Task.CompletedTask;
     private double _updatesLeft = UpdateBurst;
     private long _refilledAt = node.Time.GetTimestamp();
-    private long? _failingSince;
-    private bool _hasAlerted;
 
     public bool IsBusy => !_step.IsCompleted;
 
-    public string? Warning { get; private set; }
+    public Problem? Problem { get; private set; }
 
     private TimeSpan Now => node.Time.GetElapsedTime(0);
 
@@ -56,21 +54,11 @@ internal sealed class GuestSync(DriverContext node, IDefinitionStore store)
         if (duty is DefinitionDuty.Keep or DefinitionDuty.Follow)
             await TryAsync("changes are not replicated", () => FollowAsync(guest, isFresh, stop)).ConfigureAwait(false);
 
-        Warning = problem;
-        if (problem is null)
-        {
-            (_failingSince, _hasAlerted) = (null, false);
-            return;
-        }
-
-        _failingSince ??= node.Time.GetTimestamp();
-        if (!_hasAlerted && duty != DefinitionDuty.Drop && node.Time.GetElapsedTime(_failingSince.Value) >= _alertAfter)
-        {
-            _hasAlerted = true;
-            node.Record(new RecordEvent(EventKinds.NoFailover, guest.Id.ToString(), problem));
-        }
-
-        await Task.Delay(_retry, node.Time, stop).ConfigureAwait(false);
+        // A stale definition does not keep the guest from failing over.
+        var kind = duty == DefinitionDuty.Drop ? ProblemKinds.Other : ProblemKinds.NoFailover;
+        Problem = problem is null ? null : new(kind, $"{guest.Id}", problem) { Node = node.Self };
+        if (problem is not null)
+            await Task.Delay(_retry, node.Time, stop).ConfigureAwait(false);
 
         async Task TryAsync(string consequence, Func<Task> work)
         {

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Events;
@@ -13,10 +14,10 @@ namespace AkkaHa.Cluster.Events;
 public sealed class Concerns(Func<IReadOnlyList<string>> look)
 {
     private volatile ImmutableList<string> _now = [];
-    private volatile ImmutableList<string> _devices = [];
 
     /// <summary>All current concerns, including those of the last check and the last fence device test.</summary>
-    public ImmutableList<string> Now => [.. _now, .. _devices, .. OfGuests(), .. OfGuard(), .. OfConfig];
+    public ImmutableList<string> Now =>
+        [.. _now, .. OfDevices.Concat(OfHost()).Select(p => p.Text), .. OfGuests(), .. OfGuard(), .. OfConfig];
 
     /// <summary>Returns the hypervisor's warnings, without blocking.</summary>
     public Func<IEnumerable<string>> OfGuests { get; init; } = () => [];
@@ -27,9 +28,19 @@ public sealed class Concerns(Func<IReadOnlyList<string>> look)
     /// <summary>Where the configuration has drifted.</summary>
     internal ImmutableList<string> OfConfig { get; set; } = [];
 
+    internal ImmutableList<Problem> OfDevices { get; set; } = [];
+
+    /// <summary>Returns the problems of the drivers, the network and the alert channels, without blocking.</summary>
+    internal Func<IEnumerable<Problem>> OfHost { get; init; } = () => [];
+
+    internal bool HasPeriodicChecks { get; init; } = true;
+
+    /// <summary>The cluster's problems that have had their alert. Kept here to outlive the actor system.</summary>
+    internal ImmutableList<TrackedProblem> Announced { get; set; } = [];
+
     /// <summary>Stores the result of a fence device test.</summary>
     /// <param name="failing">One sentence per failed device, worded the same on every node.</param>
-    public void Tested(IEnumerable<string> failing) => _devices = [.. failing];
+    public void Tested(IEnumerable<string> failing) => OfDevices = [.. failing.Select(Problem.Untyped)];
 
     /// <summary>Runs the periodic checks again.</summary>
     /// <returns>The new concerns.</returns>
@@ -38,6 +49,18 @@ public sealed class Concerns(Func<IReadOnlyList<string>> look)
         var before = _now;
         _now = [.. look()];
         return [.. _now.Except(before)];
+    }
+
+    internal ImmutableList<Problem> ProblemsOf(NodeName self)
+    {
+        IEnumerable<Problem> As(ProblemKind kind, IEnumerable<string> texts) =>
+            texts.Select(text => new Problem(kind, self.Value, text) { Node = self });
+
+        return
+        [
+            .. As(ProblemKinds.Certificate, _now), .. OfDevices, .. OfHost(), .. As(ProblemKinds.Other, OfGuests()),
+            .. As(ProblemKinds.StartGuard, OfGuard()), .. As(ProblemKinds.ConfigDrift, OfConfig),
+        ];
     }
 }
 

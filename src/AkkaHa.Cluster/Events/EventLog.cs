@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Events;
 using AkkaHa.Protocol.Operator;
 
@@ -16,7 +17,13 @@ public sealed record RecordEvent(string Kind, string Subject, string Text, Epoch
 {
     /// <summary>The operator who caused the event; empty if HA acted by itself.</summary>
     public string By { get; init; } = "";
+
+    /// <summary>Whether several nodes record it, so that the one alert comes from the CRM's list of problems.</summary>
+    internal bool IsAlertedByCrm { get; init; }
 }
+
+/// <summary>Gives the event log the names to show beside the ids of guests.</summary>
+internal sealed record NameGuests(ImmutableArray<ResourceDefinition> Guests) : INoSerializationVerificationNeeded;
 
 /// <summary>
 /// Keeps this node's newest events in memory, writes all events to the event store, and answers
@@ -42,6 +49,7 @@ internal sealed class EventLog : TimedActor, IWithUnboundedStash
     private readonly IEventStore? _store;
     private readonly IActorRef? _alerts;
     private readonly IAlert? _alert;
+    private readonly Dictionary<ResourceId, string> _names = [];
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private ImmutableList<EventRecord> _events = [];
     private List<StoredEvent> _unwritten = [];
@@ -98,7 +106,8 @@ internal sealed class EventLog : TimedActor, IWithUnboundedStash
 
     private void Working()
     {
-        Receive<RecordEvent>(Take);
+        Receive<RecordEvent>(e => Take(WithGuestName(e)));
+        Receive<NameGuests>(m => m.Guests.ToList().ForEach(guest => _names[guest.Id] = guest.Name));
         Receive<EventsRequest>(Answer);
         Receive<Flush>(_ => Write());
         Receive<Written>(_ =>
@@ -114,6 +123,11 @@ internal sealed class EventLog : TimedActor, IWithUnboundedStash
         });
     }
 
+    private RecordEvent WithGuestName(RecordEvent e) =>
+        ResourceId.TryParse(e.Subject, out var id) && _names.TryGetValue(id, out var name)
+            ? e with { Text = GuestTitles.In(e.Text, id, name) }
+            : e;
+
     private void Take(RecordEvent e)
     {
         var now = Context.System.Scheduler.Now;
@@ -122,7 +136,7 @@ internal sealed class EventLog : TimedActor, IWithUnboundedStash
         if (_events.Count > MaxEvents)
             _events = _events.RemoveAt(0);
         var stored = new StoredEvent(record.Sequence, record.At, e.Kind, e.Subject, e.Text, e.Epoch, e.By);
-        if (_alert?.Tells(e.Kind) == true)
+        if (!e.IsAlertedByCrm && _alert?.Tells(e.Kind) == true)
             _alerts!.Tell(stored);
         if (_store is null)
             return;

@@ -193,8 +193,8 @@ internal sealed class FenceActor : TimedActor
             case FenceStep.Distrust(var finding):
                 Context.ActorSelection($"/user/{ActorNames.Gateway}").Tell(new Submit(finding) { By = _node.Self.Value }, Self);
                 break;
-            case FenceStep.Report(var text):
-                Context.Parent.Tell(new FenceProgress(Target, text));
+            case FenceStep.Report(var text, var needsOperator):
+                Context.Parent.Tell(new FenceProgress(Target, text, needsOperator));
                 break;
             case FenceStep.Record(var text, var isExhausted):
                 _events.Tell(new RecordEvent(

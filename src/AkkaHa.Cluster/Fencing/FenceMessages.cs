@@ -29,7 +29,7 @@ public sealed record PowerEnded(PowerResult Result);
 internal sealed record FenceProven(Proof Proof);
 
 /// <summary>A fence attempt's status text: what is being tried, or why it failed and when it is retried.</summary>
-internal sealed record FenceProgress(NodeName Node, string Text);
+internal sealed record FenceProgress(NodeName Node, string Text, bool NeedsOperator = false);
 
 /// <summary>
 /// The CRM has authority, so a fence actor may start its next level. No device is used without this message, so a CRM

@@ -7,6 +7,7 @@ using AkkaHa.Cluster.Membership;
 using AkkaHa.Cluster.StateLog;
 using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Protocol.Operator;
@@ -14,7 +15,7 @@ using AkkaHa.Protocol.Operator;
 namespace AkkaHa.Cluster.Fencing;
 
 /// <summary>
-/// Tests the fence devices that this node would use as the CRM: at startup, daily, every minute while a node is
+/// Tests the fence devices that this node would use as the CRM: at startup, periodically, every minute while a node is
 /// unreachable, and on request. The test only reads. It records one event when a device fails, and one when it works
 /// again. If a device identifies its machine, the UUID is compared with those that the nodes report.
 /// </summary>
@@ -195,7 +196,10 @@ internal sealed partial class FenceTestActor : TimedActor
                 string.Create(
                     CultureInfo.InvariantCulture,
                     $"fence device {use.Device} (level {results[use].Level}) failed its test for {use.Node}: "
-                    + $"{results[use].Detail}")));
+                    + $"{results[use].Detail}"))
+            {
+                IsAlertedByCrm = _concerns is not null,
+            });
         }
 
         foreach (var use in recovered)
@@ -204,8 +208,13 @@ internal sealed partial class FenceTestActor : TimedActor
                 $"fence device {use.Device} works again: {results[use].Detail}"));
         _tested = _tested.Keep(use =>
             _fencing.Levels.GetValueOrDefault(use.Node, []).Exists(level => level.Exists(d => d.Name == use.Device)));
-        _concerns?.Tested(_tested.Failing.Select(use =>
-            $"fence device {use.Device} failed its test for {use.Node}; for details: akkaha fence test {use.Node}"));
+        _concerns?.OfDevices =
+        [
+            .. from use in _tested.Failing
+               let text = $"fence device {use.Device} failed its test for {use.Node}; "
+                   + $"for details: akkaha fence test {use.Node}"
+               select new Problem(ProblemKinds.FenceDeviceFailed, use.Device, text) { Node = use.Node },
+        ];
         if (_tested.NextTestIn(_node.Times.FenceTestRepeat, isAnyAway: !_away.IsEmpty) is { } soon)
             Timers.StartSingleTimer("again", TestAll.Instance, soon);
     }

@@ -3,6 +3,7 @@ using Akka.Actor;
 using AkkaHa.Cluster.Bootstrap;
 using AkkaHa.Cluster.Crm;
 using AkkaHa.Cluster.Events;
+using AkkaHa.Cluster.Fencing;
 using AkkaHa.Cluster.Leases;
 using AkkaHa.Cluster.Lrm;
 using AkkaHa.Cluster.Membership;
@@ -13,6 +14,7 @@ using AkkaHa.Core.Leases;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Protocol.Operator;
@@ -58,6 +60,7 @@ internal sealed class GatewayActor : ReceiveActor
             (node, status, guard, crm, replica, bootstrap, events);
         membership.Tell(WatchMembership.Instance, Self);
         Receive<MembershipView>(view => _view = view);
+        Receive<AnnouncedProblems>(m => status.Concerns?.Announced = m.Problems);
         Receive<EventsRequest>(_events.Forward);
         Receive<HistoryRequest>(request =>
         {
@@ -208,20 +211,20 @@ internal sealed class GatewayActor : ReceiveActor
 
     private void AskReplica(LocalGuests local)
     {
-        var (view, m) = (_view, local.Request);
+        var (view, m, now) = (_view, local.Request, Context.System.Scheduler.Now);
         _replica.Ask<ReplicaStatus>(ReplicaStatusRequest.Instance, _node.Times.StatusTimeout).PipeTo(
             m.Asker,
             Self,
-            replica => Stale(replica, view, local),
+            replica => Stale(replica, view, local, now),
             _ => new CommandRefused(
                 $"{_node.Self}: {m.WaitsFor}, and its replica of the state log is busy; try again in a moment"));
     }
 
-    private ClusterStatus Stale(ReplicaStatus replica, MembershipView view, LocalGuests local)
+    private ClusterStatus Stale(ReplicaStatus replica, MembershipView view, LocalGuests local, DateTimeOffset now)
     {
         var m = local.Request;
-        var noFencing = ImmutableDictionary<NodeName, string>.Empty;
-        var status = _status.Of(replica.Committed, view, crm: null, observed: null, noFencing) with
+        var noFencing = ImmutableDictionary<NodeName, FenceProgress>.Empty;
+        var status = _status.Of(replica.Committed, view, crm: null, observed: null, noFencing, now) with
         {
             IsStale = true,
             WaitsFor = m.WaitsFor,
@@ -232,19 +235,24 @@ internal sealed class GatewayActor : ReceiveActor
             Nodes = [.. status.Nodes.Select(n => n.Name == _node.Self ? n with { IsReachable = true } : n)],
             Resources = [.. status.Resources.Select(r => StaleGuestStatus.Update(r, _node.Self, local.Guests))],
         };
-        return m.Bootstrap is { } bootstrap ? status with
+        if (m.Bootstrap is not { } bootstrap)
+            return status;
+        string?[] advice =
+        [
+            VoteProblems.WayOut(
+                _node.Self, isRolledBack: replica.Learns == LearnerReason.RolledBack, bootstrap.Electorate.Voters,
+                bootstrap.Reachable, bootstrap.Voteless, _node.Voters),
+            FreezeActor.Describe(_node.Self, _guard),
+        ];
+        var own = advice.OfType<string>()
+            .Select(text => new Problem(ProblemKinds.QuorumAdvice, Problem.WholeCluster, text));
+        return status.WithFindings(own.Concat(status.Findings)) with
         {
             Votes = bootstrap.Votes,
             ExpectedVotes = bootstrap.Electorate.Voters.Count,
             IsQuorate = false,
-            Problems =
-            [
-                VoteProblems.WayOut(
-                    _node.Self, isRolledBack: replica.Learns == LearnerReason.RolledBack, bootstrap.Electorate.Voters,
-                    bootstrap.Reachable, bootstrap.Voteless, _node.Voters),
-                .. FreezeActor.Describe(_node.Self, _guard) is { } frozen ? (string[])[frozen] : [],
-                .. status.Problems,
-            ],
-        } : status;
+            Nodes = status.Nodes.ConvertAll(
+                node => node is { Condition: "online", IsReachable: false } ? node with { Condition = "unknown" } : node),
+        };
     }
 }

@@ -49,6 +49,9 @@ internal sealed class FreezeActor : TimedActor
         {
             notices.IsLossReported = false;
             Record(EventKinds.NodeResumed, _node.Self.Value, $"{_node.Self} has quorum again");
+            if (notices.HasAlerted)
+                Record(EventKinds.ProblemCleared, _node.Self.Value, $"{_node.Self}: no-quorum has cleared");
+            notices.HasAlerted = false;
         }
         else if (!hasLease && !notices.IsLossReported && !_keeper.IsWakingUp && _keeper.State.DeniedAsOf is null)
         {
@@ -72,7 +75,8 @@ internal sealed class FreezeActor : TimedActor
 
         var cutOff = _node.Nodes.Keys
             .Where(n => n == _node.Self || _keeper.Heartbeat.Shows(n, Pulse.Isolated)).ToList();
-        if (cutOff[0] == _node.Self)
+        _keeper.Notices.HasAlerted = cutOff[0] == _node.Self;
+        if (_keeper.Notices.HasAlerted)
             Record(EventKinds.QuorumLost, _node.Self.Value, $"no quorum on {string.Join(", ", cutOff)}. {text}");
     }
 

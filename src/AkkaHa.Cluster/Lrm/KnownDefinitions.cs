@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using AkkaHa.Cluster.Events;
 using AkkaHa.Cluster.StateLog;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Node;
@@ -17,6 +18,8 @@ internal sealed class KnownDefinitions(LrmContext lrm, IActorRef crm)
     private long _digest;
     private bool _knowsUnlogged;
     private Action? _pendingScan;
+
+    public ImmutableArray<ResourceDefinition> All => _definitions ?? [];
 
     /// <summary>
     /// Fetches the resource list from the local replica, then runs <paramref name="scan"/>. A copy of a guest is
@@ -47,7 +50,7 @@ internal sealed class KnownDefinitions(LrmContext lrm, IActorRef crm)
             hasReceivedList: lrm.VmHost is not ICopyFinder { KnowsGuests: false });
         if (isLogTaken && !IsKnown(logged))
         {
-            _definitions = logged;
+            Keep(logged);
             _knowsUnlogged = (lrm.VmHost as ICopyFinder)?.KnowAlso(FingerprintsOf(logged)) == true;
         }
 
@@ -59,7 +62,8 @@ internal sealed class KnownDefinitions(LrmContext lrm, IActorRef crm)
 
     public void OnKnownGuests(KnownGuests known)
     {
-        (_digest, _definitions, _knowsUnlogged) = (known.Digest, known.Guests, false);
+        (_digest, _knowsUnlogged) = (known.Digest, false);
+        Keep(known.Guests);
         (lrm.VmHost as ICopyFinder)?.Know(FingerprintsOf(known.Guests));
     }
 
@@ -70,6 +74,12 @@ internal sealed class KnownDefinitions(LrmContext lrm, IActorRef crm)
         _pendingScan = null;
         lrm.Timers.Cancel("definitions");
         scan();
+    }
+
+    private void Keep(ImmutableArray<ResourceDefinition> definitions)
+    {
+        _definitions = definitions;
+        lrm.Actor.Local(ActorNames.Events).Tell(new NameGuests(definitions));
     }
 
     private bool IsKnown(ImmutableArray<ResourceDefinition> definitions) =>

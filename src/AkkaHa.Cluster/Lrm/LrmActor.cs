@@ -8,10 +8,12 @@ using AkkaHa.Cluster.Storage;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Drills;
 using AkkaHa.Core.Decisions.Maintenance;
+using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.Node;
+using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Protocol.Lrm;
@@ -54,6 +56,8 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
 
     private sealed record LeaseRuleApplied(string? Problem);
 
+    private sealed record UplinksChecked(ImmutableSortedDictionary<ResourceId, string>? Dead);
+
     private readonly LocalNode _node;
     private readonly GuestDevices _devices;
     private readonly Session _session;
@@ -65,6 +69,8 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
     private readonly GuestQueries _queries;
     private readonly HostDuties _host;
     private readonly LrmReporter _reporter;
+    private readonly IUplinkCheck? _uplinks;
+    private bool _isCheckingUplinks;
     private LocalManager _manager;
     private IDisposable? _watch;
     private IActorRef _leaver = ActorRefs.Nobody;
@@ -80,6 +86,7 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
         _definitions = new KnownDefinitions(_lrm, crm);
         _queries = new GuestQueries(_lrm, storages);
         _host = new HostDuties(_lrm, host);
+        _uplinks = host.Uplinks;
         _reporter = new LrmReporter(_lrm, _session, devices.Guard, storages, describe, crm);
         Starting();
     }
@@ -133,6 +140,7 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
         Receive<ReportRequest>(OnReportRequest);
         Receive<StorageStatuses>(OnStorages);
         Receive<GuestChecks>(OnChecks);
+        Receive<ResumeGuest>(OnResume);
         Receive<FreezePermit>(OnFreezePermit);
         Receive<LeaseRule>(OnLeaseRule);
         Receive<LeaseRuleApplied>(OnLeaseRuleApplied);
@@ -171,6 +179,7 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
         Receive<FindUnmanagedFailed>(m => Take(_manager.FindUnmanagedFailed(m.Search, m.Why)));
         Receive<Retired>(m => Take(_manager.Retired(m.IsEmpty)));
         Receive<RetireFailed>(m => Take(_manager.Stay(m.Why)));
+        Receive<UplinksChecked>(m => (_reporter.DeadUplinks, _isCheckingUplinks) = (m.Dead, false));
         Receive<LrmWarning>(m => _lrm.Warn(m.Text));
         Receive<ReplicaStatus>(_definitions.OnReplica);
         Receive<KnownGuests>(_definitions.OnKnownGuests);
@@ -215,6 +224,16 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
 
         foreach (var id in _manager.Checked(checks.Session))
             Resource(id).Tell(new SetHealthCheck(checks.Checks.GetValueOrDefault(id)));
+    }
+
+    private void OnResume(ResumeGuest order)
+    {
+        var isCurrent = _manager.Accepts(order.Session) && order.AppliesTo(_manager.Guests.GetValueOrDefault(order.Id));
+        if (isCurrent && _devices.VmHost is IDiskErrorRecovery host)
+            _lrm.Await(host.RetryIoAsync(order.Id, Stopped), Result, Result);
+
+        object Result(string? why) =>
+            why is null ? new ScanDue() : new LrmWarning($"{order.Id} could not be resumed after its disk error: {why}");
     }
 
     private void OnFreezePermit(FreezePermit permit)
@@ -276,7 +295,16 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
     private void OnListed(IReadOnlyList<RunningGuest> guests)
     {
         _host.Guests = guests;
+        CheckUplinks();
         Take(_manager.KillSecondCopies(guests, IsArmed).Then(m => m.Scanned(guests, IsArmed)));
+    }
+
+    private void CheckUplinks()
+    {
+        if (_uplinks is null || _isCheckingUplinks)
+            return;
+        _isCheckingUplinks = true;
+        _lrm.Await(_uplinks.CheckAsync(_definitions.All), dead => new UplinksChecked(dead), _ => new UplinksChecked(null));
     }
 
     private void Take(LocalStep step)

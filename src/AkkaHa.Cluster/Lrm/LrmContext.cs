@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using AkkaHa.Devices.Drills;
+using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Health;
 using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Hypervisors;
@@ -18,7 +19,8 @@ internal sealed record GuestDevices(
 }
 
 /// <summary>The devices that act on the host itself. The fault injector changes on a reload.</summary>
-internal sealed record HostDevices(ILoadMeter? LoadMeter, IHostJobs? Jobs, Func<INodeFaults?> Faults);
+internal sealed record HostDevices(
+    ILoadMeter? LoadMeter, IHostJobs? Jobs, Func<INodeFaults?> Faults, IUplinkCheck? Uplinks);
 
 /// <summary>The result of a device call that needs only a line in the log, or nothing if the text is null.</summary>
 internal sealed record LrmWarning(string? Text);

@@ -29,6 +29,9 @@ internal sealed class LrmReporter(
         storages.Definitions.ToImmutableSortedDictionary(
             s => s.Name, s => new StorageHealth(lrm.Node.Self, s.Name, s.IsShared).Status, StringComparer.Ordinal);
 
+    /// <summary>Null while it is unknown.</summary>
+    public ImmutableSortedDictionary<ResourceId, string>? DeadUplinks { get; set; }
+
     public void Report(LocalManager manager)
     {
         RecordKilledCopies();
@@ -42,6 +45,8 @@ internal sealed class LrmReporter(
             FindsCopies = true,
             Foreign = manager.Foreign,
             Storages = Storages,
+            DeadUplinks = DeadUplinks ?? ImmutableSortedDictionary<ResourceId, string>.Empty,
+            HasCheckedUplinks = DeadUplinks is not null,
             Terms = guard.Terms,
             Freeze = guard.Freeze?.State.Proposed,
             VotersKnowFreeze = guard.Freeze is { VotersKnowFreeze: true },

@@ -135,14 +135,18 @@ internal sealed class MembershipObserver : TimedActor
     {
         if (Name(member) is not { } name || !IsCurrent(name, member))
             return;
+        var isNews = _view.Members.Contains(name) && !_suspected.ContainsKey(name);
         var absence = Absence.OfDowned(Now, LastObservation(name, member), _view.Absences.GetValueOrDefault(name));
         Publish(Without(name) with { Absences = _view.Absences.SetItem(name, absence) });
+        // A power reading or another member's decision can come before this node's failure detector.
+        if (absence.Downed && isNews)
+            Record(EventKinds.NodeUnreachable, name, $"{name} is unreachable");
         Record(
             EventKinds.NodeDowned,
             name,
             absence.Downed
                 ? $"{name} was downed by the split-brain resolver"
-                : $"{name} was downed because a new incarnation is joining");
+                : $"{name} was downed although it answers: its daemon has restarted, or not all members reach it");
     }
 
     private void Remove(Member member, MemberStatus previous)
@@ -165,7 +169,8 @@ internal sealed class MembershipObserver : TimedActor
         _suspected.TryAdd(name, default);
         _missedSince.TryAdd(name, Now);
         Check();
-        Record(EventKinds.NodeUnreachable, name, $"{name} is unreachable");
+        if (_view.Members.Contains(name))
+            Record(EventKinds.NodeUnreachable, name, $"{name} is unreachable");
     }
 
     private void Reachable(Member member)

@@ -56,6 +56,19 @@ public sealed partial record Observations
     /// <summary>The members of 0.2.0 or earlier, which know neither per-guest timeouts nor the direct hand-over.</summary>
     internal ImmutableSortedSet<NodeName> Outdated { get; init; } = [];
 
+    /// <summary>The same, including nodes that are absent now.</summary>
+    internal ImmutableSortedSet<NodeName> LastSeenOutdated { get; init; } = [];
+
+    /// <summary>
+    /// The nodes whose uplink has been down, or was until a moment ago, for so long that all others would have reported
+    /// it too.
+    /// </summary>
+    internal ImmutableSortedSet<NodeName> WithoutUplink { get; init; } = [];
+
+    /// <summary>Why each guest last crashed.</summary>
+    internal ImmutableDictionary<ResourceId, string> CrashCauses { get; init; } =
+        ImmutableDictionary<ResourceId, string>.Empty;
+
     /// <summary>The reachable members.</summary>
     public ImmutableSortedSet<NodeName> Reached => Members.Except(Unreachable);
 

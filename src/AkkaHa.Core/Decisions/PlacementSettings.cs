@@ -11,4 +11,10 @@ public sealed record PlacementSettings(double MemoryOvercommit, double CpuOverco
 
     /// <summary>The settings of load balancing.</summary>
     public BalanceSettings Balance { get; init; } = BalanceSettings.Default;
+
+    /// <summary>The limit of concurrent automatic moves off one node, and onto one node.</summary>
+    public int MigrationsPerNode { get; init; } = 4;
+
+    /// <summary>How long a node must be back before guests fail back to it, for each recent failure.</summary>
+    public TimeSpan SettleTime { get; init; } = TimeSpan.FromSeconds(60);
 }

@@ -16,7 +16,11 @@ public sealed record FreezePermit(
     /// <summary>Whether the node is in maintenance, so that an operator may want to unmount its storages.</summary>
     public bool IsInMaintenance { get; init; }
 
+    /// <summary>The storages that the next terms should name, in order; empty for all.</summary>
+    internal ImmutableList<string> Storages { get; init; } = [];
+
     /// <summary>Whether the other permit differs at most in its position.</summary>
     public bool SaysTheSameAs(FreezePermit other) =>
-        this with { AsOf = other.AsOf, Guests = other.Guests } == other && Guests.SequenceEqual(other.Guests);
+        this with { AsOf = other.AsOf, Guests = other.Guests, Storages = other.Storages } == other
+        && Guests.SequenceEqual(other.Guests) && Storages.SequenceEqual(other.Storages);
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
 
 namespace AkkaHa.Core.Membership;
 
@@ -20,11 +21,17 @@ internal static class SilentVotes
         ImmutableSortedSet<NodeName> reached, ImmutableSortedSet<NodeName>? silent) =>
         silent is null ? reached : reached.Except(silent);
 
-    public static bool IsProblem(string problem) => problem.StartsWith(Lead, StringComparison.Ordinal);
+    public static IEnumerable<Problem> Problems(ImmutableSortedSet<NodeName> silent, IEnumerable<NodeReport> reports) =>
+        silent.Select(node => new Problem(ProblemKinds.VoteSilent, node.Value, $"{Lead}{Text(node, reports)}"));
 
-    public static IEnumerable<string> Problems(ImmutableSortedSet<NodeName> silent) => silent.Select(node => $"{Lead}{Text(node)}");
-
-    public static string Text(NodeName node) =>
-        $"{node} is reachable, but its replica of the state log does not respond, so its vote does not count. "
-        + "Check whether the disk of its akkaha.data-directory is hung, full or broken, or the host is overloaded";
+    public static string Text(NodeName node, IEnumerable<NodeReport> reports)
+    {
+        var losesFrames = reports.SelectMany(report => report.Problems)
+            .Any(problem => problem.Kind == ProblemKinds.LinkMtu && problem.Subject == node.Value);
+        var advice = losesFrames
+            ? "A link to it loses large frames: check the MTU of every port on the way"
+            : "Check whether the disk of its akkaha.data-directory is hung, full or broken, or the host is overloaded";
+        return $"{node} is reachable, but its replica of the state log does not respond, so its vote does not count. "
+            + advice;
+    }
 }

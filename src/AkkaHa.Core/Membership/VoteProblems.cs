@@ -1,48 +1,49 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
 
 namespace AkkaHa.Core.Membership;
 
 /// <summary>Describes problems with the votes to operators, with the commands that fix them.</summary>
 internal static class VoteProblems
 {
-    private const string NotKnown = " not know yet that ";
-
     /// <summary>The problems of a quorate cluster: no vote to spare, or a node that could vote and does not.</summary>
     /// <param name="voters">The current voters.</param>
     /// <param name="configured">The voters in the settings.</param>
     /// <param name="reachable">The reachable members, including this node.</param>
-    public static IEnumerable<string> Of(
+    public static IEnumerable<Problem> Of(
         ImmutableSortedSet<NodeName> voters, ImmutableSortedSet<NodeName> configured, ImmutableSortedSet<NodeName> reachable)
     {
         foreach (var unnamed in voters.Except(configured))
-            yield return $"{unnamed} has a vote but is not configured as a voter here. "
+            yield return new(ProblemKinds.VoteMismatch, unnamed.Value,
+                $"{unnamed} has a vote but is not configured as a voter here. "
                 + "A node without a vote in its own settings never becomes CRM. Add it to akkaha.nodes with votes = 1 "
-                + $"on every node and restart the daemons, or remove its vote: akkaha voter remove {unnamed}";
+                + $"on every node and restart the daemons, or remove its vote: akkaha voter remove {unnamed}");
         if (voters.IsEmpty || configured.Count < 2)
             yield break;
         var here = voters.Intersect(reachable);
-        var next = configured.Intersect(reachable).Except(voters) is { IsEmpty: false } others
-            ? $"{others[0]} has no vote: akkaha voter add {others[0]}"
-            : null;
+        var others = configured.Intersect(reachable).Except(voters);
+        var next = others.IsEmpty ? null : $"{others[0]} has no vote: akkaha voter add {others[0]}";
         if (here.Count == Majorities.Of(voters.Count))
-            yield return FormattableString.Invariant(
+            yield return new(ProblemKinds.NoSpareVote, Problem.WholeCluster,
+                FormattableString.Invariant(
                 $"{here.Count} of {voters.Count} votes: if {string.Join(" or ", here)} fails, the cluster loses quorum")
-                + (next is null ? "" : $"; {next}");
+                + (next is null ? "" : $"; {next}"));
         else if (next is not null)
-            yield return next;
+            yield return new(ProblemKinds.VoteMismatch, others[0].Value, next);
     }
 
-    /// <summary>Whether a problem in the status comes from <see cref="Unaware"/> and names the node.</summary>
-    public static bool IsToStayOff(string problem, NodeName node) =>
-        problem.IndexOf(NotKnown, StringComparison.Ordinal) is > 0 and var end && problem[..end].Split(' ').Contains(node.Value);
+    public static IEnumerable<Problem> OfExcluded(ImmutableSortedSet<NodeName> leftOut) =>
+        from text in Unaware(leftOut)
+        from node in leftOut
+        select new Problem(ProblemKinds.VoterExcluded, node.Value, text);
 
     /// <summary>The warning about excluded voters that have not learned of their exclusion yet, if any.</summary>
     public static IEnumerable<string> Unaware(ImmutableSortedSet<NodeName> leftOut) => leftOut.IsEmpty
         ? []
         : [
-            $"{string.Join(" and ", leftOut)} {(leftOut.Count == 1 ? "does" : "do")}{NotKnown}"
+            $"{string.Join(" and ", leftOut)} {(leftOut.Count == 1 ? "does" : "do")} not know yet that "
             + $"{(leftOut.Count == 1 ? "its vote is" : "their votes are")} gone: "
             + $"keep {(leftOut.Count == 1 ? "it" : "them")} off or unplugged until the network to this cluster works. "
             + "Isolated nodes with a majority of the old votes would start this cluster's guests a second time"];

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
 
 namespace AkkaHa.Core.State;
 
@@ -48,6 +49,9 @@ public sealed record ClusterState : IStateSnapshot
 
     /// <summary>Whether <see cref="EnableExemptions"/> is committed.</summary>
     public bool ExemptsHosts { get; init; }
+
+    /// <summary>May include mutes that have expired.</summary>
+    internal ImmutableList<Mute> Mutes { get; init; } = [];
 
     /// <summary>The nodes that were ever admitted.</summary>
     public ImmutableSortedDictionary<NodeName, NodeRecord> Nodes { get; init; } =

@@ -95,6 +95,7 @@ internal static class ClusterStateMachine
             BeginLeave c => MaintenanceTransitions.Apply(state, c),
             CancelLeave c => MaintenanceTransitions.Apply(state, c),
             SetShutdownPolicy c => MaintenanceTransitions.Apply(state, c),
+            MuteProblems c => c.Apply(state),
             Thaw c => MaintenanceTransitions.Apply(state, c),
             ForgetReturn c => MaintenanceTransitions.Apply(state, c),
             ReleaseNode c => MaintenanceTransitions.Apply(state, c),

@@ -7,7 +7,8 @@ namespace AkkaHa.Devices.Drivers;
 
 /// <summary>Several drivers behind one gate. A guest goes to the driver that it names, or else to the first.</summary>
 internal sealed class DriverSet
-    : IHypervisor, ILiveMigration, IGuestControl, IGuestSearch, IGuestFinder, IGuestRepair, ICopyFinder
+    : IHypervisor, ILiveMigration, IGuestControl, IGuestSearch, IGuestFinder, IGuestRepair, ICopyFinder,
+        IDiskErrorRecovery
 {
     private readonly IReadOnlyList<IHypervisor> _drivers;
     private readonly ConcurrentDictionary<ResourceId, IHypervisor> _running = new();
@@ -151,6 +152,9 @@ internal sealed class DriverSet
 
     private IHypervisor? AssignDriver(VmDefinition guest) =>
         Named(guest.Driver?.Name) is { } driver ? _running[guest.Id] = driver : null;
+
+    public Task<string?> RetryIoAsync(ResourceId id, CancellationToken cancellationToken) =>
+        (Running(id) as IDiskErrorRecovery)?.RetryIoAsync(id, cancellationToken) ?? Task.FromResult<string?>(null);
 
     private IHypervisor Running(ResourceId id) => _running.GetValueOrDefault(id, _drivers[0]);
 

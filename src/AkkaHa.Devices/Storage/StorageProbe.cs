@@ -24,7 +24,14 @@ internal sealed class StorageProbe(StorageDefinition storage, NodeName node, ITo
         if [ -d "$dir" ] && ! [ -w "$dir" ] && [ "$(id -u)" = 0 ]; then
           as=$(stat -L -c 'setpriv --reuid %u --regid %g --clear-groups' "$dir")
         fi
+        marker=$1/.akkaha/mounted
+        if [ "$4" = seen ] && ! $as test -e "$marker" &&
+            [ -z "$($as find "$1/" -name .akkaha -prune -o ! -type d -print -quit 2> /dev/null)" ]; then
+            echo "it has become empty, so its share is not mounted. Mount it, or if it is new: mkdir -p $marker" >&2
+            exit 1
+        fi
         [ -d "$1/.akkaha" ] || $as mkdir -p "$1/.akkaha" || exit 1
+        [ -z "$4" ] || [ -e "$marker" ] || $as mkdir "$marker" 2> /dev/null
         $as dd of="$2" bs=4096 count=1 conv=notrunc,fsync iflag=fullblock oflag="$3" status=none || exit 1
         $as dd if="$2" bs=4096 count=1 iflag="$3" status=none || exit 1
         exec stat -f -c '%S %b %f' "$1"
@@ -66,14 +73,19 @@ internal sealed class StorageProbe(StorageDefinition storage, NodeName node, ITo
 
     public StorageDefinition Storage => storage;
 
+    /// <summary>Set for a shared directory that names no mount point.</summary>
+    public ShareMemory? Memory { get; init; }
+
     public static IStorageProbe For(
         StorageDefinition storage, IEnumerable<StorageDefinition> all, NodeName node,
-        IToolRunner tools, TimeProvider time)
+        IToolRunner tools, TimeProvider time, string? dataDirectory = null)
     {
         IStorageProbe probe = storage switch
         {
             { Ceph: { } pool } => new CephProbe(storage, pool, time),
             { Iscsi: { } target } => new IscsiProbe(storage, target, tools),
+            { IsShared: true, HasFiles: true, MountPoint: null } when dataDirectory is not null =>
+                new StorageProbe(storage, node, tools, time) { Memory = new(dataDirectory, storage) },
             _ => new StorageProbe(storage, node, tools, time),
         };
         return RecordCheck.For(storage, all, node, time) is { } check ? new RecordCheckingProbe(probe, check) : probe;
@@ -113,6 +125,7 @@ internal sealed class StorageProbe(StorageDefinition storage, NodeName node, ITo
         if (!result.Succeeded)
             return new ProbeResult(
                 false, result.Elapsed, $"{storage.Name} ({storage.Path}) failed: {result.LastWords}{Advice(result)}");
+        Memory?.Remember();
         var probe = new ProbeResult(true, result.Elapsed);
         if (!storage.HasFiles)
             return probe;
@@ -129,11 +142,14 @@ internal sealed class StorageProbe(StorageDefinition storage, NodeName node, ITo
             ? ". If the export squashes root, create .akkaha in it on the server, and run: chown -R nobody .akkaha"
             : "";
 
+    private string Marking => Memory is null ? "" : Memory.WasSeen ? "seen" : "new";
+
     private string File => $"{storage.Path}/.akkaha/probe-{node}";
 
     private Task<ToolResult> RunAsync(string record, TimeSpan deadline, CancellationToken cancellationToken) => tools.RunAsync(
         storage.HasFiles
-            ? new ToolCommand("sh", ["-c", Script, "storage-probe", storage.Path, File, _caching], deadline) { Input = record }
+            ? new ToolCommand("sh", ["-c", Script, "storage-probe", storage.Path, File, _caching, Marking], deadline)
+            { Input = record }
             : new ToolCommand("sh", ["-c", BlockScript, "storage-probe", storage.Path, storage.Type.ToString()], deadline),
         cancellationToken);
 

@@ -24,7 +24,7 @@ internal sealed class NoQuorumDrill(LabCluster lab, TimeSpan watch)
         try
         {
             var status = await lab.WaitFor(
-                s => !s.IsQuorate && s.WaitsFor.Contains("no quorum", StringComparison.Ordinal), [survivor],
+                s => !s.IsQuorate && s.IsStale && 2 * s.Votes <= s.ExpectedVotes, [survivor],
                 TimeSpan.FromSeconds(60), $"{survivor} to say that it has no quorum", stop).ConfigureAwait(false);
             quorumLoss = new TimelineEntry(lab.Time.GetUtcNow() - injectedAt, "no-quorum", survivor.Value, status.WaitsFor);
         }

@@ -29,6 +29,12 @@ internal static class GuestAnswers
                found.Losses, found.Obstacle ?? ""),
     ];
 
+    public static IReadOnlyList<Client.UnmanagedGuest> Unmanaged(FoundGuestsReport report) =>
+    [
+        .. ToApi(report).Zip(
+            report.Nodes.SelectMany(node => node.Guests), (api, found) => new Client.UnmanagedGuest(api, !found.IsOff)),
+    ];
+
     public static Guest ToApi(ResourceDefinition definition)
     {
         var guest = WithDevices(definition);

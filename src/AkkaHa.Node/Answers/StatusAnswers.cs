@@ -11,6 +11,11 @@ internal static class StatusAnswers
         s.CommittedIndex, s.WaitsFor, s.Hypervisor,
         Nodes(s), Resources(s), s.Problems, [.. s.Incidents.Select(i => new Incident(i.Index, i.Subject, i.Text))]);
 
+    public static IReadOnlyList<ClusterProblem> Problems(Operators.ClusterStatus s) =>
+        Operators.ProblemList.Of(s).ConvertAll(p => new ClusterProblem(
+            p.Kind.Name, Core.Model.EnumWords.Word(p.Kind.Severity), Core.Model.EnumWords.Word(p.Kind.Scope), p.Subject,
+            p.Node?.Value, p.Since, p.Text, p.Remedy is { } r ? $"{r.Command}  # {r.Why}" : "", p.MutedUntil));
+
     public static IReadOnlyList<NodeStatus> Nodes(Operators.ClusterStatus s) =>
         [.. s.Nodes.Select(n =>
             new NodeStatus(n.Name.Value, n.Condition, n.Boot, n.IsMember, n.IsReachable, n.Fence, n.IsCrm, n.Reason))];

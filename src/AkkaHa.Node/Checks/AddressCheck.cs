@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Node.Checks;
@@ -55,12 +56,9 @@ internal static class AddressCheck
 
     private static async Task<IPAddress?> Resolve(string host)
     {
-        if (IPAddress.TryParse(host, out var address))
-            return address;
         try
         {
-            return (await Dns.GetHostAddressesAsync(host).ConfigureAwait(false))
-                .OrderBy(a => a.AddressFamily != AddressFamily.InterNetwork).FirstOrDefault();
+            return await NodeAddresses.ResolveAsync(host).ConfigureAwait(false);
         }
         catch (SocketException)
         {

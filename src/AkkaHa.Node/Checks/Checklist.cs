@@ -42,7 +42,7 @@ internal sealed class Checklist(NodeSettings settings, IToolRunner tools, TimePr
                 "Give every node a second-address on another switch"),
             new("Dedicated storage network",
                 NetworkCheck.Run([(NetworkUses.Cluster, settings.Self.Host)], hasSecondLink: true)
-                    .FirstOrDefault(f => f.IsProblem && f.Text.StartsWith("storage ", StringComparison.Ordinal))
+                    .FirstOrDefault(f => f is { IsProblem: true, Network: not (null or NetworkUses.Cluster) })
                     ?.Text.TrimEnd('.'),
                 "Move storage or cluster traffic to another interface"),
             new("Spare capacity (N+1)", capacityProblem?.TrimEnd('.'), "See what does not fit: akkaha plan --fail NODE"),
@@ -72,8 +72,12 @@ internal sealed class Checklist(NodeSettings settings, IToolRunner tools, TimePr
     {
         try
         {
-            var listed = await tools.RunAsync(new ToolCommand("upsc", ["-l"], TimeSpan.FromSeconds(5))).ConfigureAwait(false);
-            return listed.Succeeded && listed.Output.Trim().Length > 0 ? null : "NUT lists no UPS on this host";
+            var timeout = TimeSpan.FromSeconds(5);
+            var listed = await tools.RunAsync(new ToolCommand("upsc", ["-l"], timeout)).ConfigureAwait(false);
+            if (!listed.Succeeded || listed.Output.Trim().Split('\n')[0] is not { Length: > 0 } ups)
+                return "NUT lists no UPS on this host";
+            var read = await tools.RunAsync(new ToolCommand("upsc", [ups, "ups.status"], timeout)).ConfigureAwait(false);
+            return read.Succeeded ? null : $"NUT cannot read the UPS {ups}: {read.LastWords}";
         }
         catch (ToolMissingException)
         {

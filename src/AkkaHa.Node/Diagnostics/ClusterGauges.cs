@@ -1,4 +1,6 @@
 using System.Diagnostics.Metrics;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Node.Embedding;
 using AkkaHa.Protocol.Operator;
 
@@ -29,10 +31,11 @@ internal static class ClusterGauges
         OfCluster("akkaha_votes_expected", "Votes expected.", s => s.ExpectedVotes),
         OfCluster("akkaha_committed_index", "The newest committed entry of the state log.", s => s.CommittedIndex),
         OfCluster("akkaha_problems", "Problems listed in the status.", s => s.Problems.Count),
+        new("akkaha_problem", "A current problem, by kind and subject.", s => Problems(s.Status)),
         OfNodes("akkaha_node_online", "Whether a node may run guests.", n => n.Condition == "online"),
         OfNodes("akkaha_node_reachable", "Whether a node is a reachable member.", n => n.IsMember && n.IsReachable),
         OfResources("akkaha_resource_wanted", "Whether a resource should run.", r => r.Requested == "started"),
-        OfResources("akkaha_resource_running", "Whether a resource runs.", r => r.Actual is "started" or "migrating"),
+        new("akkaha_resource_running", "Whether a resource runs.", s => Running(s.Status)),
         new("akkaha_resource_info", "The name, node and states of a resource.", s => s.Status.Resources.Select(Info)),
         OfStorages("akkaha_storage_available", "Whether a node reaches a storage.", s => Bit(s.IsAvailable == true)),
         OfStorages("akkaha_storage_used_bytes", "Used space of a storage.", s => s.UsedBytes),
@@ -55,6 +58,23 @@ internal static class ClusterGauges
             let value = read(storage)
             where value is not null
             select Tagged(value.Value, ("node", storage.Node.Value), ("storage", storage.Storage)));
+
+    private static IEnumerable<Measurement<long>> Problems(ClusterStatus status) =>
+        ProblemList.Of(status).DistinctBy(problem => problem.Key).Select(problem => Tagged(
+            1,
+            ("kind", problem.Kind.Name),
+            ("severity", problem.Kind.Severity.Word()),
+            ("subject", problem.Subject),
+            ("muted", problem.MutedUntil is null ? "false" : "true")));
+
+    private static IEnumerable<Measurement<long>> Running(ClusterStatus status)
+    {
+        var halted = ProblemList.Of(status)
+            .Where(p => p.Kind is { Scope: ProblemScope.Guest, Severity: Severity.Critical })
+            .Select(problem => problem.Subject).ToHashSet();
+        return status.Resources.Select(r => Tagged(
+            Bit(r.Actual is "started" or "migrating" && !halted.Contains($"{r.Id}")), ("resource", $"{r.Id}")));
+    }
 
     private static Measurement<long> Info(ResourceStatus resource) => Tagged(
         1,

@@ -28,6 +28,9 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
         node.AskAsync<FoundGuestsReport, IReadOnlyList<Client.FoundGuest>>(
             () => FoundGuestsRequest.Instance, GuestAnswers.ToApi, stop);
 
+    public Task<IReadOnlyList<UnmanagedGuest>> GetUnmanagedAsync(CancellationToken stop) =>
+        node.AskAsync(() => FoundGuestsRequest.Instance, GuestAnswers.Unmanaged, stop);
+
     public Task<Committed> AddResourceAsync(NewResource resource, CancellationToken stop) =>
         CommitAsync(() => new Submit(Addition(resource)) { TakesOver = resource.TakeOver }, stop);
 
@@ -116,6 +119,12 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
 
     public Task<IReadOnlyList<GuestProtection>> GetProtectionAsync(CancellationToken stop) =>
         node.AskAsync(() => new ProtectionQuery(), LoadAnswers.Of, stop);
+
+    public Task<IReadOnlyList<ClusterProblem>> GetProblemsAsync(CancellationToken stop) =>
+        node.AskAsync(() => StatusRequest.Instance, StatusAnswers.Problems, stop);
+
+    public Task<Committed> MuteProblemAsync(ProblemMute mute, CancellationToken stop) =>
+        SubmitAsync(() => new MuteProblems(mute.Kind, mute.Subject ?? "", TimeSpan.FromSeconds(mute.Seconds)), stop);
 
     public Task<IReadOnlyList<ChecklistItem>> GetChecklistAsync(CancellationToken stop) =>
         node.AskAsync(() => new ChecklistQuery(), LoadAnswers.Of, stop);

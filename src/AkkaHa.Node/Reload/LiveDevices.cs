@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using AkkaHa.Cluster;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices;
-using AkkaHa.Devices.Events;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Node.Settings;
@@ -10,15 +9,14 @@ using AkkaHa.Node.Settings;
 namespace AkkaHa.Node.Reload;
 
 /// <summary>The devices that follow a reload. Those with unchanged settings are kept, with their state.</summary>
-internal sealed class LiveDevices : IAlert
+internal sealed class LiveDevices
 {
     private readonly DeviceFactory _devices;
     private readonly TimeProvider _time;
-    private volatile IAlert? _alert;
 
     public LiveDevices(NodeSettings settings, DeviceFactory devices, TimeProvider time)
     {
-        (Settings, _devices, _time, _alert) = (settings, devices, time, devices.Alert(settings));
+        (Settings, _devices, _time) = (settings, devices, time);
         Probes = devices.StorageProbes(settings);
         Fences = IdentifiedDevice.WrapAll(devices.FenceLevels(settings), Owners, time);
     }
@@ -35,11 +33,6 @@ internal sealed class LiveDevices : IAlert
 
     public LiveList<StorageDefinition> AllStorages => new(() => Settings.Storages.Values.Select(s => s.Definition));
 
-    public bool Tells(string kind) => _alert?.Tells(kind) == true;
-
-    public Task<string?> RaiseAsync(NodeName node, StoredEvent happened) =>
-        _alert?.RaiseAsync(node, happened) ?? Task.FromResult<string?>(null);
-
     /// <summary>Creates all devices before it replaces any, so that a failure changes nothing.</summary>
     /// <returns>Whether the fence devices are new.</returns>
     public bool Reload(NodeSettings next)
@@ -48,14 +41,12 @@ internal sealed class LiveDevices : IAlert
             SettingsDiff.Section(Settings, "akkaha.fencing") != SettingsDiff.Section(next, "akkaha.fencing");
         var fences = hasNewFences ? IdentifiedDevice.WrapAll(_devices.FenceLevels(next), Owners, _time) : Fences;
         var probes = _devices.StorageProbes(next).ConvertAll(probe => Probes.Find(p => IsAlike(p, probe)) ?? probe);
-        _alert = _devices.Alert(next);
         (Settings, Fences, Probes) = (next, fences, probes);
         return hasNewFences;
     }
 
     public NodeContext AddTo(NodeContext context) => context with
     {
-        Alert = this,
         Storages = Probes,
         PowerOwners = Owners,
         Faults = _devices.Faults(Settings),

@@ -83,7 +83,7 @@ internal sealed class NodeTransport : Transport, IPeerConnections
 
     public override async Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen()
     {
-        var ip = await Resolve(_host).ConfigureAwait(false);
+        var ip = await NodeAddresses.ResolveAsync(_host).ConfigureAwait(false);
         _server = new Socket(ip.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         _server.Bind(new IPEndPoint(ip, Config.GetInt("port")));
         _server.Listen(Config.GetInt("backlog"));
@@ -99,7 +99,7 @@ internal sealed class NodeTransport : Transport, IPeerConnections
         _callers.Dial(AddressOf(remoteAddress));
         try
         {
-            var ip = await Resolve(remoteAddress.Host).ConfigureAwait(false);
+            var ip = await NodeAddresses.ResolveAsync(remoteAddress.Host).ConfigureAwait(false);
             socket = new Socket(ip.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
             TcpTuning.Apply(socket);
             using (var dial = Within(_dialTimeout))
@@ -294,10 +294,4 @@ internal sealed class NodeTransport : Transport, IPeerConnections
             or ObjectDisposedException;
 
     private static string? OrNull(string text) => text.Length == 0 ? null : text;
-
-    private static async Task<IPAddress> Resolve(string host) =>
-        IPAddress.TryParse(host, out var address)
-            ? address
-            : (await Dns.GetHostAddressesAsync(host).ConfigureAwait(false))
-                .OrderBy(a => a.AddressFamily != AddressFamily.InterNetwork).First();
 }

@@ -281,6 +281,8 @@ public static class SettingsReader
         section.Number("starts-per-node", 1, 10_000))
     {
         Balance = Balance(section.Child("balance")),
+        MigrationsPerNode = section.Number("migrations-per-node", 1, 10_000),
+        SettleTime = section.Duration("settle-time", TimeSpan.Zero, TimeSpan.FromDays(1)),
     };
 
     private static BalanceSettings Balance(Section section) => new(

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
 
 namespace AkkaHa.Protocol.Operator;
@@ -27,6 +28,22 @@ public sealed record NodeStatus(
 {
     /// <summary>The suffix of <see cref="Fence"/> while the node waits for a replacement host.</summary>
     public const string AwaitsMachine = "; its new machine is waited for";
+
+    internal NodeFacts Facts { get; init; }
+}
+
+/// <summary>What a node's texts in the status say, as data.</summary>
+[Flags]
+internal enum NodeFacts
+{
+    /// <summary>The CRM is older than 0.3.0.</summary>
+    Unknown = 0,
+    Known = 1,
+    HasGuests = 2,
+    IsLeaving = 4,
+    NeedsConfirmation = 8,
+    IsFenced = 16,
+    AwaitsMachine = 32,
 }
 
 /// <summary>A resource in the status.</summary>
@@ -86,4 +103,12 @@ public sealed record ClusterStatus
 
     /// <summary>The newest incidents.</summary>
     public ImmutableList<Incident> Incidents { get; init; } = [];
+
+    /// <summary>The problems that the states above do not show. Read them through <see cref="ProblemList"/>.</summary>
+    internal ImmutableList<Problem> Findings { get; init; } = [];
+
+    internal ImmutableList<TrackedProblem> Tracked { get; init; } = [];
+
+    /// <summary>The mutes in force.</summary>
+    internal ImmutableList<Mute> Mutes { get; init; } = [];
 }

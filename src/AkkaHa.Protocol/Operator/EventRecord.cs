@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
 
 namespace AkkaHa.Protocol.Operator;
 
@@ -210,6 +211,12 @@ public static class EventKinds
     /// <summary>Something abnormal happened.</summary>
     public const string Incident = "incident";
 
+    /// <summary>A problem has appeared that has no event kind of its own.</summary>
+    public const string Problem = AlertRule.Appeared;
+
+    /// <summary>A problem that had raised an alert has cleared.</summary>
+    public const string ProblemCleared = AlertRule.Cleared;
+
     /// <summary>Every kind.</summary>
     public static ImmutableSortedSet<string> All { get; } = ImmutableSortedSet.Create(
         StringComparer.Ordinal,
@@ -282,6 +289,8 @@ public static class EventKinds
             Drill,
             DrillFailed,
             Incident,
+            Problem,
+            ProblemCleared,
         ]);
 }
 

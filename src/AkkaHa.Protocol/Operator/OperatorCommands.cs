@@ -20,7 +20,7 @@ public sealed record Submit(LogCommand Command) : IOperatorRequest<CommandAccept
     Access? IOperatorRequest.Needs => Command switch
     {
         _ when !Submissions.IsOperatorCommand(Command) => null,
-        SetRequested or ClearError or MoveResource or Thaw or StopDrill => Access.Operate,
+        SetRequested or ClearError or MoveResource or Thaw or StopDrill or MuteProblems => Access.Operate,
         SetMaintenance or BeginLeave or CancelLeave or ReleaseNode or StopRolling => Access.Operate,
         _ => Access.Administer,
     };
@@ -32,7 +32,17 @@ public sealed record Submit(LogCommand Command) : IOperatorRequest<CommandAccept
 
 /// <summary>The command is committed: it survives the loss of any minority of the voters.</summary>
 /// <param name="Index">Its log index.</param>
-public sealed record CommandAccepted(long Index);
+public sealed record CommandAccepted(long Index)
+{
+    /// <summary>What has changed; empty if the CRM does not say.</summary>
+    internal string Summary { get; init; } = "";
+
+    /// <inheritdoc />
+    public bool Equals(CommandAccepted? other) => Index == other?.Index;
+
+    /// <inheritdoc />
+    public override int GetHashCode() => Index.GetHashCode();
+}
 
 /// <summary>The command was refused. Nothing was changed, unless <see cref="MayBeCommitted"/>.</summary>
 /// <param name="Reason">Why, as a sentence.</param>

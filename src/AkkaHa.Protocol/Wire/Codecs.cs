@@ -25,6 +25,7 @@ internal static class Codecs
         .. LeaseMapping.Codecs,
         .. RollingMapping.Codecs,
         .. LoadMapping.Codecs,
+        .. ProblemMapping.Codecs,
         .. StorageMapping.Codecs,
         .. HealthMapping.Codecs,
         .. GuardMapping.Codecs,
@@ -120,9 +121,9 @@ internal static class Codecs
             w => new Submit(w.Command.FromWire()) { By = w.By, TakesOver = w.TakesOver }),
         Codec.Of<CommandAccepted, CommandAcceptedPb>(
             "op.accepted",
-            m => new CommandAcceptedPb { Index = m.Index },
+            m => new CommandAcceptedPb { Index = m.Index, Summary = m.Summary },
             CommandAcceptedPb.Parser,
-            w => new CommandAccepted(w.Index)),
+            w => new CommandAccepted(w.Index) { Summary = w.Summary }),
         Codec.Of<CommandRefused, CommandRefusedPb>(
             "op.refused",
             m => new CommandRefusedPb

@@ -170,6 +170,7 @@ internal static class SimulateCommand
             Faults = Kinds(parsed.GetValue(_faults)),
             ChangesConfig = true,
             Maintains = true,
+            Degrades = true,
         };
         if (parsed.GetValue(_seed) is { } seed)
         {

@@ -40,8 +40,8 @@ internal sealed class Guest(VmDefinition definition, Token token, Boot boot, int
     public bool CanWrite => State == RunState.Running
         && (BlockedDisks.Count == 0 || !definition.Disks.Concat(Attached).All(disk => BlockedDisks.Contains(disk.Path)));
 
-    /// <summary>Whether it was paused manually, outside any migration.</summary>
-    public bool IsSuspended { get; set; }
+    /// <summary>What has paused it outside any migration.</summary>
+    public Standstill Pause { get; set; }
 
     public MigrationStage Stage { get; set; }
 

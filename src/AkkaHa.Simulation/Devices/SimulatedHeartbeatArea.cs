@@ -6,10 +6,10 @@ namespace AkkaHa.Simulation.Devices;
 /// <summary>One machine's access to the heartbeat area of a shared storage.</summary>
 internal sealed class SimulatedHeartbeatArea(Machine machine, Coroutines process, string storage) : IHeartbeatArea
 {
-    /// <summary>The storage that holds all disks.</summary>
+    /// <summary>The storage that holds a disk of every guest.</summary>
     public const string First = "shared";
 
-    /// <summary>A storage without disks.</summary>
+    /// <summary>A storage that guests need not use.</summary>
     public const string Second = "second";
 
     private static readonly TimeSpan Latency = TimeSpan.FromMilliseconds(2);

@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Simulation.World;
@@ -9,7 +11,8 @@ namespace AkkaHa.Simulation.Devices;
 /// The VM host of a simulated daemon. The guests belong to the machine, while the gate and all running operations die
 /// with the daemon. A guest that was spawned but not yet resumed then stays paused.
 /// </summary>
-internal sealed partial class SimulatedVmHost(Machine machine, Coroutines process) : IVmHost, IGuestSearch
+internal sealed partial class SimulatedVmHost(Machine machine, Coroutines process)
+    : IVmHost, IGuestSearch, IDiskErrorRecovery, IUplinkCheck
 {
     private static readonly TimeSpan SweepInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
@@ -189,6 +192,19 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
         return (IReadOnlyList<RunningGuest>)[.. found.Select(Describe)];
     });
 
+    public Task<string?> RetryIoAsync(ResourceId id, CancellationToken cancellationToken)
+    {
+        if (IsGateOpen && machine is { WritesFail: false, IsHypervisorSilent: false }
+            && machine.Guests.GetValueOrDefault(id) is { State: RunState.Paused, Pause: Standstill.DiskError } guest)
+            machine.Continue(guest);
+        return Task.FromResult<string?>(null);
+    }
+
+    // All simulated guests use one bridge.
+    public Task<ImmutableSortedDictionary<ResourceId, string>> CheckAsync(IReadOnlyList<ResourceDefinition> guests) =>
+        Task.FromResult(World.Oracles.State.Resources.Keys.Where(_ => machine.IsUplinkDown)
+            .ToImmutableSortedDictionary(id => id, _ => "vmbr0"));
+
     public IDisposable Watch(Action<GuestExit> onExit)
     {
         _watchers.Add(onExit);
@@ -333,8 +349,7 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
         Token = guest.Token,
         Standstill = guest.IsLeftPaused ? Standstill.Leaving
             : guest.MayHaveMigrated ? Standstill.MovedAway
-            : guest.IsSuspended ? Standstill.Paused
-            : Standstill.None,
+            : guest.Pause,
         IsExiting = guest.IsExiting,
         Uptime = World.Elapsed - guest.SpawnedAt,
     };

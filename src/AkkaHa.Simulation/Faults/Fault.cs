@@ -127,6 +127,15 @@ public enum FaultKind
 
     /// <summary>A node is configured with the BMC address of a machine outside the cluster.</summary>
     BmcOfStranger,
+
+    /// <summary>The guests of a node pause on I/O errors, as on a full thin pool that no probe sees.</summary>
+    WritesFail,
+
+    /// <summary>A tool pauses the guests of a node, and resumes them when the fault ends.</summary>
+    GuestsPaused,
+
+    /// <summary>The bridge of a node's guests loses its uplink.</summary>
+    UplinkDown,
 }
 
 /// <summary>A fault to inject.</summary>

@@ -57,11 +57,25 @@ internal sealed class FaultInjector(SimulatedWorld world)
             machine.IsHypervisorSilent = machine.IsFencePathCut = machine.DaemonHeld = false;
             machine.StartsFail = machine.StopsHang = machine.KillsHang = machine.HandOversBreak = false;
             machine.Resume();
+            machine.WritesFail = machine.IsUplinkDown = false;
+            ResumeGuests(machine);
             machine.ResumeDaemon();
             machine.RestoreMains();
             machine.PowerOn();
             machine.StartDaemon();
         }
+    }
+
+    private static void PauseGuests(Machine machine, Standstill cause)
+    {
+        foreach (var guest in machine.Guests.Values.Where(guest => guest is { State: RunState.Running, SendsTo: null }))
+            (guest.State, guest.Pause) = (RunState.Paused, cause);
+    }
+
+    private static void ResumeGuests(Machine machine)
+    {
+        foreach (var guest in machine.Guests.Values.Where(g => g is { State: RunState.Paused, Pause: Standstill.Paused }))
+            machine.Continue(guest);
     }
 
     private Action? Begin(Fault fault)
@@ -177,6 +191,16 @@ internal sealed class FaultInjector(SimulatedWorld world)
                 foreach (var guest in machine.Guests.Values.ToList())
                     machine.ExitGuest(guest, GuestExitReason.Crashed, "it crashed");
                 return null;
+            case FaultKind.WritesFail:
+                machine.WritesFail = true;
+                PauseGuests(machine, Standstill.DiskError);
+                return () => machine.WritesFail = false;
+            case FaultKind.GuestsPaused:
+                PauseGuests(machine, Standstill.Paused);
+                return () => ResumeGuests(machine);
+            case FaultKind.UplinkDown:
+                machine.IsUplinkDown = true;
+                return () => machine.IsUplinkDown = false;
             case FaultKind.StartsFail:
                 machine.StartsFail = true;
                 return () => machine.StartsFail = false;

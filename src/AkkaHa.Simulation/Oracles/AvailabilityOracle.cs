@@ -117,7 +117,10 @@ internal sealed class AvailabilityOracle(OracleBoard board, SimulatedWorld world
             return true;
 
         var daemonGrace = world.Configuration.SettingsOf(machine.Name).ReturnGrace;
-        var isHealthy = machine is { Storage: StorageState.Healthy, SecondStorage: StorageState.Healthy, IsPaused: false }
+        var usesSecond = machine.Guests.Values
+            .Any(guest => guest.Definition.Disks.Any(disk => disk.Storage == SimulatedHeartbeatArea.Second));
+        var isHealthy = machine is { Storage: StorageState.Healthy, IsPaused: false }
+            && (!usesSecond || machine.SecondStorage == StorageState.Healthy)
             && world.HeartbeatAreas.Count > 0
             && world.Elapsed - _daemonRanAt.GetValueOrDefault(machine.Name) < daemonGrace;
         return machine.Watchdog.IsArmed && !isHealthy;

@@ -37,6 +37,7 @@ internal sealed class OracleBoard
         _log = new LogOracle(this);
         Outages = new OutageRecord(world);
         Blockers = new BlockerOracle(this, world);
+        Problems = new ProblemOracle(this, world);
         Availability = new AvailabilityOracle(this, world);
         // A failed invariant in the product is a violation too.
         InvariantViolation.ObserveWith(text => Violated("invariant", text));
@@ -49,6 +50,8 @@ internal sealed class OracleBoard
     public LogOracle Log => _log;
 
     public BlockerOracle Blockers { get; }
+
+    public ProblemOracle Problems { get; }
 
     public ClusterState State => _mayRun.State;
 
@@ -191,7 +194,7 @@ internal sealed class OracleBoard
     // a silent hypervisor, whose guests count as running, and a manually paused copy, which is real but does not end
     // the run.
     private bool IsPlausible(DeclareSplit split) => split.Copies.Select(s => _world.Machine(s.Node))
-        .Any(m => m.IsHypervisorSilent || m.Guests.GetValueOrDefault(split.Id)?.IsSuspended == true);
+        .Any(m => m.IsHypervisorSilent || m.Guests.GetValueOrDefault(split.Id) is { Pause: not Standstill.None });
 
     private void VotersChanged(IEnumerable<NodeName> voters)
     {

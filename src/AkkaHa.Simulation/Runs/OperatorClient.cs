@@ -122,6 +122,7 @@ internal sealed class OperatorClient(SimulatedWorld world)
             if (reply is not ClusterStatus status)
                 return;
             world.Oracles.Blockers.Shown(status);
+            world.Oracles.Problems.Shown(status);
             onStatus(status);
         });
 

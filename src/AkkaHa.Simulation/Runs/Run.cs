@@ -5,6 +5,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Protocol.Operator;
 using AkkaHa.Simulation.Faults;
+using AkkaHa.Simulation.Oracles;
 using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Runs;
@@ -68,6 +69,7 @@ public sealed class Run
                 SharesConfig = plan.Operator.Any(ConfigChanges.IsStep),
                 SourcesEndEarly = plan.SourcesEndEarly,
                 HasSlowGuests = plan.HasSlowGuests,
+                HasUplinks = plan.Faults.Any(fault => fault.Kind == FaultKind.UplinkDown),
                 StartsByCommand = plan.StartsByCommand,
                 HasManualTools = plan.HasManualTools,
                 ClockDrift = plan.DriftPercent / 100,
@@ -126,6 +128,8 @@ public sealed class Run
             else if (!_world.Settings.Stop.IsCancellationRequested)
                 _world.Oracles.Violated("L1", FormattableString.Invariant(
                     $"{LivenessBound.TotalSeconds} s after everything was healed {_missing}"));
+            if (settled is not null && _plan.AwaitsNoProblems)
+                AwaitNoProblems();
         }
 
         foreach (var machine in _world.Machines.Values)
@@ -193,6 +197,20 @@ public sealed class Run
         }
 
         return true;
+    }
+
+    private void AwaitNoProblems()
+    {
+        bool IsClear()
+        {
+            var status = _operator.Status(_chance.Of([.. _world.Machines.Keys]));
+            var left = status is null ? null : ProblemOracle.LeftAfterHealing(status);
+            _missing = left is null ? _missing : $"{left.Kind.Name}: {left.Text}";
+            return status is not null && left is null;
+        }
+
+        if (!_world.RunUntil(IsClear, LivenessBound) && !_world.Settings.Stop.IsCancellationRequested)
+            _world.Oracles.Violated("L3", $"The healed cluster still lists a problem: {_missing}");
     }
 
     private ResourceDefinition Definition(ResourceId id) => OperatorClient.Definition(id, VmMemoryMib) with

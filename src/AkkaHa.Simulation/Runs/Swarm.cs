@@ -22,6 +22,9 @@ public sealed record SwarmOptions
     /// <summary>Whether some runs also use rolling maintenance and rebalancing.</summary>
     public bool Maintains { get; init; }
 
+    /// <summary>Whether some runs also have partial failures, and all wait for their problems to clear.</summary>
+    public bool Degrades { get; init; }
+
     /// <summary>How long faults happen.</summary>
     public double SafetySeconds { get; init; } = 300;
 
@@ -86,12 +89,15 @@ public static class Swarm
     private static readonly ImmutableArray<FaultKind> All =
     [
         .. Enum.GetValues<FaultKind>().Where(kind => kind is not (
-            FaultKind.BmcsCrossed or FaultKind.HypervisorSilent or FaultKind.FencePathCut or FaultKind.BmcOfStranger)),
+            FaultKind.BmcsCrossed or FaultKind.HypervisorSilent or FaultKind.FencePathCut or FaultKind.BmcOfStranger))
+            .Except(PartialFailures.Kinds),
     ];
 
     /// <summary>The plan of a seed.</summary>
     public static RunPlan Draw(long seed, SwarmOptions options)
     {
+        if (options.Degrades)
+            return PartialFailures.AddTo(Draw(seed, options with { Degrades = false }), options);
         if (options.Maintains)
             return MaintenanceSteps.AddTo(Draw(seed, options with { Maintains = false }));
         if (options.ChangesConfig)

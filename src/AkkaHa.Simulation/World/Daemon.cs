@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using AkkaHa.Cluster;
 using AkkaHa.Cluster.ConfigSync;
+using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Hypervisors;
@@ -24,6 +25,7 @@ internal sealed class Daemon
     private static readonly TimeSpan IncarnationPause = TimeSpan.FromMilliseconds(300);
 
     private readonly Machine _machine;
+    private readonly Concerns _concerns = new(() => []) { HasPeriodicChecks = false };
     private readonly SimulatedProcess _process;
     private readonly Coroutines _devices;
     private readonly SimulatedLeaseGuard _leaseGuard;
@@ -197,6 +199,8 @@ internal sealed class Daemon
             HostJobs = _machine.Jobs,
             LoadMeter = _machine.World.Settings.MeasuresLoad ? new SimulatedLoadMeter(_machine) : null,
             Alert = new SimulatedAlert(world, settings.Alerts!.Events),
+            Concerns = _concerns,
+            Uplinks = world.Settings.HasUplinks ? VmHost : null,
         };
         if (world.Settings.HasStorage)
             node = node with { Storages = [new SimulatedStorageProbe(_machine, _devices)] };

@@ -115,6 +115,10 @@ internal sealed class Machine
 
     public StorageState SecondStorage { get; set; }
 
+    public bool WritesFail { get; set; }
+
+    public bool IsUplinkDown { get; set; }
+
     public SimulatedFreezeStore FreezeStore { get; } = new();
 
     public SimulatedConfigHost Config => field ??= new(this);
@@ -404,7 +408,7 @@ internal sealed class Machine
 
     public void Continue(Guest guest)
     {
-        (guest.State, guest.IsLeftPaused) = (RunState.Running, false);
+        (guest.State, guest.IsLeftPaused, guest.Pause) = (RunState.Running, false, Standstill.None);
         World.Trace.Add(Name.Value, $"{guest.Id} runs");
         World.Oracles.GuestRuns(this, guest);
     }

@@ -135,6 +135,7 @@ internal sealed class SimulatedWorld
     {
         Oracles.Stepped();
         Oracles.Availability.Poll();
+        Oracles.Problems.Poll();
         return Oracles.Violation is not null || Settings.Stop.IsCancellationRequested;
     }
 }

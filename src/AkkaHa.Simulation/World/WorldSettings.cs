@@ -87,6 +87,9 @@ internal sealed record WorldSettings
     /// <summary>Whether odd-numbered guests are large, and slow to start and to exit after a kill.</summary>
     public bool HasSlowGuests { get; init; }
 
+    /// <summary>Whether the guests' NICs are on a bridge, whose uplink the nodes check.</summary>
+    public bool HasUplinks { get; init; }
+
     /// <summary>The maximum extra start time of a large guest.</summary>
     public TimeSpan SlowStartMax { get; init; } = TimeSpan.FromSeconds(40);
 

@@ -51,22 +51,6 @@ public sealed class SharedPlatformTests
         Assert.Equal(2, _submitted.Count);
     }
 
-    [Fact]
-    public async Task A_problem_shows_at_once_and_raises_one_alert_if_it_lasts()
-    {
-        var monitor = new PlatformMonitor(Context, _platform);
-        _platform.Problems.Add(new(ResourceId.Vm(100), "no manager"));
-
-        await monitor.PollAsync(default);
-        Assert.Single(monitor.Problems);
-        Assert.Empty(_events);
-
-        _clock.Seconds += 30;
-        await monitor.PollAsync(default);
-        await monitor.PollAsync(default);
-        Assert.Equal(new RecordEvent(EventKinds.NoFailover, "vm:100", "no manager"), Assert.Single(_events));
-    }
-
     private static ResourceRecord StoppedOn(NodeName node) => new(
         new(ResourceId.Vm(100), Guid.Empty, "", 1, 1, []) { Driver = new(DriverDefinition.Proxmox) { Source = node } },
         RequestedState.Stopped, ActualState.Stopped)
@@ -79,7 +63,7 @@ public sealed class SharedPlatformTests
         sync.Step(guest, isFresh: true, default);
         while (sync.IsBusy)
             await Task.Yield();
-        Assert.Null(sync.Warning);
+        Assert.Null(sync.Problem);
     }
 
     private Task<object> Accept(object message, TimeSpan timeout, CancellationToken stop)

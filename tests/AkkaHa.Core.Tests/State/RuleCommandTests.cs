@@ -36,7 +36,7 @@ public class RuleCommandTests
         Refused(cluster, new PutGroup(Cluster.Group("db", (3, 1))), "none of its nodes (pve3) is online");
         cluster.Give(new PutGroup(Cluster.Group("db", (3, 1))) { AllowOffline = true });
         cluster.Add(1, Cluster.Definition(1) with { Group = new GroupName("db") });
-        Assert.Contains(RuleProblems.Of(cluster.State), p => p.StartsWith("group db has no online node", StringComparison.Ordinal));
+        Assert.Contains(RuleProblems.Of(cluster.State).Texts(), p => p.StartsWith("group db has no online node", StringComparison.Ordinal));
     }
 
     [Fact]

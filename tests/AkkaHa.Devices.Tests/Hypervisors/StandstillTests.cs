@@ -1,6 +1,7 @@
 using System.Globalization;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drills.Canary;
+using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Drivers.Qemu;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Qmp;
@@ -44,6 +45,8 @@ public sealed class StandstillTests : IAsyncLifetime
         await byHand.ExecuteAsync("stop", null, Real.Patience, CancellationToken.None);
 
         await StandsAsync(RunState.Paused, Standstill.Paused);
+        await _hypervisor.RetryIoAsync(Id, default);
+        Assert.Equal(Standstill.Paused, Assert.Single(await _hypervisor.ListAsync()).Standstill);
 
         await byHand.ExecuteAsync("cont", null, Real.Patience, CancellationToken.None);
         await StandsAsync(RunState.Running, Standstill.None);
@@ -55,6 +58,25 @@ public sealed class StandstillTests : IAsyncLifetime
         await RunAsync(Boots(SuspendsItself));
 
         await StandsAsync(RunState.Paused, Standstill.Asleep);
+    }
+
+    [Fact]
+    [Requires("root")]
+    public async Task One_whose_storage_is_full_resumes_only_with_a_lease()
+    {
+        CanaryDisk.Create(_folder["d.raw"]);
+        await using var disk = await FullDisk.CreateAsync(_folder["d.raw"]);
+        await RunAsync(new VmDisk(_folder["d.raw"]) { Bus = DiskBus.Ide });
+        await StandsAsync(RunState.Paused, Standstill.DiskError);
+        var host = new VmHost(_hypervisor, Real.Time);
+        disk.MakeRoom();
+
+        await ((IDiskErrorRecovery)host).RetryIoAsync(Id, default);
+        Assert.Equal(Standstill.DiskError, Assert.Single(await _hypervisor.ListAsync()).Standstill);
+        host.OpenGate(TimeSpan.MaxValue);
+        await ((IDiskErrorRecovery)host).RetryIoAsync(Id, default);
+
+        await StandsAsync(RunState.Running, Standstill.None);
     }
 
     [Fact]

@@ -66,6 +66,24 @@ public sealed class LinkMonitorTests : IAsyncLifetime, IDisposable
     }
 
     [NamespacesFact]
+    public async Task A_link_is_avoided_while_a_switch_port_drops_frames_of_the_hosts_MTU()
+    {
+        Task SetPort(int node, string mtu) => Real.RunAsync(
+            "ip", "-n", $"al{Environment.ProcessId % 1_000_000}sw", "link", "set", $"p1x{node}", "mtu", mtu);
+        await StartAsync();
+
+        await SetPort(1, "9000");
+        await IpAsync(1, "link", "set", "eth0", "mtu", "9000");
+        await IpAsync(2, "link", "set", "eth0", "mtu", "8000");
+
+        await ReadsAsync(1, "The first link to peer loses frames of its MTU, 8000 bytes.");
+        await ReadsAsync(2, "The first link to peer loses frames of its MTU, 8000 bytes.");
+        await TicksGoOnAsync();
+        await SetPort(2, "9000");
+        await Real.EventuallyAsync(() => RoutesAsync(1), routes => routes.Length == 0, "the return to the first link");
+    }
+
+    [NamespacesFact]
     public async Task What_a_daemon_that_died_left_in_the_table_of_routes_is_taken_back_and_so_is_its_own_at_the_end()
     {
         await StartAsync();

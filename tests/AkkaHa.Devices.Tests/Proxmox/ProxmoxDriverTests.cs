@@ -53,6 +53,31 @@ public sealed class ProxmoxDriverTests : StandInCluster
     }
 
     [Fact]
+    [Requires("root")]
+    public async Task A_guest_that_a_full_storage_has_paused_resumes()
+    {
+        await using var disk = await Hypervisors.FullDisk.CreateAsync(_folder["disk"]);
+        await _a.Start();
+        await Until(async () => await _a.ListedVm() is { Standstill: Standstill.DiskError });
+        var before = Written?.Counter ?? 0;
+        disk.MakeRoom();
+
+        await Until(async () => await _a.Driver.RetryIoAsync(_vm, default) is null && Written?.Counter > before + 2);
+
+        Assert.Equal(1u, Written!.Boots);
+    }
+
+    [Fact]
+    public async Task The_bridges_of_connected_NICs_are_known_on_every_node()
+    {
+        await _a.Qm("set 100 --net0 virtio=02:00:00:00:00:01,bridge=vmbr1,link_down=1");
+        await _a.Qm("set 100 --net1 virtio=02:00:00:00:00:02,bridge=vmbr2,tag=7");
+        var guest = new ResourceDefinition(_vm, Guid.Empty, "", 1, 1, []) { Driver = StandInNode.Vm.Driver };
+
+        await Until(async () => await _b.Driver.InterfacesAsync(guest) is ["vmbr2"]);
+    }
+
+    [Fact]
     public async Task A_hung_backup_does_not_hold_up_a_stop_forever()
     {
         await Boot();

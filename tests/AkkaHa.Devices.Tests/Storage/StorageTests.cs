@@ -32,6 +32,26 @@ public sealed class StorageTests : IAsyncLifetime
         return _folder[name];
     }
 
+    [Fact]
+    [Requires("root")]
+    public async Task A_shared_directory_that_is_not_mounted_after_a_boot_is_down()
+    {
+        var storage = StorageDefinition.Create("vm", StorageType.Dir, await MountTmpfsAsync("share"), shared: true);
+        Task<ProbeResult> ProbeAfterBoot() =>
+            StorageProbe.For(storage, [storage], Real.Pve1, Real.Tools, Real.Time, _folder.Path).ProbeAsync(Real.Patience);
+        Assert.True((await ProbeAfterBoot()).Succeeded);
+        await Real.EventuallyAsync(() => File.Exists(_folder["share-vm"]), exists => exists, "the node's record");
+        Assert.True((await ProbeAfterBoot()).Succeeded, "a share without images is up");
+        Directory.Delete(_folder["share/.akkaha"], recursive: true);
+        _folder.Write("share/disk.raw", "");
+        Assert.True((await ProbeAfterBoot()).Succeeded, "a share without its marker is up");
+
+        await Real.RunAsync("umount", "-l", storage.Path);
+
+        Assert.Contains("not mounted", (await ProbeAfterBoot()).Error, StringComparison.Ordinal);
+        Assert.Empty(Directory.GetFileSystemEntries(storage.Path));
+    }
+
     [Theory]
     [InlineData(StorageType.Nfs, null, true)]
     [InlineData(StorageType.Rbd, true, true)]

@@ -22,18 +22,26 @@ internal sealed class FreezeCluster
     private readonly OneGuestCluster _cluster;
     private readonly Dictionary<Machine, Guest> _guests;
 
-    public FreezeCluster(Fencing fencing, string settings = "", bool hasStorage = true)
+    public FreezeCluster(Fencing fencing, string settings = "", bool hasStorage = true, bool usesBothStorages = true)
     {
+        ResourceDefinition Define(ResourceId id)
+        {
+            var guest = OperatorClient.Definition(id, 512);
+            var second = new DiskDefinition(SimulatedHeartbeatArea.Second, SharedDisks.Name($"vm-9{id.Number}"));
+            return usesBothStorages ? guest with { Disks = guest.Disks.Add(second) } : guest;
+        }
+
         _cluster = new OneGuestCluster(
             hasBmcs: fencing is Fencing.Bmcs or Fencing.Both,
             hasWatchdogs: fencing is Fencing.Watchdogs or Fencing.Both,
+            guest: Define(OneGuestCluster.Vm),
             shape: world => world with
             {
                 HasSecondStorage = hasStorage,
                 NodeConfiguration = $"{world.NodeConfiguration}\n{settings}",
             });
         foreach (var id in (ResourceId[])[ResourceId.Vm(102), ResourceId.Vm(103)])
-            _cluster.Client.Submit(Home.Name, new AddResource(OperatorClient.Definition(id, 512), RequestedState.Started));
+            _cluster.Client.Submit(Home.Name, new AddResource(Define(id), RequestedState.Started));
         Run(15);
         _guests = World.Machines.Values.ToDictionary(machine => machine, machine => machine.Guests.Values.Single());
     }

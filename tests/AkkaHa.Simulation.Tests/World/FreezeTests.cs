@@ -14,7 +14,7 @@ public sealed class FreezeTests
     [InlineData(Fencing.Watchdogs, 120, 0)]
     [InlineData(Fencing.Bmcs, 15, 30)]
     [InlineData(Fencing.Both, 9, 30)]
-    public void A_switch_reboot_touches_no_guest_and_raises_one_alert(Fencing fencing, int seconds, int lastPort)
+    public void A_switch_reboot_touches_no_guest_and_raises_one_alert_that_clears(Fencing fencing, int seconds, int lastPort)
     {
         var cluster = new FreezeCluster(fencing);
 
@@ -28,7 +28,22 @@ public sealed class FreezeTests
         cluster.Run(40);
 
         cluster.AssertWhole();
-        Assert.Equal([EventKinds.QuorumLost], cluster.Alerts);
+        Assert.Equal([EventKinds.QuorumLost, EventKinds.ProblemCleared], cluster.Alerts);
+    }
+
+    [SimulatedFact]
+    public void A_hung_share_that_no_guest_uses_costs_no_guest_in_a_switch_reboot()
+    {
+        var cluster = new FreezeCluster(Fencing.Both, usesBothStorages: false);
+        cluster.Home.SecondStorage = cluster.Second.SecondStorage = cluster.Third.SecondStorage = StorageState.Hanging;
+        cluster.Run(5);
+
+        cluster.CutOff(cluster.Home, cluster.Second, cluster.Third);
+        cluster.Run(20);
+        cluster.Reconnect(cluster.Home, cluster.Second, cluster.Third);
+        cluster.Run(40);
+
+        cluster.AssertWhole();
     }
 
     [SimulatedTheory]

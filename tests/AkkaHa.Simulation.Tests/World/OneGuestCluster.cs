@@ -13,14 +13,16 @@ internal sealed class OneGuestCluster
 
     private static readonly NodeName[] _nodes = [new("n1"), new("n2"), new("n3")];
 
-    public OneGuestCluster(bool hasBmcs, bool hasSbd = false, bool hasWatchdogs = false, Func<WorldSettings, WorldSettings>? shape = null)
+    public OneGuestCluster(
+        bool hasBmcs, bool hasSbd = false, bool hasWatchdogs = false, Func<WorldSettings, WorldSettings>? shape = null,
+        ResourceDefinition? guest = null)
     {
         var settings = new WorldSettings { Seed = 1, Nodes = [.. _nodes], HasBmcs = hasBmcs, HasSbd = hasSbd, NodeConfiguration = hasWatchdogs ? "watchdog.device = simulated" : "" };
         World = new SimulatedWorld(shape?.Invoke(settings) ?? settings);
         Client = new OperatorClient(World);
         World.PowerOn();
         Assert.True(World.RunUntil(() => Client.Status(_nodes[0]) is { IsStale: false } s && s.Nodes.Count(n => n.Condition == "online") == World.Machines.Count, TimeSpan.FromSeconds(60)));
-        Client.Submit(_nodes[0], new AddResource(OperatorClient.Definition(Vm, 512), RequestedState.Started));
+        Client.Submit(_nodes[0], new AddResource(guest ?? OperatorClient.Definition(Vm, 512), RequestedState.Started));
         World.RunFor(TimeSpan.FromSeconds(10));
         Home = World.Machines.Values.Single(machine => machine.Guests.ContainsKey(Vm));
         Guest = Home.Guests[Vm];

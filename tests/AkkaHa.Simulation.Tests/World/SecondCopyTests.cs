@@ -155,7 +155,7 @@ public sealed class SecondCopyTests
     {
         var other = cluster.World.Machine(on ?? cluster.Other);
         var copy = other.Spawn(cluster.Guest.Definition, Token.None);
-        (copy.State, copy.IsSuspended) = (RunState.Paused, true);
+        (copy.State, copy.Pause) = (RunState.Paused, Standstill.Paused);
         return other;
     }
 }

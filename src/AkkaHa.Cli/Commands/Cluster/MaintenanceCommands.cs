@@ -179,18 +179,25 @@ internal static class MaintenanceCommands
                 var now = status.Nodes.FirstOrDefault(n => n.Name == node);
                 if (now is not null && now.Reason != last)
                 {
-                    var isFirst = IsOccupied(now.Reason) && !IsOccupied(last);
-                    var hint = isFirst ? " ('akkaha explain' shows why a guest stays)" : "";
+                    var hint =
+                        last.Length == 0 && !IsEmpty(now, status) ? " ('akkaha explain' shows why a guest stays)" : "";
                     Console.Out.WriteLine($"{node}: {last = now.Reason}{hint}");
                 }
 
-                return now is null || now.Reason.EndsWith("; empty", StringComparison.Ordinal);
+                return now is null || IsEmpty(now, status);
             },
             $"{node} to be empty",
             stop).ConfigureAwait(false);
     }
 
-    private static bool IsOccupied(string reason) => reason.Contains("; still there: ", StringComparison.Ordinal);
+    private static bool IsEmpty(NodeStatus node, ClusterStatus status)
+    {
+        var isDraining = node.Condition == "maintenance" || node.Facts.HasFlag(NodeFacts.IsLeaving);
+        return !status.IsStale && (node.Facts == NodeFacts.Unknown
+            // A CRM before 0.3.0 says so only in its text.
+            ? node.Reason.EndsWith("; empty", StringComparison.Ordinal)
+            : isDraining && !node.Facts.HasFlag(NodeFacts.HasGuests));
+    }
 
     private static Argument<string> Target() => new("name") { Description = "The node." };
 

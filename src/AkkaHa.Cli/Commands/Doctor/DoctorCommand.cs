@@ -43,15 +43,17 @@ internal static class DoctorCommand
         var (host, cluster) = (settings.SetupHost(), new ClusterQueries(settings));
         IReadOnlyList<Finding> findings =
         [
-            .. networks, .. Tools(settings), .. Node(settings), .. Records(settings),
+            .. networks, .. await Task.WhenAll(Tools(settings)).ConfigureAwait(false),
+            .. Node(settings), .. Records(settings),
             .. await Drivers(settings, driver => driver.CheckSettingsAsync(host)).ConfigureAwait(false),
             .. fencing,
             .. await Drivers(settings, driver => driver.CheckGuestsAsync(host, cluster)).ConfigureAwait(false),
             .. spare,
+            .. await ProblemCheck.Run(cluster).ConfigureAwait(false),
             .. await Drivers(settings, driver => driver.CheckPlatformAsync(host, cluster)).ConfigureAwait(false),
             .. ToleranceCheck.Run(settings), .. StorageFailoverCheck.Run(settings),
         ];
-        foreach (var finding in findings)
+        foreach (var finding in findings.Distinct())
         {
             await Console.Out.WriteLineAsync(
                 $"{(finding.IsProblem ? "!!" : finding.IsOpen ? "??" : "ok")}  {finding.Text}").ConfigureAwait(false);
@@ -113,16 +115,16 @@ internal static class DoctorCommand
         return [.. NetworkCheck.Run(uses, settings.Nodes.Values.All(n => n.SecondAddress is not null)), .. missing];
     }
 
-    private static IEnumerable<Finding> Tools(NodeSettings settings)
+    private static IEnumerable<Task<Finding>> Tools(NodeSettings settings)
     {
         foreach (var driver in settings.OwnDrivers)
         {
             if (driver.Setup.ProgramPurpose is { } purpose)
-                yield return Tool(driver.Program(settings.ForDrivers)!, purpose);
+                yield return Tool(driver.Program(settings.ForDrivers)!, "--version", purpose);
         }
 
         if (settings.Self.SecondAddress is not null)
-            yield return Tool("ip", "routes traffic over the second link");
+            yield return Tool("ip", "-V", "routes traffic over the second link");
     }
 
     private static IEnumerable<Finding> Node(NodeSettings settings)
@@ -145,7 +147,14 @@ internal static class DoctorCommand
         return findings;
     }
 
-    private static Finding Tool(string program, string what) => ToolPath.Find(program) is { } path
-        ? new Finding(false, $"{path} {what}.")
-        : new Finding(true, $"{program}, which {what}, is not installed.");
+    private static async Task<Finding> Tool(string program, string versionOption, string what)
+    {
+        if (ToolPath.Find(program) is not { } path)
+            return new Finding(true, $"{program}, which {what}, is not installed.");
+        var command = new ToolCommand(path, [versionOption], TimeSpan.FromSeconds(30));
+        var result = await new ToolRunner(SystemClock.Instance).RunAsync(command).ConfigureAwait(false);
+        return result.Succeeded
+            ? new Finding(false, $"{path} {what}.")
+            : new Finding(true, $"{path}, which {what}, does not work: {result.LastWords}");
+    }
 }

@@ -1,4 +1,3 @@
-using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Node;
@@ -36,8 +35,7 @@ internal static class FenceCheck
             var report = await client.Ask(endpoint, new FenceTestRequest(null, null)).ConfigureAwait(false);
             return
             [
-                .. status.Problems.Where(problem => FalseProofs.IsAlarm(problem) || DistrustedDevices.IsProblem(problem))
-                    .Select(problem => new Finding(true, problem)),
+                .. ProblemCheck.Findings(status, ProblemCheck.OfFencing.Contains),
                 .. report.Results.Select(r => new Finding(
                     !r.Works,
                     $"Fence device {r.Device} of {r.Node}{(r.ProvesOff ? "" : " (cannot confirm power-off)")}: {r.Detail}")),

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using AkkaHa.Core.Membership;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;
@@ -22,12 +20,7 @@ internal static class SpareCheck
             var status = await client.Ask(endpoint, StatusRequest.Instance).ConfigureAwait(false);
             if (status.IsStale)
                 return [new Finding(true, $"Spare capacity is unknown: {status.WaitsFor}.")];
-            var quorum = await client.Ask(endpoint, QuorumRequest.Instance).ConfigureAwait(false);
-            var reachable = status.Nodes.Where(n => n.IsReachable).Select(n => n.Name)
-                .Except(quorum.Voters.Where(v => !v.IsHeard).Select(v => v.Node)).ToImmutableSortedSet();
-            var findings = status.Problems.Where(SilentVotes.IsProblem)
-                .Concat(VoteProblems.Of(quorum.Electorate.Voters, settings.Voters, reachable))
-                .Select(problem => new Finding(true, $"{problem}.")).ToList();
+            var findings = ProblemCheck.Findings(status, ProblemCheck.OfVotes.Contains).ToList();
             findings.AddRange(SpareCapacity.Blocked(status).Select(problem => new Finding(true, problem)));
             foreach (var node in status.Nodes.Where(n => n.IsMember).Select(n => n.Name))
             {

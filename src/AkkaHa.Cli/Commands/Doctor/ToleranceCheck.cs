@@ -16,9 +16,11 @@ internal static class ToleranceCheck
         var state = new FreezeFile(settings.Hypervisor.RunDirectory).Load()?.State;
         if (!settings.Lease.Freezes || state?.Permit is not null)
             return Of(settings, state);
-        var caveat = new Finding(false, "The following times apply only until this node has joined a cluster whose "
-            + "nodes are all upgraded. Run 'akkaha doctor' again then.");
-        return [caveat, .. Of(settings, state)];
+        return
+        [
+            Open("This node's timeouts are known once it has joined a cluster without nodes of version 0.1.0. "
+                + "Run 'akkaha doctor' again then."),
+        ];
     }
 
     /// <summary>The findings for the freeze state that the daemon has saved; null means no freeze permit.</summary>
@@ -63,10 +65,12 @@ internal static class ToleranceCheck
         if (settings.Self.IsArbiter)
             yield break;
         var (ttl, freezes) = (Text(settings.Lease.NodeTtl), settings.Lease.Freezes);
-        yield return freezes
-            ? "Without quorum, guests keep running. The exception is a node with a watchdog (akkaha.watchdog.device): "
-                + $"if it loses its shared storages too, it kills its guests after {ttl}."
-            : $"Without quorum, this node kills its guests after {ttl} (akkaha.lease.on-quorum-loss).";
+        var hasWatchdog = settings.Watchdog.Device is not null;
+        yield return !freezes ? $"Without quorum, this node kills its guests after {ttl} (akkaha.lease.on-quorum-loss)."
+            : !hasWatchdog ? "Without quorum, guests keep running."
+            : $"Without quorum, guests keep running. If this node loses their storage too, it kills them after {ttl}.";
+        if (!hasWatchdog)
+            yield break;
         yield return $"Failover by watchdog starts about {Text(WatchdogFailover(settings, freezes))} after a power cut or "
             + "a hang. A longer akkaha.lease.node-ttl rides out longer outages, and delays that failover.";
     }
@@ -93,7 +97,7 @@ internal static class ToleranceCheck
                 + $"its shared storages. Without both, it kills them after {ttl} (akkaha.lease.node-ttl)."),
             { DeniedAsOf: null } => Open($"{kills}: it has no storage heartbeat. Each shared storage needs files with "
                 + "direct I/O, a Ceph pool or records-in, and a second node that uses it."),
-            _ => Open($"{kills}, until it has joined a cluster whose voters all run this version."),
+            _ => Open($"{kills}, until it has joined the cluster."),
         };
     }
 

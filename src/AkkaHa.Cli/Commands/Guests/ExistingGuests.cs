@@ -30,6 +30,8 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
 
     private sealed record Candidate(FoundGuest Guest, AddResource Command, List<NodeName> AlsoOn);
 
+    private readonly HashSet<int> _taken = [];
+
     private bool IsAll => request.Guest is null;
 
     public async Task<(List<AddResource> Added, int ExitCode)> AddAsync()
@@ -48,8 +50,8 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
             try
             {
                 var checks = IsFollowed(candidate.Command.Definition) ? readiness : null;
-                if (await AddAsync(candidate, checks).ConfigureAwait(false))
-                    added.Add(candidate.Command);
+                if (await AddAsync(candidate, checks).ConfigureAwait(false) is { } command)
+                    added.Add(command);
             }
             catch (OperatorException e) when (IsAll)
             {
@@ -73,7 +75,7 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
                 + "To accept that, repeat the command with --replicated."
             : null;
 
-    private async Task<bool> AddAsync(Candidate candidate, ReadinessReport? checks)
+    private async Task<AddResource?> AddAsync(Candidate candidate, ReadinessReport? checks)
     {
         var (guest, command, _) = candidate;
         var id = command.Definition.Id;
@@ -84,7 +86,7 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
         {
             Console.WriteLine($"{subject} is skipped: no other node can run it.");
             Print(Checks(checks, id));
-            return false;
+            return null;
         }
 
         if (request.IsDryRun)
@@ -93,17 +95,39 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
         }
         else
         {
-            var entry = await client.Ask(endpoint, new Submit(command) { TakesOver = true })
-                .ConfigureAwait(false);
+            (command, var entry) = await SubmitAsync(candidate).ConfigureAwait(false);
             var runsOn = !guest.IsOff && command.Requested != RequestedState.Stopped ? " and keeps running" : "";
-            Console.WriteLine($"committed as entry {entry.Index}: {subject} is {id} now{runsOn}");
+            Console.WriteLine($"committed as entry {entry.Index}: {subject} is {command.Definition.Id} now{runsOn}");
         }
 
-        Print(Changes(candidate).Concat(Checks(checks, id)));
+        Print(Changes(candidate with { Command = command }).Concat(Checks(checks, id)));
         if (isStuck)
             Console.Error.WriteLine($"WARNING: {guest.Name} cannot fail over until another node can run it.");
-        return !request.IsDryRun;
+        return request.IsDryRun ? null : command;
     }
+
+    // Another 'akkaha add' may have chosen the same free id at the same time.
+    private async Task<(AddResource, CommandAccepted)> SubmitAsync(Candidate candidate)
+    {
+        for (var command = candidate.Command; ;)
+        {
+            try
+            {
+                return (command,
+                    await client.Ask(endpoint, new Submit(command) { TakesOver = true }).ConfigureAwait(false));
+            }
+            catch (OperatorException) when (request.Id is null && !candidate.Guest.HasId)
+            {
+                var (guest, known) = (command.Definition, await client.Resources(endpoint, null).ConfigureAwait(false));
+                if (!known.Resources.Exists(other => other.Id == guest.Id && other.Definition.Uuid != guest.Uuid))
+                    throw;
+                _taken.UnionWith(known.Resources.Select(resource => resource.Id.Number));
+                command = command with { Definition = guest with { Id = TakeFreeId() } };
+            }
+        }
+    }
+
+    private ResourceId TakeFreeId() => ResourceId.Vm(Enumerable.Range(FirstNumber, _taken.Count + 1).First(_taken.Add));
 
     private IEnumerable<string> Changes(Candidate candidate)
     {
@@ -144,7 +168,8 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
         {
             return await client.Ask(endpoint, FoundGuestsRequest.Instance).ConfigureAwait(false);
         }
-        catch (OperatorException e) when (!IsAll)
+        // Only an id can stand for a new guest.
+        catch (OperatorException e) when (request.Id is not null)
         {
             throw new FormatException(
                 "No disk is given: expected at least one --disk STORAGE:PATH, or --from FILE. "
@@ -157,8 +182,10 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
     {
         var all = report.Nodes.SelectMany(node => node.Guests, (node, guest) => new Copy(node.Node, guest)).ToList();
         var known = await client.Resources(endpoint, null).ConfigureAwait(false);
-        var taken = known.Resources.Select(resource => resource.Id.Number)
-            .Concat(all.Where(copy => copy.Guest.HasId).Select(copy => copy.Guest.Definition.Id.Number)).ToHashSet();
+        if (known.IsStale)
+            throw new OperatorException("Nothing was added: this node has no quorum. See: akkaha quorum status");
+        _taken.UnionWith(known.Resources.Select(resource => resource.Id.Number));
+        _taken.UnionWith(all.Where(copy => copy.Guest.HasId).Select(copy => copy.Guest.Definition.Id.Number));
         if (request.Guest is { } wanted)
         {
             var meant = all.FindAll(copy => copy.Guest.Name == wanted) is { Count: > 0 } named
@@ -167,13 +194,14 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
                     ? copy.Guest.Definition.Id.Number == request.Id?.Number
                     : copy.Guest.HasId && copy.Guest.Definition.Id == request.Id);
             bool IsWanted(ResourceRecord each) =>
-                each.Definition.Name == wanted || (IsFollowed(each.Definition) && each.Id.ToString() == wanted);
+                !each.Removed
+                    && (each.Definition.Name == wanted || wanted == $"{each.Id}" || wanted == $"{each.Id.Number}");
             if (meant.Count == 0 && known.Resources.Find(IsWanted) is { } managed)
                 throw new FormatException(
                     $"{wanted} is already managed as {managed.Id}. Use 'akkaha set' to change it.");
             return meant.Count == 0
                 ? throw new FormatException(NotFound(report, wanted, request.Id))
-                : [Choose(meant, taken, report)];
+                : [Choose(meant, report)];
         }
 
         List<Candidate> candidates = [];
@@ -183,7 +211,7 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
             try
             {
                 if (request.Node is null || copies.Any(copy => copy.Node == request.Node))
-                    candidates.Add(Choose([.. copies], taken, report));
+                    candidates.Add(Choose([.. copies], report));
             }
             catch (FormatException e)
             {
@@ -196,7 +224,7 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
 
     /// <summary>Picks the running copy, or else the only one.</summary>
     /// <exception cref="FormatException">The choice is ambiguous, or the guest cannot be added.</exception>
-    private Candidate Choose(List<Copy> copies, HashSet<int> taken, FoundGuestsReport report)
+    private Candidate Choose(List<Copy> copies, FoundGuestsReport report)
     {
         static string Nodes(List<Copy> copies) => string.Join(" and ", copies.Select(copy => copy.Node));
         var name = copies[0].Guest.Name;
@@ -224,10 +252,7 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
         if (IsFollowed(definition) && !definition.HasHardwareOf(guest.Definition))
             throw new FormatException(
                 $"{refused} Its hardware is set {(isShared ? "in Proxmox" : "with 'virsh edit'")}, not with options of 'add'.");
-        var id = (isShared ? null : request.Id)
-            ?? (guest.HasId
-                ? definition.Id
-                : ResourceId.Vm(Enumerable.Range(FirstNumber, taken.Count + 1).First(taken.Add)));
+        var id = (isShared ? null : request.Id) ?? (guest.HasId ? definition.Id : TakeFreeId());
         var state = request.State ?? (guest.IsOff ? RequestedState.Stopped : RequestedState.Started);
         var alsoOn = copies.Where(copy => copy.Node != node && copy.Guest.Definition.Uuid == definition.Uuid);
         var command = new AddResource(definition with { Id = id }, state) { Node = node };

@@ -62,7 +62,8 @@ internal static class MoveCommands
             {
                 var now = status.Resources.FirstOrDefault(r => r.Id == move.Id);
                 if (now is not null && now.Actual != last)
-                    Console.Out.WriteLine($"{move.Id} {last = now.Actual}{(now.Node is { } at ? $" on {at}" : "")}");
+                    Console.Out.WriteLine(
+                        $"{GuestTitles.Of(now.Id, now.Name)} {last = now.Actual}{(now.Node is { } at ? $" on {at}" : "")}");
                 return now is null || IsOver(now);
             },
             $"{move.Id} to finish moving",

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
 
@@ -70,6 +71,12 @@ internal sealed class WaitOption
     /// A progress line. It avoids the word "recovery", which is also the state of a new guest that waits for its first
     /// node.
     /// </summary>
-    internal static string Progress(ResourceStatus resource) =>
-        $"{resource.Id}: {(resource.Actual == "recovery" ? "waits for a node" : resource.Actual)}{(resource.Node is { } node ? $" on {node}" : "")}{(resource.Reason.Length > 0 ? $" ({resource.Reason})" : "")}";
+    internal static string Progress(ResourceStatus resource)
+    {
+        var state = resource.Actual == "recovery" ? "waits for a node" : resource.Actual;
+        // A running guest that is being added is such a copy for a moment.
+        var reason = resource.Blockers is [var first, ..] && first.Is(BlockerKind.UnmanagedCopy) ? "" : resource.Reason;
+        return $"{GuestTitles.Of(resource.Id, resource.Name)}: {state}{(resource.Node is { } node ? $" on {node}" : "")}"
+            + (reason.Length > 0 ? $" ({reason})" : "");
+    }
 }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.MayRun;
 
@@ -54,15 +55,19 @@ public static class Copies
 
     /// <summary>One message for each second copy that was ordered to stop and has not.</summary>
     public static IEnumerable<string> Problems(ClusterState state, Observations seen) =>
+        FindProblems(state, seen).Select(problem => problem.Text);
+
+    internal static IEnumerable<Problem> FindProblems(ClusterState state, Observations seen) =>
         from resource in state.Resources.Values
         where resource.IsSplit
         from session in NonOwnerSessions(state, resource)
         let copy = seen.ReportOf(state.Nodes[session.Node])?.Of(resource.Id)
         where copy is not { IsReleased: true }
         let why = copy is { State: GuestState.StopFailed, Reason: { } reason } ? $" ({reason.TrimEnd('.')})" : ""
-        select $"the second copy of {resource.Id} on {session.Node} has not stopped yet and may write to its "
+        let text = $"the second copy of {resource.Id} on {session.Node} has not stopped yet and may write to its "
             + $"disks{why}. If this persists, kill it manually, or power off the node: "
-            + $"akkaha fence off {session.Node}";
+            + $"akkaha fence off {session.Node}"
+        select new Problem(ProblemKinds.SecondCopy, $"{resource.Id}", text) { Node = session.Node };
 
     /// <summary>A disarmed cluster stops no copy, but still reports it: manual starts are likely then.</summary>
     internal static IEnumerable<RecordIncident> WhileDisarmed(ClusterState state, Observations seen) =>

@@ -1,6 +1,7 @@
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Audit;
@@ -40,7 +41,7 @@ internal static class ManualMigrations
     /// <summary>
     /// A message for each paused source. Resuming one whose guest runs elsewhere creates two writers.
     /// </summary>
-    public static IEnumerable<string> Problems(ClusterState state, Observations seen) =>
+    public static IEnumerable<Problem> Problems(ClusterState state, Observations seen) =>
         from report in seen.OnlineReports(state)
         from guest in report.Guests.Values
         where guest.IsStill && !PauseReasons.IsResumable(guest.Standstill) && guest.Standstill != Standstill.PlatformTask
@@ -50,9 +51,10 @@ internal static class ManualMigrations
         let target = seen.OnlineReports(state)
             .FirstOrDefault(other => other.Of(guest.Id) is { State: GuestState.Running, IsStill: false })
         where target is not null || guest.Standstill == Standstill.Leaving
-        select target is not null
+        let text = target is not null
             ? $"{guest.Id} was migrated manually and runs on {target.Session.Node}. "
                 + $"Do not resume its paused copy on {source}. Destroy that copy, and HA adopts the running guest"
             : $"a manual migration paused {guest.Id} on {source}, and no node reports it as running. "
-                + "Resume it only if it never ran on the target host";
+                + "Resume it only if it never ran on the target host"
+        select new Problem(ProblemKinds.PausedSource, $"{guest.Id}", text) { Node = source };
 }

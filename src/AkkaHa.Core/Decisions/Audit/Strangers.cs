@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Audit;
@@ -15,16 +16,20 @@ public static class Strangers
         .ToLookup(copy => copy.Id, copy => copy.Node);
 
     /// <summary>Messages about unadmitted nodes and about guests that are missing from the log.</summary>
-    public static IEnumerable<string> Problems(ClusterState state, Observations seen)
+    public static IEnumerable<string> Problems(ClusterState state, Observations seen) =>
+        FindProblems(state, seen).Select(problem => problem.Text);
+
+    internal static IEnumerable<Problem> FindProblems(ClusterState state, Observations seen)
     {
         foreach (var report in Of(state, seen))
         {
             ImmutableList<ResourceId> known = [.. LiveGuests(report).Where(state.Resources.ContainsKey)];
             if (!known.IsEmpty && ClusterStateMachine.Refusal(state, new AdmitBoot(report)) is { } refusal)
             {
-                yield return $"{report.Session.Node} is not admitted but is running {string.Join(", ", known)}. "
+                yield return new(ProblemKinds.UntrackedGuests, report.Session.Node.Value,
+                    $"{report.Session.Node} is not admitted but is running {string.Join(", ", known)}. "
                     + "These guests will not start on another node. Stop them with the hypervisor's tools. "
-                    + $"Admission was refused: {refusal}";
+                    + $"Admission was refused: {refusal}");
             }
         }
 
@@ -36,9 +41,10 @@ public static class Strangers
         {
             if (LiveGuests(report).Where(id => !state.Resources.ContainsKey(id)).ToList() is [var first, ..] unknown)
             {
-                yield return $"{report.Session.Node} runs {string.Join(", ", unknown)}, unknown to the state log (for "
+                yield return new(ProblemKinds.UntrackedGuests, report.Session.Node.Value,
+                    $"{report.Session.Node} runs {string.Join(", ", unknown)}, unknown to the state log (for "
                     + "example, after restoring an older backup). Do not reuse the disks. "
-                    + $"Add the guest again (akkaha add {first}), or stop it manually";
+                    + $"Add the guest again (akkaha add {first}), or stop it manually");
             }
         }
     }

@@ -50,6 +50,7 @@ public static class Manager
             (state, seen, settings) => StorageFailures.Decide(state, seen, settings.Placement),
             (state, seen, settings) => StorageFailures.StuckStarts(state, seen, settings.Placement)),
         new("evacuation", (state, seen, settings) => Evacuation.Decide(state, seen, settings.Placement)),
+        new("uplink repair", (state, seen, settings) => UplinkRepair.Decide(state, seen, settings.Placement)),
         new("rule repair", (state, seen, settings) => RuleRepair.Decide(state, seen, settings.Placement)),
         new("failback", (state, seen, settings) => Failback.Decide(state, seen, settings.Placement)),
         new("drills", DrillSteps.Decide) { IsUnchecked = true },

@@ -21,7 +21,7 @@ internal static class Submissions
     public static bool IsOperatorCommand(LogCommand command) => command is
         AddResource or RemoveResource or SetRequested or SetResource or ClearError
         or PutGroup or RemoveGroup or PutAffinity or RemoveAffinity
-        or BeginRolling or StopRolling
+        or BeginRolling or StopRolling or MuteProblems
         or MoveResource or SetMaintenance or BeginLeave or CancelLeave or SetShutdownPolicy or Thaw
         or ReleaseNode or ReplaceMachine or SetArmed or ApproveFencing or SwitchPower or JudgeDevice
         or BeginDrill or StopDrill or ScheduleDrill or UnscheduleDrill;
@@ -62,6 +62,9 @@ internal static class Submissions
             BeginDrill c => DrillRefusals.Of(projected, c, seen, settings),
             ScheduleDrill c => DrillCalendar.Problem(c.Schedule) ?? ClusterStateMachine.Refusal(projected, c),
             SwitchPower c => PowerRequests.Refusal(projected, c, seen, settings),
+            MuteProblems when !seen.LastSeenOutdated.IsEmpty =>
+                $"Upgrade AkkaHa on {string.Join(", ", seen.LastSeenOutdated)} before muting problems.",
+            MuteProblems c => c.InputError ?? ClusterStateMachine.Refusal(projected, c),
             _ => ClusterStateMachine.Refusal(projected, command),
         };
 
@@ -139,6 +142,7 @@ internal static class Submissions
             BeginDrill drill => drill with { At = seen.Clock, IsScheduled = false },
             SetArmed { Armed: true } arming => arming with { Unwatched = Unwatched(projected, seen), AsksTwice = true },
             SwitchPower order => order with { At = seen.Clock },
+            MuteProblems mute => mute with { At = seen.Clock },
             ScheduleDrill drill => new ScheduleDrill(drill.Schedule with { After = seen.Clock, Skipped = null }),
             AddResource add => Pinned(projected, add with { AsksTwice = true }, seen),
             SetResource set => Pinned(projected, DriverRefusals.KeepDriver(projected, set), seen),

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Failures;
@@ -12,8 +13,6 @@ namespace AkkaHa.Core.Decisions.Failures;
 internal static class DistrustedDevices
 {
     private const string Prefix = "A FENCE DEVICE IS NOT BELIEVED: ";
-
-    public static bool IsProblem(string problem) => problem.StartsWith(Prefix, StringComparison.Ordinal);
 
     /// <summary>The distrusted devices, each with the node that it is configured for.</summary>
     public static ImmutableSortedSet<(NodeName Node, string Device)> Of(ClusterState state) =>
@@ -51,14 +50,15 @@ internal static class DistrustedDevices
             .Select(level => level.Node))];
 
     /// <summary>A status message for each distrusted device, with the remedy.</summary>
-    public static IEnumerable<string> Problems(ClusterState state) =>
+    public static IEnumerable<Problem> Problems(ClusterState state) =>
         from use in Of(state)
-        select $"{Prefix}'{use.Device}' reported {use.Node} as off while it was running, "
+        let text = $"{Prefix}'{use.Device}' reported {use.Node} as off while it was running, "
             + $"so it controls another machine or only one of two power supplies. It is not used for {use.Node}. "
-            + $"Check and fix its cables, addresses and plugs, then run: akkaha fence test {use.Node}";
+            + $"Check and fix its cables, addresses and plugs, then run: akkaha fence test {use.Node}"
+        select new Problem(ProblemKinds.FenceDeviceDistrusted, use.Device, text) { Node = use.Node };
 
     /// <summary>
-    /// Trusts the devices again that passed a test. An operator confirms a repair by testing that one node; the daily
+    /// Trusts the devices again that passed a test. An operator confirms a repair by testing that one node; the automatic
     /// test of all nodes restores no trust.
     /// </summary>
     public static IEnumerable<JudgeDevice> TrustedAgain(

@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Failures;
@@ -10,8 +11,6 @@ namespace AkkaHa.Core.Decisions.Failures;
 internal static class FalseProofs
 {
     private const string Alarm = "FALSE PROOF: ";
-
-    public static bool IsAlarm(string problem) => problem.StartsWith(Alarm, StringComparison.Ordinal);
 
     internal static RecordIncident? Of(ClusterState state, NodeRecord node, NodeReport report)
     {
@@ -43,13 +42,14 @@ internal static class FalseProofs
     /// <summary>
     /// A status message for each node that runs in a boot that was proven off, until it reboots or is lost.
     /// </summary>
-    public static IEnumerable<string> Problems(ClusterState state) =>
+    public static IEnumerable<Problem> Problems(ClusterState state) =>
         from node in state.Nodes.Values
         where node is { Condition: NodeCondition.Online, Proof: { Kind: ProofKind.Device or ProofKind.Operator } }
             && node.Proof.Boot == node.Admitted
-        select $"{Alarm}{node.Admitted} was proven off by {node.Proof!.By} but is running. "
+        let text = $"{Alarm}{node.Admitted} was proven off by {node.Proof!.By} but is running. "
             + $"Its guests' disks may have had two writers: check them. Find out what {node.Proof.By} really controls "
-            + $"('akkaha fence test {node.Name}'), fix it, and restart {node.Name}.";
+            + $"('akkaha fence test {node.Name}'), fix it, and restart {node.Name}."
+        select new Problem(ProblemKinds.FalseProof, node.Name.Value, text);
 
     // The self-fence bound proves only that the guests are dead; the host may stay up. A boot that was empty or left
     // cleanly may run guests again later.

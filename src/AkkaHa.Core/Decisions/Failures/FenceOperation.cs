@@ -237,7 +237,7 @@ internal sealed record FenceOperation(
     private Turn Suspect(int level, string objection, FenceView view)
     {
         var warning = $"{Names(level)} reports {Target} as off, but {objection}";
-        ImmutableList<FenceStep> steps = [new FenceStep.Report($"{warning}; or {Remedy(Target)}")];
+        ImmutableList<FenceStep> steps = [new FenceStep.Report($"{warning}; or {Remedy(Target)}", NeedsOperator: true)];
         if (Failed.Warning != warning)
             steps = steps.Insert(0, new FenceStep.Record(warning, IsExhausted: false));
         var next = With(level, Of(level) with { IsSuspect = true }) with { Failed = Failed with { Warning = warning } };
@@ -251,7 +251,7 @@ internal sealed record FenceOperation(
             ? $"{Target} has no fence device configured on {Self}"
             : FormattableString.Invariant($"every level failed; retrying in {Failed.Pause.TotalSeconds:0.#} s");
         var text = $"{status}{Failed.Last}; {Remedy(Target)}";
-        var steps = before.Add(new FenceStep.Report(text));
+        var steps = before.Add(new FenceStep.Report(text, NeedsOperator: true));
         if (!Failed.IsExhausted)
             steps = steps.Add(new FenceStep.Record(
                 $"{Target} could not be fenced, and its guests are waiting: {text}", IsExhausted: true));

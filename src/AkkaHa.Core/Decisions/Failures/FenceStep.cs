@@ -40,7 +40,7 @@ internal abstract record FenceStep
     /// <summary>Log that a device is no longer trusted.</summary>
     public sealed record Distrust(JudgeDevice Finding) : FenceStep;
 
-    public sealed record Report(string Text) : FenceStep;
+    public sealed record Report(string Text, bool NeedsOperator = false) : FenceStep;
 
     /// <summary>Record that a level has failed, or that all have.</summary>
     public sealed record Record(string Text, bool IsExhausted) : FenceStep;

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
@@ -57,11 +58,21 @@ internal sealed class FreezePermits
             where report is not null
             let others = report.Guests.Values
                 .Where(g => !g.IsReleased && MayStay(committed, node, g.Id)).Select(g => g.Id)
+            let guests = owned[node.Admitted].Union(awaited[node.Admitted]).Concat(others).ToImmutableSortedSet()
             select new FreezePermit(
-                report.Session, committed.ClusterId, position, node.Freeze!, node.HeartbeatSlot,
-                [.. owned[node.Admitted].Union(awaited[node.Admitted]), .. others])
-            { IsInMaintenance = node.Maintenance };
+                report.Session, committed.ClusterId, position, node.Freeze!, node.HeartbeatSlot, guests)
+            {
+                IsInMaintenance = node.Maintenance,
+                // An empty node keeps terms that suit the guests that it may get.
+                Storages = StoragesOf(committed, guests.IsEmpty ? committed.Resources.Keys : guests),
+            };
     }
+
+    private static ImmutableList<string> StoragesOf(ClusterState committed, IEnumerable<ResourceId> guests) =>
+    [
+        .. guests.SelectMany(id => committed.Resources.GetValueOrDefault(id)?.Running.Storages ?? [])
+            .Distinct().Order(StringComparer.Ordinal),
+    ];
 
     // HA starts an unmanaged guest nowhere else, and the source of a migration may still have to resume.
     private static bool MayStay(ClusterState committed, NodeRecord node, ResourceId id) =>

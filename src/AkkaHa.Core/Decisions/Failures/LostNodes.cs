@@ -66,6 +66,10 @@ internal static class LostNodes
                 + $"lease: {FenceOperation.Remedy(node.Name)}"
         : $"{node.Name} has neither a fence device nor an armed watchdog: {FenceOperation.Remedy(node.Name)}";
 
+    /// <summary>Whether only an operator's confirmation can end that wait.</summary>
+    public static bool NeedsOperator(NodeRecord node, bool isMember) =>
+        node.Fence is null && !(node.OutlivesProof && isMember) && !EndsByTime(node);
+
     private static bool IsFenceDue(ClusterState state, NodeRecord node, Observations seen, ManagerSettings settings) =>
         CanFence(state, node, settings) && !IsBack(node, seen, settings)
         && !MayBeRejoining(node, seen, settings) && !MayBeBooting(state, node, seen, settings);

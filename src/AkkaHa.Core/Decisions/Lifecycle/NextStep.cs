@@ -82,7 +82,8 @@ internal static class NextStep
             {
                 Failure = answer.Cause,
                 IsEarly = cause == ReleaseCause.Died && answer.Cause == FailureCause.Guest
-                    && StartFailures.IsEarly(resource, seen.Clock),
+                    && (StartFailures.IsEarly(resource, seen.Clock)
+                        || (!answer.IsShutDown && StartFailures.HasJustFailed(resource, seen.Clock))),
                 IsUntimed = answer.EndedEarlier,
                 IsMovedByHand = answer.IsMovedByHand,
                 At = seen.Clock,

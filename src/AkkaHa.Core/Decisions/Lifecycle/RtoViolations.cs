@@ -1,5 +1,6 @@
 using System.Globalization;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Lifecycle;
@@ -10,9 +11,12 @@ internal static class RtoViolations
     /// <summary>
     /// A message for each. <paramref name="clock"/> is null if the time is unknown or the state is stale.
     /// </summary>
-    public static IEnumerable<string> Problems(ClusterState state, DateTimeOffset? clock) =>
-        state.Resources.Values.Where(r => r is { IsWanted: true, Definition.Rto: not null })
-            .Select(r => Problem(r, clock)).OfType<string>();
+    public static IEnumerable<Problem> Problems(ClusterState state, DateTimeOffset? clock) =>
+        from resource in state.Resources.Values
+        where resource is { IsWanted: true, Definition.Rto: not null }
+        let text = Violation(resource, clock)
+        where text is not null
+        select new Problem(ProblemKinds.RtoMissed, $"{resource.Id}", text);
 
     /// <summary>The message if the last recovery exceeded the RTO; otherwise null.</summary>
     public static string? OfLast(ResourceRecord resource) => resource.LastAway is { } away && away > resource.Definition.Rto
@@ -24,7 +28,7 @@ internal static class RtoViolations
     internal static bool HasBecomeHealthy(ResourceRecord resource, GuestReport guest) =>
         resource.UnhealthySince is not null && guest is { State: GuestState.Running, IsStartingUp: false };
 
-    private static string? Problem(ResourceRecord resource, DateTimeOffset? clock)
+    private static string? Violation(ResourceRecord resource, DateTimeOffset? clock)
     {
         var runs = resource.Actual == ActualState.Started;
         var since = resource.UnhealthySince ?? (runs ? null : resource.AwaySince);

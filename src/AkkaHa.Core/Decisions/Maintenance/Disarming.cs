@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Maintenance;
@@ -18,8 +19,6 @@ internal sealed record LeaseRule(Session Session, bool IsArmed, long Index);
 internal static class Disarming
 {
     private const string Disarmed = "the cluster is disarmed";
-
-    public static bool IsInForce(string problem) => problem.StartsWith(Disarmed, StringComparison.Ordinal);
 
     public static ImmutableList<LeaseRule> Unacknowledged(ClusterState committed, Observations seen)
     {
@@ -47,7 +46,7 @@ internal static class Disarming
         select new RearmBoot(seen.ReportOf(node)!.Session, seen.ReportOf(node)!.ArmedAt);
 
     /// <summary>Status messages about the nodes' progress in disarming or arming.</summary>
-    public static IEnumerable<string> Problems(ClusterState state, Observations? seen)
+    public static IEnumerable<Problem> Problems(ClusterState state, Observations? seen)
     {
         var online = state.Nodes.Values.Where(n => n.IsOnline).ToList();
         if (!state.IsArmed)
@@ -55,18 +54,22 @@ internal static class Disarming
             var free = online.Where(n => seen?.ReportOf(n)?.LeaseFreeSince >= state.DisarmedSince).ToList();
             var unreachable = online.Except(free).Where(n => seen?.ReportOf(n) is null).ToList();
             var bound = online.Except(free).Except(unreachable).ToList();
-            yield return $"{Disarmed}: HA takes no action, and guests on {Names(free)} run without leases"
+            yield return new(ProblemKinds.Disarmed, Problem.WholeCluster,
+                $"{Disarmed}: HA takes no action, and guests on {Names(free)} run without leases"
                 + (bound.Count == 0 ? "" : $"; not yet disarmed: {Names(bound)}, whose guests still depend on leases")
-                + (unreachable.Count == 0 ? "" : $"; unreachable: {Names(unreachable)}, whose guests may depend on leases");
+                + (unreachable.Count == 0 ? "" : $"; unreachable: {Names(unreachable)}, whose guests may depend on leases"))
+            { Remedy = new("akkaha arm", "resume HA") };
             foreach (var node in bound.Where(n => seen!.ReportOf(n)!.ArmedAt > state.DisarmedSince))
-                yield return $"{node.Name} is still armed by an entry newer than this state log (for example, "
-                    + "after a restore). Restart its daemon; its guests keep running: systemctl restart akkaha";
+                yield return new(ProblemKinds.ArmingPending, node.Name.Value,
+                    $"{node.Name} is still armed by an entry newer than this state log (for example, "
+                    + "after a restore). Restart its daemon; its guests keep running: systemctl restart akkaha");
         }
 
         foreach (var node in state.Nodes.Values.Where(n => state.IsArmed
             && n is { LeaseFreeSince: not null, OutlivesProof: false, Condition: not NodeCondition.Offline }))
-            yield return $"{node.Name} may run guests without a lease: until it confirms that it is armed, "
-                + "only a fence device or an operator can prove it off";
+            yield return new(ProblemKinds.ArmingPending, node.Name.Value,
+                $"{node.Name} may run guests without a lease: until it confirms that it is armed, "
+                + "only a fence device or an operator can prove it off");
     }
 
     private static bool HasArmed(NodeRecord node, NodeReport report) =>

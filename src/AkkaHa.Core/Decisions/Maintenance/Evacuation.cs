@@ -13,9 +13,6 @@ namespace AkkaHa.Core.Decisions.Maintenance;
 /// </summary>
 internal static class Evacuation
 {
-    /// <summary>The concurrent moves per node. More would only share its bandwidth.</summary>
-    public const int MovesPerNode = 4;
-
     /// <summary>After this many failed migrations, a guest of a leaving node is restarted elsewhere instead.</summary>
     public const int MigrationTries = 3;
 
@@ -25,12 +22,7 @@ internal static class Evacuation
             && !state.Resources.Values.Any(r => r.ReturnTo is not null))
             yield break;
         var round = new PlacementRound(state, seen, settings) { IsForLiveMoves = true };
-        var moving = new Dictionary<NodeName, int>();
-        foreach (var (_, resource) in state.Resources)
-        {
-            if (resource.Actual is ActualState.Migrating or ActualState.Relocating && Source(resource) is { } from)
-                moving[from] = moving.GetValueOrDefault(from) + 1;
-        }
+        var moving = new MoveLimit(state, settings);
 
         foreach (var (_, resource) in state.Resources)
         {
@@ -49,7 +41,7 @@ internal static class Evacuation
 
     private static LogCommand? Running(
         ClusterState state, Observations seen, ResourceRecord resource, NodeRecord node, PlacementRound round,
-        Dictionary<NodeName, int> moving)
+        MoveLimit moving)
     {
         if (resource.Requested != RequestedState.Started || resource.Removed)
             return null;
@@ -62,9 +54,9 @@ internal static class Evacuation
 
     private static MoveResource? Away(
         ClusterState state, ResourceRecord resource, NodeRecord node, Observations seen, PlacementRound round,
-        Dictionary<NodeName, int> moving)
+        MoveLimit moving)
     {
-        if (seen.PausedMoves.Contains(resource.Id) || moving.GetValueOrDefault(node.Name) >= MovesPerNode)
+        if (seen.PausedMoves.Contains(resource.Id) || !moving.AllowsLeaving(node.Name))
             return null;
         // After a failed move, try another target.
         var free = MoveChecks.Placeable(resource) with
@@ -77,7 +69,8 @@ internal static class Evacuation
         var isDoomed = node.Leaving is not null || node.Condemned is not null;
         if ((live ?? (isDoomed ? round.Fork(state).Best(free, out _) : null)) is not { } target || target.Name == node.Name)
             return null;
-        moving[node.Name] = moving.GetValueOrDefault(node.Name) + 1;
+        if (!moving.TryTake(target.Name, resource))
+            return null;
         round.Reserve(resource, target.Name);
         var isRestarted = live is null || (node.Leaving is not null && resource.FailedMoves >= MigrationTries);
         var kind = isRestarted ? MoveKind.Relocate : MoveKind.Migrate;
@@ -97,11 +90,11 @@ internal static class Evacuation
 
     private static LogCommand? Back(
         ClusterState state, ResourceRecord resource, NodeRecord node, NodeName home, Observations seen,
-        PlacementRound round, Dictionary<NodeName, int> moving)
+        PlacementRound round, MoveLimit moving)
     {
         if (node.Name == home || !state.Nodes.TryGetValue(home, out var back) || !ClusterState.ReturnsAfterMaintenance(resource))
             return new ForgetReturn(resource.Id);
-        if (!back.IsOnline || back.IsEvacuated || moving.GetValueOrDefault(node.Name) >= MovesPerNode
+        if (!back.IsOnline || back.IsEvacuated || !moving.AllowsLeaving(node.Name) || round.IsCutOff(resource, home)
             || seen.PausedMoves.Contains(resource.Id))
             return null;
         // A drill that is stopped early cannot remove its fault at once, and the node is online until that is detected.
@@ -113,14 +106,11 @@ internal static class Evacuation
         // A unit returns together: a guest that went alone would be moved back by the affinity rule.
         if (!canUnitReturn)
             return null;
-        if (round.UnitRefusal(MoveChecks.Placeable(resource), home) is not null)
+        if (round.UnitRefusal(MoveChecks.Placeable(resource), home) is not null || !moving.TryTake(home, resource))
             return null;
-        moving[node.Name] = moving.GetValueOrDefault(node.Name) + 1;
         round.Reserve(resource, home);
         return new MoveResource(resource.Id, home, MoveKind.Migrate, $"{home} is back");
     }
 
     private static bool IsOn(ResourceRecord resource, NodeName node) => resource.Owner?.Node == node || resource.PreferredNode == node;
-
-    private static NodeName? Source(ResourceRecord resource) => resource.Migration?.Source.Node ?? resource.Owner?.Node;
 }

@@ -27,12 +27,14 @@ internal static class Evacuations
             : null;
         if (what is null || !node.IsOnline || node is { Leaving: null, Maintenance: false, Condemned: null })
             return what;
-        var left = Left(state, node)
-            .Union(report?.Guests.Values.Where(guest => !guest.IsReleased).Select(guest => guest.Id) ?? []).ToList();
+        var left = Remaining(state, node, report).ToList();
         var named = left.Take(5)
             .Select(id => MigrationText.Progress(report?.Of(id)) is { } sent ? $"{id} ({sent})" : id.ToString());
         return left.Count == 0
             ? $"{what}; empty"
             : $"{what}; still there: {string.Join(", ", named)}{(left.Count > 5 ? $" and {left.Count - 5} more" : "")}";
     }
+
+    public static IEnumerable<ResourceId> Remaining(ClusterState state, NodeRecord node, NodeReport? report) =>
+        Left(state, node).Union(report?.Guests.Values.Where(guest => !guest.IsReleased).Select(guest => guest.Id) ?? []);
 }

@@ -14,7 +14,11 @@ internal static class Failback
 {
     public static IEnumerable<MoveResource> Decide(ClusterState state, Observations seen, PlacementSettings settings)
     {
+        bool IsReady(ResourceRecord guest, NodeName target, PlacementRound placement) =>
+            HasSettled(state.Nodes[target], seen, settings) && !placement.IsCutOff(guest, target);
+
         PlacementRound? round = null;
+        MoveLimit? limit = null;
         foreach (var (_, resource) in state.Resources)
         {
             // This runs for every resource in every pass, and nearly always skips it.
@@ -22,8 +26,11 @@ internal static class Failback
                 || !HasBetter(state, group, resource.Owner!.Value.Node) || !state.Affinity.UnitOf(resource.Id).IsEmpty)
                 continue;
             round ??= new PlacementRound(state, seen, settings) { IsForLiveMoves = true };
+            limit ??= new MoveLimit(state, settings);
             if (round.Best(MoveChecks.Placeable(resource), out _) is not { } better
                 || Rank.PriorityOf(group, better.Name) >= Rank.PriorityOf(group, resource.Owner!.Value.Node))
+                continue;
+            if (!IsReady(resource, better.Name, round) || !limit.TryTake(better.Name, resource))
                 continue;
             round.Reserve(resource, better.Name);
             yield return Move(state, resource, better.Name);
@@ -38,8 +45,11 @@ internal static class Failback
             if (!mayMoveTogether || !HasBetter(state, members))
                 continue;
             round ??= new PlacementRound(state, seen, settings) { IsForLiveMoves = true };
+            limit ??= new MoveLimit(state, settings);
             if (round.BestForUnit(members[0]) is not { } target
                 || Sum(state, members, target) >= Sum(state, members, members[0].Owner!.Value.Node))
+                continue;
+            if (!IsReady(members[0], target, round) || !limit.TryTake(target, members))
                 continue;
             foreach (var member in members)
             {
@@ -47,6 +57,15 @@ internal static class Failback
                 yield return Move(state, member, target);
             }
         }
+    }
+
+    // A host that has failed may fail again, and would take the returned guests down a second time.
+    private static bool HasSettled(NodeRecord node, Observations seen, PlacementSettings settings)
+    {
+        if (node.Losses.IsEmpty || !seen.ReachedSince.TryGetValue(node.Name, out var since))
+            return true;
+        var recent = node.Losses.Count(at => seen.Clock - at < Quarantine.Window);
+        return seen.Now - since >= settings.SettleTime * Math.Max(1, recent);
     }
 
     private static bool MayGoBack(ClusterState state, ResourceRecord resource, Observations seen) =>

@@ -51,7 +51,9 @@ public sealed record PlacementDecision(ResourceId Resource, Candidate? Chosen, I
         : Reason(Chosen.Node, Chosen.Rank, Group));
 
     /// <summary>Why a node was chosen, as a sentence.</summary>
-    public static string Reason(NodeName node, Rank rank, GroupName? group)
+    public static string Reason(NodeName node, Rank rank, GroupName? group) => $"{node}: {Because(rank, group)}";
+
+    internal static string Because(Rank rank, GroupName? group)
     {
         var preferred = group is null ? ""
             : rank.Priority >= Rank.OutOfGroup ? $"no node of group {group} can run it, and "
@@ -59,6 +61,9 @@ public sealed record PlacementDecision(ResourceId Resource, Candidate? Chosen, I
         var where = rank.Away == 0 ? "it ran there last"
             : rank.AtHome > 0 ? "the guests it is kept together with ran there last"
             : FormattableString.Invariant($"it has the fewest guests ({rank.Running}) of the best nodes");
-        return $"{node}: {preferred}{where}{(rank.Failed > 0 ? ", though a start failed there" : "")}";
+        var drawback = rank.IsCutOff ? ", though it has no uplink there"
+            : rank.Failed > 0 ? ", though a start failed there"
+            : "";
+        return preferred + where + drawback;
     }
 }

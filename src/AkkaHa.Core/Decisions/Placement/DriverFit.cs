@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Placement;
@@ -41,7 +42,7 @@ internal static class DriverFit
                 continue;
             var reasons = others.GroupBy(other => other.Refusal, other => other.Node)
                 .Select(nodes => $"{string.Join(", ", nodes)}: {nodes.Key}.");
-            var guest = resource.Definition.Name is { Length: > 0 } name ? $"{id} ({name})" : id.ToString();
+            var guest = GuestTitles.Of(resource.Definition);
             var why = driver.BoundBecause ?? string.Join(' ', reasons);
             found = found.Add(id, $"{guest} cannot fail over: no other node can run it. {why}");
         }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Placement;
@@ -22,13 +23,13 @@ internal static class FailoverForecast
     /// <summary>The forecast for operators, which also considers quorum and fencing.</summary>
     public static ImmutableList<FailoverTarget> Explained(
         ClusterState state, Observations seen, PlacementSettings settings,
-        ImmutableSortedSet<NodeName> silent, ImmutableSortedSet<NodeName> fenceable)
+        ImmutableSortedSet<NodeName> silent, IReadOnlyDictionary<NodeName, IEnumerable<IEnumerable<string>>> fenceLevels)
     {
         var obstacles = state.Nodes.Values.ToDictionary(node => node.Name, Obstacle);
         return
         [
             .. from target in Of(state, new PlacementRound(state, seen, settings), MostExplained)
-               let obstacle = obstacles[state.Resources[target.Id].Owner!.Value.Node]
+               let obstacle = obstacles[state.Resources[target.Id].Owner!.Value.Node] ?? FaultOf(target, seen)
                select obstacle is null ? target : new FailoverTarget(target.Id, null, obstacle),
         ];
 
@@ -38,8 +39,7 @@ internal static class FailoverForecast
                 return "the cluster is disarmed";
             if (state.Configuration?.IsMajority(seen.Reached.Except(silent).Remove(node.Name)) != true)
                 return $"the cluster would lose quorum without {node.Name}";
-            var canBeFenced = node.Terms.IsArmed || fenceable.Contains(node.Name);
-            return canBeFenced ? null : $"{node.Name} has no trusted fence device or watchdog";
+            return node.Terms.IsArmed ? null : FencingObstacle(node.Name, fenceLevels[node.Name], seen);
         }
     }
 
@@ -60,6 +60,27 @@ internal static class FailoverForecast
                 yield return new(guest.Id, target, target is null ? Problem(round, guest, node.Key, explained-- > 0) : "");
             }
         }
+    }
+
+    private static string? FaultOf(FailoverTarget guest, Observations seen)
+    {
+        if (guest.Target is not { } node)
+            return null;
+        var report = seen.Reports[node];
+        if (report.DeadUplinks.TryGetValue(guest.Id, out var link))
+            return $"it would restart on {node}, where {link} has no uplink";
+        return report.IsHypervisorDown ? $"it would restart on {node}, whose hypervisor does not work" : null;
+    }
+
+    private static string? FencingObstacle(NodeName node, IEnumerable<IEnumerable<string>> levels, Observations seen)
+    {
+        // Only the other nodes would use the devices, and a host often cannot reach its own BMC.
+        var failed = seen.Reports.Remove(node).Values.SelectMany(report => report.Problems)
+            .Where(problem => problem.Kind == ProblemKinds.FenceDeviceFailed && problem.Node == node)
+            .Select(problem => problem.Subject).Distinct().ToList();
+        return !levels.Any() ? $"{node} has no trusted fence device or watchdog"
+            : levels.Any(level => !level.Any(failed.Contains)) ? null
+            : $"{node} cannot be fenced: {string.Join(", ", failed)} failed its test";
     }
 
     private static string Problem(PlacementRound round, ResourceRecord guest, NodeName failed, bool explains)

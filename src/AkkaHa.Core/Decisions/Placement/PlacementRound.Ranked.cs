@@ -7,6 +7,13 @@ namespace AkkaHa.Core.Decisions.Placement;
 /// <content>Ranks a node for a resource.</content>
 internal sealed partial class PlacementRound
 {
+    /// <summary>Whether a guest or a member of its unit would have no uplink on a node.</summary>
+    internal bool IsCutOff(ResourceRecord resource, NodeName node) => IsCutOff(resource, _byName[node]);
+
+    private bool IsCutOff(ResourceRecord resource, NodeSlot slot) =>
+        slot.Report is { DeadUplinks: { IsEmpty: false } dead }
+        && (dead.ContainsKey(resource.Id) || _state.Affinity.UnitOf(resource.Id).Any(dead.ContainsKey));
+
     private Rank RankOf(ResourceRecord resource, NodeSlot slot, RuleView view, ResourceGroup? group)
     {
         var priority = Rank.PriorityOf(group, slot.Name);
@@ -32,7 +39,10 @@ internal sealed partial class PlacementRound
 
         return new Rank(
             partial, failed, priority, absent, view.SoftOn(slot.Index), resource.LastNode == slot.Name ? 0 : 1,
-            slot.Running - (Occupies(resource, slot) ? 1 : 0), atHome);
+            slot.Running - (Occupies(resource, slot) ? 1 : 0), atHome)
+        {
+            IsCutOff = IsCutOff(resource, slot),
+        };
     }
 
     private bool HasFailedOn(ResourceRecord resource, NodeSlot slot) =>

@@ -127,7 +127,7 @@ public sealed class Plan
             return null;
         if (StartCheck.Migrated(guest) is { } migrated)
             return new ParkResource(guest.Id, migrated.Describe());
-        var reason = PlacementDecision.Reason(slot.Name, rank, guest.Definition.Group);
+        var reason = PlacementDecision.Because(rank, guest.Definition.Group);
         return new PlaceStart(guest.Id, slot.Node.Session!.Value, reason);
     }
 }

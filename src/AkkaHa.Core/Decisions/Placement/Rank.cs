@@ -18,10 +18,15 @@ public readonly record struct Rank(
     /// <summary>The priority of a node outside the group. A sum of thousands does not overflow.</summary>
     public const long OutOfGroup = 1L << 40;
 
+    /// <summary>Whether the resource or a member of its unit would have no uplink there. Compared first.</summary>
+    internal bool IsCutOff { get; init; }
+
     /// <inheritdoc />
     public int CompareTo(Rank other)
     {
-        var order = Partial.CompareTo(other.Partial);
+        var order = IsCutOff.CompareTo(other.IsCutOff);
+        if (order == 0)
+            order = Partial.CompareTo(other.Partial);
         if (order == 0)
             order = Failed.CompareTo(other.Failed);
         if (order == 0)

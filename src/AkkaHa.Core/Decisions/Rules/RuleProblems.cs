@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.Nodes;
 
@@ -8,10 +9,11 @@ namespace AkkaHa.Core.Decisions.Rules;
 internal static class RuleProblems
 {
     /// <summary>A message for each problem, rules first.</summary>
-    public static IEnumerable<string> Of(ClusterState state)
+    public static IEnumerable<Problem> Of(ClusterState state)
     {
         foreach (var contradiction in Contradictions.Of(state))
-            yield return $"{contradiction}: no placement can satisfy these rules";
+            yield return new(ProblemKinds.RuleViolated, Problem.WholeCluster,
+                $"{contradiction}: no placement can satisfy these rules");
         foreach (var rule in state.Affinity)
         {
             var places = rule.Resources.Select(id => state.Resources.GetValueOrDefault(id)).OfType<ResourceRecord>()
@@ -19,11 +21,13 @@ internal static class RuleProblems
                 .GroupBy(r => r.Owner!.Value.Node)
                 .ToList();
             if (rule.Kind == AffinityKind.Apart && places.FirstOrDefault(p => p.Count() > 1) is { } shared)
-                yield return $"affinity {rule.Name} ({Strictness(rule)} apart) is violated: "
-                    + $"{string.Join(" and ", shared.Select(r => r.Id))} are both on {shared.Key}";
+                yield return new(ProblemKinds.RuleViolated, rule.Name.Value,
+                    $"affinity {rule.Name} ({Strictness(rule)} apart) is violated: "
+                    + $"{string.Join(" and ", shared.Select(r => r.Id))} are both on {shared.Key}");
             else if (rule.Kind == AffinityKind.Together && places.Count > 1)
-                yield return $"affinity {rule.Name} ({Strictness(rule)} together) is violated: "
-                    + $"its resources are on {string.Join(" and ", places.Select(p => p.Key).Order())}";
+                yield return new(ProblemKinds.RuleViolated, rule.Name.Value,
+                    $"affinity {rule.Name} ({Strictness(rule)} together) is violated: "
+                    + $"its resources are on {string.Join(" and ", places.Select(p => p.Key).Order())}");
         }
 
         var used = new HashSet<GroupName>();
@@ -34,17 +38,20 @@ internal static class RuleProblems
             if (state.GroupOf(resource.Definition) is { } group)
             {
                 if (used.Add(group.Name) && !group.Nodes.Keys.Any(n => state.Nodes.TryGetValue(n, out var node) && node.IsOnline))
-                    yield return $"group {group.Name} has no online node ({string.Join(", ", group.Nodes.Keys)})"
-                        + (group.Restricted ? ", and its resources cannot run elsewhere" : "");
+                    yield return new(ProblemKinds.RuleViolated, group.Name.Value,
+                        $"group {group.Name} has no online node ({string.Join(", ", group.Nodes.Keys)})"
+                        + (group.Restricted ? ", and its resources cannot run elsewhere" : ""));
                 if (group.Restricted && resource.Owner is { } owner && !group.Nodes.ContainsKey(owner.Node))
-                    yield return $"{resource.Id} is on {owner.Node}, which is not in its restricted group {group.Name}";
+                    yield return new(ProblemKinds.RuleViolated, group.Name.Value,
+                        $"{resource.Id} is on {owner.Node}, which is not in its restricted group {group.Name}");
             }
 
             if (resource.Requested == RequestedState.Ignored)
             {
-                yield return $"{resource.Id} is ignored" + (resource.RequestEnd is { } end
+                yield return new(ProblemKinds.GuestIgnored, $"{resource.Id}",
+                    $"{resource.Id} is ignored" + (resource.RequestEnd is { } end
                     ? FormattableString.Invariant($" until {end.Until:yyyy-MM-dd HH:mm:ss} UTC")
-                    : " indefinitely") + ": HA does not keep it running";
+                    : " indefinitely") + ": HA does not keep it running");
             }
         }
     }

@@ -17,6 +17,7 @@ internal static class RuleRepair
         if (state.Affinity.Count == 0 && !state.Groups.Values.Any(g => g.Restricted))
             yield break;
         PlacementRound? round = null;
+        MoveLimit? limit = null;
         foreach (var unit in state.Affinity.Units)
         {
             var running = unit.Select(id => state.Resources.GetValueOrDefault(id)).OfType<ResourceRecord>()
@@ -25,7 +26,8 @@ internal static class RuleRepair
             if (running.Count == 0 || !running.All(r => IsSettled(r, seen)) || !IsBroken(state, running))
                 continue;
             round ??= new PlacementRound(state, seen, settings) { IsForLiveMoves = true };
-            if (round.BestForUnit(running[0]) is not { } target)
+            limit ??= new MoveLimit(state, settings);
+            if (round.BestForUnit(running[0]) is not { } target || !limit.TryTake(target, running))
                 continue;
             foreach (var member in running.Where(r => r.Owner!.Value.Node != target))
             {
@@ -43,7 +45,10 @@ internal static class RuleRepair
             if (!IsSettled(resource, seen) || !state.Affinity.UnitOf(resource.Id).IsEmpty || Breaks(state, resource) is not { } why)
                 continue;
             round ??= new PlacementRound(state, seen, settings) { IsForLiveMoves = true };
+            limit ??= new MoveLimit(state, settings);
             if (round.Best(MoveChecks.Placeable(resource), out _) is not { } slot || slot.Name == resource.Owner!.Value.Node)
+                continue;
+            if (!limit.TryTake(slot.Name, resource))
                 continue;
             round.Reserve(resource, slot.Name);
             yield return Move(resource, slot.Name, why);

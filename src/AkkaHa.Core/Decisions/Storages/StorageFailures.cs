@@ -1,6 +1,7 @@
 using AkkaHa.Core.Decisions.Moves;
 using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Storages;
@@ -58,10 +59,10 @@ internal static class StorageFailures
     /// Messages about guests that remain on a node without their storage, and about nodes that accept no guests because
     /// of a lost storage.
     /// </summary>
-    public static IEnumerable<string> Problems(ClusterState state, Observations seen) =>
+    public static IEnumerable<Problem> Problems(ClusterState state, Observations seen) =>
         LeftGuests(state, seen).Concat(UnfitNodes(state, seen));
 
-    private static IEnumerable<string> UnfitNodes(ClusterState state, Observations seen) =>
+    private static IEnumerable<Problem> UnfitNodes(ClusterState state, Observations seen) =>
         from node in state.Nodes.Values
         where node.IsOnline && seen.ReportOf(node) is not null
         from storage in seen.ReportOf(node)!.Storages
@@ -71,17 +72,19 @@ internal static class StorageFailures
         where !Stranded(state, seen, all: true).Any(
             stranded => stranded.Storage == storage.Key && stranded.Resource.Owner?.Node == node.Name)
         let failure = storage.Value.RecordsFail ? "cannot keep owner records for" : "cannot access"
-        select $"{node.Name} {failure} storage {storage.Key}, so it accepts no guest with a disk there. "
-            + "Run 'akkaha storage status' for details";
+        let text = $"{node.Name} {failure} storage {storage.Key}, so it accepts no guest with a disk there. "
+            + "Run 'akkaha storage status' for details"
+        select new Problem(ProblemKinds.StorageDown, storage.Key, text) { Node = node.Name };
 
-    private static IEnumerable<string> LeftGuests(ClusterState state, Observations seen) =>
+    private static IEnumerable<Problem> LeftGuests(ClusterState state, Observations seen) =>
         from stranded in Stranded(state, seen, all: true)
         let resource = stranded.Resource
-        select $"{resource.Id} remains on {resource.Owner!.Value.Node}, which cannot access storage "
+        let text = $"{resource.Id} remains on {resource.Owner!.Value.Node}, which cannot access storage "
             + $"{stranded.Storage}: "
             + (resource.Definition.OnStorageFailure == StorageFailurePolicy.Nothing
                 ? "its on-storage-failure is nothing"
-                : "no other node can run it now");
+                : "no other node can run it now")
+        select new Problem(ProblemKinds.GuestWithoutStorage, $"{resource.Id}", text) { Node = resource.Owner?.Node };
 
     private static IEnumerable<(ResourceRecord Resource, string Storage)> Stranded(
         ClusterState state, Observations seen, bool all = false)

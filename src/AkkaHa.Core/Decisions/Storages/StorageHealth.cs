@@ -13,6 +13,10 @@ internal sealed record StorageEvent(bool IsGood, string Text);
 /// </summary>
 internal sealed record StorageHealth(NodeName Node, string Storage, bool IsShared)
 {
+    // A qcow2 image grows by clusters of up to this size.
+    private const long FullBelowBytes = 2 << 20;
+    private const int HysteresisPercent = 2;
+
     /// <summary>Null before the first probe.</summary>
     public bool? IsAvailable { get; private init; }
 
@@ -30,9 +34,12 @@ internal sealed record StorageHealth(NodeName Node, string Storage, bool IsShare
     {
         IsJustBack = BackSince is not null,
         RecordsFail = IsAvailable == true && RecordProblem is not null,
+        Space = Space,
     };
 
     private string? RecordProblem { get; init; }
+
+    private StorageSpace Space { get; init; }
 
     // Whether it has been down long enough for on-storage-failure to apply.
     private bool HasFailed { get; init; }
@@ -68,6 +75,7 @@ internal sealed record StorageHealth(NodeName Node, string Storage, bool IsShare
             LastGood = probe.Succeeded ? probe : LastGood,
             LastError = probe.Error ?? probe.RecordProblem ?? LastError,
             RecordProblem = probe.Succeeded ? probe.RecordProblem : RecordProblem,
+            Space = SpaceAfter(probe, settings),
             Successes = successes,
             Failures = failures,
             DownSince = downSince,
@@ -87,6 +95,16 @@ internal sealed record StorageHealth(NodeName Node, string Storage, bool IsShare
                 IsGood: false,
                 $"{Node} cannot probe the storage {Storage}; no guest that uses it is placed there until it can: {why}")]
             : []);
+
+    private StorageSpace SpaceAfter(ProbeResult probe, ProbeSettings settings)
+    {
+        if (probe is not { TotalBytes: > 0 and var total, UsedBytes: { } used })
+            return Space;
+        var limit = settings.WarnPercent - (Space == StorageSpace.Enough ? 0 : HysteresisPercent);
+        return 100.0 * used / total < limit ? StorageSpace.Enough
+            : total - used < FullBelowBytes ? StorageSpace.Full
+            : StorageSpace.Low;
+    }
 
     private IEnumerable<StorageEvent> EventsSince(StorageHealth before, ProbeSettings settings)
     {

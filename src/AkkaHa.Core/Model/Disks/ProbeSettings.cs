@@ -20,4 +20,7 @@ public sealed record ProbeSettings
     /// detect whether they have lost it too.
     /// </summary>
     public TimeSpan FailAfter { get; init; } = TimeSpan.FromSeconds(15);
+
+    /// <summary>The use, in percent, from which a storage is reported as almost full.</summary>
+    public int WarnPercent { get; init; } = 90;
 }

@@ -16,4 +16,14 @@ public readonly record struct StorageSight(bool IsUp, bool IsShared = true, bool
 
     /// <summary>Whether the node's running guests reach it.</summary>
     internal bool IsReachable => IsUp || RecordsFail;
+
+    internal StorageSpace Space { get; init; }
+}
+
+/// <summary>How much of a storage is free. A storage of unknown size has enough.</summary>
+internal enum StorageSpace
+{
+    Enough,
+    Low,
+    Full,
 }

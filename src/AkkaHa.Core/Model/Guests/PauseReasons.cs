@@ -20,7 +20,7 @@ internal static class PauseReasons
         Standstill.Paused => $"it is paused on {node}: it was suspended manually; resume it there",
         Standstill.Asleep => $"it is asleep on {node}: it suspended itself to RAM and resumes when woken",
         Standstill.DiskError =>
-            $"it is paused on {node} by a disk error: check the storage and its free space, then resume it there",
+            $"it is paused on {node} by a disk error: it resumes once its storage works and has free space",
         Standstill.Watchdog => $"it is paused on {node} by its own watchdog: inspect it, then resume or reset it",
         Standstill.Leaving =>
             $"a manual migration paused it on {node}. If it has run on the other host, destroy this copy; "

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model.Guests;
+using AkkaHa.Core.Model.Problems;
 
 namespace AkkaHa.Core.Model;
 
@@ -242,6 +243,8 @@ public sealed record NodeReport(
             Storages = other.Storages,
             Guests = other.Guests,
             Concerns = other.Concerns,
+            Problems = other.Problems,
+            DeadUplinks = other.DeadUplinks,
             SecondCopies = other.SecondCopies,
             KilledUnjoined = other.KilledUnjoined,
             MovedByHand = other.MovedByHand,
@@ -250,6 +253,7 @@ public sealed record NodeReport(
         && CannotReceive.SequenceEqual(other.CannotReceive) && Replicas.SequenceEqual(other.Replicas)
         && KilledUnjoined.SequenceEqual(other.KilledUnjoined) && MovedByHand.SequenceEqual(other.MovedByHand)
         && SecondCopies.SequenceEqual(other.SecondCopies) && Concerns.SequenceEqual(other.Concerns)
+        && Problems.SequenceEqual(other.Problems) && DeadUplinks.SequenceEqual(other.DeadUplinks)
         && Storages.SequenceEqual(other.Storages) && Guests.Values.SequenceEqual(other.Guests.Values);
 
     /// <summary>The node's self-fence parameters.</summary>
@@ -277,6 +281,21 @@ public sealed record NodeReport(
 
     /// <summary>The problems that need an operator, one sentence each.</summary>
     public ImmutableList<string> Concerns { get; init; } = [];
+
+    /// <summary>The <see cref="Concerns"/> as data; empty from a version before 0.3.0.</summary>
+    internal ImmutableList<Problem> Problems { get; init; } = [];
+
+    internal bool IsHypervisorDown => Problems.Exists(problem => problem.Kind == ProblemKinds.HypervisorDown);
+
+    /// <summary>The guests that would be cut off from their network here, each with the bridge or interface.</summary>
+    internal ImmutableSortedDictionary<ResourceId, string> DeadUplinks { get; init; } =
+        ImmutableSortedDictionary<ResourceId, string>.Empty;
+
+    /// <summary>Whether <see cref="DeadUplinks"/> is known.</summary>
+    internal bool HasCheckedUplinks { get; init; }
+
+    /// <summary>The id of the node's last boot that ended with an orderly shutdown; empty if there was none.</summary>
+    internal string LastShutDownBoot { get; init; } = "";
 
     /// <summary>The guests that the node killed because they ran before its boot had a lease.</summary>
     public ImmutableList<ResourceId> KilledUnjoined { get; init; } = [];

@@ -22,6 +22,15 @@ internal static class StartFailures
     /// </summary>
     public static readonly TimeSpan Probation = TimeSpan.FromSeconds(30);
 
+    /// <summary>A crash this soon after the last failure continues a crash loop, even after the probation.</summary>
+    public static readonly TimeSpan CrashWindow = TimeSpan.FromMinutes(5);
+
+    public static bool HasJustFailed(ResourceRecord resource, DateTimeOffset now) =>
+        resource.FailedAt is { } at && at <= now && now - at < CrashWindow;
+
+    public static bool IsCrashLoop(ResourceRecord resource, DateTimeOffset now) =>
+        resource.EarlyEnds > 1 && HasJustFailed(resource, now);
+
     /// <summary>Whether a guest that exits now is still in its probation.</summary>
     public static bool IsEarly(ResourceRecord resource, DateTimeOffset now) =>
         resource.StartedAt is { } at && at <= now && now - at < Probation;

@@ -15,7 +15,7 @@ namespace AkkaHa.Devices.Hypervisors;
 /// <inheritdoc cref="IVmHost" />
 public sealed class VmHost
     : IVmHost, IMigrationHost, IDirectHandOver, IGuestHost, IGuestSearch, ICopyFinder, IGuestFinder, IGuestRepair,
-        IAsyncDisposable
+        IDiskErrorRecovery, IAsyncDisposable
 {
     private readonly IHypervisor _hypervisor;
     private readonly Departures _outgoing;
@@ -116,6 +116,15 @@ public sealed class VmHost
         VmDefinition definition, Token token, CancellationToken cancellationToken) =>
         _starter.ContinueIncomingAsync(definition, token: null, cancellationToken);
 
+    async Task<string?> IDiskErrorRecovery.RetryIoAsync(ResourceId id, CancellationToken cancellationToken)
+    {
+        using var admission = _gate.Admit(cancellationToken);
+        return admission is not null && _hypervisor is IDiskErrorRecovery driver
+            && _gate.Begin(admission, abort => driver.RetryIoAsync(id, abort)) is { } retry
+                ? await retry.ConfigureAwait(false)
+                : null;
+    }
+
     /// <inheritdoc />
     public Task<StopOutcome> StopAsync(
         ResourceId id, TimeSpan timeout, CancellationToken cancellationToken = default) =>
@@ -189,11 +198,16 @@ public sealed class VmHost
     public void LeaveAlone(Func<ResourceId, bool> isLeftAlone) => (_hypervisor as IGuestRepair)?.LeaveAlone(isLeftAlone);
 
     /// <inheritdoc />
-    public IDisposable Watch(Action<GuestExit> onExit) =>
-        new Subscriptions(_hypervisor.Watch(exit => onExit(WithManualMigration(exit))), _catalog.Unmanaged.Watch(onExit));
+    public IDisposable Watch(Action<GuestExit> onExit) => new Subscriptions(
+        _hypervisor.Watch(exit => onExit(WithOomKill(WithManualMigration(exit)))), _catalog.Unmanaged.Watch(onExit));
 
     /// <summary>Disposes the driver; the guests keep running.</summary>
     public ValueTask DisposeAsync() => _hypervisor.DisposeAsync();
+
+    private static GuestExit WithOomKill(GuestExit exit) =>
+        exit is { Reason: GuestExitReason.Crashed, ProcessId: > 0 } && KernelLog.ShowsOomKill(exit.ProcessId)
+            ? exit with { Detail = $"{exit.Detail} The host ran out of memory, and its OOM killer killed the guest." }
+            : exit;
 
     // A command does not know why its guest is gone.
     private GuestExit WithManualMigration(GuestExit exit) =>

@@ -158,6 +158,15 @@ internal sealed class GuestLifecycle(
             .ConfigureAwait(false)).Problem is { } problem ? $"{id} cannot be reset: {problem}"
         : null;
 
+    public async Task<string?> RetryIoAsync(ResourceId id, CancellationToken cancellationToken)
+    {
+        if (table.Find(id) is not { } guest
+            || !await monitor.IsPausedByDiskErrorAsync(guest, cancellationToken).ConfigureAwait(false))
+            return null;
+        var resumed = virsh.RunAsync(settings.Timeouts.Command, cancellationToken, "resume", guest.Domain);
+        return (await resumed.ConfigureAwait(false)).Problem;
+    }
+
     private VirshSession? TakeSession(ResourceId id) => _sessions.TryRemove(id, out var session) ? session : null;
 
     // libvirt may have become unreachable just after it resumed the guest.

@@ -101,6 +101,10 @@ internal sealed class GuestMonitor(
         }
     }
 
+    public async Task<bool> IsPausedByDiskErrorAsync(LibvirtGuest guest, CancellationToken cancellationToken) =>
+        await AskQemuAsync(guest, settings.Timeouts.Command, cancellationToken).ConfigureAwait(false) == RunState.Paused
+        && guest.PauseReason == Standstill.DiskError;
+
     // A list of all domains waits for each one that is in a slow hook, but a list by name fails if one is unknown.
     private async Task<VirshAnswer> StatesAsync(IEnumerable<Guid> domains, CancellationToken cancellationToken)
     {

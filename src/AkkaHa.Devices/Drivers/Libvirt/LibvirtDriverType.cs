@@ -21,7 +21,7 @@ internal sealed class LibvirtDriverType : DriverType
         : base(DomainBundle.Driver)
     {
         Setup = new LibvirtSetup();
-        Acceleration = Acceleration.NodeSetting;
+        Acceleration = Acceleration.GuestSetting;
         CanBypassGuard = false;
         HasKnownCephClients = true;
         AlwaysLocksImages = true;

@@ -1,5 +1,6 @@
 using System.Xml.Linq;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Drivers.Libvirt;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
@@ -16,7 +17,8 @@ namespace AkkaHa.Devices.Hypervisors.Libvirt;
 /// hardware record runs as a transient domain that is generated from that record.
 /// </summary>
 public sealed class LibvirtHypervisor
-    : IHypervisor, IGuestControl, ILiveMigration, ILiveMoveCheck, IGuestFinder, ICopyFinder
+    : IHypervisor, IGuestControl, ILiveMigration, ILiveMoveCheck, IGuestFinder, ICopyFinder, IDiskErrorRecovery,
+        IDriverReports
 {
     private readonly LibvirtSettings _settings;
     private readonly Virsh _virsh;
@@ -27,13 +29,16 @@ public sealed class LibvirtHypervisor
     private readonly DomainFinder _finder;
     private readonly AutostartGuard _autostart;
     private readonly Func<HostCheck> _newCheck;
+    private readonly LibvirtHealth _health;
+    private readonly DomainClient _client;
 
     /// <summary>Creates the driver. It finds the guests of an earlier daemon in the process table.</summary>
     public LibvirtHypervisor(LibvirtSettings settings, IToolRunner tools, TimeProvider time)
     {
         _settings = settings;
-        _virsh = new Virsh(settings.Uri, tools);
-        var client = new DomainClient(_virsh, settings.Timeouts.Spawn);
+        _health = new LibvirtHealth(settings.Node, time);
+        _virsh = new Virsh(settings.Uri, tools, _health);
+        var client = _client = new DomainClient(_virsh, settings.Timeouts.Spawn);
         var files = new LibvirtFiles(settings);
         var store = new DomainStore(settings, client, files, time);
         var marks = new MigrationMarks(settings.RunDirectory);
@@ -57,6 +62,8 @@ public sealed class LibvirtHypervisor
 
     /// <inheritdoc />
     public IDefinitionStore Definitions { get; }
+
+    string? IDriverReports.Outage => _health.Outage;
 
     internal string Uri => _settings.Uri;
 
@@ -88,6 +95,14 @@ public sealed class LibvirtHypervisor
     public Task<IReadOnlyDictionary<ResourceId, string>> CheckAsync(
         IReadOnlyList<VmDefinition> guests, CancellationToken cancellationToken = default) =>
         _newCheck().RunAsync(guests, cancellationToken);
+
+    Task<IReadOnlyList<string>> IDriverReports.InterfacesAsync(ResourceDefinition guest) =>
+        guest.Driver is { IsFollowed: true, Name: DomainBundle.Driver } driver
+            ? DomainInterfaces.OfAsync(DomainBundle.Decode(driver).Effective(), _client)
+            : Task.FromResult<IReadOnlyList<string>>([]);
+
+    Task<string?> IDiskErrorRecovery.RetryIoAsync(ResourceId id, CancellationToken cancellationToken) =>
+        _lifecycle.RetryIoAsync(id, cancellationToken);
 
     Task<IReadOnlyDictionary<ResourceId, string>> ILiveMoveCheck.CheckLiveMovesAsync(IReadOnlyList<VmDefinition> guests) =>
         _newCheck().LiveMovesAsync(_settings.MigrationUri is null ? [] : guests);

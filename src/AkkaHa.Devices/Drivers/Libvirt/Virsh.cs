@@ -13,7 +13,7 @@ internal sealed record VirshAnswer(string Output, string? Problem)
     public bool IsOverdue { get; init; }
 }
 
-internal sealed class Virsh(string uri, IToolRunner tools)
+internal sealed class Virsh(string uri, IToolRunner tools, LibvirtHealth? health = null)
 {
     // More than the longest string in libvirt's protocol, so that no XML is truncated.
     private const int MaxOutputBytes = 8 * 1024 * 1024;
@@ -44,6 +44,9 @@ internal sealed class Virsh(string uri, IToolRunner tools)
                 OutputLimitBytes = MaxOutputBytes,
             };
             var result = await tools.RunAsync(command, cancellationToken).ConfigureAwait(false);
+            var isAnswered = !result.TimedOut
+                && !result.Error.Contains("failed to connect to the hypervisor", StringComparison.Ordinal);
+            health?.Note(isAnswered);
             if (result.Succeeded)
                 return new VirshAnswer(result.Output, null);
             var error = string.Join(' ', result.Error.Split('\n', StringSplitOptions.RemoveEmptyEntries)
@@ -53,8 +56,7 @@ internal sealed class Virsh(string uri, IToolRunner tools)
                     $"libvirt ({uri}) did not answer 'virsh {arguments[0]}' within {timeout.TotalSeconds:0.#} s")
                 : $"libvirt ({uri}) refused 'virsh {arguments[0]}': {error}")
             {
-                IsAnswered = !result.TimedOut
-                    && !error.Contains("failed to connect to the hypervisor", StringComparison.Ordinal),
+                IsAnswered = isAnswered,
             };
         }
         catch (Exception e) when (e is ToolMissingException or Win32Exception)

@@ -26,6 +26,8 @@ internal sealed class GuestSummary
                     break;
                 case "net" when value.Option("bridge") is { } bridge:
                     Needs.Add(($"the bridge {bridge}", $"/sys/class/net/{bridge}"));
+                    if (value.Option("link_down") is null or "0")
+                        Bridges.Add(bridge);
                     break;
                 case "hostpci" or "usb" when value.Option("mapping") is null
                     && (value.Option("host") ?? value.Main) != "spice":
@@ -38,6 +40,9 @@ internal sealed class GuestSummary
     }
 
     public List<string> Datasets { get; } = [];
+
+    /// <summary>The bridges of its connected NICs.</summary>
+    public List<string> Bridges { get; } = [];
 
     public List<ProxmoxStorage> Storages { get; } = [];
 

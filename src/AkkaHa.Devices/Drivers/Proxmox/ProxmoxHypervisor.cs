@@ -11,7 +11,8 @@ namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>Runs the VMs and containers of Proxmox VE in place, through <c>qm</c> and <c>pct</c>.</summary>
 internal sealed class ProxmoxHypervisor
-    : IHypervisor, ILiveMigration, IGuestControl, IGuestSearch, IGuestFinder, ICopyFinder, IDriverReports
+    : IHypervisor, ILiveMigration, IGuestControl, IGuestSearch, IGuestFinder, ICopyFinder, IDriverReports,
+        IDiskErrorRecovery
 {
     /// <summary>A file in the run directory that holds the node's name, so that a canary knows where it runs.</summary>
     public const string NodeNameFile = "node-name";
@@ -170,6 +171,26 @@ internal sealed class ProxmoxHypervisor
 
     public Task<string?> ResetAsync(ResourceId id, CancellationToken cancellationToken = default) =>
         _cluster.RunAsync(id, id.Kind == ResourceKind.Vm ? "reset" : "reboot", [], cancellationToken);
+
+    // Through the monitor, so that no other pause can begin between the check and the resume while qm starts.
+    public async Task<string?> RetryIoAsync(ResourceId id, CancellationToken cancellationToken)
+    {
+        if (_guests.GetValueOrDefault(id) is not { Migration: null } guest)
+            return null;
+        var status = await guest.AskQemuAsync("query-status", cancellationToken).ConfigureAwait(false);
+        if (QemuStatus.Of(status).Standstill == Standstill.DiskError)
+            await guest.AskQemuAsync("cont", cancellationToken).ConfigureAwait(false);
+        return null;
+    }
+
+    public async Task<IReadOnlyList<string>> InterfacesAsync(ResourceDefinition guest)
+    {
+        if (guest.Driver?.Name != Kind)
+            return [];
+        var view = await _cluster.TryRecentAsync().ConfigureAwait(false)
+            ?? throw new IOException(ProxmoxReadiness.NoAnswer);
+        return view.Guests.TryGetValue(guest.Id, out var config) ? new GuestSummary(config, view).Bridges : [];
+    }
 
     public Task<AgentAnswer> PingAgentAsync(
         ResourceId id, TimeSpan timeout, CancellationToken cancellationToken = default) =>

@@ -15,7 +15,7 @@ namespace AkkaHa.Devices.Drivers.Qmp;
 /// Runs guests as processes that speak QMP. The kernel reports their exits (pidfd), events and commands use each
 /// guest's socket, and guests of an earlier daemon are found in the process table.
 /// </summary>
-internal abstract class QmpHypervisor : IHypervisor, IGuestControl
+internal abstract class QmpHypervisor : IHypervisor, IGuestControl, IDiskErrorRecovery
 {
     private static readonly TimeSpan LastEventsWait = TimeSpan.FromMilliseconds(30);
     private static readonly TimeSpan QuitTimeout = TimeSpan.FromSeconds(2);
@@ -179,6 +179,24 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl
         catch (QmpException e)
         {
             return $"{id} cannot be reset: {e.Message}";
+        }
+    }
+
+    public async Task<string?> RetryIoAsync(ResourceId id, CancellationToken cancellationToken)
+    {
+        if (Find(id) is not { MayHaveMigrated: false } guest)
+            return null;
+        try
+        {
+            var answer = await guest.ExecuteAsync("query-status", null, _timeouts.Command, cancellationToken)
+                .ConfigureAwait(false);
+            if (QemuStatus.Of((string?)answer?["status"]).Standstill == Standstill.DiskError)
+                await guest.ExecuteAsync("cont", null, _timeouts.Command, cancellationToken).ConfigureAwait(false);
+            return null;
+        }
+        catch (QmpException e)
+        {
+            return e.Message;
         }
     }
 

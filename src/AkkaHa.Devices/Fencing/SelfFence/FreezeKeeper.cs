@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
@@ -13,7 +14,11 @@ namespace AkkaHa.Devices.SelfFence;
 /// <param name="Directories">Where the heartbeat areas are: directories and Ceph pools.</param>
 public sealed record FreezeSettings(
     Boot Boot, LeaseSettings Lease, bool NeedsStorage, bool CoversAllStorages, TimeSpan DaemonGrace,
-    IReadOnlyList<string> Directories);
+    IReadOnlyList<string> Directories)
+{
+    /// <summary>For each storage without an area, the storage whose area stands in for it.</summary>
+    internal ImmutableDictionary<string, string> RecordKeepers { get; init; } = ImmutableDictionary<string, string>.Empty;
+}
 
 /// <summary>
 /// Holds a boot's <see cref="FreezeState"/>, and decides for the lease guard whether guests outlive the lease. It
@@ -85,7 +90,7 @@ public sealed class FreezeKeeper
     {
         { DeniedAsOf: not null } => "the other nodes have declared it lost, and take over its guests",
         _ when !_settings.Lease.Freezes => "akkaha.lease.on-quorum-loss is stop",
-        { Permit: null } => "it has no permit to freeze, which needs this version on all voters",
+        { Permit: null } => "no CRM has given it a permit to freeze yet",
         _ => string.Join("; ", Heartbeat.Problems().Prepend("it has no working storage heartbeat")),
     };
 
@@ -237,7 +242,9 @@ public sealed class FreezeKeeper
             if (IsLeaseLate || HasStalled)
                 return;
             var usesAreas = _settings.Lease.Freezes && (_settings.CoversAllStorages || !_settings.NeedsStorage);
-            var areas = usesAreas ? Heartbeat.UsableAreas(_settings.Boot.Node, _state.Proposed.Areas) : [];
+            var used = (_state.Permit?.Storages ?? [])
+                .ConvertAll(name => _settings.RecordKeepers.GetValueOrDefault(name, name));
+            var areas = usesAreas ? Heartbeat.UsableAreas(_settings.Boot.Node, _state.Proposed.Areas, used) : [];
             var next = _state.Propose(Initial().Proposed with { Areas = areas });
             // The feeder and the next daemon must obey the terms before the CRM can commit them.
             if (!ReferenceEquals(next, _state) && Save(next))

@@ -14,6 +14,9 @@ public sealed class FreezeNotices
     /// <summary>Whether the loss of quorum was reported, and its return was not.</summary>
     public bool IsLossReported { get; set; }
 
+    /// <summary>Whether this node has raised the alert for that loss, and so owes the one for its end.</summary>
+    internal bool HasAlerted { get; set; }
+
     /// <summary>When the node was last seen without a lease while it had a permit, on CLOCK_BOOTTIME.</summary>
     public TimeSpan? FrozenAt { get; set; }
 }

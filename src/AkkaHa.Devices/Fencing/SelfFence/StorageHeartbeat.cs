@@ -107,14 +107,20 @@ public sealed class StorageHeartbeat(IEnumerable<IHeartbeatArea> areas, Func<Tim
         }
     }
 
-    /// <summary>The areas for the next terms: those that work and are known to be shared.</summary>
-    internal ImmutableSortedSet<Guid> UsableAreas(NodeName self, ImmutableSortedSet<Guid> current)
+    /// <summary>
+    /// The areas for the next terms: those that work, are known to be shared, and are on a storage that the guests use.
+    /// A frozen node must read every area in its terms, so any other would be one more way to lose its guests.
+    /// </summary>
+    internal ImmutableSortedSet<Guid> UsableAreas(
+        NodeName self, ImmutableSortedSet<Guid> current, IReadOnlyCollection<string> used)
     {
         var now = bootTime();
-        var usable = Histories
-            .Where(area => now - area.ReadAt < DropAfter && (current.Contains(area.Image.Id) || area.IsSharedBy(self)))
-            .Select(area => area.Image.Id)
-            .ToImmutableSortedSet();
+        bool Works(AreaHistory area) =>
+            now - area.ReadAt < DropAfter && (current.Contains(area.Image.Id) || area.IsSharedBy(self));
+        var working = Volatile.Read(ref _histories).Where(area => Works(area.Value))
+            .ToLookup(area => used.Contains(area.Key), area => area.Value.Image.Id);
+        // Any area is as safe as another, and without one the node could not freeze at all.
+        var usable = (working[true].Any() ? working[true] : working[false]).ToImmutableSortedSet();
         var isStarting = _histories.Count < _channels.Length && now - _startedAt < DropAfter;
         return isStarting ? usable.Union(current) : usable;
     }

@@ -29,7 +29,23 @@ internal static class HostFacts
         }
     }
 
-    public static bool HasKvm => File.Exists("/dev/kvm");
+    /// <summary>Whether KVM works. Its device file can exist without a module that the CPU supports.</summary>
+    public static bool HasKvm
+    {
+        get
+        {
+            try
+            {
+                File.OpenHandle("/dev/kvm", share: FileShare.ReadWrite).Dispose();
+                return true;
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                // The daemon may have the permission that this user lacks.
+                return e is UnauthorizedAccessException;
+            }
+        }
+    }
 
     /// <summary>This host's memory in MiB; null if it is unknown.</summary>
     public static int? MemoryMib(string memInfoFile = "/proc/meminfo")

@@ -51,15 +51,14 @@ public sealed class HostProbe(ILookup<NodeName, ProbeAddress> nodes, TimeProvide
     {
         try
         {
-            var addresses = await Dns.GetHostAddressesAsync(target.Host, stop).WaitAsync(DnsTimeout, time, stop)
+            var address = await NodeAddresses.ResolveAsync(target.Host, stop).WaitAsync(DnsTimeout, time, stop)
                 .ConfigureAwait(false);
             // This host's own kernel would answer for nodes that share its network stack, as in a lab.
-            static bool IsLocal(IPAddress ip) => IPAddress.IsLoopback(ip) || Interfaces.With(ip) is not null;
-            if (addresses.Length == 0 || addresses.Any(IsLocal))
+            if (IPAddress.IsLoopback(address) || Interfaces.With(address) is not null)
                 return HostReply.Silent;
             using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-            var first = addresses.MinBy(address => address.AddressFamily != AddressFamily.InterNetwork)!;
-            await socket.ConnectAsync(first, target.Port, stop).AsTask().WaitAsync(timeout, time, stop).ConfigureAwait(false);
+            await socket.ConnectAsync(address, target.Port, stop).AsTask().WaitAsync(timeout, time, stop)
+                .ConfigureAwait(false);
             return HostReply.Accepted;
         }
         catch (SocketException e)

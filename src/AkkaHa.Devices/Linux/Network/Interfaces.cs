@@ -1,5 +1,8 @@
 using System.Net;
 using System.Net.NetworkInformation;
+using System.Net.Sockets;
+using System.Text;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Linux.Network;
 
@@ -46,6 +49,19 @@ internal static class Interfaces
         }
 
         return found;
+    }
+
+    /// <summary>An interface's MTU in the socket's network namespace; 0 if it is gone.</summary>
+    public static unsafe int MtuOf(string name, Socket socket)
+    {
+        const nuint GetMtu = 0x8921;
+        const int NameLength = 16;
+        var request = new byte[40];
+        if (!Encoding.UTF8.TryGetBytes(name, request.AsSpan(0, NameLength - 1), out _))
+            return 0;
+        var descriptor = (int)socket.SafeHandle.DangerousGetHandle();
+        fixed (byte* start = request)
+            return LibC.Ioctl(descriptor, GetMtu, start) == 0 ? BitConverter.ToInt32(request, NameLength) : 0;
     }
 
     private static NetworkInterface[] All()

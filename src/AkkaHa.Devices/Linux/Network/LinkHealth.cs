@@ -23,12 +23,14 @@ internal sealed record LinkHealth(TimeSpan Since, LinkChoice Choice)
         ? this with { FirstAnsweredAt = now, FirstUpSince = IsUp(FirstAnsweredAt, now, linkTimeout) ? FirstUpSince : now }
         : this with { SecondAnsweredAt = now };
 
-    public LinkHealth Decide(TimeSpan now, LinkSettings settings)
+    /// <summary>A first link that loses large frames is used only if the second is no better.</summary>
+    public LinkHealth Decide(TimeSpan now, LinkSettings settings, bool onlyFirstLosesLargeFrames = false)
     {
         var isFirstUp = IsUp(FirstAnsweredAt, now, settings.LinkTimeout);
         var isSecondUp = IsUp(SecondAnsweredAt, now, settings.LinkTimeout);
         var choice = Choice switch
         {
+            _ when onlyFirstLosesLargeFrames && isSecondUp => LinkChoice.Second,
             LinkChoice.First when !isFirstUp && isSecondUp && now - Since >= settings.LinkTimeout => LinkChoice.Second,
             LinkChoice.Second when isFirstUp && (!isSecondUp || now - FirstUpSince >= settings.StableFor) => LinkChoice.First,
             _ => Choice,

@@ -1,5 +1,6 @@
 using System.Net;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Processes;
 
@@ -104,6 +105,28 @@ public sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
         _stop.Dispose();
     }
 
+    internal List<Problem> ProblemsOf(NodeName self)
+    {
+        List<Problem?> problems = [];
+        lock (_state)
+        {
+            foreach (var (peer, health) in _health)
+            {
+                var (up, pair) = (health.Up(Now, _settings.SilentAfter), _settings.Peers[peer]);
+                if (up.First)
+                    problems.Add(_probes[0].Sizes.ProblemOf(new(pair.First, _settings.Port), self, peer, "first link"));
+                if (up.Second)
+                    problems.Add(_probes[1].Sizes.ProblemOf(new(pair.Second, _settings.Port), self, peer, "second link"));
+                if (up.First == up.Second)
+                    continue;
+                var text = $"the {(up.First ? "second" : "first")} link {FrameSizes.Between(self, peer)} is down";
+                problems.Add(new(ProblemKinds.LinkDown, peer.Value, text) { Node = self });
+            }
+        }
+
+        return [.. problems.OfType<Problem>()];
+    }
+
     private void Answered(IPAddress from, bool isFirst)
     {
         foreach (var (peer, pair) in _settings.Peers)
@@ -138,8 +161,8 @@ public sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
 
                 foreach (var pair in _settings.Peers.Values)
                 {
-                    _probes[0].Ask(new IPEndPoint(pair.First, _settings.Port));
-                    _probes[1].Ask(new IPEndPoint(pair.Second, _settings.Port));
+                    _probes[0].Ask(new IPEndPoint(pair.First, _settings.Port), Now);
+                    _probes[1].Ask(new IPEndPoint(pair.Second, _settings.Port), Now);
                 }
 
                 foreach (var peer in _settings.Peers.Keys)
@@ -205,12 +228,15 @@ public sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
 
     private async Task CheckLinksAsync(NodeName peer)
     {
+        var pair = _settings.Peers[peer];
+        var lostSize = _probes[0].Sizes.LostSize(new(pair.First, _settings.Port));
+        var isSecondSound = _probes[1].Sizes.LostSize(new(pair.Second, _settings.Port)) is null;
         LinkHealth before, after;
         (bool First, bool Second) up;
         lock (_state)
         {
             before = _health[peer];
-            after = before.Decide(Now, _settings);
+            after = before.Decide(Now, _settings, lostSize is not null && isSecondSound);
             up = after.Up(Now, _settings.LinkTimeout);
         }
 
@@ -224,7 +250,6 @@ public sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
 
         if (after.Choice == before.Choice)
             return;
-        var pair = _settings.Peers[peer];
         var problem = after.Choice == LinkChoice.Second
             ? await _routes.RouteOverSecondAsync(_settings.Self, pair, _stop.Token).ConfigureAwait(false)
             : await _routes.RouteOverFirstAsync(pair, _stop.Token).ConfigureAwait(false);
@@ -239,6 +264,8 @@ public sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
 
         lock (_state)
             _health[peer] = _health[peer] with { Choice = after.Choice };
+        if (lostSize is { } mtu)
+            _report(FormattableString.Invariant($"The first link to {peer} loses frames of its MTU, {mtu} bytes."));
         _report($"Traffic to {peer} now uses the {(after.Choice == LinkChoice.Second ? "second" : "first")} link.");
     }
 

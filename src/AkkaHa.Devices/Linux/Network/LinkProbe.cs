@@ -20,11 +20,22 @@ internal sealed class LinkProbe(IPAddress own, int port, ulong nonce, Action<IPE
     private const int Size = 16;
     private const uint Question = 1;
     private const uint Answer = 2;
+
+    // A size probe adds the MTU of the host that answers, and padding. Versions before 0.3.0 ignore it.
+    private const uint SizeQuestion = 3;
+    private const uint SizeAnswer = 4;
+    private const int SmallSize = Size + sizeof(int);
+    private const int MinMtu = 576;
+    private const int MaxMtu = 9216;
+
     private const int SolSocket = 1;
     private const int SoBindToDevice = 25;
 
     private readonly byte[] _question = Packet(Question, nonce);
     private Socket? _socket;
+    private string? _device;
+
+    public FrameSizes Sizes { get; } = new();
 
     /// <summary>Whether it uses only the interface that has the address. That needs CAP_NET_RAW.</summary>
     public bool IsBoundToInterface { get; init; } = true;
@@ -39,7 +50,8 @@ internal sealed class LinkProbe(IPAddress own, int port, ulong nonce, Action<IPE
     {
         if (_socket is not null)
             return;
-        var device = IsBoundToInterface ? Interfaces.With(own) : null;
+        _device = Interfaces.With(own);
+        var device = IsBoundToInterface ? _device : null;
         if (IsBoundToInterface && device is null)
         {
             Problem = $"no interface of this host has the address {own}";
@@ -64,7 +76,12 @@ internal sealed class LinkProbe(IPAddress own, int port, ulong nonce, Action<IPE
     }
 
     /// <summary>Sends a probe to a node, without waiting.</summary>
-    public void Ask(IPEndPoint peer) => Send(_socket, _question, peer);
+    public void Ask(IPEndPoint peer, TimeSpan now)
+    {
+        Send(_socket, _question, peer);
+        if (_device is not null && Sizes.IsDue(peer, now))
+            Send(_socket, Packet(SizeQuestion, nonce, SmallSize), peer);
+    }
 
     public void Dispose()
     {
@@ -72,9 +89,9 @@ internal sealed class LinkProbe(IPAddress own, int port, ulong nonce, Action<IPE
         _socket = null;
     }
 
-    private static byte[] Packet(uint kind, ulong nonce)
+    private static byte[] Packet(uint kind, ulong nonce, int size = Size)
     {
-        var packet = new byte[Size];
+        var packet = new byte[size];
         BinaryPrimitives.WriteUInt32BigEndian(packet, Magic);
         BinaryPrimitives.WriteUInt32BigEndian(packet.AsSpan(4), kind);
         BinaryPrimitives.WriteUInt64BigEndian(packet.AsSpan(8), nonce);
@@ -95,7 +112,7 @@ internal sealed class LinkProbe(IPAddress own, int port, ulong nonce, Action<IPE
 
     private async Task ReceiveAsync(Socket socket)
     {
-        var buffer = new byte[Size];
+        var buffer = new byte[MaxMtu];
         var anyone = new IPEndPoint(own.AddressFamily == AddressFamily.InterNetworkV6 ? IPAddress.IPv6Any : IPAddress.Any, 0);
         while (true)
         {
@@ -121,17 +138,42 @@ internal sealed class LinkProbe(IPAddress own, int port, ulong nonce, Action<IPE
 
     private void HandlePacket(Socket socket, Span<byte> packet, IPEndPoint from)
     {
-        if (packet.Length != Size || BinaryPrimitives.ReadUInt32BigEndian(packet) != Magic)
+        if (packet.Length < Size || BinaryPrimitives.ReadUInt32BigEndian(packet) != Magic)
             return;
         var kind = BinaryPrimitives.ReadUInt32BigEndian(packet[4..]);
-        if (kind == Question)
+        var isOurs = BinaryPrimitives.ReadUInt64BigEndian(packet[8..]) == nonce;
+        switch (kind, packet.Length)
         {
-            BinaryPrimitives.WriteUInt32BigEndian(packet[4..], Answer);
-            Send(socket, packet, from);
-        }
-        else if (kind == Answer && BinaryPrimitives.ReadUInt64BigEndian(packet[8..]) == nonce)
-        {
-            onAnswer(from);
+            case (Question, Size):
+                BinaryPrimitives.WriteUInt32BigEndian(packet[4..], Answer);
+                Send(socket, packet, from);
+                break;
+            case (SizeQuestion, >= SmallSize):
+                BinaryPrimitives.WriteUInt32BigEndian(packet[4..], SizeAnswer);
+                BinaryPrimitives.WriteInt32BigEndian(packet[Size..], Mtu(socket));
+                Send(socket, packet, from);
+                break;
+            case (Answer, Size) when isOurs:
+                onAnswer(from);
+                break;
+            case (SizeAnswer, SmallSize) when isOurs:
+                // TCP also uses the smaller of the two hosts' sizes.
+                SendLarge(socket, Math.Min(Mtu(socket), BinaryPrimitives.ReadInt32BigEndian(packet[Size..])), from);
+                break;
+            case (SizeAnswer, > SmallSize) when isOurs:
+                Sizes.OnLargeAnswer(from);
+                break;
+            default:
+                break;
         }
     }
+
+    private void SendLarge(Socket socket, int mtu, IPEndPoint peer)
+    {
+        var headers = own.AddressFamily == AddressFamily.InterNetworkV6 ? 48 : 28;
+        if (mtu >= MinMtu && Sizes.TrySendLarge(peer, mtu))
+            Send(socket, Packet(SizeQuestion, nonce, mtu - headers), peer);
+    }
+
+    private int Mtu(Socket socket) => _device is null ? 0 : Math.Min(MaxMtu, Interfaces.MtuOf(_device, socket));
 }

@@ -10,6 +10,9 @@ internal sealed record Finding(bool IsProblem, string Text)
 {
     /// <summary>Whether the check was inconclusive.</summary>
     public bool IsOpen { get; init; }
+
+    /// <summary>The network that it concerns, if any (<see cref="NetworkUses"/>).</summary>
+    public string? Network { get; init; }
 }
 
 /// <summary>Finds networks of a node that fail together, because they share an interface, cable and switch.</summary>
@@ -41,6 +44,7 @@ internal static class NetworkCheck
                 ? new Finding(
                     true,
                     $"{use}: no interface of this host has or routes to {where}. Correct the address, or bring its interface up.")
+                { Network = use }
                 : new Finding(false, $"{use}: {where} on {device}."));
         }
 
@@ -54,7 +58,10 @@ internal static class NetworkCheck
                 if (shared.Count > 0)
                     findings.Add(new Finding(
                         true,
-                        $"{other.Use} ({other.Where}) and cluster share {string.Join(" and ", shared)}: {Consequence(other.Use)}"));
+                        $"{other.Use} ({other.Where}) and cluster share {string.Join(" and ", shared)}: {Consequence(other.Use)}")
+                    {
+                        Network = other.Use,
+                    });
             }
 
             if (uses.Any(u => SharesAddress(u.Use, u.Where)))

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Devices.Linux.Network;
 
 namespace AkkaHa.Devices.Network;
@@ -83,6 +84,10 @@ public sealed class NodeProbe : ILinkWitness, IAsyncDisposable
         _stop.Dispose();
     }
 
+    internal IEnumerable<Problem> ProblemsOf(NodeName self) =>
+        _endpoints.OrderBy(peer => peer.Key).Where(peer => Answers(peer.Key))
+            .Select(peer => _probe?.Sizes.ProblemOf(peer.Value, self, peer.Key, "link")).OfType<Problem>();
+
     private async Task RunAsync()
     {
         long? repairedAt = null;
@@ -97,7 +102,7 @@ public sealed class NodeProbe : ILinkWitness, IAsyncDisposable
                 }
 
                 foreach (var endpoint in _endpoints.Values)
-                    _probe?.Ask(endpoint);
+                    _probe?.Ask(endpoint, _time.GetElapsedTime(_started));
                 var pause = _pace.Next(_time.GetElapsedTime(_started), _settings.Peers.Keys.Select(AnsweredAt));
                 await Task.Delay(pause, _time, _stop.Token).ConfigureAwait(false);
             }
@@ -130,13 +135,9 @@ public sealed class NodeProbe : ILinkWitness, IAsyncDisposable
 
     private async Task<IPEndPoint?> ResolveAsync(ProbeAddress address)
     {
-        if (IPAddress.TryParse(address.Host, out var known))
-            return new IPEndPoint(known, address.Port);
         try
         {
-            var found = await Dns.GetHostAddressesAsync(address.Host, AddressFamily.InterNetwork, _stop.Token)
-                .ConfigureAwait(false);
-            return found.Length > 0 ? new IPEndPoint(found[0], address.Port) : null;
+            return new(await NodeAddresses.ResolveAsync(address.Host, _stop.Token).ConfigureAwait(false), address.Port);
         }
         catch (SocketException)
         {

@@ -143,6 +143,9 @@ internal static unsafe partial class LibC
     [LibraryImport(Library, EntryPoint = "ioctl", SetLastError = true)]
     public static partial int Ioctl(int descriptor, nuint request, void* argument);
 
+    [LibraryImport(Library, EntryPoint = "klogctl", SetLastError = true)]
+    public static partial int KLogCtl(int action, byte* buffer, int length);
+
     /// <summary>Its result has the same layout on every architecture.</summary>
     [LibraryImport(Library, EntryPoint = "statx", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     public static partial int Statx(int directory, string path, int flags, uint mask, void* answer);

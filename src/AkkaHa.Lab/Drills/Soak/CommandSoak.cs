@@ -86,7 +86,7 @@ internal sealed class CommandSoak(LabCluster lab, TimeSpan duration, int seed)
         var status = await RepairUntil(
             faults, IsSettled, "all nodes to be back and every resource to settle", stop).ConfigureAwait(false);
         issues.AddRange(admin.LostCommands(status, await lab.Resources(status.CrmNode!.Value).ConfigureAwait(false)));
-        issues.AddRange(status.Resources.Where(r => r.Reason.Contains("split-brain", StringComparison.Ordinal))
+        issues.AddRange(status.Resources.Where(r => r is { Actual: "error", Node: not null })
             .Select(r => $"{r.Id}: {r.Reason}"));
         await CheckCanaries(status, issues, stop).ConfigureAwait(false);
         foreach (var rule in admin.RuleNames)

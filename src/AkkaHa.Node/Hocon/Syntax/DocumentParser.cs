@@ -162,7 +162,10 @@ internal sealed class DocumentParser
                 TokenKind.Substitution => Reference(_tokens.Take()),
                 TokenKind.ObjectStart => ParseObject(),
                 TokenKind.ArrayStart => ParseArray(),
-                _ => throw _tokens.Unexpected(parts.Count == 0 ? "expected a value" : "expected the end of the value"),
+                _ when parts.Count == 0 => throw _tokens.Unexpected("expected a value"),
+                _ => throw _tokens.Unexpected(
+                    "expected the end of the value",
+                    " If that is part of the value, put the value in straight double quotes."),
             });
         }
 

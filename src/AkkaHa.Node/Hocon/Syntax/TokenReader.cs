@@ -37,6 +37,6 @@ internal sealed class TokenReader(IReadOnlyList<Token> tokens)
         Take();
     }
 
-    public HoconParserException Unexpected(string expected) =>
-        HoconParserException.At(Current.Position, $"{expected}, found {Current.Describe()}.");
+    public HoconParserException Unexpected(string expected, string advice = "") =>
+        HoconParserException.At(Current.Position, $"{expected}, found {Current.Describe()}.{advice}");
 }

@@ -1,3 +1,4 @@
+using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Model;
 using AkkaHa.Protocol.Lrm;
 
@@ -7,6 +8,11 @@ internal static class HealthMapping
 {
     public static IReadOnlyList<Codec> Codecs { get; } =
     [
+        Codec.Of<ResumeGuest, ResumeGuestPb>(
+            "lrm.retry-io",
+            m => new() { Session = m.Session.ToWire(), Id = m.Id.ToString(), Token = m.Token.ToWire() },
+            ResumeGuestPb.Parser,
+            w => new(w.Session.FromWire(), ResourceId.Parse(w.Id), w.Token.FromWire())),
         Codec.Of<GuestChecks, GuestChecksPb>("lrm.checks", ToWire, GuestChecksPb.Parser, w => new GuestChecks(
             w.Session.FromWire(), System.Collections.Immutable.ImmutableSortedDictionary.CreateRange(
                 w.Checks.Select(c => KeyValuePair.Create(

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Protocol.Wire.Nodes;
+using AkkaHa.Protocol.Wire.Operator;
 using Google.Protobuf;
 
 namespace AkkaHa.Protocol.Wire.Guests;
@@ -151,6 +152,10 @@ internal static class ModelMapping
             Replicas = { report.Replicas.ToDictionary(r => r.Key.ToString(), r => (uint)r.Value.ToUnixTimeSeconds()) },
             CannotReceive = { report.CannotReceive.ToDictionary(guest => guest.Key.ToString(), guest => guest.Value) },
             CannotRun = { report.CannotRun.ToDictionary(guest => guest.Key.ToString(), guest => guest.Value) },
+            Problems = { report.Problems.Select(ProblemMapping.Write) },
+            DeadUplinks = { report.DeadUplinks.ToDictionary(guest => guest.Key.ToString(), guest => guest.Value) },
+            CheckedUplinks = report.HasCheckedUplinks,
+            LastShutDownBoot = report.LastShutDownBoot,
             SearchesGuests = report.SearchesGuests,
             HidesStrangers = report.HidesStrangers,
             ArmedAt = report.ArmedAt,
@@ -178,6 +183,7 @@ internal static class ModelMapping
             Up = s.Value.IsUp,
             Local = !s.Value.IsShared,
             Failed = s.Value.HasFailed,
+            Space = (int)s.Value.Space,
             JustBack = s.Value.IsJustBack,
             RecordsFail = s.Value.RecordsFail,
         }));
@@ -234,7 +240,12 @@ internal static class ModelMapping
                 IsLeaving = wire.Leaving,
                 Storages = wire.Storages.ToImmutableSortedDictionary(
                     s => s.Name,
-                    s => new StorageSight(s.Up, !s.Local, s.Failed) { IsJustBack = s.JustBack, RecordsFail = s.RecordsFail },
+                    s => new StorageSight(s.Up, !s.Local, s.Failed)
+                    {
+                        IsJustBack = s.JustBack,
+                        RecordsFail = s.RecordsFail,
+                        Space = (StorageSpace)s.Space,
+                    },
                     StringComparer.Ordinal),
                 Foreign = wire.Foreign is { } foreign
                     ? new ForeignLoad(foreign.Guests, foreign.MemoryMib, foreign.Cpus)
@@ -253,6 +264,10 @@ internal static class ModelMapping
                 FindsCopies = wire.FindsCopies,
                 TakesMovedGuests = wire.TakesMovedGuests,
                 Concerns = [.. wire.Concerns],
+                Problems = [.. wire.Problems.Select(ProblemMapping.Read)],
+                DeadUplinks = wire.DeadUplinks.ToImmutableSortedDictionary(g => ResourceId.Parse(g.Key), g => g.Value),
+                HasCheckedUplinks = wire.CheckedUplinks,
+                LastShutDownBoot = wire.LastShutDownBoot,
                 KilledUnjoined = [.. wire.KilledUnjoined.Select(ResourceId.Parse)],
                 MovedByHand = [.. wire.MovedByHand.Select(ResourceId.Parse)],
                 SecondCopies = [.. wire.SecondCopies.Select(copy => new SecondCopy(ResourceId.Parse(copy.Id), copy.ProcessId))],

@@ -42,6 +42,7 @@ internal static class FreezeMapping
         Slot = permit.Slot,
         Guests = { permit.Guests.Select(id => id.ToString()) },
         InMaintenance = permit.IsInMaintenance,
+        Storages = { permit.Storages },
     };
 
     private static FreezePermit FromWire(FreezePermitPb wire) => new(
@@ -49,5 +50,6 @@ internal static class FreezeMapping
         wire.Slot, [.. wire.Guests.Select(ResourceId.Parse)])
     {
         IsInMaintenance = wire.InMaintenance,
+        Storages = [.. wire.Storages],
     };
 }

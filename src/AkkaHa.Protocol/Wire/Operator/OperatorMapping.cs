@@ -22,6 +22,9 @@ internal static class OperatorMapping
             CommittedIndex = status.CommittedIndex,
             WaitsFor = status.WaitsFor,
             Hypervisor = status.Hypervisor,
+            Findings = { status.Findings.Select(ProblemMapping.Write) },
+            Tracked = { status.Tracked.Select(ProblemMapping.Write) },
+            Mutes = { status.Mutes.Select(ProblemMapping.Write) },
         };
         wire.Nodes.AddRange(status.Nodes.Select(n => new NodeStatusPb
         {
@@ -33,6 +36,7 @@ internal static class OperatorMapping
             Reachable = n.IsReachable,
             Fence = n.Fence,
             Crm = n.IsCrm,
+            Facts = (int)n.Facts,
         }));
         wire.Resources.AddRange(status.Resources.Select(r => new ResourceStatusPb
         {
@@ -65,7 +69,10 @@ internal static class OperatorMapping
         Nodes =
         [
             .. wire.Nodes.Select(n => new NodeStatus(
-                ModelMapping.Node(n.Name), n.Condition, n.Boot, n.Reason, n.Member, n.Reachable, n.Fence, n.Crm)),
+                ModelMapping.Node(n.Name), n.Condition, n.Boot, n.Reason, n.Member, n.Reachable, n.Fence, n.Crm)
+            {
+                Facts = (NodeFacts)n.Facts,
+            }),
         ],
         Resources =
         [
@@ -76,6 +83,9 @@ internal static class OperatorMapping
             }),
         ],
         Problems = [.. wire.Problems],
+        Findings = [.. wire.Findings.Select(ProblemMapping.Read)],
+        Tracked = [.. wire.Tracked.Select(ProblemMapping.Read)],
+        Mutes = [.. wire.Mutes.Select(ProblemMapping.Read)],
         Incidents = [.. wire.Incidents.Select(i => new Incident(i.Index, i.Subject, i.Text))],
     };
 

@@ -22,6 +22,7 @@ internal static class ClusterStateMapping
             Roster = ConfigMapping.Write(state.Roster),
             Restored = state.WasRestored,
             ExemptsHosts = state.ExemptsHosts,
+            Mutes = { state.Mutes.Select(ProblemMapping.Write) },
         };
         wire.Nodes.AddRange(state.Nodes.Values.Select(ToWire));
         wire.Resources.AddRange(state.Resources.Values.Select(r => r.ToWire()));
@@ -50,6 +51,7 @@ internal static class ClusterStateMapping
             Roster = ConfigMapping.Read(wire.Roster),
             WasRestored = wire.Restored,
             ExemptsHosts = wire.ExemptsHosts,
+            Mutes = [.. wire.Mutes.Select(ProblemMapping.Read)],
             Nodes = wire.Nodes.Select(FromWire).ToImmutableSortedDictionary(n => n.Name, n => n),
             Resources = wire.Resources.Select(r => r.FromWire()).ToImmutableSortedDictionary(r => r.Id, r => r),
             Groups = wire.Groups.Select(g => g.FromWire()).ToImmutableSortedDictionary(g => g.Name, g => g),

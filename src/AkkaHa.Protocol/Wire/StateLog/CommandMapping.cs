@@ -132,6 +132,7 @@ internal static class CommandMapping
             NoteCopy = new NoteCopyPb { Id = c.Id.ToString(), Session = c.Session.ToWire(), Permit = c.IsPermit },
         },
         EnableExemptions => new LogCommandPb { EnableExemptions = new EnableExemptionsPb() },
+        MuteProblems c => new LogCommandPb { MuteProblems = ProblemMapping.Write(c) },
         NoteDiskWriter c => new LogCommandPb
         {
             NoteDiskWriter = new NoteDiskWriterPb { Id = c.Id.ToString(), Session = c.Session.ToWire() },
@@ -266,6 +267,7 @@ internal static class CommandMapping
                 IsPermit = wire.NoteCopy.Permit,
             },
         LogCommandPb.CommandOneofCase.EnableExemptions => new EnableExemptions(),
+        LogCommandPb.CommandOneofCase.MuteProblems => ProblemMapping.Read(wire.MuteProblems),
         LogCommandPb.CommandOneofCase.NoteDiskWriter =>
             new NoteDiskWriter(ResourceId.Parse(wire.NoteDiskWriter.Id), wire.NoteDiskWriter.Session.FromWire()),
         LogCommandPb.CommandOneofCase.SeekGuest =>

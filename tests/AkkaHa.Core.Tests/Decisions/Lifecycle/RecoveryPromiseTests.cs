@@ -45,6 +45,7 @@ public sealed class RecoveryPromiseTests
     [Fact]
     public void A_recovery_counts_until_the_health_check_passes_across_further_restarts()
     {
+        _cluster.Clock += TimeSpan.FromMinutes(1);
         _cluster.StartingUp.Add(Cluster.Vm(1));
         Crash();
         _cluster.Clock += TimeSpan.FromSeconds(35);
@@ -79,5 +80,5 @@ public sealed class RecoveryPromiseTests
         Assert.Equal("pve2", _cluster.Run().Where(1));
     }
 
-    private IEnumerable<string> Problems() => RtoViolations.Problems(_cluster.State, _cluster.Clock);
+    private IEnumerable<string> Problems() => RtoViolations.Problems(_cluster.State, _cluster.Clock).Texts();
 }

@@ -89,12 +89,12 @@ public class StartFailureTests
     }
 
     [Fact]
-    public void A_guest_that_runs_for_half_a_minute_each_time_is_started_again_where_it_was()
+    public void A_guest_that_runs_for_five_minutes_each_time_is_started_again_where_it_was()
     {
         var cluster = new Cluster(2).Add(1, on: 2).Run();
         for (var time = 0; time < 10; time++)
         {
-            cluster.Clock += TimeSpan.FromSeconds(30);
+            cluster.Clock += TimeSpan.FromMinutes(5);
             cluster.Die(1, 2);
             Assert.Equal("pve2", cluster.Run().Where(1));
         }

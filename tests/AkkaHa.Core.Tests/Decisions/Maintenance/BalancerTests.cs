@@ -96,7 +96,8 @@ public sealed class BalancerTests
         Assert.Contains("quorum", Forecast(Crowded(2, 1), [Cluster.Node(1)]).Problem, StringComparison.Ordinal);
 
         static FailoverTarget Forecast(Cluster cluster, ImmutableSortedSet<NodeName> fenceable) =>
-            FailoverForecast.Explained(cluster.State, cluster.Seen(), cluster.Settings, [], fenceable)[0];
+            FailoverForecast.Explained(cluster.State, cluster.Seen(), cluster.Settings, [], cluster.State.Nodes.Keys.ToDictionary(
+                node => node, IEnumerable<IEnumerable<string>> (node) => fenceable.Contains(node) ? [["bmc"]] : []))[0];
     }
 
     internal static Cluster Crowded(int nodes, int guests, bool isLive = true)

@@ -30,7 +30,7 @@ public class AffinityTests
         cluster.Run();
 
         Assert.NotNull(cluster.Where(3));
-        Assert.Contains(RuleProblems.Of(cluster.State), p => p.Contains("soft apart) is violated", StringComparison.Ordinal));
+        Assert.Contains(RuleProblems.Of(cluster.State).Texts(), p => p.Contains("soft apart) is violated", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -4,8 +4,10 @@ using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Decisions.Maintenance;
 using AkkaHa.Core.Decisions.Moves;
 using AkkaHa.Core.Decisions.Placement;
+using AkkaHa.Core.Decisions.Problems;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.Node;
 using AkkaHa.Core.State;
 
@@ -34,14 +36,14 @@ public class DriverTests
     }
 
     [Fact]
-    public void One_alert_is_raised_when_the_last_other_node_cannot_run_it()
+    public void It_is_a_problem_when_the_last_other_node_cannot_run_it()
     {
-        var alerts = new FailoverAlerts();
+        static bool IsNoFailover(Problem each) => each.Kind == ProblemKinds.NoFailover;
 
-        Assert.Empty(alerts.Due(_cluster.State, Seen(lacking: 3)));
-        var alert = Assert.Single(alerts.Due(_cluster.State, Seen(older: 2, lacking: 3)));
-        Assert.Contains("pve3: no br0", alert.Value, StringComparison.Ordinal);
-        Assert.Empty(alerts.Due(_cluster.State, Seen(older: 2, lacking: 3)));
+        Assert.DoesNotContain(ClusterProblems.Of(_cluster.State, Seen(lacking: 3)), IsNoFailover);
+        var problem = Assert.Single(ClusterProblems.Of(_cluster.State, Seen(older: 2, lacking: 3)), IsNoFailover);
+        Assert.Contains("pve3: no br0", problem.Text, StringComparison.Ordinal);
+        Assert.Equal("no-failover", problem.Kind.Alert.Event);
     }
 
     [Fact]

@@ -45,10 +45,6 @@ public sealed class PlatformStartTests
 
         Assert.All([2, 3], vm => Assert.True(_cluster.Where(vm) is not null, _cluster.Blocker(vm)?.Text));
         Assert.Equal(TimeSpan.FromSeconds(30), _cluster.Blocker(1)!.TimeLeft);
-        var seen = _cluster.Seen();
-        var (waiting, _) = new WaitingGuests().Check(_cluster.State, seen, _cluster.Settings);
-        var later = seen with { Now = seen.Now + WaitingGuests.Limit };
-        Assert.Empty(waiting.Check(_cluster.State, later, _cluster.Settings).News);
         _cluster.Clock += TimeSpan.FromSeconds(30);
         Assert.NotNull(_cluster.Run().Where(1));
     }

@@ -154,9 +154,12 @@ internal sealed class HostCheck(
                select ($"<{file.Name}>", file.Value, false),
             .. domain.Devices("filesystem").Select(export => ("<filesystem>", export.Get("source", "dir"), false)),
         ];
+        HashSet<string> removable = [];
         foreach (var disk in domain.Devices("disk").Where(disk => !IsOptional(disk)))
         {
             var element = $"<disk> {disk.Get("target", "dev")}";
+            if (disk.Get("device") is "cdrom" or "floppy")
+                removable.Add(element);
             var path = await client.PathOfAsync(disk).ConfigureAwait(false);
             if (path is null && disk.Get("source", "volume") is not null)
                 problems.Add($"{element} needs the volume {disk.SourceKey()} (virsh pool-define, pool-start)");
@@ -174,7 +177,8 @@ internal sealed class HostCheck(
             .. from file in needed
                from path in Chain(file.Path, file.HasChain).Take(MaxChainLength)
                where IsMissing(path)
-               select $"{file.Element} needs {path} (copy it there, or mount its storage)",
+               let otherwise = removable.Contains(file.Element) ? "; or eject it, or set startupPolicy='optional'" : ""
+               select $"{file.Element} needs {path} (copy it there, or mount its storage{otherwise})",
         ];
         try
         {

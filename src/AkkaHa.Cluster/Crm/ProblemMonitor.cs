@@ -1,0 +1,75 @@
+using AkkaHa.Cluster.Events;
+using AkkaHa.Core.Decisions;
+using AkkaHa.Core.Decisions.Problems;
+using AkkaHa.Core.Decisions.Storages;
+using AkkaHa.Core.Log;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
+using AkkaHa.Core.State;
+using AkkaHa.Protocol.Operator;
+
+namespace AkkaHa.Cluster.Crm;
+
+/// <summary>Polls the cluster's problems, records their alerts, and resumes guests after disk errors.</summary>
+/// <param name="crm">The CRM.</param>
+/// <param name="log">Its log.</param>
+/// <param name="observer">Its observations.</param>
+/// <param name="concerns">Keeps what the previous CRM has announced.</param>
+/// <param name="rawStatus">The status with all findings, however brief.</param>
+internal sealed class ProblemMonitor(
+    CrmContext crm, CrmLog log, CrmObserver observer, Concerns? concerns, Func<ClusterStatus> rawStatus)
+{
+    private ProblemHistory _history = new();
+    private TimeSpan _polledAt;
+    private bool _shares;
+
+    public void OnElected()
+    {
+        _history = ProblemHistory.Inherit(concerns?.Announced ?? [], crm.Now);
+        // The nodes have not reported to this CRM yet.
+        _polledAt = crm.Now;
+    }
+
+    public void OnEvent(RecordEvent record) =>
+        _history = _history.WithEvent(record.Kind, record.Subject, observer.Current());
+
+    public void OnCommitted(LogCommand command)
+    {
+        if (command is not ReleaseGuest { Cause: ReleaseCause.Died, Reason: not null } exit)
+            return;
+        var causes = observer.Observed.CrashCauses.SetItem(exit.Id, $"{exit.Session.Node}: {exit.Reason}");
+        observer.Observed = observer.Observed with { CrashCauses = causes };
+    }
+
+    public ClusterStatus Status()
+    {
+        var status = rawStatus();
+        return status.WithFindings(status.Findings.Where(_history.IsListed)) with { Tracked = _history.Tracked };
+    }
+
+    public void OnTick()
+    {
+        if (crm.Now - _polledAt < ProblemHistory.PollInterval || !observer.MayDecide)
+            return;
+        _polledAt = crm.Now;
+        var (seen, problems) = (observer.Current(), ProblemList.Of(rawStatus()));
+        (_history, var alerts) = _history.Poll(problems, seen);
+        foreach (var alert in alerts)
+            crm.Record(alert.Event, alert.Subject, alert.Text, log.Epoch);
+        Share(seen);
+
+        var cutOff = _history.Lasting(ProblemKinds.UplinkDown).Select(node => new NodeName(node));
+        observer.Observed = observer.Observed with { WithoutUplink = [.. cutOff] };
+        foreach (var order in DiskErrors.ToResume(log.Committed, seen))
+            crm.TellLrm(order.Session.Node, order);
+    }
+
+    // Repeated even when nothing is left, because a node may have been away when the last problem cleared.
+    private void Share(Observations seen)
+    {
+        var announced = new AnnouncedProblems(_history.Tracked.FindAll(problem => problem.IsAnnounced));
+        _shares |= !announced.Problems.IsEmpty;
+        foreach (var node in _shares ? seen.Reached.Except(seen.Outdated) : [])
+            crm.Tell(node, ActorNames.Gateway, announced);
+    }
+}

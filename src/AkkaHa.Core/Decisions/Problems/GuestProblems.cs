@@ -1,0 +1,62 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
+using AkkaHa.Core.Model.Problems;
+using AkkaHa.Core.State;
+using AkkaHa.Core.State.Resources;
+
+namespace AkkaHa.Core.Decisions.Problems;
+
+/// <summary>Finds guests that have a process, and still do not serve.</summary>
+internal static class GuestProblems
+{
+    public static IEnumerable<Problem> Of(ClusterState state, Observations seen)
+    {
+        foreach (var guest in state.Resources.Values.Where(guest => guest.IsWanted))
+        {
+            if (StartFailures.IsCrashLoop(guest, seen.Clock))
+                yield return Crashing(guest, seen.CrashCauses.GetValueOrDefault(guest.Id));
+            if (guest is { Actual: ActualState.Started or ActualState.Migrating, Owner.Node: var node }
+                && Halted(guest, node, state, seen) is var (kind, text))
+                yield return new(kind, $"{guest.Id}", $"{GuestTitles.Of(guest.Definition)}: {text}") { Node = node };
+        }
+    }
+
+    private static Problem Crashing(ResourceRecord guest, string? cause) => new(
+        ProblemKinds.GuestCrashing,
+        $"{guest.Id}",
+        $"{GuestTitles.Of(guest.Definition)} keeps crashing{(cause is null ? "" : $"; the last time on {cause}")}")
+    {
+        Remedy = new($"akkaha events {guest.Id}", "show each crash"),
+    };
+
+    private static (ProblemKind, string)? Halted(
+        ResourceRecord guest, NodeName node, ClusterState state, Observations seen)
+    {
+        var host = state.Nodes.GetValueOrDefault(node) is { } record ? seen.ReportOf(record) : null;
+        if (host?.Of(guest.Id) is not { } report)
+            return null;
+        if (report.IsStill)
+            return (KindOf(report.Standstill), PauseReasons.Text(report.Standstill, node));
+        if (guest.Migration is not null)
+        {
+            return report.State is GuestState.Running or GuestState.Sending
+                ? null
+                : (ProblemKinds.GuestPaused, $"its migration has stalled, and it is paused on {node}");
+        }
+
+        // Only a disarmed cluster leaves such a guest in the state 'started'.
+        if (report.IsReleased)
+            return (ProblemKinds.GuestUnresponsive, $"it no longer runs on {node}");
+        var isExplained = seen.Outdated.Contains(node) || host.IsHypervisorDown;
+        return report.IsSeenRunning || isExplained
+            ? null
+            : (ProblemKinds.GuestUnresponsive, $"its hypervisor on {node} does not confirm that it runs");
+    }
+
+    private static ProblemKind KindOf(Standstill pause) => pause switch
+    {
+        Standstill.DiskError => ProblemKinds.GuestDiskError,
+        Standstill.PlatformTask => ProblemKinds.GuestInTask,
+        _ => ProblemKinds.GuestPaused,
+    };
+}

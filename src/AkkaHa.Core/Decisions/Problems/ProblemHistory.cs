@@ -1,0 +1,128 @@
+using System.Collections.Immutable;
+using AkkaHa.Core.Model.Problems;
+
+namespace AkkaHa.Core.Decisions.Problems;
+
+internal sealed record ProblemAlert(string Event, string Subject, string Text);
+
+/// <summary>Tracks how long problems last. Each gets one alert when it appears, and one when it clears.</summary>
+internal sealed record ProblemHistory
+{
+    public static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
+
+    /// <summary>How long a problem must stay away to have cleared, so that flapping raises one alert.</summary>
+    public static readonly TimeSpan ClearAfter = TimeSpan.FromSeconds(15);
+
+    // More problems of one kind in one poll have a common cause, and share an alert.
+    private const int MaxSeparateAlerts = 3;
+    private const int MaxNamedSubjects = 20;
+
+    // Bounds the size of a message.
+    private const int MaxShared = 1000;
+
+    /// <summary>The times are monotonic. <c>AlertFrom</c> is when the present delay of the alert began.</summary>
+    private sealed record Entry(TrackedProblem Shared, TimeSpan SeenAt)
+    {
+        public TimeSpan? PresentSince { get; init; }
+
+        public TimeSpan AlertFrom { get; init; }
+
+        public Problem? Last { get; init; }
+
+        public bool HasLasted => Shared.IsAnnounced || SeenAt - PresentSince >= AlertRule.Debounce;
+    }
+
+    public ImmutableList<TrackedProblem> Tracked =>
+    [
+        .. Entries.Values.Select(entry => entry.Shared)
+            .OrderBy(problem => !problem.IsAnnounced).ThenBy(problem => $"{problem.Key}", StringComparer.Ordinal)
+            .Take(MaxShared),
+    ];
+
+    private ImmutableDictionary<ProblemKey, Entry> Entries { get; init; } = ImmutableDictionary<ProblemKey, Entry>.Empty;
+
+    public static ProblemHistory Inherit(IEnumerable<TrackedProblem> announced, TimeSpan now) => new()
+    {
+        Entries = announced.ToImmutableDictionary(problem => problem.Key, problem => new Entry(problem, now)),
+    };
+
+    /// <summary>Whether a problem that is present now belongs in the list.</summary>
+    public bool IsListed(Problem problem) =>
+        !problem.Kind.IsDebounced || Entries.GetValueOrDefault(problem.Key) is { HasLasted: true };
+
+    /// <summary>The subjects whose problem has lasted, and has not cleared yet.</summary>
+    public IEnumerable<string> Lasting(ProblemKind kind) =>
+        Entries.Where(each => each.Key.Kind == kind.Name && each.Value.HasLasted).Select(each => each.Key.Subject);
+
+    /// <summary>Notes an event that has announced a problem, so that it gets no second alert.</summary>
+    public ProblemHistory WithEvent(string eventKind, string subject, Observations seen)
+    {
+        if (ProblemKinds.All.FirstOrDefault(kind => kind.Alert.Trigger == eventKind) is not { } announced)
+            return this;
+        var key = new ProblemKey(announced.Name, subject);
+        return this with { Entries = Entries.SetItem(key, Announced(EntryOf(key, seen) with { SeenAt = seen.Now })) };
+    }
+
+    public (ProblemHistory Next, ImmutableList<ProblemAlert> Alerts) Poll(IEnumerable<Problem> problems, Observations seen)
+    {
+        var next = ImmutableDictionary.CreateBuilder<ProblemKey, Entry>();
+        List<(string Kind, ProblemAlert Alert)> alerts = [];
+        foreach (var problem in problems.OrderBy(problem => problem.AlertAfter is null).DistinctBy(problem => problem.Key))
+        {
+            var entry = Present(EntryOf(problem.Key, seen), problem, seen.Now);
+            var isDue = !entry.Shared.IsAnnounced && problem.NeedsAttention
+                && seen.Now - entry.AlertFrom >= problem.AlertAfter;
+            next[problem.Key] = isDue ? Announced(entry) : entry;
+            if (isDue && !problem.Kind.Alert.IsSentElsewhere)
+                alerts.Add((problem.Kind.Name, new(problem.Kind.Alert.Event, problem.Subject, TextOf(problem))));
+        }
+
+        foreach (var (key, entry) in Entries.RemoveRange(next.Keys).OrderBy(e => $"{e.Key}", StringComparer.Ordinal))
+        {
+            if (!entry.Shared.IsAnnounced)
+                continue;
+            if (IsUnknown(entry, seen))
+                next[key] = entry with { SeenAt = seen.Now };
+            else if (seen.Now - entry.SeenAt < ClearAfter)
+                next[key] = entry;
+            else
+                alerts.Add((key.Kind, new(AlertRule.Cleared, key.Subject, $"{key.Subject}: {key.Kind} has cleared")));
+        }
+
+        var merged = alerts.GroupBy(each => (each.Kind, each.Alert.Event), each => each.Alert).SelectMany(Merge);
+        return (this with { Entries = next.ToImmutable() }, [.. merged]);
+    }
+
+    private Entry EntryOf(ProblemKey key, Observations seen) =>
+        Entries.GetValueOrDefault(key) ?? new Entry(new(key, seen.Clock, IsAnnounced: false), seen.Now);
+
+    // A guest that has waited for a reboot gets the full time to start afterwards.
+    private static Entry Present(Entry entry, Problem problem, TimeSpan now) => entry with
+    {
+        SeenAt = now,
+        PresentSince = entry.PresentSince ?? now,
+        AlertFrom = entry.Last is { } last && last.AlertAfter == problem.AlertAfter ? entry.AlertFrom : now,
+        Last = problem,
+    };
+
+    private static Entry Announced(Entry entry) => entry with { Shared = entry.Shared with { IsAnnounced = true } };
+
+    // A node's own problem has not cleared just because that node is away.
+    private static bool IsUnknown(Entry entry, Observations seen) =>
+        entry.Last is { Kind.Scope: not ProblemScope.Guest, Node: { } node } && seen.Absences.ContainsKey(node);
+
+    private static string TextOf(Problem problem) => problem.Remedy is { } remedy
+        ? $"{problem.Text.TrimEnd('.')}. Next: {remedy.Command} ({remedy.Why})"
+        : problem.Text;
+
+    private static IEnumerable<ProblemAlert> Merge(IEnumerable<ProblemAlert> sameKind)
+    {
+        var alerts = sameKind.ToList();
+        if (alerts.Count <= MaxSeparateAlerts)
+            return alerts;
+        var others = string.Join(", ", alerts.Skip(1).Take(MaxNamedSubjects).Select(alert => alert.Subject));
+        var rest = alerts.Count - 1 - MaxNamedSubjects;
+        var more = rest > 0 ? FormattableString.Invariant($" and {rest} more") : "";
+        return [alerts[0] with { Text = $"{alerts[0].Text.TrimEnd('.')}. The same holds for {others}{more}" }];
+    }
+}

@@ -1,0 +1,188 @@
+using static AkkaHa.Core.Model.Problems.AlertRule;
+using static AkkaHa.Core.Model.Problems.Severity;
+
+namespace AkkaHa.Core.Model.Problems;
+
+/// <summary>Every kind of problem. The manual's table is generated from this list.</summary>
+internal static class ProblemKinds
+{
+    private static readonly List<ProblemKind> _all = [];
+
+    public static IReadOnlyList<ProblemKind> All => _all;
+
+    public static ProblemKind NoQuorum { get; } = Add(new(
+        "no-quorum", Critical, ProblemScope.Cluster, "The node that answers has no quorum.")
+    { IsState = true, Alert = OwnEvent("quorum-lost") });
+
+    public static ProblemKind QuorumAdvice { get; } = Add(new(
+        "quorum-advice", Warning, ProblemScope.Cluster,
+        "What the loss of quorum means for guests, and how to recover.")
+    { Alert = None });
+
+    public static ProblemKind NoCrm { get; } = Add(new(
+        "no-crm", Warning, ProblemScope.Cluster, "No CRM answers, so the status is stale.")
+    { IsState = true, Alert = None });
+
+    public static ProblemKind NoSpareVote { get; } = Add(new(
+        "no-spare-vote", Warning, ProblemScope.Cluster, "One more failure loses quorum.")
+    { Alert = new(Planned) });
+
+    public static ProblemKind Disarmed { get; } = Add(new(
+        "disarmed", Warning, ProblemScope.Cluster, "HA takes no action.")
+    { Alert = new(Planned) });
+
+    public static ProblemKind NoFencing { get; } = Add(new(
+        "no-fencing", Warning, ProblemScope.Cluster, "Nothing can prove some nodes off."));
+
+    public static ProblemKind RuleViolated { get; } = Add(new(
+        "rule-violated", Warning, ProblemScope.Cluster, "A group or affinity rule is not met.")
+    { Alert = new(Planned) });
+
+    public static ProblemKind NodeDown { get; } = Add(new(
+        "node-down", Warning, ProblemScope.Node, "It is unreachable, lost, off or about to shut down.")
+    { IsState = true, Alert = new(Planned) { Trigger = "node-lost" } });
+
+    public static ProblemKind NodeQuarantined { get; } = Add(new(
+        "node-quarantined", Warning, ProblemScope.Node, "It has failed too often, and gets no guests.")
+    { IsState = true });
+
+    public static ProblemKind VoteSilent { get; } = Add(new(
+        "vote-silent", Warning, ProblemScope.Node, "Its replica of the state log does not respond.")
+    { Alert = OwnEvent("vote-silent") });
+
+    public static ProblemKind VoteMismatch { get; } = Add(new(
+        "vote-mismatch", Warning, ProblemScope.Node, "Its vote differs from the configuration."));
+
+    public static ProblemKind VoterExcluded { get; } = Add(new(
+        "voter-excluded", Warning, ProblemScope.Node, "It does not know yet that its vote is gone."));
+
+    public static ProblemKind ArmingPending { get; } = Add(new(
+        "arming-pending", Warning, ProblemScope.Node, "It has not followed `arm` or `disarm`."));
+
+    public static ProblemKind FormerHost { get; } = Add(new(
+        "former-host", Warning, ProblemScope.Node, "Guests may wait for a host that has become an arbiter."));
+
+    public static ProblemKind FalseProof { get; } = Add(new(
+        "false-proof", Warning, ProblemScope.Node, "It runs although it was proven off.")
+    { Alert = OwnEvent("incident") });
+
+    public static ProblemKind UntrackedGuests { get; } = Add(new(
+        "untracked-guests", Warning, ProblemScope.Node, "It runs guests that the state log does not place there."));
+
+    public static ProblemKind HypervisorDown { get; } = Add(new(
+        "hypervisor-down", Warning, ProblemScope.Node, "Its hypervisor or platform does not work.")
+    { Alert = new(Usual, "no-failover") });
+
+    public static ProblemKind StartGuard { get; } = Add(new(
+        "start-guard", Warning, ProblemScope.Node, "Its start guard does not work."));
+
+    public static ProblemKind Certificate { get; } = Add(new(
+        "certificate", Warning, ProblemScope.Node, "Its certificate is invalid or expires soon.")
+    { Alert = OwnEvent("certificate-ends") });
+
+    public static ProblemKind ConfigDrift { get; } = Add(new(
+        "config-drift", Warning, ProblemScope.Node, "Its settings differ from its files or from other nodes.")
+    { Alert = new(Planned) });
+
+    public static ProblemKind NameUnresolved { get; } = Add(new(
+        "name-unresolved", Warning, ProblemScope.Node,
+        "It cannot resolve a node's name, and uses the last known address."));
+
+    public static ProblemKind LinkDown { get; } = Add(new(
+        "link-down", Warning, ProblemScope.Node, "One of the two cluster links to it is down.")
+    { IsDebounced = true });
+
+    public static ProblemKind LinkMtu { get; } = Add(new(
+        "link-mtu", Warning, ProblemScope.Node, "A cluster link to it loses frames of full size.")
+    { IsDebounced = true });
+
+    public static ProblemKind UplinkDown { get; } = Add(new(
+        "uplink-down", Warning, ProblemScope.Node, "A bridge or interface that guests use has no carrier.")
+    { IsDebounced = true, Alert = new(Debounce) });
+
+    public static ProblemKind AlertsUndelivered { get; } = Add(new(
+        "alerts-undelivered", Warning, ProblemScope.Node,
+        "An alert channel fails, and its alerts are being retried."));
+
+    public static ProblemKind FenceDeviceFailed { get; } = Add(new(
+        "fence-device-failed", Warning, ProblemScope.Device, "It has failed two tests in a row.")
+    { Alert = new(Brief, "fence-test-failed") });
+
+    public static ProblemKind FenceDeviceDistrusted { get; } = Add(new(
+        "fence-device-distrusted", Warning, ProblemScope.Device, "It has reported a running node as off.")
+    { Alert = OwnEvent("fence-test-failed") });
+
+    public static ProblemKind StorageDown { get; } = Add(new(
+        "storage-down", Warning, ProblemScope.Storage, "A node cannot use a storage that guests need.")
+    { Alert = new(Brief) });
+
+    public static ProblemKind UnusedStorageDown { get; } = Add(new(
+        "unused-storage-down", Info, ProblemScope.Storage, "A node cannot use a storage that no guest needs.")
+    { Alert = None });
+
+    public static ProblemKind StorageAlmostFull { get; } = Add(new(
+        "storage-almost-full", Warning, ProblemScope.Storage, "Its use has reached `storage-probe.warn-percent`.")
+    { Alert = new(Brief) });
+
+    public static ProblemKind GuestDown { get; } = Add(new(
+        "guest-down", Critical, ProblemScope.Guest, "It should run, and does not, or is not known to.")
+    { IsState = true, Alert = new(Usual, "resource-waiting") });
+
+    public static ProblemKind GuestError { get; } = Add(new(
+        "guest-error", Critical, ProblemScope.Guest, "It is in the state `error`.")
+    { IsState = true, Alert = new(Usual, "resource-error") { Trigger = "resource-error" } });
+
+    public static ProblemKind GuestDiskError { get; } = Add(new(
+        "guest-disk-error", Critical, ProblemScope.Guest, "An I/O error or a full storage has paused it.")
+    { Alert = new(TimeSpan.Zero) });
+
+    public static ProblemKind GuestPaused { get; } = Add(new(
+        "guest-paused", Critical, ProblemScope.Guest, "A person, a tool or a stalled migration keeps it paused.")
+    { IsDebounced = true });
+
+    public static ProblemKind GuestInTask { get; } = Add(new(
+        "guest-in-task", Info, ProblemScope.Guest, "Its platform is rebooting it or backing it up.")
+    { IsDebounced = true, Alert = None });
+
+    public static ProblemKind GuestUnresponsive { get; } = Add(new(
+        "guest-unresponsive", Warning, ProblemScope.Guest, "Its hypervisor does not confirm that it runs.")
+    { IsDebounced = true });
+
+    public static ProblemKind GuestCrashing { get; } = Add(new(
+        "guest-crashing", Warning, ProblemScope.Guest, "It keeps crashing.")
+    { Alert = new(TimeSpan.Zero) });
+
+    public static ProblemKind GuestWithoutStorage { get; } = Add(new(
+        "guest-without-storage", Warning, ProblemScope.Guest, "It stays on a node that has lost its storage.")
+    { Alert = new(Brief) });
+
+    public static ProblemKind GuestIgnored { get; } = Add(new(
+        "guest-ignored", Warning, ProblemScope.Guest, "HA does not keep it running.")
+    { Alert = None });
+
+    public static ProblemKind NoFailover { get; } = Add(new(
+        "no-failover", Warning, ProblemScope.Guest, "No other node can run it as it is defined now.")
+    { Alert = new(Usual, "no-failover") });
+
+    public static ProblemKind SecondCopy { get; } = Add(new(
+        "second-copy", Warning, ProblemScope.Guest, "A second copy has not stopped yet.")
+    { Alert = OwnEvent("split-brain") });
+
+    public static ProblemKind PausedSource { get; } = Add(new(
+        "paused-source", Warning, ProblemScope.Guest, "A manual migration has left a paused copy."));
+
+    public static ProblemKind RtoMissed { get; } = Add(new(
+        "rto-missed", Warning, ProblemScope.Guest, "Its recovery takes, or took, longer than its RTO.")
+    { Alert = OwnEvent("recovery-slow") });
+
+    public static ProblemKind Other { get; } = Add(new(
+        "other", Warning, ProblemScope.Cluster, "A warning of a driver, or of a node with another version."));
+
+    public static ProblemKind? Find(string name) => _all.Find(kind => kind.Name == name);
+
+    private static ProblemKind Add(ProblemKind kind)
+    {
+        _all.Add(kind);
+        return kind;
+    }
+}

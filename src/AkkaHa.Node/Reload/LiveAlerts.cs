@@ -1,0 +1,55 @@
+using System.Collections.Immutable;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
+using AkkaHa.Devices.Events;
+using AkkaHa.Node.Settings;
+
+namespace AkkaHa.Node.Reload;
+
+/// <summary>Gives each configured alert channel an outbox, which keeps its alerts across reloads.</summary>
+internal sealed class LiveAlerts(DeviceFactory devices, TimeProvider time, Action<string> warn) : IAlert, IDisposable
+{
+    private readonly CancellationTokenSource _stop = new();
+    private volatile ImmutableSortedDictionary<string, AlertOutbox> _outboxes =
+        ImmutableSortedDictionary<string, AlertOutbox>.Empty;
+
+    public void Configure(NodeSettings settings)
+    {
+        var channels = devices.AlertChannels(settings);
+        foreach (var (name, outbox) in _outboxes)
+            outbox.Channel = channels.GetValueOrDefault(name);
+        foreach (var (name, channel) in channels.Where(channel => !_outboxes.ContainsKey(channel.Key)))
+        {
+            var file = Path.Combine(settings.DataDirectory, $"alerts-{name}.json");
+            var outbox = new AlertOutbox(settings.Node, channel, file, time, warn);
+            _outboxes = _outboxes.Add(name, outbox);
+            _ = outbox.RunAsync(_stop.Token);
+        }
+    }
+
+    public IEnumerable<Problem> ProblemsOf(NodeName self) =>
+        from outbox in _outboxes
+        let failure = outbox.Value.Failure
+        where failure is not null && outbox.Value.Channel is not null
+        select new Problem(
+            ProblemKinds.AlertsUndelivered, self.Value, $"{self} cannot deliver alerts by {outbox.Key}: {failure}")
+        {
+            Node = self,
+            Remedy = new("akkaha alerts test", $"on {self}: try its alert channels"),
+        };
+
+    public bool Tells(string kind) => _outboxes.Values.Any(outbox => outbox.Channel?.Tells(kind) == true);
+
+    public Task<string?> RaiseAsync(NodeName node, StoredEvent happened)
+    {
+        foreach (var outbox in _outboxes.Values)
+            outbox.Add(happened);
+        return Task.FromResult<string?>(null);
+    }
+
+    public void Dispose()
+    {
+        _stop.Cancel();
+        _stop.Dispose();
+    }
+}

@@ -1,0 +1,39 @@
+using System.Collections.Immutable;
+using AkkaHa.Core.Model.Problems;
+
+namespace AkkaHa.Protocol.Operator;
+
+/// <summary>The CRM shares the problems that have had their alert with the nodes that may succeed it.</summary>
+internal sealed record AnnouncedProblems(ImmutableList<TrackedProblem> Problems);
+
+/// <summary>The one list of problems that the commands, alerts, metrics and the web page read.</summary>
+internal static class ProblemList
+{
+    /// <summary>All problems, with causes before their effects: the cluster, then nodes, then guests.</summary>
+    public static ImmutableList<Problem> Of(ClusterStatus status)
+    {
+        var since = status.Tracked.ToLookup(problem => problem.Key, problem => (DateTimeOffset?)problem.Since);
+        return
+        [
+            .. StateProblems.Of(status).Concat(FindingsOf(status)).Select(problem => problem with
+            {
+                Since = since[problem.Key].Min(),
+                MutedUntil = MutedUntil(status, problem),
+            }),
+        ];
+    }
+
+    public static IEnumerable<Problem> FindingsOf(ClusterStatus status) =>
+        status.Findings.IsEmpty ? status.Problems.Select(Problem.Untyped) : status.Findings;
+
+    /// <summary>Sets the findings, and their texts for the clients that read those.</summary>
+    public static ClusterStatus WithFindings(this ClusterStatus status, IEnumerable<Problem> findings)
+    {
+        ImmutableList<Problem> all = [.. findings];
+        var urgent = all.Where(problem => problem.NeedsAttention && MutedUntil(status, problem) is null);
+        return status with { Findings = all, Problems = [.. urgent.Select(problem => problem.Text).Distinct()] };
+    }
+
+    private static DateTimeOffset? MutedUntil(ClusterStatus status, Problem problem) =>
+        status.Mutes.Where(mute => mute.Covers(problem.Key)).Max(mute => (DateTimeOffset?)mute.Until);
+}
