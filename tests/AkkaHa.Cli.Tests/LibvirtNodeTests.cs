@@ -84,7 +84,7 @@ public sealed class LibvirtNodeTests : IDisposable
 
         Assert.True(added.ExitCode == 0, added.Output + added.Error);
         Assert.Contains("web01, which runs on pve9, is vm:100 now and keeps running", added.Output, StringComparison.Ordinal);
-        Assert.Contains("vm:100: started on pve9", added.Output, StringComparison.Ordinal);
+        Assert.Contains("vm:100 (web01): started on pve9", added.Output, StringComparison.Ordinal);
         await UntilLibvirt("dominfo web01", answer => answer.Contains("Persistent:     yes", StringComparison.Ordinal) && answer.Contains("Autostart:      disable", StringComparison.Ordinal));
         await UntilBooted(1);
         Assert.Equal(0, (await Akkaha.Run(_scratch.Folder, "set", "vm:100", "--state", "stopped", "--within", "0s", "--wait", "--config", _config)).ExitCode);
