@@ -64,7 +64,7 @@ public sealed class WebPageTests : IDisposable
         await page.FillAsync("#name", "mail");
         await page.FillAsync("#rtoSeconds", "120");
         await page.ClickAsync("#save");
-        await browser.Sees("vm:100 (mail)");
+        await browser.Sees("mail (vm:100)");
         // In the end it runs on the node of this page, whose death it is to survive.
         await Relocate(page, "pve3");
         await Relocate(page, "pve1");
@@ -79,7 +79,7 @@ public sealed class WebPageTests : IDisposable
         await page.FillAsync("#disk", "/mnt/vm/1.img");
         Assert.Equal(1, await page.Locator("#select-format:invalid").CountAsync());
         await page.ClickAsync("#take-vm-100");
-        await browser.Sees("vm:100 (mail)");
+        await browser.Sees("mail (vm:100)");
         await browser.Sees("started on");
     }
 

@@ -72,7 +72,7 @@ public sealed class ProxmoxDriverTests : StandInCluster
     {
         await _a.Qm("set 100 --net0 virtio=02:00:00:00:00:01,bridge=vmbr1,link_down=1");
         await _a.Qm("set 100 --net1 virtio=02:00:00:00:00:02,bridge=vmbr2,tag=7");
-        var guest = new ResourceDefinition(_vm, Guid.Empty, "", 1, 1, []) { Driver = StandInNode.Vm.Driver };
+        var guest = new ResourceDefinition(_vm, Guid.Empty, "", 1, 1, []) { Driver = new(DriverDefinition.Proxmox) };
 
         await Until(async () => await _b.Driver.InterfacesAsync(guest) is ["vmbr2"]);
     }
