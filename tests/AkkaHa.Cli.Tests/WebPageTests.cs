@@ -30,7 +30,7 @@ public sealed class WebPageTests : IDisposable
             await page.ScreenshotAsync(new() { Path = picture });
         await StopsEditsAndAddsAGuest(browser);
         // Before later events push it off the first page.
-        await browser.Open("History", "remove vm:100 from HA");
+        await browser.Open("History", "remove vm:100 (mail) from HA");
         await TestsPowerAndMakesRules(browser);
         await browser.Open("What if", "Nothing is changed");
         await page.Locator(".card.failed").WaitForAsync();

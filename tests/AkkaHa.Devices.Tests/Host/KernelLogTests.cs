@@ -1,3 +1,5 @@
+using AkkaHa.Devices.Linux.Host;
+
 namespace AkkaHa.Devices.Tests.Host;
 
 [Trait("Tier", "Quick")]

@@ -123,6 +123,21 @@ public sealed class PartialFailureTests
     }
 
     [SimulatedFact]
+    public void An_uplink_that_is_dead_everywhere_does_not_hold_up_maintenance()
+    {
+        Inject(FaultKind.UplinkDown, 300, Home, Cluster.Other, Cluster.Third);
+        Run(15);
+
+        Ask<CommandAccepted>(new Submit(new SetMaintenance(Home, Enable: true)));
+        Run(20);
+        Assert.NotEqual(Home, Host);
+        Ask<CommandAccepted>(new Submit(new SetMaintenance(Home, Enable: false)));
+        Run(20);
+
+        Assert.Equal(Home, Host);
+    }
+
+    [SimulatedFact]
     public void A_node_without_an_uplink_is_the_last_choice_in_a_failover()
     {
         Assert.Equal(Cluster.Other, Protection().Target);

@@ -15,7 +15,7 @@ internal static class Failback
     public static IEnumerable<MoveResource> Decide(ClusterState state, Observations seen, PlacementSettings settings)
     {
         bool IsReady(ResourceRecord guest, NodeName target, PlacementRound placement) =>
-            HasSettled(state.Nodes[target], seen, settings) && !placement.IsCutOff(guest, target);
+            HasSettled(state.Nodes[target], seen, settings) && !placement.WouldCutOff(guest, target);
 
         PlacementRound? round = null;
         MoveLimit? limit = null;

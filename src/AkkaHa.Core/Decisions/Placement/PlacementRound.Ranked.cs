@@ -10,6 +10,10 @@ internal sealed partial class PlacementRound
     /// <summary>Whether a guest or a member of its unit would have no uplink on a node.</summary>
     internal bool IsCutOff(ResourceRecord resource, NodeName node) => IsCutOff(resource, _byName[node]);
 
+    /// <summary>Whether a move would cost a running guest an uplink that it has now.</summary>
+    internal bool WouldCutOff(ResourceRecord resource, NodeName target) =>
+        IsCutOff(resource, target) && !IsCutOff(resource, resource.Owner!.Value.Node);
+
     private bool IsCutOff(ResourceRecord resource, NodeSlot slot) =>
         slot.Report is { DeadUplinks: { IsEmpty: false } dead }
         && (dead.ContainsKey(resource.Id) || _state.Affinity.UnitOf(resource.Id).Any(dead.ContainsKey));
