@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Lab.Drills;
@@ -24,7 +25,7 @@ internal sealed class NoQuorumDrill(LabCluster lab, TimeSpan watch)
         try
         {
             var status = await lab.WaitFor(
-                s => !s.IsQuorate && s.IsStale && 2 * s.Votes <= s.ExpectedVotes, [survivor],
+                s => s.Votes == 1 && s.Findings.Exists(problem => problem.Kind == ProblemKinds.QuorumAdvice), [survivor],
                 TimeSpan.FromSeconds(60), $"{survivor} to say that it has no quorum", stop).ConfigureAwait(false);
             quorumLoss = new TimelineEntry(lab.Time.GetUtcNow() - injectedAt, "no-quorum", survivor.Value, status.WaitsFor);
         }
