@@ -49,6 +49,9 @@ public sealed class WholeDomainTests : IAsyncLifetime, IDisposable
         using (var nvram =
             File.OpenHandle(_cluster.PathOn(1, Nvram), FileMode.Open, FileAccess.Write, FileShare.ReadWrite))
             await RandomAccess.WriteAsync(nvram, "variable"u8.ToArray(), UnusedNvram);
+
+        // A new guest cannot be moved until every node has reported that it does not run there.
+        await _cluster.UntilHa($"resource show {ids["off"]}", "may run on", isThere: false);
         await _cluster.Ha("relocate", ids["off"], "pve2");
         await _cluster.UntilVirsh(1, "list --all --name", "off", isThere: false);
         Assert.Equal(File.ReadAllBytes(_cluster.PathOn(1, tpm)), File.ReadAllBytes(_cluster.PathOn(2, tpm)));
