@@ -19,7 +19,8 @@ public sealed class SetupTests : IDisposable
             File.SetUnixFileMode(password, UnixFileMode.UserRead | UnixFileMode.UserWrite);
 
         var made = await Akkaha.Run(_scratch.Folder, "setup", "--folder", first, "--name", "pve1", "--nodes", "pve1=127.98.7.1, pve2=127.98.7.2;pve3=127.98.7.3",
-            "--storage", "nfs-vm=/mnt/vm", "--bmc", "pve1=127.98.8.1", "--bmc", "pve2=127.98.8.2,pve3=127.98.8.3", "--bmc-password-file", password,
+            "--storage", "nfs-vm=/mnt/vm", "--bmc", "pve1=127.98.8.1", "--bmc", "pve2=127.98.8.2,pve3=127.98.8.3",
+            "--bmc-password-file", password,
             "--alerts", "root; ops@example.org http://127.0.0.1:9/a,b");
         Assert.True(made.ExitCode == 0, made.Error);
         Assert.Contains("on pve2:  akkaha setup --join pve1", made.Output, StringComparison.Ordinal);

@@ -60,7 +60,11 @@ public sealed class StatusTests
     [Fact]
     public void Of_a_dead_node_it_says_how_new_hardware_takes_its_place()
     {
-        var dead = _well with { Nodes = [_well.Nodes[0], Node("pve2", "offline") with { IsMember = false, Fence = "proven off by bmc-pve2", Facts = NodeFacts.IsFenced }] };
+        var dead = _well with
+        {
+            Nodes = [_well.Nodes[0],
+                Node("pve2", "offline") with { IsMember = false, Fence = "proven off by bmc-pve2", Facts = NodeFacts.IsFenced }]
+        };
 
         Assert.Contains("akkaha node replace pve2", Text(dead), StringComparison.Ordinal);
         Assert.Contains("\npve2: proven off by bmc-pve2", Text(dead), StringComparison.Ordinal);
@@ -78,17 +82,29 @@ public sealed class StatusTests
     [Fact]
     public void Of_a_voter_that_was_left_out_it_says_when_it_may_be_switched_on()
     {
-        var dead = _well with { Nodes = [_well.Nodes[0], Node("pve2", "offline") with { IsMember = false, Fence = "proven off by bmc-pve2", Facts = NodeFacts.IsFenced }] };
+        var dead = _well with
+        {
+            Nodes = [_well.Nodes[0],
+                Node("pve2", "offline") with { IsMember = false, Fence = "proven off by bmc-pve2", Facts = NodeFacts.IsFenced }]
+        };
         const string When = "only once it can reach this cluster";
 
-        Assert.Contains(When, Text(dead with { Findings = [.. Core.Membership.VoteProblems.OfExcluded([new("pve2"), new("pve3")])] }), StringComparison.Ordinal);
-        Assert.DoesNotContain(When, Text(dead with { Findings = [.. Core.Membership.VoteProblems.OfExcluded([new("pve20")])] }), StringComparison.Ordinal);
+        Assert.Contains(When,
+            Text(dead with { Findings = [.. Core.Membership.VoteProblems.OfExcluded([new("pve2"), new("pve3")])] }),
+            StringComparison.Ordinal);
+        Assert.DoesNotContain(When,
+            Text(dead with { Findings = [.. Core.Membership.VoteProblems.OfExcluded([new("pve20")])] }),
+            StringComparison.Ordinal);
     }
 
     [Fact]
     public void Of_a_node_that_is_replaced_it_says_that_the_new_machine_is_waited_for()
     {
-        var text = Text(_well with { Nodes = [_well.Nodes[0], Node("pve2", "offline") with { IsMember = false, Facts = NodeFacts.AwaitsMachine }] });
+        var text = Text(_well with
+        {
+            Nodes = [_well.Nodes[0],
+                Node("pve2", "offline") with { IsMember = false, Facts = NodeFacts.AwaitsMachine }]
+        });
 
         Assert.Contains("next: akkaha setup --join pve1 --name pve2\n", text, StringComparison.Ordinal);
         Assert.DoesNotContain("akkaha fence on", text, StringComparison.Ordinal);

@@ -450,7 +450,11 @@ internal static class Samples
         },
         new LeaseAnswer(_voter, _boot, 79, LeaseRefusal.Denied, null, _epoch) { KnowsFreeze = true, DeniedAsOf = new(2, 9) },
         new RegisterStorageClients([new(_vm, _boot, _token, [new DiskDefinition("ceph", "rbd:vms/a")]) { NeedsGuard = true }]),
-        new FreezePermit(_session, Guid.AllBitsSet, new(2, 8), _freeze, 2, [ResourceId.Vm(100)]) { IsInMaintenance = true, Storages = ["nfs"] },
+        new FreezePermit(_session, Guid.AllBitsSet, new(2, 8), _freeze, 2, [ResourceId.Vm(100)])
+        {
+            IsInMaintenance = true,
+            Storages = ["nfs"]
+        },
         new Order.Start(_session, _definition, _token) { Epoch = _epoch, IsConfirmation = true, ClaimsDisks = true },
         new Order.Start(_session, _definition, _token),
         new Order.Stop(_session, _vm, _token) { Epoch = _epoch },

@@ -10,15 +10,19 @@ public class VoteProblemsTests
 
     [Fact]
     public void The_only_vote_of_three_nodes_is_told_with_the_next_command() =>
-        Assert.Equal("1 of 1 votes: if pve1 fails, the cluster loses quorum; pve2 has no vote: akkaha voter add pve2", Assert.Single(VoteProblems.Of(Nodes("pve1"), _three, _three).Texts()));
+        Assert.Equal("1 of 1 votes: if pve1 fails, the cluster loses quorum; pve2 has no vote: akkaha voter add pve2",
+            Assert.Single(VoteProblems.Of(Nodes("pve1"), _three, _three).Texts()));
 
     [Fact]
     public void Two_votes_need_each_other_until_the_third_is_there() =>
-        Assert.Equal("2 of 2 votes: if pve1 or pve2 fails, the cluster loses quorum; pve3 has no vote: akkaha voter add pve3", Assert.Single(VoteProblems.Of(Nodes("pve1", "pve2"), _three, _three).Texts()));
+        Assert.Equal(
+            "2 of 2 votes: if pve1 or pve2 fails, the cluster loses quorum; pve3 has no vote: akkaha voter add pve3",
+            Assert.Single(VoteProblems.Of(Nodes("pve1", "pve2"), _three, _three).Texts()));
 
     [Fact]
     public void A_majority_without_a_vote_to_spare_is_told_though_nobody_can_be_given_one() =>
-        Assert.Equal("2 of 3 votes: if pve1 or pve3 fails, the cluster loses quorum", Assert.Single(VoteProblems.Of(_three, _three, Nodes("pve1", "pve3")).Texts()));
+        Assert.Equal("2 of 3 votes: if pve1 or pve3 fails, the cluster loses quorum",
+            Assert.Single(VoteProblems.Of(_three, _three, Nodes("pve1", "pve3")).Texts()));
 
     [Fact]
     public void A_voter_that_the_settings_do_not_name_any_more_is_told_with_the_way_out() =>

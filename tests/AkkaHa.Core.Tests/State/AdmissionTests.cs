@@ -31,7 +31,8 @@ public sealed class AdmissionTests
         cluster.Give(new SetArmed(false, "restored"));
         var seen = cluster.Seen();
         seen = seen with { Reports = seen.Reports.SetItem(pve2, seen.Reports[pve2] with { ArmedAt = 1032, LeaseFreeSince = 1036 }) };
-        Assert.Contains("guests on pve2 run without leases", Assert.Single(Disarming.Problems(cluster.State, seen).Texts()), StringComparison.Ordinal);
+        Assert.Contains("guests on pve2 run without leases",
+            Assert.Single(Disarming.Problems(cluster.State, seen).Texts()), StringComparison.Ordinal);
 
         cluster.Give(new SetArmed(true, "all is corrected"));
 

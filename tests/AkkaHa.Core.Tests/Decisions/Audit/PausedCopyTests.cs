@@ -27,7 +27,9 @@ public sealed class PausedCopyTests
     [Fact]
     public void The_source_of_a_migration_by_hand_is_a_problem_that_names_the_node_where_the_guest_runs()
     {
-        IEnumerable<string> Problems(Standstill standstill) => ManualMigrations.Problems(_cluster.State, Changed(1, guest => guest with { Standstill = standstill })).Texts();
+        IEnumerable<string> Problems(Standstill standstill) =>
+            ManualMigrations.Problems(_cluster.State,
+            Changed(1, guest => guest with { Standstill = standstill })).Texts();
 
         Assert.Contains("no node reports it as running", Assert.Single(Problems(Standstill.Leaving)), StringComparison.Ordinal);
         _cluster.RunByHand(1, node: 2);

@@ -90,7 +90,8 @@ public class FalseProofsTests
         _cluster.Run();
 
         Assert.Equal(["pdu1", "pdu2"], DistrustedDevices.Of(_cluster.State).Select(d => d.Device));
-        Assert.All(DistrustedDevices.Problems(_cluster.State).Texts(), problem => Assert.Contains("akkaha fence test pve3", problem, StringComparison.Ordinal));
+        Assert.All(DistrustedDevices.Problems(_cluster.State).Texts(), problem =>
+            Assert.Contains("akkaha fence test pve3", problem, StringComparison.Ordinal));
 
         // Neither a new boot nor the power of whoever they look at makes them good.
         _cluster.Kill(3);

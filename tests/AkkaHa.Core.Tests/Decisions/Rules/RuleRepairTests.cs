@@ -81,7 +81,8 @@ public class RuleRepairTests
         cluster.Run();
 
         Assert.Equal(["pve1", "pve2"], Enumerable.Range(1, 2).Select(cluster.Where));
-        Assert.Contains(RuleProblems.Of(cluster.State).Texts(), p => p.StartsWith("affinity pair (strict together) is violated", StringComparison.Ordinal));
+        Assert.Contains(RuleProblems.Of(cluster.State).Texts(), p =>
+            p.StartsWith("affinity pair (strict together) is violated", StringComparison.Ordinal));
     }
 
     [Fact]

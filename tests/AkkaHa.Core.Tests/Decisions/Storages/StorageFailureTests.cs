@@ -78,7 +78,8 @@ public sealed class StorageFailureTests
         cluster.Run();
 
         Assert.Equal("pve1", cluster.Where(1));
-        Assert.Equal(["vm:1 remains on pve1, which cannot access storage nfs: no other node can run it now"], StorageFailures.Problems(cluster.State, cluster.Seen()).Texts());
+        Assert.Equal(["vm:1 remains on pve1, which cannot access storage nfs: no other node can run it now"],
+            StorageFailures.Problems(cluster.State, cluster.Seen()).Texts());
 
         cluster.See(2, "nfs", Up);
         cluster.Run();
@@ -130,7 +131,8 @@ public sealed class StorageFailureTests
 
         cluster.See(2, "nfs", Failed);
 
-        Assert.StartsWith("pve2 cannot access storage nfs", Assert.Single(StorageFailures.Problems(cluster.State, cluster.Seen()).Texts()), StringComparison.Ordinal);
+        Assert.StartsWith("pve2 cannot access storage nfs",
+            Assert.Single(StorageFailures.Problems(cluster.State, cluster.Seen()).Texts()), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -142,7 +144,8 @@ public sealed class StorageFailureTests
         cluster.Run();
 
         Assert.Equal("pve1", cluster.Where(1));
-        Assert.Contains("its on-storage-failure is nothing", Assert.Single(StorageFailures.Problems(cluster.State, cluster.Seen()).Texts()), StringComparison.Ordinal);
+        Assert.Contains("its on-storage-failure is nothing",
+            Assert.Single(StorageFailures.Problems(cluster.State, cluster.Seen()).Texts()), StringComparison.Ordinal);
     }
 
     [Fact]
