@@ -19,6 +19,7 @@ using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Network;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Storage;
+using AkkaHa.Devices.Storage.Nfs;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster;
@@ -164,6 +165,8 @@ public sealed record NodeContext
     public Concerns? Concerns { get; init; }
 
     internal IUplinkCheck? Uplinks { get; init; }
+
+    internal INfsLocks? NfsLocks { get; init; }
 
     /// <inheritdoc cref="NodeReport.LastShutDownBoot" />
     internal string LastShutDownBoot { get; init; } = "";

@@ -55,7 +55,8 @@ internal sealed class NodeProps(NodeContext context)
     public Props Crm(IActorRef replica, IActorRef membership, IActorRef events)
     {
         var devices = new CrmDevices(
-            context.StorageFence, context.DiskCheck, context.Canaries, MeasuresLoad: context.LoadMeter is not null);
+            context.StorageFence, context.DiskCheck, context.Canaries, context.NfsLocks,
+            MeasuresLoad: context.LoadMeter is not null);
         return Props.Create(() => new CrmActor(
             _node, _settings, context.Log, _guard, _fencing, _storages, devices, Status, replica, membership, events));
     }
@@ -110,6 +111,7 @@ internal sealed class NodeProps(NodeContext context)
             Cpu = cpu,
             Concerns = problems.ConvertAll(problem => problem.Text),
             Problems = problems,
+            NfsClients = context.NfsLocks?.OwnClients ?? [],
             LastShutDownBoot = context.LastShutDownBoot,
         };
     }

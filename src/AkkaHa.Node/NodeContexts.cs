@@ -88,6 +88,7 @@ internal static class NodeContexts
                 Fenceable = [.. host.FenceLevels.Where(n => !n.Value.IsEmpty).Select(n => n.Key).Except(settings.Arbiters)],
                 Unswitchable = [.. host.FenceLevels
                     .Where(n => !n.Value.Exists(level => level.TrueForAll(d => d.SwitchesPower))).Select(n => n.Key)],
+                FabricDevices = settings.FabricDevices,
                 FencingStorages = [.. settings.Storages.Where(s => s.Value.Definition.Fences).Select(s => s.Key)],
             },
             Resolver = ResolverSettings.Of(timing.StableAfter, timing.HeartbeatInterval + timing.AcceptablePause) with

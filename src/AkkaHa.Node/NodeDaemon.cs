@@ -12,6 +12,7 @@ using AkkaHa.Cluster.Events;
 using AkkaHa.Cluster.Lrm;
 using AkkaHa.Cluster.Supervision;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Canary;
 using AkkaHa.Devices.Drivers;
@@ -32,6 +33,7 @@ using AkkaHa.Devices.Network;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Storage.Ceph;
+using AkkaHa.Devices.Storage.Nfs;
 using AkkaHa.Node.Checks;
 using AkkaHa.Node.Diagnostics;
 using AkkaHa.Node.Guard;
@@ -195,6 +197,7 @@ public sealed class NodeDaemon
         using var alerts = new LiveAlerts(_devices, _time, _log.Warn);
         alerts.Configure(_settings);
         var uplinks = new UplinkCheck(reports, new Uplinks(), _time);
+        var nfs = new NfsLocks(storages, _time);
         var lastShutDownBoot = HintFile.Read(ShutdownFile);
         var concerns = new Concerns(_settings.Tls is null ? () => [] : new CertificateCheck(_settings, _time).All)
         {
@@ -203,6 +206,8 @@ public sealed class NodeDaemon
             OfHost = () =>
             [
                 .. drivers.Problems, .. names.Problems, .. alerts.ProblemsOf(boot.Node),
+                .. nfs.Mounted.Select(on => NfsLockCheck.Of(_settings, live.Fences).ProblemOf(on.Storage, on.Mount))
+                    .OfType<Problem>(),
                 .. links?.ProblemsOf(boot.Node) ?? probe?.ProblemsOf(boot.Node) ?? [],
             ],
         };
@@ -236,6 +241,7 @@ public sealed class NodeDaemon
                 Concerns = concerns,
                 Alert = alerts,
                 Uplinks = uplinks,
+                NfsLocks = nfs,
                 LastShutDownBoot = lastShutDownBoot,
                 CannotRun = () => drivers.CannotRun,
                 CannotReceive = () => drivers.CannotReceive,

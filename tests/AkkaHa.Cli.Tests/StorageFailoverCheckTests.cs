@@ -1,5 +1,6 @@
 using AkkaHa.Cli.Commands.Doctor;
 using AkkaHa.Devices.Storage;
+using AkkaHa.Node.Checks;
 
 namespace AkkaHa.Cli.Tests;
 
@@ -10,14 +11,15 @@ public sealed class StorageFailoverCheckTests
     [InlineData("3", true, false, "no lock or delegation", false)]
     [InlineData("3", false, true, "no lock or delegation", false)]
     [InlineData("4.0", true, false, "90 to 105 s.*vers=4.1", false)]
-    [InlineData("4.2", true, true, "90 to 105 s.*/mnt/vm with vers=3,nolock.*lease-time", false)]
+    [InlineData("4.2", true, true, "releases a node's image locks", false)]
     [InlineData("3", true, true, "until it has rebooted.*nolock", true)]
     public void A_mount_that_delays_failovers_is_reported_with_the_delay_and_the_option(
         string version, bool hasServerLocks, bool usesLibvirt, string pattern, bool isProblem)
     {
         var storage = StorageDefinition.Create("nfs", StorageType.Nfs, "/mnt/vm");
 
-        var finding = StorageFailoverCheck.Of(storage, new NfsMount(version, hasServerLocks), usesLibvirt ? "libvirt" : null)!;
+        var locks = new NfsLockCheck(usesLibvirt ? "libvirt" : null, []);
+        var finding = StorageFailoverCheck.Of(storage, new NfsMount(version, hasServerLocks), locks)!;
 
         Assert.Matches(pattern, finding.Text);
         Assert.Equal(isProblem, finding.IsProblem);
@@ -34,5 +36,21 @@ public sealed class StorageFailoverCheckTests
         var finding = StorageFailoverCheck.OfShare(new("vms", StorageType.Dir, "/mnt/vm", true), fileSystem);
 
         Assert.Equal((delays, false), (finding?.IsOpen == true, finding?.IsProblem == true));
+    }
+
+    [Theory]
+    [InlineData("sec=krb5", true, true, "sec=krb5")]
+    [InlineData("sec=sys,xprtsec=tls", true, true, "xprtsec=tls")]
+    [InlineData("sec=sys", false, true, "release-locks")]
+    [InlineData("sec=sys", true, false, "power of pve2")]
+    public void An_impossible_release_is_reported_with_its_cause(string options, bool isOn, bool hasBmc, string cause)
+    {
+        var storage = StorageDefinition.Create("nfs", StorageType.Nfs, "/mnt/vm") with { ReleasesLocks = isOn };
+        var mount = NfsMount.Of("/mnt/vm", [$"s:/ /mnt/vm nfs4 rw,vers=4.2,{options},addr=10.0.0.9"]);
+
+        var finding = StorageFailoverCheck.Of(storage, mount, new("libvirt", hasBmc ? [] : [new("pve2")]))!;
+
+        Assert.True(finding.IsOpen);
+        Assert.Matches($"90 to 105 s.*{cause}", finding.Text);
     }
 }

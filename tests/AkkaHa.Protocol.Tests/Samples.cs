@@ -13,6 +13,7 @@ using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.Model.Starts;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Nodes;
 using AkkaHa.Protocol.Downing;
 using AkkaHa.Protocol.Fencing;
 using AkkaHa.Protocol.Formation;
@@ -142,6 +143,7 @@ internal static class Samples
         Problems = [new(ProblemKinds.Certificate, "pve1", "its certificate ends") { Node = new("pve1") }],
         DeadUplinks = ImmutableSortedDictionary<ResourceId, string>.Empty.Add(ResourceId.Vm(100), "vmbr0"),
         HasCheckedUplinks = true,
+        NfsClients = [new("vms", "10.0.0.9:2049", 2, "Linux NFSv4.2 pve1")],
         LastShutDownBoot = "earlier",
         Machine = "pc-i440fx-7.2",
         Cpu = "x86-64-v2",
@@ -208,6 +210,7 @@ internal static class Samples
         Roster = ConfigSamples.Roster,
         ExemptsHosts = true,
         Mutes = [new("node-down", "", DateTimeOffset.UnixEpoch)],
+        NfsFailures = ClusterState.Empty.NfsFailures.Add("vms", "no answer"),
         Nodes = ImmutableSortedDictionary<NodeName, NodeRecord>.Empty.Add(_pve1, new NodeRecord(_pve1, "machine-1", NodeCondition.Lost)
         {
             Admitted = _boot,
@@ -215,6 +218,7 @@ internal static class Samples
             TermsIndex = 10,
             Freeze = _freeze,
             HeartbeatSlot = 2,
+            NfsClients = [new("vms", "10.0.0.9:2049", 2, "Linux NFSv4.2 pve1")],
             Session = _session,
             EarlierBoots = [new BootId("older")],
             MemoryMib = 1024,
@@ -314,6 +318,8 @@ internal static class Samples
         new EndPower(_pve1, 38, "pve1 is on"),
         new RearmBoot(_session, 41),
         new SetFreezeTerms(_session, _freeze),
+        new SetNfsClients(_session, [new("vms", "10.0.0.9:2049", 2, "Linux NFSv4.2 pve1")]),
+        new SetNfsFailure("vms", "no answer"),
         new ConfirmStorageFence(_vm, _boot, _token),
         new RecordIncident("pve1", "it is a clone"),
         new StartFence(_boot),

@@ -72,7 +72,7 @@ internal sealed class CrmActor : TimedActor
         _problems = new ProblemMonitor(crm, _log, _observer, status.Concerns, Status);
         _events = new CrmEvents(crm, _log, _observer, _problems, devices.DiskCheck);
         _orders = new LrmOrders(crm, _log, _observer);
-        _fencing = new FenceOperations(crm, _log, fencing, devices.StorageFence);
+        _fencing = new FenceOperations(crm, _log, fencing, devices);
         _confirmations = new FenceConfirmations(crm, _log, _observer, fencing, this);
         _power = new PowerProbes(crm, _log, _observer, fencing);
         _voters = new VoterChanges(crm, _log, _observer);
@@ -121,7 +121,13 @@ internal sealed class CrmActor : TimedActor
         Receive<SettingsReloaded>(_ => _observer.OnReloaded());
         Receive<NodeReport>(m => _observer.Update(Observed.WithReport(m, Now, _observer.Auditor.IsSuspicious)));
         Receive<LifeSignsChanged>(m => _observer.Update(Observed with { LifeSigns = m.Signs }));
-        Receive<FenceProven>(m => _observer.Update(_observer.WithProvenOff(m.Proof.Boot.Node).WithProof(m.Proof)));
+        Receive<FenceProven>(m =>
+        {
+            _fencing.Nfs?.Begin(m);
+            _observer.Update(_observer.WithProvenOff(m.Proof.Boot.Node).WithProof(m.Proof));
+        });
+        Receive<NfsReleaseEnded>(m => _fencing.Nfs!.OnEnded(m));
+        Receive<NfsReleaseEffects.CheckDue>(m => _fencing.Nfs!.OnCheckDue(m, Observed));
         Receive<FenceProgress>(_fencing.OnProgress);
         Receive<BoundProgress>(_fencing.OnProgress);
         Receive<StorageFenceOperations.ClientsFound>(m => _fencing.Storages!.OnClientsFound(m));

@@ -10,7 +10,7 @@ using AkkaHa.Devices.Storage;
 namespace AkkaHa.Cluster.Crm;
 
 /// <summary>Hands lost nodes to the actors that prove them dead, and tracks their progress.</summary>
-internal sealed class FenceOperations(CrmContext crm, CrmLog log, FenceDevices fencing, IStorageFence? storage)
+internal sealed class FenceOperations(CrmContext crm, CrmLog log, FenceDevices fencing, CrmDevices devices)
 {
     private readonly IActorRef _devices =
         crm.Actor.ActorOf(Props.Create(() => new FencingSupervisor(crm.Node, fencing, crm.Events)), "fencing");
@@ -19,7 +19,10 @@ internal sealed class FenceOperations(CrmContext crm, CrmLog log, FenceDevices f
     private readonly Dictionary<NodeName, FenceProgress> _deviceProgress = [];
     private readonly Dictionary<NodeName, string> _boundProgress = [];
 
-    public StorageFenceOperations? Storages { get; } = storage is null ? null : new(crm, log, storage);
+    public StorageFenceOperations? Storages { get; } =
+        devices.StorageFence is { } storage ? new(crm, log, storage) : null;
+
+    public NfsReleaseEffects? Nfs { get; } = devices.NfsLocks is { } locks ? new(crm, log, fencing, locks) : null;
 
     public void OnProgress(FenceProgress progress) => _deviceProgress[progress.Node] = progress;
 
@@ -42,12 +45,14 @@ internal sealed class FenceOperations(CrmContext crm, CrmLog log, FenceDevices f
             .RemoveAll(task => StorageFences.AreOnlyFence(task.Attempt.Boot.Node, crm.Settings));
         _devices.Tell(new OpenFences(byDevice, leader.Epoch, until)
         {
-            Power = PowerRequests.Open(committed),
+            Power = PowerRequests.Open(committed)
+                .RemoveAll(task => task.Request.IsOn && Nfs?.IsReleasing(task.Node) == true),
             Distrusted = DistrustedDevices.Of(committed),
             LeadsSince = leader.NoOpIndex,
         });
         _bounds.Tell(new OpenBounds(Orders.OpenBounds(committed), committed.Configuration, leader.Epoch));
         Storages?.CarryOut(observed);
+        Nfs?.CarryOut(observed);
     }
 
     public void OnCommitted(CommittedEntry committed)

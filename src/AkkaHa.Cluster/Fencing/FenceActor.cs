@@ -42,6 +42,7 @@ internal sealed class FenceActor : TimedActor
     private Proceed _permission = new(TimeSpan.Zero);
     private FenceOperation _operation;
     private int _relayLevel;
+    private TimeSpan? _readAt;
 
     public FenceActor(LocalNode node, FenceDevices fencing, FenceTask order, Epoch epoch, IActorRef events)
     {
@@ -147,6 +148,8 @@ internal sealed class FenceActor : TimedActor
 
     private void Do(FenceStep step)
     {
+        if (step is FenceStep.Read)
+            _readAt = _node.BootTime();
         switch (step)
         {
             case FenceStep.Switch(var level) when level >= _levels.Count:
@@ -188,7 +191,8 @@ internal sealed class FenceActor : TimedActor
                 Send(_relayed! with { Permit = permit }, level);
                 break;
             case FenceStep.Prove(var by):
-                Context.Parent.Tell(new FenceProven(new Proof(_order.Attempt.Boot, ProofKind.Device, by, _order.DenialIndex)));
+                var proof = new Proof(_order.Attempt.Boot, ProofKind.Device, by, _order.DenialIndex);
+                Context.Parent.Tell(new FenceProven(proof, _readAt));
                 break;
             case FenceStep.Distrust(var finding):
                 Context.ActorSelection($"/user/{ActorNames.Gateway}").Tell(new Submit(finding) { By = _node.Self.Value }, Self);

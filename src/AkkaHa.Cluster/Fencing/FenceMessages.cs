@@ -26,7 +26,9 @@ internal sealed record OpenFences(ImmutableList<FenceTask> Open, Epoch Epoch, Ti
 public sealed record PowerEnded(PowerResult Result);
 
 /// <summary>A fence attempt produced a proof, which the CRM commits.</summary>
-internal sealed record FenceProven(Proof Proof);
+/// <param name="Proof">The proof.</param>
+/// <param name="ReadAt">When its last power reading was requested, on CLOCK_BOOTTIME; null without one.</param>
+internal sealed record FenceProven(Proof Proof, TimeSpan? ReadAt = null);
 
 /// <summary>A fence attempt's status text: what is being tried, or why it failed and when it is retried.</summary>
 internal sealed record FenceProgress(NodeName Node, string Text, bool NeedsOperator = false);

@@ -9,8 +9,8 @@ using AkkaHa.Devices.Fencing;
 
 namespace AkkaHa.Cluster.Fencing;
 
-/// <summary>The fence devices of a silent member read off.</summary>
-internal sealed record PowerLossFound(ResolverStep.ReadPower Reading, ImmutableList<string> Devices)
+/// <summary>The fence devices of a silent member read off. <c>ReadAt</c> is as in <see cref="FenceProven"/>.</summary>
+internal sealed record PowerLossFound(ResolverStep.ReadPower Reading, ImmutableList<string> Devices, TimeSpan ReadAt)
     : INoSerializationVerificationNeeded;
 
 /// <summary>
@@ -30,6 +30,7 @@ internal sealed class PowerLossActor : TimedActor
     private readonly ResolverStep.ReadPower _reading;
     private readonly TimeSpan _pause;
     private readonly bool _asksHost;
+    private readonly Dictionary<int, TimeSpan> _readAt = [];
     private ImmutableList<ImmutableList<IFenceDevice>> _levels = [];
     private PowerLoss _loss;
 
@@ -83,6 +84,7 @@ internal sealed class PowerLossActor : TimedActor
     private void Read(int level, int number)
     {
         ImmutableList<LevelDevice> uses = [.. LevelDevice.Of(Target, level, _levels[level])];
+        _readAt[level] = _node.BootTime();
         var reading = _asksHost
             ? _fencing.Power.ReadWithHostAsync(Target, uses, Stopped)
             : PowerReader.ReadAsync(uses, Stopped);
@@ -104,7 +106,7 @@ internal sealed class PowerLossActor : TimedActor
                     .PipeTo(Self, Self, uuids => new LevelIdentified(level, [.. uuids]));
                 break;
             case PowerLossStep.Found:
-                Context.Parent.Tell(new PowerLossFound(_reading, _levels[level].ConvertAll(d => d.Name)));
+                Context.Parent.Tell(new PowerLossFound(_reading, _levels[level].ConvertAll(d => d.Name), _readAt[level]));
                 Context.Stop(Self);
                 break;
             case PowerLossStep.GiveUp:

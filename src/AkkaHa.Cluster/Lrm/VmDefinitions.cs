@@ -16,6 +16,7 @@ internal static class VmDefinitions
             Cpus = resource.Cpus,
             Driver = resource.Driver,
             StartTimeout = resource.StartTimeout,
+            IsCanary = resource.IsCanary,
             Hardware = resource.Hardware,
             Firmware = resource.Hardware.Firmware is { } firmware ? (firmware.Code, firmware.Variables?.Path) : null,
             VariablesLayout = resource.Hardware.Firmware?.Variables is { } variables

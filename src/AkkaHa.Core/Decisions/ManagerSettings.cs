@@ -67,4 +67,7 @@ public sealed record ManagerSettings(TimeSpan RejoinGrace)
 
     /// <summary>Whether a fence level can power the node off and on.</summary>
     public bool CanSwitch(NodeName node) => Fenceable?.Contains(node) != false && !Unswitchable.Contains(node);
+
+    /// <summary>The fence devices whose "off" may only mean that a running host has lost its storage.</summary>
+    internal ImmutableSortedSet<string> FabricDevices { get; init; } = [];
 }

@@ -53,6 +53,10 @@ public sealed record ClusterState : IStateSnapshot
     /// <summary>May include mutes that have expired.</summary>
     internal ImmutableList<Mute> Mutes { get; init; } = [];
 
+    /// <summary>The storages on which the last release of a dead node's NFS locks failed, with the reason.</summary>
+    internal ImmutableSortedDictionary<string, string> NfsFailures { get; init; } =
+        ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
+
     /// <summary>The nodes that were ever admitted.</summary>
     public ImmutableSortedDictionary<NodeName, NodeRecord> Nodes { get; init; } =
         ImmutableSortedDictionary<NodeName, NodeRecord>.Empty;

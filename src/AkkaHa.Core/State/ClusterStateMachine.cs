@@ -96,6 +96,8 @@ internal static class ClusterStateMachine
             CancelLeave c => MaintenanceTransitions.Apply(state, c),
             SetShutdownPolicy c => MaintenanceTransitions.Apply(state, c),
             MuteProblems c => c.Apply(state),
+            SetNfsClients c => c.Apply(state),
+            SetNfsFailure c => c.Apply(state),
             Thaw c => MaintenanceTransitions.Apply(state, c),
             ForgetReturn c => MaintenanceTransitions.Apply(state, c),
             ReleaseNode c => MaintenanceTransitions.Apply(state, c),

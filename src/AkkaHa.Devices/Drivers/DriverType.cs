@@ -88,7 +88,8 @@ internal enum Acceleration
 /// <summary>The part of a node's settings that its drivers see. <c>Default</c> is its default driver.</summary>
 internal sealed record DriverNode(
     NodeName Name, string DataDirectory, string RunDirectory, DriverType Default, IEnumerable<object> AllOptions,
-    string? MigrationNetwork, string? MigrationTlsDirectory)
+    string? MigrationNetwork, string? MigrationTlsDirectory,
+    bool HasLockingDriver = false)
 {
     public GuardFiles GuardFiles => new(Path.GetFullPath(DataDirectory), Path.GetFullPath(RunDirectory));
 

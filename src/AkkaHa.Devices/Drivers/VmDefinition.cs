@@ -22,6 +22,9 @@ public sealed record VmDefinition(ResourceId Id, Guid Uuid, IReadOnlyList<VmDisk
     /// <inheritdoc cref="ResourceDefinition.StartTimeout" />
     public TimeSpan? StartTimeout { get; init; }
 
+    /// <inheritdoc cref="ResourceDefinition.IsCanary" />
+    internal bool IsCanary { get; init; }
+
     /// <summary>The hard limit for a start that the platform still reports as in progress.</summary>
     internal TimeSpan StartLimit(bool hasHostDevices = false) =>
         StartTimeout ?? GuestTimeouts.Start(MemoryMib, hasHostDevices);

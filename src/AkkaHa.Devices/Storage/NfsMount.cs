@@ -1,3 +1,5 @@
+using System.Net;
+
 namespace AkkaHa.Devices.Storage;
 
 /// <summary>The options of an NFS mount that decide what the server keeps of a dead client.</summary>
@@ -5,6 +7,17 @@ namespace AkkaHa.Devices.Storage;
 /// <param name="HasServerLocks">Whether byte-range locks reach the server.</param>
 internal sealed record NfsMount(string Version, bool HasServerLocks)
 {
+    private const int DefaultPort = 2049;
+
+    /// <summary>The server's address and port; null if the mount table lacks it.</summary>
+    public IPEndPoint? Server { get; init; }
+
+    /// <summary>The option that prevents a release of locks, such as <c>sec=krb5</c>; null if none does.</summary>
+    public string? UnsupportedOption { get; init; }
+
+    /// <summary>Whether another host can release this client's locks.</summary>
+    public bool IsReleasable => Version is "4.1" or "4.2" && UnsupportedOption is null;
+
     /// <summary>The mount that a path is on; null if that is not NFS. It touches no storage.</summary>
     /// <param name="path">An absolute path. Links are not followed.</param>
     /// <param name="mounts">The lines of a mount table; null for that of this process.</param>
@@ -13,8 +26,16 @@ internal sealed record NfsMount(string Version, bool HasServerLocks)
         if (Mounts.EntryOf(path, mounts) is not [_, _, "nfs" or "nfs4", var list, ..])
             return null;
         var options = list.Split(',');
-        return new NfsMount(
-            options.FirstOrDefault(option => option.StartsWith("vers=", StringComparison.Ordinal))?.Split('=')[1] ?? "",
-            !options.Any(option => option is "nolock" or "local_lock=all" or "local_lock=posix"));
+        string? Value(string key) =>
+            Array.Find(options, option => option.StartsWith($"{key}=", StringComparison.Ordinal))?[(key.Length + 1)..];
+        string? Unless(string key, params string[] supported) =>
+            Value(key) is { } value && !supported.Contains(value) ? $"{key}={value}" : null;
+        var port = ushort.TryParse(Value("port"), out var given) && given > 0 ? given : DefaultPort;
+        var hasLocalLocks = options.Any(option => option is "nolock" or "local_lock=all" or "local_lock=posix");
+        return new NfsMount(Value("vers") ?? "", !hasLocalLocks)
+        {
+            Server = IPAddress.TryParse(Value("addr"), out var address) ? new IPEndPoint(address, port) : null,
+            UnsupportedOption = Unless("sec", "sys") ?? Unless("xprtsec", "none") ?? Unless("proto", "tcp", "tcp6"),
+        };
     }
 }

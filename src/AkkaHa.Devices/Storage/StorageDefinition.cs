@@ -67,6 +67,9 @@ public sealed record StorageDefinition(string Name, StorageType Type, string Pat
     /// <summary>Whether QEMU locks its images even where a dead node's locks delay a failover.</summary>
     public bool ForcesImageLocks { get; init; }
 
+    /// <summary>Whether the NFSv4 locks of a node that is powered off are released.</summary>
+    public bool ReleasesLocks { get; init; } = true;
+
     /// <summary>Whether it can keep owner records, its own and those of other storages.</summary>
     public bool KeepsRecords => IsShared && (HasFiles || (Ceph is not null && RecordsIn is null));
 

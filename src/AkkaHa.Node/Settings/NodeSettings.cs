@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using AkkaHa.Cluster.Fencing;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
@@ -276,11 +277,18 @@ public sealed record NodeSettings
 
     internal DriverNode ForDrivers => new(
         Node, DataDirectory, Hypervisor.RunDirectory, DefaultDriver, Hypervisor.Options, Network.Migration,
-        Hypervisor.MigrationTlsFolder);
+        Hypervisor.MigrationTlsFolder, HasLockingDriver: LockingDriver is not null);
 
     /// <summary>The devices that fence this node.</summary>
     internal IEnumerable<(string Name, IFenceSettings? Settings)> OwnFenceDevices =>
         FenceLevels.GetValueOrDefault(Node, []).SelectMany(level => level, (_, name) => (name, FenceDevices[name].Own));
+
+    /// <inheritdoc cref="Core.Decisions.ManagerSettings.FabricDevices" />
+    internal ImmutableSortedSet<string> FabricDevices =>
+        [.. FenceDevices.Where(device => device.Value.Own is { MayOnlyCutStorage: true }).Select(device => device.Key)];
+
+    /// <summary>A driver whose guests always lock their images; null if there is none.</summary>
+    internal string? LockingDriver => Drivers.FirstOrDefault(driver => driver.AlwaysLocksImages)?.Name;
 
     /// <summary>The hook that checks manual starts on this node; null if it has none.</summary>
     internal IGuardHook? StartGuard(TimeProvider time) =>

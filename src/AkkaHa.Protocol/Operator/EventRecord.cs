@@ -172,6 +172,12 @@ public static class EventKinds
     /// <summary>A guest is treated as failed on a node that has lost one of its storages.</summary>
     public const string StorageFailed = "storage-failed";
 
+    /// <summary>An NFS server has accepted the release of a powered-off node's locks.</summary>
+    public const string LocksReleased = "locks-released";
+
+    /// <summary>The release of a powered-off node's NFS locks failed, or had no effect.</summary>
+    public const string LocksKept = "locks-kept";
+
     /// <summary>A resource in the error state is retried.</summary>
     public const string ResourceRetried = "resource-retried";
 
@@ -276,6 +282,8 @@ public static class EventKinds
             StorageDown,
             StorageUp,
             StorageFailed,
+            LocksReleased,
+            LocksKept,
             ResourceRetried,
             RequestEnded,
             ResourceWaiting,

@@ -78,6 +78,8 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
                 : new StartOutcome(StartVerdict.Failed, $"{definition.Id}: its process from before is still there.", Describe(known)));
         }
 
+        if (World.Nfs?.IsLocked(definition.Id) == true)
+            return Task.FromResult(new StartOutcome(StartVerdict.DiskLocked, $"{definition.Id}: its image is locked."));
         var start = process.Run(() => World.Settings.StartsByCommand
             ? StartByCommand(definition, token, cancellationToken)
             : Start(definition, token, cancellationToken));

@@ -69,6 +69,7 @@ public sealed class Run
                 SharesConfig = plan.Operator.Any(ConfigChanges.IsStep),
                 SourcesEndEarly = plan.SourcesEndEarly,
                 HasSlowGuests = plan.HasSlowGuests,
+                HasNfs = plan.HasNfs,
                 HasUplinks = plan.Faults.Any(fault => fault.Kind == FaultKind.UplinkDown),
                 StartsByCommand = plan.StartsByCommand,
                 HasManualTools = plan.HasManualTools,

@@ -86,6 +86,9 @@ public sealed record RunPlan
     /// <summary>Whether the guests with odd numbers take long to start and to exit after a kill.</summary>
     public bool HasSlowGuests { get; init; }
 
+    /// <summary>Whether guests lock their images on an NFSv4 server.</summary>
+    public bool HasNfs { get; init; }
+
     /// <summary>Whether the run lasts until the healed cluster lists no problem.</summary>
     public bool AwaitsNoProblems { get; init; }
 

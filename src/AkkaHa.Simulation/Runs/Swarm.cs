@@ -65,6 +65,7 @@ public static class Swarm
     private const double ShareWithEarlyExits = 0.25;
 
     private const double ShareWithSlowGuests = 0.2;
+    private const double ShareWithNfs = 0.25;
 
     // Operators migrate or start guests with the hypervisor's own tools.
     private const double ShareWithManualMoves = 0.25;
@@ -132,6 +133,7 @@ public static class Swarm
             HasStorage = chance.Is(0.4),
             SourcesEndEarly = new Chance(seed, "sources that end early").Is(ShareWithEarlyExits),
             HasSlowGuests = new Chance(seed, "slow guests").Is(ShareWithSlowGuests),
+            HasNfs = new Chance(seed, "nfs").Is(ShareWithNfs),
             StartsByCommand = new Chance(seed, "starts by command").Is(ShareWithCommands),
             RestoresDisarmed = new Chance(seed, "disarmed restores").Is(ShareWithDisarmedRestores),
             DriftPercent = chance.Is(0.5) ? 1 : 0,

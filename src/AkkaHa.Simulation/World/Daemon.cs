@@ -6,6 +6,7 @@ using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Storage.Nfs;
 using AkkaHa.Node;
 using AkkaHa.Node.Reload;
 using AkkaHa.Node.Settings;
@@ -200,6 +201,7 @@ internal sealed class Daemon
             LoadMeter = _machine.World.Settings.MeasuresLoad ? new SimulatedLoadMeter(_machine) : null,
             Alert = new SimulatedAlert(world, settings.Alerts!.Events),
             Concerns = _concerns,
+            NfsLocks = world.Nfs?.LocksOf(_machine, _devices),
             Uplinks = world.Settings.HasUplinks ? VmHost : null,
         };
         if (world.Settings.HasStorage)

@@ -87,6 +87,9 @@ internal sealed class Machine
 
     public bool IsOn { get; private set; }
 
+    /// <summary>Whether it has power, but has not mounted its storages yet.</summary>
+    public bool IsBooting { get; private set; }
+
     /// <summary>
     /// Without mains power it cannot be powered on, and a power device without its own supply is dead.
     /// </summary>
@@ -193,7 +196,7 @@ internal sealed class Machine
         _outletsOff.Clear();
         if (IsOn || MainsCut)
             return;
-        IsOn = true;
+        IsOn = IsBooting = true;
         _boots++;
         _bootedAt = World.Elapsed;
         _lastBoottime = 0;
@@ -209,8 +212,11 @@ internal sealed class Machine
         // Boot times vary.
         World.Loop.After(World.Settings.BootTime * (0.9 + 0.2 * Chance.NextDouble()), () =>
         {
-            if (IsOn && _boots == boot)
-                StartDaemon();
+            if (!IsOn || _boots != boot)
+                return;
+            IsBooting = false;
+            World.Nfs?.DropLocks(this);
+            StartDaemon();
         });
     }
 
@@ -503,6 +509,7 @@ internal sealed class Machine
         Disk.Interrupt();
         World.Network.PowerOff(Name.Value);
         _startCalls.Clear();
+        World.Nfs?.OnPowerCut(this);
         AttachedDisks.Clear();
         foreach (var guest in Guests.Values)
             World.Oracles.GuestExits(this, guest);

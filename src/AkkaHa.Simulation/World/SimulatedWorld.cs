@@ -55,6 +55,9 @@ internal sealed class SimulatedWorld
     /// <summary>The client that each guest instance has registered on the storage.</summary>
     public Dictionary<GuestInstance, string> StorageClients { get; } = [];
 
+    /// <summary>Null unless the disks are on NFS.</summary>
+    public SimulatedNfs? Nfs => Settings.HasNfs ? field ??= new(this) : null;
+
     public ImmutableSortedDictionary<NodeName, Machine> Machines { get; }
 
     public TimeSpan Elapsed => EventLoop.Elapsed;

@@ -87,6 +87,9 @@ internal sealed record WorldSettings
     /// <summary>Whether odd-numbered guests are large, and slow to start and to exit after a kill.</summary>
     public bool HasSlowGuests { get; init; }
 
+    /// <summary>Whether guests lock their images on an NFSv4 server.</summary>
+    public bool HasNfs { get; init; }
+
     /// <summary>Whether the guests' NICs are on a bridge, whose uplink the nodes check.</summary>
     public bool HasUplinks { get; init; }
 

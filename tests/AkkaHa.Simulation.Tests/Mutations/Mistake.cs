@@ -23,7 +23,7 @@ internal sealed class Mistake : IDisposable
     public static IReadOnlyList<string> Names { get; } = [.. Types.Select(t => t.Name)];
 
     private static IEnumerable<Type> Types =>
-        [.. typeof(Mistakes).GetNestedTypes(), .. typeof(FreezeMistakes).GetNestedTypes()];
+        new[] { typeof(Mistakes), typeof(FreezeMistakes), typeof(NfsMistakes) }.SelectMany(type => type.GetNestedTypes());
 
     /// <summary>Makes a mistake from now on.</summary>
     /// <exception cref="HarmonyException">The rule that it breaks has another name now.</exception>

@@ -36,6 +36,10 @@ internal static class ProblemCheck
     public static IEnumerable<Finding> Findings(ClusterStatus status, Func<ProblemKind, bool> isWanted) =>
         from problem in ProblemList.Of(status)
         where isWanted(problem.Kind)
-        select new Finding(problem.NeedsAttention, $"{problem.Text.TrimEnd('.')}.")
-        { IsOpen = problem.MutedUntil is not null };
+        select ToFinding(problem);
+
+    public static Finding ToFinding(Problem problem) => new(problem.NeedsAttention, $"{problem.Text.TrimEnd('.')}.")
+    {
+        IsOpen = problem.MutedUntil is not null || problem.Kind == ProblemKinds.NfsLockDelay,
+    };
 }

@@ -1,20 +1,27 @@
 using AkkaHa.Devices.Linux.Network;
+using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage;
+using AkkaHa.Node;
+using AkkaHa.Node.Checks;
 using AkkaHa.Node.Settings;
+using AkkaHa.Operator;
 
 namespace AkkaHa.Cli.Commands.Doctor;
 
 /// <summary>Reports how much each storage delays a failover, and the options that avoid the delay.</summary>
 internal static class StorageFailoverCheck
 {
-    public static IEnumerable<Finding> Run(NodeSettings settings) => settings.Storages.Values
-        .Where(storage => storage.IsOn(settings.Node) && storage.Definition.IsShared && !settings.Self.IsArbiter)
-        .Select(storage => storage.Definition)
-        .Select(storage => Of(storage, NfsMount.Of(storage.Path), LockingDriver(settings))
-            ?? OfShare(storage, Mounts.EntryOf(storage.Path)?[2]))
-        .OfType<Finding>();
+    public static IEnumerable<Finding> Run(NodeSettings settings)
+    {
+        var devices = new DeviceFactory(SystemClock.Instance, new ToolRunner(SystemClock.Instance));
+        var locks = NfsLockCheck.Of(settings, devices.FenceLevels(settings));
+        return settings.OwnStorages.Where(storage => storage.IsShared)
+            .Select(storage =>
+                Of(storage, NfsMount.Of(storage.Path), locks) ?? OfShare(storage, Mounts.EntryOf(storage.Path)?[2]))
+            .OfType<Finding>();
+    }
 
-    public static Finding? Of(StorageDefinition storage, NfsMount? mount, string? lockingDriver)
+    public static Finding? Of(StorageDefinition storage, NfsMount? mount, NfsLockCheck locks)
     {
         if (storage.Fences)
         {
@@ -24,14 +31,12 @@ internal static class StorageFailoverCheck
 
         if (mount is null)
             return null;
-        var delay = LockDelay(storage, mount, lockingDriver) ?? DelegationDelay(storage, mount);
-        var text = delay ?? "AkkaHa leaves no lock or delegation on the server that would delay a failover.";
-        // Guests still fail over once the NFS lease expires, so only an unbounded wait fails the check.
-        var isEndless = delay is not null && mount.Version == "3";
-        return new Finding(isEndless, $"Storage '{storage.Name}' (NFS {mount.Version}): {text}")
-        {
-            IsOpen = delay is not null && !isEndless,
-        };
+        if (locks.ProblemOf(storage, mount) is { } problem)
+            return ProblemCheck.ToFinding(problem);
+        var text = locks.HasLocks(storage, mount)
+            ? "AkkaHa releases a node's image locks once it reads off. A power-off drill shows whether the server complies."
+            : "AkkaHa leaves no lock or delegation on the server that would delay a failover.";
+        return new Finding(false, $"{NfsLockCheck.Title(storage, mount)}: {text}");
     }
 
     /// <summary>How long a shared file system other than NFS waits for a dead client.</summary>
@@ -43,30 +48,9 @@ internal static class StorageFailoverCheck
         _ => null,
     };
 
-    private static string? LockingDriver(NodeSettings settings) =>
-        settings.Drivers.FirstOrDefault(driver => driver.AlwaysLocksImages)?.Name;
-
     private static Finding Delay(StorageDefinition storage, string kind, string time) =>
         new(false, $"Storage '{storage.Name}' ({kind}): a dead node's locks delay a failover by {time}.")
         {
             IsOpen = true,
         };
-
-    private static string? LockDelay(StorageDefinition storage, NfsMount mount, string? lockingDriver)
-    {
-        if (!mount.HasServerLocks || !(lockingDriver is not null || storage.ForcesImageLocks))
-            return null;
-        var remedy = lockingDriver is not null
-            ? $"{lockingDriver} always locks images: mount {storage.Path} with vers=3,nolock on every node"
-            : $"Remove akkaha.storage.{storage.Name}.image-locks";
-        return mount.Version == "3"
-            ? $"a dead node's image locks can block its guests until it has rebooted. {remedy}."
-            : $"a dead node's image locks delay a failover by the server's lease, 90 to 105 s on Linux. {remedy}, "
-                + "or lower lease-time under [nfsd] in the server's /etc/nfs.conf.";
-    }
-
-    private static string? DelegationDelay(StorageDefinition storage, NfsMount mount) => mount.Version is "4" or "4.0"
-        ? "a dead node's delegations can delay a failover by the server's lease, 90 to 105 s on Linux. "
-            + $"Mount {storage.Path} with vers=4.1 or later on every node."
-        : null;
 }

@@ -53,6 +53,7 @@ public static class Manager
         new("uplink repair", (state, seen, settings) => UplinkRepair.Decide(state, seen, settings.Placement)),
         new("rule repair", (state, seen, settings) => RuleRepair.Decide(state, seen, settings.Placement)),
         new("failback", (state, seen, settings) => Failback.Decide(state, seen, settings.Placement)),
+        new("nfs clients", (state, seen, _) => NfsReleases.Registrations(state, seen)),
         new("drills", DrillSteps.Decide) { IsUnchecked = true },
     ];
 

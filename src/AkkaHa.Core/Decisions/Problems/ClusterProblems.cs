@@ -22,6 +22,7 @@ internal static class ClusterProblems
         .. Disarming.Problems(state, seen),
         .. RtoViolations.Problems(state, seen?.Clock),
         .. RuleProblems.Of(state),
+        .. NfsReleases.Problems(state),
         .. seen is null ? [] : Observed(state, seen),
     ];
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using AkkaHa.Core.Model.Disks;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.Model.Problems;
 
@@ -245,6 +246,7 @@ public sealed record NodeReport(
             Concerns = other.Concerns,
             Problems = other.Problems,
             DeadUplinks = other.DeadUplinks,
+            NfsClients = other.NfsClients,
             SecondCopies = other.SecondCopies,
             KilledUnjoined = other.KilledUnjoined,
             MovedByHand = other.MovedByHand,
@@ -254,6 +256,7 @@ public sealed record NodeReport(
         && KilledUnjoined.SequenceEqual(other.KilledUnjoined) && MovedByHand.SequenceEqual(other.MovedByHand)
         && SecondCopies.SequenceEqual(other.SecondCopies) && Concerns.SequenceEqual(other.Concerns)
         && Problems.SequenceEqual(other.Problems) && DeadUplinks.SequenceEqual(other.DeadUplinks)
+        && NfsClients.SequenceEqual(other.NfsClients)
         && Storages.SequenceEqual(other.Storages) && Guests.Values.SequenceEqual(other.Guests.Values);
 
     /// <summary>The node's self-fence parameters.</summary>
@@ -293,6 +296,9 @@ public sealed record NodeReport(
 
     /// <summary>Whether <see cref="DeadUplinks"/> is known.</summary>
     internal bool HasCheckedUplinks { get; init; }
+
+    /// <summary>The node's NFS clients whose locks can be released once it is off.</summary>
+    internal ImmutableList<NfsClient> NfsClients { get; init; } = [];
 
     /// <summary>The id of the node's last boot that ended with an orderly shutdown; empty if there was none.</summary>
     internal string LastShutDownBoot { get; init; } = "";

@@ -124,6 +124,16 @@ internal static class ProblemKinds
         "storage-almost-full", Warning, ProblemScope.Storage, "Its use has reached `storage-probe.warn-percent`.")
     { Alert = new(Brief) });
 
+    public static ProblemKind NfsLockDelay { get; } = Add(new(
+        "nfs-lock-delay", Info, ProblemScope.Storage, "A dead node's NFS locks would delay a failover by a lease.")
+    { Alert = None });
+
+    public static ProblemKind NfsLockBlock { get; } = Add(new(
+        "nfs-lock-block", Warning, ProblemScope.Storage, "A dead node's NFSv3 locks would last until it reboots."));
+
+    public static ProblemKind NfsClientClash { get; } = Add(new(
+        "nfs-client-clash", Warning, ProblemScope.Storage, "Its NFS server cannot tell two nodes apart."));
+
     public static ProblemKind GuestDown { get; } = Add(new(
         "guest-down", Critical, ProblemScope.Guest, "It should run, and does not, or is not known to.")
     { IsState = true, Alert = new(Usual, "resource-waiting") });

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Disks;
 
 namespace AkkaHa.Core.State;
 
@@ -170,6 +171,9 @@ public sealed record NodeRecord(NodeName Name, string Identity, NodeCondition Co
 
     /// <summary>Its slot in the heartbeat areas, from 1 on and kept across boots; 0 before its first terms.</summary>
     public int HeartbeatSlot { get; init; }
+
+    /// <summary>The NFS clients that it last reported.</summary>
+    internal ImmutableList<NfsClient> NfsClients { get; init; } = [];
 
     /// <summary>
     /// The disarming since which its admitted boot may run guests without a lease; null if it may not. After arming, it

@@ -49,6 +49,7 @@ internal static class NodeTransitions
             Terms = report.Terms,
             Freeze = sameBoot ? known!.Freeze : null,
             HeartbeatSlot = known?.HeartbeatSlot ?? 0,
+            NfsClients = known?.NfsClients ?? [],
             TermsIndex = sameBoot && known!.Terms == report.Terms ? known.TermsIndex : entry.Index,
             LeaseFreeSince = LeaseFree(state, entry, known, report),
             Proof = earlier,

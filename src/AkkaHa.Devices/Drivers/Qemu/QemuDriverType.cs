@@ -50,6 +50,7 @@ internal sealed class QemuDriverType : DriverType
             User = options.User,
             Sandbox = options.Sandbox,
             Storages = host.Storages,
+            LocksCanaries = node.HasLockingDriver,
             AllowHostCache = options.AllowHostCache,
             MigrationTlsDirectory = node.MigrationTlsDirectory,
             Cgroup = options.MemoryOverheadBytes is { } overhead

@@ -220,9 +220,9 @@ internal sealed class QemuProgram(QemuSettings settings, IToolRunner tools) : IG
     }
 
     // With auto-read-only, QEMU reopens a file by name around a migration. By then it has dropped its privileges.
-    private string Locking(string path) => new VmDisk(path).IsRemote
+    private string Locking(string path, bool isForced = false) => new VmDisk(path).IsRemote
         ? ""
-        : $",file.locking={(ImageLocks.AreUsed(path, settings.Storages) ? "on" : "off")},auto-read-only=off";
+        : $",file.locking={(isForced || ImageLocks.AreUsed(path, settings.Storages) ? "on" : "off")},auto-read-only=off";
 
     private static string Format(DiskFormat format) =>
         format switch { DiskFormat.Qcow2 => "qcow2", DiskFormat.Vmdk => "vmdk", _ => "raw" };
@@ -244,7 +244,7 @@ internal sealed class QemuProgram(QemuSettings settings, IToolRunner tools) : IG
                 _ => "none",
             };
             var file = _logins.FileOptions(disk, arguments);
-            var (format, locking) = (Format(disk.Format), Locking(disk.Path));
+            var (format, locking) = (Format(disk.Format), Locking(disk.Path, definition.IsCanary && settings.LocksCanaries));
             var options = DeviceOptions.OfImage(disk.Options);
             arguments.AddRange(["-drive",
                 $"{file},format={format},if={interfaceName},cache={cache}{locking},id=disk{Number(i)}{options}"]);

@@ -59,4 +59,7 @@ internal sealed record QemuSettings(NodeName Node, string RunDirectory)
     public GuestCgroup? Cgroup { get; init; }
 
     public QmpTimeouts Timeouts { get; init; } = new();
+
+    /// <summary>Whether a canary locks its image even on NFS, so that a drill meets the locks of real guests.</summary>
+    public bool LocksCanaries { get; init; }
 }

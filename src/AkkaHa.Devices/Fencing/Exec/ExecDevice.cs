@@ -48,6 +48,8 @@ internal sealed class ExecDevice : IFenceDevice
 
     public bool ProvesOff => _settings.ProvesOff;
 
+    public bool ReadsMachine => _settings.ReadsHost;
+
     public Task<IReadOnlyList<string>> CheckAsync(
         IReadOnlyCollection<NodeName> nodes, CancellationToken cancellationToken = default) =>
         Task.FromResult<IReadOnlyList<string>>(ToolPath.Find(_settings.Command[0]) is null

@@ -16,15 +16,19 @@ public sealed record ExecSettings(string Name, IReadOnlyList<string> Command) : 
     /// <summary>Whether a reading of "off" is a proof. Requires <see cref="HasStatus"/>.</summary>
     public bool ProvesOff { get; init; }
 
+    /// <summary>Whether <c>status</c> reads the host's own power, as a BMC does, and not an outlet or a fabric.</summary>
+    public bool ReadsHost { get; init; }
+
     /// <summary>The timeouts.</summary>
     public FenceTiming Timing { get; init; } = new();
 
     /// <summary>Variables for the command, for example the path of a file with its secret.</summary>
     public IReadOnlyDictionary<string, string?> Environment { get; init; } = new Dictionary<string, string?>();
 
-    internal static FenceDeviceType DeviceType { get; } = new("exec", Read, "command", "proves-off", "has-status");
+    internal static FenceDeviceType DeviceType { get; } =
+        new("exec", Read, "command", "proves-off", "has-status", "reads-host");
 
-    bool IFenceSettings.MayOnlyCutStorage => ProvesOff;
+    bool IFenceSettings.MayOnlyCutStorage => ProvesOff && !ReadsHost;
 
     IFenceDevice IFenceSettings.Create(FenceHost host) => new ExecDevice(this, host.Tools, host.Time);
 
@@ -39,6 +43,7 @@ public sealed record ExecSettings(string Name, IReadOnlyList<string> Command) : 
         var exec = new ExecSettings(entry.Name, command)
         {
             ProvesOff = section.Has("proves-off") && section.Flag("proves-off"),
+            ReadsHost = section.Has("reads-host") && section.Flag("reads-host"),
             HasStatus = !section.Has("has-status") || section.Flag("has-status"),
             Timing = entry.Timing(new FenceTiming()),
         };

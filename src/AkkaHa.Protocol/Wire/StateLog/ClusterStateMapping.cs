@@ -22,6 +22,7 @@ internal static class ClusterStateMapping
             Roster = ConfigMapping.Write(state.Roster),
             Restored = state.WasRestored,
             ExemptsHosts = state.ExemptsHosts,
+            NfsFailures = { state.NfsFailures },
             Mutes = { state.Mutes.Select(ProblemMapping.Write) },
         };
         wire.Nodes.AddRange(state.Nodes.Values.Select(ToWire));
@@ -51,6 +52,7 @@ internal static class ClusterStateMapping
             Roster = ConfigMapping.Read(wire.Roster),
             WasRestored = wire.Restored,
             ExemptsHosts = wire.ExemptsHosts,
+            NfsFailures = wire.NfsFailures.ToImmutableSortedDictionary(StringComparer.Ordinal),
             Mutes = [.. wire.Mutes.Select(ProblemMapping.Read)],
             Nodes = wire.Nodes.Select(FromWire).ToImmutableSortedDictionary(n => n.Name, n => n),
             Resources = wire.Resources.Select(r => r.FromWire()).ToImmutableSortedDictionary(r => r.Id, r => r),
@@ -108,6 +110,7 @@ internal static class ClusterStateMapping
             TermsIndex = node.TermsIndex,
             Freeze = node.Freeze?.ToWire(),
             HeartbeatSlot = node.HeartbeatSlot,
+            NfsClients = { node.NfsClients.Select(NfsMapping.Write) },
             Fence = node.Fence is { } fence
                 ? new FenceAttemptPb { Boot = fence.Boot.ToWire(), StartedIndex = fence.StartedIndex, Open = fence.Open }
                 : null,
@@ -162,6 +165,7 @@ internal static class ClusterStateMapping
             TermsIndex = wire.TermsIndex,
             Freeze = wire.Freeze?.FromWire(),
             HeartbeatSlot = wire.HeartbeatSlot,
+            NfsClients = [.. wire.NfsClients.Select(NfsMapping.Read)],
             LeaseFreeSince = wire.HasLeaseFreeSince ? wire.LeaseFreeSince : null,
             DenialIndex = wire.HasDenialIndex ? wire.DenialIndex : null,
             Fence = wire.Fence is { } fence ? new FenceAttempt(fence.Boot.FromWire(), fence.StartedIndex, fence.Open) : null,

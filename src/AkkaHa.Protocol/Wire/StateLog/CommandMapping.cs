@@ -1,6 +1,7 @@
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Nodes;
 using AkkaHa.Protocol.Wire.Guests;
 using AkkaHa.Protocol.Wire.Nodes;
 using AkkaHa.Protocol.Wire.Operator;
@@ -132,6 +133,8 @@ internal static class CommandMapping
             NoteCopy = new NoteCopyPb { Id = c.Id.ToString(), Session = c.Session.ToWire(), Permit = c.IsPermit },
         },
         EnableExemptions => new LogCommandPb { EnableExemptions = new EnableExemptionsPb() },
+        SetNfsClients c => new LogCommandPb { SetNfsClients = NfsMapping.Write(c) },
+        SetNfsFailure c => new LogCommandPb { SetNfsFailure = NfsMapping.Write(c) },
         MuteProblems c => new LogCommandPb { MuteProblems = ProblemMapping.Write(c) },
         NoteDiskWriter c => new LogCommandPb
         {
@@ -267,6 +270,8 @@ internal static class CommandMapping
                 IsPermit = wire.NoteCopy.Permit,
             },
         LogCommandPb.CommandOneofCase.EnableExemptions => new EnableExemptions(),
+        LogCommandPb.CommandOneofCase.SetNfsClients => NfsMapping.Read(wire.SetNfsClients),
+        LogCommandPb.CommandOneofCase.SetNfsFailure => NfsMapping.Read(wire.SetNfsFailure),
         LogCommandPb.CommandOneofCase.MuteProblems => ProblemMapping.Read(wire.MuteProblems),
         LogCommandPb.CommandOneofCase.NoteDiskWriter =>
             new NoteDiskWriter(ResourceId.Parse(wire.NoteDiskWriter.Id), wire.NoteDiskWriter.Session.FromWire()),

@@ -1,13 +1,17 @@
 using System.Diagnostics;
+using System.Text.Json;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Disks;
 using AkkaHa.Devices.Drills.Canary;
 using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Volumes;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Storage.Ceph;
 using AkkaHa.Devices.Storage.Iscsi;
+using AkkaHa.Devices.Storage.Nfs;
 
 namespace AkkaHa.Devices.Tests.Storage.Contract;
 
@@ -70,7 +74,7 @@ internal sealed class StorageClientProgram
     private static List<StorageDefinition> Storages(string kind, string lab) => kind switch
     {
         "dir" => [new("vms", StorageType.Dir, Share, true)],
-        "nfs3" or "nfs4" => [new("vms", StorageType.Nfs, Share, true)],
+        "nfs3" or "nfs4" or "ganesha" => [new("vms", StorageType.Nfs, Share, true)],
         "gluster" or "gluster-virt" => [new("vms", StorageType.Glusterfs, Share, true)],
         "cephfs" or "cephfs-kernel" => [new("vms", StorageType.Cephfs, Share, true)],
         "cifs" => [new("vms", StorageType.Cifs, Share, true)],
@@ -110,6 +114,9 @@ internal sealed class StorageClientProgram
         ["beat", var value] => await BeatAsync(byte.Parse(value)),
         ["beats"] => string.Join(' ', (await _heartbeat.ReadAsync(Cluster))!.Chunk(Block).Select(slot => slot[^1])),
         ["write", var vm] => await WriteAsync(Guest(vm)),
+        ["lock", var vm] => await WriteAsync(Guest(vm), alwaysLocks: true),
+        ["nfs-client"] => JsonSerializer.Serialize(new NfsLocks(_storages, Real.Time).OwnClients.Single()),
+        ["release", var seconds, .. var client] => await ReleaseAsync(string.Join(' ', client), int.Parse(seconds)),
         ["shell", .. var script] =>
             await Real.Tools.RunAsync(new("sh", ["-c", string.Join(' ', script)], Real.Patience))
             is { Succeeded: false } failed ? failed.LastWords : "ok",
@@ -121,6 +128,13 @@ internal sealed class StorageClientProgram
         // A new probe, as after a start of the daemon, also checks the records.
         var result = await StorageProbe.For(Disks, _storages, _node, Real.Tools, Real.Time).ProbeAsync(Real.Patience);
         return result.Error ?? result.RecordProblem ?? "ok";
+    }
+
+    private async Task<string> ReleaseAsync(string client, int seconds)
+    {
+        var deadline = HostClock.BootTime() + TimeSpan.FromSeconds(seconds);
+        await new NfsLocks(_storages, Real.Time).ReleaseAsync(JsonSerializer.Deserialize<NfsClient>(client)!, deadline);
+        return "ok";
     }
 
     private VmDisk DiskOf(string vm) => new(Disks.PathOf(Disks.Iscsi is null ? $"{vm}.raw" : $"{int.Parse(vm) - 99}"))
@@ -163,12 +177,12 @@ internal sealed class StorageClientProgram
     }
 
     /// <summary>Writes to a guest's disk with QEMU's block layer and its locks, and keeps the disk open.</summary>
-    private async Task<string> WriteAsync(VmDefinition guest)
+    private async Task<string> WriteAsync(VmDefinition guest, bool alwaysLocks = false)
     {
         if (await new SharedVolumes(_storages, Real.Tools).ActivateAsync(guest) is { } problem)
             return problem;
         var disk = guest.Disks[0];
-        var locking = ImageLocks.AreUsed(disk.Path, _storages) ? "on" : "off";
+        var locking = alwaysLocks || ImageLocks.AreUsed(disk.Path, _storages) ? "on" : "off";
         // qemu-io would share a raw file with other writers, which a guest does not.
         string[] image = Disks.HasFiles
             ? ["--image-opts", $"driver=qcow2,file.filename={disk.Path},file.locking={locking}"]
