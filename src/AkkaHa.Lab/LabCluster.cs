@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
+using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
@@ -82,6 +83,7 @@ internal sealed class LabCluster : IAsyncDisposable
         {
             MigrationBandwidth = options.MigrationBandwidth,
             HasFenceDevices = options.Power != "none",
+            UsesRedfish = options.Power == "redfish",
             HasWatchdogs = options.HasWatchdogs,
             NetworkName = options.HasNamespaces ? $"ah{Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(3))}" : null,
             UsesCeph = options.UsesCeph,
@@ -143,6 +145,9 @@ internal sealed class LabCluster : IAsyncDisposable
         foreach (var node in plan.Nodes)
         {
             Directory.CreateDirectory(plan.MachineDirectory(node));
+            var bmc = plan.Bmc(node);
+            if (plan.UsesRedfish)
+                RedfishSimulator.CreateFiles(bmc.DirectoryPath, bmc.Password, time);
             await File.WriteAllTextAsync(plan.ConfigFile(node), LabConfiguration.Of(plan, node, powerClient), stop)
                 .ConfigureAwait(false);
             var identity = Path.Combine(plan.MachineDirectory(node), "machine-id");
@@ -163,16 +168,10 @@ internal sealed class LabCluster : IAsyncDisposable
             var machine = LabMachine.Create(command, tools, time);
             machines[node] = machine;
             if (plan.UsesIpmi)
-            {
-                var bmc = new BmcSettings(node.Value, plan.BmcDirectory(node), LabPlan.BmcPort, machine.PowerScript)
-                {
-                    Address = plan.BmcAddress(node),
-                    Password = BmcPassword(plan, node),
-                };
-                var uuidFile = Path.Combine(plan.MachineDirectory(node), "system-uuid");
-                await File.WriteAllTextAsync(uuidFile, bmc.SystemUuid + "\n", stop).ConfigureAwait(false);
                 bmcs[node] = BmcSimulator.Create(bmc, time);
-            }
+            var uuidFile = Path.Combine(plan.MachineDirectory(node), "system-uuid");
+            if (plan.UsesIpmi || plan.UsesRedfish)
+                await File.WriteAllTextAsync(uuidFile, bmc.SystemUuid + "\n", stop).ConfigureAwait(false);
         }
 
         return new LabCluster(plan, time, machines.ToImmutable(), bmcs.ToImmutable());
@@ -183,7 +182,9 @@ internal sealed class LabCluster : IAsyncDisposable
     {
         foreach (var bmc in _bmcs.Values)
             await bmc.StartAsync(stop).ConfigureAwait(false);
-        if (!Plan.UsesIpmi)
+        if (Plan.UsesRedfish)
+            StartHelper(Plan.ControllerPidFile, LabProgram.RedfishName, Plan.DirectoryPath);
+        else if (!Plan.UsesIpmi)
             StartHelper(Plan.ControllerPidFile, LabProgram.PowerControllerName, Plan.ControllerSocket, Plan.MachinesDirectory);
         if (Plan.UsesCeph)
             await StartCeph(progress, stop).ConfigureAwait(false);
@@ -448,12 +449,6 @@ internal sealed class LabCluster : IAsyncDisposable
             : throw new LabException($"{what} is not installed. Install it, or use 'auto'."),
         _ => false,
     };
-
-    private static string BmcPassword(LabPlan plan, NodeName node)
-    {
-        var file = Path.Combine(plan.BmcDirectory(node), "password");
-        return File.Exists(file) ? File.ReadAllText(file).Trim() : Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(8));
-    }
 
     /// <summary>A network in which this host has no address yet.</summary>
     private static string FreeNetwork()

@@ -21,7 +21,6 @@ internal static class LabConfiguration
               node = {{node}}
               data-directory = {{Quote(Path.Combine(plan.MachineDirectory(node), "data"))}}
               nodes {
-
             """);
         foreach (var peer in plan.Nodes)
         {
@@ -53,7 +52,6 @@ internal static class LabConfiguration
               storage-probe { deadline = 20s, rise = 1, fail-after = 60s }
               fencing {
                 devices {
-
             """);
         List<NodeName> fenced = plan.HasFenceDevices ? [.. plan.Nodes] : [];
         foreach (var peer in fenced)
@@ -101,10 +99,15 @@ internal static class LabConfiguration
 
     private static string Device(LabPlan plan, NodeName node, IReadOnlyList<string> powerClient)
     {
-        if (plan.UsesIpmi)
+        if (plan.UsesIpmi || plan.UsesRedfish)
         {
-            return string.Create(CultureInfo.InvariantCulture,
-                $$"""power-{{node}} { type = ipmi, host = "{{plan.BmcAddress(node)}}", port = {{LabPlan.BmcPort}}, user = admin, password-file = {{Quote(Path.Combine(plan.BmcDirectory(node), "password"))}} }""");
+            var type = plan.UsesIpmi
+                ? "ipmi"
+                : $"redfish, fingerprint = \"{RedfishSimulator.FingerprintOf(plan.BmcDirectory(node))}\"";
+            return string.Create(
+                CultureInfo.InvariantCulture,
+                $"power-{node} {{ type = {type}, host = \"{plan.BmcAddress(node)}\", port = {LabPlan.BmcPort}, "
+                + $"user = admin, password-file = {Quote(plan.BmcPasswordFile(node))} }}");
         }
 
         IEnumerable<string> command = [.. powerClient, plan.ControllerSocket];

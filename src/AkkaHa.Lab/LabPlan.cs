@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using AkkaHa.Core.Model;
@@ -24,6 +25,9 @@ internal sealed record LabPlan(
 {
     /// <summary>Whether the nodes can power each other off, by IPMI or the power controller.</summary>
     public bool HasFenceDevices { get; init; } = true;
+
+    /// <summary>Whether simulated Redfish BMCs replace the power controller.</summary>
+    public bool UsesRedfish { get; init; }
 
     /// <summary>Whether each machine that runs VMs has an emulated watchdog.</summary>
     public bool HasWatchdogs { get; init; }
@@ -87,7 +91,8 @@ internal sealed record LabPlan(
         (true, false) => PowerDevice,
     };
 
-    private string PowerDevice => UsesIpmi ? "ipmi (ipmi_sim)" : "exec (power controller)";
+    private string PowerDevice =>
+        UsesIpmi ? "ipmi (ipmi_sim)" : UsesRedfish ? "redfish (simulated)" : "exec (power controller)";
 
     public string Address(NodeName node) => $"{AddressPrefix}.{node.Value[3..]}";
 
@@ -119,6 +124,18 @@ internal sealed record LabPlan(
     public string MachineDirectory(NodeName node) => Path.Combine(MachinesDirectory, node.Value);
 
     public string BmcDirectory(NodeName node) => Path.Combine(DirectoryPath, "bmc", node.Value);
+
+    /// <summary>A machine's BMC. It gets a new password unless its directory has one.</summary>
+    public BmcSettings Bmc(NodeName node) =>
+        new(node.Value, BmcDirectory(node), BmcPort, Path.Combine(MachineDirectory(node), "power.sh"))
+        {
+            Address = BmcAddress(node),
+            Password = File.Exists(BmcPasswordFile(node))
+                ? File.ReadAllText(BmcPasswordFile(node)).Trim()
+                : RandomNumberGenerator.GetHexString(16, lowercase: true),
+        };
+
+    public string BmcPasswordFile(NodeName node) => Path.Combine(BmcDirectory(node), "password");
 
     public string ConfigFile(NodeName node) => Path.Combine(MachineDirectory(node), "node.conf");
 
@@ -158,6 +175,7 @@ internal sealed record LabPlan(
         ["arbiter"] = HasArbiter,
         ["qemu"] = UsesQemu,
         ["ipmi"] = UsesIpmi,
+        ["redfish"] = UsesRedfish,
         ["migrationBandwidth"] = MigrationBandwidth,
         ["fenceDevices"] = HasFenceDevices,
         ["watchdogs"] = HasWatchdogs,
@@ -181,6 +199,7 @@ internal sealed record LabPlan(
                 HasFenceDevices = (bool)json["fenceDevices"]!,
                 HasWatchdogs = (bool)json["watchdogs"]!,
                 NetworkName = (string?)json["network"],
+                UsesRedfish = (bool?)json["redfish"] ?? false,
                 UsesCeph = (bool?)json["ceph"] ?? false,
                 HasTls = (bool?)json["tls"] ?? false,
                 HasQuarantine = (bool?)json["quarantine"] ?? true,

@@ -11,6 +11,8 @@ internal static class LabProgram
 {
     public const string EmulatedWatchdogName = "emulated-watchdog";
     public const string PowerControllerName = "power-controller";
+    public const string RedfishName = "redfish-bmcs";
+
     public const string PowerClientName = "power-client";
 
     public static Task<int> Run(string[] args)
@@ -37,6 +39,9 @@ internal static class LabProgram
         yield return HiddenCommand.Create(
             PowerControllerName, "the lab's power controller",
             (arguments, stop) => PowerControllerServer.RunAsync(arguments, SystemClock.Instance, stop));
+        yield return HiddenCommand.Create(
+            RedfishName, "the Redfish services of a lab's machines",
+            (arguments, stop) => RedfishSimulator.RunAsync(arguments[0], SystemClock.Instance, stop));
         yield return HiddenCommand.Create(
             PowerClientName, "a client of the lab's power controller",
             (arguments, _) => PowerControllerClient.RunAsync(arguments, SystemClock.Instance));

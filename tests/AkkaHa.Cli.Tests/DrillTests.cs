@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using AkkaHa.Core.State;
 
 namespace AkkaHa.Cli.Tests;
 
@@ -20,6 +21,10 @@ public sealed class DrillTests : IDisposable
         Assert.Equal("qemu", (string)report["hypervisor"]!);
         AssertFailover(report, "power-cut");
     }
+
+    [Fact]
+    public async Task A_power_cut_is_survived_with_Redfish() =>
+        AssertFailover(await Drill("power-off", "--hypervisor", "embedded", "--power", "redfish"), "power-cut");
 
     [Fact]
     [Trait("Tier", "Quick")]

@@ -3,6 +3,9 @@ using System.Net.Sockets;
 using AkkaHa.Cli.Commands.Cluster;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Fencing;
+using AkkaHa.Devices.Fencing.Ipmi;
+using AkkaHa.Devices.Fencing.Redfish;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Node.Hocon;
 using AkkaHa.Node.Reload;
@@ -67,7 +70,7 @@ internal sealed record JoinRequest(NodeName Node, string? Address, string? Fqdn,
     /// </summary>
     public async Task AddTo(NodeSettings cluster)
     {
-        var entries = string.Join('\n', Entries(cluster));
+        var entries = NodeEntry(cluster) + (Bmc is null ? "" : await BmcEntries(cluster, Bmc).ConfigureAwait(false));
         var endpoint = NodeEndpoint.Of(cluster);
         await using var client = OperatorClient.Start(endpoint);
         var shown = await client.Ask(endpoint, new ShowConfig()).ConfigureAwait(false);
@@ -79,7 +82,7 @@ internal sealed record JoinRequest(NodeName Node, string? Address, string? Fqdn,
                 .ConfigureAwait(false);
     }
 
-    private IEnumerable<string> Entries(NodeSettings cluster)
+    private string NodeEntry(NodeSettings cluster)
     {
         if (Address is null)
             throw new FormatException(
@@ -87,19 +90,21 @@ internal sealed record JoinRequest(NodeName Node, string? Address, string? Fqdn,
         var role =
             IsArbiter ? "role = arbiter" : cluster.Voters.Count < Configuration.MaxVoters ? "votes = 1" : "votes = 0";
         var address = Conversions.Quoted(FormattableString.Invariant($"{Address}:{cluster.Self.Port}"));
-        yield return $"akkaha.nodes.{Node} {{ address = {address}, {role} }}";
-        if (Bmc is null)
-            yield break;
-        var model = cluster.FenceDevices.Values.OfType<FenceDeviceSettings.Ipmi>().FirstOrDefault()
+        return $"akkaha.nodes.{Node} {{ address = {address}, {role} }}";
+    }
+
+    private async Task<string> BmcEntries(NodeSettings cluster, string address)
+    {
+        var model = cluster.FenceDevices.Values.FirstOrDefault(device => device.Own is IpmiSettings or RedfishSettings)
             ?? throw new FormatException("--bmc copies the login of another BMC, and the cluster has none. "
                 + "Join without it, then add the device with 'akkaha config edit'.");
         var values = SettingsDiff.Values(cluster);
-        var login =
-            from key in (string[])["user", "password-file", "privilege"]
-            let value = values.GetValueOrDefault($"akkaha.fencing.devices.{model.Name}.{key}")
-            where value is not null
-            select $", {key} = {Conversions.Quoted(value.GetString())}";
-        yield return $"akkaha.fencing.devices.bmc-{Node} {{ type = ipmi, host = {Conversions.Quoted(Bmc)}{string.Concat(login)} }}";
-        yield return $"akkaha.fencing.nodes.{Node} = [[bmc-{Node}]]";
+        string? Copied(string key) => values.GetValueOrDefault($"akkaha.fencing.devices.{model.Name}.{key}")?.GetString();
+        var file = Copied("password-file")!;
+        var bmc = await SetupBmc.Detect(Node, address, Copied("user")!, SecretFile.Read(file), file).ConfigureAwait(false);
+        bmc.Print(Console.Error);
+        var privilege = !bmc.Found.UsesRedfish && Copied("privilege") is { } level ? $", privilege = {level}" : "";
+        return $"\nakkaha.fencing.devices.bmc-{Node} {{ {bmc.Settings}{privilege} }}"
+            + $"\nakkaha.fencing.nodes.{Node} = [[bmc-{Node}]]";
     }
 }

@@ -56,7 +56,7 @@ internal static class SetupCommand
         };
         var bmcOption = new Option<string[]>("--bmc")
         {
-            Description = "The address of each node's BMC: pve1=10.0.1.1,pve2=10.0.1.2.",
+            Description = "The address of each node's BMC, with Redfish or IPMI: pve1=10.0.1.1,pve2=10.0.1.2.",
             AllowMultipleArgumentsPerToken = true,
         };
         var user = new Option<string>("--bmc-user")
@@ -244,6 +244,9 @@ internal static class SetupCommand
             throw new FormatException(
                 $"--bmc: unknown node {unknown}; expected one of {string.Join(", ", answers.Nodes.Keys)}.");
         }
+        var bmcs = await Task.WhenAll(answers.Bmcs.Select(
+            bmc => SetupBmc.Detect(bmc.Key, bmc.Value, answers.BmcUser, bmcPassword!, files.BmcPassword)))
+            .ConfigureAwait(false);
         files.CreateDirectories();
         var authority = Authority(files);
         authority.Create("AkkaHa cluster", AuthorityValidity);
@@ -253,13 +256,15 @@ internal static class SetupCommand
             SecretFile.Write(files.BmcPassword, Encoding.UTF8.GetBytes(bmcPassword));
         var adminPassword = RandomNumberGenerator.GetHexString(16, lowercase: true);
         SecretFile.Write(files.Users, Encoding.UTF8.GetBytes($"admin admin {PasswordHash.Of(adminPassword)}\n"));
-        SecretFile.Write(files.Cluster, Encoding.UTF8.GetBytes(files.ClusterText(answers)));
+        SecretFile.Write(files.Cluster, Encoding.UTF8.GetBytes(files.ClusterText(answers, bmcs)));
         var nodeText = files.NodeText(own, address, HostFacts.MemoryMib() ?? 2048, HostFacts.HasKvm);
         SecretFile.Write(files.Node, Encoding.UTF8.GetBytes(nodeText));
         await Console.Out.WriteLineAsync(
             $"Web page: https://{address}:{SetupAnswers.ApiPort}/; sign in as admin with {adminPassword}")
             .ConfigureAwait(false);
         await Console.Out.WriteLineAsync($"Hypervisor: {answers.Driver.Name}").ConfigureAwait(false);
+        foreach (var bmc in bmcs)
+            bmc.Print(Console.Out);
         foreach (var warning in answers.Warnings())
             await Console.Out.WriteLineAsync($"!!  {warning}").ConfigureAwait(false);
     }

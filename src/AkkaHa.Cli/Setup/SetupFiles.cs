@@ -36,7 +36,7 @@ internal sealed class SetupFiles(string directory)
     }
 
     /// <summary>The content of <c>cluster.conf</c>, which all nodes share.</summary>
-    public string ClusterText(SetupAnswers answers)
+    public string ClusterText(SetupAnswers answers, params IEnumerable<SetupBmc> bmcs)
     {
         var text = new StringBuilder(
             "# Shared by all nodes. Change it with 'akkaha config edit'.\nakkaha {\n  nodes {\n");
@@ -70,12 +70,8 @@ internal sealed class SetupFiles(string directory)
         if (!answers.Bmcs.IsEmpty)
         {
             text.Append("  fencing {\n    devices {\n");
-            foreach (var (name, host) in answers.Bmcs)
-            {
-                text.Append(
-                    CultureInfo.InvariantCulture,
-                    $"      bmc-{name} {{ type = ipmi, host = {Quoted(host)}, user = {Quoted(answers.BmcUser)}, password-file = {Quoted(BmcPassword)} }}\n");
-            }
+            foreach (var bmc in bmcs)
+                text.Append(CultureInfo.InvariantCulture, $"      bmc-{bmc.Node} {{ {bmc.Settings} }}\n");
             text.Append("    }\n    nodes {\n");
             foreach (var (name, _) in answers.Bmcs)
                 text.Append(CultureInfo.InvariantCulture, $"      {name} = [[bmc-{name}]]\n");

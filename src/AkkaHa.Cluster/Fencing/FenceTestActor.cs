@@ -139,8 +139,16 @@ internal sealed partial class FenceTestActor : TimedActor
         foreach (var (use, identity) in m.Uses.Zip(identities).Where(asked => !asked.Second.IsCompleted))
             identity.PipeTo(Self, Self, uuid => new Identified(use, uuid), _ => new Identified(use, null));
         var uuids = Task.WhenAll(identities);
-        Task.WhenAll(readings, uuids).PipeTo(
-            Self, Self, () => new Read(m, readings.Result.Devices, [.. uuids.Result]), cause => new Broken(cause));
+        var refusals = Task.WhenAll(m.Uses.Select(u => u.Device.SwitchProblemAsync(u.Node, Stopped)));
+        Checked WithRefusals() => m with
+        {
+            Problems = [.. m.Problems.Zip(refusals.Result, (found, refusal) => refusal is null ? found : [.. found, refusal])],
+        };
+        Task.WhenAll(readings, uuids, refusals).PipeTo(
+            Self,
+            Self,
+            () => new Read(WithRefusals(), readings.Result.Devices, [.. uuids.Result]),
+            cause => new Broken(cause));
     }
 
     private void Report(Read m, ImmutableSortedSet<NodeName> alive)

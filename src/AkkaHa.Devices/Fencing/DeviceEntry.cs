@@ -20,6 +20,23 @@ internal sealed record DeviceEntry(
             : throw Section.Wrong($"{key}.{unknown}", "names a node that is not in akkaha.nodes");
     }
 
+    /// <summary>A BMC's <c>host</c> and <c>port</c>. The host may include the port.</summary>
+    public (string Host, int Port) Address(int defaultPort)
+    {
+        var (host, included) = FenceAddress.Split(Section.Text("host"));
+        var port = Section.Has("port") ? Section.Number("port", 1, ushort.MaxValue) : included ?? defaultPort;
+        return included is null || included == port
+            ? (host, port)
+            : throw Section.Wrong(
+                "host",
+                FormattableString.Invariant($"includes the port {included}, which conflicts with the port setting"));
+    }
+
+    public SystemUuid? Uuid() => Section.Has("uuid")
+        ? SystemUuid.Parse(Section.Text("uuid")) ?? throw Section.Wrong(
+            "uuid", "is not a valid system UUID; run 'akkaha fence test' to see the UUID that the BMC reports")
+        : null;
+
     public FenceTiming Timing(FenceTiming defaults) => defaults with
     {
         Deadline = Duration("timeout", minMilliseconds: 1000, maxMinutes: 10) ?? defaults.Deadline,

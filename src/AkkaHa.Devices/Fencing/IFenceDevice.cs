@@ -16,7 +16,7 @@ public interface IFenceDevice
     string Name { get; }
 
     /// <summary>
-    /// The configured type: <c>ipmi</c>, <c>agent</c>, <c>sbd</c>, <c>ssh</c>, <c>exec</c> or <c>manual</c>.
+    /// The configured type, such as <c>ipmi</c>, <c>redfish</c> or <c>agent</c>.
     /// </summary>
     string Kind { get; }
 
@@ -76,4 +76,13 @@ public interface IFenceDevice
 
     /// <summary>Powers the node on, and polls until it reads on or the device's deadline passes.</summary>
     Task<FenceOutcome> OnAsync(NodeName node, CancellationToken cancellationToken = default);
+
+    /// <summary>Why the device would refuse to switch the node, as far as it reveals that; otherwise null.</summary>
+    internal Task<string?> SwitchProblemAsync(NodeName node, CancellationToken cancellationToken) =>
+        Task.FromResult<string?>(null);
+
+    /// <summary>Gives a device that manages several systems the nodes' firmware UUIDs.</summary>
+    internal void SelectBy(Func<NodeName, SystemUuid?> hostUuid)
+    {
+    }
 }

@@ -42,6 +42,8 @@ internal sealed class IdentifiedDevice(IFenceDevice device, PowerOwners owners, 
     {
         var identified = levels.Values.SelectMany(node => node).SelectMany(level => level).Distinct()
             .ToDictionary(d => d, IFenceDevice (d) => new IdentifiedDevice(d, owners, time));
+        foreach (var wrapped in identified.Keys)
+            wrapped.SelectBy(owners.HostUuid);
         return levels.ToImmutableSortedDictionary(
             node => node.Key, node => node.Value.ConvertAll(level => level.ConvertAll(d => identified[d])));
     }
@@ -52,6 +54,9 @@ internal sealed class IdentifiedDevice(IFenceDevice device, PowerOwners owners, 
 
     public Task<SystemUuid?> IdentifyAsync(NodeName node, CancellationToken cancellationToken = default) =>
         device.IdentifyAsync(node, cancellationToken);
+
+    Task<string?> IFenceDevice.SwitchProblemAsync(NodeName node, CancellationToken cancellationToken) =>
+        device.SwitchProblemAsync(node, cancellationToken);
 
     public Task WithdrawAsync(NodeName node) => device.WithdrawAsync(node);
 

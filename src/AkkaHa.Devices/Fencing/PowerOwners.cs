@@ -177,6 +177,12 @@ public sealed class PowerOwners
             return device.ReadsMachine && Confirms(node, device, _deviceUuids.GetValueOrDefault((node, device.Name)));
     }
 
+    internal SystemUuid? HostUuid(NodeName node)
+    {
+        lock (_lock)
+            return HostUuids.GetValueOrDefault(node);
+    }
+
     private bool Confirms(NodeName node, IFenceDevice device, SystemUuid? uuid)
     {
         lock (_lock)

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
+using AkkaHa.Devices.Fencing.Ipmi;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
@@ -52,9 +53,6 @@ public sealed class BmcSimulator
 {
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan PingWait = TimeSpan.FromMilliseconds(200);
-
-    // An ASF presence ping (DMTF DSP0136): the smallest packet a BMC answers.
-    private static readonly byte[] PresencePing = [6, 0, 0xff, 6, 0, 0, 0x11, 0xbe, 0x80, 1, 0, 0];
 
     private readonly BmcSettings _settings;
     private readonly TimeProvider _time;
@@ -162,30 +160,12 @@ public sealed class BmcSimulator
         }
     }
 
-    private async Task<bool> AnswersAsync(CancellationToken cancellationToken)
+    private async Task<bool> AnswersAsync(CancellationToken stop)
     {
-        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        using var timer = _time.CreateTimer(_ => timeout.Cancel(), null, PingWait, Timeout.InfiniteTimeSpan);
-        var started = _time.GetTimestamp();
-        try
-        {
-            await socket.ConnectAsync(new IPEndPoint(IPAddress.Parse(_settings.Address), _settings.Port), timeout.Token)
-                .ConfigureAwait(false);
-            await socket.SendAsync(PresencePing, timeout.Token).ConfigureAwait(false);
-            var answer = new byte[64];
-            var count = await socket.ReceiveAsync(answer, timeout.Token).ConfigureAwait(false);
-            // 0x40 at offset 8 is the pong.
-            return count > 8 && answer[8] == 0x40;
-        }
-        catch (Exception e) when (e is SocketException or OperationCanceledException)
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            // A closed port fails at once, so delay the retry.
-            var left = TimeSpan.FromMilliseconds(20) - _time.GetElapsedTime(started);
-            if (left > TimeSpan.Zero)
-                await Task.Delay(left, _time, cancellationToken).ConfigureAwait(false);
-            return false;
-        }
+        if (await PresencePing.IsAnsweredAsync(_settings.Address, Port, PingWait, _time, stop).ConfigureAwait(false))
+            return true;
+        // A closed port fails at once, so delay the retry.
+        await Task.Delay(TimeSpan.FromMilliseconds(20), _time, stop).ConfigureAwait(false);
+        return false;
     }
 }

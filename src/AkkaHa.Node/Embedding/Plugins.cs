@@ -12,6 +12,7 @@ using AkkaHa.Devices.Fencing.Agents;
 using AkkaHa.Devices.Fencing.Exec;
 using AkkaHa.Devices.Fencing.Ipmi;
 using AkkaHa.Devices.Fencing.Manual;
+using AkkaHa.Devices.Fencing.Redfish;
 using AkkaHa.Devices.Fencing.Sbd;
 using AkkaHa.Devices.Fencing.Ssh;
 using AkkaHa.Devices.Hypervisors;
@@ -36,6 +37,7 @@ internal sealed record Plugins
     public ImmutableList<FenceDeviceType> FenceDevices { get; init; } =
     [
         IpmiSettings.DeviceType,
+        RedfishSettings.DeviceType,
         AgentSettings.DeviceType,
         SbdSettings.DeviceType,
         SshSettings.DeviceType,

@@ -9,13 +9,13 @@ namespace AkkaHa.Devices.Fencing.Ipmi;
 /// <param name="PasswordFile">File with the password, mode 0600.</param>
 public sealed record IpmiSettings(string Name, string Host, string User, string PasswordFile) : IFenceSettings
 {
-    private const int MaxPort = 65535;
+    internal const int DefaultPort = 623;
 
     /// <summary>Allows for slow BMCs. For a dead one, ipmitool's own timeout expires much sooner.</summary>
     public static FenceTiming DefaultTiming { get; } = new() { CallTimeout = TimeSpan.FromSeconds(20) };
 
     /// <summary>UDP port.</summary>
-    public int Port { get; init; } = 623;
+    public int Port { get; init; } = DefaultPort;
 
     /// <summary>ipmitool's interface: <c>lanplus</c> (IPMI 2.0) or <c>lan</c>.</summary>
     public string Interface { get; init; } = "lanplus";
@@ -56,15 +56,11 @@ public sealed record IpmiSettings(string Name, string Host, string User, string 
     private static IpmiSettings Read(DeviceEntry entry)
     {
         var section = entry.Section;
-        var (host, port) = FenceAddress.Split(section.Text("host"));
-        if (port is not null && section.Has("port") && section.Number("port", 1, MaxPort) != port)
-            throw section.Wrong(
-                "host",
-                FormattableString.Invariant($"includes the port {port}, which conflicts with the port setting"));
+        var (host, port) = entry.Address(DefaultPort);
         var detectsCipher = !section.Has("cipher") || section.Text("cipher") == "auto";
         return new(entry.Name, host, section.Text("user"), section.Text("password-file"))
         {
-            Port = port ?? (section.Has("port") ? section.Number("port", 1, MaxPort) : 623),
+            Port = port,
             Cipher = detectsCipher ? 3 : section.Number("cipher", 0, 17),
             DetectsCipher = detectsCipher,
             Interface = section.Has("interface") ? section.Choice("interface", "lanplus", "lan") : "lanplus",
@@ -72,10 +68,7 @@ public sealed record IpmiSettings(string Name, string Host, string User, string 
                 ? section.Choice("privilege", "ADMINISTRATOR", "OPERATOR")
                 : "ADMINISTRATOR",
             PacketRetries = section.Has("packet-retries") ? section.Number("packet-retries", 2, 20) : 2,
-            Uuid = section.Has("uuid")
-                ? SystemUuid.Parse(section.Text("uuid")) ?? throw section.Wrong(
-                    "uuid", "is not a valid system UUID; run 'akkaha fence test' to see the UUID that the BMC reports")
-                : null,
+            Uuid = entry.Uuid(),
             Timing = entry.Timing(IpmiSettings.DefaultTiming),
         };
     }

@@ -1,4 +1,4 @@
-namespace AkkaHa.Devices.Fencing.Ipmi;
+namespace AkkaHa.Devices.Fencing;
 
 /// <summary>
 /// Tracks whether a BMC may have just restarted. One that was unreachable needs <see cref="PowerSwitch.Settling"/>
