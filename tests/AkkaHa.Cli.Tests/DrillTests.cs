@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using AkkaHa.Core.State;
 
 namespace AkkaHa.Cli.Tests;
 

@@ -22,6 +22,8 @@ public sealed class PluginBoundaryTests
         "Devices/Drivers/Proxmox/ProxmoxDriverType.cs",
         // Released commands.
         "Cli/Commands/Proxmox/", "Cli/Import/",
+        // The option that selects the lab's BMCs.
+        "Lab/LabCluster.cs",
         // The same words with other meanings: QEMU's ssh block driver, its program, and libvirt's URI scheme.
         "Core/Model/Disks/", "Devices/Drivers/Hosting/UnsentWrites.cs", "Devices/Drivers/Inventory/HostProcess.cs",
         "Devices/Drivers/Libvirt/LibvirtSettings.cs",
@@ -38,6 +40,8 @@ public sealed class PluginBoundaryTests
         "Cli/Commands/Guests/GuardCommand.cs", "Cli/Commands/Guests/ConsoleCommand.cs",
         // The lab's guest is the other half of the embedded driver.
         "Lab/Canary/EmbeddedGuest.cs",
+        // Its BMCs are the other half of these devices.
+        "Lab/Machines/BmcSimulator.cs", "Lab/Machines/RedfishSimulator.cs",
     ];
 
     [Fact]

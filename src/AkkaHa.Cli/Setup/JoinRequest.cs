@@ -4,8 +4,6 @@ using AkkaHa.Cli.Commands.Cluster;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing;
-using AkkaHa.Devices.Fencing.Ipmi;
-using AkkaHa.Devices.Fencing.Redfish;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Node.Hocon;
 using AkkaHa.Node.Reload;
@@ -95,7 +93,7 @@ internal sealed record JoinRequest(NodeName Node, string? Address, string? Fqdn,
 
     private async Task<string> BmcEntries(NodeSettings cluster, string address)
     {
-        var model = cluster.FenceDevices.Values.FirstOrDefault(device => device.Own is IpmiSettings or RedfishSettings)
+        var model = cluster.FenceDevices.Values.FirstOrDefault(device => device.Own is { HasBmcLogin: true })
             ?? throw new FormatException("--bmc copies the login of another BMC, and the cluster has none. "
                 + "Join without it, then add the device with 'akkaha config edit'.");
         var values = SettingsDiff.Values(cluster);

@@ -1,6 +1,5 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing;
-using AkkaHa.Devices.Fencing.Redfish;
 using AkkaHa.Node.Hocon;
 using AkkaHa.Operator;
 

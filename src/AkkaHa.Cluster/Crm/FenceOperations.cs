@@ -5,7 +5,6 @@ using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Cluster.Crm;
 

@@ -142,7 +142,7 @@ internal sealed partial class FenceTestActor : TimedActor
         var refusals = Task.WhenAll(m.Uses.Select(u => u.Device.SwitchProblemAsync(u.Node, Stopped)));
         Checked WithRefusals() => m with
         {
-            Problems = [.. m.Problems.Zip(refusals.Result, (found, refusal) => refusal is null ? found : [.. found, refusal])],
+            Problems = [.. m.Problems.Zip(refusals.Result, (found, more) => more is null ? found : [.. found, more])],
         };
         Task.WhenAll(readings, uuids, refusals).PipeTo(
             Self,

@@ -17,6 +17,9 @@ internal interface IFenceSettings
     /// <summary>Whether the target's own daemon takes part. That daemon reads the settings only at its start.</summary>
     bool IsWatchedByTarget => false;
 
+    /// <summary>Whether its <c>user</c> and <c>password-file</c> are a login that other BMCs may share.</summary>
+    bool HasBmcLogin => false;
+
     IFenceDevice Create(FenceHost host);
 
     /// <summary>Where it controls the node's power; null if that is unknown.</summary>

@@ -104,5 +104,6 @@ internal sealed class RedfishSimulator(BmcSettings settings, IToolRunner tools)
     }
 
     private async Task<int?> RunScriptAsync(string action) =>
-        (await tools.RunAsync(new ToolCommand(settings.PowerScript, [action], ScriptTimeout)).ConfigureAwait(false)).Exit.Code;
+        (await tools.RunAsync(new ToolCommand(settings.PowerScript, [action], ScriptTimeout)).ConfigureAwait(false))
+        .Exit.Code;
 }

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Net;
-using AkkaHa.Cluster.Fencing;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;

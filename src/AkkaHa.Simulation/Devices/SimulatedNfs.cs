@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Disks;
-using AkkaHa.Core.State.MayRun;
 using AkkaHa.Devices.Storage.Nfs;
 using AkkaHa.Simulation.World;
 

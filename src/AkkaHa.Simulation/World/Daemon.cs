@@ -6,7 +6,6 @@ using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Storage.Nfs;
 using AkkaHa.Node;
 using AkkaHa.Node.Reload;
 using AkkaHa.Node.Settings;

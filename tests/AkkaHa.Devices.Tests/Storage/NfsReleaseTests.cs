@@ -16,6 +16,8 @@ public sealed class NfsReleaseTests
         await lab.StartAsync(server);
         foreach (var (host, command) in new[] { (1, "create 101"), (1, "lock 101"), (2, "create 102"), (2, "lock 102") })
             Assert.Equal("ok", await lab.AskAsync(host, command));
+        Assert.Equal("file.locking=on", await lab.AskAsync(1, "locking canary"));
+        Assert.Equal("file.locking=off", await lab.AskAsync(1, "locking guest"));
         var client = await lab.AskAsync(2, "nfs-client");
         await lab.CutPowerAsync(2);
 

@@ -1,11 +1,9 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Runtime.Versioning;
-using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Fencing.Redfish;
-using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Lab.Machines;
 using Microsoft.AspNetCore.Builder;

@@ -112,10 +112,14 @@ public sealed class NfsReleaseTests
     internal static OneGuestCluster WithOldProof()
     {
         var cluster = Start();
+        // The guest keeps waiting for a node, so that each new CRM considers the release.
+        foreach (var node in (NodeName[])[cluster.Other, cluster.Third])
+            cluster.Client.Submit(node, new SetMaintenance(node, true));
+        cluster.World.RunFor(TimeSpan.FromSeconds(2));
         LoseFirstRelease(cluster);
         cluster.Home.DaemonHeld = true;
         cluster.Home.PowerOn();
-        cluster.World.Nfs!.Latency = TimeSpan.FromSeconds(4);
+        cluster.World.RunFor(TimeSpan.FromSeconds(12));
         RestartSurvivors(cluster);
         cluster.World.RunFor(TimeSpan.FromSeconds(40));
         return cluster;

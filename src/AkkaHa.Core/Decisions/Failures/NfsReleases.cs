@@ -43,7 +43,8 @@ internal static class NfsReleases
     public static IEnumerable<Proof> Overdue(ClusterState state, Observations seen) =>
         from node in state.Nodes.Values
         where node is { Condition: NodeCondition.Offline, NfsClients.IsEmpty: false, Proof: not null }
-        where state.Resources.Values.Any(guest => guest.Actual == ActualState.Recovery || AwaitsLock(guest, seen))
+        where state.Resources.Values.Any(guest =>
+            (guest.Actual == ActualState.Recovery && guest.LastNode == node.Name) || AwaitsLock(guest, seen))
         select node.Proof;
 
     /// <summary>The guests that a boot may have run on a storage, before its proof is committed.</summary>

@@ -48,6 +48,8 @@ public sealed record IpmiSettings(string Name, string Host, string User, string 
         "ipmi", Read,
         "host", "port", "user", "password-file", "cipher", "interface", "privilege", "packet-retries", "uuid");
 
+    bool IFenceSettings.HasBmcLogin => true;
+
     IFenceDevice IFenceSettings.Create(FenceHost host) =>
         new IpmiDevice(this, host.Tools, host.Time, new(Path.Combine(host.RunDirectory, "ipmitool")));
 

@@ -4,7 +4,6 @@ using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json.Nodes;
-using AkkaHa.Core.Log;
 
 namespace AkkaHa.Devices.Fencing.Redfish;
 
@@ -119,9 +118,10 @@ internal sealed class RedfishClient
             var reply = RedfishValue.Parse(await response.Content.ReadAsByteArrayAsync(stop).ConfigureAwait(false));
             if (response.IsSuccessStatusCode)
                 return reply;
+            var isRedirect = (int)response.StatusCode is >= 300 and < 400;
             if (response.StatusCode is HttpStatusCode.ServiceUnavailable or HttpStatusCode.TooManyRequests)
                 NoteBusy(response.Headers);
-            else if ((int)response.StatusCode / 100 == 3 && response.Headers.Location is { } to && redirects++ < MaxRedirects)
+            else if (isRedirect && response.Headers.Location is { } to && redirects++ < MaxRedirects)
                 path = to.OriginalString;
             else
                 throw new RedfishException(Refusal(request, response.StatusCode, reply), response.StatusCode);
@@ -135,7 +135,8 @@ internal sealed class RedfishClient
             return Task.CompletedTask;
         return _time.GetElapsedTime(began) + pause < _settings.Timing.CallTimeout
             ? Task.Delay(pause, _time, stop)
-            : throw new RedfishException(FormattableString.Invariant($"is busy, and asks to retry in {Math.Ceiling(pause.TotalSeconds)} s"));
+            : throw new RedfishException(
+                FormattableString.Invariant($"is busy, and asks to retry in {Math.Ceiling(pause.TotalSeconds)} s"));
     }
 
     private void NoteBusy(HttpResponseHeaders headers)
@@ -174,7 +175,7 @@ internal sealed class RedfishClient
             return $"refuses the user '{_settings.User}' with the password in {_settings.PasswordFile}";
         var first = reply["error"]["@Message.ExtendedInfo"].Items.FirstOrDefault(RedfishValue.None);
         var detail = first["Message"].Text ?? first["MessageId"].Text ?? reply["error"]["message"].Text ?? $"{status}";
-        return FormattableString.Invariant($"answered {request.Method} {request.RequestUri!.AbsolutePath} with HTTP {(int)status} ")
+        return $"answered {request.Method} {request.RequestUri!.AbsolutePath} with HTTP {status:D} "
             + $"({detail.ReplaceLineEndings(" ").TrimEnd('.')})";
     }
 
@@ -190,7 +191,11 @@ internal sealed class RedfishClient
             SslOptions =
             {
                 // A fence must not wait for a download from the internet.
-                CertificateChainPolicy = new() { DisableCertificateDownloads = true, RevocationMode = X509RevocationMode.NoCheck },
+                CertificateChainPolicy = new()
+                {
+                    DisableCertificateDownloads = true,
+                    RevocationMode = X509RevocationMode.NoCheck,
+                },
                 RemoteCertificateValidationCallback = (_, certificate, _, errors) => IsTrusted(certificate, errors),
             },
         };

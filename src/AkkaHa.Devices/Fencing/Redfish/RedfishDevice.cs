@@ -100,7 +100,8 @@ internal sealed class RedfishDevice : IFenceDevice
             var system = await ReadAsync(node, either.Token).ConfigureAwait(false);
             var types = await system.ResetTypesAsync(_client, either.Token).ConfigureAwait(false);
             // A BMC may advertise only the types that suit the current state.
-            if (system.ResetTarget is null || (system.Power == PowerState.On && types.Count > 0 && !types.Contains(ForceOff)))
+            var lacksForceOff = system.Power == PowerState.On && types.Count > 0 && !types.Contains(ForceOff);
+            if (system.ResetTarget is null || lacksForceOff)
                 return About(node, $"does not offer the reset type {ForceOff}, so it cannot fence");
             return await _account.MissingPrivilegeAsync(either.Token).ConfigureAwait(false) is { } privilege
                 ? About(node, $"does not let '{_settings.User}' switch power. Give that account the privilege {privilege}")
@@ -168,7 +169,8 @@ internal sealed class RedfishDevice : IFenceDevice
             return only;
         var found = string.Join(", ", systems.Select(system => $"{system.Uuid} ({system.Path})").DefaultIfEmpty("none"));
         throw new RedfishException(
-            $"has no system that is known to be this node. Set akkaha.fencing.devices.{Name}.uuid to its UUID; found: {found}");
+            "has no system that is known to be this node. "
+            + $"Set akkaha.fencing.devices.{Name}.uuid to its UUID; found: {found}");
     }
 
     private string Password() => SecretFile.Problem(_settings.PasswordFile) is { } problem

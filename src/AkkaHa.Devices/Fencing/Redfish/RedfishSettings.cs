@@ -26,6 +26,8 @@ internal sealed record RedfishSettings(string Name, string Host, string User, st
 
     public FenceTiming Timing { get; init; } = DefaultTiming;
 
+    public bool HasBmcLogin => true;
+
     public Uri Origin => new UriBuilder(Uri.UriSchemeHttps, Host, Port).Uri;
 
     public static bool IsAddress(string host, int port) =>

@@ -1,4 +1,3 @@
-using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Disks;
 using AkkaHa.Core.State.Nodes;
 using AkkaHa.Protocol.Wire.Guests;

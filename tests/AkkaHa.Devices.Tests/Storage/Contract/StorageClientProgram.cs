@@ -3,6 +3,8 @@ using System.Text.Json;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Disks;
 using AkkaHa.Devices.Drills.Canary;
+using AkkaHa.Devices.Drivers.Qemu;
+using AkkaHa.Devices.Drivers.Qmp;
 using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Volumes;
@@ -115,6 +117,7 @@ internal sealed class StorageClientProgram
         ["beats"] => string.Join(' ', (await _heartbeat.ReadAsync(Cluster))!.Chunk(Block).Select(slot => slot[^1])),
         ["write", var vm] => await WriteAsync(Guest(vm)),
         ["lock", var vm] => await WriteAsync(Guest(vm), alwaysLocks: true),
+        ["locking", var kind] => Locking(Guest("101") with { IsCanary = kind == "canary" }),
         ["nfs-client"] => JsonSerializer.Serialize(new NfsLocks(_storages, Real.Time).OwnClients.Single()),
         ["release", var seconds, .. var client] => await ReleaseAsync(string.Join(' ', client), int.Parse(seconds)),
         ["shell", .. var script] =>
@@ -135,6 +138,14 @@ internal sealed class StorageClientProgram
         var deadline = HostClock.BootTime() + TimeSpan.FromSeconds(seconds);
         await new NfsLocks(_storages, Real.Time).ReleaseAsync(JsonSerializer.Deserialize<NfsClient>(client)!, deadline);
         return "ok";
+    }
+
+    /// <summary>The lock option that the qemu driver gives a guest on a node that also has a locking driver.</summary>
+    private string Locking(VmDefinition guest)
+    {
+        var settings = new QemuSettings(_node, "/run") { Storages = _storages, LocksCanaries = true };
+        return new QemuProgram(settings, Real.Tools).Command(guest, new GuestFiles("/run", guest.GuestName)).Arguments
+            .SelectMany(argument => argument.Split(',')).Single(option => option.Contains("locking", StringComparison.Ordinal));
     }
 
     private VmDisk DiskOf(string vm) => new(Disks.PathOf(Disks.Iscsi is null ? $"{vm}.raw" : $"{int.Parse(vm) - 99}"))
