@@ -134,6 +134,24 @@ public sealed class LargeGuestTests
         AssertKeepsRunningOnTarget(cluster);
     }
 
+    [SimulatedFact]
+    public void The_guest_survives_a_source_that_rejoins_before_its_target_in_the_middle_of_the_hand_over()
+    {
+        var cluster = Migrating();
+        AwaitResume(cluster);
+
+        foreach (var node in cluster.World.Machines.Keys)
+            cluster.CutOff(node);
+        cluster.World.RunFor(TimeSpan.FromSeconds(30));
+        Assert.Equal(MigrationPhase.HandingOver, cluster.Resource.Migration?.Phase);
+        cluster.Reconnect(cluster.Home.Name);
+        cluster.CutOff(cluster.Other);
+        cluster.World.RunFor(TimeSpan.FromSeconds(10));
+        cluster.Reconnect(cluster.Other);
+
+        AssertKeepsRunningOnTarget(cluster);
+    }
+
     // In small steps: the commits follow within milliseconds.
     private static void AwaitResume(OneGuestCluster cluster)
     {

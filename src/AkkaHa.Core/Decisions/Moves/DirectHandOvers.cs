@@ -27,10 +27,14 @@ internal static class DirectHandOvers
     public static bool AwaitsTarget(ClusterState state, NodeReport report, Observations seen) =>
         state.Nodes[report.Session.Node].Session != report.Session
         && state.Resources.Values.Any(resource =>
-            resource.Migration is { Phase: MigrationPhase.Preparing } migration
+            IsUndecided(resource) && resource.Migration is { } migration
             && migration.Source.Boot == report.Session.Boot
             && report.Of(resource.Id) is null or { IsReleased: true }
-            && !seen.Reports.ContainsKey(migration.Target.Node));
+            && state.Nodes[migration.Target.Node].IsOnline && MemberReport(migration.Target.Node, seen) is null);
+
+    // A node's report can arrive before its membership does.
+    private static NodeReport? MemberReport(NodeName node, Observations seen) =>
+        seen.Members.Contains(node) ? seen.Reports.GetValueOrDefault(node) : null;
 
     private static bool IsUndecided(ResourceRecord resource) =>
         resource is { Actual: ActualState.Migrating, Migration.Phase: MigrationPhase.Preparing or MigrationPhase.HandingOver };
@@ -59,7 +63,7 @@ internal static class DirectHandOvers
     /// </summary>
     private static GuestReport? Answer(ResourceRecord resource, Session ordered, Observations seen)
     {
-        if (!seen.Members.Contains(ordered.Node) || seen.Reports.GetValueOrDefault(ordered.Node) is not { } report)
+        if (MemberReport(ordered.Node, seen) is not { } report)
             return null;
         var guest = report.Of(resource.Id);
         // The hand-over was committed on answers to this migration, so no report from before it is left.
