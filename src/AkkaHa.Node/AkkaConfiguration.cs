@@ -43,7 +43,8 @@ internal static class AkkaConfiguration
               cluster {
                 roles = [{{string.Join(", ", Roles(settings.Self))}}]
                 gossip-interval = {{Time(settings.Timing.GossipInterval)}}
-                leader-actions-interval = {{Time(settings.Timing.GossipInterval)}}
+                # A new CRM waits for the leader to remove the old one's member.
+                leader-actions-interval = {{Time(settings.Timing.GossipInterval / 2)}}
                 unreachable-nodes-reaper-interval = {{Time(settings.Timing.GossipInterval)}}
                 periodic-tasks-initial-delay = {{Time(settings.Timing.GossipInterval)}}
                 # A node that restarts at once must rejoin before the others declare it lost and fence it.

@@ -128,6 +128,8 @@ internal sealed class ResolverActor : TimedActor
         LogVerdict(_resolver.Verdict);
         PublishPowerLoss();
         Do(steps);
+        if (_resolver.UntilGone(Now) is { } left)
+            Timers.StartSingleTimer("gone", new CheckDue(), left);
     }
 
     private void OnProposed(SetProposal proposal)

@@ -38,6 +38,9 @@ public sealed record Reports
     public bool IsSilent(Peer peer, TimeSpan time, TimeSpan now) =>
         !Known.TryGetValue(peer, out var known) || now - known.MadeAt >= time;
 
+    /// <summary>When a member made its current report; null if there is none.</summary>
+    internal TimeSpan? MadeAt(Peer peer) => Known.TryGetValue(peer, out var known) ? known.MadeAt : null;
+
     /// <summary>A member's current report; null if there is none.</summary>
     public HearingReport? Of(Peer peer) => Known.TryGetValue(peer, out var known) ? known.Report : null;
 

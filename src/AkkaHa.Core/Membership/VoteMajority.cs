@@ -107,6 +107,11 @@ public sealed record VoteMajority(Peer Self, ResolverSettings Settings, TimeSpan
         return (acted, [.. SendReports(others, reports.Dated(now), relayed), .. steps, .. powerReadings]);
     }
 
+    /// <summary>How long until a member that reads off has been silent for long enough; null if none is awaited.</summary>
+    internal TimeSpan? UntilGone(TimeSpan now) => Off is { IsEmpty: false } off
+        ? off.Select(peer => Reports.MadeAt(peer) + PowerWatch.GoneFor - now).Where(left => left > TimeSpan.Zero).Min()
+        : null;
+
     private ImmutableSortedSet<Peer> Silent(ImmutableSortedSet<Peer> missing, TimeSpan time, TimeSpan now) =>
         missing.IsEmpty ? missing : [.. missing.Where(p => Reports.IsSilent(p, time, now))];
 

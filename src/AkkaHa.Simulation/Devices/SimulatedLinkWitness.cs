@@ -12,7 +12,7 @@ internal sealed class SimulatedLinkWitness(Machine machine, TimeSpan silentAfter
 {
     private readonly Dictionary<NodeName, TimeSpan> _answeredAt = [];
 
-    private static readonly TimeSpan MissingAfter = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MissingAfter = TimeSpan.FromMilliseconds(600);
 
     public bool Answers(NodeName node) => SilentFor(node) < silentAfter;
 

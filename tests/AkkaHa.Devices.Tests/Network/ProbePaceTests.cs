@@ -45,4 +45,8 @@ public sealed class ProbePaceTests
 
         return count;
     }
+
+    [Fact]
+    public void A_long_timeout_does_not_delay_the_first_missed_probe() =>
+        Assert.Equal(Often * 6, new ProbePace(Often, TimeSpan.FromSeconds(5)).MissingAfter);
 }

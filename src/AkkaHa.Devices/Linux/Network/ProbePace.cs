@@ -12,7 +12,9 @@ internal sealed class ProbePace(TimeSpan shortInterval, TimeSpan silentAfter)
     private static readonly TimeSpan BurstDuration = TimeSpan.FromSeconds(10);
 
     // Even after two missed answers, this leaves time for several probes before a node counts as unreachable.
-    private readonly TimeSpan _longInterval = TimeSpan.FromTicks(Math.Max(shortInterval.Ticks, silentAfter.Ticks / 3));
+    // A power cut goes unnoticed for up to this long, so it is also at most three short intervals.
+    private readonly TimeSpan _longInterval =
+        TimeSpan.FromTicks(Math.Clamp(silentAfter.Ticks / 3, shortInterval.Ticks, shortInterval.Ticks * 3));
     private TimeSpan _shortIntervalUntil;
 
     /// <summary>After this long without an answer, several consecutive probes have failed.</summary>
