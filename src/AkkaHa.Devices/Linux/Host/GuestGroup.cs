@@ -49,7 +49,8 @@ internal static class GuestGroup
     {
         if (files.Count == 0)
             return command;
-        var script = string.Concat(files.Select(file => $"{{ echo $$ > '{file}'; }} 2> /dev/null; ")) + "exec \"$0\" \"$@\"";
+        var script = string.Concat(files.Select(file => $"{{ echo $$ > '{file}'; }} 2> /dev/null; "))
+            + OomScore.ResetCommand + "exec \"$0\" \"$@\"";
         return command with
         {
             Program = "/bin/sh",

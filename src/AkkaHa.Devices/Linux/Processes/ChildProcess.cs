@@ -76,6 +76,7 @@ internal sealed class ChildProcess : IDisposable
         using var output = Wire.Of(options.Output, childReads: false);
         using var error = Wire.Of(options.Error, childReads: false);
         var pid = Spawn(path, options, input, output, error);
+        OomScore.Reset(pid);
         var watched = WatchedProcess.OfChild(pid);
         return new ChildProcess(watched, input.TakeOurs(), output.TakeOurs(), error.TakeOurs());
     }
