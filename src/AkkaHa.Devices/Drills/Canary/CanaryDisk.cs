@@ -70,7 +70,7 @@ internal static class CanaryDisk
     public static void CreateNew(RbdImage image)
     {
         var boot = BootSector();
-        if (!image.TryCreate(SizeBytes, boot) && !image.Read(boot.Length).SequenceEqual(boot))
+        if (!image.TryCreate(SizeBytes, boot) && !IsBootSector(image.Read(boot.Length)))
             throw new IOException($"The image {image} exists and is not a canary's disk; nothing was written.");
     }
 
@@ -91,8 +91,11 @@ internal static class CanaryDisk
     {
         using var disk = SharedFile.Open(path);
         var sector = new byte[CanaryState.SectorSize];
-        return RandomAccess.Read(disk, sector, 0) == sector.Length && sector.AsSpan().SequenceEqual(BootSector());
+        return RandomAccess.Read(disk, sector, 0) == sector.Length && IsBootSector(sector);
     }
+
+    // Its messages also identify the canaries of earlier versions.
+    private static bool IsBootSector(ReadOnlySpan<byte> sector) => sector.IndexOf("BOOT \0CONFLICT \0"u8) >= 0;
 
     private static ReadOnlySpan<byte> Sector(byte[] disk, long index) =>
         disk.AsSpan((int)(index * CanaryState.SectorSize), CanaryState.SectorSize);
