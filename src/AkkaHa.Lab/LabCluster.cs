@@ -3,7 +3,6 @@ using System.Globalization;
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
-using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
@@ -24,12 +23,16 @@ namespace AkkaHa.Lab;
 /// <summary>A cluster of lab machines on this host, with real processes, TCP, guests and fence devices.</summary>
 internal sealed class LabCluster : IAsyncDisposable
 {
+    private const int MaxBatches = 25;
+
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan StorageTimeout = TimeSpan.FromSeconds(60);
 
     // Commands can be slow on a busy host.
     private static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(30);
+    // Daemons that keep failing also keep logging.
+    private static readonly TimeSpan MaxProgressWait = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan CertificateValidity = TimeSpan.FromDays(90);
 
     private readonly TimeProvider _time;
@@ -99,6 +102,8 @@ internal sealed class LabCluster : IAsyncDisposable
             CanaryDisk.Create(plan.Disk(vm));
         if (plan.HasTls)
             IssueCertificates(plan, time);
+        foreach (var bmc in plan.UsesRedfish ? plan.Nodes.Select(plan.Bmc) : [])
+            RedfishSimulator.CreateFiles(bmc.DirectoryPath, bmc.Password, time);
         plan.Save();
         return await OpenNew(plan, time, stop).ConfigureAwait(false);
     }
@@ -146,8 +151,6 @@ internal sealed class LabCluster : IAsyncDisposable
         {
             Directory.CreateDirectory(plan.MachineDirectory(node));
             var bmc = plan.Bmc(node);
-            if (plan.UsesRedfish)
-                RedfishSimulator.CreateFiles(bmc.DirectoryPath, bmc.Password, time);
             await File.WriteAllTextAsync(plan.ConfigFile(node), LabConfiguration.Of(plan, node, powerClient), stop)
                 .ConfigureAwait(false);
             var identity = Path.Combine(plan.MachineDirectory(node), "machine-id");
@@ -197,21 +200,31 @@ internal sealed class LabCluster : IAsyncDisposable
         progress($"{_machines.Count} machines are on: hypervisor {Plan.Hypervisor}, power {Plan.FenceDevice}");
         var status = await WaitFor(
             s => s.CrmNode is not null && !s.IsStale && s.Nodes.Count(n => n.Condition == "online") == Plan.NodeCount,
-            Plan.Hosts, TimeSpan.FromSeconds(60), "the cluster to form with all nodes online", stop).ConfigureAwait(false);
+            Plan.Hosts, TimeSpan.FromSeconds(60), "the cluster to form with all nodes online", stop, LogBytes)
+            .ConfigureAwait(false);
         progress($"the cluster is formed: CRM on {status.CrmNode}");
         await WaitForStorage(status.CrmNode!.Value, stop).ConfigureAwait(false);
-        foreach (var vm in Plan.Vms.Where(vm => status.Resources.All(r => r.Id != vm)))
-        {
-            var definition = new ResourceDefinition(
-                vm, new Guid(RandomNumberGenerator.GetBytes(16)), "canary", 16, 1,
-                [new DiskDefinition(LabPlan.Storage, Plan.DiskAddress(vm))]);
-            await SubmitUntilCommitted(status.CrmNode!.Value, new AddResource(definition, RequestedState.Started), stop)
-                .ConfigureAwait(false);
-        }
+        // Every node scans its processes for a new guest. Guests that are added together share those scans.
+        var missing = Plan.Vms.Where(vm => status.Resources.All(r => r.Id != vm));
+        foreach (var batch in missing.Chunk(1 + (Plan.VmCount / MaxBatches)))
+            await Task.WhenAll(batch.Select(vm => Add(status.CrmNode!.Value, vm, stop))).ConfigureAwait(false);
 
         await WaitForVms(stop).ConfigureAwait(false);
         progress($"{Plan.VmCount} VMs run");
     }
+
+    private Task Add(NodeName asked, ResourceId vm, CancellationToken stop)
+    {
+        // Under emulation, the BIOS needs three times the CPU time for a virtio disk.
+        var disk = new DiskDefinition(LabPlan.Storage, Plan.DiskAddress(vm)) { Bus = DiskBus.Ide };
+        var definition = new ResourceDefinition(vm, new Guid(RandomNumberGenerator.GetBytes(16)), "canary", 16, 1, [disk]);
+        return SubmitUntilCommitted(asked, new AddResource(definition, RequestedState.Started), stop);
+    }
+
+    // A starting daemon logs each step, long before it answers.
+    private long LogBytes() => Plan.Nodes
+        .Select(node => new FileInfo(Path.Combine(Plan.MachineDirectory(node), "daemon.log")))
+        .Sum(log => log.Exists ? log.Length : 0);
 
     // A node is online before its first storage probe ends. Placement skips it until then, which would leave it empty.
     private async Task WaitForStorage(NodeName asked, CancellationToken stop)
@@ -369,19 +382,21 @@ internal sealed class LabCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Polls the status until it meets the condition.</summary>
+    /// <summary>Polls the status until it meets the condition. The timeout restarts when the progress changes.</summary>
     /// <exception cref="LabException">It timed out; the message describes the last status.</exception>
     public async Task<ClusterStatus> WaitFor(
         Func<ClusterStatus, bool> wanted, IEnumerable<NodeName> nodes, TimeSpan timeout, string what,
-        CancellationToken stop)
+        CancellationToken stop, Func<long>? progress = null)
     {
-        var started = _time.GetTimestamp();
+        var (began, started, mark) = (_time.GetTimestamp(), _time.GetTimestamp(), progress?.Invoke());
         ClusterStatus? last = null;
         while (_time.GetElapsedTime(started) < timeout)
         {
             last = await Status(nodes, AskTimeout).ConfigureAwait(false) ?? last;
             if (last is not null && wanted(last))
                 return last;
+            if (progress?.Invoke() is { } now && now != mark && _time.GetElapsedTime(began) < MaxProgressWait)
+                (started, mark) = (_time.GetTimestamp(), now);
             await Task.Delay(PollInterval, _time, stop).ConfigureAwait(false);
         }
 

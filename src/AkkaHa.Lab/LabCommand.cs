@@ -237,9 +237,7 @@ internal static class LabCommand
         }
 
         var first = lab.Plan.Nodes.First();
-        Print(lab.Plan.HasTls
-            ? $"the lab is up in {lab.Plan.DirectoryPath}; try: akkaha status --config {lab.Plan.ConfigFile(first)}"
-            : $"the lab is up in {lab.Plan.DirectoryPath}; try: akkaha status --node {lab.Plan.Endpoint(first)}");
+        Print($"the lab is up in {lab.Plan.DirectoryPath}; try: akkaha status --config {lab.Plan.ConfigFile(first)}");
         if (lab.Plan.HasTls)
         {
             var password = await File.ReadAllTextAsync(lab.Plan.PagePasswordFile, stop).ConfigureAwait(false);

@@ -111,7 +111,8 @@ internal static class LabConfiguration
         }
 
         IEnumerable<string> command = [.. powerClient, plan.ControllerSocket];
-        return $$"""power-{{node}} { type = exec, proves-off = on, command = [{{string.Join(", ", command.Select(Quote))}}] }""";
+        return $"power-{node} {{ type = exec, proves-off = on, reads-host = on, "
+            + $"command = [{string.Join(", ", command.Select(Quote))}] }}";
     }
 
     private static string Quote(string text) =>

@@ -17,6 +17,15 @@ internal static class LabProgram
 
     public static Task<int> Run(string[] args)
     {
+        PrecompiledCode.Load();
+        // 'akkaha node run' starts guests by this name. They skip the parser, which would delay each failover.
+        return args is ["embedded-guest", "--", .. var guest]
+            ? EmbeddedGuest.RunAsync(guest, SystemClock.Instance)
+            : RunCommand(args);
+    }
+
+    private static Task<int> RunCommand(string[] args)
+    {
         // An interrupted lab must shut down first, which takes longer than the default of 2 s.
         var invocation = new InvocationConfiguration { ProcessTerminationTimeout = TimeSpan.FromMinutes(1) };
         if (Processes().FirstOrDefault(c => c.Name == args.FirstOrDefault()) is { } process)
@@ -29,10 +38,6 @@ internal static class LabProgram
 
     private static IEnumerable<Command> Processes()
     {
-        // 'akkaha node run' starts it by this name.
-        yield return HiddenCommand.Create(
-            "embedded-guest", "one guest of the embedded hypervisor",
-            (arguments, _) => EmbeddedGuest.RunAsync(arguments, SystemClock.Instance));
         yield return HiddenCommand.Create(
             EmulatedWatchdogName, "the watchdogs of a lab's machines",
             (arguments, stop) => EmulatedWatchdogServer.RunAsync(arguments, SystemClock.Instance, stop));

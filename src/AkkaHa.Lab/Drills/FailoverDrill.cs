@@ -12,6 +12,7 @@ namespace AkkaHa.Lab.Drills;
 internal sealed class FailoverDrill(LabCluster lab, NodeFault fault, TimeSpan limit)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(150);
+    private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(60);
 
     public async Task<DrillReport> Run(Action<string> progress, CancellationToken stop)
     {
@@ -25,14 +26,15 @@ internal sealed class FailoverDrill(LabCluster lab, NodeFault fault, TimeSpan li
         progress($"{fault.Name}: {victim} hosts {(fault.HitsCrm ? "the CRM and " : "")}{from.Count} VMs; striking");
         var injectedAt = lab.Time.GetUtcNow();
         await fault.Inject(lab.Machine(victim), stop).ConfigureAwait(false);
-        var writes = FirstWrites.Watch(lab, before, [victim], injectedAt, Timeout, stop);
+        // The status is polled afterwards, because that takes CPU time from the failover that is being timed.
+        var vms = await FirstWrites.Watch(lab, before, [victim], injectedAt, Timeout, stop).ConfigureAwait(false);
         var issues = ImmutableList.CreateBuilder<string>();
         ClusterStatus? after = null;
         try
         {
             after = await lab.WaitFor(
                 s => lab.AllRun(s) && s.Resources.All(r => r.Node != victim) && IsVictimOffline(s),
-                survivors, Timeout, $"all VMs to run on {string.Join(" and ", survivors)}", stop)
+                survivors, StatusTimeout, $"all VMs to run on {string.Join(" and ", survivors)}", stop)
                 .ConfigureAwait(false);
         }
         catch (LabException e)
@@ -40,7 +42,6 @@ internal sealed class FailoverDrill(LabCluster lab, NodeFault fault, TimeSpan li
             issues.Add(e.Message);
         }
 
-        var vms = await writes.ConfigureAwait(false);
         var owners = after?.Resources.Where(r => r.Node is not null).ToDictionary(r => r.Id, r => r.Node!.Value) ?? [];
         var (conflicts, canaryIssues) = await CanaryCheck.Verify(lab, owners, stop).ConfigureAwait(false);
         issues.AddRange(canaryIssues);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
 using AkkaHa.Core.State;
 using AkkaHa.Node.Hocon;
 using AkkaHa.Node.Settings;
@@ -8,6 +9,9 @@ namespace AkkaHa.Node.Reload;
 /// <summary>Compares settings, and knows which of them can change while a node runs.</summary>
 internal static class SettingsDiff
 {
+    // A node compares its settings with its files every few seconds.
+    private static readonly ConditionalWeakTable<NodeSettings, SortedDictionary<string, HoconValue>> _values = [];
+
     private static readonly string[] LiveKeys =
     [
         "akkaha.nodes.", "akkaha.storage.", "akkaha.fencing.", "akkaha.alerts.", "akkaha.placement.",
@@ -80,7 +84,9 @@ internal static class SettingsDiff
     public static bool IsBelow(string key, string prefix) => key.StartsWith(prefix, StringComparison.Ordinal);
 
     /// <summary>What the files set, by full key. Other top-level keys only serve substitutions.</summary>
-    public static SortedDictionary<string, HoconValue> Values(NodeSettings settings)
+    public static SortedDictionary<string, HoconValue> Values(NodeSettings settings) => _values.GetValue(settings, Flatten);
+
+    private static SortedDictionary<string, HoconValue> Flatten(NodeSettings settings)
     {
         var values = new SortedDictionary<string, HoconValue>(StringComparer.Ordinal);
         foreach (var (key, value) in settings.Source?.Value.Fields.Where(f => f.Key is "akkaha" or "akka") ?? [])
