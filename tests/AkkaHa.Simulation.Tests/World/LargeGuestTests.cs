@@ -144,9 +144,12 @@ public sealed class LargeGuestTests
             cluster.CutOff(node);
         cluster.World.RunFor(TimeSpan.FromSeconds(30));
         Assert.Equal(MigrationPhase.HandingOver, cluster.Resource.Migration?.Phase);
-        cluster.Reconnect(cluster.Home.Name);
+        var entries = cluster.World.Oracles.State.AppliedIndex;
+        foreach (var node in cluster.World.Machines.Keys)
+            cluster.Reconnect(node);
         cluster.CutOff(cluster.Other);
-        cluster.World.RunFor(TimeSpan.FromSeconds(10));
+        Await(cluster, () => cluster.World.Oracles.State.AppliedIndex > entries, seconds: 60);
+        cluster.World.RunFor(TimeSpan.FromSeconds(1));
         cluster.Reconnect(cluster.Other);
 
         AssertKeepsRunningOnTarget(cluster);
