@@ -236,7 +236,10 @@ public sealed class SettingsReaderTests : IDisposable
         "nodes { pve1 = [[",
         "nodes { pve8 = [[",
         "akkaha.fencing.nodes.pve8 names a node that is not in akkaha.nodes")]
-    [InlineData("type = ipmi", "type = ipmy", "akkaha.fencing.devices.bmc1.type is 'ipmy'; expected ipmi or redfish or agent or sbd or ssh or exec or manual")]
+    [InlineData(
+        "type = ipmi",
+        "type = ipmy",
+        "akkaha.fencing.devices.bmc1.type is 'ipmy'; expected ipmi or redfish or agent or sbd or ssh or exec or manual")]
     [InlineData("\"10.0.0.1:4400\"", "\"10.0.0.1:4400\", second-address = somewhere", "akkaha.nodes.pve1.second-address is 'somewhere'; expected an address on the second link")]
     [InlineData(
         "\"10.0.0.1:4400\"",
