@@ -54,7 +54,8 @@ internal static class CanaryDuties
         if (drill.StruckAt is null || !Canaries(state).Any())
             yield break;
         if (Conflicts(drill, seen) is not { } now || drill.ConflictsBefore is not { } before)
-            yield return $"the disks of canaries could not be read, so nobody can say whether one ran twice{(seen.Canaries is { Problem.Length: > 0 and var problem } ? $": {problem}" : "")}";
+            yield return "the disks of canaries could not be read, so nobody can say whether one ran twice"
+                + (seen.Canaries?.Problem is { Length: > 0 } problem ? $": {problem}" : "");
         else if (now > before)
             yield return FormattableString.Invariant(
                 $"canaries found {now - before} times that somebody else had written on their disks: two copies ran at once");

@@ -44,6 +44,16 @@ internal static class DrillProgress
         && resource.Owner is { } owner
         && (owner.Node != drill.Node || (drill.EmptiesNode && resource.StartedAt > drill.StruckAt));
 
+    /// <summary>Guests also recover by a heartbeat or a watchdog, which says nothing about the fence devices.</summary>
+    public static IEnumerable<string> FenceIssues(ClusterState state, Drill drill)
+    {
+        var node = state.Nodes[drill.Node];
+        var wasPoweredOff = node.Admitted != drill.StruckSession?.Boot
+            || node is { IsOnline: false, Proof.Kind: ProofKind.Device };
+        if (drill.Kind == DrillKind.PowerOff && !wasPoweredOff)
+            yield return $"no fence device has proven {node.Name} off; see 'akkaha fence test {node.Name}'";
+    }
+
     private static IEnumerable<DrillMoment> Moments(NodeRecord node, Drill drill, Observations seen)
     {
         if (drill.Kind == DrillKind.Crm && seen.Epoch != drill.StruckIn)

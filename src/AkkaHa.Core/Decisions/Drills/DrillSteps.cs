@@ -113,7 +113,8 @@ internal static class DrillSteps
         switch (drill.Phase)
         {
             case DrillPhase.Struck when HasRecovered(state, drill, seen):
-                return Recovering(drill, step, seen);
+                var recovered = Recovering(drill, step, seen);
+                return recovered with { Issues = [.. recovered.Issues, .. DrillProgress.FenceIssues(state, drill)] };
             case DrillPhase.Struck when drill.Interrupted is null:
                 var silent = CanaryDuties.AwaitedWriters(state, drill, seen)
                     .Select(canary => $"{canary.Id} runs, but has not written to its disk");
