@@ -28,7 +28,12 @@ internal sealed class CopyScanner(TimeProvider time)
         lock (_scanning)
         {
             Matcher = matcher;
-            _scanned.Clear();
+            // Whatever the guests are, a process that is known to be no QEMU stays unmatched.
+            foreach (var (pid, scanned) in _scanned)
+            {
+                if (scanned is not { Guest: null, IsQemu: false, IsReadable: true } || matcher.WasRecognized(pid))
+                    _scanned.Remove(pid);
+            }
         }
     }
 

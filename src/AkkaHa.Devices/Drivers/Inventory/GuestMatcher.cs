@@ -76,7 +76,7 @@ internal sealed class GuestMatcher
     private static GuestTraits? EarlierMatch(Dictionary<KnownProcess, GuestTraits> matches, int pid) =>
         matches.Count > 0 && KnownProcess.Of(pid) is { } process ? matches.GetValueOrDefault(process) : null;
 
-    private bool WasRecognized(int pid) =>
+    public bool WasRecognized(int pid) =>
         _byProcess.Keys.Concat(_removed.Keys).Any(process => process.Id == pid && process.Exists());
 
     // A guest that HA started keeps its pidfile open, and the file is named after the guest.

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 
 namespace AkkaHa.Devices.Linux.Processes;
 
@@ -37,4 +38,25 @@ internal static class ProcFs
     /// <summary>A variable that a process was started with; null if it has none or cannot be read.</summary>
     public static string? VariableOf(int pid, string name) => Entries(pid, "environ")
         ?.FirstOrDefault(variable => variable.StartsWith(name + "=", StringComparison.Ordinal))?[(name.Length + 1)..];
+
+    /// <summary>
+    /// Like <see cref="File.ReadAllText(string)"/>, but a short file needs no lock and no buffers. Each scan reads one
+    /// for
+    /// every process.
+    /// </summary>
+    public static string ReadText(string path)
+    {
+        const int BufferBytes = 2048;
+        if (LibC.Open(path, LibC.OReadOnly | LibC.OCloseOnExec, 0) is >= 0 and var file)
+        {
+            Span<byte> buffer = stackalloc byte[BufferBytes];
+            var length = (int)LibC.Read(file, out buffer[0], BufferBytes);
+            _ = LibC.Close(file);
+            if (length is >= 0 and < BufferBytes)
+                return Encoding.UTF8.GetString(buffer[..length]);
+        }
+
+        // This also turns an error into the right exception.
+        return File.ReadAllText(path);
+    }
 }

@@ -37,7 +37,7 @@ public sealed record ProcessStat(int Id, char State, int ParentId, int SessionId
     /// <summary>Reads one process; null if there is none.</summary>
     public static ProcessStat? Read(int pid)
     {
-        var stat = ProcFs.OrDefault(() => Parse(File.ReadAllText(ProcFs.PathOf(pid, "stat"))));
+        var stat = ProcFs.OrDefault(() => Parse(ProcFs.ReadText(ProcFs.PathOf(pid, "stat"))));
         return stat is { IsDead: true } && LivingThread(pid) is { } thread
             ? stat with
             {
