@@ -182,6 +182,36 @@ public sealed class AkkaHaClient(HttpClient http) : IAkkaHaClient, IDisposable
         Send(HttpMethod.Post, "v1/problems/mute", mute, stop);
 
     /// <inheritdoc />
+    public Task<ClusterShutdown> GetShutdownAsync(CancellationToken stop = default) =>
+        Get<ClusterShutdown>("v1/cluster/shutdown", stop);
+
+    /// <inheritdoc />
+    public Task<ClusterShutdown> PlanShutdownAsync(NewClusterShutdown request, CancellationToken stop = default) =>
+        AskAsync<ClusterShutdown>(HttpMethod.Post, "v1/cluster/shutdown/plan", request, stop);
+
+    /// <inheritdoc />
+    public Task<Committed> BeginShutdownAsync(NewClusterShutdown request, CancellationToken stop = default) =>
+        Send(HttpMethod.Post, "v1/cluster/shutdown", request, stop);
+
+    /// <inheritdoc />
+    public Task<Committed> CancelShutdownAsync(CancellationToken stop = default) =>
+        Send(HttpMethod.Delete, "v1/cluster/shutdown", stop);
+
+    /// <inheritdoc />
+    public Task<ClusterAutomation> GetOptionsAsync(CancellationToken stop = default) =>
+        Get<ClusterAutomation>("v1/cluster/options", stop);
+
+    /// <inheritdoc />
+    public Task<Committed> SetOptionsAsync(AutomationChange change, CancellationToken stop = default) =>
+        Send(HttpMethod.Patch, "v1/cluster/options", change, stop);
+
+    /// <inheritdoc />
+    public Task<Committed> ForceResourceChangeAsync(
+        string id, Guest guest, long digest, CancellationToken stop = default) =>
+        Send(HttpMethod.Patch,
+            FormattableString.Invariant($"v1/resources/{Escape(id)}?digest={digest}&force=true"), guest, stop);
+
+    /// <inheritdoc />
     public Task<IReadOnlyList<ChecklistItem>> GetChecklistAsync(CancellationToken stop = default) =>
         Get<IReadOnlyList<ChecklistItem>>("v1/checklist", stop);
 

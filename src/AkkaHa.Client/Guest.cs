@@ -97,6 +97,16 @@ public sealed record Guest
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? StopTimeoutSeconds { get; set; }
 
+    /// <summary>
+    /// When room is short, guests with a higher priority get it first. Responses omit the default, 0.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Priority { get; set; }
+
+    /// <summary>Whether it is shut down when another guest needs its room to recover. Responses omit false.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? Expendable { get; set; }
+
     /// <summary>The action after a failed stop.</summary>
     public StopFailurePolicy OnStopFailure { get; set; }
 

@@ -142,4 +142,39 @@ public interface IAkkaHaClient
 
     /// <summary>Follows this node's events from now on, or after a sequence number.</summary>
     IAsyncEnumerable<Event> FollowEventsAsync(long? since = null, CancellationToken stop = default);
+
+    /// <summary>The progress of the cluster shutdown, if there is one.</summary>
+    /// <exception cref="NotSupportedException">The implementation was written before 0.3.0.</exception>
+    Task<ClusterShutdown> GetShutdownAsync(CancellationToken stop = default) =>
+        throw new NotSupportedException();
+
+    /// <summary>The timetable that a cluster shutdown would have. Changes nothing.</summary>
+    /// <exception cref="NotSupportedException">The implementation was written before 0.3.0.</exception>
+    Task<ClusterShutdown> PlanShutdownAsync(NewClusterShutdown request, CancellationToken stop = default) =>
+        throw new NotSupportedException();
+
+    /// <summary>Stops all guests in reverse order, and optionally the hosts.</summary>
+    /// <exception cref="NotSupportedException">The implementation was written before 0.3.0.</exception>
+    Task<Committed> BeginShutdownAsync(NewClusterShutdown request, CancellationToken stop = default) =>
+        throw new NotSupportedException();
+
+    /// <summary>Cancels the cluster shutdown. The guests start again.</summary>
+    /// <exception cref="NotSupportedException">The implementation was written before 0.3.0.</exception>
+    Task<Committed> CancelShutdownAsync(CancellationToken stop = default) =>
+        throw new NotSupportedException();
+
+    /// <summary>The cluster's options, and the guests that automatic protection has not added.</summary>
+    /// <exception cref="NotSupportedException">The implementation was written before 0.3.0.</exception>
+    Task<ClusterAutomation> GetOptionsAsync(CancellationToken stop = default) =>
+        throw new NotSupportedException();
+
+    /// <summary>Turns admission control or automatic protection on or off.</summary>
+    /// <exception cref="NotSupportedException">The implementation was written before 0.3.0.</exception>
+    Task<Committed> SetOptionsAsync(AutomationChange change, CancellationToken stop = default) =>
+        throw new NotSupportedException();
+
+    /// <summary>Changes a guest's definition, even if admission control would refuse it.</summary>
+    /// <exception cref="NotSupportedException">The implementation was written before 0.3.0.</exception>
+    Task<Committed> ForceResourceChangeAsync(string id, Guest guest, long digest, CancellationToken stop = default) =>
+        throw new NotSupportedException();
 }

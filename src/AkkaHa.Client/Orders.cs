@@ -36,6 +36,10 @@ public sealed record NewResource
     /// <summary>Text for a custom driver. The cluster stores it and does not interpret it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? DriverConfiguration { get; set; }
+
+    /// <summary>Whether to override admission control.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Force { get; set; }
 }
 
 /// <summary>A change to a resource's requested state.</summary>
@@ -52,6 +56,10 @@ public sealed record StateChange
 
     /// <summary>The digest read with the resource. The request is refused if the resource has changed since.</summary>
     public long? Digest { get; set; }
+
+    /// <summary>Whether to override admission control.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Force { get; set; }
 }
 
 /// <summary>A request to move a resource.</summary>
@@ -62,7 +70,7 @@ public sealed record Move
 
     /// <summary>
     /// Whether to migrate even if the node lacks configured capacity or is quarantined. Rules, storage checks and
-    /// checks for running copies still apply.
+    /// checks for running copies still apply. It also overrides admission control, for a relocation too.
     /// </summary>
     public bool Force { get; set; }
 }

@@ -29,6 +29,9 @@ internal static class ActorNames
 
     public const string Lrm = "lrm";
 
+    /// <summary>Carries out this host's part in a cluster shutdown.</summary>
+    public const string Shutdown = "shutdown";
+
     /// <summary>The manager of the CRM singleton.</summary>
     public const string CrmManager = "crm";
 

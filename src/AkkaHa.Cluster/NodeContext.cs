@@ -16,6 +16,7 @@ using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Health;
 using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Network;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Storage;
@@ -163,6 +164,8 @@ public sealed record NodeContext
 
     /// <summary>This node's early warnings for operators; null if none are collected.</summary>
     public Concerns? Concerns { get; init; }
+
+    internal IShutdownHost? ShutdownHost { get; init; }
 
     internal IUplinkCheck? Uplinks { get; init; }
 

@@ -15,6 +15,7 @@ using AkkaHa.Cluster.Storage;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.SelfFence;
 
 namespace AkkaHa.Cluster;
@@ -71,6 +72,9 @@ internal sealed class NodeProps(NodeContext context)
         return Props.Create(
             () => new LrmActor(_node, context.NewSession, guests, host, _storages, describe, crm, lease));
     }
+
+    public Props Shutdown(IShutdownHost host, IActorRef crm, IActorRef events) =>
+        Props.Create(() => new ShutdownActor(_node, _guard.Boot, context.VmHost, host, crm, events));
 
     public Props Storage(IActorRef membership, IActorRef events) =>
         Props.Create(() => new StorageActor(_node, _storages, membership, events));

@@ -16,6 +16,7 @@ internal static class LabConfiguration
             # Node {{node}} of the lab in {{plan.DirectoryPath}}
             # The default would reboot the machine that the whole lab runs on.
             akkaha.maintenance.reboot-command = []
+            akkaha.maintenance.power-off-command = []
             {{(plan.Settings is { } settings ? $"include required(file({Quote(settings)}))" : "")}}
             akkaha {
               node = {{node}}

@@ -77,6 +77,8 @@ public static class NodeActors
             props.Gateway(commands, replica, bootstrap, membership, events, fenceTest), ActorNames.Gateway);
         system.ActorOf(props.Quorum(commands, membership), ActorNames.Quorum);
         system.ActorOf(props.Departure(replica), ActorNames.Departure);
+        if (node.ShutdownHost is { } host)
+            system.ActorOf(props.Shutdown(host, commands, events), ActorNames.Shutdown);
         if (node.ConfigStore is not null)
             system.ActorOf(props.Config(commands, replica, membership, events), ActorNames.Config);
         ClusterClientReceptionist.Get(system).RegisterService(gateway);

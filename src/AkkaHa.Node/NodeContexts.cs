@@ -42,6 +42,13 @@ internal static class NodeContexts
     public static NodeContext Of(NodeSettings settings, NodeHost host)
     {
         var timing = settings.Timing;
+        var times = ClusterTimes.Default with
+        {
+            AuthorityTtl = timing.AuthorityTtl,
+            StopTimeout = timing.StopTimeout,
+            IsStopTimeoutAuto = timing.IsStopTimeoutAuto,
+            PlatformStopTimeout = settings.Drivers.Max(driver => driver.StopTimeout),
+        };
         return new NodeContext
         {
             Self = settings.Node,
@@ -64,16 +71,11 @@ internal static class NodeContexts
             FenceLevels = host.FenceLevels,
             NewUuid = host.NewUuid,
             NewEpochUid = host.NewEpochUid,
-            Times = ClusterTimes.Default with
-            {
-                AuthorityTtl = timing.AuthorityTtl,
-                StopTimeout = timing.StopTimeout,
-                IsStopTimeoutAuto = timing.IsStopTimeoutAuto,
-                PlatformStopTimeout = settings.Drivers.Max(driver => driver.StopTimeout),
-            },
+            Times = times,
             Manager = new ManagerSettings(timing.RejoinGrace)
             {
                 BootGrace = timing.BootGrace,
+                StopTimeout = times.StopTimeoutOf,
                 SilentGrace = timing.SilentGrace,
                 ReturnGrace = settings.ReturnGrace,
                 DetectionTime = timing.HeartbeatInterval + timing.AcceptablePause,

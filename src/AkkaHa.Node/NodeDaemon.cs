@@ -133,6 +133,8 @@ public sealed class NodeDaemon
         var canaries = new CanaryReader(storageDeadline, _time) { Storages = storages };
         var maintenanceLog = Path.Combine(_settings.DataDirectory, "maintenance.log");
         var jobs = new HostJobs(() => _settings.Maintenance, bootDirectory, maintenanceLog, _time);
+        var shutdownHost =
+            new ShutdownHost(() => _settings.Maintenance, Path.Combine(bootDirectory, "shutdown"), _devices.Tools);
         var ownership = new DiskOwnership(boot, storages, storageDeadline, _time)
         {
             StaleLocks = new StaleRbdLocks(storages, storageDeadline, _time, _log.Warn),
@@ -226,6 +228,7 @@ public sealed class NodeDaemon
                 GuestDefaults = () => (capabilities.Machine, capabilities.Cpu),
                 Events = events,
                 HostJobs = jobs,
+                ShutdownHost = shutdownHost,
                 LoadMeter = new LoadMeter(_settings.Node, _time),
                 Checklist = new DaemonChecklist(() => _settings, Gateway, _devices.Tools, _time).GetAsync,
                 DiskCheck = _devices.DiskCheck(),

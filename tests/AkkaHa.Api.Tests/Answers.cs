@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
@@ -77,6 +78,10 @@ internal static class Answers
     {
         StatusRequest => Status,
         RollingQuery => new RollingReply(null, ""),
+        ShutdownQuery query => new ShutdownStatus(default, query.DryRun),
+        OptionsQuery => new OptionsReply(
+            ClusterOptions.Default with { AdmissionControl = true },
+            [new("<b>db01</b>", Node, SkipKind.Exempt, "It is transient.")]),
         ActivityQuery => new ActivityReply(
             [new(Node, new(8, 65_536), new(2, 49_152), ImmutableSortedDictionary<ResourceId, Usage>.Empty)], []),
         ProtectionQuery => new ProtectionReply([new(Definition.Id, new("pve2"))]),

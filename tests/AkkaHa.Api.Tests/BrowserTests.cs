@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Maintenance;
 using AkkaHa.Protocol.Operator;
 using AkkaHa.TestSupport;
 using Microsoft.Playwright;
@@ -287,6 +288,51 @@ public sealed class BrowserTests
         var added = api.Asked.ToArray().OfType<Submit>().Select(submit => (AddResource)submit.Command).ToList();
         Assert.Equal([RequestedState.Started, RequestedState.Stopped], added.Select(add => add.Requested));
         Assert.Distinct(added.Select(add => add.Definition.Id));
+    }
+
+    [BrowserFact]
+    public async Task An_admin_sets_options_and_priorities_and_shuts_the_cluster_down()
+    {
+        await using var api = await ServedApi.StartWithNetwork();
+        IEnumerable<Submit> Submitted() => api.Asked.ToArray().OfType<Submit>();
+        api.Answer = message => message switch
+        {
+            ShutdownQuery { DryRun: null } =>
+                new ShutdownStatus(default, Submitted().LastOrDefault()?.Command as BeginShutdown),
+            ProtectionQuery =>
+                new ProtectionReply([new(ResourceId.Vm(100), Answers.Node) { Displaced = [ResourceId.Vm(7)] }]),
+            _ => Answers.To(message),
+        };
+        await using var browser = await Browser.SignIn(api.Address, "admin", "secret");
+        async Task Click(string control, string result)
+        {
+            await browser.Page.ClickAsync(control);
+            await browser.Sees(result);
+        }
+
+        await Show(browser.Page, "what-if");
+        await browser.Sees("would be shut down: vm:7");
+        await Show(browser.Page, "protection");
+        await browser.Sees("<b>db01</b>");
+        await Click("#autoProtect", "Automatic protection turned on");
+        await Show(browser.Page, "edit/vm:100");
+        await browser.Page.FillAsync("#priority", "7");
+        await browser.Page.CheckAsync("#force");
+        await Click("#save", "where it shuts down vm:7");
+        await Show(browser.Page, "nodes");
+        await Click("#plan-shutdown", "killed after 240 s");
+        await Click("#begin-shutdown", "Shut all guests down?");
+        await browser.Page.FillAsync("#typed", "shutdown");
+        await Click("dialog .danger", "The shutdown began");
+        await Click("#cancel-shutdown", "Shutdown cancelled");
+
+        Assert.True(Submitted().ToList() is
+        [
+        { Command: SetOptions { AutoProtect: true, AdmissionControl: null } },
+        { Command: SetResource { Definition.Priority: 7 }, SkipsAdmission: true },
+        { Command: BeginShutdown { PowersOff: false, Within.TotalSeconds: 300 } },
+        { Command: EndShutdown },
+        ]);
     }
 
     private static EventRecord Event(int second, string kind, string subject, string text) =>

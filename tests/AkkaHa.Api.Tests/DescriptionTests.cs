@@ -98,8 +98,10 @@ public sealed class DescriptionTests
 
         Assert.Equal(
             [
-                "addResource", "addVoter", "approveFencing", "beginDrill", "changeResource", "confirmOff", "forceExpectedVotes", "initCluster", "putAffinity", "putGroup", "removeAffinity",
-                "removeGroup", "removeResource", "removeVoter", "replaceMachine", "replaceVoter", "scheduleDrill", "setArmed", "setShutdownPolicy", "startRolling", "switchPower", "unscheduleDrill",
+                "addResource", "addVoter", "approveFencing", "beginDrill", "beginShutdown", "cancelShutdown",
+                "changeResource", "confirmOff", "forceExpectedVotes", "initCluster", "putAffinity", "putGroup", "removeAffinity",
+                "removeGroup", "removeResource", "removeVoter", "replaceMachine", "replaceVoter", "scheduleDrill", "setArmed",
+                "setOptions", "setShutdownPolicy", "startRolling", "switchPower", "unscheduleDrill",
             ],
             refused.Order(StringComparer.Ordinal));
         using var told = await somebody.PutAsJsonAsync("/v1/armed", new Arming(true), ApiJson.Options);

@@ -29,7 +29,7 @@ internal static class DriverSamples
     public static IEnumerable<object> All =>
     [
         new HandOverReply(Guest.Uuid, HandOverStep.Hold, new HandOverOutcome(null) { Guest = Guest }),
-        new OwnGuests(_node, [new("web01", Guest) { IsOff = true, Changes = ["autostart"] }]) { KnowsDrivers = true },
+        new OwnGuests(_node, [new("web01", Guest) { IsOff = true, Exemption = "tag", Changes = ["autostart"] }]) { KnowsDrivers = true },
         new ReadinessRequest([Guest]),
         new NodeReadiness(_node, _cannotRun),
         new ReadinessReport([new NodeReadiness(_node, _cannotRun)], [_node]),

@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
+using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Decisions.Maintenance;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Maintenance;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Protocol.Tests;
@@ -11,6 +13,14 @@ internal static class OperationSamples
     private static readonly NodeName Node = new("pve1");
     private static readonly Boot Boot = new(Node, new BootId("boot"));
     private static readonly ResourceId Guest = ResourceId.Vm(100);
+
+    public static BeginShutdown Shutdown => new(TimeSpan.FromMinutes(5), PowersOff: true)
+    {
+        At = DateTimeOffset.UnixEpoch,
+        Boots = [Boot],
+        Stages = [new(
+            TimeSpan.FromSeconds(7), ImmutableSortedDictionary<ResourceId, TimeSpan>.Empty.Add(Guest, TimeSpan.FromMinutes(1)))],
+    };
 
     private static readonly NodeLoad Load =
         new(Node, new(8, 4096), new(1.5, 900), ImmutableSortedDictionary<ResourceId, Usage>.Empty.Add(Guest, new(1, 512)));
@@ -28,6 +38,12 @@ internal static class OperationSamples
     public static IEnumerable<object> All =>
     [
         new RollingQuery(),
+        new ShutdownQuery(),
+        new ShutdownQuery(Shutdown),
+        new ShutdownStatus(new(3, Node, 4), Shutdown, TimeSpan.FromSeconds(9), 1),
+        new OptionsQuery(),
+        new OptionsReply(new(true, true, TimeSpan.FromHours(1)), [new("web01", Node, SkipKind.Exempt, "tag")]),
+        new ProtectionReply([new(Guest, Node) { Displaced = [Guest] }]),
         new RollingReply(Run with { Problem = null, Done = 0 }, "pve1 to report"),
         new HostJob(7, Boot, RollingPhase.Executing, "upgrade", true, true),
         new HostJobResult(7, "it failed"),

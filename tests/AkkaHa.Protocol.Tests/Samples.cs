@@ -13,6 +13,7 @@ using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.Model.Starts;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Maintenance;
 using AkkaHa.Core.State.Nodes;
 using AkkaHa.Protocol.Downing;
 using AkkaHa.Protocol.Fencing;
@@ -74,6 +75,8 @@ internal static class Samples
             Rto = TimeSpan.FromSeconds(5),
             StartTimeout = TimeSpan.FromMinutes(20),
             StopTimeout = TimeSpan.FromMinutes(7),
+            Priority = -3,
+            IsExpendable = true,
             OnStopFailure = StopFailurePolicy.Fence,
             OnStorageFailure = StorageFailurePolicy.Nothing,
             OnShutdown = GuestShutdownPolicy.Stop,
@@ -292,6 +295,9 @@ internal static class Samples
         DrillSchedules = [_schedule],
         Drills = [new Drill(11, DrillKind.Crm, _pve2, _time), _drill],
         Rolling = OperationSamples.Run,
+        Shutdown = OperationSamples.Shutdown,
+        Options = new(true, true, TimeSpan.FromMinutes(1)),
+        OptedOut = [Guid.AllBitsSet],
     };
 
     private static readonly LogSnapshot _snapshot = new(40, _epoch, _configuration, _state);
@@ -326,7 +332,7 @@ internal static class Samples
         new ProveBoot(_proof) { AsksHosts = true },
         new AddResource(_definition, RequestedState.Ignored) { Node = _pve1, AsksTwice = true },
         new AddResource(_definition with { Group = null, Failback = null, BootOrder = null, Rto = null }, RequestedState.Started),
-        new RemoveResource(_vm) { Purge = true },
+        new RemoveResource(_vm) { Purge = true, OptsOut = true },
         new SetRequested(_vm, RequestedState.Stopped),
         new SetRequested(_vm, RequestedState.Ignored) { Until = _time, StopWithin = TimeSpan.Zero, Digest = 12 },
         new SetResource(_definition) { Requested = RequestedState.Started, Until = _time, StopWithin = TimeSpan.FromSeconds(1), Digest = 0 },
@@ -343,6 +349,10 @@ internal static class Samples
         new BeginWait(_vm, _time),
         new SeekGuest(_vm),
         new EnableExemptions(),
+        OperationSamples.Shutdown,
+        new EndShutdown(IsCancelled: true),
+        new SetOptions(AdmissionControl: false),
+        new SetOptions(null, true, TimeSpan.Zero),
         new MuteProblems("node-down", "pve1", TimeSpan.FromHours(1)) { At = DateTimeOffset.UnixEpoch },
         new NoteDiskWriter(_vm, _session),
         new NoteCopy(_vm, _session) { IsPermit = true },
@@ -354,7 +364,7 @@ internal static class Samples
         new PutAffinity(_rule),
         new RemoveAffinity(_rule.Name),
         new ReleaseGuest(_vm, _session, _token, ReleaseCause.StartFailed, "no storage") { Failure = FailureCause.Storage, At = _time },
-        new OrderStop(_vm) { IsAgain = true },
+        new OrderStop(_vm) { IsAgain = true, YieldsTo = _vm },
         new ReleaseGuest(_vm, _session, _token, ReleaseCause.Died, "it crashed") { MayLiveOn = true, IsEarly = true, IsUntimed = true, IsMovedByHand = true, LostLately = [_session.Boot] },
         new ReleaseGuest(_vm, _session, _token, ReleaseCause.Stopped, null),
         new ParkResource(_vm, "it would not stop"),
@@ -548,7 +558,11 @@ internal static class Samples
         new ExplainReply(_vm, "it runs", "the fewest", ["group web"],
             [new ExplainedNode(_pve1, "", 2, 3, 4096, true, true), new ExplainedNode(_pve1, "it is offline", null, 0, 0, false, false)]),
         new PlanRequest([_pve1]),
-        new PlanReply(true, [new PlannedResource(_vm, _pve1, null, "no room"), new PlannedResource(_vm, null, _pve1, "room")]),
+        new PlanReply(
+            true, [new PlannedResource(_vm, _pve1, null, "no room"), new PlannedResource(_vm, null, _pve1, "room")])
+        {
+            Displaced = [_vm],
+        },
         new ClusterStatus { AnsweredBy = _pve1 },
         .. Commands.Select(c => new Submit(c) { By = "root@pve1" }),
         new CommandAccepted(12),
@@ -558,7 +572,7 @@ internal static class Samples
         new ResumeGuest(_session, _vm, _token),
         new AnnouncedProblems([new(new("node-down", "pve1"), DateTimeOffset.UnixEpoch, IsAnnounced: true)]),
         new GuestChecks(_session, ImmutableSortedDictionary<ResourceId, HealthCheck>.Empty.Add(_vm, _check)) { LeftAlone = [_vm] },
-        new Submit(Commands[0]) { TakesOver = true },
+        new Submit(Commands[0]) { TakesOver = true, SkipsAdmission = true },
         FoundGuestsRequest.Instance,
         new FoundGuestsReport([_found], [_pve2]),
         OwnGuestsRequest.Instance,

@@ -28,9 +28,30 @@ internal static class ClusterEndpoints
         cluster.MapPut("/armed", (HttpContext http, Arming arming, CancellationToken stop) =>
                 client(http).SetArmedAsync(arming, stop))
             .WithName("setArmed").WithSummary("Disarm HA, for example during network maintenance, or arm it again.");
+        MapAutomation(cluster.MapGroup("/cluster"), client);
         MapNodes(api.MapGroup("/v1/nodes").WithTags("nodes"), gateway, client);
         MapFencing(api.MapGroup("/v1").WithTags("fencing"), gateway, client);
         MapVotes(api.MapGroup("/v1/quorum").WithTags("votes"), gateway, client);
+    }
+
+    private static void MapAutomation(RouteGroupBuilder cluster, Func<HttpContext, NodeClient> client)
+    {
+        cluster.MapGet("/options", (HttpContext http, CancellationToken stop) => client(http).GetOptionsAsync(stop))
+            .WithName("getOptions")
+            .WithSummary("Get the cluster's options, and the guests that automatic protection has not added.");
+        cluster.MapPatch("/options", (HttpContext http, AutomationChange change, CancellationToken stop) =>
+                client(http).SetOptionsAsync(change, stop))
+            .WithName("setOptions").WithSummary("Turn admission control or automatic protection on or off.");
+        cluster.MapGet("/shutdown", (HttpContext http, CancellationToken stop) => client(http).GetShutdownAsync(stop))
+            .WithName("getShutdown").WithSummary("Get the progress of the cluster shutdown.");
+        cluster.MapPost("/shutdown/plan", (HttpContext http, NewClusterShutdown request, CancellationToken stop) =>
+                client(http).PlanShutdownAsync(request, stop))
+            .WithName("planShutdown").WithSummary("Preview the timetable of a cluster shutdown. Changes nothing.");
+        cluster.MapPost("/shutdown", (HttpContext http, NewClusterShutdown request, CancellationToken stop) =>
+                client(http).BeginShutdownAsync(request, stop))
+            .WithName("beginShutdown").WithSummary("Stop all guests in reverse order, and optionally the hosts.");
+        cluster.MapDelete("/shutdown", (HttpContext http, CancellationToken stop) => client(http).CancelShutdownAsync(stop))
+            .WithName("cancelShutdown").WithSummary("Cancel the cluster shutdown. The guests start again.");
     }
 
     private static void MapNodes(RouteGroupBuilder nodes, Gateway gateway, Func<HttpContext, NodeClient> client)

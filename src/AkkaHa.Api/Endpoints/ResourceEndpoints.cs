@@ -30,10 +30,13 @@ internal static class ResourceEndpoints
         resources.MapGet("/{id}", (HttpContext http, string id, CancellationToken stop) =>
                 client(http).GetResourceAsync(id, stop))
             .WithName("getResource").WithSummary("Get a resource's configuration and status.");
-        resources.MapPatch("/{id}", (HttpContext http, string id, long? digest) => Change(http, client(http), id, digest))
+        resources.MapPatch("/{id}", (HttpContext http, string id, long? digest, bool? force) =>
+                Change(http, client(http), id, digest, force == true))
             .Accepts<Guest>("application/merge-patch+json", "application/json")
             .WithName("changeResource")
-            .WithSummary("Update a guest with a JSON merge patch: omitted values are kept, null removes a value.");
+            .WithSummary(
+                "Update a guest with a JSON merge patch: omitted values are kept, null removes a value. "
+                + "With force, override admission control.");
         resources.MapDelete("/{id}", (HttpContext http, string id, bool? purge, CancellationToken stop) =>
                 client(http).RemoveResourceAsync(id, purge == true, stop))
             .WithName("removeResource")
@@ -94,11 +97,12 @@ internal static class ResourceEndpoints
             .WithName("removeAffinity").WithSummary("Remove an affinity rule.");
     }
 
-    private static async Task<Committed> Change(HttpContext http, NodeClient client, string id, long? digest)
+    private static async Task<Committed> Change(
+        HttpContext http, NodeClient client, string id, long? digest, bool force)
     {
         var change = await http.Request.ReadFromJsonAsync<JsonObject>(ApiJson.Options, http.RequestAborted).ConfigureAwait(false)
             ?? throw new FormatException("the body is null; expected an object with the changes");
-        return await client.EditResourceAsync(id, guest => Patched(guest, change), digest, http.RequestAborted)
+        return await client.EditResourceAsync(id, guest => Patched(guest, change), digest, force, http.RequestAborted)
             .ConfigureAwait(false);
     }
 

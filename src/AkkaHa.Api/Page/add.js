@@ -2,6 +2,7 @@
 
 import { get, seldom } from './api.js';
 import { field, h, row, select, showNew, table } from './dom.js';
+import { forceBox } from './options.js';
 import { button, may, order } from './orders.js';
 
 // A name such as disk.img or /dev/vg/disk says nothing about the format, so the user must choose.
@@ -14,6 +15,7 @@ export function build(root) {
   }
 
   const running = h('section', {}, h('p', {}, 'Loading …'));
+  const force = forceBox();
   const storage = h('select', { name: 'storage', id: 'storage', required: true });
   const group = h('select', { name: 'group', id: 'group' }, h('option', { value: '' }, 'any node'));
   const disk = h('input', {
@@ -34,7 +36,7 @@ export function build(root) {
     field('Group', group),
     field('State', select('requested', ['started', 'stopped'])),
     h('button', { class: 'primary' }, 'Add'));
-  root.append(h('h1', {}, 'Add a guest'), h('h2', {}, 'Existing guests'), running, h('h2', {}, 'New guest'), form);
+  root.append(h('h1', {}, 'Add a guest'), force.element, h('h2', {}, 'Existing guests'), running, h('h2', {}, 'New guest'), form);
   load();
   let [taken, reserved] = [[], []];
   const added = [];
@@ -90,7 +92,7 @@ export function build(root) {
     for (const { found, running } of chosen) {
       id = found.id ?? free();
       const body = { id, guest: found.guest, node: found.node, takeOver: true, requested: running ? 'started' : 'stopped' };
-      if (!await order(`${found.name} added as ${id}`, 'POST', '/v1/resources', body)) return;
+      if (!await order(`${found.name} added as ${id}`, 'POST', '/v1/resources', { ...body, ...force.body() })) return;
       added.push(id);
     }
     location.hash = chosen.length === 1 ? `#/guest/${id}` : '#/';
@@ -111,6 +113,7 @@ export function build(root) {
       name: value('name'), memoryMib: Number(value('memory')), cpus: Number(value('cpus')), disks: [{ storage: value('storage'), path: value('disk'), format: value('format') }],
       nics: value('bridge') ? [{ bridge: value('bridge') }] : [], group: value('group') || null,
     };
-    if (await order(`${id} added`, 'POST', '/v1/resources', { id, guest, requested: value('requested') })) location.hash = `#/guest/${id}`;
+    const body = { id, guest, requested: value('requested'), ...force.body() };
+    if (await order(`${id} added`, 'POST', '/v1/resources', body)) location.hash = `#/guest/${id}`;
   }
 }

@@ -2,6 +2,7 @@
 
 import { get } from './api.js';
 import { field, h, select, show } from './dom.js';
+import { forceBox } from './options.js';
 import { may, order } from './orders.js';
 
 export function build(root, id) {
@@ -12,6 +13,7 @@ export function build(root, id) {
     return () => {};
   }
 
+  const force = forceBox();
   const loaded = load().catch(error => show(place, h('p', { class: 'banner warn' }, error.message)));
   return () => loaded;
 
@@ -26,7 +28,10 @@ export function build(root, id) {
       field('Group', select('group', [['', 'any node'], ...Object.keys(groups)], guest.group ?? '')),
       field('Failback', select('failback', [['', 'group default'], ['true', 'yes'], ['false', 'no']], String(guest.failback ?? ''))),
       field('Boot order', number('bootOrder', guest.bootOrder, '0'), 'lower first; empty for no order'),
+      field('Priority', number('priority', guest.priority ?? 0), 'higher is recovered first when room is short'),
+      field('Expendable', select('expendable', ['no', 'yes'], guest.expendable ? 'yes' : 'no'), 'shut down when a recovery needs its room'),
       field('RTO in seconds', number('rtoSeconds', guest.rtoSeconds, '1'), 'recovery time objective; optional'),
+      force.element,
       h('button', { class: 'primary', id: 'save' }, 'Save'));
     show(place, form);
   }
@@ -37,7 +42,9 @@ export function build(root, id) {
     const change = {
       name: value('name'), memoryMib: Number(value('memoryMib')), cpus: Number(value('cpus')), group: value('group') || null,
       failback: value('failback') === '' ? null : value('failback') === 'true', bootOrder: number('bootOrder'), rtoSeconds: number('rtoSeconds'),
+      priority: number('priority'), expendable: value('expendable') === 'yes',
     };
-    if (await order(`${id} saved`, 'PATCH', `/v1/resources/${id}?digest=${digest}`, change)) location.hash = `#/guest/${id}`;
+    const query = new URLSearchParams({ digest, ...force.body() });
+    if (await order(`${id} saved`, 'PATCH', `/v1/resources/${id}?${query}`, change)) location.hash = `#/guest/${id}`;
   }
 }

@@ -2,6 +2,7 @@
 
 import { cached, get } from './api.js';
 import { count, field, h, row, select, show, showNew, state, table, time } from './dom.js';
+import { forceBox } from './options.js';
 import { button, may, order, sure } from './orders.js';
 import { failover, migration, title } from './indicators.js';
 import { failoversIn } from './failovers.js';
@@ -13,7 +14,8 @@ export function build(root, id) {
   const about = h('section', { id: 'about' });
   const why = h('section', {});
   const past = h('section', {});
-  root.append(h('p', {}, h('a', { href: '#/' }, '← All guests')), head, live, about, why, past);
+  const force = forceBox();
+  root.append(h('p', {}, h('a', { href: '#/' }, '← All guests')), head, force.element, live, about, why, past);
   let known;
   const getProblems = cached('/v1/problems', 0);
   const [getActivity, getProtection] = [cached('/v1/activity', 0), cached('/v1/protection', 10000)];
@@ -40,7 +42,7 @@ export function build(root, id) {
     if (now === known) return;
     known = now;
     show(head, h('h1', {}, title(guest)), h('p', {}, state(guest.actual, status.stale && guest.node !== status.answeredBy), guest.node ? ` on ${guest.node}` : '', guest.requested !== guest.actual ? `, requested: ${guest.requested}` : ''),
-      actions(guest, status.nodes));
+      actions(guest, status.nodes, force));
     const [explained, events] = await Promise.all([get(`/v1/resources/${id}/explain`).catch(() => null), get(`/v1/history?subject=${encodeURIComponent(id)}&limit=20`).catch(() => [])]);
     const [resource, history] = await Promise.all([
       get(`/v1/resources/${id}`).catch(() => null), get('/v1/history?limit=1000').catch(() => []),
@@ -52,19 +54,20 @@ export function build(root, id) {
   }
 }
 
-function actions(guest, nodes) {
+function actions(guest, nodes, force) {
   const path = `/v1/resources/${guest.id}`;
   const to = select('target', nodes.filter(n => n.condition === 'online' && n.name !== guest.node).map(n => n.name));
-  const set = (requested, text) => () => order(`${text} of ${guest.id} requested`, 'PUT', `${path}/state`, { requested });
+  const set = (requested, text) => () => order(`${text} of ${guest.id} requested`, 'PUT', `${path}/state`, { requested, ...force.body() });
+  const move = () => ({ target: to.value, ...force.body() });
   return may('operator') && h('div', { class: 'row actions' },
     guest.requested !== 'started' && button('start', 'Start', 'operator', set('started', 'Start')),
     guest.requested === 'started' && button('stop', 'Stop', 'operator', async () => await sure(`Shut ${title(guest)} down?`, 'Stop') && set('stopped', 'Shutdown')()),
     guest.requested !== 'ignored' && button('ignore', 'Ignore', 'operator', set('ignored', 'Ignoring')),
     guest.actual === 'error' && button('clear', 'Retry', 'operator', () => order(`Retry of ${guest.id} requested`, 'POST', `${path}/clear`)),
     guest.actual === 'started' && to.options.length > 0 && h('span', { class: 'row' }, field('Target', to),
-      button('migrate', 'Migrate', 'operator', () => order(`Migration of ${guest.id} to ${to.value} started`, 'POST', `${path}/migrate`, { target: to.value })),
+      button('migrate', 'Migrate', 'operator', () => order(`Migration of ${guest.id} to ${to.value} started`, 'POST', `${path}/migrate`, move())),
       button('relocate', 'Relocate', 'operator', async () => await sure(`Stop ${title(guest)} and start it on ${to.value}?`, 'Relocate')
-        && order(`Relocation of ${guest.id} to ${to.value} started`, 'POST', `${path}/relocate`, { target: to.value }))),
+        && order(`Relocation of ${guest.id} to ${to.value} started`, 'POST', `${path}/relocate`, move()))),
     may('admin') && h('a', { class: 'button', id: 'edit', href: `#/edit/${guest.id}` }, 'Edit'),
     button('remove', 'Remove from HA', 'admin', async () => {
       if (await sure(`Remove ${title(guest)} from HA? It keeps running, but will not fail over.`, 'Remove')
@@ -83,6 +86,7 @@ function settings(guest) {
   const rows = {
     Size: `${guest.memoryMib} MiB, ${count(guest.cpus, 'CPU')}`,
     Disks: guest.disks.map(disk => [`${disk.storage}: ${disk.path}`, h('br')]),
+    Priority: `${guest.priority ?? 0}${guest.expendable ? ', expendable' : ''}`,
     Group: guest.group ?? 'any node',
     'If it fails': `${count(guest.maxRestart, 'restart')} in place, then ${count(guest.maxRelocate, 'other node')}`,
     'If its storage fails': guest.onStorageFailure,

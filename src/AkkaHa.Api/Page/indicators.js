@@ -21,8 +21,10 @@ export const usage = ({ cpus, memoryMib, used }) =>
 export const migration = ({ to, percent }) => h('span', { class: 'gauge' }, `Migrating to ${to}: ${percent} %`,
   h('progress', { 'aria-label': 'Migration', max: 100, value: percent }));
 
+const displaced = ({ displaces }) => displaces ? `, where it shuts down ${displaces.join(', ')}` : '';
+
 export const failover = forecast => forecast
-  && (forecast.target ? `fails over to ${forecast.target}` : h('strong', { class: 'bad' }, '✕ cannot fail over'));
+  && (forecast.target ? `fails over to ${forecast.target}${displaced(forecast)}` : h('strong', { class: 'bad' }, '✕ cannot fail over'));
 
 // The forecast is undefined while it loads, and null if the cluster gave none.
 export function verdict(forecast) {

@@ -4,19 +4,21 @@ import { cached, get } from './api.js';
 import { condition, count, field, h, row, show, showNew, state, table, time } from './dom.js';
 import { runningByNode } from './indicators.js';
 import { button, may, order, sure } from './orders.js';
+import * as shutdown from './shutdown.js';
 
 export function build(root) {
-  const [list, rolling, balance, quorum] = ['nodes', 'rolling', 'balance', 'quorum'].map(id => h('section', { id }));
+  const [list, rolling, balance, quorum, power] = ['nodes', 'rolling', 'balance', 'quorum', 'shutdown'].map(id => h('section', { id }));
   const form = h('div', {}, may('admin') && rollingForm());
   show(root, h('h1', {}, 'Nodes'), list, h('h2', {}, 'Rolling maintenance'), rolling, form,
-    h('h2', {}, 'Load balancing'), button('plan-rebalance', 'Show plan', 'viewer', showPlan), balance, quorum);
+    h('h2', {}, 'Load balancing'), button('plan-rebalance', 'Show plan', 'viewer', showPlan), balance, quorum, power);
   const [getRolling, getQuorum] = [cached('/v1/rolling', 0), cached('/v1/quorum', 10000)];
+  const showShutdown = shutdown.build(power);
   let isBalancing = false;
 
   return async function update({ status }) {
     const running = runningByNode(status);
     showNew(list, status.nodes.map(n => [n, running.get(n.name) ?? 0]), nodes);
-    const [run, voters] = await Promise.all([getRolling(status), getQuorum(status), isBalancing && showPlan()]);
+    const [run, voters] = await Promise.all([getRolling(status), getQuorum(status), isBalancing && showPlan(), showShutdown(status)]);
     if (run) showNew(rolling, run, progress);
     form.hidden = run?.state === 'running';
     showNew(quorum, voters, () => voters && votes(voters));

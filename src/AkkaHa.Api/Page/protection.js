@@ -3,18 +3,20 @@
 import { cached, send } from './api.js';
 import { h, row, show, showNew, state, table, time } from './dom.js';
 import { title, verdict } from './indicators.js';
+import * as options from './options.js';
 import { button } from './orders.js';
 
 const mostGuests = 10;
 const unavailable = () => h('p', { class: 'banner warn' }, 'Not available: the cluster did not answer.');
 
 export function build(root) {
-  const [summary, checks, fencing, stores] = [1, 2, 3, 4].map(() => h('section', {}, h('p', {}, 'Loading …')));
-  show(root, h('h1', {}, 'Protection'), summary, checks, h('h2', {}, 'Fence devices'),
+  const [summary, checks, fencing, stores, automatic] = [1, 2, 3, 4, 5].map(() => h('section', {}, h('p', {}, 'Loading …')));
+  show(root, h('h1', {}, 'Protection'), summary, checks, h('h2', {}, 'Options'), automatic, h('h2', {}, 'Fence devices'),
     h('p', {}, 'A failed node must be fenced before its guests restart elsewhere. A test only reads the power state.'),
     button('fence-test', 'Test all', 'operator', test), fencing, h('h2', {}, 'Storages'), stores);
   const parts = [
     [summary, cached('/v1/protection', 10000), exposed], [checks, cached('/v1/checklist', 30000, 60000), checklists],
+    [automatic, cached(options.path, 10000), options.render],
     [fencing, cached('/v1/fencing/test', 30000), devices], [stores, cached('/v1/storages', 10000), storages],
   ];
 

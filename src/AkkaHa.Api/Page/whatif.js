@@ -23,7 +23,12 @@ export function build(root) {
     for (const button of choice.children) button.setAttribute('aria-pressed', String(button.id === `fail-${node}`));
     try {
       const plan = await get(`/v1/plan?fail=${encodeURIComponent(node)}`);
-      show(drawn, verdict(node, plan), h('div', { class: 'cards' }, status.nodes.filter(n => n.condition !== 'arbiter').map(n => column(n.name, node, status, plan))));
+      const forecast = await get('/v1/protection');
+      const moved = new Set(plan.resources.map(r => r.id));
+      const displaced = new Set(forecast.filter(guest => moved.has(guest.id)).flatMap(guest => guest.displaces ?? []));
+      show(drawn, verdict(node, plan),
+        displaced.size > 0 && h('p', { class: 'banner warn' }, `These expendable guests would be shut down: ${[...displaced].join(', ')}.`),
+        h('div', { class: 'cards' }, status.nodes.filter(n => n.condition !== 'arbiter').map(n => column(n.name, node, status, plan))));
     } catch (error) {
       show(drawn, h('p', { class: 'banner warn' }, error.message));
     }

@@ -11,8 +11,8 @@ internal static class CommandGroups
         ("Monitor", ["status", "problems", "alerts", "events", "explain", "plan", "storage"]),
         ("Manage guests", ["add", "set", "remove", "resource", "migrate", "relocate", "console", "import"]),
         ("Place guests", ["prefer", "group", "affinity", "rebalance"]),
-        ("Maintain nodes", ["maintenance", "rolling", "node", "shutdown-policy", "disarm", "arm"]),
-        ("Recover", ["clear", "thaw", "fence", "quorum", "voter", "cluster", "state"]),
+        ("Maintain nodes", ["maintenance", "rolling", "node", "cluster", "shutdown-policy", "disarm", "arm"]),
+        ("Recover", ["clear", "thaw", "fence", "quorum", "voter", "state"]),
         ("Test failover", ["drill", "lab", "simulate"]),
         ("Shell", ["shell", "completion"]),
     ];

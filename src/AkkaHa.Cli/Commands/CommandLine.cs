@@ -92,7 +92,7 @@ internal static class CommandLine
             MaintenanceCommands.Disarm(),
             MaintenanceCommands.Arm(),
             MaintenanceCommands.Thaw(),
-            QuorumCommands.Cluster(),
+            ClusterCommand.Create(),
             QuorumCommands.Quorum(),
             QuorumCommands.Voter(),
             StateCommand.Create(),

@@ -46,6 +46,7 @@ internal static class Examples
         new("patch and reboot all nodes", "akkaha rolling start --run upgrade --reboot"),
         new("test the fence devices", "akkaha fence test") { AlsoAt = ["drill"] },
         new("confirm that a node is off", "akkaha fence confirm pve3 --i-know-it-is-off") { IsEveryday = false },
+        new("preview a cluster shutdown", "akkaha cluster shutdown --within 5m --dry-run") { IsEveryday = false },
         new("replace a broken node", "akkaha node replace pve3") { AlsoAt = ["quorum", "voter", "fence", "cluster", "setup"] },
         new("change a cluster setting", "akkaha config edit") { IsEveryday = false },
         new("change the BMC password", "akkaha config apply --secret power-switches=FILE") { IsEveryday = false },

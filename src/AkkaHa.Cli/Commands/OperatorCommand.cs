@@ -49,8 +49,10 @@ internal static class OperatorCommand
         });
 
     /// <summary>Submits a log command, and prints what has changed.</summary>
-    public static Task Commit(OperatorClient client, NodeEndpoint endpoint, LogCommand command) =>
-        PrintCommit(client.Ask(endpoint, new Submit(command)));
+    public static Task Commit(OperatorClient client, NodeEndpoint endpoint, LogCommand command, bool force = false) =>
+        PrintCommit(client.Ask(endpoint, new Submit(command) { SkipsAdmission = force }));
+
+    public static Option<bool> ForceOption() => new("--force") { Description = "Override admission control." };
 
     public static async Task PrintCommit(Task<CommandAccepted> order)
     {

@@ -2,6 +2,7 @@ using Akka.Actor;
 using AkkaHa.Cluster.Storage;
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Decisions.Guard;
+using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model;
 using AkkaHa.Protocol.Lrm;
 using AkkaHa.Protocol.Operator;
@@ -87,6 +88,8 @@ internal sealed class CommandIntake(
         var (before, observed) = (log.Projected, observer.Current() with { Disks = disks });
         var signed = Submissions.Signed(submit.Command, submit.By);
         var (commands, refusal) = Submissions.Decide(before, signed, observed, crm.Settings);
+        if (refusal is null && !submit.SkipsAdmission)
+            refusal = AdmissionControl.Refusal(before, commands, observed, crm.Settings.Placement);
         if (refusal is not null)
         {
             asker.Tell(new CommandRefused(refusal) { IsInputWrong = true });

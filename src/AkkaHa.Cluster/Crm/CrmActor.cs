@@ -50,6 +50,8 @@ internal sealed class CrmActor : TimedActor
     private readonly RosterChanges _roster;
     private readonly DrillEffects _drills;
     private readonly RollingEffects _rolling;
+    private readonly ShutdownEffects _shutdown;
+    private readonly AutoProtectEffects _autoProtect;
     private readonly Forecasts _forecasts;
     private readonly BalanceEffects _balance;
     private readonly Recheck _recheck;
@@ -79,6 +81,8 @@ internal sealed class CrmActor : TimedActor
         _roster = new RosterChanges(crm, _log, _observer, _voters);
         _drills = new DrillEffects(crm, _log, _observer, devices.Canaries, Advance);
         _rolling = new RollingEffects(crm, _log, _observer, _voters);
+        _shutdown = new ShutdownEffects(crm, _log, _observer);
+        _autoProtect = new AutoProtectEffects(crm, _log, _observer);
         _forecasts = new Forecasts(crm, _log, _observer, _voters, fencing);
         _balance = new BalanceEffects(crm, _log, _observer, _forecasts, devices.MeasuresLoad);
         _recheck = new Recheck(node.Times.OrderRetry);
@@ -142,6 +146,9 @@ internal sealed class CrmActor : TimedActor
         Receive<CanaryCount>(_drills.OnCanaryCount);
         Receive<HostJobResult>(_rolling.OnResult);
         Receive<NodeLoad>(_balance.OnLoad);
+        Receive<AutoProtectEffects.Scanned>(_autoProtect.OnScanned);
+        Receive<AutoProtectEffects.Checked>(_autoProtect.OnChecked);
+        Receive<AutoProtectEffects.Submitted>(_autoProtect.OnSubmitted);
     }
 
     private void ReceiveCommands(CommandIntake intake)
@@ -169,6 +176,8 @@ internal sealed class CrmActor : TimedActor
         Answer<CommittedConfigRequest>((_, state) => RosterChanges.Describe(state));
         Answer<DrillQuery>((_, state) => new DrillReply(state.Drills, state.DrillSchedules));
         Answer<RollingQuery>((_, state) => _rolling.Describe(state));
+        Answer<ShutdownQuery>(_shutdown.Answer);
+        Answer<OptionsQuery>((_, state) => new OptionsReply(state.Options, [.. _autoProtect.Guests.Skipped]));
         Answer<ActivityQuery>((_, state) => _balance.Activity(state));
         Receive<ProtectionQuery>(_ => _forecasts.OnProtectionQuery(Sender));
         Answer<ResourceQuery>((m, state) => PlacementAnswers.Of(m, state));
@@ -212,6 +221,7 @@ internal sealed class CrmActor : TimedActor
         _confirmations.OnTick();
         _power.ReadAwaitedNodes();
         _rolling.OnTick();
+        _autoProtect.OnTick();
         _balance.OnTick(_view.Upgraded);
         _problems.OnTick();
         Advance();
@@ -279,6 +289,7 @@ internal sealed class CrmActor : TimedActor
     private void CarryOut()
     {
         var (committed, observed) = (_log.Committed, _observer.Current());
+        _shutdown.CarryOut(committed);
         _orders.SendOrders(observed);
         _events.ReportGuests(observed);
         var probes = StartProbes.Due(committed, observed, _settings().Placement);
@@ -296,6 +307,7 @@ internal sealed class CrmActor : TimedActor
     {
         var seen = _observer.Current();
         var status = _status.Of(_log.Committed, _view, _node.Self, seen, _fencing.Progress(), seen.Clock, _voters.Silent);
+        status = status.WithFindings(status.Findings.Concat(_autoProtect.Guests.Problems));
         return status with { Epoch = _log.Epoch, IsStale = !_log.HasAuthority, WaitsFor = _log.WaitsFor };
     }
 }

@@ -4,6 +4,7 @@ using AkkaHa.Core.Decisions.Lifecycle;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Maintenance;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Crm;
@@ -172,6 +173,15 @@ internal static class EventTexts
                 "cluster",
                 c.Armed ? "the cluster is armed" : $"the cluster is disarmed: {c.Why}",
                 epoch),
+            BeginShutdown c when before.Shutdown is null => new RecordEvent(
+                EventKinds.ClusterShutdown, "cluster", $"{BeginShutdown.InProgress} by {c.At + c.Within:u}", epoch),
+            EndShutdown c => new RecordEvent(
+                EventKinds.ClusterShutdown,
+                "cluster",
+                $"{(c.IsCancelled ? "the shutdown was cancelled" : "the cluster is back")}; its guests may start again",
+                epoch),
+            OrderStop { YieldsTo: { } other } c => new RecordEvent(
+                EventKinds.GuestDisplaced, $"{c.Id}", $"{c.Id} is shut down to make room for {other}", epoch),
             BeginRolling or AdvanceRolling or StopRolling => OfRolling(after.Rolling!, epoch),
             BeginDrill c => new RecordEvent(
                 EventKinds.Drill, c.Node.Value, $"drill started: {DrillTexts.Name(c.Kind)} of {c.Node}", epoch),
@@ -242,7 +252,8 @@ internal static class EventTexts
     {
         if (entry.Command is not AdmitBoot { Report: { Session.Boot: var boot } report }
             || before.Nodes.GetValueOrDefault(boot.Node) is not { IsOnline: true, Leaving: null } node
-            || node.Admitted == boot || node.Admitted?.Id.Value == report.LastShutDownBoot)
+            || before.Shutdown is not null || node.Admitted == boot
+                || node.Admitted?.Id.Value == report.LastShutDownBoot)
             return null;
         var guests = before.Resources.Values.Where(r => r.Owner?.Boot == node.Admitted).Select(r => r.Id).ToList();
         var text = $"{node.Name} rebooted unexpectedly (power, kernel or watchdog) while running "

@@ -2,6 +2,7 @@ using AkkaHa.Core.Decisions.Drills;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Maintenance;
 
 namespace AkkaHa.Cluster.Crm;
 
@@ -32,6 +33,9 @@ internal static class OperatorTexts
         BeginRolling c => $"start rolling maintenance of {string.Join(", ", c.Nodes)}"
             + (c.Command.Length > 0 ? $", run '{c.Command}'" : "") + (c.Reboots ? ", reboot" : ""),
         StopRolling => "stop rolling maintenance",
+        BeginShutdown c => $"stop all guests{(c.PowersOff ? " and hosts" : "")} by {c.At + c.Within:u}",
+        EndShutdown => "cancel the cluster shutdown",
+        SetOptions c => Summary(c.Apply(before).Options),
         BeginLeave c => $"prepare {c.Node} for {(c.Kind == LeaveKind.Reboot ? "reboot" : "shutdown")}",
         CancelLeave c => $"cancel the shutdown or reboot of {c.Node}",
         ReleaseNode c => $"release {c.Node} from quarantine",
@@ -74,6 +78,10 @@ internal static class OperatorTexts
             yield return $"disks {string.Join(", ", now.Disks.Select(disk => $"{disk.Storage}:{disk.Path}"))}";
         if (now.Group != old.Group)
             yield return $"group {now.Group?.Value ?? "none"}";
+        if (now.Priority != old.Priority)
+            yield return FormattableString.Invariant($"priority {now.Priority}");
+        if (now.IsExpendable != old.IsExpendable)
+            yield return now.IsExpendable ? "expendable" : "not expendable";
         if (now.Failback != old.Failback)
             yield return $"failback {now.Failback switch { true => "on", false => "off", null => "as its group" }}";
         var withoutListedChanges = now with
@@ -84,6 +92,8 @@ internal static class OperatorTexts
             Cpus = old.Cpus,
             Disks = old.Disks,
             Group = old.Group,
+            Priority = old.Priority,
+            IsExpendable = old.IsExpendable,
             Failback = old.Failback,
             After = now.After.SetEquals(old.After) ? old.After : now.After,
         };
@@ -125,4 +135,8 @@ internal static class OperatorTexts
             changes.Add($"state {requested.Word()}");
         return changes.Count > 0 ? string.Join(", ", changes) : "no changes";
     }
+
+    private static string Summary(ClusterOptions options) =>
+        $"admission control {(options.AdmissionControl ? "on" : "off")}, automatic protection "
+        + (options.AutoProtect ? FormattableString.Invariant($"after {options.AutoProtectAfter.TotalSeconds:0} s") : "off");
 }

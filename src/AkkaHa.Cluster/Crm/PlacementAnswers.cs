@@ -66,8 +66,10 @@ internal static class PlacementAnswers
         var plan = WhatIf.Fail(state, observed, settings, request.Fail);
         return new PlanReply(
             plan.KeepsQuorum,
-            [.. plan.Moves.Select(m =>
-                new PlannedResource(m.Resource, m.From, m.Decision.Chosen?.Node, m.Decision.Why))]);
+            [.. plan.Moves.Select(m => new PlannedResource(m.Resource, m.From, m.Decision.Chosen?.Node, m.Decision.Why))])
+        {
+            Displaced = [.. plan.Moves.SelectMany(move => move.Displaced)],
+        };
     }
 
     private static CommandRefused Unknown(ResourceId id) =>

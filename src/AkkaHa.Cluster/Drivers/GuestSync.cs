@@ -86,7 +86,7 @@ internal sealed class GuestSync(DriverContext node, IDefinitionStore store)
 
         if (_commands.Holds(command, Now) || !await shared.IsCurrentAsync(guest.Id, status, stop).ConfigureAwait(false))
             return;
-        var submit = new Submit(command) { By = $"{guest.Definition.Driver!.Name}@{node.Self}" };
+        var submit = new Submit(command) { By = $"{guest.Definition.Driver!.Name}@{node.Self}", SkipsAdmission = true };
         if (await node.Ask(submit, _commitTimeout, stop).ConfigureAwait(false) is CommandRefused refused)
             throw new IOException(refused.Reason);
         _commands.Note(command, Now);
@@ -114,7 +114,7 @@ internal sealed class GuestSync(DriverContext node, IDefinitionStore store)
         (_updatesLeft, _refilledAt) = (Math.Min(UpdateBurst, _updatesLeft + refill), node.Time.GetTimestamp());
         if (_updatesLeft < 1)
             throw new IOException("it changes too often, so updates are delayed");
-        var submit = new Submit(update) { By = $"{read.Driver!.Name}@{node.Self}" };
+        var submit = new Submit(update) { By = $"{read.Driver!.Name}@{node.Self}", SkipsAdmission = true };
         if (await node.Ask(submit, _commitTimeout, stop).ConfigureAwait(false) is CommandRefused refused)
             throw new IOException(refused.Reason);
         _updates.Note(sent, Now);

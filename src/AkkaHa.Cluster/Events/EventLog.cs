@@ -25,6 +25,9 @@ public sealed record RecordEvent(string Kind, string Subject, string Text, Epoch
 /// <summary>Gives the event log the names to show beside the ids of guests.</summary>
 internal sealed record NameGuests(ImmutableArray<ResourceDefinition> Guests) : INoSerializationVerificationNeeded;
 
+/// <summary>During a cluster shutdown, missing votes are recorded without an alert.</summary>
+internal sealed record ExpectQuorumLoss(bool IsExpected) : INoSerializationVerificationNeeded;
+
 /// <summary>
 /// Keeps this node's newest events in memory, writes all events to the event store, and answers
 /// <see cref="EventsRequest"/>. A store failure loses events but never disrupts the node.
@@ -54,6 +57,7 @@ internal sealed class EventLog : TimedActor, IWithUnboundedStash
     private ImmutableList<EventRecord> _events = [];
     private List<StoredEvent> _unwritten = [];
     private bool _isWriting;
+    private bool _expectsQuorumLoss;
     private long _sequence;
 
     /// <summary>Continues after the last stored event. Without a store, events are kept only in memory.</summary>
@@ -108,6 +112,7 @@ internal sealed class EventLog : TimedActor, IWithUnboundedStash
     {
         Receive<RecordEvent>(e => Take(WithGuestName(e)));
         Receive<NameGuests>(m => m.Guests.ToList().ForEach(guest => _names[guest.Id] = guest.Name));
+        Receive<ExpectQuorumLoss>(m => { _expectsQuorumLoss = m.IsExpected; });
         Receive<EventsRequest>(Answer);
         Receive<Flush>(_ => Write());
         Receive<Written>(_ =>
@@ -136,7 +141,8 @@ internal sealed class EventLog : TimedActor, IWithUnboundedStash
         if (_events.Count > MaxEvents)
             _events = _events.RemoveAt(0);
         var stored = new StoredEvent(record.Sequence, record.At, e.Kind, e.Subject, e.Text, e.Epoch, e.By);
-        if (!e.IsAlertedByCrm && _alert?.Tells(e.Kind) == true)
+        var isExpected = _expectsQuorumLoss && e.Kind is EventKinds.QuorumLost or EventKinds.VoteSilent;
+        if (!e.IsAlertedByCrm && !isExpected && _alert?.Tells(e.Kind) == true)
             _alerts!.Tell(stored);
         if (_store is null)
             return;

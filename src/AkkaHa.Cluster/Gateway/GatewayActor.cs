@@ -86,6 +86,8 @@ internal sealed class GatewayActor : ReceiveActor
         Receive<PlanRequest>(Ask);
         Receive<DrillQuery>(Ask);
         Receive<RollingQuery>(Ask);
+        Receive<ShutdownQuery>(Ask);
+        Receive<OptionsQuery>(Ask);
         Receive<ActivityQuery>(Ask);
         Receive<ProtectionQuery>(Ask);
         Receive<RebalanceRequest>(request => request.Applies, Order);

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 
 namespace AkkaHa.Core.Decisions;
 
@@ -70,4 +71,7 @@ public sealed record ManagerSettings(TimeSpan RejoinGrace)
 
     /// <summary>The fence devices whose "off" may only mean that a running host has lost its storage.</summary>
     internal ImmutableSortedSet<string> FabricDevices { get; init; } = [];
+
+    /// <summary>The stop timeout of a guest that has none of its own, by its memory in MiB.</summary>
+    internal Func<int, TimeSpan> StopTimeout { get; init; } = GuestTimeouts.Shutdown;
 }

@@ -3,6 +3,7 @@ using AkkaHa.Core.Log;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
+using AkkaHa.Core.State.Maintenance;
 
 namespace AkkaHa.Core.State;
 
@@ -52,6 +53,14 @@ public sealed record ClusterState : IStateSnapshot
 
     /// <summary>May include mutes that have expired.</summary>
     internal ImmutableList<Mute> Mutes { get; init; } = [];
+
+    internal ClusterOptions Options { get; init; } = ClusterOptions.Default;
+
+    /// <summary>The UUIDs of the guests that an operator has removed. They are not added automatically.</summary>
+    internal ImmutableSortedSet<Guid> OptedOut { get; init; } = [];
+
+    /// <summary>The shutdown of the whole cluster, until the hosts are back; otherwise null.</summary>
+    internal BeginShutdown? Shutdown { get; init; }
 
     /// <summary>The storages on which the last release of a dead node's NFS locks failed, with the reason.</summary>
     internal ImmutableSortedDictionary<string, string> NfsFailures { get; init; } =

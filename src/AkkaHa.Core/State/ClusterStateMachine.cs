@@ -96,6 +96,9 @@ internal static class ClusterStateMachine
             CancelLeave c => MaintenanceTransitions.Apply(state, c),
             SetShutdownPolicy c => MaintenanceTransitions.Apply(state, c),
             MuteProblems c => c.Apply(state),
+            SetOptions c => c.Apply(state),
+            BeginShutdown c => c.Apply(state),
+            EndShutdown c => c.Apply(state),
             SetNfsClients c => c.Apply(state),
             SetNfsFailure c => c.Apply(state),
             Thaw c => MaintenanceTransitions.Apply(state, c),
@@ -149,7 +152,8 @@ internal static class ClusterStateMachine
     private static ClusterState AfterLogGap(
         ClusterState state, LogEntry entry, ImmutableSortedSet<NodeName> off, bool voidsOrders, bool disarms)
     {
-        // An old log must not reboot nodes.
+        // An old log must not reboot nodes, or shut them down.
+        state = new EndShutdown(IsCancelled: true).Apply(state).State;
         state = new StopRolling("the state log was restored, or quorum was forced").Apply(state).State;
         // The missing entries may have withdrawn acknowledgements.
         state = GuardedHosts.Reset(state);

@@ -20,7 +20,10 @@ internal static class LoadAnswers
         reply.IsRunning);
 
     public static IReadOnlyList<GuestProtection> Of(ProtectionReply reply) =>
-        [.. reply.Guests.Select(guest => new GuestProtection(guest.Id.ToString(), guest.Target?.Value, guest.Problem))];
+        reply.Guests.ConvertAll(guest => new GuestProtection(guest.Id.ToString(), guest.Target?.Value, guest.Problem)
+        {
+            Displaces = guest.Displaced.IsEmpty ? null : guest.Displaced.ConvertAll(id => $"{id}"),
+        });
 
     public static IReadOnlyList<ChecklistItem> Of(ChecklistReply reply) =>
     [

@@ -1,6 +1,7 @@
 using System.Globalization;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Network;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Node.Settings;
@@ -48,7 +49,7 @@ internal sealed class Checklist(NodeSettings settings, IToolRunner tools, TimePr
             new("Spare capacity (N+1)", capacityProblem?.TrimEnd('.'), "See what does not fit: akkaha plan --fail NODE"),
             new("UPS monitoring",
                 await UpsProblemAsync().ConfigureAwait(false),
-                "Install nut, define the UPS in /etc/nut/ups.conf, then run: upsc -l"),
+                "Install nut, and let it run 'akkaha cluster shutdown --power-off': /usr/share/doc/akkaha/power.md"),
             new("Time synchronization",
                 HostClock.IsSynchronized ? null : "this host's clock is not synchronized; logs and certificates need that",
                 "Install chrony, then run: chronyc tracking"),
@@ -74,7 +75,8 @@ internal sealed class Checklist(NodeSettings settings, IToolRunner tools, TimePr
         {
             var timeout = TimeSpan.FromSeconds(5);
             var listed = await tools.RunAsync(new ToolCommand("upsc", ["-l"], timeout)).ConfigureAwait(false);
-            if (!listed.Succeeded || listed.Output.Trim().Split('\n')[0] is not { Length: > 0 } ups)
+            var local = listed.Succeeded ? listed.Output.Trim().Split('\n')[0] : "";
+            if ((MonitoredUps(HintFile.Read("/etc/nut/upsmon.conf")) ?? local) is not { Length: > 0 } ups)
                 return "NUT lists no UPS on this host";
             var read = await tools.RunAsync(new ToolCommand("upsc", [ups, "ups.status"], timeout)).ConfigureAwait(false);
             return read.Succeeded ? null : $"NUT cannot read the UPS {ups}: {read.LastWords}";
@@ -84,6 +86,11 @@ internal sealed class Checklist(NodeSettings settings, IToolRunner tools, TimePr
             return "NUT is not installed, so guests are not shut down before the battery runs out";
         }
     }
+
+    // Most hosts monitor a UPS that is attached to another one.
+    internal static string? MonitoredUps(string upsmonConf) =>
+        upsmonConf.Split('\n').Select(line => line.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries))
+            .FirstOrDefault(words => words is ["MONITOR", _, ..])?[1].Trim('"');
 
     private string? BackupProblem() => (time.GetUtcNow() - StateStore.LastBackup(settings.DataDirectory))?.TotalDays switch
     {

@@ -3,6 +3,7 @@ using AkkaHa.Client;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Maintenance;
 using AkkaHa.Node.Answers;
 using AkkaHa.Protocol.Operator;
 using AkkaHa.Protocol.Wire;
@@ -32,14 +33,16 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
         node.AskAsync(() => FoundGuestsRequest.Instance, GuestAnswers.Unmanaged, stop);
 
     public Task<Committed> AddResourceAsync(NewResource resource, CancellationToken stop) =>
-        CommitAsync(() => new Submit(Addition(resource)) { TakesOver = resource.TakeOver }, stop);
+        CommitAsync(
+            () => new Submit(Addition(resource)) { TakesOver = resource.TakeOver, SkipsAdmission = resource.Force },
+            stop);
 
     public Task<Committed> ChangeResourceAsync(string id, Guest guest, long digest, CancellationToken stop) =>
-        EditResourceAsync(id, _ => guest, digest, stop);
+        EditResourceAsync(id, _ => guest, digest, force: false, stop);
 
     /// <summary>Reads, edits and writes a definition. A change in between makes the write fail.</summary>
     public async Task<Committed> EditResourceAsync(
-        string id, Func<Guest, Guest> edit, long? digest, CancellationToken stop)
+        string id, Func<Guest, Guest> edit, long? digest, bool force, CancellationToken stop)
     {
         var record = await FindAsync(id, stop).ConfigureAwait(false);
         var guest = edit(GuestAnswers.ToApi(record.Definition));
@@ -48,11 +51,12 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
             {
                 Digest = digest ?? record.ChangedIndex,
             },
+            force,
             stop).ConfigureAwait(false);
     }
 
     public Task<Committed> RemoveResourceAsync(string id, bool purge, CancellationToken stop) =>
-        SubmitAsync(() => new RemoveResource(ResourceId.Parse(id)) { Purge = purge }, stop);
+        SubmitAsync(() => new RemoveResource(ResourceId.Parse(id)) { Purge = purge, OptsOut = true }, stop);
 
     public Task<Committed> SetStateAsync(string id, StateChange change, CancellationToken stop) => SubmitAsync(
         () => new SetRequested(ResourceId.Parse(id), (Core.Model.RequestedState)change.Requested)
@@ -61,13 +65,16 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
             StopWithin = Time.FromApi(change.StopWithinSeconds, "stopWithinSeconds"),
             Digest = change.Digest,
         },
+        change.Force,
         stop);
 
     public Task<Committed> MigrateAsync(string id, Move move, CancellationToken stop) =>
-        SubmitAsync(() => Moving(id, move, MoveKind.Migrate) with { IsForced = move.Force, IsLiveOnly = true }, stop);
+        SubmitAsync(
+            () =>
+                Moving(id, move, MoveKind.Migrate) with { IsForced = move.Force, IsLiveOnly = true }, move.Force, stop);
 
     public Task<Committed> RelocateAsync(string id, Move move, CancellationToken stop) =>
-        SubmitAsync(() => Moving(id, move, MoveKind.Relocate), stop);
+        SubmitAsync(() => Moving(id, move, MoveKind.Relocate), move.Force, stop);
 
     public Task<Committed> ClearAsync(string id, CancellationToken stop) =>
         SubmitAsync(() => new ClearError(ResourceId.Parse(id)), stop);
@@ -125,6 +132,27 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
 
     public Task<Committed> MuteProblemAsync(ProblemMute mute, CancellationToken stop) =>
         SubmitAsync(() => new MuteProblems(mute.Kind, mute.Subject ?? "", TimeSpan.FromSeconds(mute.Seconds)), stop);
+
+    public Task<ClusterShutdown> GetShutdownAsync(CancellationToken stop) =>
+        node.AskAsync(() => new ShutdownQuery(), ClusterAnswers.Of, stop);
+
+    public Task<ClusterShutdown> PlanShutdownAsync(NewClusterShutdown request, CancellationToken stop) =>
+        node.AskAsync(() => new ShutdownQuery(ClusterAnswers.ToCommand(request)), ClusterAnswers.Of, stop);
+
+    public Task<Committed> BeginShutdownAsync(NewClusterShutdown request, CancellationToken stop) =>
+        SubmitAsync(() => ClusterAnswers.ToCommand(request), stop);
+
+    public Task<Committed> CancelShutdownAsync(CancellationToken stop) =>
+        SubmitAsync(() => new EndShutdown(IsCancelled: true), stop);
+
+    public Task<ClusterAutomation> GetOptionsAsync(CancellationToken stop) =>
+        node.AskAsync(() => new OptionsQuery(), ClusterAnswers.Of, stop);
+
+    public Task<Committed> SetOptionsAsync(AutomationChange change, CancellationToken stop) =>
+        SubmitAsync(() => ClusterAnswers.ToCommand(change), stop);
+
+    public Task<Committed> ForceResourceChangeAsync(string id, Guest guest, long digest, CancellationToken stop) =>
+        EditResourceAsync(id, _ => guest, digest, force: true, stop);
 
     public Task<IReadOnlyList<ChecklistItem>> GetChecklistAsync(CancellationToken stop) =>
         node.AskAsync(() => new ChecklistQuery(), LoadAnswers.Of, stop);
@@ -206,7 +234,10 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
         node.AskAsync(() => new ResourceQuery(ResourceId.Parse(id)), (ResourceReply reply) => reply.Resources[0], stop);
 
     private Task<Committed> SubmitAsync(Func<LogCommand> command, CancellationToken stop) =>
-        CommitAsync(() => new Submit(command()), stop);
+        SubmitAsync(command, force: false, stop);
+
+    private Task<Committed> SubmitAsync(Func<LogCommand> command, bool force, CancellationToken stop) =>
+        CommitAsync(() => new Submit(command()) { SkipsAdmission = force }, stop);
 
     private Task<Committed> CommitAsync(Func<Submit> submit, CancellationToken stop) =>
         node.AskAsync(() => Encodable(submit()), (CommandAccepted accepted) => new Committed(accepted.Index), stop);

@@ -157,6 +157,14 @@ internal static class GuestPropertyTable
                 DurationOrAuto,
                 "How long a shutdown may take before the guest is killed, such as 10m, or auto.")
             .Shown("stop timeout", SecondsOrAuto),
+        Of(d => d.Priority, (d, v) => d with { Priority = v })
+            .InApi(g => g.Priority ?? 0, (g, v) => g.Priority = v == 0 ? null : v)
+            .AsOption("--priority", Count(int.MinValue), "A higher number gets room first in a recovery. Default: 0.")
+            .Shown("priority", v => v),
+        Of(d => d.IsExpendable, (d, v) => d with { IsExpendable = v })
+            .InApi(g => g.Expendable ?? false, (g, v) => g.Expendable = v ? true : null)
+            .AsOption("--expendable", OnOff, "on or off: whether it is shut down when a recovery needs its room.")
+            .Shown("expendable", v => v ? "on" : "off"),
         Of(d => d.IsCanary, (d, v) => d with { IsCanary = v })
             .InApi(g => g.Canary, (g, v) => g.Canary = v),
     ];

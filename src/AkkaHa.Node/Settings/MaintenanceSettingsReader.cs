@@ -11,7 +11,10 @@ internal static class MaintenanceSettingsReader
         var commands = section.Child("commands");
         return new(
             section.Values("commands").ToImmutableSortedDictionary(c => c.Key, c => Command(c.Key), StringComparer.Ordinal),
-            section.Texts("reboot-command"));
+            section.Texts("reboot-command"))
+        {
+            PowerOff = section.Texts("power-off-command"),
+        };
 
         ImmutableList<string> Command(string name) => commands.Texts(name) is [{ Length: > 0 }, ..] command
             ? command

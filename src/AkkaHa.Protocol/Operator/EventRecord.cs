@@ -103,6 +103,12 @@ public static class EventKinds
     /// <summary>Rolling maintenance stopped early.</summary>
     public const string RollingStopped = "rolling-stopped";
 
+    /// <summary>A shutdown of the whole cluster has begun or ended, or a host could not power off.</summary>
+    public const string ClusterShutdown = "cluster-shutdown";
+
+    /// <summary>An expendable guest is shut down to make room for another.</summary>
+    public const string GuestDisplaced = "guest-displaced";
+
     /// <summary>A node's reboot or shutdown was announced or cancelled.</summary>
     public const string NodeLeaving = "node-leaving";
 
@@ -259,6 +265,8 @@ public static class EventKinds
             NodeMaintenance,
             Rolling,
             RollingStopped,
+            ClusterShutdown,
+            GuestDisplaced,
             NodeLeaving,
             NodeReleased,
             PolicyChanged,

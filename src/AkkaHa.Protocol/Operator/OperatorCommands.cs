@@ -17,6 +17,9 @@ public sealed record Submit(LogCommand Command) : IOperatorRequest<CommandAccept
     /// </summary>
     public bool TakesOver { get; init; }
 
+    /// <summary>Whether the command is accepted even if admission control would refuse it.</summary>
+    internal bool SkipsAdmission { get; init; }
+
     Access? IOperatorRequest.Needs => Command switch
     {
         _ when !Submissions.IsOperatorCommand(Command) => null,

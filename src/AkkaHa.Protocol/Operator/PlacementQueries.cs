@@ -70,4 +70,8 @@ public sealed record PlannedResource(ResourceId Id, NodeName? From, NodeName? To
 /// <summary>The predicted placement of resources if the given nodes failed.</summary>
 /// <param name="KeepsQuorum">Whether the remaining nodes would keep quorum.</param>
 /// <param name="Resources">The resources that would have to move.</param>
-public sealed record PlanReply(bool KeepsQuorum, ImmutableList<PlannedResource> Resources);
+public sealed record PlanReply(bool KeepsQuorum, ImmutableList<PlannedResource> Resources)
+{
+    /// <summary>The expendable guests that would be shut down to make room.</summary>
+    internal ImmutableList<ResourceId> Displaced { get; init; } = [];
+}

@@ -12,11 +12,13 @@ internal static class ProblemList
     /// <summary>All problems, with causes before their effects: the cluster, then nodes, then guests.</summary>
     public static ImmutableList<Problem> Of(ClusterStatus status)
     {
+        var isShuttingDown = status.Findings.Exists(problem => problem.Kind == ProblemKinds.ClusterShutdown);
         var since = status.Tracked.ToLookup(problem => problem.Key, problem => (DateTimeOffset?)problem.Since);
         return
         [
             .. StateProblems.Of(status).Concat(FindingsOf(status)).Select(problem => problem with
             {
+                AlertAfter = isShuttingDown ? null : problem.AlertAfter,
                 Since = since[problem.Key].Min(),
                 MutedUntil = MutedUntil(status, problem),
             }),

@@ -26,6 +26,8 @@ internal static class Codecs
         .. RollingMapping.Codecs,
         .. LoadMapping.Codecs,
         .. ProblemMapping.Codecs,
+        .. ShutdownMapping.Codecs,
+        .. OptionsMapping.Codecs,
         .. StorageMapping.Codecs,
         .. HealthMapping.Codecs,
         .. GuardMapping.Codecs,
@@ -117,8 +119,16 @@ internal static class Codecs
             "op.status?", _ => new StatusRequestPb(), StatusRequestPb.Parser, _ => StatusRequest.Instance),
         Codec.Of<ClusterStatus, ClusterStatusPb>("op.status", m => m.ToWire(), ClusterStatusPb.Parser, w => w.FromWire()),
         Codec.Of<Submit, SubmitPb>(
-            "op.submit", m => new SubmitPb { Command = m.Command.ToWire(), By = m.By, TakesOver = m.TakesOver }, SubmitPb.Parser,
-            w => new Submit(w.Command.FromWire()) { By = w.By, TakesOver = w.TakesOver }),
+            "op.submit",
+            m => new()
+            {
+                Command = m.Command.ToWire(),
+                By = m.By,
+                TakesOver = m.TakesOver,
+                SkipsAdmission = m.SkipsAdmission,
+            },
+            SubmitPb.Parser,
+            w => new(w.Command.FromWire()) { By = w.By, TakesOver = w.TakesOver, SkipsAdmission = w.SkipsAdmission }),
         Codec.Of<CommandAccepted, CommandAcceptedPb>(
             "op.accepted",
             m => new CommandAcceptedPb { Index = m.Index, Summary = m.Summary },

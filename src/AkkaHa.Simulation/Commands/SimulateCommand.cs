@@ -171,6 +171,7 @@ internal static class SimulateCommand
             ChangesConfig = true,
             Maintains = true,
             Degrades = true,
+            Automates = true,
         };
         if (parsed.GetValue(_seed) is { } seed)
         {

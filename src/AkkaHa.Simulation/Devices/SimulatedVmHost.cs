@@ -12,7 +12,7 @@ namespace AkkaHa.Simulation.Devices;
 /// with the daemon. A guest that was spawned but not yet resumed then stays paused.
 /// </summary>
 internal sealed partial class SimulatedVmHost(Machine machine, Coroutines process)
-    : IVmHost, IGuestSearch, IDiskErrorRecovery, IUplinkCheck
+    : IVmHost, IGuestSearch, IDiskErrorRecovery, IUplinkCheck, IGuestFinder
 {
     private static readonly TimeSpan SweepInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
@@ -206,6 +206,15 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
     public Task<ImmutableSortedDictionary<ResourceId, string>> CheckAsync(IReadOnlyList<ResourceDefinition> guests) =>
         Task.FromResult(World.Oracles.State.Resources.Keys.Where(_ => machine.IsUplinkDown)
             .ToImmutableSortedDictionary(id => id, _ => "vmbr0"));
+
+    public Task<IReadOnlyList<FoundGuest>> FindAsync(
+        IReadOnlySet<Guid> known, CancellationToken cancellationToken = default) =>
+        Task.FromResult<IReadOnlyList<FoundGuest>>(machine.Created.FindAll(
+            guest => !known.Contains(guest.Definition.Uuid) && machine.Guests.ContainsKey(guest.Definition.Id)));
+
+    public Task<HandOverOutcome> HandOverAsync(
+        Guid guest, HandOverStep step, CancellationToken cancellationToken = default) =>
+        Task.FromResult(new HandOverOutcome(null));
 
     public IDisposable Watch(Action<GuestExit> onExit)
     {

@@ -36,6 +36,7 @@ internal sealed class OracleBoard
         _selfFence = new SelfFenceOracle(this, world);
         _log = new LogOracle(this);
         Outages = new OutageRecord(world);
+        Stops = new StopOracle(this, world);
         Blockers = new BlockerOracle(this, world);
         Problems = new ProblemOracle(this, world);
         Availability = new AvailabilityOracle(this, world);
@@ -50,6 +51,8 @@ internal sealed class OracleBoard
     public LogOracle Log => _log;
 
     public BlockerOracle Blockers { get; }
+
+    public StopOracle Stops { get; }
 
     public ProblemOracle Problems { get; }
 
@@ -170,6 +173,7 @@ internal sealed class OracleBoard
                 $"{_commits} entries were committed within {CommitWindow.TotalSeconds} s, the last one: {Short(entry.Command)}"));
         Decisions.Add(entry, _world.Elapsed);
         OnCommitted?.Invoke(entry);
+        Stops.Committed(entry.Command);
         if (entry.Command is LoseNode loss)
             Availability.Lost(loss);
         switch (entry.Command)

@@ -15,12 +15,13 @@ internal sealed class ProblemOracle(OracleBoard board, SimulatedWorld world)
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
 
-    // Healing does not undo what an operator has chosen, or has to inspect. A crash loop is listed for minutes.
+    // Healing does not undo what an operator has chosen, or has to inspect. A crash loop is listed for minutes, and
+    // a failed release of NFS locks until one succeeds.
     private static readonly ProblemKind[] _outlastHealing =
     [
         ProblemKinds.GuestIgnored, ProblemKinds.NoSpareVote, ProblemKinds.VoteMismatch, ProblemKinds.NoFencing,
         ProblemKinds.FalseProof, ProblemKinds.FenceDeviceDistrusted, ProblemKinds.UntrackedGuests,
-        ProblemKinds.GuestCrashing,
+        ProblemKinds.GuestCrashing, ProblemKinds.GuestUnprotected, ProblemKinds.NfsLockDelay,
     ];
 
     private Dictionary<ResourceId, TimeSpan> _haltedSince = [];

@@ -3,6 +3,7 @@ using AkkaHa.Core.Decisions.Drills;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Maintenance;
 using AkkaHa.Protocol.Operator;
 using AkkaHa.Simulation.Faults;
 using AkkaHa.Simulation.Oracles;
@@ -214,10 +215,14 @@ public sealed class Run
             _world.Oracles.Violated("L3", $"The healed cluster still lists a problem: {_missing}");
     }
 
-    private ResourceDefinition Definition(ResourceId id) => OperatorClient.Definition(id, VmMemoryMib) with
+    private ResourceDefinition Definition(ResourceId id)
     {
-        Group = id.Number <= FirstVm + _plan.RestrictedVms ? Restricted.Name : null,
-    };
+        var guest = OperatorClient.Definition(id, VmMemoryMib) with
+        {
+            Group = id.Number <= FirstVm + _plan.RestrictedVms ? Restricted.Name : null,
+        };
+        return _plan.HasPriorities ? AutomationSteps.Ranked(guest) : guest;
+    }
 
     private void Add(ResourceId id)
     {
@@ -254,6 +259,7 @@ public sealed class Run
             "move-without-daemon" => () => _manual.MoveWithoutDaemon(Id(), To()),
             "rescue" => () => _manual.Rescue(node, Id(), To()),
             "rebalance" => () => _operator.Rebalance(node),
+            "create" => () => AutomationSteps.Create(_world.Machine(node), Definition(Id())),
             "lend-disks" => () => _manual.LendDisks(node, Id(), To()),
             _ => () => _operator.Submit(node, Command(step, Id, To)),
         };
@@ -264,6 +270,10 @@ public sealed class Run
     {
         "maintenance" or "service" => new SetMaintenance(to(), step.Verb == "maintenance"),
         "rolling" => new BeginRolling([], step.Resource, Reboots: true) { AllowsDowntime = _plan.StartsByCommand },
+        "shutdown" or "power-off" => new BeginShutdown(TimeSpan.FromSeconds(30), PowersOff: step.Verb == "power-off"),
+        "cancel-shutdown" => new EndShutdown(IsCancelled: true),
+        "admission" => new SetOptions(AdmissionControl: true),
+        "auto-protect" => new SetOptions(AutoProtect: true, AutoProtectAfter: TimeSpan.FromSeconds(10)),
         "stop-rolling" => StopRolling.ByOperator,
         "arm" or "disarm" => new SetArmed(step.Verb == "arm", "somebody works on the network"),
         // A cluster under random faults is never healthy enough for an unforced drill.
@@ -303,6 +313,9 @@ public sealed class Run
                 _operator.Submit(node, new StopDrill("everything is to be healed"));
             if (_isHealed && _world.Oracles.State.Rolling is { IsActive: true })
                 _operator.Submit(node, StopRolling.ByOperator);
+            // If all hosts have gone down, the cluster must come back by itself.
+            if (_isHealed && _world.Oracles.State.Shutdown?.Boots.Any(IsUp) == true)
+                _operator.Submit(node, new EndShutdown(IsCancelled: true));
             if (_isHealed && !_world.Oracles.State.IsArmed)
                 _operator.Submit(node, new SetArmed(true, ""));
         });
@@ -310,4 +323,6 @@ public sealed class Run
             _rollback.KillGuestsOnOtherDisks();
         Supervise();
     });
+
+    private bool IsUp(Boot boot) => _world.Machine(boot.Node) is { IsOn: true } machine && machine.Boot == boot;
 }

@@ -14,7 +14,7 @@ namespace AkkaHa.Simulation.Runs;
 /// <c>migrate</c>, <c>relocate</c>, <c>disk</c>.</para>
 /// <para>On a node: <c>vote</c>, <c>no-vote</c>, <c>same-vote</c>, <c>maintenance</c>, <c>service</c>, and <c>drill</c>
 /// or <c>drill-all</c>, with the drill's kind in place of the resource. On the cluster: <c>disarm</c>,
-/// <c>arm</c>.</para>
+/// <c>arm</c>, and those of <see cref="AutomationSteps"/>.</para>
 /// <para>Disaster recovery: <c>expected</c> (<see cref="MajorityLoss"/>), <c>restore</c> (<see cref="DiskRestore"/>),
 /// and <c>only-vote</c>, <c>backup</c>, <c>roll-back</c> (<see cref="Rollback"/>).</para>
 /// <para>Bypassing HA (<see cref="ManualOperations"/>): the migrations <c>by-hand</c>, <c>by-hand-ignored</c> and
@@ -88,6 +88,9 @@ public sealed record RunPlan
 
     /// <summary>Whether guests lock their images on an NFSv4 server.</summary>
     public bool HasNfs { get; init; }
+
+    /// <summary>Whether the guests differ in priority, and some are expendable.</summary>
+    public bool HasPriorities { get; init; }
 
     /// <summary>Whether the run lasts until the healed cluster lists no problem.</summary>
     public bool AwaitsNoProblems { get; init; }

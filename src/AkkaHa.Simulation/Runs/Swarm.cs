@@ -25,6 +25,9 @@ public sealed record SwarmOptions
     /// <summary>Whether some runs also have partial failures, and all wait for their problems to clear.</summary>
     public bool Degrades { get; init; }
 
+    /// <summary>Whether some runs also have priorities, admission control, new guests and cluster shutdowns.</summary>
+    public bool Automates { get; init; }
+
     /// <summary>How long faults happen.</summary>
     public double SafetySeconds { get; init; } = 300;
 
@@ -97,6 +100,8 @@ public static class Swarm
     /// <summary>The plan of a seed.</summary>
     public static RunPlan Draw(long seed, SwarmOptions options)
     {
+        if (options.Automates)
+            return AutomationSteps.AddTo(Draw(seed, options with { Automates = false }));
         if (options.Degrades)
             return PartialFailures.AddTo(Draw(seed, options with { Degrades = false }), options);
         if (options.Maintains)

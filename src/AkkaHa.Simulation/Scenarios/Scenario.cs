@@ -49,6 +49,10 @@ internal sealed record ScenarioResource(ResourceId Id, NodeName Node, RequestedS
 
     public int? BootOrder { get; init; }
 
+    public int Priority { get; init; }
+
+    public bool IsExpendable { get; init; }
+
     public ImmutableList<ResourceId> After { get; init; } = [];
 
     public TimeSpan? ReadinessTimeout { get; init; }

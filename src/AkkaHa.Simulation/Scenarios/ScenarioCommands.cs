@@ -1,6 +1,7 @@
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Maintenance;
 using AkkaHa.Simulation.Runs;
 using AkkaHa.Simulation.World;
 
@@ -49,6 +50,10 @@ internal sealed class ScenarioCommands(SimulatedWorld world)
             case ["restart-daemon", var node]:
                 world.Machine(new NodeName(node)).Daemon?.Stop(RestartPause);
                 return true;
+            case ["create", var id, var node]:
+                var guest = OperatorClient.Definition(ResourceId.Parse(id), memoryMib: 128);
+                world.Machine(new NodeName(node)).Create(new(id, guest) { HasId = true });
+                return true;
             case ["manual-migrate", var id, var node]:
                 MigrateManually(ResourceId.Parse(id), world.Machine(new NodeName(node)));
                 return true;
@@ -74,7 +79,10 @@ internal sealed class ScenarioCommands(SimulatedWorld world)
         ["disarm"] => new SetArmed(false, "a scenario asked for it"),
         ["arm"] => new SetArmed(true, ""),
         ["release", var node] => new ReleaseNode(new NodeName(node)),
-        ["remove", var id] => new RemoveResource(ResourceId.Parse(id)),
+        ["remove", var id] => new RemoveResource(ResourceId.Parse(id)) { OptsOut = true },
+        ["cluster-shutdown", var time] => new BeginShutdown(ScenarioSyntax.Time(time)!.Value, PowersOff: true),
+        ["admission-control", var state] => new SetOptions(AdmissionControl: state == "on"),
+        ["auto-protect", var state] => new SetOptions(AutoProtect: state == "on"),
         _ => null,
     };
 

@@ -77,7 +77,7 @@ internal static class ScenarioFile
         var id = ResourceId.Parse(new ScenarioFields(value, "a resource", null).Required("id"));
         var resource = new ScenarioFields(
             value, id.ToString(), "id", "node", "state", "failback", "max-restart", "max-relocate", "group", "behaviour", "actual",
-            "boot-order", "after", "readiness-timeout-seconds", "on-stop-failure");
+            "boot-order", "after", "readiness-timeout-seconds", "on-stop-failure", "priority", "expendable");
         resource.Required("state");
         var behaviour = new ScenarioFields(
             resource.Object("behaviour"), $"{id}, behaviour",
@@ -89,6 +89,8 @@ internal static class ScenarioFile
             MaxRelocate = resource.Number("max-relocate"),
             Group = resource.Text("group"),
             IsInError = resource.OneOf("actual", "error") is not null,
+            Priority = resource.Number("priority") ?? 0,
+            IsExpendable = resource.Flag("expendable") ?? false,
             BootOrder = resource.Number("boot-order"),
             After = [.. resource.Texts("after").Select(ResourceId.Parse)],
             ReadinessTimeout = resource.Number("readiness-timeout-seconds") is { } seconds ? TimeSpan.FromSeconds(seconds) : null,

@@ -77,6 +77,8 @@ public sealed partial class ScenarioRun
             Group = group is null ? null : new GroupName(group),
             Failback = resource.Failback,
             BootOrder = resource.BootOrder,
+            Priority = resource.Priority,
+            IsExpendable = resource.IsExpendable,
             After = [.. resource.After],
             ReadinessTimeout = resource.ReadinessTimeout ?? definition.ReadinessTimeout,
             OnStopFailure = resource.OnStopFailure,

@@ -8,7 +8,9 @@ internal static class ScenarioSyntax
 {
     private const string Commands =
         "power NODE on|off, network NODE on|off, reboot NODE, shutdown NODE, crm NODE stop|start, restart-daemon NODE, maintenance NODE on|off, delay Ns, "
-        + "state ID STATE, migrate ID NODE, relocate ID NODE, manual-migrate ID NODE, stop ID Ns, add ID NODE STATE, remove ID, disarm, arm, release NODE";
+        + "state ID STATE, migrate ID NODE, relocate ID NODE, manual-migrate ID NODE, stop ID Ns, "
+        + "add ID NODE STATE, remove ID, disarm, arm, release NODE, "
+        + "cluster-shutdown Ns, admission-control on|off, auto-protect on|off, create ID NODE";
 
     /// <summary>Why a command is invalid, as the end of a sentence; null if it is valid.</summary>
     public static string? Problem(string line, Func<string, bool> isNode) => line.Split(' ') switch
@@ -17,11 +19,13 @@ internal static class ScenarioSyntax
         ["crm", var node, "stop" or "start"] => NodeProblem(node, isNode),
         ["reboot" or "shutdown" or "restart-daemon" or "release", var node] => NodeProblem(node, isNode),
         ["disarm" or "arm"] => null,
-        ["delay", var time] => TimeProblem(time),
+        ["admission-control" or "auto-protect", "on" or "off"] => null,
+        ["delay" or "cluster-shutdown", var time] => TimeProblem(time),
         ["stop", var id, var time] => IdProblem(id) ?? TimeProblem(time),
         ["remove", var id] => IdProblem(id),
         ["state", var id, var state] => IdProblem(id) ?? StateProblem(state),
-        ["migrate" or "relocate" or "manual-migrate", var id, var node] => IdProblem(id) ?? NodeProblem(node, isNode),
+        ["migrate" or "relocate" or "manual-migrate" or "create", var id, var node] =>
+            IdProblem(id) ?? NodeProblem(node, isNode),
         ["add", var id, var node, var state] => IdProblem(id) ?? NodeProblem(node, isNode) ?? StateProblem(state),
         _ => $"expected one of: {Commands}",
     };

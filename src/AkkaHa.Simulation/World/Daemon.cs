@@ -197,6 +197,7 @@ internal sealed class Daemon
             DiskSight = new SimulatedDiskSight(_machine, _devices),
             Faults = new SimulatedNodeFaults(_machine),
             HostJobs = _machine.Jobs,
+            ShutdownHost = _machine.ShutdownHost,
             LoadMeter = _machine.World.Settings.MeasuresLoad ? new SimulatedLoadMeter(_machine) : null,
             Alert = new SimulatedAlert(world, settings.Alerts!.Events),
             Concerns = _concerns,

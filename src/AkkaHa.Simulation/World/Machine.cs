@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using AkkaHa.Cluster.Lrm;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Hypervisors;
@@ -113,6 +114,11 @@ internal sealed class Machine
     public Mailbox Mailbox => field ??= new Mailbox(this);
 
     public SimulatedHostJobs Jobs => field ??= new SimulatedHostJobs(this);
+
+    public SimulatedShutdownHost ShutdownHost => field ??= new(this);
+
+    /// <summary>The guests that were created with the hypervisor's tools, as it offers them to HA.</summary>
+    public List<FoundGuest> Created { get; } = [];
 
     public StorageState Storage { get; set; }
 
@@ -410,6 +416,13 @@ internal sealed class Machine
         var guest = new Guest(definition, token, Boot, ++_processIds, World.Elapsed);
         Guests.Add(definition.Id, guest);
         return guest;
+    }
+
+    /// <summary>Starts a guest that HA does not know.</summary>
+    public void Create(FoundGuest guest)
+    {
+        Created.Add(guest);
+        Continue(Spawn(VmDefinitions.Of(guest.Definition), Token.None));
     }
 
     public void Continue(Guest guest)

@@ -23,7 +23,9 @@ public sealed class SwarmTests(ITestOutputHelper output)
         var summary = new SwarmSummary();
         foreach (var seed in Enumerable.Range(first, SeedsInARow))
         {
-            var result = Run.Of(Swarm.Draw(seed, new SwarmOptions { SafetySeconds = 150, ChangesConfig = true, Degrades = true }));
+            var options =
+                new SwarmOptions { SafetySeconds = 150, ChangesConfig = true, Degrades = true, Automates = true };
+            var result = Run.Of(Swarm.Draw(seed, options));
             summary.Add(result);
             Assert.True(result.Violation is null, $"seed {seed}: {result.Violation}\n{string.Join('\n', result.Tail)}\n{result.Plan.ToJson()}");
         }

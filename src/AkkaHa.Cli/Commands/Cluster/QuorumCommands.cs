@@ -15,12 +15,8 @@ namespace AkkaHa.Cli.Commands.Cluster;
 /// </summary>
 internal static class QuorumCommands
 {
-    public static Command Cluster() => new("cluster", "Initialize a new cluster while voters are missing.")
-    {
-        Order(
-            "init", "Initialize a new cluster without waiting for all configured voters.", [],
-            _ => InitCluster.Instance),
-    };
+    public static Command Init() =>
+        Order("init", "Initialize a new cluster without waiting for all configured voters.", [], _ => InitCluster.Instance);
 
     public static Command Quorum() =>
         new("quorum", "Show the quorum status, or recover from a lost majority.") { QuorumStatus(), Expected() };

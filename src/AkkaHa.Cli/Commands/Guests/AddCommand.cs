@@ -42,6 +42,7 @@ internal sealed class AddCommand
     private readonly Option<bool> _all = new("--all") { Description = "Add every domain that can fail over." };
     private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Show the checks and change nothing." };
     private readonly Option<bool> _replicated = ProxmoxCommand.ReplicatedOption();
+    private readonly Option<bool> _force = OperatorCommand.ForceOption();
     private readonly Option<bool> _json = JsonOption.Create();
     private readonly ResourceOptions _options = new();
     private readonly WaitOption _wait = new();
@@ -52,7 +53,8 @@ internal sealed class AddCommand
         var command = OperatorCommand.Create(
             "add", "Make a guest highly available. Name an existing guest, or define a new one with --disk.",
             [add._guest],
-            [add._state, add._on, add._id, add._driver, add._all, add._dryRun, add._replicated, add._json], add.Read);
+            [add._state, add._on, add._id, add._driver, add._all, add._dryRun, add._replicated, add._force, add._json],
+            add.Read);
         add._options.AddTo(command);
         add._wait.AddTo(command);
         return command;
@@ -76,6 +78,7 @@ internal sealed class AddCommand
         {
             State = parsed.GetValue(_state) is { } state ? Input.Requested(state) : null,
             Node = parsed.GetValue(_on) is { } node ? Input.Node(node) : null,
+            IsForced = parsed.GetValue(_force),
             IsDryRun = parsed.GetValue(_dryRun),
             AcceptsDataLoss = parsed.GetValue(_replicated),
         };
@@ -118,7 +121,7 @@ internal sealed class AddCommand
         }
 
         var command = new AddResource(definition, request.State ?? RequestedState.Started) { Node = request.Node };
-        await OperatorCommand.Commit(client, endpoint, command).ConfigureAwait(false);
+        await OperatorCommand.Commit(client, endpoint, command, request.IsForced).ConfigureAwait(false);
         await MissingDisks.Warn(client, endpoint, definition.Id).ConfigureAwait(false);
         return [command];
     }

@@ -18,14 +18,14 @@ internal sealed record AddRequest(string? Guest, ResourceId? Id, Func<ResourceDe
 
     public bool IsDryRun { get; init; }
 
+    public bool IsForced { get; init; }
+
     public bool AcceptsDataLoss { get; init; }
 }
 
 /// <summary>Adopts guests that already exist on a node, after every node has checked them.</summary>
 internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoint, AddRequest request)
 {
-    private const int FirstNumber = 100;
-
     private sealed record Copy(NodeName Node, FoundGuest Guest);
 
     private sealed record Candidate(FoundGuest Guest, AddResource Command, List<NodeName> AlsoOn);
@@ -113,8 +113,8 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
         {
             try
             {
-                return (command,
-                    await client.Ask(endpoint, new Submit(command) { TakesOver = true }).ConfigureAwait(false));
+                var submit = new Submit(command) { TakesOver = true, SkipsAdmission = request.IsForced };
+                return (command, await client.Ask(endpoint, submit).ConfigureAwait(false));
             }
             catch (OperatorException) when (request.Id is null && !candidate.Guest.HasId)
             {
@@ -122,12 +122,10 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
                 if (!known.Resources.Exists(other => other.Id == guest.Id && other.Definition.Uuid != guest.Uuid))
                     throw;
                 _taken.UnionWith(known.Resources.Select(resource => resource.Id.Number));
-                command = command with { Definition = guest with { Id = TakeFreeId() } };
+                command = command with { Definition = guest with { Id = FoundGuest.TakeFreeId(_taken) } };
             }
         }
     }
-
-    private ResourceId TakeFreeId() => ResourceId.Vm(Enumerable.Range(FirstNumber, _taken.Count + 1).First(_taken.Add));
 
     private IEnumerable<string> Changes(Candidate candidate)
     {
@@ -252,7 +250,7 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
         if (IsFollowed(definition) && !definition.HasHardwareOf(guest.Definition))
             throw new FormatException(
                 $"{refused} Its hardware is set {(isShared ? "in Proxmox" : "with 'virsh edit'")}, not with options of 'add'.");
-        var id = (isShared ? null : request.Id) ?? (guest.HasId ? definition.Id : TakeFreeId());
+        var id = (isShared ? null : request.Id) ?? (guest.HasId ? definition.Id : FoundGuest.TakeFreeId(_taken));
         var state = request.State ?? (guest.IsOff ? RequestedState.Stopped : RequestedState.Started);
         var alsoOn = copies.Where(copy => copy.Node != node && copy.Guest.Definition.Uuid == definition.Uuid);
         var command = new AddResource(definition with { Id = id }, state) { Node = node };

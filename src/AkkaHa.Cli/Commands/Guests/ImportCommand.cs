@@ -41,8 +41,10 @@ internal static class ImportCommand
             Description = "started, stopped, disabled or ignored.",
             DefaultValueFactory = _ => "stopped",
         };
+        var force = OperatorCommand.ForceOption();
         const string Description = "Take a stopped guest out of Proxmox. To keep it in Proxmox, use 'akkaha add'.";
-        return OperatorCommand.Create("import", Description, [file], [storages, ha, without, id, state], parsed =>
+        return OperatorCommand.Create(
+            "import", Description, [file], [storages, ha, without, id, state, force], parsed =>
         {
             var list = parsed.GetValue(storages)!;
             var settings = parsed.GetValue(ha)?.FullName ?? HaDirectory(list, parsed.GetValue(file)!);
@@ -56,7 +58,8 @@ internal static class ImportCommand
                 var existing = await client.Resources(endpoint, null).ConfigureAwait(false);
                 if (guest.Group is { } group)
                     await PutGroup(client, endpoint, group, existing.Groups).ConfigureAwait(false);
-                await OperatorCommand.Commit(client, endpoint, new AddResource(guest.Definition, requested)).ConfigureAwait(false);
+                var add = new AddResource(guest.Definition, requested);
+                await OperatorCommand.Commit(client, endpoint, add, parsed.GetValue(force)).ConfigureAwait(false);
                 await MissingDisks.Warn(client, endpoint, guest.Definition.Id).ConfigureAwait(false);
                 ImmutableSortedSet<ResourceId> managed = [.. existing.Resources.Select(r => r.Id), guest.Definition.Id];
                 foreach (var rule in guest.Rules)

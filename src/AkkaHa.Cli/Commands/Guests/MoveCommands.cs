@@ -29,13 +29,12 @@ internal static class MoveCommands
         {
             Description = "Show progress until the guest runs on the target node.",
         };
-        var force = new Option<bool>("--force")
+        var force = kind == MoveKind.Relocate ? OperatorCommand.ForceOption() : new Option<bool>("--force")
         {
-            Description = "Ignore the node's capacity limit, its quarantine and an incompatible CPU. "
+            Description = "Ignore admission control, the node's capacity limit, its quarantine and an incompatible CPU. "
                 + "Rules, storage checks and the check for other instances still apply.",
         };
-        Option[] options = kind == MoveKind.Migrate ? [wait, force] : [wait];
-        return OperatorCommand.Create(name, description, [id, target], options, parsed =>
+        return OperatorCommand.Create(name, description, [id, target], [wait, force], parsed =>
         {
             var resource = Input.Resource(parsed.GetValue(id)!);
             var move = new MoveResource(resource, Input.Node(parsed.GetValue(target)!), kind, "an operator asked for it")
@@ -45,7 +44,7 @@ internal static class MoveCommands
             };
             return async (client, endpoint, stop) =>
             {
-                await OperatorCommand.Commit(client, endpoint, move).ConfigureAwait(false);
+                await OperatorCommand.Commit(client, endpoint, move, parsed.GetValue(force)).ConfigureAwait(false);
                 return parsed.GetValue(wait) ? await Wait(client, endpoint, move, stop).ConfigureAwait(false) : ExitCodes.Ok;
             };
         });

@@ -38,9 +38,10 @@ internal static class ResourceCommands
         {
             Description = "Refuse the change if the digest from 'resource show' no longer matches.",
         };
+        var force = OperatorCommand.ForceOption();
         var wait = new WaitOption();
         const string Description = "Start or stop a guest, or change its configuration.";
-        var command = OperatorCommand.Create("set", Description, [id], [state, time, within, digest], parsed =>
+        var command = OperatorCommand.Create("set", Description, [id], [state, time, within, digest, force], parsed =>
         {
             var resource = Input.Resource(parsed.GetValue(id)!);
             RequestedState? requested = parsed.GetValue(state) is { } word ? Input.Requested(word) : null;
@@ -84,7 +85,8 @@ internal static class ResourceCommands
                     };
                 }
 
-                await OperatorCommand.Commit(client, endpoint, logCommand).ConfigureAwait(false);
+                await OperatorCommand.Commit(client, endpoint, logCommand, parsed.GetValue(force))
+                    .ConfigureAwait(false);
                 if (options.ChangesDisks(parsed))
                     await MissingDisks.Warn(client, endpoint, resource).ConfigureAwait(false);
                 if (options.ChangesPlacement(parsed))
@@ -106,7 +108,9 @@ internal static class ResourceCommands
         };
         const string Description = "Stop managing a guest. A running guest keeps running.";
         return OperatorCommand.Submitting("remove", Description, [id], [purge], parsed =>
-            new RemoveResource(Input.Resource(parsed.GetValue(id)!)) { Purge = parsed.GetValue(purge) });
+            new RemoveResource(
+                Input.Resource(parsed.GetValue(id)!))
+            { Purge = parsed.GetValue(purge), OptsOut = true });
     }
 
     public static Command Clear()

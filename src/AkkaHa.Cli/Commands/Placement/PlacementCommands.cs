@@ -91,6 +91,8 @@ internal static class PlacementCommands
         foreach (var r in reply.Resources)
             table.AddText(r.Id.ToString(), r.From?.Value ?? "-", r.To?.Value ?? "NOWHERE", r.Why);
         AnsiConsole.Write(table);
+        if (reply is { KeepsQuorum: true, Displaced.IsEmpty: false })
+            Console.Out.WriteLine($"These expendable guests would be shut down: {string.Join(", ", reply.Displaced)}.");
         var stuck = reply.Resources.Count(r => r.To is null);
         Console.Out.WriteLine(!reply.KeepsQuorum
             ? "The remaining nodes would have no majority: nothing would be started, moved or recovered."

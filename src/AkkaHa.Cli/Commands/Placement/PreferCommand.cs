@@ -24,9 +24,10 @@ internal static class PreferCommand
         {
             Description = "The preferred node, or none to remove the preference.",
         };
+        var force = OperatorCommand.ForceOption();
         const string Description =
             "Set a guest's preferred node. The guest moves there now, and returns after a failure.";
-        return OperatorCommand.Create("prefer", Description, [id, target], [], parsed =>
+        return OperatorCommand.Create("prefer", Description, [id, target], [force], parsed =>
         {
             var resource = Input.Resource(parsed.GetValue(id)!);
             NodeName? node = parsed.GetValue(target) is var word && word == Nowhere ? null : Input.Node(word!);
@@ -52,7 +53,7 @@ internal static class PreferCommand
                     Failback = node is null ? null : true,
                 };
                 var set = new SetResource(definition) { Digest = known.ChangedIndex };
-                await OperatorCommand.Commit(client, endpoint, set).ConfigureAwait(false);
+                await OperatorCommand.Commit(client, endpoint, set, parsed.GetValue(force)).ConfigureAwait(false);
                 await ReportPlacement(client, endpoint, resource).ConfigureAwait(false);
                 return ExitCodes.Ok;
             };

@@ -69,6 +69,6 @@ internal static class SwitchBack
 
         Task Request(ResourceId id, RequestedState state) => steps.Do(
             $"set {id} to {state.Word()} in AkkaHa",
-            () => client.Ask(endpoint, new Submit(new SetRequested(id, state))));
+            () => client.Ask(endpoint, new Submit(new SetRequested(id, state)) { SkipsAdmission = true }));
     }
 }

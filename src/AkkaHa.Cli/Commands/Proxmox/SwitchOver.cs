@@ -120,7 +120,8 @@ internal sealed class SwitchOver(OperatorClient client, NodeEndpoint endpoint, S
                 stop.ThrowIfCancellationRequested();
                 await steps.Do(
                     $"add {guest.Definition.Id} on {guest.Node}",
-                    () => client.Ask(endpoint, new Submit(guest) { TakesOver = true })).ConfigureAwait(false);
+                    () => client.Ask(endpoint, new Submit(guest) { TakesOver = true, SkipsAdmission = true }))
+                    .ConfigureAwait(false);
                 unowned.Remove(guest.Definition.Id);
             }
         }
@@ -168,7 +169,7 @@ internal sealed class SwitchOver(OperatorClient client, NodeEndpoint endpoint, S
     }
 
     private Task SubmitStep(string what, LogCommand command) =>
-        steps.Do(what, () => client.Ask(endpoint, new Submit(command)));
+        steps.Do(what, () => client.Ask(endpoint, new Submit(command) { SkipsAdmission = true }));
 
     private static ResourceId IdOf(ProxmoxSection resource) => ResourceId.Parse($"{resource.Type}:{resource.Name}");
 

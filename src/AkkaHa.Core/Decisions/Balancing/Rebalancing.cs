@@ -3,6 +3,7 @@ using AkkaHa.Core.Decisions.Moves;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Maintenance;
 
 namespace AkkaHa.Core.Decisions.Balancing;
 
@@ -22,6 +23,8 @@ internal sealed class Rebalancing
     {
         if (!state.IsArmed)
             return "the cluster is disarmed";
+        if (state.Shutdown is not null)
+            return BeginShutdown.InProgress;
         if (state.OpenDrill is not null || state.Rolling is { IsActive: true })
             return "a drill or rolling maintenance is running";
         var reached = seen.Reached;

@@ -12,8 +12,8 @@ internal static class DriverRefusals
 {
     public static string? Of(ClusterState state, LogCommand command, Observations seen) => command switch
     {
-        AddResource add when OfTimeouts(add.Definition, seen) is { } refusal => refusal,
-        SetResource set when OfTimeouts(set.Definition, seen) is { } refusal => refusal,
+        AddResource add when OfNewProperties(add.Definition, seen) is { } refusal => refusal,
+        SetResource set when OfNewProperties(set.Definition, seen) is { } refusal => refusal,
         AddResource { Definition: { Driver.BoundBecause: { } reason } added } => $"{added.Id} was not added. {reason}",
         AddResource { Definition: { Driver: { } driver } added } => OfSize(added) ?? OfNodes(added.Id, driver, seen),
         SetResource { Definition: var next } when state.Resources.GetValueOrDefault(next.Id) is { Removed: false } known
@@ -45,10 +45,12 @@ internal static class DriverRefusals
     }
 
     // The replica of an older node would drop them.
-    private static string? OfTimeouts(ResourceDefinition definition, Observations seen) =>
-        !seen.Outdated.IsEmpty && (definition.StartTimeout ?? definition.StopTimeout) is not null
-            ? $"{definition.Id}: upgrade AkkaHa on {string.Join(", ", seen.Outdated)} before setting its timeouts."
-            : null;
+    private static string? OfNewProperties(ResourceDefinition definition, Observations seen) =>
+        seen.Outdated.IsEmpty
+            || definition is { StartTimeout: null, StopTimeout: null, Priority: 0, IsExpendable: false }
+            ? null
+            : $"{definition.Id}: upgrade AkkaHa on {string.Join(", ", seen.Outdated)} before setting its timeouts "
+                + "or priority, or making it expendable.";
 
     private static string? OfSize(ResourceDefinition definition) =>
         definition.Driver?.Content.Length > DriverDefinition.MaxContentLength

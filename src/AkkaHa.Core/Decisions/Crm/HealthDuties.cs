@@ -7,12 +7,12 @@ namespace AkkaHa.Core.Decisions.Crm;
 /// <summary>Decides which guests each node health-checks: only those that HA runs.</summary>
 internal static class HealthDuties
 {
-    /// <summary>The checks of each online node; empty while the cluster is disarmed.</summary>
+    /// <summary>The checks of each online node; empty while the cluster is disarmed or shuts down.</summary>
     public static ImmutableSortedDictionary<NodeName, ImmutableSortedDictionary<ResourceId, HealthCheck>> Of(ClusterState state)
     {
         var duties = state.Nodes.Values.Where(n => n.IsOnline)
             .ToDictionary(n => n.Name, _ => ImmutableSortedDictionary.CreateBuilder<ResourceId, HealthCheck>());
-        if (state.IsArmed)
+        if (state is { IsArmed: true, Shutdown: null })
         {
             foreach (var (_, resource) in state.Resources)
             {

@@ -24,6 +24,15 @@ public static class Manager
     private static readonly Stage HandOvers = new(
         "hand-overs", (state, seen, _) => DirectHandOvers.Decide(state, seen));
 
+    private static readonly Stage Audit = new(
+        "audit",
+        (state, seen, _) => Copies.Decide(state, seen),
+        (state, seen, _) => ManualMigrations.Decide(state, seen));
+
+    private static readonly Stage Lifecycle = new("lifecycle", NextSteps) { IsUnchecked = true };
+
+    private static readonly Stage Shutdown = new("shutdown", ShutdownSteps.Decide);
+
     /// <summary>The stages in order. Guests that are down come before misplaced ones.</summary>
     internal static readonly ImmutableArray<Stage> Stages =
     [
@@ -39,11 +48,8 @@ public static class Manager
             LostNodes.Decide,
             StopFailures.Decide,
             PowerRequests.Decide),
-        new(
-            "audit",
-            (state, seen, _) => Copies.Decide(state, seen),
-            (state, seen, _) => ManualMigrations.Decide(state, seen)),
-        new("lifecycle", NextSteps) { IsUnchecked = true },
+        Audit,
+        Lifecycle,
         new("starts", (state, seen, settings) => Plan.Starts(state, seen, settings.Placement)),
         new(
             "storage failures",
@@ -70,6 +76,25 @@ public static class Manager
             (state, seen, _) => ManualMigrations.Decide(state, seen),
             (state, seen, _) => NextStep.WhileDisarmed(state, seen),
             Migrations),
+        Shutdown,
+    ];
+
+    /// <summary>During a cluster shutdown nothing is started or moved.</summary>
+    private static readonly ImmutableArray<Stage> ShutdownStages =
+    [
+        HandOvers,
+        new(
+            "nodes",
+            (state, seen, _) => EvidenceNotes.Writers(state, seen),
+            Proofs,
+            Admissions.Decide,
+            (state, seen, _) => Disarming.Decide(state, seen),
+            (state, seen, settings) => LostNodes.Decide(state, seen, settings)
+                .Concat(PowerRequests.Decide(state, seen, settings))
+                .Where(command => ShutdownSteps.Allows(state, command, seen))),
+        Audit,
+        Lifecycle,
+        Shutdown,
     ];
 
     internal delegate IEnumerable<LogCommand> Decision(ClusterState state, Observations seen, ManagerSettings settings);
@@ -87,7 +112,7 @@ public static class Manager
     {
         if (projected.Configuration is not { } configuration || !configuration.IsMajority(seen.Reached))
             return [];
-        foreach (var stage in projected.IsArmed ? Stages : DisarmedStages)
+        foreach (var stage in !projected.IsArmed ? DisarmedStages : projected.Shutdown is null ? Stages : ShutdownStages)
         {
             if (stage.Decide(projected, seen, settings) is { IsEmpty: false } commands)
                 return commands;

@@ -23,7 +23,8 @@ internal sealed class SentChecks
     public IEnumerable<Duty> Due(ClusterState committed, IReadOnlyDictionary<NodeName, NodeReport> reports, TimeSpan now)
     {
         if (_computedFor is null || !ReferenceEquals(_computedFor.Resources, committed.Resources)
-            || !ReferenceEquals(_computedFor.Nodes, committed.Nodes) || _computedFor.IsArmed != committed.IsArmed)
+            || !ReferenceEquals(_computedFor.Nodes, committed.Nodes) || _computedFor.IsArmed != committed.IsArmed
+            || !ReferenceEquals(_computedFor.Shutdown, committed.Shutdown))
         {
             var alone = HealthDuties.LeftAlone(committed);
             _duties = [.. HealthDuties.Of(committed)

@@ -9,6 +9,7 @@ using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Maintenance;
 using AkkaHa.Core.State.Moves;
 
 namespace AkkaHa.Core.Decisions.Crm;
@@ -21,7 +22,7 @@ internal static class Submissions
     public static bool IsOperatorCommand(LogCommand command) => command is
         AddResource or RemoveResource or SetRequested or SetResource or ClearError
         or PutGroup or RemoveGroup or PutAffinity or RemoveAffinity
-        or BeginRolling or StopRolling or MuteProblems
+        or BeginRolling or StopRolling or MuteProblems or SetOptions or BeginShutdown or EndShutdown
         or MoveResource or SetMaintenance or BeginLeave or CancelLeave or SetShutdownPolicy or Thaw
         or ReleaseNode or ReplaceMachine or SetArmed or ApproveFencing or SwitchPower or JudgeDevice
         or BeginDrill or StopDrill or ScheduleDrill or UnscheduleDrill;
@@ -50,6 +51,12 @@ internal static class Submissions
     public static string? Refusal(
         ClusterState projected, LogCommand command, Observations seen, ManagerSettings settings) => command switch
         {
+            MuteProblems or SetOptions or BeginShutdown when !seen.LastSeenOutdated.IsEmpty =>
+                $"Upgrade AkkaHa on {string.Join(", ", seen.LastSeenOutdated)} before using this command.",
+            MoveResource or BeginRolling or BeginDrill when projected.Shutdown is not null =>
+                $"Nothing was changed: {BeginShutdown.InProgress}. To end that: akkaha cluster shutdown --cancel",
+            BeginShutdown c => ShutdownPlans.InputError(c),
+            EndShutdown c => ShutdownSteps.CancelRefusal(projected, seen) ?? ClusterStateMachine.Refusal(projected, c),
             AddResource c => NumberRefusal(projected, c.Definition, seen) ?? DiskRefusal(projected, c.Definition, seen)
                 ?? ClusterStateMachine.Refusal(projected, c),
             SetResource c => DiskRefusal(projected, c.Definition, seen) ?? TimeRefusal(c.Definition.Id, c.Until, seen)
@@ -62,8 +69,6 @@ internal static class Submissions
             BeginDrill c => DrillRefusals.Of(projected, c, seen, settings),
             ScheduleDrill c => DrillCalendar.Problem(c.Schedule) ?? ClusterStateMachine.Refusal(projected, c),
             SwitchPower c => PowerRequests.Refusal(projected, c, seen, settings),
-            MuteProblems when !seen.LastSeenOutdated.IsEmpty =>
-                $"Upgrade AkkaHa on {string.Join(", ", seen.LastSeenOutdated)} before muting problems.",
             MuteProblems c => c.InputError ?? ClusterStateMachine.Refusal(projected, c),
             _ => ClusterStateMachine.Refusal(projected, command),
         };
@@ -138,6 +143,7 @@ internal static class Submissions
             return ([], $"{given.Describe()} is not an operator command");
         var command = given switch
         {
+            BeginShutdown shutdown => ShutdownPlans.Complete(projected, shutdown, seen, settings.StopTimeout),
             BeginRolling rolling => RollingChecks.Complete(projected, rolling, seen),
             BeginDrill drill => drill with { At = seen.Clock, IsScheduled = false },
             SetArmed { Armed: true } arming => arming with { Unwatched = Unwatched(projected, seen), AsksTwice = true },

@@ -4,6 +4,7 @@ using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Maintenance;
 
 namespace AkkaHa.Core.Decisions.Guard;
 
@@ -39,6 +40,9 @@ internal static class StartPermits
         var isOrdered = guest.Migration is { Phase: MigrationPhase.Preparing } move && move.Target.Boot == request.Boot;
         if (request.IsMigration && isOrdered)
             return Listed(committed, id)?.Migration == guest.Migration ? new([]) : Wait($"{id} is being migrated.");
+
+        if (projected.Shutdown is not null)
+            return Refuse($"{id} must stay off: {BeginShutdown.InProgress}. See: akkaha status");
 
         var refusal = request.IsMigration
             ? MigrationRefusal(projected, guest, node, seen, settings)

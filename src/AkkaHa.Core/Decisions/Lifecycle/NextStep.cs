@@ -26,6 +26,11 @@ internal static class NextStep
         var answer = view?.Report?.Of(resource.Id) is { } guest && guest.Token >= resource.Token ? guest : null;
         return resource.Actual switch
         {
+            // In a cluster shutdown the nodes stop their guests without orders.
+            ActualState.Started when state.Shutdown is not null && answer is { State: GuestState.Stopped } =>
+                Release(ReleaseCause.Stopped),
+            ActualState.Starting when state.Shutdown is not null && owner is not null => new OrderStop(resource.Id),
+
             // Released without a stop order, so that the history says who shut it down.
             ActualState.Started when answer is { IsShutDown: true } && resource.Requested == RequestedState.Stopped =>
                 Release(ReleaseCause.Stopped),

@@ -2,6 +2,7 @@ using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Maintenance;
 
 namespace AkkaHa.Core.Decisions.Moves;
 
@@ -67,6 +68,9 @@ internal sealed class MigrationSteps
         if (_resource.Requested == RequestedState.Stopped
             || (_resource.Requested != RequestedState.Started && _target.Answer is not { State: GuestState.Incoming }))
             return Abort($"its requested state is {_resource.Requested.Word()}");
+        if (_state.Shutdown is not null)
+            return Abort(BeginShutdown.InProgress);
+
         // When armed, HA declares the node lost, which aborts the migration.
         if (!_state.IsArmed && !_seen.Members.Contains(_target.Session.Node))
             return Abort($"{_target.Session.Node} is unreachable");

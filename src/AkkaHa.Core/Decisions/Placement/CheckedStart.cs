@@ -27,6 +27,12 @@ internal sealed class CheckedStart
     /// <summary>What the CRM proposes for it now.</summary>
     public LogCommand? Command { get; init; }
 
+    /// <summary>The expendable guests that stop for it, and for no earlier guest.</summary>
+    public ImmutableArray<ResourceId> Displaced { get; init; } = [];
+
+    public IEnumerable<LogCommand> Commands =>
+        Command is { } own ? [own] : Displaced.Select(id => new OrderStop(id) { YieldsTo = Guest.Id });
+
     /// <summary>Why each node was chosen or rejected. Set in a full check, for guests that need a node.</summary>
     public PlacementDecision? Placement { get; init; }
 }

@@ -74,6 +74,10 @@ internal static class Explain
             yield return $"started after {string.Join(", ", definition.After)}";
         if (PlatformStartup.OrderOf(definition) is { } order)
             yield return FormattableString.Invariant($"boot order {order}");
+        if (definition.Priority != 0)
+            yield return FormattableString.Invariant($"priority {definition.Priority}");
+        if (definition.IsExpendable)
+            yield return "expendable: it yields its room to other guests in a recovery";
         if (!resource.FailedNodes.IsEmpty)
             yield return $"its start failed on {string.Join(", ", resource.FailedNodes)}";
     }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Maintenance;
 
 namespace AkkaHa.Core.Decisions.Placement;
 
@@ -9,7 +10,11 @@ namespace AkkaHa.Core.Decisions.Placement;
 /// <param name="Id">The guest.</param>
 /// <param name="Target">The node; null if it cannot fail over.</param>
 /// <param name="Problem">Why it cannot; otherwise empty.</param>
-public sealed record FailoverTarget(ResourceId Id, NodeName? Target, string Problem = "");
+public sealed record FailoverTarget(ResourceId Id, NodeName? Target, string Problem = "")
+{
+    /// <summary>The expendable guests that would be shut down for it.</summary>
+    internal ImmutableList<ResourceId> Displaced { get; init; } = [];
+}
 
 /// <summary>
 /// Places the guests of each node as if that node had failed (N+1). Unlike <see cref="WhatIf"/> it does not replay the
@@ -18,7 +23,7 @@ public sealed record FailoverTarget(ResourceId Id, NodeName? Target, string Prob
 internal static class FailoverForecast
 {
     // A reason names every node, so thousands of them would not fit into a message.
-    private const int MostExplained = 50;
+    public const int MostExplained = 50;
 
     /// <summary>The forecast for operators, which also considers quorum and fencing.</summary>
     public static ImmutableList<FailoverTarget> Explained(
@@ -37,6 +42,8 @@ internal static class FailoverForecast
         {
             if (!state.IsArmed)
                 return "the cluster is disarmed";
+            if (state.Shutdown is not null)
+                return BeginShutdown.InProgress;
             if (state.Configuration?.IsMajority(seen.Reached.Except(silent).Remove(node.Name)) != true)
                 return $"the cluster would lose quorum without {node.Name}";
             return node.Terms.IsArmed ? null : FencingObstacle(node.Name, fenceLevels[node.Name], seen);
@@ -45,19 +52,25 @@ internal static class FailoverForecast
 
     public static IEnumerable<FailoverTarget> Of(ClusterState state, PlacementRound current, int explained = 0)
     {
+        var expendable = RoomFinder.ExpendableIn(state);
         var running = state.Resources.Values.Where(r => r is { IsWanted: true, Owner: not null, Actual: not ActualState.Error });
         foreach (var node in running.GroupBy(guest => guest.Owner!.Value.Node))
         {
-            var guests = node.Select(guest => guest.Evidence.Assuming([]) with { Owner = null })
-                .OrderBy(guest => PlacementPriority.Of(state, guest)).ToList();
+            var down = node.Select(guest => guest.Evidence.Assuming([]) with { Owner = null });
+            var guests = PlacementPriority.ByImportance(state, down).ToList();
             var tied = guests.Where(guest => !state.Affinity.UnitOf(guest.Id).IsEmpty);
             var round = current.Fork(tied.Aggregate(state, (next, guest) => next.With(guest)), failed: node.Key);
+            var finder = new RoomFinder(round, expendable);
             foreach (var guest in guests)
             {
-                var target = round.Best(guest, out _)?.Name;
-                if (target is { } name)
-                    round.Reserve(guest, name);
-                yield return new(guest.Id, target, target is null ? Problem(round, guest, node.Key, explained-- > 0) : "");
+                if ((finder.Free(guest) ?? finder.Displace(guest)) is not { } room)
+                {
+                    yield return new(guest.Id, null, Problem(round, guest, node.Key, explained-- > 0));
+                    continue;
+                }
+
+                round.Reserve(guest, room.Slot.Name);
+                yield return new(guest.Id, room.Slot.Name) { Displaced = [.. room.Yielding.Select(other => other.Id)] };
             }
         }
     }

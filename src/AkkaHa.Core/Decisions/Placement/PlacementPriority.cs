@@ -4,9 +4,10 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Placement;
 
 /// <summary>
-/// The order of placement: by boot order, then fewest eligible nodes, then most memory, then lowest ID.
+/// The order of placement: by boot order, importance, fewest eligible nodes, most memory, then ID.
 /// </summary>
-internal readonly record struct PlacementPriority(int BootOrder, int Nodes, int MemoryMib, ResourceId Id)
+internal readonly record struct PlacementPriority(
+    int BootOrder, long Importance, int Nodes, int MemoryMib, ResourceId Id)
     : IComparable<PlacementPriority>
 {
     /// <summary>The resources that wait for a node. A heap, since usually only a few of many are dequeued.</summary>
@@ -22,9 +23,15 @@ internal readonly record struct PlacementPriority(int BootOrder, int Nodes, int 
         return new PriorityQueue<ResourceRecord, PlacementPriority>(waiting);
     }
 
+    /// <summary>The order in which guests get room. It differs from the order in which they start.</summary>
+    public static IEnumerable<ResourceRecord> ByImportance(ClusterState state, IEnumerable<ResourceRecord> guests) =>
+        guests.OrderByDescending(guest => guest.Definition.Importance).ThenBy(guest => Of(state, guest));
+
     public int CompareTo(PlacementPriority other)
     {
         var order = BootOrder.CompareTo(other.BootOrder);
+        if (order == 0)
+            order = other.Importance.CompareTo(Importance);
         if (order == 0)
             order = Nodes.CompareTo(other.Nodes);
         if (order == 0)
@@ -34,6 +41,7 @@ internal readonly record struct PlacementPriority(int BootOrder, int Nodes, int 
 
     public static PlacementPriority Of(ClusterState state, ResourceRecord resource) => new(
         PlatformStartup.OrderOf(resource.Definition) ?? int.MaxValue,
+        resource.Definition.Importance,
         state.GroupOf(resource.Definition) is { Restricted: true } group ? group.Nodes.Count : int.MaxValue,
         resource.Definition.MemoryMib,
         resource.Id);

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.MayRun;
@@ -205,6 +206,17 @@ internal sealed partial class PlacementRound
         return Check(guest, slot, view, group) is Obstacle.None or Obstacle.Together
             && TakesUnit(guest, slot, view)
             && view.SoftOn(slot.Index) <= view.SoftOn(current.Index);
+    }
+
+    /// <summary>The room that a guest would have on a node once others have stopped there; null for none.</summary>
+    internal Room? RoomWithout(ResourceRecord guest, NodeName node, ImmutableList<ResourceRecord> stopped)
+    {
+        var (slot, view, group) = (_byName[node], ViewOf(guest), _state.GroupOf(guest.Definition));
+        stopped.ForEach(other => slot.Add(other.Definition, -1));
+        var fits = Check(guest, slot, view, group) == Obstacle.None;
+        var room = fits ? new Room(slot, RankOf(guest, slot, view, group), stopped) : null;
+        stopped.ForEach(other => slot.Add(other.Definition));
+        return room;
     }
 
     internal bool TakesLive(ResourceRecord guest, NodeName node) => DriverFit.LiveRefusal(guest, _byName[node].Report) is null;

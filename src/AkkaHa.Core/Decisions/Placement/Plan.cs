@@ -3,6 +3,7 @@ using AkkaHa.Core.Decisions.Audit;
 using AkkaHa.Core.Decisions.Starts;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Placement;
@@ -16,8 +17,10 @@ public sealed class Plan
     private readonly StartCheck _check;
     private readonly PlacementRound _round;
     private readonly StartGate _gate;
+    private readonly HashSet<ResourceId> _displaced = [];
     private readonly int _startsPerNode;
     private readonly bool _isFull;
+    private Dictionary<ResourceId, RoomClaim> _claims = [];
 
     private Plan(StartCheck check, ClusterState state, Observations seen, PlacementSettings settings, bool isFull)
     {
@@ -33,9 +36,9 @@ public sealed class Plan
         ClusterState state, Observations seen, PlacementSettings settings) =>
         Check(state, seen, settings).Select(verdict => verdict.Placement).OfType<PlacementDecision>();
 
-    /// <summary>The starts and adoptions that are due.</summary>
+    /// <summary>The starts and adoptions that are due, and the stops that make room for them.</summary>
     public static IEnumerable<LogCommand> Starts(ClusterState state, Observations seen, PlacementSettings settings) =>
-        Check(state, seen, settings, isFull: false).Select(verdict => verdict.Command).OfType<LogCommand>();
+        Check(state, seen, settings, isFull: false).SelectMany(verdict => verdict.Commands);
 
     /// <summary>
     /// A verdict for each guest that needs a node or has a blocker. Unless <paramref name="isFull"/> is set, it skips
@@ -64,6 +67,7 @@ public sealed class Plan
                 plan._round.Reserve(guest, copy.Node.Name, starts: false);
         }
 
+        plan._claims = RoomClaims.Reserve(state, seen, check, plan._round, isFull);
         while ((isFull || plan._round.TakesStarts) && waiting.TryDequeue(out var guest, out _))
         {
             if (plan.Judge(guest) is { } verdict)
@@ -73,7 +77,8 @@ public sealed class Plan
 
     private CheckedStart? Judge(ResourceRecord guest)
     {
-        var placement = _isFull ? _round.Choose(guest) : null;
+        var claim = _claims.GetValueOrDefault(guest.Id);
+        var placement = _isFull ? claim?.Placement ?? _round.Choose(guest) : null;
         var copies = Copies.ManualAdoptions(guest, _check.Nodes);
         var early = _check.BeforePlacement(guest);
         if (copies.Count > 0)
@@ -84,7 +89,11 @@ public sealed class Plan
 
         if (early.Any())
             return _isFull ? new(guest, [.. early]) { Placement = placement } : null;
-        if (_round.Best(guest, out var rank) is not { } slot)
+        if (claim is { Room.Yielding.IsEmpty: false })
+            return AwaitRoom(guest, claim);
+
+        var rank = claim?.Room.Rank ?? default;
+        if ((claim?.Room.Slot ?? _round.Best(guest, out rank)) is not { } slot)
         {
             return placement is null
                 ? null
@@ -114,6 +123,18 @@ public sealed class Plan
             Placement = placement,
             Probes = [.. blockers.Where(blocker => blocker.IsProbeDue)],
             Command = CommandFor(guest, blockers, slot, rank),
+        };
+    }
+
+    private CheckedStart AwaitRoom(ResourceRecord guest, RoomClaim claim)
+    {
+        _gate.Hold(guest);
+        var (slot, _, yielding) = claim.Room;
+        var names = string.Join(", ", yielding.Select(other => GuestTitles.Of(other.Definition)));
+        return new(guest, [new(BlockerKind.RoomPending, guest.Id, slot.Name) { Detail = names }])
+        {
+            Placement = claim.Placement,
+            Displaced = [.. yielding.Select(other => other.Id).Where(_displaced.Add)],
         };
     }
 

@@ -6,7 +6,10 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions.Placement;
 
 /// <summary>Where a resource of a failed node would go. <c>From</c> is null if it already waits for a node.</summary>
-internal sealed record PlannedMove(ResourceId Resource, NodeName? From, PlacementDecision Decision);
+internal sealed record PlannedMove(ResourceId Resource, NodeName? From, PlacementDecision Decision)
+{
+    public ImmutableArray<ResourceId> Displaced { get; init; } = [];
+}
 
 /// <summary>
 /// What would happen if nodes failed now. The moves include guests that fit nowhere. Without quorum nothing starts.
@@ -28,7 +31,7 @@ internal static class WhatIf
             let before = state.Resources[verdict.Guest.Id]
             // One that already waits for another node's proof is not affected by this failure.
             where verdict.Placement is not null || before.Actual != ActualState.Fence
-            select new PlannedMove(before.Id, before.Owner?.Node, Outcome(verdict));
+            select new PlannedMove(before.Id, before.Owner?.Node, Outcome(verdict)) { Displaced = verdict.Displaced };
         return new FailurePlan(state.Configuration?.IsMajority(left.Reached) == true, [.. moves]);
     }
 
@@ -43,7 +46,7 @@ internal static class WhatIf
             : lost;
     }
 
-    private static ClusterState Apply(ClusterState state, LogCommand command) =>
+    public static ClusterState Apply(ClusterState state, LogCommand command) =>
         ClusterStateMachine.Apply(state, new LogEntry(state.AppliedIndex + 1, Epoch.None, command)).State;
 
     // Members that are asked for a guest, and report no copy of it now, will answer that they have none.

@@ -17,6 +17,7 @@ internal static class ClusterProblems
     /// <summary>Without a CRM there are no observations, and only the problems in the log are found.</summary>
     public static IEnumerable<Problem> Of(ClusterState state, Observations? seen) =>
     [
+        .. ShutdownSteps.Problems(state),
         .. FalseProofs.Problems(state),
         .. DistrustedDevices.Problems(state),
         .. Disarming.Problems(state, seen),

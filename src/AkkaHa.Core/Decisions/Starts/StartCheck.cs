@@ -31,6 +31,8 @@ internal sealed class StartCheck(ClusterState state, Observations seen)
             yield break;
         if (!state.IsArmed)
             yield return new(BlockerKind.Disarmed, guest.Id);
+        if (state.Shutdown is not null)
+            yield return new(BlockerKind.ClusterShutdown, guest.Id);
         if (guest.Actual == ActualState.Frozen)
             yield return new(BlockerKind.Frozen, guest.Id, guest.LastNode) { Detail = guest.Reason ?? "it is frozen" };
         if (guest.Actual != ActualState.Fence)

@@ -25,6 +25,16 @@ public sealed record FoundGuest(string Name, ResourceDefinition Definition)
     /// <summary>Why it cannot be adopted as it is, with the remedy; null if it can.</summary>
     public string? Obstacle { get; init; }
 
+    /// <summary>Why automatic protection leaves it alone, as a sentence; null if it does not.</summary>
+    internal string? Exemption { get; init; }
+
+    /// <summary>The lowest id whose number is not taken. It takes that number.</summary>
+    internal static ResourceId TakeFreeId(HashSet<int> taken)
+    {
+        const int FirstNumber = 100;
+        return ResourceId.Vm(Enumerable.Range(FirstNumber, taken.Count + 1).First(taken.Add));
+    }
+
     /// <summary>The id in a hypervisor's guest name, such as <c>vm-100</c> or <c>100</c>.</summary>
     public static ResourceId? IdOf(string name) =>
         ResourceId.TryParse(name.Replace('-', ':'), out var id) || ResourceId.TryParse("vm:" + name, out id)

@@ -133,6 +133,15 @@ public sealed record ResourceDefinition(
     /// <summary>What follows a clean shutdown that AkkaHa did not order.</summary>
     public GuestShutdownPolicy OnShutdown { get; init; }
 
+    /// <summary>When room is short, guests with a higher priority get it first.</summary>
+    public int Priority { get; init; }
+
+    /// <summary>Whether it is shut down when a guest that is not expendable needs its room to recover.</summary>
+    public bool IsExpendable { get; init; }
+
+    /// <summary>Its priority, with all expendable guests below all others.</summary>
+    internal long Importance => Priority - (IsExpendable ? 1L << 32 : 0);
+
     /// <summary>Its health check; null for none.</summary>
     public HealthCheck? Health { get; init; }
 

@@ -31,6 +31,10 @@ internal static class ProblemKinds
         "disarmed", Warning, ProblemScope.Cluster, "HA takes no action.")
     { Alert = new(Planned) });
 
+    public static ProblemKind ClusterShutdown { get; } = Add(new(
+        "cluster-shutdown", Warning, ProblemScope.Cluster, "All guests are kept off. Other problems raise no alert.")
+    { Alert = None });
+
     public static ProblemKind NoFencing { get; } = Add(new(
         "no-fencing", Warning, ProblemScope.Cluster, "Nothing can prove some nodes off."));
 
@@ -169,6 +173,9 @@ internal static class ProblemKinds
     public static ProblemKind GuestIgnored { get; } = Add(new(
         "guest-ignored", Warning, ProblemScope.Guest, "HA does not keep it running.")
     { Alert = None });
+
+    public static ProblemKind GuestUnprotected { get; } = Add(new(
+        "guest-unprotected", Warning, ProblemScope.Guest, "Automatic protection cannot add it."));
 
     public static ProblemKind NoFailover { get; } = Add(new(
         "no-failover", Warning, ProblemScope.Guest, "No other node can run it as it is defined now.")

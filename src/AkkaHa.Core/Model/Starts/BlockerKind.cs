@@ -71,6 +71,12 @@ public enum BlockerKind
 
     /// <summary>The platform works on the guest, or has locked it: a clone, backup, disk move or mount.</summary>
     PlatformOperation,
+
+    /// <summary>The whole cluster is being shut down.</summary>
+    ClusterShutdown,
+
+    /// <summary>Expendable guests are shutting down to make room for it.</summary>
+    RoomPending,
 }
 
 /// <summary>What the CRM can do by itself to clear a blocker.</summary>

@@ -36,6 +36,8 @@ public sealed record StartBlocker(BlockerKind Kind, ResourceId Guest, NodeName? 
     public string Text => Kind switch
     {
         BlockerKind.Disarmed => "the cluster is disarmed",
+        BlockerKind.ClusterShutdown => "it stays off until the hosts have returned from the cluster shutdown",
+        BlockerKind.RoomPending => $"waits for expendable guests on {Host} to shut down: {Detail}",
         BlockerKind.MigratedAway =>
             $"it was migrated away from {Host} manually, and no node runs it. It may run outside the cluster",
         BlockerKind.FencePending => $"waits for a proof that {Host} is off",
@@ -62,6 +64,7 @@ public sealed record StartBlocker(BlockerKind Kind, ResourceId Guest, NodeName? 
     public string? Remedy => Kind switch
     {
         BlockerKind.Disarmed => "akkaha arm",
+        BlockerKind.ClusterShutdown => "to start it now: akkaha cluster shutdown --cancel",
         BlockerKind.Error => $"fix the cause, then: akkaha clear {Guest}",
         BlockerKind.MigratedAway =>
             $"if it does: akkaha remove {Guest}; if it is off or back on a node: akkaha clear {Guest}",

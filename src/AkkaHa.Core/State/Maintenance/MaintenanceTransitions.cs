@@ -88,7 +88,8 @@ internal static class MaintenanceTransitions
 
     /// <summary>After an ordered stop: holds the resource if its node leaves under the <c>Freeze</c> policy.</summary>
     public static ResourceRecord Stopped(ClusterState state, ResourceRecord resource, NodeName node) =>
-        resource.Actual == ActualState.Recovery && state.Nodes[node].Leaving is { Policy: ShutdownPolicy.Freeze }
+        resource.Actual == ActualState.Recovery && state.Shutdown is null
+        && state.Nodes[node].Leaving is { Policy: ShutdownPolicy.Freeze }
             ? resource with
             {
                 Actual = ActualState.Frozen,

@@ -123,7 +123,7 @@ internal static class MoveTransitions
         };
     }
 
-    /// <summary>Continues a migration with a node's new session, which still reports the guest.</summary>
+    /// <summary>Continues a migration with a node's new session.</summary>
     public static ResourceRecord Rejoined(ResourceRecord resource, Session session)
     {
         var migration = resource.Migration!;

@@ -23,6 +23,9 @@ public sealed record RemoveResource(ResourceId Id) : LogCommand
 {
     /// <summary>Whether to remove it from rules and dependencies, which otherwise block the removal.</summary>
     public bool Purge { get; init; }
+
+    /// <summary>Whether automatic protection leaves the guest alone from now on.</summary>
+    internal bool OptsOut { get; init; }
 }
 
 /// <summary>Sets a resource's requested state.</summary>

@@ -46,7 +46,8 @@ internal static class OperatorTransitions
             RequestEnd = null,
         };
         added = added.Owner is null ? added with { Actual = MayRunTransitions.UnorderedState(state, added) } : added;
-        return RuleTransitions.Checked(state, state.With(added), [id], id.ToString());
+        var next = state.With(added) with { OptedOut = state.OptedOut.Remove(definition.Uuid) };
+        return RuleTransitions.Checked(state, next, [id], id.ToString());
     }
 
     public static Applied Apply(ClusterState state, RemoveResource command)
@@ -75,6 +76,8 @@ internal static class OperatorTransitions
             {
                 Definition = dependent.Definition with { After = dependent.Definition.After.Remove(command.Id) },
             });
+        if (command.OptsOut)
+            state = state with { OptedOut = state.OptedOut.Add(resource.Definition.Uuid) };
         var removed = resource with { Removed = true, Requested = RequestedState.Ignored, RequestEnd = null };
         // A removed resource's error cannot be cleared, so the tombstone goes back to waiting for its last answer.
         return MayRunTransitions.Store(state, removed.Actual == ActualState.Error ? OutOfError(state, removed) : removed);

@@ -29,6 +29,9 @@ public sealed record OrderStop(ResourceId Id) : LogCommand
 {
     /// <summary>Whether the guest was already stopped by an order, and has been started there since.</summary>
     public bool IsAgain { get; init; }
+
+    /// <summary>The guest that needs the room of this expendable one; otherwise null.</summary>
+    internal ResourceId? YieldsTo { get; init; }
 }
 
 /// <summary>Why a guest no longer runs on a node.</summary>

@@ -78,6 +78,9 @@ internal static class ResourceTransitions
             : state.With(state.Resources[command.Id] with
             {
                 Actual = ActualState.Stopping,
+                Reason = command.YieldsTo is { } other
+                    ? $"shut down to make room for {other}"
+                    : state.Resources[command.Id].Reason,
                 AwaySince = null,
                 Token = entry.Token,
             });

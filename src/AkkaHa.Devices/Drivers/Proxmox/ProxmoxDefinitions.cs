@@ -190,6 +190,9 @@ internal sealed class ProxmoxDefinitions(
             HasId = true,
             IsOff = new ProxmoxProcesses(cluster.Host).Find(id) is null,
             Changes = [.. changes],
+            Exemption = view.IsHaManaged(id) ? "ha-manager manages it."
+                : !IsIdle(config, view) ? "Proxmox is working on it, as during a clone, backup or restore."
+                : ProxmoxExemptions.Of(config.Keys),
             Obstacle = view.IsHaManaged(id)
                 ? $"ha-manager manages it. Run 'akkaha proxmox switch-over', or first 'ha-manager remove {id}'."
                 : config.Lock is { } held ? $"Proxmox has locked it ({held}). Try again when that has ended."

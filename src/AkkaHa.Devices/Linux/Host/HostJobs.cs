@@ -20,6 +20,9 @@ public interface IHostJobs
 public sealed record MaintenanceSettings(
     ImmutableSortedDictionary<string, ImmutableList<string>> Commands, ImmutableList<string> Reboot)
 {
+    /// <summary>Ends a cluster shutdown on this host; empty if that is not allowed.</summary>
+    internal ImmutableList<string> PowerOff { get; init; } = [];
+
     /// <summary>Nothing may run.</summary>
     public static MaintenanceSettings None { get; } = new(ImmutableSortedDictionary<string, ImmutableList<string>>.Empty, []);
 }

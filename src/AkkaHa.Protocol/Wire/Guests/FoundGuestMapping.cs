@@ -71,6 +71,7 @@ internal static class FoundGuestMapping
             Definition = guest.Definition.ToWire(),
             HasId = guest.HasId,
             Partial = guest.IsPartial,
+            Exemption = guest.Exemption ?? "",
             Losses = { guest.Losses },
         };
         wire.Off = guest.IsOff;
@@ -85,6 +86,7 @@ internal static class FoundGuestMapping
         HasId = wire.HasId,
         IsPartial = wire.Partial,
         IsOff = wire.Off,
+        Exemption = wire.Exemption.Length > 0 ? wire.Exemption : null,
         Changes = [.. wire.Changes],
         Losses = [.. wire.Losses],
         Obstacle = wire.HasObstacle ? wire.Obstacle : null,

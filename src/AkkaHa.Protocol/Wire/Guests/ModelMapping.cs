@@ -80,6 +80,8 @@ internal static class ModelMapping
             OnShutdown = (int)definition.OnShutdown,
             Health = definition.Health.ToWire(),
             Canary = definition.IsCanary,
+            Priority = definition.Priority,
+            Expendable = definition.IsExpendable,
         };
         if (definition.Failback is { } failback)
             wire.Failback = failback;
@@ -118,6 +120,8 @@ internal static class ModelMapping
                     : TimeSpan.FromMinutes(5),
                 Rto = TimeMapping.Duration(wire.HasRtoTicks, wire.RtoTicks),
                 StartTimeout = TimeMapping.Duration(wire.HasStartTimeoutTicks, wire.StartTimeoutTicks),
+                Priority = wire.Priority,
+                IsExpendable = wire.Expendable,
                 StopTimeout = TimeMapping.Duration(wire.HasStopTimeoutTicks, wire.StopTimeoutTicks),
                 OnStopFailure = Enum<StopFailurePolicy>(wire.OnStopFailure),
                 Hardware = wire.Hardware.FromWire(),

@@ -81,11 +81,19 @@ internal static class LoadMapping
 
     private static BalanceMove Read(BalanceMovePb w) => new([.. w.Guests.Select(ResourceId.Parse)], new(w.From), new(w.To));
 
-    private static FailoverTargetPb Write(FailoverTarget m) =>
-        new() { Id = m.Id.ToString(), Target = m.Target?.Value ?? "", Problem = m.Problem };
+    private static FailoverTargetPb Write(FailoverTarget m) => new()
+    {
+        Id = m.Id.ToString(),
+        Target = m.Target?.Value ?? "",
+        Problem = m.Problem,
+        Displaced = { m.Displaced.Select(id => $"{id}") },
+    };
 
     private static FailoverTarget Read(FailoverTargetPb w) =>
-        new(ResourceId.Parse(w.Id), ModelMapping.NodeOrNull(w.Target), w.Problem);
+        new(ResourceId.Parse(w.Id), ModelMapping.NodeOrNull(w.Target), w.Problem)
+        {
+            Displaced = [.. w.Displaced.Select(ResourceId.Parse)],
+        };
 
     private static ReadinessPointPb Write(ReadinessPoint m) => new() { Name = m.Name, Problem = m.Problem ?? "", Remedy = m.Remedy };
 

@@ -88,7 +88,8 @@ internal static class PlacementQueryMapping
 
     public static PlanReplyPb ToWire(this PlanReply reply)
     {
-        var wire = new PlanReplyPb { KeepsQuorum = reply.KeepsQuorum };
+        var wire =
+            new PlanReplyPb { KeepsQuorum = reply.KeepsQuorum, Displaced = { reply.Displaced.Select(id => $"{id}") } };
         wire.Resources.AddRange(reply.Resources.Select(r => new PlannedResourcePb
         {
             Id = r.Id.ToString(),
@@ -104,5 +105,8 @@ internal static class PlacementQueryMapping
         [
             .. wire.Resources.Select(r => new PlannedResource(
                 ResourceId.Parse(r.Id), ModelMapping.NodeOrNull(r.From), ModelMapping.NodeOrNull(r.To), r.Why)),
-        ]);
+        ])
+    {
+        Displaced = [.. wire.Displaced.Select(ResourceId.Parse)],
+    };
 }

@@ -23,6 +23,9 @@ internal static class ClusterStateMapping
             Restored = state.WasRestored,
             ExemptsHosts = state.ExemptsHosts,
             NfsFailures = { state.NfsFailures },
+            Shutdown = ShutdownMapping.Write(state.Shutdown),
+            Options = OptionsMapping.Write(state.Options),
+            OptedOut = { state.OptedOut.Select(uuid => uuid.ToWire()) },
             Mutes = { state.Mutes.Select(ProblemMapping.Write) },
         };
         wire.Nodes.AddRange(state.Nodes.Values.Select(ToWire));
@@ -53,6 +56,9 @@ internal static class ClusterStateMapping
             WasRestored = wire.Restored,
             ExemptsHosts = wire.ExemptsHosts,
             NfsFailures = wire.NfsFailures.ToImmutableSortedDictionary(StringComparer.Ordinal),
+            Shutdown = ShutdownMapping.Read(wire.Shutdown),
+            Options = OptionsMapping.Read(wire.Options),
+            OptedOut = [.. wire.OptedOut.Select(ModelMapping.Uuid)],
             Mutes = [.. wire.Mutes.Select(ProblemMapping.Read)],
             Nodes = wire.Nodes.Select(FromWire).ToImmutableSortedDictionary(n => n.Name, n => n),
             Resources = wire.Resources.Select(r => r.FromWire()).ToImmutableSortedDictionary(r => r.Id, r => r),

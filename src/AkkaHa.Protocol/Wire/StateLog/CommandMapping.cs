@@ -1,6 +1,7 @@
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Maintenance;
 using AkkaHa.Core.State.Nodes;
 using AkkaHa.Protocol.Wire.Guests;
 using AkkaHa.Protocol.Wire.Nodes;
@@ -95,7 +96,8 @@ internal static class CommandMapping
         RemoveNode c => new LogCommandPb { RemoveNode = new RemoveNodePb { Node = c.Node.Value } },
         RecordIncident c => new LogCommandPb { RecordIncident = new RecordIncidentPb { Subject = c.Subject, Text = c.Text } },
         AddResource c => new LogCommandPb { AddResource = ResourceCommandMapping.ToWire(c) },
-        RemoveResource c => new LogCommandPb { RemoveResource = new RemoveResourcePb { Id = c.Id.ToString(), Purge = c.Purge } },
+        RemoveResource c =>
+            new LogCommandPb { RemoveResource = new() { Id = $"{c.Id}", Purge = c.Purge, OptsOut = c.OptsOut } },
         SetRequested c => new LogCommandPb { SetRequested = ResourceCommandMapping.ToWire(c) },
         SetResource c => new LogCommandPb { SetResource = ResourceCommandMapping.ToWire(c) },
         PlaceStart c => new LogCommandPb
@@ -104,7 +106,8 @@ internal static class CommandMapping
         },
         ConfirmHealthy c => new LogCommandPb { ConfirmStart = ResourceCommandMapping.ToWire(c) },
         ConfirmStart c => new LogCommandPb { ConfirmStart = ResourceCommandMapping.ToWire(c) },
-        OrderStop c => new LogCommandPb { OrderStop = new OrderStopPb { Id = c.Id.ToString(), Again = c.IsAgain } },
+        OrderStop c =>
+            new LogCommandPb { OrderStop = new() { Id = $"{c.Id}", Again = c.IsAgain, YieldsTo = $"{c.YieldsTo}" } },
         ReleaseGuest c => new LogCommandPb { ReleaseGuest = ResourceCommandMapping.ToWire(c) },
         ReleaseUnheard c => new LogCommandPb { ReleaseUnheard = ResourceCommandMapping.ToWire(c) },
         AdoptGuest c => new LogCommandPb
@@ -135,6 +138,9 @@ internal static class CommandMapping
         EnableExemptions => new LogCommandPb { EnableExemptions = new EnableExemptionsPb() },
         SetNfsClients c => new LogCommandPb { SetNfsClients = NfsMapping.Write(c) },
         SetNfsFailure c => new LogCommandPb { SetNfsFailure = NfsMapping.Write(c) },
+        BeginShutdown c => new LogCommandPb { BeginShutdown = ShutdownMapping.Write(c) },
+        EndShutdown c => new LogCommandPb { EndShutdown = new() { Cancelled = c.IsCancelled } },
+        SetOptions c => new LogCommandPb { SetOptions = OptionsMapping.WriteChange(c) },
         MuteProblems c => new LogCommandPb { MuteProblems = ProblemMapping.Write(c) },
         NoteDiskWriter c => new LogCommandPb
         {
@@ -241,15 +247,21 @@ internal static class CommandMapping
         LogCommandPb.CommandOneofCase.RemoveNode => new RemoveNode(ModelMapping.Node(wire.RemoveNode.Node)),
         LogCommandPb.CommandOneofCase.RecordIncident => new RecordIncident(wire.RecordIncident.Subject, wire.RecordIncident.Text),
         LogCommandPb.CommandOneofCase.AddResource => ResourceCommandMapping.FromWire(wire.AddResource),
-        LogCommandPb.CommandOneofCase.RemoveResource =>
-            new RemoveResource(ResourceId.Parse(wire.RemoveResource.Id)) { Purge = wire.RemoveResource.Purge },
+        LogCommandPb.CommandOneofCase.RemoveResource => new RemoveResource(ResourceId.Parse(wire.RemoveResource.Id))
+        {
+            Purge = wire.RemoveResource.Purge,
+            OptsOut = wire.RemoveResource.OptsOut,
+        },
         LogCommandPb.CommandOneofCase.SetRequested => ResourceCommandMapping.FromWire(wire.SetRequested),
         LogCommandPb.CommandOneofCase.SetResource => ResourceCommandMapping.FromWire(wire.SetResource),
         LogCommandPb.CommandOneofCase.PlaceStart => new PlaceStart(
             ResourceId.Parse(wire.PlaceStart.Id), wire.PlaceStart.Session.FromWire(), wire.PlaceStart.Why),
         LogCommandPb.CommandOneofCase.ConfirmStart => ResourceCommandMapping.FromWire(wire.ConfirmStart),
-        LogCommandPb.CommandOneofCase.OrderStop =>
-            new OrderStop(ResourceId.Parse(wire.OrderStop.Id)) { IsAgain = wire.OrderStop.Again },
+        LogCommandPb.CommandOneofCase.OrderStop => new OrderStop(ResourceId.Parse(wire.OrderStop.Id))
+        {
+            IsAgain = wire.OrderStop.Again,
+            YieldsTo = wire.OrderStop.YieldsTo is { Length: > 0 } other ? ResourceId.Parse(other) : null,
+        },
         LogCommandPb.CommandOneofCase.ReleaseGuest => ResourceCommandMapping.FromWire(wire.ReleaseGuest),
         LogCommandPb.CommandOneofCase.ReleaseUnheard => ResourceCommandMapping.FromWire(wire.ReleaseUnheard),
         LogCommandPb.CommandOneofCase.AdoptGuest => new AdoptGuest(
@@ -272,6 +284,9 @@ internal static class CommandMapping
         LogCommandPb.CommandOneofCase.EnableExemptions => new EnableExemptions(),
         LogCommandPb.CommandOneofCase.SetNfsClients => NfsMapping.Read(wire.SetNfsClients),
         LogCommandPb.CommandOneofCase.SetNfsFailure => NfsMapping.Read(wire.SetNfsFailure),
+        LogCommandPb.CommandOneofCase.BeginShutdown => ShutdownMapping.Read(wire.BeginShutdown)!,
+        LogCommandPb.CommandOneofCase.EndShutdown => new EndShutdown(wire.EndShutdown.Cancelled),
+        LogCommandPb.CommandOneofCase.SetOptions => OptionsMapping.ReadChange(wire.SetOptions),
         LogCommandPb.CommandOneofCase.MuteProblems => ProblemMapping.Read(wire.MuteProblems),
         LogCommandPb.CommandOneofCase.NoteDiskWriter =>
             new NoteDiskWriter(ResourceId.Parse(wire.NoteDiskWriter.Id), wire.NoteDiskWriter.Session.FromWire()),

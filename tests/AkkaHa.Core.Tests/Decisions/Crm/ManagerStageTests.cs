@@ -11,6 +11,6 @@ public sealed class ManagerStageTests
         string.Join(", ", Manager.Stages.Select(stage => stage.Name)));
 
     [Fact]
-    public void A_disarmed_cluster_only_finishes_hand_overs_and_keeps_records() =>
-        Assert.Equal(["hand-overs", "records"], Manager.DisarmedStages.Select(stage => stage.Name));
+    public void A_disarmed_cluster_only_finishes_hand_overs_keeps_records_and_shuts_down() =>
+        Assert.Equal(["hand-overs", "records", "shutdown"], Manager.DisarmedStages.Select(stage => stage.Name));
 }

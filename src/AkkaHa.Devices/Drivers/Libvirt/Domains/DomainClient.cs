@@ -1,4 +1,5 @@
 using System.Xml.Linq;
+using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 
@@ -21,6 +22,9 @@ internal sealed record LocalDomain(string Xml, DomainMarker? Marker, IReadOnlyLi
 
     /// <summary>Its <see cref="Devices.Drivers.Libvirt.Domains.RunningCpu"/>; null unless it runs.</summary>
     public string? Cpu { get; init; }
+
+    /// <inheritdoc cref="FoundGuest.Exemption" />
+    public string? Exemption { get; init; }
 
     public bool IsActive => LiveDevices is not null;
 }
@@ -64,11 +68,13 @@ internal sealed class DomainClient(Virsh virsh, TimeSpan timeout)
         var domain = DomainElements.Parse(persistent.Output);
         var running = info["Id"].Contains("-") ? null : DomainElements.Parse(live);
         var devices = running is null ? null : LiveChanges.Between(domain, running);
+        var (isPersistent, isRunning) = (info["Persistent"].Contains("yes"), info["State"].Contains("running"));
         return new LocalDomain(DomainMarker.Strip(persistent.Output), DomainMarker.Of(domain), devices)
         {
             Name = domain.DomainName(),
             Cpu = running is null ? null : await RunningCpu.ReadAsync(domain, running, this).ConfigureAwait(false),
-            IsPersistent = info["Persistent"].Contains("yes"),
+            IsPersistent = isPersistent,
+            Exemption = running is null ? null : DomainExemptions.Of(domain, running, isPersistent, isRunning),
             HasAutostart = info["Autostart"].Contains("enable"),
             HasManagedSave = info["Managed save"].Contains("yes"),
         };

@@ -79,6 +79,7 @@ internal sealed class DomainFinder(DomainClient client, LibvirtFiles files, Doma
                 {
                     HasId = id is not null,
                     IsOff = !local.IsActive,
+                    Exemption = local.Exemption,
                     Changes = [.. ChangesTo(local)],
                     Obstacle = SavedState(local) ?? guest.Driver!.BoundBecause,
                 };

@@ -1,0 +1,23 @@
+namespace AkkaHa.Client;
+
+/// <summary>The cluster's options.</summary>
+/// <param name="AdmissionControl">Whether changes must leave every guest a failover target.</param>
+/// <param name="AutoProtect">Whether running unmanaged guests are added automatically.</param>
+/// <param name="AutoProtectAfterSeconds">How long such a guest must have been running.</param>
+/// <param name="Unprotected">The running guests that automatic protection has not added.</param>
+public sealed record ClusterAutomation(
+    bool AdmissionControl, bool AutoProtect, double AutoProtectAfterSeconds, IReadOnlyList<UnprotectedGuest> Unprotected);
+
+/// <summary>A running guest that automatic protection has not added.</summary>
+/// <param name="Name">Its name in the hypervisor.</param>
+/// <param name="Node">Where it runs.</param>
+/// <param name="Status">waiting, exempt or unsuitable.</param>
+/// <param name="Reason">Why, as a sentence.</param>
+public sealed record UnprotectedGuest(string Name, string Node, string Status, string Reason);
+
+/// <summary>A change to the cluster's options. Omitted ones are kept.</summary>
+/// <param name="AdmissionControl">Whether changes must leave every guest a failover target.</param>
+/// <param name="AutoProtect">Whether running unmanaged guests are added automatically.</param>
+/// <param name="AutoProtectAfterSeconds">How long such a guest must have been running.</param>
+public sealed record AutomationChange(
+    bool? AdmissionControl = null, bool? AutoProtect = null, double? AutoProtectAfterSeconds = null);

@@ -1,0 +1,130 @@
+using System.Collections.Immutable;
+using AkkaHa.Core.Decisions.Placement;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
+using AkkaHa.Core.State;
+
+namespace AkkaHa.Core.Decisions.Crm;
+
+/// <summary>Why automatic protection has not added a running guest.</summary>
+internal enum SkipKind { Waiting, Exempt, Unsuitable }
+
+internal sealed record SkippedGuest(string Name, NodeName Node, SkipKind Kind, string Reason);
+
+/// <summary>
+/// Chooses the unmanaged guests that are added automatically. It remembers how long they have been running, and a new
+/// CRM counts from zero.
+/// </summary>
+internal sealed class AutoProtection
+{
+    // An attempt changes the guest's autostart or hookscript, and then changes it back.
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMinutes(10);
+
+    private sealed record Entry(NodeName Node, FoundGuest Guest, TimeSpan Since)
+    {
+        public (SkipKind Kind, string Reason) Status { get; init; } =
+            (SkipKind.Waiting, "It has not run long enough yet.");
+
+        public TimeSpan RetryAt { get; init; }
+    }
+
+    private SortedDictionary<Guid, Entry> _running = [];
+
+    public IEnumerable<SkippedGuest> Skipped =>
+        _running.Values.Select(
+            entry => new SkippedGuest(entry.Guest.Name, entry.Node, entry.Status.Kind, entry.Status.Reason));
+
+    public IEnumerable<Problem> Problems =>
+        from guest in Skipped
+        where guest.Kind == SkipKind.Unsuitable
+        let text = $"{guest.Name} on {guest.Node} cannot be protected. {guest.Reason}"
+        select new Problem(ProblemKinds.GuestUnprotected, guest.Name, text) { Node = guest.Node };
+
+    public static bool IsActive(ClusterState state) =>
+        state is { Options.AutoProtect: true, IsArmed: true, Shutdown: null };
+
+    public static TimeSpan ScanInterval(ClusterOptions options) =>
+        TimeSpan.FromSeconds(Math.Clamp(options.AutoProtectAfter.TotalSeconds / 5, 5, 60));
+
+    /// <summary>Takes the result of a scan, and returns the guests that the other nodes should check now.</summary>
+    public ImmutableList<AddResource> Scanned(
+        ClusterState state, IReadOnlyList<(NodeName Node, FoundGuest Guest)> found, TimeSpan now)
+    {
+        var managed =
+            state.Resources.Values.Where(guest => !guest.Removed).Select(guest => guest.Definition.Uuid).ToHashSet();
+        var (before, due) = (_running, new List<Entry>());
+        _running = [];
+        var running = found.Where(each => !each.Guest.IsOff).GroupBy(each => each.Guest.Definition.Uuid);
+        foreach (var copies in running.Where(copies => !managed.Contains(copies.Key)))
+        {
+            var (node, guest) = copies.First();
+            var entry = before.TryGetValue(copies.Key, out var known) && known.Status.Kind != SkipKind.Exempt
+                ? known with { Node = node, Guest = guest }
+                : new Entry(node, guest, now);
+            var isDue = now - entry.Since >= state.Options.AutoProtectAfter && now >= entry.RetryAt;
+            if (Exemption(state, guest) is { } exemption)
+                entry = entry with { Status = (SkipKind.Exempt, exemption) };
+            else if (isDue && Obstacle(guest, copies.Count()) is { } obstacle)
+                entry = entry with { Status = (SkipKind.Unsuitable, obstacle) };
+            else if (isDue)
+                due.Add(entry);
+            _running[copies.Key] = entry;
+        }
+
+        return Additions(state, due, found.Select(each => each.Guest));
+    }
+
+    /// <summary>Why a guest cannot be added after all, given what each host has found that it cannot run.</summary>
+    public static string? Refusal(
+        ClusterState state, AddResource add, IEnumerable<(NodeName Node, string? Problem)> checks, Observations seen,
+        PlacementSettings settings)
+    {
+        var others = checks.Where(check => check.Node != add.Node).ToList();
+        if (others.TrueForAll(check => check.Problem is not null))
+            return string.Join(
+                "; ", others.Select(c => $"{c.Node}: {c.Problem}").Prepend("No other node can run it")) + ".";
+        return AdmissionControl.Shortage(state, [add], seen, settings) is { } shortage
+            ? $"Admission control refuses it: {shortage}."
+            : null;
+    }
+
+    /// <summary>Notes the result of an attempt: null if the guest was added, or else the reason.</summary>
+    public void Attempted(AddResource add, string? refusal, TimeSpan now)
+    {
+        if (_running.Remove(add.Definition.Uuid, out var entry) && refusal is not null)
+            _running[add.Definition.Uuid] =
+                entry with { Status = (SkipKind.Unsuitable, refusal), RetryAt = now + RetryPause };
+    }
+
+    private static ImmutableList<AddResource> Additions(
+        ClusterState state, List<Entry> due, IEnumerable<FoundGuest> found)
+    {
+        var taken = found.Where(guest => guest.HasId).Select(guest => guest.Definition.Id).Concat(state.Resources.Keys)
+            .Select(id => id.Number).ToHashSet();
+        return
+        [
+            .. from entry in due
+               let id = entry.Guest.HasId ? entry.Guest.Definition.Id : FoundGuest.TakeFreeId(taken)
+               select new AddResource(
+                   entry.Guest.Definition with { Id = id }, RequestedState.Started) { Node = entry.Node },
+        ];
+    }
+
+    private static string? Exemption(ClusterState state, FoundGuest guest)
+    {
+        // Earlier versions kept only a tombstone.
+        var wasRemoved = state.OptedOut.Contains(guest.Definition.Uuid)
+            || state.Resources.GetValueOrDefault(guest.Definition.Id)?.Definition.Uuid == guest.Definition.Uuid;
+        return wasRemoved ? "It was removed with 'akkaha remove'." : guest.Exemption;
+    }
+
+    private static string? Obstacle(FoundGuest guest, int copies) => guest switch
+    {
+        _ when copies > 1 => "It runs on several nodes.",
+        { Obstacle: { } obstacle } => obstacle,
+        { Definition.Driver.AcceptsDataLoss: true } =>
+            $"A failover would lose its latest writes. To accept that: akkaha add {guest.Definition.Id} --replicated",
+        { Losses.IsEmpty: false } => $"At its next start it would lose: {string.Join(", ", guest.Losses)}.",
+        _ => null,
+    };
+}

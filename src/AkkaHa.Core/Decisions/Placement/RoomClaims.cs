@@ -1,0 +1,59 @@
+using AkkaHa.Core.Decisions.Starts;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
+
+namespace AkkaHa.Core.Decisions.Placement;
+
+/// <summary>A guest's reserved room, and in a full check the reasons for each node.</summary>
+internal sealed record RoomClaim(Room Room, PlacementDecision? Placement);
+
+/// <summary>
+/// Reserves room for the more important guests, before all are placed in boot order. A guest that starts late, or
+/// still waits for an answer, would otherwise find its room taken.
+/// </summary>
+internal static class RoomClaims
+{
+    // The proofs for two failed nodes arrive seconds apart. One that needs an operator must not keep others down.
+    private static readonly TimeSpan ProofWait = TimeSpan.FromSeconds(30);
+
+    public static Dictionary<ResourceId, RoomClaim> Reserve(
+        ClusterState state, Observations seen, StartCheck check, PlacementRound round, bool isFull)
+    {
+        Dictionary<ResourceId, RoomClaim> claims = [];
+        if (state.Resources.Values.All(guest => guest.Definition.Importance == 0))
+            return claims;
+
+        var down = state.Resources.Values.Where(guest => NeedsRoom(guest, seen) && !check.Nodes.Alive(guest.Id).Any());
+        var finder = new RoomFinder(round, RoomFinder.ExpendableIn(state));
+        foreach (var guest in PlacementPriority.ByImportance(state, down))
+        {
+            var blockers = check.BeforePlacement(guest).ToList();
+            if (guest.Actual == ActualState.Recovery && blockers.Exists(NeedsOperator))
+                continue;
+
+            var placeable = blockers.Count == 0 ? guest : guest.Evidence.Assuming([]) with { Owner = null };
+            bool MayDisplace() =>
+                blockers.Count == 0 && !guest.IsNewlyWanted && !check.BeforeStart(guest).Any(NeedsOperator);
+            if ((finder.Free(placeable) ?? (MayDisplace() ? finder.Displace(guest) : null)) is not { } room)
+                continue;
+
+            claims[guest.Id] = new(room, isFull ? Explained(round.Choose(guest), room) : null);
+            round.Reserve(placeable, room.Slot.Name, starts: false);
+        }
+
+        return claims;
+    }
+
+    private static bool NeedsRoom(ResourceRecord guest, Observations seen) => guest.IsWanted && guest.Actual switch
+    {
+        ActualState.Fence => (seen.Clock - guest.AwaySince)?.Duration() < ProofWait,
+        var actual => actual == ActualState.Recovery,
+    };
+
+    private static bool NeedsOperator(StartBlocker blocker) => blocker.Remedy is not null;
+
+    private static PlacementDecision Explained(PlacementDecision decision, Room room) =>
+        room.Yielding.IsEmpty
+            ? decision
+            : decision with { Chosen = decision.Candidates.Find(c => c.Node == room.Slot.Name) };
+}

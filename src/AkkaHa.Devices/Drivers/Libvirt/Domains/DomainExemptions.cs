@@ -1,0 +1,31 @@
+using System.Xml.Linq;
+
+namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
+
+/// <summary>Recognizes the running domains that automatic protection leaves alone.</summary>
+internal static class DomainExemptions
+{
+    private const string OptOutUri = "urn:akkaha:no-ha";
+
+    public static string? Of(XElement persistent, XElement live, bool isPersistent, bool isRunning)
+    {
+        if (HasOptedOut(persistent) || HasOptedOut(live))
+            return "Its metadata opts out.";
+        // virt-install and virt-manager run an installer with this action, and start the guest again afterwards.
+        if (live.Element("on_reboot")?.Value == "destroy")
+            return "It looks like an installer: a reboot ends it.";
+        if (BootsFromCd(live))
+            return "It looks like an installer: it boots from a CD. Eject that.";
+        // Tools such as libguestfs create transient domains.
+        return !isPersistent ? "It is transient."
+            : isRunning ? null
+            : "It is paused, as during a clone or a restore.";
+    }
+
+    private static bool HasOptedOut(XElement domain) =>
+        domain.Elements("metadata").Elements().Any(element => element.Name.NamespaceName == OptOutUri);
+
+    private static bool BootsFromCd(XElement domain) => domain.Devices("disk").Any(disk =>
+        disk.Get("device") == "cdrom" && (disk.SourcePath() ?? disk.Get("source", "volume")) is not null
+        && (disk.Get("boot", "order") == "1" || domain.Element("os").Get("boot", "dev") == "cdrom"));
+}

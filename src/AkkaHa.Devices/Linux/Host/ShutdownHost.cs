@@ -1,0 +1,49 @@
+using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Linux.Processes;
+using AkkaHa.Devices.Processes;
+
+namespace AkkaHa.Devices.Linux.Host;
+
+/// <summary>What a host needs for its part in a cluster shutdown.</summary>
+internal interface IShutdownHost
+{
+    /// <summary>
+    /// The timetable, which outlives the actor system and the daemon, but not the boot. Empty for none.
+    /// </summary>
+    string Timetable { get; set; }
+
+    /// <summary>Begins the host's orderly shutdown. Returns why it could not, or null.</summary>
+    Task<string?> PowerOffAsync();
+}
+
+internal sealed class ShutdownHost(Func<MaintenanceSettings> settings, string file, IToolRunner tools) : IShutdownHost
+{
+    private static readonly TimeSpan CommandTimeout = TimeSpan.FromMinutes(1);
+
+    private Task _writing = Task.CompletedTask;
+
+    public string Timetable
+    {
+        get;
+        set
+        {
+            _writing = field == value ? _writing : WriteAfterAsync(_writing, value);
+            field = value;
+        }
+    } = HintFile.Read(file);
+
+    public async Task<string?> PowerOffAsync()
+    {
+        if (settings().PowerOff is not [var program, ..] command)
+            return "akkaha.maintenance.power-off-command is empty";
+        var result =
+            await tools.RunAsync(new ToolCommand(program, [.. command.Skip(1)], CommandTimeout)).ConfigureAwait(false);
+        return result.Succeeded ? null : $"{program} failed: {result.LastWords}";
+    }
+
+    private async Task WriteAfterAsync(Task earlier, string text)
+    {
+        await earlier.ConfigureAwait(false);
+        await HintFile.WriteAsync(file, text).ConfigureAwait(false);
+    }
+}
