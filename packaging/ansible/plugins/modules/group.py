@@ -1,0 +1,52 @@
+#!/usr/bin/python
+DOCUMENTATION = """
+module: group
+author: The AkkaHa authors
+extends_documentation_fragment: akkaha.cluster.api
+short_description: Manage a group of nodes
+description: Guests prefer the nodes of their group, or are restricted to them.
+options:
+  name: {description: The group's name., type: str, required: true}
+  state: {description: Whether it exists., type: str, choices: [present, absent], default: present}
+  nodes: {description: Its nodes with their priorities. The lowest number is preferred., type: dict}
+  restricted: {description: Whether its guests run on no other node., type: bool, default: false}
+  failback: {description: Whether its guests return to a preferred node., type: bool, default: false}
+"""
+
+EXAMPLES = """
+- name: Prefer the fast hosts
+  akkaha.cluster.group:
+    name: fast
+    nodes: {pve1: 1, pve2: 2}
+"""
+
+from ansible_collections.akkaha.cluster.plugins.module_utils.api import Failure, run
+
+
+def task(cluster):
+    params, name = cluster.params, cluster.params["name"]
+    before = cluster.get("groups").get(name)
+    if params["state"] == "absent":
+        cluster.converge(before, None, lambda: cluster.request("DELETE", "groups", name))
+        return
+    try:
+        # A template yields text.
+        nodes = {node: int(str(priority)) for node, priority in params["nodes"].items()}
+    except ValueError as error:
+        raise Failure(f"The priorities of group {name} must be whole numbers.") from error
+    after = {"nodes": nodes, "restricted": params["restricted"], "failback": params["failback"]}
+    cluster.converge(before, after, lambda: cluster.request("PUT", "groups", name, body=after))
+
+
+def main():
+    run(task, {
+        "name": {"required": True},
+        "state": {"choices": ["present", "absent"], "default": "present"},
+        "nodes": {"type": "dict"},
+        "restricted": {"type": "bool", "default": False},
+        "failback": {"type": "bool", "default": False},
+    }, required_if=[("state", "present", ["nodes"])])
+
+
+if __name__ == "__main__":
+    main()
