@@ -190,6 +190,17 @@ public sealed class NewsTests
         Assert.Equal([ResourceId.Vm(100)], auditor.Duplicated(Running(), Both(_start, 16, auditor.Round, -1).Reports));
     }
 
+    [Fact]
+    public void Delayed_reports_do_not_count_as_answers()
+    {
+        var auditor = new Auditor();
+        for (var second = 5; second <= 20; second++)
+            auditor.Audit(Running(), Both(_start, 1, auditor.Round, -1) with { Now = Second(second) });
+        auditor.Audit(Running(), Both(_start, 2, auditor.Round, -1) with { Now = Second(21) });
+
+        Assert.Empty(auditor.Duplicated(Running(), Both(_start, 3, auditor.Round, -1).Reports));
+    }
+
     // Without rounds, the nodes are of an earlier version.
     private static Observations Both(Observations seen, int sequence, long? pve1Round = null, long? pve2Round = null) => seen
         .WithReport(Report(_pve1, session: 1, sequence, runs: 100) with { AuditRound = pve1Round }, Second(5), isAwaited: true)

@@ -22,7 +22,7 @@ internal sealed class Auditor
 
     /// <summary>
     /// A poll of all nodes. <c>Before</c> identifies the reports known when it was sent, and <c>Since</c> is the time
-    /// of the first poll.
+    /// of the first poll, postponed by the time in which awaited reports did not arrive.
     /// </summary>
     private sealed record Poll(
         ImmutableSortedDictionary<NodeName, (Session Session, long Sequence)> Before,
@@ -40,6 +40,7 @@ internal sealed class Auditor
 
     private readonly Dictionary<ResourceId, Poll> _suspected = [];
     private TimeSpan? _auditedAt;
+    private IReadOnlyDictionary<NodeName, NodeReport> _audited = ImmutableDictionary<NodeName, NodeReport>.Empty;
 
     /// <summary>The resources that run on a node although HA has not started them.</summary>
     public ImmutableSortedSet<ResourceId> Unexpected { get; private set; } = [];
@@ -55,7 +56,8 @@ internal sealed class Auditor
     {
         if (seen.Now - _auditedAt < Interval)
             return [];
-        _auditedAt = seen.Now;
+        DiscountSilence(seen);
+        (_auditedAt, _audited) = (seen.Now, seen.Reports);
         Unexpected = Copies.Unexpected(committed, seen);
         var twice = Copies.Twice(committed, seen);
         foreach (var id in _suspected.Keys.Where(id => !twice.Contains(id) || !_suspected[id].HoldsIn(committed)).ToList())
@@ -88,6 +90,17 @@ internal sealed class Auditor
         _suspected.Count == 0 ? [] : [.. _suspected
             .Where(s => s.Value.IsSecond && s.Value.HoldsIn(state) && IsAnswered(s.Key, s.Value, reports))
             .Select(s => s.Key)];
+
+    // The timeout is for a node that reports but cannot scan. Reports that packet loss has delayed are merely old.
+    private void DiscountSilence(Observations seen)
+    {
+        bool IsSilent(NodeName node) => _audited.GetValueOrDefault(node)?.Sequence == seen.Reports[node].Sequence;
+        foreach (var (id, poll) in _suspected.ToList())
+        {
+            if (_auditedAt is { } last && YetToScan(id, poll, seen.Reports).Any(IsSilent))
+                _suspected[id] = poll with { Since = poll.Since + (seen.Now - last) };
+        }
+    }
 
     private bool IsAnswered(ResourceId id, Poll poll, IReadOnlyDictionary<NodeName, NodeReport> reports) =>
         poll.HaveAllReported(reports)
