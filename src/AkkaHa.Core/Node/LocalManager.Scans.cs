@@ -165,11 +165,11 @@ internal sealed partial record LocalManager
             {
                 Standstill = pauseReason,
                 IsSeenRunning = guest.State == RunState.Running,
-                KnowsNoCopy = guest.SeemsGone || (known.KnowsNoCopy && guest.IsWaiting),
+                KnowsNoCopy = guest.SeemsGone || guest.IsExiting || (known.KnowsNoCopy && guest.IsWaiting),
                 HasMovedDisk = guest.HasMovedDisk,
             };
             var next = observed == known || ExitedDuringScan.Contains(guest.ProcessId) ? this : With(observed);
-            var seemsGone = guest.SeemsGone && known.State != GuestState.Starting;
+            var seemsGone = (guest.SeemsGone || guest.IsExiting) && known.State != GuestState.Starting;
             next = next with { SeemingGone = seemsGone ? SeemingGone.Add(id) : SeemingGone.Remove(id) };
             // A pause that two scans cannot explain is not transient. It may be a migration that this node has lost
             // track of.
@@ -284,12 +284,17 @@ internal sealed partial record LocalManager
             GuestState.Incoming when guest.Standstill == Standstill.PlatformTask => Standstill.PlatformTask,
             _ => Standstill.None,
         };
-        var next = With(new GuestReport(id, guest.Uuid, state, TokenOf(id)) { Standstill = pauseReason });
+        var next = With(new GuestReport(id, guest.Uuid, state, TokenOf(id))
+        {
+            Standstill = pauseReason,
+            KnowsNoCopy = guest.IsExiting,
+        });
         var isPresumed = state == GuestState.Running && guest.State == RunState.Unknown;
         next = next with
         {
             Arriving = state == GuestState.Incoming ? Arriving.Add(id) : Arriving.Remove(id),
             Presumed = isPresumed ? Presumed.Add(id) : Presumed.Remove(id),
+            SeemingGone = guest.IsExiting ? SeemingGone.Add(id) : SeemingGone,
         };
         return next.Do(
             new LocalEffect.WriteLog(why, IsWarning: isWarning),

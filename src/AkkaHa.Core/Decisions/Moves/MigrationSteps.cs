@@ -111,10 +111,15 @@ internal sealed class MigrationSteps
             + $"{_target.Answer.Reason ?? "no reason given"}. Kill it manually, then clear the error."),
         // While the target waits for its storage, an operator may start the paused guest elsewhere. The migrated memory
         // is then older than the disks.
-        _ when CopyElsewhere(_state, _resource, _seen) is { } other =>
+        _ when CopyElsewhere(_state, _resource, _seen) is { } other && !IsExitingOn(other) =>
             (LogCommand?)StartedMeanwhile(other) ?? Abort($"it was started on {other} meanwhile"),
         _ => null,
     };
+
+    // A new session finds a large source that was killed a moment ago. The target only has to wait for it.
+    private bool IsExitingOn(NodeName node) =>
+        node == _source.Session.Node && _source.Guest is { KnowsNoCopy: true }
+        && _resource.MayStartOn(_target.Session.Boot);
 
     private string? StorageLostOnTarget() => _resource.Running.Storages.FirstOrDefault(
         storage => Reaches(_source, storage) == true && Reaches(_target, storage) == false);

@@ -86,6 +86,8 @@ internal static class SessionReports
             return state.With(Exited(state, entry, resource.LongUnseen(), boot, lost));
         switch (evidence.StateOf(boot))
         {
+            case CopyState.Absent when resource.Migration?.Involves(boot) == true:
+                return state.With(MoveTransitions.Rejoined(resource, report.Session));
             case CopyState.Absent:
             case CopyState.Unheard when evidence.IsOutdated(report.AsOf):
                 return state;
@@ -101,8 +103,13 @@ internal static class SessionReports
     private static ClusterState WithCopy(
         ClusterState state, LogEntry entry, ResourceRecord resource, Session session, GuestReport guest)
     {
-        if (resource.Migration?.Involves(session.Boot) == true && resource.MayRun.Contains(session.Boot))
-            return state.With(MoveTransitions.Rejoined(resource, session));
+        if (resource.Migration?.Involves(session.Boot) == true)
+        {
+            // Also a source that had released the guest: it becomes the owner if the migration is aborted.
+            resource = MoveTransitions.Rejoined(resource, session);
+            if (resource.MayRun.Contains(session.Boot) || guest.KnowsNoCopy)
+                return state.With(resource);
+        }
 
         // This session has no open order, so its first report of the guest counts without a token.
         var held = resource.Evidence.Reported(session.Boot);
