@@ -2,7 +2,7 @@
 
 import { cached, send } from './api.js';
 import { field, h, row, show, showNew, state, table, time } from './dom.js';
-import { button, order, sure } from './orders.js';
+import { button, may, order, sure } from './orders.js';
 
 const path = '/v1/cluster/shutdown';
 
@@ -13,8 +13,9 @@ export function build(root) {
   const [progress, preview] = [h('div'), h('div')];
   const form = h('div', {},
     h('p', {}, 'Stops all guests in reverse order. They start again when the hosts have rebooted.'),
-    h('div', { class: 'form' }, field('Time in seconds', within), field('Shut the hosts down', powerOff),
-      button('plan-shutdown', 'Show plan', 'viewer', plan), button('begin-shutdown', 'Shut down', 'admin', begin, 'danger')),
+    may('admin') && h('div', { class: 'form' },
+      field('Time in seconds', within), field('Shut the hosts down', powerOff),
+      button('plan-shutdown', 'Show plan', 'admin', plan), button('begin-shutdown', 'Shut down', 'admin', begin, 'danger')),
     preview);
   show(root, h('h2', {}, 'Cluster shutdown'), progress, form);
   const getShutdown = cached(path, 0);
