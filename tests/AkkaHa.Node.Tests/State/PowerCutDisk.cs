@@ -24,6 +24,20 @@ internal sealed class PowerCutDisk(string directory) : IAsyncDisposable
 
     public Task CutPowerAsync() => RunAsync("python3", "-c", Shutdown, directory);
 
+    /// <summary>An fsync that overlaps the cut can falsely succeed. A real host would not live to see that.</summary>
+    public bool HasPower()
+    {
+        try
+        {
+            File.OpenHandle(Path.Combine(directory, "probe"), FileMode.OpenOrCreate).Dispose();
+            return true;
+        }
+        catch (IOException)
+        {
+            return false;
+        }
+    }
+
     public async Task RemountAsync()
     {
         await RunAsync("umount", directory);

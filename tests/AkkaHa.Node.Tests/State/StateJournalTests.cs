@@ -183,10 +183,12 @@ public sealed class StateJournalTests : IDisposable
             await WithKeeper(async keeper =>
             {
                 await Commit(keeper);
+                Assert.Contains(next, acknowledged);
                 var (failed, cut) = (keeper.WatchAsync(), disk.CutPowerAsync());
                 while (!failed.IsCompleted)
                     await await Task.WhenAny(Commit(keeper), failed);
                 await cut;
+                Assert.False(disk.HasPower());
                 return true;
             });
             using (var connection = Connect())
@@ -200,7 +202,8 @@ public sealed class StateJournalTests : IDisposable
         {
             var number = ++next;
             await keeper.Ask(new Keep(number), _patience);
-            acknowledged.Add(number);
+            if (disk.HasPower())
+                acknowledged.Add(number);
         }
     }
 
