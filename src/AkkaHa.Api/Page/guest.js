@@ -65,7 +65,8 @@ function actions(guest, nodes, force) {
     guest.requested !== 'ignored' && button('ignore', 'Ignore', 'operator', set('ignored', 'Ignoring')),
     guest.actual === 'error' && button('clear', 'Retry', 'operator', () => order(`Retry of ${guest.id} requested`, 'POST', `${path}/clear`)),
     guest.actual === 'started' && to.options.length > 0 && h('span', { class: 'row' }, field('Target', to),
-      button('migrate', 'Migrate', 'operator', () => order(`Migration of ${guest.id} to ${to.value} started`, 'POST', `${path}/migrate`, move())),
+      button('migrate', 'Migrate', 'operator',
+        () => order(`Migration of ${guest.id} to ${to.value} started`, 'POST', `${path}/migrate`, move())),
       button('relocate', 'Relocate', 'operator', async () => await sure(`Stop ${title(guest)} and start it on ${to.value}?`, 'Relocate')
         && order(`Relocation of ${guest.id} to ${to.value} started`, 'POST', `${path}/relocate`, move()))),
     may('admin') && h('a', { class: 'button', id: 'edit', href: `#/edit/${guest.id}` }, 'Edit'),
