@@ -321,10 +321,25 @@ internal sealed class LabCluster : IAsyncDisposable
     public async Task RequireSpare(NodeName victim)
     {
         var observer = Plan.Nodes.First(n => n != victim);
-        var outcome = await _client.Ask(Plan.Endpoint(observer), new PlanRequest([victim]), AskTimeout)
-            .ConfigureAwait(false);
+        var outcome = await AskUntilAnswered(observer, new PlanRequest([victim])).ConfigureAwait(false);
         if (SpareCapacity.Problem(victim, outcome) is { } problem)
             throw new LabException($"{problem} The drill was not started.");
+    }
+
+    // On a busy host the CRM can be without authority for a moment.
+    private async Task<T> AskUntilAnswered<T>(NodeName node, IOperatorQuery<T> query)
+    {
+        for (var began = _time.GetTimestamp(); ; await Task.Delay(PollInterval, _time).ConfigureAwait(false))
+        {
+            try
+            {
+                return await _client.Ask(Plan.Endpoint(node), query, AskTimeout).ConfigureAwait(false);
+            }
+            catch (OperatorException e) when (!e.IsInputWrong && _time.GetElapsedTime(began) < CommandTimeout)
+            {
+                // Asked again.
+            }
+        }
     }
 
     public bool AllRun(ClusterStatus status) =>
