@@ -182,6 +182,18 @@ public sealed class AkkaHaClient(HttpClient http) : IAkkaHaClient, IDisposable
         Send(HttpMethod.Post, "v1/problems/mute", mute, stop);
 
     /// <inheritdoc />
+    public Task<Committed> BeginRehearsalAsync(NewRehearsal request, CancellationToken stop = default) =>
+        Send(HttpMethod.Post, "v1/rehearsals", request, stop);
+
+    /// <inheritdoc />
+    public Task<IReadOnlyList<RehearsalReport>> GetRehearsalsAsync(CancellationToken stop = default) =>
+        Get<IReadOnlyList<RehearsalReport>>("v1/rehearsals", stop);
+
+    /// <inheritdoc />
+    public Task<IReadOnlyList<GuestRehearsal>> GetRecoveryTimesAsync(CancellationToken stop = default) =>
+        Get<IReadOnlyList<GuestRehearsal>>("v1/recovery-times", stop);
+
+    /// <inheritdoc />
     public Task<ClusterShutdown> GetShutdownAsync(CancellationToken stop = default) =>
         Get<ClusterShutdown>("v1/cluster/shutdown", stop);
 

@@ -177,4 +177,19 @@ public interface IAkkaHaClient
     /// <exception cref="NotSupportedException">The implementation was written before 0.3.0.</exception>
     Task<Committed> ForceResourceChangeAsync(string id, Guest guest, long digest, CancellationToken stop = default) =>
         throw new NotSupportedException();
+
+    /// <summary>Starts a rehearsal. The index is its report's id; <see cref="StopDrillAsync"/> ends it.</summary>
+    /// <exception cref="NotSupportedException">The implementation was written before 0.3.0.</exception>
+    Task<Committed> BeginRehearsalAsync(NewRehearsal request, CancellationToken stop = default) =>
+        throw new NotSupportedException();
+
+    /// <summary>The stored reports of rehearsals, newest first.</summary>
+    /// <exception cref="NotSupportedException">The implementation was written before 0.3.0.</exception>
+    Task<IReadOnlyList<RehearsalReport>> GetRehearsalsAsync(CancellationToken stop = default) =>
+        throw new NotSupportedException();
+
+    /// <summary>Each guest's predicted recovery time.</summary>
+    /// <exception cref="NotSupportedException">The implementation was written before 0.3.0.</exception>
+    Task<IReadOnlyList<GuestRehearsal>> GetRecoveryTimesAsync(CancellationToken stop = default) =>
+        throw new NotSupportedException();
 }

@@ -38,6 +38,12 @@ internal static class ActorNames
     /// <summary>The CRM singleton itself, below its manager.</summary>
     public const string CrmSingleton = "acting";
 
+    /// <summary>Cuts another node's power for a drill.</summary>
+    public const string DrillPower = "drill-power";
+
+    /// <summary>Carries out this host's part in a rehearsal.</summary>
+    public const string Rehearsal = "rehearsal";
+
     public const string Storage = "storage";
 
     public const string FenceTest = "fence-test";

@@ -11,6 +11,7 @@ using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Canary;
 using AkkaHa.Devices.Drills;
 using AkkaHa.Devices.Drivers;
+using AkkaHa.Devices.Drivers.Rehearsals;
 using AkkaHa.Devices.Events;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Health;
@@ -166,6 +167,8 @@ public sealed record NodeContext
     public Concerns? Concerns { get; init; }
 
     internal IShutdownHost? ShutdownHost { get; init; }
+
+    internal IRehearsalHost? Rehearsals { get; init; }
 
     internal IUplinkCheck? Uplinks { get; init; }
 

@@ -82,6 +82,8 @@ internal sealed class NodeProps(NodeContext context)
     public Props FenceTest(IActorRef events) =>
         Props.Create(() => new FenceTestActor(_node, _fencing, _guard, context.SystemUuid, context.Concerns, events));
 
+    public Props DrillPower(IActorRef crm) => Props.Create(() => new DrillPowerActor(_node, _fencing, crm));
+
     public Props FenceRelay() => Props.Create(() => new FenceRelayActor(_node, _fencing, context.Lease, _guard));
 
     public Props Gateway(

@@ -6,6 +6,7 @@ using AkkaHa.Cluster;
 using AkkaHa.Cluster.Downing;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Cluster.Fencing;
+using AkkaHa.Cluster.Lrm;
 
 namespace AkkaHa.Node;
 
@@ -77,6 +78,9 @@ public static class NodeActors
             props.Gateway(commands, replica, bootstrap, membership, events, fenceTest), ActorNames.Gateway);
         system.ActorOf(props.Quorum(commands, membership), ActorNames.Quorum);
         system.ActorOf(props.Departure(replica), ActorNames.Departure);
+        system.ActorOf(props.DrillPower(commands), ActorNames.DrillPower);
+        if (node.Rehearsals is { } rehearsals)
+            system.ActorOf(Props.Create(() => new RehearsalActor(rehearsals)), ActorNames.Rehearsal);
         if (node.ShutdownHost is { } host)
             system.ActorOf(props.Shutdown(host, commands, events), ActorNames.Shutdown);
         if (node.ConfigStore is not null)

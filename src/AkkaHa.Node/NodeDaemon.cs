@@ -17,6 +17,7 @@ using AkkaHa.Core.State;
 using AkkaHa.Devices.Canary;
 using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Drivers.Qmp;
+using AkkaHa.Devices.Drivers.Rehearsals;
 using AkkaHa.Devices.Drivers.Unmanaged;
 using AkkaHa.Devices.Events;
 using AkkaHa.Devices.Fencing;
@@ -29,6 +30,7 @@ using AkkaHa.Devices.Hypervisors.Volumes;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Linux.Processes;
+using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Devices.Network;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Storage;
@@ -142,12 +144,15 @@ public sealed class NodeDaemon
         var volumes = new SharedVolumes(_settings.DefaultDriver.ActivatesVolumes ? [] : storages, _devices.Tools);
         using var released = hypervisor.Watch(exit => _ = exit.Id is { } id ? volumes.EndedAsync(id) : Task.CompletedTask);
         var migratedAway = OutgoingMigrationFile.Open(_settings.Hypervisor.RunDirectory, (bootDirectory, _time));
+        var rehearsals = Rehearsals(hypervisor);
+        rehearsals.Recover();
         var vmHost = new VmHost(
             hypervisor, _time, ownership: ownership,
             known: new TraitFile(_settings.Hypervisor.RunDirectory, (bootDirectory, _time)),
             volumes: volumes, departures: migratedAway)
         {
             PendingStarts = new PendingStarts(_settings.Hypervisor.RunDirectory),
+            Rehearsals = rehearsals,
         };
         vmHost.Recall();
         // Awaited later: the query is slow on a busy host, and running guests are waiting for their lease.
@@ -229,6 +234,7 @@ public sealed class NodeDaemon
                 Events = events,
                 HostJobs = jobs,
                 ShutdownHost = shutdownHost,
+                Rehearsals = rehearsals,
                 LoadMeter = new LoadMeter(_settings.Node, _time),
                 Checklist = new DaemonChecklist(() => _settings, Gateway, _devices.Tools, _time).GetAsync,
                 DiskCheck = _devices.DiskCheck(),
@@ -292,6 +298,14 @@ public sealed class NodeDaemon
             }
         }
     }
+
+    private RehearsalHost Rehearsals(IHypervisor drivers) =>
+        new(_settings.Node, drivers, Path.Combine(_settings.DataDirectory, "rehearsal"), _devices.Tools, _time)
+        {
+            Settings = () => _settings.Rehearsal,
+            Address = () => _settings.Network.MigrationHost(_settings.Self),
+            Tls = () => _settings.Tls is { } tls ? new MutualTls(tls.Files, [], _log.Warn) : null,
+        };
 
     private async Task LogUnitProblemsAsync(CancellationToken stop)
     {

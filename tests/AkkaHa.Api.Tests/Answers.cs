@@ -2,7 +2,9 @@ using System.Collections.Immutable;
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Drills;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Drills;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Api.Tests;
@@ -10,6 +12,9 @@ namespace AkkaHa.Api.Tests;
 /// <summary>What the gateway of a well node answers.</summary>
 internal static class Answers
 {
+    private const string OnePixel =
+        "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==";
+
     public static NodeName Node { get; } = new("pve1");
 
     public static ResourceDefinition Definition { get; } = new(ResourceId.Vm(100), new Guid("6a3ff6a5-6f0a-4e4c-b9c1-0d1c3d6e0101"), "say \"hi\"\\\n", 1024, 2, [new DiskDefinition("nfs", "/mnt/vm/100.raw")])
@@ -71,12 +76,29 @@ internal static class Answers
         Conflicts = 0,
     };
 
+    public static RehearsalResult Rehearsed { get; } = new(
+        Definition.Id,
+        new("pve2"),
+        Fault,
+        new(RehearsalVerdict.Passed, "the copy had no <vsock>")
+        {
+            Start = TimeSpan.FromSeconds(2),
+            Boot = TimeSpan.FromSeconds(20.5),
+            HasScreenshot = true,
+        })
+    { Run = 11, Fencing = TimeSpan.FromSeconds(3), Rto = Definition.Rto };
+
     public static EventRecord Event(long sequence) =>
         new(sequence, DateTimeOffset.UnixEpoch.AddSeconds(sequence), Node, EventKinds.ResourceStarted, "vm:100", $"event {sequence}", default) { By = "alice@desk" };
 
     public static object To(object message) => message switch
     {
         StatusRequest => Status,
+        RehearsalQuery => new RehearsalReply(
+            [new(11, default, new(new RehearsalRequest(null, true))) { Results = [Rehearsed] }],
+            [new(new(null, true), "0 12 * * 0", TimeSpan.FromHours(2))]),
+        RecoveryQuery => new RecoveryReply([new(Definition.Id, Definition.Name, Rehearsed, IsOutdated: true)]),
+        ScreenshotRequest => new ScreenshotReply(Convert.FromBase64String(OnePixel)),
         RollingQuery => new RollingReply(null, ""),
         ShutdownQuery query => new ShutdownStatus(default, query.DryRun),
         OptionsQuery => new OptionsReply(

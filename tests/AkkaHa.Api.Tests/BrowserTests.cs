@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Drills;
 using AkkaHa.Core.State.Maintenance;
 using AkkaHa.Protocol.Operator;
 using AkkaHa.TestSupport;
@@ -16,7 +17,7 @@ namespace AkkaHa.Api.Tests;
 [Trait("Tier", "System")]
 public sealed class BrowserTests
 {
-    private static readonly string[] _pages = ["", "protection", "nodes", "rules", "what-if", "drills", "drill/9", "history", "guest/vm:100", "edit/vm:100", "add"];
+    private static readonly string[] _pages = ["", "protection", "nodes", "rules", "what-if", "drills", "drill/9", "rehearsals", "history", "guest/vm:100", "edit/vm:100", "add"];
 
     [BrowserFact]
     public async Task One_of_5000_guests_is_found_by_its_name()
@@ -333,6 +334,32 @@ public sealed class BrowserTests
         { Command: BeginShutdown { PowersOff: false, Within.TotalSeconds: 300 } },
         { Command: EndShutdown },
         ]);
+    }
+
+    [BrowserFact]
+    public async Task An_admin_sees_a_recovery_time_with_its_screenshot_and_rehearses()
+    {
+        await using var api = await ServedApi.StartWithNetwork();
+        await using var browser = await Browser.SignIn(api.Address, "admin", "secret");
+
+        await Show(browser.Page, "guest/vm:100");
+        await browser.Sees("25.5 s, over its RTO of 8 s");
+        await browser.Sees("the copy had no <vsock>");
+        await browser.Page.Locator("img.console").EvaluateAsync("image => image.decode()");
+        await browser.Page.ClickAsync("#rehearse-boot");
+        await browser.Sees("with boot started");
+        await Show(browser.Page, "rehearsals");
+        await browser.Sees("outdated");
+        await browser.Page.ClickAsync("#schedule-all");
+        await browser.Sees("Rehearsal scheduled");
+
+        Assert.True(api.Asked.ToArray().OfType<Submit>().Select(submit => submit.Command).ToList() is
+            [BeginRehearsal { Request: { Boots: true, Guest.Number: 100 } },
+            ScheduleRehearsal { Schedule.Request.Guest: null }]);
+        Assert.Contains(
+            "akkaha_rehearsal_recovery_seconds{resource=\"vm:100\"} 26",
+            await api.Http.GetStringAsync("/metrics"),
+            StringComparison.Ordinal);
     }
 
     private static EventRecord Event(int second, string kind, string subject, string text) =>

@@ -45,6 +45,9 @@ public sealed class ClientInterfaceTests
             await client.PlanShutdownAsync(new(60, PowerOff: true)),
             await client.BeginShutdownAsync(new()),
             await client.CancelShutdownAsync(),
+            await client.BeginRehearsalAsync(new("vm:100", Boot: true, On: "pve2")),
+            await client.GetRehearsalsAsync(),
+            await client.GetRecoveryTimesAsync(),
             await client.GetOptionsAsync(),
             await client.SetOptionsAsync(new(AutoProtect: true)),
             await client.ForceResourceChangeAsync(

@@ -56,7 +56,7 @@ public sealed class DescriptionTests
     }
 
     [Fact]
-    public async Task A_viewer_sees_everything_and_changes_nothing()
+    public async Task A_viewer_sees_everything_but_consoles_and_changes_nothing()
     {
         await using var api = await ServedApi.StartWithNetwork();
         using var viewer = api.Guest("viewer");
@@ -64,7 +64,8 @@ public sealed class DescriptionTests
         {
             api.Asked.Clear();
             using var response = await viewer.SendAsync(operation.Request());
-            Assert.True(response.StatusCode == (operation.IsQuestion ? HttpStatusCode.OK : HttpStatusCode.Forbidden), $"{operation.Id}: {response.StatusCode}");
+            var isAllowed = operation.IsQuestion && operation.Id != "getScreenshot";
+            Assert.True(response.StatusCode == (isAllowed ? HttpStatusCode.OK : HttpStatusCode.Forbidden), $"{operation.Id}: {response.StatusCode}");
             Assert.DoesNotContain(api.Asked, m => m is Submit or ConfirmOff or FenceTestRequest or InitCluster or ChangeVoter or ForceExpected);
         }
     }
@@ -98,10 +99,11 @@ public sealed class DescriptionTests
 
         Assert.Equal(
             [
-                "addResource", "addVoter", "approveFencing", "beginDrill", "beginShutdown", "cancelShutdown",
-                "changeResource", "confirmOff", "forceExpectedVotes", "initCluster", "putAffinity", "putGroup", "removeAffinity",
-                "removeGroup", "removeResource", "removeVoter", "replaceMachine", "replaceVoter", "scheduleDrill", "setArmed",
-                "setOptions", "setShutdownPolicy", "startRolling", "switchPower", "unscheduleDrill",
+                "addResource", "addVoter", "approveFencing", "beginDrill", "beginRehearsal", "beginShutdown",
+                "cancelShutdown", "changeResource", "confirmOff", "forceExpectedVotes", "getScreenshot", "initCluster",
+                "putAffinity", "putGroup", "removeAffinity", "removeGroup", "removeResource", "removeVoter",
+                "replaceMachine", "replaceVoter", "scheduleDrill", "scheduleRehearsal", "setArmed", "setOptions",
+                "setShutdownPolicy", "startRolling", "switchPower", "unscheduleDrill", "unscheduleRehearsal",
             ],
             refused.Order(StringComparer.Ordinal));
         using var told = await somebody.PutAsJsonAsync("/v1/armed", new Arming(true), ApiJson.Options);

@@ -173,6 +173,7 @@ internal static class Samples
     private static readonly Drill _drill = new(12, DrillKind.PowerOff, _pve1, _time)
     {
         Phase = DrillPhase.Healing,
+        CutsPower = true,
         PhaseSince = _time,
         By = "root@pve1",
         Rto = TimeSpan.FromSeconds(61),
@@ -293,6 +294,7 @@ internal static class Samples
         Affinity = RuleBook.Of([_rule]),
         Incidents = [new Incident(5, "vm:100", "reported twice")],
         DrillSchedules = [_schedule],
+        Rehearsals = RehearsalSamples.Book,
         Drills = [new Drill(11, DrillKind.Crm, _pve2, _time), _drill],
         Rolling = OperationSamples.Run,
         Shutdown = OperationSamples.Shutdown,
@@ -388,6 +390,8 @@ internal static class Samples
         new LeaveStorage(_vm, "nfs", _pve2),
         new LeaveStorage(_vm, "nfs", null),
         new BeginDrill(DrillKind.PowerOff, _pve1) { Rto = TimeSpan.FromSeconds(61), RisksAll = true, IsForced = true, By = "root@pve1", At = _time, IsScheduled = true },
+        new BeginDrill(DrillKind.PowerOff, _pve1) { CutsPower = true },
+        .. RehearsalSamples.Commands,
         new ScheduleDrill(_schedule),
         new UnscheduleDrill(DrillKind.PowerOff, _pve1),
         new SkipDrill(DrillKind.PowerOff, _pve1, _time, "pve2 is offline"),
@@ -548,6 +552,8 @@ internal static class Samples
         },
         new DrillFault(_session, 12, DrillKind.Partition, TimeSpan.FromSeconds(90)),
         new DrillProblem(12, "nft is missing"),
+        new DrillPowerCut(12, ["bmc"]),
+        .. RehearsalSamples.Messages(_definition),
         DrillQuery.Instance,
         .. OperationSamples.All,
         new DrillReply([_drill], [_schedule]),

@@ -22,6 +22,7 @@ internal static class AllEndpoints
         ResourceEndpoints.Map(api, gateway, client);
         EventEndpoints.Map(api, gateway, time);
         DrillEndpoints.Map(api, gateway, client);
+        RehearsalEndpoints.Map(api, gateway, client);
         OperationEndpoints.Map(api, client);
         MetricsEndpoint.Map(api, gateway);
         PageEndpoints.Map(api, peerApis);

@@ -31,7 +31,7 @@ internal static class DrillEndpoints
                 + "The index in the response is the report's ID.");
         drills.MapPost("/stop", (HttpContext http, DrillStop order, CancellationToken stop) =>
                 client(http).StopDrillAsync(order.Why, stop))
-            .WithName("stopDrill").WithSummary("Stop the running drill and undo its fault.");
+            .WithName("stopDrill").WithSummary("Stop the running drill and undo its fault, or stop the rehearsal.");
         drills.MapGet("/schedules", (HttpContext http, CancellationToken stop) =>
                 client(http).GetDrillSchedulesAsync(stop))
             .WithName("listDrillSchedules").WithSummary("List the drill schedules.");

@@ -7,20 +7,23 @@ import { button, may, order, sure } from './orders.js';
 import { failover, migration, title } from './indicators.js';
 import { failoversIn } from './failovers.js';
 import { problemList } from './problems.js';
+import { ofGuest } from './rehearsals.js';
 
 export function build(root, id) {
   const head = h('section', {});
   const live = h('section', { 'aria-live': 'polite' });
   const about = h('section', { id: 'about' });
+  const rehearsal = h('section', {});
+  const showRehearsal = ofGuest(rehearsal, id);
   const why = h('section', {});
   const past = h('section', {});
   const force = forceBox();
-  root.append(h('p', {}, h('a', { href: '#/' }, '← All guests')), head, force.element, live, about, why, past);
+  root.append(h('p', {}, h('a', { href: '#/' }, '← All guests')), head, force.element, live, rehearsal, about, why, past);
   let known;
   const getProblems = cached('/v1/problems', 0);
   const [getActivity, getProtection] = [cached('/v1/activity', 0), cached('/v1/protection', 10000)];
 
-  return ({ status }) => Promise.all([showGuest(status), showLive(status)]);
+  return ({ status }) => Promise.all([showGuest(status), showLive(status), showRehearsal(status)]);
 
   async function showLive(status) {
     const [activity, protection, problems] = await Promise.all([getActivity, getProtection, getProblems].map(load => load(status)));

@@ -6,6 +6,7 @@ import { prepare } from './orders.js';
 import * as add from './add.js';
 import * as drill from './drill.js';
 import * as drills from './drills.js';
+import * as rehearsals from './rehearsals.js';
 import * as edit from './edit.js';
 import * as guest from './guest.js';
 import * as history from './history.js';
@@ -16,7 +17,7 @@ import * as rules from './rules.js';
 import * as whatif from './whatif.js';
 
 const pause = 2000;
-const pages = { '': ['Overview', overview], protection: ['Protection', protection], nodes: ['Nodes', nodes], rules: ['Rules', rules], 'what-if': ['What if', whatif], drills: ['Drills', drills], history: ['History', history] };
+const pages = { '': ['Overview', overview], protection: ['Protection', protection], nodes: ['Nodes', nodes], rules: ['Rules', rules], 'what-if': ['What if', whatif], drills: ['Drills', drills], rehearsals: ['Rehearsals', rehearsals], history: ['History', history] };
 const hidden = { guest, add, edit, drill };
 const content = document.getElementById('content');
 const notice = document.getElementById('notice');

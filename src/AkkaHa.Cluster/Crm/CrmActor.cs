@@ -14,6 +14,7 @@ using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Drills;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Protocol.ConfigSync;
@@ -49,6 +50,7 @@ internal sealed class CrmActor : TimedActor
     private readonly VoterChanges _voters;
     private readonly RosterChanges _roster;
     private readonly DrillEffects _drills;
+    private readonly RehearsalEffects _rehearsals;
     private readonly RollingEffects _rolling;
     private readonly ShutdownEffects _shutdown;
     private readonly AutoProtectEffects _autoProtect;
@@ -80,6 +82,7 @@ internal sealed class CrmActor : TimedActor
         _voters = new VoterChanges(crm, _log, _observer);
         _roster = new RosterChanges(crm, _log, _observer, _voters);
         _drills = new DrillEffects(crm, _log, _observer, devices.Canaries, Advance);
+        _rehearsals = new RehearsalEffects(crm, _log, _observer);
         _rolling = new RollingEffects(crm, _log, _observer, _voters);
         _shutdown = new ShutdownEffects(crm, _log, _observer);
         _autoProtect = new AutoProtectEffects(crm, _log, _observer);
@@ -144,6 +147,7 @@ internal sealed class CrmActor : TimedActor
         Receive<DrillProblem>(m => _observer.Update(Observed with { DrillProblem = m }));
         Receive<DrillEffects.CanaryWatched>(_drills.OnCanaryWatched);
         Receive<CanaryCount>(_drills.OnCanaryCount);
+        Receive<RehearsalProgress>(_rehearsals.OnProgress);
         Receive<HostJobResult>(_rolling.OnResult);
         Receive<NodeLoad>(_balance.OnLoad);
         Receive<AutoProtectEffects.Scanned>(_autoProtect.OnScanned);
@@ -175,6 +179,8 @@ internal sealed class CrmActor : TimedActor
         Receive<VotersRequest>(_ => Sender.Tell(_voters.Describe()));
         Answer<CommittedConfigRequest>((_, state) => RosterChanges.Describe(state));
         Answer<DrillQuery>((_, state) => new DrillReply(state.Drills, state.DrillSchedules));
+        Answer<RehearsalQuery>((_, state) => new RehearsalReply(state.Rehearsals.Runs, state.Rehearsals.Schedules));
+        Receive<RecoveryQuery>(m => _forecasts.OnRecoveryQuery(m, Sender));
         Answer<RollingQuery>((_, state) => _rolling.Describe(state));
         Answer<ShutdownQuery>(_shutdown.Answer);
         Answer<OptionsQuery>((_, state) => new OptionsReply(state.Options, [.. _autoProtect.Guests.Skipped]));
@@ -221,6 +227,7 @@ internal sealed class CrmActor : TimedActor
         _confirmations.OnTick();
         _power.ReadAwaitedNodes();
         _rolling.OnTick();
+        _rehearsals.OnTick();
         _autoProtect.OnTick();
         _balance.OnTick(_view.Upgraded);
         _problems.OnTick();

@@ -25,6 +25,8 @@ internal sealed class DrillEffects(
             return;
         if (DrillFault.Due(committed, observed) is { } fault)
             Inject(fault, observed.Now);
+        if (DrillPowerCut.Due(committed, observed) is var (cut, by))
+            crm.Tell(by, ActorNames.DrillPower, cut);
         foreach (var canary in CanaryDuties.AwaitedWriters(committed, drill, observed))
             WatchFirstWrite(drill, canary);
         if (!_isResigning && DrillSteps.MustResign(committed, observed.Epoch))

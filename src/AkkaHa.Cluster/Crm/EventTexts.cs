@@ -4,6 +4,7 @@ using AkkaHa.Core.Decisions.Lifecycle;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Drills;
 using AkkaHa.Core.State.Maintenance;
 using AkkaHa.Protocol.Operator;
 
@@ -185,6 +186,7 @@ internal static class EventTexts
             BeginRolling or AdvanceRolling or StopRolling => OfRolling(after.Rolling!, epoch),
             BeginDrill c => new RecordEvent(
                 EventKinds.Drill, c.Node.Value, $"drill started: {DrillTexts.Name(c.Kind)} of {c.Node}", epoch),
+            RehearsalCommand c => RehearsalEvents.Of(c, epoch),
             StepDrill c => OfDrill(c, after.Drills[^1], epoch),
             SkipDrill c => new RecordEvent(
                 EventKinds.DrillFailed,

@@ -2,7 +2,9 @@ using Akka.Actor;
 using AkkaHa.Cluster.Fencing;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Balancing;
+using AkkaHa.Core.Decisions.Drills;
 using AkkaHa.Core.Decisions.Placement;
+using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Protocol.Operator;
 
@@ -16,6 +18,8 @@ internal sealed class Forecasts(
         IActorRef Asker, ClusterState State, Observations Observed, PlacementSettings Settings, LoadHistory Loads);
 
     private sealed record ForecastProtection(IActorRef Asker, Lazy<object> Reply);
+
+    private sealed record EstimateRecovery(IActorRef Asker, ClusterState State, ResourceId? Guest);
 
     private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(2);
 
@@ -42,6 +46,14 @@ internal sealed class Forecasts(
         Compute(new ForecastProtection(asker, _protection.Reply));
     }
 
+    public void OnRecoveryQuery(RecoveryQuery query, IActorRef asker)
+    {
+        if (log.HasAuthority)
+            Compute(new EstimateRecovery(asker, log.Committed, query.Guest));
+        else
+            asker.Tell(CrmLog.NoCrm);
+    }
+
     private Lazy<object> Protection(ClusterState state)
     {
         var (observed, settings, silent) = (observer.Current(), crm.Settings.Placement, voters.Silent);
@@ -55,6 +67,8 @@ internal sealed class Forecasts(
         public Worker()
         {
             Receive<ForecastProtection>(m => m.Asker.Tell(m.Reply.Value));
+            Receive<EstimateRecovery>(m =>
+                m.Asker.Tell(new RecoveryReply(RecoveryTimes.Of(m.State, m.Guest, GuestFingerprints.Of))));
             Receive<PlanRebalance>(m =>
                 m.Asker.Tell(new RebalanceReply(Balancer.Plan(m.State, m.Observed, m.Settings, m.Loads), false)));
         }

@@ -2,6 +2,7 @@ using AkkaHa.Core.Decisions.Drills;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Drills;
 using AkkaHa.Core.State.Maintenance;
 
 namespace AkkaHa.Cluster.Crm;
@@ -57,6 +58,10 @@ internal static class OperatorTexts
             $"schedule a {DrillTexts.Name(c.Schedule.Kind)} drill on {c.Schedule.Node} at '{c.Schedule.Cron}' (UTC)",
         UnscheduleDrill c => $"unschedule the {DrillTexts.Name(c.Kind)} drill on {c.Node}",
         StopDrill c => $"stop the drill: {c.Why}",
+        BeginRehearsal c => $"rehearse {c.Request.Subject}{(c.Request.Boots ? ", with a boot" : "")}",
+        StopRehearsal c => $"stop the rehearsal: {c.Why}",
+        ScheduleRehearsal c => $"schedule a rehearsal of {c.Schedule.Request.Subject} at '{c.Schedule.Cron}' (UTC)",
+        UnscheduleRehearsal c => $"unschedule the rehearsal of {c.Guest?.ToString() ?? "all guests"}",
         SetConfiguration c => $"set the voters to {string.Join(", ", c.Voters.Keys)}",
         _ => command.Describe(),
     };

@@ -46,6 +46,7 @@ internal static class PlacementAnswers
                 .. decision.Candidates.Select(c => new ExplainedNode(
                     c.Node,
                     c.Refusal
+                        ?? (c.Rank.HasFailedRehearsal ? "its rehearsal failed there, so it is the last choice" : null)
                         ?? (c.Rank.Failed > 0 ? "a start failed there recently, so other nodes are preferred" : ""),
                     c.Rank.Priority < Rank.OutOfGroup ? c.Rank.Priority : null, c.Running, c.FreeMemoryMib,
                     explanation.Resource.Owner?.Node == c.Node, decision.Chosen?.Node == c.Node)),

@@ -23,7 +23,10 @@ internal sealed record OpenFences(ImmutableList<FenceTask> Open, Epoch Epoch, Ti
 
 /// <summary>A power request was completed or abandoned. The CRM commits the result.</summary>
 /// <param name="Result">The outcome.</param>
-public sealed record PowerEnded(PowerResult Result);
+public sealed record PowerEnded(PowerResult Result)
+{
+    internal bool HasFailed { get; init; }
+}
 
 /// <summary>A fence attempt produced a proof, which the CRM commits.</summary>
 /// <param name="Proof">The proof.</param>

@@ -20,9 +20,14 @@ internal sealed class PowerActor : TimedActor
     private PowerOperation _operation;
 
     public PowerActor(LocalNode node, FenceDevices fencing, PowerTask task)
+        : this(node, fencing, task, fencing.Levels.GetValueOrDefault(task.Node, []))
     {
-        (_node, _fencing, _task) = (node, fencing, task);
-        _levels = fencing.Levels.GetValueOrDefault(task.Node, []);
+    }
+
+    public PowerActor(
+        LocalNode node, FenceDevices fencing, PowerTask task, ImmutableList<ImmutableList<IFenceDevice>> levels)
+    {
+        (_node, _fencing, _task, _levels) = (node, fencing, task, levels);
         _operation = new PowerOperation(
             node.Self,
             task,
@@ -44,7 +49,8 @@ internal sealed class PowerActor : TimedActor
             permission.Until,
             name => _fencing.Refusal(_task.Node, Device(name), permission.Distrusted));
         if (_operation.Result is { } result)
-            Context.Parent.Tell(new PowerEnded(new PowerResult(_task, result)));
+            Context.Parent.Tell(
+                new PowerEnded(new PowerResult(_task, result)) { HasFailed = !_operation.HasSucceeded });
         if (use.IsEmpty)
             return;
         ImmutableList<IFenceDevice> devices = [.. use.Select(Device)];

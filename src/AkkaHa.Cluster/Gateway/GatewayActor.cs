@@ -85,6 +85,9 @@ internal sealed class GatewayActor : ReceiveActor
         Receive<ExplainRequest>(Ask);
         Receive<PlanRequest>(Ask);
         Receive<DrillQuery>(Ask);
+        Receive<RehearsalQuery>(query => AskIfUpgraded(query, otherwise: new RehearsalReply([], [])));
+        Receive<RecoveryQuery>(query => AskIfUpgraded(query, otherwise: new RecoveryReply([])));
+        Receive<ScreenshotRequest>(FetchScreenshot);
         Receive<RollingQuery>(Ask);
         Receive<ShutdownQuery>(Ask);
         Receive<OptionsQuery>(Ask);
@@ -161,6 +164,20 @@ internal sealed class GatewayActor : ReceiveActor
                 : refused,
             _ => refused);
     }
+
+    // A CRM of an earlier version would not answer.
+    private void AskIfUpgraded(object query, object otherwise)
+    {
+        if (_view.Outdated.Overlaps(_view.Members))
+            Sender.Tell(otherwise);
+        else
+            Ask(query);
+    }
+
+    private void FetchScreenshot(ScreenshotRequest request) => Context
+        .ActorSelection(_node.PathOn(request.Node, ActorNames.Rehearsal))
+        .Ask<object>(request, _node.Times.StatusTimeout)
+        .PipeTo(Sender, failure: _ => new CommandRefused($"{request.Node} has the screenshot, and does not answer."));
 
     private void Order(object order) => OrderAfter(TimeSpan.Zero, order);
 

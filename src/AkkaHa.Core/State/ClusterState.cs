@@ -3,6 +3,7 @@ using AkkaHa.Core.Log;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
+using AkkaHa.Core.State.Drills;
 using AkkaHa.Core.State.Maintenance;
 
 namespace AkkaHa.Core.State;
@@ -113,6 +114,8 @@ public sealed record ClusterState : IStateSnapshot
 
     /// <summary>The recurring drills.</summary>
     public ImmutableList<DrillSchedule> DrillSchedules { get; init; } = [];
+
+    internal RehearsalBook Rehearsals { get; init; } = RehearsalBook.Empty;
 
     /// <summary>The current or last rolling maintenance.</summary>
     public RollingRun? Rolling { get; init; }

@@ -57,7 +57,7 @@ internal static class ClusterStateMachine
             AddNode c => c.Apply(state),
             RemoveNode c => c.Apply(state),
             AddResource c => OperatorTransitions.Apply(state, entry, c),
-            RemoveResource c => OperatorTransitions.Apply(state, c),
+            RemoveResource c => RehearsalBook.Forget(OperatorTransitions.Apply(state, c), c.Id),
             SetRequested c => OperatorTransitions.Apply(state, entry, c),
             SetResource c => OperatorTransitions.Apply(state, entry, c),
             ClearError c => OperatorTransitions.Apply(state, entry, c),
@@ -112,6 +112,7 @@ internal static class ClusterStateMachine
             ScheduleDrill c => DrillTransitions.Apply(state, c),
             UnscheduleDrill c => DrillTransitions.Apply(state, c),
             SkipDrill c => DrillTransitions.Apply(state, c),
+            RehearsalCommand c => c.Apply(state, entry),
             _ => throw new InvariantViolation($"the state machine does not know the command {entry.Command.GetType().Name}"),
         };
         return applied with { State = applied.State with { AppliedIndex = entry.Index } };

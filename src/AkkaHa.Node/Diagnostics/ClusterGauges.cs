@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
+using AkkaHa.Node.Answers;
 using AkkaHa.Node.Embedding;
 using AkkaHa.Protocol.Operator;
 
@@ -9,12 +10,25 @@ namespace AkkaHa.Node.Diagnostics;
 /// <summary>The data that the gauges read.</summary>
 internal sealed record ClusterSample(ClusterStatus Status, StorageStatusReport Storages)
 {
+    public IReadOnlyList<Client.GuestRehearsal> Rehearsals { get; init; } = [];
+
     public static async Task<ClusterSample> TakeAsync(NodeRequests node, CancellationToken stop)
     {
         var status = node.AskAsync(() => StatusRequest.Instance, (ClusterStatus reply) => reply, stop);
         var storages = node.AskAsync(() => StorageStatusRequest.Instance, (StorageStatusReport reply) => reply, stop);
         await Task.WhenAll(status, storages).ConfigureAwait(false);
-        return new(status.Result, storages.Result);
+        return new(status.Result, storages.Result)
+        {
+            Rehearsals = status.Result.IsStale ? [] : await RehearsalsAsync(node, stop).ConfigureAwait(false),
+        };
+    }
+
+    private static async Task<IReadOnlyList<Client.GuestRehearsal>> RehearsalsAsync(
+        NodeRequests node, CancellationToken stop)
+    {
+        var answer =
+            await node.SendAsync(new RecoveryQuery(), IOperatorRequest.DefaultTimeout, stop).ConfigureAwait(false);
+        return answer is RecoveryReply reply ? RehearsalAnswers.Of(reply) : [];
     }
 }
 
@@ -37,6 +51,11 @@ internal static class ClusterGauges
         OfResources("akkaha_resource_wanted", "Whether a resource should run.", r => r.Requested == "started"),
         new("akkaha_resource_running", "Whether a resource runs.", s => Running(s.Status)),
         new("akkaha_resource_info", "The name, node and states of a resource.", s => s.Status.Resources.Select(Info)),
+        new("akkaha_rehearsal_info", "The result and target of a guest's rehearsal.", s => s.Rehearsals.Select(Info)),
+        OfRehearsals(
+            "akkaha_rehearsal_timestamp_seconds", "When a guest was rehearsed.", r => r.Date?.ToUnixTimeSeconds()),
+        OfRehearsals("akkaha_rehearsal_recovery_seconds", "A guest's predicted recovery time.", r => r.RecoverySeconds),
+        OfRehearsals("akkaha_rehearsal_rto_seconds", "The RTO of a rehearsed guest.", r => r.RtoSeconds),
         OfStorages("akkaha_storage_available", "Whether a node reaches a storage.", s => Bit(s.IsAvailable == true)),
         OfStorages("akkaha_storage_used_bytes", "Used space of a storage.", s => s.UsedBytes),
         OfStorages("akkaha_storage_size_bytes", "Size of a storage.", s => s.TotalBytes),
@@ -58,6 +77,21 @@ internal static class ClusterGauges
             let value = read(storage)
             where value is not null
             select Tagged(value.Value, ("node", storage.Node.Value), ("storage", storage.Storage)));
+
+    private static ClusterGauge OfRehearsals(string name, string help, Func<Client.GuestRehearsal, double?> read) =>
+        new(name, help, sample =>
+            from guest in sample.Rehearsals
+            let value = read(guest)
+            where value is not null
+            select Tagged((long)Math.Ceiling(value.Value), ("resource", guest.Id)));
+
+    private static Measurement<long> Info(Client.GuestRehearsal guest) => Tagged(
+        1,
+        ("resource", guest.Id),
+        ("result", guest.Result),
+        ("target", guest.Target ?? ""),
+        ("outdated", guest.Outdated ? "true" : "false"),
+        ("lower_bound", guest.FenceSeconds is null || guest.BootSeconds is null ? "true" : "false"));
 
     private static IEnumerable<Measurement<long>> Problems(ClusterStatus status) =>
         ProblemList.Of(status).DistinctBy(problem => problem.Key).Select(problem => Tagged(

@@ -3,6 +3,7 @@ using AkkaHa.Client;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Drills;
 using AkkaHa.Core.State.Maintenance;
 using AkkaHa.Node.Answers;
 using AkkaHa.Protocol.Operator;
@@ -132,6 +133,15 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
 
     public Task<Committed> MuteProblemAsync(ProblemMute mute, CancellationToken stop) =>
         SubmitAsync(() => new MuteProblems(mute.Kind, mute.Subject ?? "", TimeSpan.FromSeconds(mute.Seconds)), stop);
+
+    public Task<Committed> BeginRehearsalAsync(NewRehearsal request, CancellationToken stop) =>
+        SubmitAsync(() => new BeginRehearsal(RehearsalAnswers.FromApi(request)), stop);
+
+    public Task<IReadOnlyList<RehearsalReport>> GetRehearsalsAsync(CancellationToken stop) =>
+        node.AskAsync(() => new RehearsalQuery(), RehearsalAnswers.Reports, stop);
+
+    public Task<IReadOnlyList<GuestRehearsal>> GetRecoveryTimesAsync(CancellationToken stop) =>
+        node.AskAsync(() => new RecoveryQuery(), RehearsalAnswers.Of, stop);
 
     public Task<ClusterShutdown> GetShutdownAsync(CancellationToken stop) =>
         node.AskAsync(() => new ShutdownQuery(), ClusterAnswers.Of, stop);

@@ -15,7 +15,7 @@ internal static class SettingsDiff
     private static readonly string[] LiveKeys =
     [
         "akkaha.nodes.", "akkaha.storage.", "akkaha.fencing.", "akkaha.alerts.", "akkaha.placement.",
-        "akkaha.maintenance.", "akkaha.flap-limit", "akkaha.settings-may-differ",
+        "akkaha.maintenance.", "akkaha.rehearsal.", "akkaha.flap-limit", "akkaha.settings-may-differ",
     ];
 
     /// <summary>The running settings with those parts of the next ones that need no restart.</summary>
@@ -32,6 +32,7 @@ internal static class SettingsDiff
         Alerts = next.Alerts,
         Placement = next.Placement,
         Maintenance = next.Maintenance,
+        Rehearsal = next.Rehearsal,
         FlapLimit = next.FlapLimit,
         SettingsMayDiffer = next.SettingsMayDiffer,
         Source = next.Source,

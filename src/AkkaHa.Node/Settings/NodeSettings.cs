@@ -5,6 +5,7 @@ using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Drivers.Guard;
+using AkkaHa.Devices.Drivers.Rehearsals;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Fencing.Watchdog;
 using AkkaHa.Devices.Host;
@@ -166,6 +167,8 @@ public sealed record NodeSettings
 
     /// <summary>What rolling maintenance may run.</summary>
     public MaintenanceSettings Maintenance { get; init; } = MaintenanceSettings.None;
+
+    internal RehearsalSettings Rehearsal { get; init; } = new();
 
     /// <summary>The hypervisor.</summary>
     public required HypervisorSettings Hypervisor { get; init; }

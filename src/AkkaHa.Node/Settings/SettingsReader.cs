@@ -79,6 +79,7 @@ public static class SettingsReader
             GuestCpus = host.Number("guest-cpus", 0, 1_000_000),
             Placement = Placement(root.Child("placement")),
             Maintenance = MaintenanceSettingsReader.Read(root.Child("maintenance")),
+            Rehearsal = RehearsalSettingsReader.Read(root.Child("rehearsal")),
             GuestMemoryMib = (int)Math.Clamp(host.Bytes("guest-memory") / (1024 * 1024), 1, int.MaxValue),
             Hypervisor = Hypervisor(root.Child("hypervisor"), plugins),
             Plugins = plugins,

@@ -32,6 +32,7 @@ internal static class Codecs
         .. HealthMapping.Codecs,
         .. GuardMapping.Codecs,
         .. DrillMapping.Codecs,
+        .. RehearsalCodecs.All,
         .. FoundGuestMapping.Codecs,
         .. FenceRelayMapping.Codecs,
         Codec.Of<ReopenSession, ReopenSessionPb>(

@@ -3,7 +3,7 @@ using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Runs;
 
-/// <summary>Adds priorities, admission control, new guests and cluster shutdowns to a share of the plans.</summary>
+/// <summary>Adds priorities, admission control, new guests, shutdowns and rehearsals to a share of the plans.</summary>
 internal static class AutomationSteps
 {
     private const int FirstCreatedVm = 700;
@@ -28,7 +28,10 @@ internal static class AutomationSteps
 
         for (var left = chance.Is(0.2) ? chance.Between(1, 3) : 0; left > 0; left--)
             steps.Add(Step(chance.Of(["power-off", "power-off", "shutdown", "cancel-shutdown"]), 0.6));
-        return plan with { HasPriorities = chance.Is(isTight ? 0.8 : 0.2), Operator = [.. plan.Operator, .. steps] };
+        var hasPriorities = chance.Is(isTight ? 0.8 : 0.2);
+        if (chance.Is(0.2))
+            steps.Add(Step(chance.Of(["rehearse", "rehearse-boot"]), 0.3));
+        return plan with { HasPriorities = hasPriorities, Operator = [.. plan.Operator, .. steps] };
     }
 
     public static ResourceDefinition Ranked(ResourceDefinition guest) =>

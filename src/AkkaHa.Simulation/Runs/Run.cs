@@ -3,6 +3,7 @@ using AkkaHa.Core.Decisions.Drills;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Drills;
 using AkkaHa.Core.State.Maintenance;
 using AkkaHa.Protocol.Operator;
 using AkkaHa.Simulation.Faults;
@@ -271,6 +272,7 @@ public sealed class Run
         "maintenance" or "service" => new SetMaintenance(to(), step.Verb == "maintenance"),
         "rolling" => new BeginRolling([], step.Resource, Reboots: true) { AllowsDowntime = _plan.StartsByCommand },
         "shutdown" or "power-off" => new BeginShutdown(TimeSpan.FromSeconds(30), PowersOff: step.Verb == "power-off"),
+        "rehearse" or "rehearse-boot" => new BeginRehearsal(new RehearsalRequest(null, step.Verb == "rehearse-boot")),
         "cancel-shutdown" => new EndShutdown(IsCancelled: true),
         "admission" => new SetOptions(AdmissionControl: true),
         "auto-protect" => new SetOptions(AutoProtect: true, AutoProtectAfter: TimeSpan.FromSeconds(10)),

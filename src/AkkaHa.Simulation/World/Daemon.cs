@@ -198,6 +198,7 @@ internal sealed class Daemon
             Faults = new SimulatedNodeFaults(_machine),
             HostJobs = _machine.Jobs,
             ShutdownHost = _machine.ShutdownHost,
+            Rehearsals = _machine.Rehearsals,
             LoadMeter = _machine.World.Settings.MeasuresLoad ? new SimulatedLoadMeter(_machine) : null,
             Alert = new SimulatedAlert(world, settings.Alerts!.Events),
             Concerns = _concerns,

@@ -117,6 +117,8 @@ internal sealed class Machine
 
     public SimulatedShutdownHost ShutdownHost => field ??= new(this);
 
+    public SimulatedRehearsalHost Rehearsals => field ??= new(this);
+
     /// <summary>The guests that were created with the hypervisor's tools, as it offers them to HA.</summary>
     public List<FoundGuest> Created { get; } = [];
 

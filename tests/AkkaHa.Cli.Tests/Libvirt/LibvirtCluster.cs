@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using AkkaHa.Devices.Linux.Processes;
+using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Cli.Tests.Libvirt;
@@ -20,6 +21,10 @@ internal sealed class LibvirtCluster : IDisposable
     public LibvirtCluster()
     {
         Directory.CreateDirectory(Shared);
+        var authority = new CertificateAuthority($"{Folder}/ca", TimeProvider.System);
+        authority.Create("test", TimeSpan.FromDays(2));
+        for (var host = 1; host <= 3; host++)
+            authority.Issue($"pve{host}", [$"127.0.0.{host}"], $"{Folder}/pve{host}.p12", null, TimeSpan.FromDays(1));
         string[] network = ["--net", "sh", "-c", "ip link set lo up && echo up && read end"];
         _network = Process.Start(
             new ProcessStartInfo("unshare", network) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
@@ -135,6 +140,8 @@ internal sealed class LibvirtCluster : IDisposable
           node = pve{{host}}
           data-directory = {{home}}/data
           api.socket = {{home}}/api.sock
+          tls { certificate = {{Folder}}/pve{{host}}.p12, authority = {{Folder}}/ca/ca.pem }
+          rehearsal.directory = {{home}}
           nodes {
             pve1 { address = "127.0.0.1:7001" }
             pve2 { address = "127.0.0.2:7002" }

@@ -46,6 +46,8 @@ public sealed class WholeDomainTests : IAsyncLifetime, IDisposable
         Assert.Contains($"Guests added: {before.Count}.", await _cluster.Ha("add", "--all"), StringComparison.Ordinal);
         var ids = before.Keys.Order(StringComparer.Ordinal).Select((name, i) => (name, $"vm:{100 + i}")).ToDictionary();
 
+        await RehearseSamples();
+
         using (var nvram =
             File.OpenHandle(_cluster.PathOn(1, Nvram), FileMode.Open, FileAccess.Write, FileShare.ReadWrite))
             await RandomAccess.WriteAsync(nvram, "variable"u8.ToArray(), UnusedNvram);
@@ -119,6 +121,24 @@ public sealed class WholeDomainTests : IAsyncLifetime, IDisposable
         _cluster.CutPower(3);
         await _cluster.Virsh(2, "desc", "windows", "--config", "without quorum");
         await _cluster.UntilHa("status --json", "changes are not replicated");
+    }
+
+    private async Task RehearseSamples()
+    {
+        await _cluster.UntilHa("status --json", "\"starting\"", isThere: false);
+        Assert.Equal(
+            Samples.All.Count - 1, Regex.Count(await _cluster.Ha("drill", "rehearse", "--all"), "passed on pve2"));
+        var booted = await _cluster.TryAkkaha("drill", "rehearse", "luks", "--boot", "--timeout", "1s");
+        Assert.Matches("not verified.*runs no agent", booted.Output);
+        Assert.Equal(1, booted.Exit.Code);
+
+        await _cluster.Ha("drill", "export", _cluster.Folder);
+        Assert.Single(Directory.GetFiles(_cluster.Folder, "*.png"));
+        Assert.Matches(@"off \(vm:\d+\) \| - \| not rehearsed",
+            await File.ReadAllTextAsync($"{_cluster.Folder}/recovery-times.md"));
+        await _cluster.UntilVirsh(1, "domjobinfo luks", "None");
+        Assert.Empty(
+            await _cluster.Run("find", _cluster.Folder, "-name", "akkaha-rehearsal-*", "!", "-name", "*.undo"));
     }
 
     private static string WithoutMarker(string xml) =>

@@ -1,4 +1,5 @@
 using AkkaHa.Core.State;
+using AkkaHa.Protocol.Operator;
 using AkkaHa.Simulation.Runs;
 using AkkaHa.Simulation.Tests.Processes;
 using AkkaHa.Simulation.Tests.World;
@@ -23,8 +24,27 @@ public sealed class PowerOffDrillTests
         var world = cluster.World;
         Assert.True(world.RunUntil(() => world.Oracles.State.Drills is [{ IsOpen: false }], TimeSpan.FromMinutes(5)));
         var drill = world.Oracles.State.Drills[0];
-        Assert.NotNull(drill.RecoveredAt);
-        Assert.True(drill.Issues.Count == (isBmcWorking ? 0 : 1), string.Join("\n", drill.Issues));
         Assert.Equal(isBmcWorking, drill.HasPassed);
+        // A drill that cannot cut the power must not cost the guest.
+        Assert.Equal(isBmcWorking, drill.Timeline.Exists(moment => moment.Event == "node-lost"));
+        Assert.Equal(isBmcWorking, drill.RecoveredAt is not null);
+    }
+
+    [SimulatedTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_cluster_learns_of_the_cut_only_by_missing_the_node(bool isCrm)
+    {
+        var cluster = new ScriptedCluster();
+        var crm = cluster.Ask<ClusterStatus>(StatusRequest.Instance).CrmNode;
+        var target = cluster.Hosts.First(host => host.Name == crm == isCrm);
+
+        cluster.Commit(new BeginDrill(DrillKind.PowerOff, target.Name));
+        cluster.Await(() => !target.IsOn, 10);
+        cluster.Run(0.5);
+
+        Assert.True(cluster.State.Nodes[target.Name].IsOnline);
+        cluster.Await(() => cluster.State.Drills is [{ HasPassed: true }], 200);
+        Assert.Single(cluster.Log.OfType<LoseNode>());
     }
 }

@@ -4,7 +4,6 @@ using System.Security.Cryptography;
 using AkkaHa.Cli.Commands.Guests;
 using AkkaHa.Client;
 using AkkaHa.Core.Decisions.Drills;
-using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Node.Answers;
@@ -22,9 +21,10 @@ internal static class DrillCommand
 
     private static readonly Option<bool> _json = JsonOption.Create();
 
-    public static Command Create() => new("drill", "Test failover by injecting a fault into this cluster.")
+    public static Command Create() => new("drill", "Test failover with an injected fault, or with a copy of a guest.")
     {
-        Run(), Schedule(), Stop(), List(), Show(), Export(), Canary(),
+        Run(), RehearseCommands.Rehearse(), RehearseCommands.Times(), new ScheduleCommand().Create(),
+        Stop(), List(), Show(), Export(), Canary(),
     };
 
     private static Command Run()
@@ -77,80 +77,7 @@ internal static class DrillCommand
         });
     }
 
-    private static Command Schedule()
-    {
-        var kind = new Argument<string?>("kind")
-        {
-            Description = "The kind of drill. If omitted, list the schedules.",
-            Arity = ArgumentArity.ZeroOrOne,
-        };
-        var name = new Argument<string?>("name") { Description = "The node.", Arity = ArgumentArity.ZeroOrOne };
-        var cron = new Argument<string?>("time")
-        {
-            Description = "A cron expression in UTC, such as '0 3 1 * *', or off to remove the schedule.",
-            Arity = ArgumentArity.ZeroOrOne,
-        };
-        var window = new Option<string>("--window")
-        {
-            Description = "How long to wait for a healthy cluster before skipping the drill.",
-            DefaultValueFactory = _ => "2h",
-        };
-        var rto = new Option<string>("--rto")
-        {
-            Description = "The maximum allowed recovery time.",
-            DefaultValueFactory = _ => "60s",
-        };
-        var guests = Guests();
-        const string Help = "Schedule a recurring drill, or list the schedules.";
-        return OperatorCommand.Create("schedule", Help, [kind, name, cron], [window, rto, guests, _json], parsed =>
-        {
-            LogCommand? change = null;
-            if (parsed.GetValue(kind) is { } what)
-            {
-                if (parsed.GetValue(name) is not { } node || parsed.GetValue(cron) is not { } time)
-                {
-                    throw new FormatException(
-                        $"Specify a node and a time: akkaha drill schedule {what} NODE '0 3 1 * *'");
-                }
-                change = time == "off"
-                    ? new UnscheduleDrill(DrillTexts.Kind(what), Input.Node(node))
-                    : new ScheduleDrill(new DrillSchedule(DrillTexts.Kind(what), Input.Node(node), time)
-                    {
-                        Window = Input.Duration(parsed.GetValue(window)!, window.Name),
-                        Rto = Input.Duration(parsed.GetValue(rto)!, rto.Name),
-                        RisksAll = parsed.GetValue(guests) == "all",
-                    });
-            }
-
-            return async (client, endpoint, _) =>
-            {
-                if (change is not null && parsed.GetValue(_json))
-                    await client.Ask(endpoint, new Submit(change)).ConfigureAwait(false);
-                else if (change is not null)
-                    await OperatorCommand.Commit(client, endpoint, change).ConfigureAwait(false);
-                var schedules = (await client.Ask(endpoint, DrillQuery.Instance).ConfigureAwait(false)).Schedules;
-                if (parsed.GetValue(_json))
-                {
-                    await JsonOption.Write(DrillAnswers.ToApi(schedules)).ConfigureAwait(false);
-                    return ExitCodes.Ok;
-                }
-
-                var table = CommandRunner.Table("drill", "node", "time (UTC)", "next", "reason");
-                foreach (var s in schedules)
-                {
-                    table.AddText(
-                        DrillTexts.Name(s.Kind) + (s.RisksAll ? ", all guests" : ""), s.Node.Value, s.Cron,
-                        string.Create(CultureInfo.InvariantCulture, $"{DrillCalendar.Next(s):yyyy-MM-dd HH:mm}"),
-                        s.Skipped is { } why ? $"last run skipped: {why}" : "");
-                }
-
-                AnsiConsole.Write(table);
-                return ExitCodes.Ok;
-            };
-        });
-    }
-
-    private static Option<string> Guests()
+    public static Option<string> Guests()
     {
         var guests = new Option<string>("--guests")
         {
@@ -169,7 +96,7 @@ internal static class DrillCommand
             Description = "The reason, shown in the report.",
             DefaultValueFactory = _ => "stopped by an operator",
         };
-        const string Description = "Stop the running drill and undo its fault.";
+        const string Description = "Stop the running drill and undo its fault, or stop the rehearsal.";
         return OperatorCommand.Submitting("stop", Description, [], [why], parsed => new StopDrill(parsed.GetValue(why)!));
     }
 
@@ -184,21 +111,25 @@ internal static class DrillCommand
             }
 
             var table = CommandRunner.Table("id", "date", "drill", "node", "result", "failover", "rto", "reason");
-            foreach (var r in reports)
-            {
-                table.AddText(
-                    Text(r.Id), string.Create(CultureInfo.InvariantCulture, $"{r.Date.UtcDateTime:yyyy-MM-dd HH:mm}"),
-                    r.Drill, r.Node ?? "", r.Result, Text(r.FailoverSeconds), Text(r.RtoSeconds),
-                    string.Join("; ", r.Issues));
-            }
+            var rehearsals = await new RehearsalReports(client, endpoint).AllAsync().ConfigureAwait(false);
+            var rows = reports.Select(r => (Id: r.Id ?? 0, Cells: Row(r)))
+                .Concat(rehearsals.Select(r => (r.Id, Cells: RehearsalText.Row(r)))).ToList();
+            foreach (var row in rows.OrderByDescending(row => row.Id))
+                table.AddText(row.Cells);
 
-            if (reports.Count == 0)
+            if (rows.Count == 0)
                 await Console.Out.WriteLineAsync("No drills yet. Run: akkaha drill run maintenance NODE")
                     .ConfigureAwait(false);
             else
                 AnsiConsole.Write(table);
             return ExitCodes.Ok;
         });
+
+    private static string[] Row(DrillReport r) =>
+    [
+        Text(r.Id), RehearsalText.Date(r.Date), r.Drill, r.Node ?? "", r.Result, Text(r.FailoverSeconds),
+        Text(r.RtoSeconds), string.Join("; ", r.Issues),
+    ];
 
     private static Command Show()
     {
@@ -212,7 +143,19 @@ internal static class DrillCommand
         {
             var wanted = parsed.GetValue(id);
             var reports = await Reports(client, endpoint).ConfigureAwait(false);
-            var report = reports.FirstOrDefault(r => wanted is null || r.Id == wanted)
+            var drill = reports.FirstOrDefault(r => wanted is null || r.Id == wanted);
+            // Without an ID, programs expect the JSON of a drill.
+            var mayBeRehearsal = wanted is null ? !parsed.GetValue(_json) : drill is null;
+            var rehearsals = mayBeRehearsal
+                ? await new RehearsalReports(client, endpoint).AllAsync().ConfigureAwait(false)
+                : [];
+            if (rehearsals.FirstOrDefault(r => wanted is null ? r.Id > (drill?.Id ?? 0) : r.Id == wanted) is { } rehearsal)
+            {
+                await RehearsalReports.WriteAsync(rehearsal, parsed.GetValue(_json)).ConfigureAwait(false);
+                return ExitCodes.Ok;
+            }
+
+            var report = drill
                 ?? throw new FormatException(wanted is null
                     ? "No drills have run yet. See 'akkaha drill run --help'."
                     : FormattableString.Invariant($"There is no drill {wanted}. See 'akkaha drill list'."));
@@ -227,7 +170,7 @@ internal static class DrillCommand
         {
             Description = "The output directory. Created if missing.",
         };
-        const string Description = "Export all drill reports as Markdown and JSON files.";
+        const string Description = "Export all reports as Markdown and JSON files, with screenshots.";
         return OperatorCommand.Create("export", Description, [directory], [], parsed => async (client, endpoint, stop) =>
         {
             var to = parsed.GetValue(directory)!.FullName;
@@ -242,7 +185,9 @@ internal static class DrillCommand
                 await File.WriteAllTextAsync(file + ".json", JsonOption.Text(report) + "\n", stop).ConfigureAwait(false);
             }
 
-            await Console.Out.WriteLineAsync(FormattableString.Invariant($"{reports.Count} reports are in {to}"))
+            var count =
+                reports.Count + await new RehearsalReports(client, endpoint).ExportAsync(to).ConfigureAwait(false);
+            await Console.Out.WriteLineAsync(FormattableString.Invariant($"{count} reports are in {to}"))
                 .ConfigureAwait(false);
             return ExitCodes.Ok;
         });

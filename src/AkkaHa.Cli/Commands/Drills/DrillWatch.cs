@@ -5,7 +5,7 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cli.Commands.Drills;
 
-/// <summary>Polls a drill until it ends, and prints its timeline.</summary>
+/// <summary>Polls a drill or rehearsal until it ends, and prints its progress.</summary>
 internal sealed class DrillWatch(OperatorClient client, NodeEndpoint endpoint, Action<string> print)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
@@ -15,7 +15,28 @@ internal sealed class DrillWatch(OperatorClient client, NodeEndpoint endpoint, A
 
     /// <summary>Waits for the drill to end, and returns its report.</summary>
     /// <exception cref="OperatorException">The node has not answered for too long.</exception>
-    public async Task<DrillReport> WaitForReport(long id, CancellationToken stop)
+    public Task<DrillReport> WaitForReport(long id, CancellationToken stop) => Poll(
+        DrillQuery.Instance,
+        reply => DrillAnswers.ToApi(reply.Drills).First(r => r.Id == id),
+        report => [.. report.Timeline.Select(m => FormattableString.Invariant($"{m.At,8:0.0} s  {m.Text}"))],
+        report => report.Result != "OPEN",
+        stop);
+
+    /// <inheritdoc cref="WaitForReport" />
+    public Task<RehearsalReport> WaitForRehearsal(long id, CancellationToken stop) => Poll(
+        new RehearsalQuery(),
+        reply => RehearsalAnswers.Reports(reply).First(r => r.Id == id),
+        report =>
+        [
+            .. report.Guests.SelectMany(guest => new[] { $"rehearsing {guest.Id}", $"  {RehearsalText.Brief(guest)}" }),
+            report.Pending is [var current, ..] ? $"rehearsing {current}" : "",
+        ],
+        report => report.Pending.Count == 0,
+        stop);
+
+    private async Task<TReport> Poll<TReply, TReport>(
+        IOperatorRequest<TReply> query, Func<TReply, TReport> find, Func<TReport, List<string>> progress,
+        Predicate<TReport> isOver, CancellationToken stop)
     {
         var clock = SystemClock.Instance;
         var answeredAt = clock.GetTimestamp();
@@ -24,13 +45,11 @@ internal sealed class DrillWatch(OperatorClient client, NodeEndpoint endpoint, A
         {
             try
             {
-                var reply = await client.Ask(endpoint, DrillQuery.Instance).ConfigureAwait(false);
-                var report = DrillAnswers.ToApi(reply.Drills).First(r => r.Id == id);
+                var report = find(await client.Ask(endpoint, query).ConfigureAwait(false));
                 answeredAt = clock.GetTimestamp();
-                foreach (var moment in report.Timeline.Skip(printed))
-                    print(FormattableString.Invariant($"{moment.At,8:0.0} s  {moment.Text}"));
-                printed = report.Timeline.Count;
-                if (report.Result != "OPEN")
+                for (var lines = progress(report); printed < lines.Count; printed++)
+                    print(lines[printed]);
+                if (isOver(report))
                     return report;
             }
             catch (OperatorException) when (clock.GetElapsedTime(answeredAt) < SilenceTimeout)

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using AkkaHa.Cli.Commands.Drills;
 using AkkaHa.Core.Model;
 using AkkaHa.Node.Answers;
 using AkkaHa.Operator;
@@ -50,7 +51,11 @@ internal static class ResourceQueries
                     return ExitCodes.Ok;
                 }
 
-                foreach (var (key, value) in ResourceText.Of(reply.Resources[0], reply.Rules))
+                var times = reply.IsStale
+                    ? []
+                    : await new RehearsalReports(client, endpoint).TimesAsync(resource).ConfigureAwait(false);
+                var recovery = times.Select(time => ("recovery time", RehearsalText.Full(time)));
+                foreach (var (key, value) in ResourceText.Of(reply.Resources[0], reply.Rules).Concat(recovery))
                     await Console.Out.WriteLineAsync($"{key + ":",-20}{value}").ConfigureAwait(false);
                 return ExitCodes.Ok;
             };

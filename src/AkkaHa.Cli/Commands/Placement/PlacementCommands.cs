@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using AkkaHa.Cli.Commands.Drills;
 using AkkaHa.Cli.Commands.Guests;
 using AkkaHa.Node.Answers;
 using AkkaHa.Operator;
@@ -54,8 +55,9 @@ internal static class PlacementCommands
                 if (parsed.GetValue(_json))
                     await JsonOption.Write(StatusAnswers.Of(reply)).ConfigureAwait(false);
                 else
-                    Write(reply);
-                return reply.KeepsQuorum && reply.Resources.All(r => r.To is not null) ? ExitCodes.Ok : ExitCodes.Failed;
+                    Write(reply, await new RehearsalReports(client, endpoint).TimesAsync().ConfigureAwait(false));
+                return reply.KeepsQuorum
+                    && reply.Resources.All(r => r.To is not null) ? ExitCodes.Ok : ExitCodes.Failed;
             };
         });
     }
@@ -85,11 +87,16 @@ internal static class PlacementCommands
         AnsiConsole.Write(table);
     }
 
-    private static void Write(PlanReply reply)
+    private static void Write(PlanReply reply, IEnumerable<Client.GuestRehearsal> rehearsals)
     {
-        var table = CommandRunner.Table("resource", "from", "to", "reason");
+        var times = rehearsals.ToDictionary(guest => guest.Id, RehearsalText.Brief);
+        var table = CommandRunner.Table("resource", "from", "to", "reason", "recovery time");
         foreach (var r in reply.Resources)
-            table.AddText(r.Id.ToString(), r.From?.Value ?? "-", r.To?.Value ?? "NOWHERE", r.Why);
+        {
+            var time = r.To is null ? "-" : times.GetValueOrDefault($"{r.Id}", "-");
+            table.AddText(r.Id.ToString(), r.From?.Value ?? "-", r.To?.Value ?? "NOWHERE", r.Why, time);
+        }
+
         AnsiConsole.Write(table);
         if (reply is { KeepsQuorum: true, Displaced.IsEmpty: false })
             Console.Out.WriteLine($"These expendable guests would be shut down: {string.Join(", ", reply.Displaced)}.");

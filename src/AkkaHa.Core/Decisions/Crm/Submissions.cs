@@ -9,6 +9,7 @@ using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Drills;
 using AkkaHa.Core.State.Maintenance;
 using AkkaHa.Core.State.Moves;
 
@@ -25,7 +26,8 @@ internal static class Submissions
         or BeginRolling or StopRolling or MuteProblems or SetOptions or BeginShutdown or EndShutdown
         or MoveResource or SetMaintenance or BeginLeave or CancelLeave or SetShutdownPolicy or Thaw
         or ReleaseNode or ReplaceMachine or SetArmed or ApproveFencing or SwitchPower or JudgeDevice
-        or BeginDrill or StopDrill or ScheduleDrill or UnscheduleDrill;
+        or BeginDrill or StopDrill or ScheduleDrill or UnscheduleDrill
+        or BeginRehearsal or ScheduleRehearsal or UnscheduleRehearsal;
 
     /// <summary>The disks that a node must inspect before the command can be validated; usually none.</summary>
     public static IReadOnlyCollection<DiskUse> DisksToInspect(ClusterState projected, LogCommand command) => command switch
@@ -51,7 +53,7 @@ internal static class Submissions
     public static string? Refusal(
         ClusterState projected, LogCommand command, Observations seen, ManagerSettings settings) => command switch
         {
-            MuteProblems or SetOptions or BeginShutdown when !seen.LastSeenOutdated.IsEmpty =>
+            MuteProblems or SetOptions or BeginShutdown or RehearsalCommand when !seen.LastSeenOutdated.IsEmpty =>
                 $"Upgrade AkkaHa on {string.Join(", ", seen.LastSeenOutdated)} before using this command.",
             MoveResource or BeginRolling or BeginDrill when projected.Shutdown is not null =>
                 $"Nothing was changed: {BeginShutdown.InProgress}. To end that: akkaha cluster shutdown --cancel",
@@ -67,7 +69,11 @@ internal static class Submissions
             MoveResource c => MoveChecks.Refusal(projected, c, seen, settings.Placement),
             BeginRolling c => RollingChecks.Refusal(projected, c, seen, settings.Placement),
             BeginDrill c => DrillRefusals.Of(projected, c, seen, settings),
-            ScheduleDrill c => DrillCalendar.Problem(c.Schedule) ?? ClusterStateMachine.Refusal(projected, c),
+            ScheduleDrill { Schedule: var s } =>
+                DrillCalendar.Problem(s.Cron, s.After, s.Window) ?? ClusterStateMachine.Refusal(projected, command),
+            ScheduleRehearsal { Schedule: var s } =>
+                DrillCalendar.Problem(s.Cron, s.After, s.Window) ?? ClusterStateMachine.Refusal(projected, command),
+            BeginRehearsal c => RehearsalChecks.Refusal(projected, c, seen),
             SwitchPower c => PowerRequests.Refusal(projected, c, seen, settings),
             MuteProblems c => c.InputError ?? ClusterStateMachine.Refusal(projected, c),
             _ => ClusterStateMachine.Refusal(projected, command),
@@ -134,7 +140,12 @@ internal static class Submissions
     }
 
     /// <summary>Adds the operator's name to the commands that log it.</summary>
-    public static LogCommand Signed(LogCommand command, string by) => command is BeginDrill drill ? drill with { By = by } : command;
+    public static LogCommand Signed(LogCommand command, string by) => command switch
+    {
+        BeginDrill drill => drill with { By = by },
+        BeginRehearsal rehearsal => rehearsal with { By = by },
+        _ => command,
+    };
 
     public static (ImmutableArray<LogCommand> Commands, string? Refusal) Decide(
         ClusterState projected, LogCommand given, Observations seen, ManagerSettings settings)
@@ -145,7 +156,12 @@ internal static class Submissions
         {
             BeginShutdown shutdown => ShutdownPlans.Complete(projected, shutdown, seen, settings.StopTimeout),
             BeginRolling rolling => RollingChecks.Complete(projected, rolling, seen),
-            BeginDrill drill => drill with { At = seen.Clock, IsScheduled = false },
+            BeginDrill drill =>
+                drill with { At = seen.Clock, IsScheduled = false, CutsPower = DrillPowerCut.IsUsed(drill.Kind, seen) },
+            BeginRehearsal rehearsal => rehearsal with { At = seen.Clock, IsScheduled = false },
+            ScheduleRehearsal c => new ScheduleRehearsal(c.Schedule with { After = seen.Clock, Skipped = null }),
+            StopDrill stop when projected is { OpenDrill: null, Rehearsals.Open: not null } =>
+                new StopRehearsal(stop.Why, seen.Clock),
             SetArmed { Armed: true } arming => arming with { Unwatched = Unwatched(projected, seen), AsksTwice = true },
             SwitchPower order => order with { At = seen.Clock },
             MuteProblems mute => mute with { At = seen.Clock },

@@ -7,6 +7,9 @@ namespace AkkaHa.Core.Decisions.Drills;
 /// <summary>Observes a drill's fault and recovery. Each event is recorded once, whichever CRM sees it.</summary>
 internal static class DrillProgress
 {
+    public const string NodeLost = "node-lost";
+    public const string FenceConfirmed = "fence-confirmed";
+
     /// <summary>The step that records the new events, without changing the phase.</summary>
     public static StepDrill NewEvents(ClusterState state, Drill drill, Observations seen)
     {
@@ -62,9 +65,10 @@ internal static class DrillProgress
             yield break;
         if (node.Condition != NodeCondition.Online)
             yield return new DrillMoment(
-                seen.Clock, "node-lost", node.Name.Value, $"{node.Name} is declared lost; its guests wait for fencing");
+                seen.Clock, NodeLost, node.Name.Value, $"{node.Name} is declared lost; its guests wait for fencing");
         if (node is { Condition: NodeCondition.Offline, Proof: { } proof })
-            yield return new DrillMoment(seen.Clock, "fence-confirmed", node.Name.Value, $"{node.Name} is proven off by {proof.By}");
+            yield return new DrillMoment(
+                seen.Clock, FenceConfirmed, node.Name.Value, $"{node.Name} is proven off by {proof.By}");
         if (drill.Phase >= DrillPhase.Healing && IsBack(node, drill, seen))
             yield return new DrillMoment(seen.Clock, "node-admitted", node.Name.Value, $"{node.Name} may run guests again");
     }

@@ -44,6 +44,8 @@ internal static class DrillTexts
         DrillKind.Migrate => $"{Stake(drill)} moved live away from {drill.Node}, and back",
         DrillKind.Crm =>
             $"the acting CRM on {drill.Node} gave its place up: its node left the cluster, and joined again; guests ran on",
+        DrillKind.PowerOff when drill.CutsPower =>
+            $"the power of {drill.Node} was cut without warning, and restored after the failover; {Others(drill)}",
         DrillKind.PowerOff =>
             $"the fence devices of {drill.Node} switched its power off, as for any fence, and on again; {Others(drill)}",
         DrillKind.Partition => FormattableString.Invariant(

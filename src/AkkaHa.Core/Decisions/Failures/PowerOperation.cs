@@ -33,6 +33,8 @@ internal sealed record PowerOperation
     /// <summary>The final message; null while the operation is running.</summary>
     public string? Result { get; private init; }
 
+    public bool HasSucceeded => !Done.IsEmpty;
+
     private ImmutableList<string> Done { get; init; } = [];
 
     private ImmutableList<string> Failed { get; init; } = [];

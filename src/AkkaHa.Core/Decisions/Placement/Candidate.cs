@@ -62,6 +62,7 @@ public sealed record PlacementDecision(ResourceId Resource, Candidate? Chosen, I
             : rank.AtHome > 0 ? "the guests it is kept together with ran there last"
             : FormattableString.Invariant($"it has the fewest guests ({rank.Running}) of the best nodes");
         var drawback = rank.IsCutOff ? ", though it has no uplink there"
+            : rank.HasFailedRehearsal ? ", though its rehearsal failed there"
             : rank.Failed > 0 ? ", though a start failed there"
             : "";
         return preferred + where + drawback;

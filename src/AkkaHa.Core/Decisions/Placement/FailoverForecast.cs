@@ -34,7 +34,7 @@ internal static class FailoverForecast
         return
         [
             .. from target in Of(state, new PlacementRound(state, seen, settings), MostExplained)
-               let obstacle = obstacles[state.Resources[target.Id].Owner!.Value.Node] ?? FaultOf(target, seen)
+               let obstacle = obstacles[state.Resources[target.Id].Owner!.Value.Node] ?? FaultOf(target, state, seen)
                select obstacle is null ? target : new FailoverTarget(target.Id, null, obstacle),
         ];
 
@@ -75,10 +75,14 @@ internal static class FailoverForecast
         }
     }
 
-    private static string? FaultOf(FailoverTarget guest, Observations seen)
+    private static string? FaultOf(FailoverTarget guest, ClusterState state, Observations seen)
     {
         if (guest.Target is not { } node)
             return null;
+        if (state.Rehearsals.DoesNotBoot(guest.Id))
+            return "it did not boot in its last rehearsal";
+        if (state.Rehearsals.HasFailed(guest.Id, node))
+            return $"it would restart on {node}, where its rehearsal failed";
         var report = seen.Reports[node];
         if (report.DeadUplinks.TryGetValue(guest.Id, out var link))
             return $"it would restart on {node}, where {link} has no uplink";

@@ -22,6 +22,7 @@ internal sealed partial class PlacementRound
     {
         var priority = Rank.PriorityOf(group, slot.Name);
         var failed = HasFailedOn(resource, slot) ? 1 : 0;
+        var hasFailedRehearsal = HasFailedRehearsal(resource, slot);
         var partial = 0;
         var absent = 0;
         var atHome = 0;
@@ -30,6 +31,7 @@ internal sealed partial class PlacementRound
             foreach (var member in view.Unit)
             {
                 priority += Rank.PriorityOf(_state.GroupOf(member.Definition), slot.Name);
+                hasFailedRehearsal |= HasFailedRehearsal(member, slot);
                 if (HasFailedOn(member, slot))
                     failed = 1;
                 // Guests that start together go where most of them ran last, whichever is placed first.
@@ -46,8 +48,13 @@ internal sealed partial class PlacementRound
             slot.Running - (Occupies(resource, slot) ? 1 : 0), atHome)
         {
             IsCutOff = IsCutOff(resource, slot),
+            HasFailedRehearsal = hasFailedRehearsal,
         };
     }
+
+    // An earlier failure is no reason to move a guest off a node on which it runs.
+    private bool HasFailedRehearsal(ResourceRecord resource, NodeSlot slot) =>
+        _state.Rehearsals.HasFailed(resource.Id, slot.Name) && resource.Owner?.Node != slot.Name;
 
     private bool HasFailedOn(ResourceRecord resource, NodeSlot slot) =>
         !resource.FailedNodes.IsEmpty && resource.FailedNodes.Contains(slot.Name)

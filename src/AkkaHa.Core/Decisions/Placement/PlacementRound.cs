@@ -200,7 +200,7 @@ internal sealed partial class PlacementRound
         var (slot, group) = (_byName[node], _state.GroupOf(guest.Definition));
         var current = _byName[guest.Owner!.Value.Node];
         if (Rank.PriorityOf(group, node) > Rank.PriorityOf(group, current.Name) || HasFailedOn(guest, slot)
-            || WouldCutOff(guest, node))
+            || WouldCutOff(guest, node) || HasFailedRehearsal(guest, slot))
             return false;
         var view = ViewOf(guest);
         return Check(guest, slot, view, group) is Obstacle.None or Obstacle.Together

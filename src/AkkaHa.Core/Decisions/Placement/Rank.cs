@@ -18,13 +18,18 @@ public readonly record struct Rank(
     /// <summary>The priority of a node outside the group. A sum of thousands does not overflow.</summary>
     public const long OutOfGroup = 1L << 40;
 
-    /// <summary>Whether the resource or a member of its unit would have no uplink there. Compared first.</summary>
+    /// <summary>Whether the resource or a member of its unit has failed a rehearsal there. Compared first.</summary>
+    internal bool HasFailedRehearsal { get; init; }
+
+    /// <summary>Whether the resource or a member of its unit would have no uplink there. Compared second.</summary>
     internal bool IsCutOff { get; init; }
 
     /// <inheritdoc />
     public int CompareTo(Rank other)
     {
-        var order = IsCutOff.CompareTo(other.IsCutOff);
+        var order = HasFailedRehearsal.CompareTo(other.HasFailedRehearsal);
+        if (order == 0)
+            order = IsCutOff.CompareTo(other.IsCutOff);
         if (order == 0)
             order = Partial.CompareTo(other.Partial);
         if (order == 0)

@@ -1,4 +1,5 @@
 using AkkaHa.Core.Decisions.Audit;
+using AkkaHa.Core.Decisions.Drills;
 using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Decisions.Lifecycle;
 using AkkaHa.Core.Decisions.Maintenance;
@@ -22,6 +23,7 @@ internal static class ClusterProblems
         .. DistrustedDevices.Problems(state),
         .. Disarming.Problems(state, seen),
         .. RtoViolations.Problems(state, seen?.Clock),
+        .. RecoveryTimes.Problems(state),
         .. RuleProblems.Of(state),
         .. NfsReleases.Problems(state),
         .. seen is null ? [] : Observed(state, seen),

@@ -192,6 +192,13 @@ internal static class ProblemKinds
         "rto-missed", Warning, ProblemScope.Guest, "Its recovery takes, or took, longer than its RTO.")
     { Alert = OwnEvent("recovery-slow") });
 
+    public static ProblemKind RtoAtRisk { get; } = Add(new(
+        "rto-at-risk", Warning, ProblemScope.Guest, "Its rehearsed recovery time is longer than its RTO."));
+
+    public static ProblemKind RehearsalFailed { get; } = Add(new(
+        "rehearsal-failed", Warning, ProblemScope.Guest, "A copy of it did not start or boot on another node.")
+    { Alert = OwnEvent("drill-failed") });
+
     public static ProblemKind Other { get; } = Add(new(
         "other", Warning, ProblemScope.Cluster, "A warning of a driver, or of a node with another version."));
 

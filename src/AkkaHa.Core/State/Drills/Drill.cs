@@ -94,6 +94,9 @@ public sealed record Drill(long Index, DrillKind Kind, NodeName Node, DateTimeOf
     /// <summary>Whether it was begun although the cluster could not spare the node.</summary>
     public bool IsForced { get; init; }
 
+    /// <inheritdoc cref="BeginDrill.CutsPower" />
+    internal bool CutsPower { get; init; }
+
     /// <summary>When the fault was committed; null before.</summary>
     public DateTimeOffset? StruckAt { get; init; }
 

@@ -19,6 +19,11 @@ public sealed record BeginDrill(DrillKind Kind, NodeName Node) : LogCommand
     /// <summary>Whether a schedule started it.</summary>
     public bool IsScheduled { get; init; }
 
+    /// <summary>
+    /// Whether a power-off drill leaves the cluster to notice the cut. Versions before 0.3.0 declare the node lost.
+    /// </summary>
+    internal bool CutsPower { get; init; }
+
     /// <summary>Who begins it.</summary>
     public string By { get; init; } = "";
 

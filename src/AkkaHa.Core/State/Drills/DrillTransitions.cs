@@ -36,6 +36,7 @@ internal static class DrillTransitions
             Rto = command.Rto,
             RisksAll = command.RisksAll,
             IsForced = command.IsForced,
+            CutsPower = command.CutsPower,
         };
         var drills = state.Drills.Add(drill);
         if (command.IsScheduled && Find(state, command.Kind, command.Node) is { } schedule)
@@ -118,6 +119,7 @@ internal static class DrillTransitions
     private static Applied InjectFault(ClusterState state, LogEntry entry, Drill drill) => drill.Kind switch
     {
         DrillKind.Maintenance => MaintenanceTransitions.Apply(state, new SetMaintenance(drill.Node, true)),
+        DrillKind.PowerOff when drill.CutsPower => state,
         DrillKind.PowerOff =>
             PowerTransitions.Apply(state, entry, new SwitchPower(drill.Node, On: false, "requested by a drill")),
         // The CRM, placement or the node reads the phase from the state and injects the fault.
@@ -140,7 +142,7 @@ internal static class DrillTransitions
     /// alive and runs nothing, its own report then serves as the proof.
     /// </summary>
     private static ClusterState Withdraw(ClusterState state, Drill drill) =>
-        drill is { Kind: DrillKind.PowerOff, StruckAt: not null }
+        drill is { Kind: DrillKind.PowerOff, CutsPower: false, StruckAt: not null }
         && state.Nodes[drill.Node] is { Condition: NodeCondition.Lost, Power.IsOn: false } node
             ? state.With(node with { Power = null })
             : state;

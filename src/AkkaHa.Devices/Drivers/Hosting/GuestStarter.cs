@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Rehearsals;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Hypervisors.Volumes;
@@ -19,6 +20,8 @@ internal sealed class GuestStarter(
 {
     private readonly Dictionary<ResourceId, Task<StartOutcome>> _spawns = [];
 
+    public RehearsalHost? Rehearsals { get; set; }
+
     public bool IsSpawning(ResourceId id) => gate.Read(() => _spawns.GetValueOrDefault(id) is { IsCompleted: false });
 
     // Another driver would build a different machine from the summary.
@@ -37,6 +40,7 @@ internal sealed class GuestStarter(
         outgoing.Forget(definition.Id);
         try
         {
+            await EndRehearsalAsync(definition, admission).ConfigureAwait(false);
             if (await NotOwnedAsync(definition, token, arrives: false, admission.Abort).ConfigureAwait(false)
                 is { } refused)
                 return refused with { Guest = await FindLiveAsync(definition.Id).ConfigureAwait(false) };
@@ -87,6 +91,7 @@ internal sealed class GuestStarter(
             return closed;
         try
         {
+            await EndRehearsalAsync(definition, admission).ConfigureAwait(false);
             if (ownership is not null
                 && await ownership.WrongDiskAsync(definition, catalog.IsCurrent, admission.Abort).ConfigureAwait(false)
                     is { } wrong)
@@ -137,6 +142,9 @@ internal sealed class GuestStarter(
             return ClosedMeanwhile(id);
         }
     }
+
+    private Task EndRehearsalAsync(VmDefinition guest, HostGate.Admission admission) =>
+        Rehearsals?.YieldAsync(guest.Id, admission.Abort) ?? Task.CompletedTask;
 
     // Such a guest runs under its own name, so the driver and the watchdog must know its UUID before it has a process.
     private void Recognize(VmDefinition guest)

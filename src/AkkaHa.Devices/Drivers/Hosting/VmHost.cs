@@ -4,6 +4,7 @@ using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Drivers.Hosting;
 using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Drivers.Migration;
+using AkkaHa.Devices.Drivers.Rehearsals;
 using AkkaHa.Devices.Guard;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Hypervisors.Volumes;
@@ -51,6 +52,8 @@ public sealed class VmHost
 
     /// <summary>The starts that have reached the start guard; null on a host without one.</summary>
     public PendingStarts? PendingStarts { get => _lister.PendingStarts; init => _lister.PendingStarts = value; }
+
+    internal RehearsalHost? Rehearsals { get => _starter.Rehearsals; init => _starter.Rehearsals = value; }
 
     /// <summary>Whether the lease has expired without the guests being killed.</summary>
     public bool HasLapsedLease => _gate.HasLapsedLease;
@@ -184,7 +187,7 @@ public sealed class VmHost
             ? await finder.FindAsync(known, cancellationToken).ConfigureAwait(false)
             : [];
         var uuids = described.Select(guest => guest.Definition.Uuid).Concat(known).ToHashSet();
-        return [.. described, .. ForeignProcesses.Find(uuids)];
+        return [.. described.Concat(ForeignProcesses.Find(uuids)).Where(guest => !RehearsalCopy.IsOne(guest.Name))];
     }
 
     /// <inheritdoc />

@@ -1,11 +1,14 @@
 using System.Xml.Linq;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Drills;
 using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Drivers.Libvirt;
+using AkkaHa.Devices.Drivers.Libvirt.Copies;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
 using AkkaHa.Devices.Drivers.Migration;
 using AkkaHa.Devices.Drivers.Qemu;
+using AkkaHa.Devices.Drivers.Rehearsals;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
@@ -18,7 +21,7 @@ namespace AkkaHa.Devices.Hypervisors.Libvirt;
 /// </summary>
 public sealed class LibvirtHypervisor
     : IHypervisor, IGuestControl, ILiveMigration, ILiveMoveCheck, IGuestFinder, ICopyFinder, IDiskErrorRecovery,
-        IDriverReports
+        IDriverReports, IRehearsalDriver
 {
     private readonly LibvirtSettings _settings;
     private readonly Virsh _virsh;
@@ -31,6 +34,7 @@ public sealed class LibvirtHypervisor
     private readonly Func<HostCheck> _newCheck;
     private readonly LibvirtHealth _health;
     private readonly DomainClient _client;
+    private readonly LibvirtRehearsals _rehearsals;
 
     /// <summary>Creates the driver. It finds the guests of an earlier daemon in the process table.</summary>
     public LibvirtHypervisor(LibvirtSettings settings, IToolRunner tools, TimeProvider time)
@@ -52,6 +56,7 @@ public sealed class LibvirtHypervisor
         _finder = new DomainFinder(client, files, new DomainSummary(settings.Node, client, files), store);
         _autostart = new AutostartGuard(_virsh, store.IsReleased, settings.Timeouts.Command, time);
         _newCheck = () => new HostCheck(client, files, disks, guest => _table.Guests.ContainsKey(guest.GuestName), time);
+        _rehearsals = new LibvirtRehearsals(settings, files, client, _newCheck, time);
         Definitions = store;
         Directory.CreateDirectory(settings.RunDirectory);
         Platforms.WriteLibvirtMarker(settings.RunDirectory, settings.Node);
@@ -101,6 +106,12 @@ public sealed class LibvirtHypervisor
             ? DomainInterfaces.OfAsync(DomainBundle.Decode(driver).Effective(), _client)
             : Task.FromResult<IReadOnlyList<string>>([]);
 
+    Task<RehearsalOutcome> IRehearsalDriver.RunCopyAsync(VmDefinition guest, Workspace workspace, CopyBoot? boot) =>
+        _rehearsals.RunCopyAsync(guest, workspace, boot);
+
+    Task<LocalExport> IRehearsalDriver.ExportAsync(VmDefinition guest, Workspace workspace) =>
+        _rehearsals.ExportAsync(guest, workspace);
+
     Task<string?> IDiskErrorRecovery.RetryIoAsync(ResourceId id, CancellationToken cancellationToken) =>
         _lifecycle.RetryIoAsync(id, cancellationToken);
 
@@ -144,10 +155,14 @@ public sealed class LibvirtHypervisor
         _transfer.PrepareIncomingAsync(definition, token, listen, cancellationToken);
 
     /// <inheritdoc />
-    public Task<MigrationOutcome> CopyToSwitchOverAsync(
+    public async Task<MigrationOutcome> CopyToSwitchOverAsync(
         ResourceId id, string address, MigrationLimits limits, Action<MigrationProgress> onProgress,
-        CancellationToken cancellationToken = default) =>
-        _transfer.CopyToSwitchOverAsync(id, address, limits, onProgress, cancellationToken);
+        CancellationToken cancellationToken = default)
+    {
+        await _rehearsals.YieldToMigrationAsync(id).ConfigureAwait(false);
+        return await _transfer.CopyToSwitchOverAsync(id, address, limits, onProgress, cancellationToken)
+            .ConfigureAwait(false);
+    }
 
     /// <inheritdoc />
     public Task<MigrationOutcome> CompleteAsync(ResourceId id, CancellationToken cancellationToken = default) =>

@@ -1,7 +1,9 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Drills;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Drivers.Qmp;
+using AkkaHa.Devices.Drivers.Rehearsals;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Qmp;
 using AkkaHa.Devices.Processes;
@@ -11,9 +13,13 @@ namespace AkkaHa.Devices.Drivers.Qemu;
 /// <summary>Runs guests with QEMU and migrates them live.</summary>
 internal sealed class QemuHypervisor(QemuSettings settings, IToolRunner tools, TimeProvider time)
     : QmpHypervisor(new QemuProgram(settings, tools), settings.RunDirectory, settings.Timeouts, time, settings.Cgroup),
-        ILiveMigration
+        ILiveMigration, IRehearsalDriver
 {
     private readonly QemuMigration _migration = new(settings, time);
+    private readonly QemuRehearsal _rehearsal = new(settings, tools);
+
+    public Task<RehearsalOutcome> RunCopyAsync(VmDefinition guest, Workspace workspace, CopyBoot? boot) =>
+        _rehearsal.RunAsync(guest, workspace);
 
     public async Task<IncomingOutcome> PrepareIncomingAsync(
         VmDefinition definition, Token token, string listen, CancellationToken cancellationToken = default)

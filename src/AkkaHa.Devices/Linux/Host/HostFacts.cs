@@ -48,12 +48,17 @@ internal static class HostFacts
     }
 
     /// <summary>This host's memory in MiB; null if it is unknown.</summary>
-    public static int? MemoryMib(string memInfoFile = "/proc/meminfo")
+    public static int? MemoryMib(string memInfoFile = "/proc/meminfo") => MemInfoMib(memInfoFile, "MemTotal:");
+
+    internal static int? AvailableMemoryMib() => MemInfoMib("/proc/meminfo", "MemAvailable:");
+
+    private static int? MemInfoMib(string memInfoFile, string key)
     {
         try
         {
-            var total = File.ReadLines(memInfoFile).FirstOrDefault(line => line.StartsWith("MemTotal:", StringComparison.Ordinal));
-            return total?.Split(' ', StringSplitOptions.RemoveEmptyEntries) is [_, var kib, "kB"]
+            var row =
+                File.ReadLines(memInfoFile).FirstOrDefault(line => line.StartsWith(key, StringComparison.Ordinal));
+            return row?.Split(' ', StringSplitOptions.RemoveEmptyEntries) is [_, var kib, "kB"]
                 && long.TryParse(kib, CultureInfo.InvariantCulture, out var count)
                     ? (int)(count / 1024)
                     : null;

@@ -12,10 +12,18 @@ internal static class OomScore
 
     public static void Reset(int processId)
     {
+        if (_isProtected)
+            Set(processId, "0");
+    }
+
+    /// <summary>Makes a process the first that is killed when memory runs out.</summary>
+    public static void Sacrifice(int processId) => Set(processId, "1000");
+
+    private static void Set(int processId, string score)
+    {
         try
         {
-            if (_isProtected)
-                File.WriteAllText(FormattableString.Invariant($"/proc/{processId}/oom_score_adj"), "0");
+            File.WriteAllText(ProcFs.PathOf(processId, "oom_score_adj"), score);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -23,6 +23,11 @@ internal static class DrillMapping
             DrillBlowPb.Parser,
             w => new DrillFault(
                 w.Session.FromWire(), w.Drill, ModelMapping.Enum<DrillKind>(w.Kind), TimeSpan.FromTicks(w.LastsTicks))),
+        Codec.Of<DrillPowerCut, DrillPowerCutPb>(
+            "drill.power-cut",
+            m => new() { Drill = m.Drill, Distrusted = { m.Distrusted } },
+            DrillPowerCutPb.Parser,
+            w => new(w.Drill, [.. w.Distrusted])),
         Codec.Of<DrillProblem, DrillProblemPb>(
             "lrm.blow-failed",
             m => new DrillProblemPb { Drill = m.Drill, Problem = m.Problem },
@@ -50,6 +55,7 @@ internal static class DrillMapping
                 By = c.By,
                 AtTicks = c.At.UtcTicks,
                 Scheduled = c.IsScheduled,
+                CutsPower = c.CutsPower,
             },
         },
         StopDrill c => new LogCommandPb { StopDrill = new StopDrillPb { Why = c.Why } },
@@ -81,6 +87,7 @@ internal static class DrillMapping
             By = wire.BeginDrill.By,
             At = TimeMapping.Time(wire.BeginDrill.AtTicks),
             IsScheduled = wire.BeginDrill.Scheduled,
+            CutsPower = wire.BeginDrill.CutsPower,
         },
         LogCommandPb.CommandOneofCase.StopDrill => new StopDrill(wire.StopDrill.Why),
         LogCommandPb.CommandOneofCase.StepDrill => FromWire(wire.StepDrill),
@@ -138,6 +145,7 @@ internal static class DrillMapping
             RtoTicks = drill.Rto.Ticks,
             RisksAll = drill.RisksAll,
             Forced = drill.IsForced,
+            CutsPower = drill.CutsPower,
             StruckIn = drill.StruckIn == default ? null : drill.StruckIn.ToWire(),
             StruckSession = drill.StruckSession?.ToWire(),
             Guests = { drill.Guests.Select(ToWire) },
@@ -166,6 +174,7 @@ internal static class DrillMapping
         Rto = TimeSpan.FromTicks(wire.RtoTicks),
         RisksAll = wire.RisksAll,
         IsForced = wire.Forced,
+        CutsPower = wire.CutsPower,
         StruckAt = TimeMapping.Time(wire.HasStruckAtTicks, wire.StruckAtTicks),
         StruckIn = wire.StruckIn?.FromWire() ?? default,
         StruckSession = wire.StruckSession?.FromWire(),

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Drills;
 using AkkaHa.Protocol.Wire.Guests;
 using AkkaHa.Protocol.Wire.Nodes;
 using AkkaHa.Protocol.Wire.Operator;
@@ -25,6 +26,7 @@ internal static class ClusterStateMapping
             NfsFailures = { state.NfsFailures },
             Shutdown = ShutdownMapping.Write(state.Shutdown),
             Options = OptionsMapping.Write(state.Options),
+            Rehearsals = state.Rehearsals == RehearsalBook.Empty ? null : RehearsalMapping.Write(state.Rehearsals),
             OptedOut = { state.OptedOut.Select(uuid => uuid.ToWire()) },
             Mutes = { state.Mutes.Select(ProblemMapping.Write) },
         };
@@ -58,6 +60,7 @@ internal static class ClusterStateMapping
             NfsFailures = wire.NfsFailures.ToImmutableSortedDictionary(StringComparer.Ordinal),
             Shutdown = ShutdownMapping.Read(wire.Shutdown),
             Options = OptionsMapping.Read(wire.Options),
+            Rehearsals = wire.Rehearsals is null ? RehearsalBook.Empty : RehearsalMapping.Read(wire.Rehearsals),
             OptedOut = [.. wire.OptedOut.Select(ModelMapping.Uuid)],
             Mutes = [.. wire.Mutes.Select(ProblemMapping.Read)],
             Nodes = wire.Nodes.Select(FromWire).ToImmutableSortedDictionary(n => n.Name, n => n),

@@ -176,6 +176,7 @@ internal static class CommandMapping
             },
         },
         _ => MaintenanceMapping.ToWire(command) ?? StorageMapping.ToWire(command) ?? DrillMapping.ToWire(command)
+            ?? RehearsalMapping.WriteCommand(command)
             ?? throw new InvariantViolation($"the log command {command.GetType().Name} has no wire form"),
     };
 
@@ -313,6 +314,7 @@ internal static class CommandMapping
         LogCommandPb.CommandOneofCase.AbortMigration => new AbortMigration(
             ResourceId.Parse(wire.AbortMigration.Id), wire.AbortMigration.SourceAnswer.FromWire(), wire.AbortMigration.Reason),
         _ => MaintenanceMapping.FromWire(wire) ?? StorageMapping.FromWire(wire) ?? DrillMapping.FromWire(wire)
+            ?? RehearsalMapping.ReadCommand(wire)
             ?? throw ModelMapping.Missing("command, or it is of a newer version"),
     };
 

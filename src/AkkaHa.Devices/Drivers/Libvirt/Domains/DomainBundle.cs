@@ -53,6 +53,21 @@ internal sealed partial record DomainBundle(
         }
     }
 
+    /// <summary>
+    /// The XML of <see cref="Effective"/>; null if the definition is no bundle that this version reads.
+    /// </summary>
+    public static string? MachineIn(DriverDefinition definition)
+    {
+        try
+        {
+            return definition is { Name: Driver, IsFollowed: true } ? Decode(definition).Effective().Text() : null;
+        }
+        catch (IOException)
+        {
+            return null;
+        }
+    }
+
     public string Encode()
     {
         // Each snapshot repeats the domain, and UEFI variable stores are mostly empty.

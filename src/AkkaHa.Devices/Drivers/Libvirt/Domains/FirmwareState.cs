@@ -60,6 +60,17 @@ internal sealed class FirmwareState(LibvirtFiles files, XElement domain)
         }
     }
 
+    /// <summary>Gives another domain the state that this one would start with. That may read a share.</summary>
+    public void CopyTo(XElement other, Dictionary<string, byte[]> replicated)
+    {
+        var own = PathsOf(files, domain).ToDictionary();
+        foreach (var (role, path) in PathsOf(files, other).Where(file => own.ContainsKey(file.Role)))
+        {
+            if ((replicated.GetValueOrDefault(role) ?? ReadFile(own[role])) is { } content)
+                PrivateFile.Write(files.Local(path), content);
+        }
+    }
+
     private byte[]? ReadFile(string path) =>
         new FileInfo(files.Local(path)) is { Exists: true, Length: > 0 } file ? File.ReadAllBytes(file.FullName) : null;
 

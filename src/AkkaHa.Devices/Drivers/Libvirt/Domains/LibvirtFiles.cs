@@ -24,7 +24,9 @@ internal sealed class LibvirtFiles(LibvirtSettings settings)
 
     private string Configuration => _isSession ? $"{Xdg("XDG_CONFIG_HOME", ".config")}/libvirt" : "/etc/libvirt";
 
-    private string Data => _isSession ? Definitions : "/var/lib/libvirt/qemu";
+    private static string SessionLogs => $"{Xdg("XDG_CACHE_HOME", ".cache")}/libvirt/qemu/log";
+
+    public string Data => _isSession ? Definitions : "/var/lib/libvirt/qemu";
 
     public string Definition(string name) => $"{Definitions}/{name}.xml";
 
@@ -34,6 +36,20 @@ internal sealed class LibvirtFiles(LibvirtSettings settings)
         _isSession
             ? $"{Xdg("XDG_RUNTIME_DIR", ".cache")}/libvirt/qemu/run/{name}.xml"
             : $"/run/libvirt/qemu/{name}.xml";
+
+    public string[] Logs(string name) => _isSession
+        ? [$"{SessionLogs}/{name}.log", $"{SessionLogs}/{name}-swtpm.log"]
+        : [$"/var/log/libvirt/qemu/{name}.log", $"/var/log/swtpm/libvirt/qemu/{name}-swtpm.log"];
+
+    /// <summary>The directory of a running domain, in which even a confined QEMU may create files.</summary>
+    /// <exception cref="IOException">The domain does not run.</exception>
+    public string PrivateDirectory(string name) =>
+        DomainElements.Parse(File.ReadAllText(Local(Status(name)))).Get("libDir", "path")
+        ?? throw new IOException($"libvirt's status of {name} names no directory");
+
+    /// <summary>The URI of a daemon's administration socket.</summary>
+    public string AdminUri(string daemon) => $"{daemon}://{new Uri(settings.Uri).AbsolutePath}"
+        + (_socket is null ? "" : $"?socket={_socket.Replace("-sock", "-admin-sock", StringComparison.Ordinal)}");
 
     public string Snapshots(string name) => $"{Data}/snapshot/{name}";
 

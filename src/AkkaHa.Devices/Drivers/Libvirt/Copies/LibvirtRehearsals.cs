@@ -1,0 +1,39 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Drills;
+using AkkaHa.Devices.Drivers.Libvirt.Domains;
+using AkkaHa.Devices.Drivers.Rehearsals;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Hypervisors.Libvirt;
+
+namespace AkkaHa.Devices.Drivers.Libvirt.Copies;
+
+/// <summary>Both sides of a rehearsal with libvirt.</summary>
+internal sealed class LibvirtRehearsals(
+    LibvirtSettings settings, LibvirtFiles files, DomainClient client, Func<HostCheck> newCheck, TimeProvider time)
+{
+    private volatile Export? _last;
+
+    private sealed record Export(ResourceId Guest, Workspace Workspace);
+
+    public async Task<RehearsalOutcome> RunCopyAsync(VmDefinition guest, Workspace workspace, CopyBoot? boot)
+    {
+        // The check covers what the copy does without: the real disks, networks, secrets and host devices.
+        var problems = await newCheck().RunAsync([guest], workspace.Ended).ConfigureAwait(false);
+        // A libvirt that is down is the node's problem, and not a failure of each guest.
+        await client.RunAsync(["uri"]).ConfigureAwait(false);
+        return problems.TryGetValue(guest.Id, out var problem)
+            ? RehearsalOutcome.Failure(problem)
+            : await new CopyRun(settings, files, workspace, time).RunAsync(guest, boot).ConfigureAwait(false);
+    }
+
+    public Task<LocalExport> ExportAsync(VmDefinition guest, Workspace workspace)
+    {
+        _last = new(guest.Id, workspace);
+        return new PullBackup(settings, files, workspace).BeginAsync(guest.Uuid);
+    }
+
+    /// <summary>Ends a guest's export: libvirt runs one job on a domain at a time.</summary>
+    public Task YieldToMigrationAsync(ResourceId id) => _last is { } export && export.Guest == id
+        ? export.Workspace.YieldAsync($"{id} is migrating", CancellationToken.None)
+        : Task.CompletedTask;
+}

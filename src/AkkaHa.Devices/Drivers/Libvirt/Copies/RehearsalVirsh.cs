@@ -1,0 +1,24 @@
+using AkkaHa.Devices.Drivers.Guard;
+using AkkaHa.Devices.Drivers.Libvirt.Domains;
+using AkkaHa.Devices.Drivers.Rehearsals;
+using AkkaHa.Devices.Hypervisors.Libvirt;
+
+namespace AkkaHa.Devices.Drivers.Libvirt.Copies;
+
+/// <summary>A rehearsal's access to libvirt, from the daemon and from the undo script.</summary>
+internal sealed class RehearsalVirsh(LibvirtSettings settings, LibvirtFiles files, Workspace workspace)
+{
+    // Longer than libvirt waits for another job on a domain.
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(40);
+
+    public Virsh Raw { get; } = new(settings.Uri, workspace);
+
+    public DomainClient Client => new(Raw, Timeout);
+
+    public string InShell =>
+        $"timeout {Timeout.TotalSeconds} virsh --quiet --connect {GuardFiles.Quoted(settings.Uri)}";
+
+    /// <summary>Files of libvirt as words of the undo script.</summary>
+    public string InShellPaths(params string[] paths) =>
+        string.Join(' ', paths.Select(files.Local).Select(GuardFiles.Quoted));
+}
