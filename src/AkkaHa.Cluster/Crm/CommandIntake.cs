@@ -17,12 +17,15 @@ internal sealed class CommandIntake(
         Submit Submit, IActorRef Asker, IReadOnlyCollection<DiskUse> Disks, DiskSights Found);
 
     private readonly LocalNode _node = crm.Node;
+    private readonly Dictionary<Submit, IReadOnlyCollection<DiskUse>> _inspecting =
+        new(ReferenceEqualityComparer.Instance);
 
     public void OnSubmit(Submit submit, IActorRef asker) =>
         IdentifyDisks(submit with { Command = DiskPaths.Complete(submit.Command, storages.Definitions) }, asker);
 
     public void OnDisksIdentified(DisksIdentified m)
     {
+        _inspecting.Remove(m.Submit);
         if (log.HasAuthority && Submissions.MissesDisks(log.Projected, m.Submit.Command, m.Disks))
             IdentifyDisks(m.Submit, m.Asker);
         else
@@ -60,12 +63,16 @@ internal sealed class CommandIntake(
     {
         if (!log.HasAuthority
             || storages.Disks is not { } local
-            || Submissions.DisksToInspect(log.Projected, submit.Command) is not { Count: > 0 } disks)
+            || Submissions.DisksToInspect(log.Projected, submit.Command) is not { Count: > 0 } needed)
         {
             Propose(submit, DiskSights.None, asker);
             return;
         }
 
+        // Concurrent commands may be proposed first. Without their disks, each one would make all others start over.
+        var others = _inspecting.Values.SelectMany(uses => uses);
+        List<DiskUse> disks = [.. needed, .. others.ExceptBy(needed.Select(Place), Place)];
+        _inspecting[submit] = needed;
         var host = Submissions.DiskInspector(log.Projected, submit.Command, observer.Current(), _node.Self);
         var scan = host == _node.Self
             ? local.LookAsync(disks)
@@ -75,6 +82,7 @@ internal sealed class CommandIntake(
         scan.PipeTo(crm.Self, asker, Identified, _ => Identified(DiskSights.None));
 
         DisksIdentified Identified(DiskSights found) => new(submit, asker, disks, found);
+        static string? Place(DiskUse use) => use.Identity.Place;
     }
 
     private void Propose(Submit submit, DiskSights disks, IActorRef asker)

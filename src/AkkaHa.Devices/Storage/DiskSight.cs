@@ -27,7 +27,10 @@ public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
     // Limits chains of backing files and stacks of devices.
     private const int MaxDepth = 32;
 
-    private readonly DeviceThread _thread = new("disks");
+    // Concurrent commands count against this limit too, and a refused scan compares their disks by name alone.
+    private const int MaxScans = 64;
+
+    private readonly DeviceThread _thread = new("disks", MaxScans);
 
     /// <inheritdoc />
     public async Task<DiskSights> LookAsync(IReadOnlyCollection<DiskUse> disks)

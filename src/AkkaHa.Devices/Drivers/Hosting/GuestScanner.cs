@@ -140,7 +140,9 @@ internal sealed class GuestScanner(
             var isSent = !disks.Exists(disk => UnsentWrites.IsOnNetwork(disk.Path))
                 || UnsentWrites.Drop(catalog.Fingerprints());
             var kernel = new DiskWriter(GuestReport.KernelAsWriter, 0, KernelHoldsWrites);
-            return new Scan(guests, [.. writers, .. OpenDisks.OtherWriters(catalog.Fingerprints()), kernel]);
+            var paths = disks.Select(disk => disk.Path).ToHashSet();
+            var others = OpenDisks.OtherWriters(catalog.Fingerprints().Where(guest => paths.Overlaps(guest.Disks)));
+            return new Scan(guests, [.. writers, .. others, kernel]);
 
             bool KernelHoldsWrites(GuestTraits guest) => catalog.Shares.AnyOf(guest)
                 || QueuedWrites.AnyOf(guest)

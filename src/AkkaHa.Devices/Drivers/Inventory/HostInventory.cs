@@ -39,10 +39,10 @@ internal static class HostInventory
     /// The guests whose pidfiles belong in a run directory, judging by their command lines. A command line exists as
     /// soon as the process does, while a pidfile can be late, stale or missing.
     /// </summary>
-    public static IReadOnlyList<GuestProcess> GuestsIn(string runDirectory)
+    public static IReadOnlyList<GuestProcess> GuestsIn(string runDirectory, IReadOnlySet<int>? except = null)
     {
         var directory = Normalized(runDirectory);
-        return [.. Processes().Select(Guest).OfType<GuestProcess>()];
+        return [.. Processes().Where(process => except?.Contains(process.Id) != true).Select(Guest).OfType<GuestProcess>()];
 
         GuestProcess? Guest(HostProcess process) =>
             process.CommandLine.ExactValueOf("-pidfile") is { } pidFile && Path.GetDirectoryName(pidFile) == directory

@@ -371,7 +371,9 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl, IDiskErrorRe
 
     private void Discover()
     {
-        foreach (var found in HostInventory.GuestsIn(_runDirectory))
+        // Reading a command line takes two thread switches, which are slow on a busy host.
+        var watched = _guests.Values.Where(each => !each.Process.HasExited).Select(each => each.Process.Id).ToHashSet();
+        foreach (var found in HostInventory.GuestsIn(_runDirectory, except: watched))
         {
             if (_guests.TryGetValue(found.Name, out var known) && known.Process.Id == found.Id)
                 continue;

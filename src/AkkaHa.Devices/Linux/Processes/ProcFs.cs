@@ -41,8 +41,7 @@ internal static class ProcFs
 
     /// <summary>
     /// Like <see cref="File.ReadAllText(string)"/>, but a short file needs no lock and no buffers. Each scan reads one
-    /// for
-    /// every process.
+    /// for every process.
     /// </summary>
     public static string ReadText(string path)
     {

@@ -14,7 +14,9 @@ internal sealed class ProcessMemory
     private static readonly ConcurrentBag<ProcessMemory> _idle = [];
     private static readonly ConcurrentDictionary<string, Task> _hanging = new(StringComparer.Ordinal);
 
-    private readonly BlockingCollection<Task> _requests = [];
+    // Unlike a semaphore, an event does not spin before it sleeps. That cost more than the reads.
+    private readonly AutoResetEvent _requested = new(false);
+    private volatile Task? _request;
     private volatile string? _thread;
 
     private ProcessMemory()
@@ -39,14 +41,14 @@ internal sealed class ProcessMemory
             return null;
         if (Take() is not { } reader)
             return File.ReadAllText(path);
-        var read = new Task<string>(() => File.ReadAllText(path));
-        reader._requests.Add(read);
+        var read = new Task<string>(() => ProcFs.ReadText(path));
+        reader.Request(read);
         // A hung storage may block many processes, so the timeout shrinks with their number.
         while (Task.WaitAny([read], ReadTimeout / (_hanging.Count + 1)) < 0)
         {
-            if (!reader.IsBlocked)
+            if (read.Status == TaskStatus.Created || !reader.IsBlocked)
                 continue;
-            reader._requests.CompleteAdding();
+            reader.Request(null);
             _hanging[path] = read;
             _ = read.ContinueWith(
                 _ => _hanging.TryRemove(path, out var _),
@@ -73,10 +75,17 @@ internal sealed class ProcessMemory
         }
     }
 
+    /// <summary>Hands the thread its next read; null makes it exit.</summary>
+    private void Request(Task? read)
+    {
+        _request = read;
+        _requested.Set();
+    }
+
     private void Serve()
     {
         _thread = new FileInfo("/proc/thread-self").LinkTarget;
-        foreach (var read in _requests.GetConsumingEnumerable())
+        while (_requested.WaitOne() && _request is { } read)
             read.RunSynchronously();
     }
 }
