@@ -47,6 +47,9 @@ internal static class GuestProblems
         // Only a disarmed cluster leaves such a guest in the state 'started'.
         if (report.IsReleased)
             return (ProblemKinds.GuestUnresponsive, $"it no longer runs on {node}");
+        // A large guest can take long to exit after a kill, and a new session adopts it meanwhile.
+        if (report is { State: GuestState.Running, KnowsNoCopy: true, IsSeenRunning: false })
+            return (ProblemKinds.GuestExiting, $"it is exiting on {node}");
         var isExplained = seen.Outdated.Contains(node) || host.IsHypervisorDown;
         return report.IsSeenRunning || isExplained
             ? null

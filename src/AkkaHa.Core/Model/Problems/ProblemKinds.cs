@@ -154,6 +154,9 @@ internal static class ProblemKinds
         "guest-paused", Critical, ProblemScope.Guest, "A person, a tool or a stalled migration keeps it paused.")
     { IsDebounced = true });
 
+    public static ProblemKind GuestExiting { get; } = Add(new(
+        "guest-exiting", Critical, ProblemScope.Guest, "It no longer runs, and restarts once its process is gone."));
+
     public static ProblemKind GuestInTask { get; } = Add(new(
         "guest-in-task", Info, ProblemScope.Guest, "Its platform is rebooting it or backing it up.")
     { IsDebounced = true, Alert = None });
