@@ -45,7 +45,7 @@ internal static class Examples
         new("end its maintenance", "akkaha maintenance pve1 --disable") { AlsoAt = ["node"] },
         new("patch and reboot all nodes", "akkaha rolling start --run upgrade --reboot"),
         new("test the fence devices", "akkaha fence test") { AlsoAt = ["drill"] },
-        new("see how long each guest would take to recover", "akkaha drill times"),
+        new("list recovery times", "akkaha drill times"),
         new("confirm that a node is off", "akkaha fence confirm pve3 --i-know-it-is-off") { IsEveryday = false },
         new("preview a cluster shutdown", "akkaha cluster shutdown --within 5m --dry-run") { IsEveryday = false },
         new("replace a broken node", "akkaha node replace pve3") { AlsoAt = ["quorum", "voter", "fence", "cluster", "setup"] },

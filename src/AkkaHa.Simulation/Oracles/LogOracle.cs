@@ -3,6 +3,7 @@ using AkkaHa.Core.Log;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Drills;
 using AkkaHa.Core.State.Maintenance;
 using AkkaHa.Simulation.World;
 
@@ -134,6 +135,7 @@ internal sealed class LogOracle(OracleBoard board)
     private static LogCommand AsGiven(LogCommand command) => command switch
     {
         BeginDrill drill => drill with { At = default, By = "" },
+        BeginRehearsal rehearsal => rehearsal with { At = default, By = "" },
         BeginShutdown => new BeginShutdown(default, default),
         BeginRolling rolling => rolling with { At = default },
         SwitchPower order => order with { At = null },
