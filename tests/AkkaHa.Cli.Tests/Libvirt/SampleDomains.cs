@@ -45,6 +45,8 @@ internal sealed class SampleDomains(string shared)
         Domain("nics", """
             <interface type='user'><model type='e1000'/><rom enabled='no'/><link state='down'/>
             <address type='pci' bus='0' slot='0x12'/></interface>
+            <graphics type='spice' autoport='yes'/><redirdev bus='usb' type='spicevmc'/><sound model='ich9'/>
+            <channel type='spicevmc'><target type='virtio' name='com.redhat.spice.0'/></channel>
             <rng model='virtio'><backend model='random'>/dev/urandom</backend></rng>
             """),
         Domain("arguments", "", Bios + """

@@ -7,9 +7,8 @@ using AkkaHa.Devices.Drivers.Rehearsals;
 namespace AkkaHa.Devices.Drivers.Libvirt.Copies;
 
 /// <summary>
-/// Derives the XML of a rehearsal's copy. It keeps only the devices that are known to reach nothing outside the copy,
-/// so
-/// one that a later libvirt adds is left out.
+/// Derives the XML of a rehearsal's copy. It keeps only the devices that are known to reach nothing outside the
+/// copy, so one that a later libvirt adds is left out.
 /// </summary>
 internal sealed class CopyDomain
 {
@@ -106,7 +105,9 @@ internal sealed class CopyDomain
     // The guest finds its NIC where it was. Even with a link, frames would reach only the host's discard port.
     private static XElement Nic(XElement nic) => With(
         Rebuilt(nic, "udp", "mac", "model", "rom", "acpi"),
-        With(Element("source", "address", "127.0.0.1", "port", "9"), Element("local", "address", "127.0.0.1", "port", "0")),
+        With(
+            Element("source", "address", "127.0.0.1", "port", "9"),
+            Element("local", "address", "127.0.0.1", "port", "0")),
         Element("link", "state", "down"));
 
     // Without a source, libvirt keeps the state under the copy's own UUID.
