@@ -136,6 +136,7 @@ internal sealed class LogOracle(OracleBoard board)
     {
         BeginDrill drill => drill with { At = default, By = "" },
         BeginRehearsal rehearsal => rehearsal with { At = default, By = "" },
+        StopRehearsal stop => new StopDrill(stop.Why),
         BeginShutdown => new BeginShutdown(default, default),
         BeginRolling rolling => rolling with { At = default },
         SwitchPower order => order with { At = null },
