@@ -17,7 +17,11 @@ namespace AkkaHa.Api.Tests;
 [Trait("Tier", "System")]
 public sealed class BrowserTests
 {
-    private static readonly string[] _pages = ["", "protection", "nodes", "rules", "what-if", "drills", "drill/9", "rehearsals", "history", "guest/vm:100", "edit/vm:100", "add"];
+    private static readonly string[] _pages =
+    [
+        "", "protection", "nodes", "rules", "what-if", "drills", "drill/9", "rehearsals", "history",
+        "guest/vm:100", "edit/vm:100", "add",
+    ];
 
     [BrowserFact]
     public async Task One_of_5000_guests_is_found_by_its_name()

@@ -65,7 +65,8 @@ public sealed class DescriptionTests
             api.Asked.Clear();
             using var response = await viewer.SendAsync(operation.Request());
             var isAllowed = operation.IsQuestion && operation.Id != "getScreenshot";
-            Assert.True(response.StatusCode == (isAllowed ? HttpStatusCode.OK : HttpStatusCode.Forbidden), $"{operation.Id}: {response.StatusCode}");
+            var expected = isAllowed ? HttpStatusCode.OK : HttpStatusCode.Forbidden;
+            Assert.True(response.StatusCode == expected, $"{operation.Id}: {response.StatusCode}");
             Assert.DoesNotContain(api.Asked, m => m is Submit or ConfirmOff or FenceTestRequest or InitCluster or ChangeVoter or ForceExpected);
         }
     }

@@ -13,7 +13,8 @@ internal static class PageEndpoints
 
     // Allows only the page's own files and forbids framing. It connects to other nodes if this one fails.
     private const string ContentSecurityPolicy =
-        "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; connect-src 'self' https:; frame-ancestors 'none'; base-uri 'none'; form-action 'none'";
+        "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; "
+        + "connect-src 'self' https:; frame-ancestors 'none'; base-uri 'none'; form-action 'none'";
 
     public static void Map(IEndpointRouteBuilder api, PeerApis peerApis)
     {

@@ -86,7 +86,8 @@ const signs = { good: '✓', busy: '…', off: '○', warn: '!', bad: '✕', old
 const looks = {
   online: 'good', started: 'good', starting: 'busy', stopping: 'busy', migrating: 'busy', relocating: 'busy', recovery: 'bad', fence: 'bad', maintenance: 'warn',
   stopped: 'off', disabled: 'off', ignored: 'off', offline: 'off', arbiter: 'good', lost: 'bad', error: 'bad', frozen: 'warn', quarantined: 'warn', unknown: 'warn',
-  passed: 'good', failed: 'bad', running: 'busy', yes: 'good', no: 'bad', skipped: 'warn', ok: 'good', done: 'good', pending: 'off', 'not rehearsed': 'off',
+  passed: 'good', failed: 'bad', running: 'busy', yes: 'good', no: 'bad', skipped: 'warn', ok: 'good', done: 'good',
+  pending: 'off', 'not rehearsed': 'off',
   checking: 'busy', draining: 'busy', executing: 'busy', rebooting: 'busy', verifying: 'busy', returning: 'busy',
 };
 

@@ -17,7 +17,11 @@ import * as rules from './rules.js';
 import * as whatif from './whatif.js';
 
 const pause = 2000;
-const pages = { '': ['Overview', overview], protection: ['Protection', protection], nodes: ['Nodes', nodes], rules: ['Rules', rules], 'what-if': ['What if', whatif], drills: ['Drills', drills], rehearsals: ['Rehearsals', rehearsals], history: ['History', history] };
+const pages = {
+  '': ['Overview', overview], protection: ['Protection', protection], nodes: ['Nodes', nodes],
+  rules: ['Rules', rules], 'what-if': ['What if', whatif], drills: ['Drills', drills],
+  rehearsals: ['Rehearsals', rehearsals], history: ['History', history],
+};
 const hidden = { guest, add, edit, drill };
 const content = document.getElementById('content');
 const notice = document.getElementById('notice');
