@@ -59,7 +59,11 @@ internal sealed class ProblemMonitor(
         Share(seen);
 
         var cutOff = _history.Lasting(ProblemKinds.UplinkDown).Select(node => new NodeName(node));
-        observer.Observed = observer.Observed with { WithoutUplink = [.. cutOff] };
+        observer.Observed = observer.Observed with
+        {
+            WithoutUplink = [.. cutOff],
+            LastPauses = GuestProblems.Pauses(seen),
+        };
         foreach (var order in DiskErrors.ToResume(log.Committed, seen))
             crm.TellLrm(order.Session.Node, order);
     }

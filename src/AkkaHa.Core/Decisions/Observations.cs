@@ -69,6 +69,10 @@ public sealed partial record Observations
     internal ImmutableDictionary<ResourceId, string> CrashCauses { get; init; } =
         ImmutableDictionary<ResourceId, string>.Empty;
 
+    /// <summary>The guests that were paused at the last poll for problems. No decision depends on it.</summary>
+    internal ImmutableDictionary<(ResourceId, NodeName), Standstill> LastPauses { get; init; } =
+        ImmutableDictionary<(ResourceId, NodeName), Standstill>.Empty;
+
     /// <summary>The reachable members.</summary>
     public ImmutableSortedSet<NodeName> Reached => Members.Except(Unreachable);
 

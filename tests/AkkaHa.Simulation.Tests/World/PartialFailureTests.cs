@@ -63,6 +63,28 @@ public sealed class PartialFailureTests
         Assert.Equal([EventKinds.Problem, EventKinds.ProblemCleared], GuestAlerts);
     }
 
+    [SimulatedTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_paused_guest_stays_in_the_list_until_it_is_seen_running(bool isMigrated)
+    {
+        Inject(FaultKind.GuestsPaused, 90, Home);
+        Run(50);
+
+        if (isMigrated)
+            Ask<CommandAccepted>(new Submit(new MoveResource(OneGuestCluster.Vm, Cluster.Other, MoveKind.Migrate, "test")));
+        else
+            Inject(FaultKind.HypervisorSilent, 15, Home);
+        for (var second = 0; second < 30; second++)
+        {
+            Assert.Contains("guest-paused", Problems());
+            Run(1);
+        }
+
+        Run(30);
+        Assert.DoesNotContain("guest-paused", Problems());
+    }
+
     [SimulatedFact]
     public void A_muted_problem_raises_its_alert_when_the_mute_ends()
     {

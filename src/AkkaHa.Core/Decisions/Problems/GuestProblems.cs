@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.Model.Problems;
@@ -21,6 +22,20 @@ internal static class GuestProblems
         }
     }
 
+    /// <summary>The next value of <see cref="Observations.LastPauses"/>.</summary>
+    public static ImmutableDictionary<(ResourceId, NodeName), Standstill> Pauses(Observations seen) => (
+        from host in seen.Reports.Values
+        from guest in host.Guests.Values
+        let pause = PauseOf(guest, host.Session.Node, seen)
+        where PauseReasons.IsResumable(pause)
+        select KeyValuePair.Create((guest.Id, host.Session.Node), pause)).ToImmutableDictionary();
+
+    // An order or an unresponsive hypervisor erases the pause from a report, though the guest is still paused.
+    private static Standstill PauseOf(GuestReport report, NodeName node, Observations seen) =>
+        report is { IsStill: false, IsSeenRunning: false, IsReleased: false, KnowsNoCopy: false }
+            ? seen.LastPauses.GetValueOrDefault((report.Id, node), Standstill.None)
+            : report.Standstill;
+
     private static Problem Crashing(ResourceRecord guest, string? cause) => new(
         ProblemKinds.GuestCrashing,
         $"{guest.Id}",
@@ -35,8 +50,8 @@ internal static class GuestProblems
         var host = state.Nodes.GetValueOrDefault(node) is { } record ? seen.ReportOf(record) : null;
         if (host?.Of(guest.Id) is not { } report)
             return null;
-        if (report.IsStill)
-            return (KindOf(report.Standstill), PauseReasons.Text(report.Standstill, node));
+        if (PauseOf(report, node, seen) is var pause and not Standstill.None)
+            return (KindOf(pause), PauseReasons.Text(pause, node));
         if (guest.Migration is not null)
         {
             return report.State is GuestState.Running or GuestState.Sending
