@@ -70,7 +70,11 @@ public sealed class PluginBoundaryTests
     public void A_comparison_counts_as_a_test_of_the_name(string code, bool expected) =>
         Assert.Equal(expected, TestsName(code, "libvirt"));
 
-    private static bool TestsName(string code, string name) => Regex.IsMatch(
+    // The pattern is slow, and few files mention a name at all.
+    private static bool TestsName(string code, string name) =>
+        code.Contains(name, StringComparison.OrdinalIgnoreCase) && HasComparison(code, name);
+
+    private static bool HasComparison(string code, string name) => Regex.IsMatch(
         code,
         $"""
         (==|!=|\b(is|not|or|case)|\b(Name|Kind|Type|Driver):|\.(Has|Contains|Equals)\()\s*"{name}"

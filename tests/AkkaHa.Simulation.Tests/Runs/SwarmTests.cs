@@ -10,29 +10,19 @@ public sealed class SwarmTests(ITestOutputHelper output)
 {
     private const int SeedsInARow = 10;
 
-    /// <summary>A few seeds, or as many as AKKAHA_SOAK says: the long tier sets it.</summary>
-    public static TheoryData<int> FirstSeeds =>
-        [.. Enumerable.Range(0, (Seeds + SeedsInARow - 1) / SeedsInARow).Select(n => 1 + (n * SeedsInARow))];
+    public static TheoryData<int> SoakBatches =>
+        [.. Enumerable.Range(1, Math.Max(1, (SoakSeeds - 1) / SeedsInARow)).Select(n => 1 + (n * SeedsInARow))];
 
-    private static int Seeds => int.TryParse(Environment.GetEnvironmentVariable("AKKAHA_SOAK"), CultureInfo.InvariantCulture, out var seeds) ? seeds : 10;
+    private static int SoakSeeds =>
+        int.Parse(Environment.GetEnvironmentVariable("AKKAHA_SOAK") ?? "300", CultureInfo.InvariantCulture);
+
+    [SimulatedFact]
+    public void The_rules_hold_and_everything_runs_in_the_end_for_the_first_ten_seeds() => RunSeedsFrom(1);
 
     [SimulatedTheory]
-    [MemberData(nameof(FirstSeeds))]
-    public void The_rules_hold_and_everything_runs_in_the_end_whatever_ten_seeds_do_to_the_cluster(int first)
-    {
-        var summary = new SwarmSummary();
-        foreach (var seed in Enumerable.Range(first, SeedsInARow))
-        {
-            var options =
-                new SwarmOptions { SafetySeconds = 150, ChangesConfig = true, Degrades = true, Automates = true };
-            var result = Run.Of(Swarm.Draw(seed, options));
-            summary.Add(result);
-            Assert.True(result.Violation is null, $"seed {seed}: {result.Violation}\n{string.Join('\n', result.Tail)}\n{result.Plan.ToJson()}");
-        }
-
-        output.WriteLine(summary.ToJson());
-        Assert.True(summary.Checks > 0 && summary.Commits > 0 && summary.Faults.Count > 0);
-    }
+    [Trait("Tier", "Long")]
+    [MemberData(nameof(SoakBatches))]
+    public void The_rules_hold_and_everything_runs_in_the_end_for_ten_more_seeds(int first) => RunSeedsFrom(first);
 
     [SimulatedFact]
     public void A_node_that_joins_while_another_one_is_read_off_sets_off_no_storm_of_reports()
@@ -81,5 +71,21 @@ public sealed class SwarmTests(ITestOutputHelper output)
         Assert.Equal(plans[7].ToJson(), Swarm.Draw(8, new SwarmOptions()).ToJson());
         string[] rare = ["no-vote", "maintenance", "disarm", "remove", "add"];
         Assert.All(rare, verb => Assert.Contains(plans, p => p.Operator.Any(s => s.Verb == verb)));
+    }
+
+    private void RunSeedsFrom(int first)
+    {
+        var summary = new SwarmSummary();
+        foreach (var seed in Enumerable.Range(first, SeedsInARow))
+        {
+            var options =
+                new SwarmOptions { SafetySeconds = 150, ChangesConfig = true, Degrades = true, Automates = true };
+            var result = Run.Of(Swarm.Draw(seed, options));
+            summary.Add(result);
+            Assert.True(result.Violation is null, $"seed {seed}: {result.Violation}\n{string.Join('\n', result.Tail)}\n{result.Plan.ToJson()}");
+        }
+
+        output.WriteLine(summary.ToJson());
+        Assert.True(summary.Checks > 0 && summary.Commits > 0 && summary.Faults.Count > 0);
     }
 }
