@@ -154,6 +154,23 @@ public sealed class DiskSightTests : IDisposable
         Assert.Equal([_disk], seen.Real.Keys);
     }
 
+    [Fact]
+    public async Task Disks_are_identified_while_many_other_scans_are_in_progress()
+    {
+        await using var hanging = await HangingFolder.StartAsync(_folder);
+        var slowDisk = Path.Combine(hanging.Path, "disk");
+        File.WriteAllText(slowDisk, "a disk");
+        hanging.Hang(true);
+        var sight = new DiskSight(Real.Patience, Real.Time);
+        var others = Enumerable.Range(0, 16).Select(_ => sight.LookAsync([Use(slowDisk)])).ToList();
+
+        var seen = await sight.LookAsync([Use(_disk)]);
+        hanging.Hang(false);
+
+        Assert.Equal([_disk], seen.Real.Keys);
+        Assert.All(await Task.WhenAll(others), other => Assert.Equal([slowDisk], other.Real.Keys));
+    }
+
     private string Overlay(string name, string backing)
     {
         var image = new byte[512];
