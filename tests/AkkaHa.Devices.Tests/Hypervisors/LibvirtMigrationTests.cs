@@ -317,18 +317,25 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     [InlineData(true, GuestExitReason.MigratedAway)]
     [InlineData(false, GuestExitReason.Crashed)]
     [Trait("Tier", "Long")]
-    public async Task One_that_ends_may_have_been_migrated_if_libvirt_cannot_write_why(bool isLogFull, GuestExitReason reason)
+    public async Task A_guest_may_have_migrated_if_its_exit_event_is_lost_and_libvirt_cannot_log_the_reason(
+        bool isLogFull, GuestExitReason reason)
     {
         await RunsAsync();
         var exit = new TaskCompletionSource<GuestExit>(TaskCreationOptions.RunContinuationsAsynchronously);
         using var watch = _source.Watch(told => exit.TrySetResult(told));
         if (isLogFull)
             await FillLogAsync();
+        var listen = new ToolCommand(
+            "virsh", [_daemons.UriOf("pve1"), "event", "--loop", "--event", "lifecycle"], Real.Patience);
+        var listeners = await Real.EventuallyAsync(
+            () => HostInventory.CallsOf(listen), found => found.Count == 1, "the driver's event listener");
+        await Real.FreezeAsync(listeners[0].Id);
 
         await Real.RunAsync("kill", "-KILL", Assert.Single(await _source.ListAsync()).ProcessId.ToString(CultureInfo.InvariantCulture));
 
         var ended = await exit.Task.WaitAsync(Real.Patience);
         File.Delete(Log);
+        WatchedProcess.Open(listeners[0].Id)?.Kill();
         Assert.Equal(reason, ended.Reason);
     }
 

@@ -37,10 +37,16 @@ internal static class SoftdogGuest
         var runtime = Path.GetDirectoryName(typeof(object).Assembly.Location)!;
         var dotnet = Path.GetFullPath(Path.Combine(runtime, "../../.."));
         var root = folder["root"];
-        foreach (var place in (string[])["dev", "proc", "tmp", "app", "dotnet/host", "dotnet/shared/Microsoft.NETCore.App"])
+        foreach (var place in (string[])["dev", "proc", "tmp", "app", "dotnet/host"])
             Directory.CreateDirectory(Path.Combine(root, place));
         await Real.RunAsync("cp", "-r", Path.Combine(dotnet, "host/fxr"), Path.Combine(root, "dotnet/host"));
-        await Real.RunAsync("cp", "-r", runtime, Path.Combine(root, "dotnet/shared/Microsoft.NETCore.App"));
+        foreach (var type in (Type[])[typeof(object), typeof(Microsoft.AspNetCore.Http.HttpContext)])
+        {
+            var framework = Path.GetDirectoryName(type.Assembly.Location)!;
+            var copy = Directory.CreateDirectory(Path.Combine(root, "dotnet", Path.GetRelativePath(dotnet, framework)));
+            await Real.RunAsync("cp", "-rT", framework, copy.FullName);
+        }
+
         await Real.RunAsync("cp", Path.Combine(dotnet, "dotnet"), Path.Combine(root, "dotnet"));
         await Real.RunAsync("cp", "-r", AppContext.BaseDirectory + ".", Path.Combine(root, "app"));
         var linked = await Real.RunAsync("ldd", [.. new[] { "libcoreclr.so", "libclrjit.so", "libSystem.Native.so" }.Select(f => Path.Combine(runtime, f))]);
