@@ -82,7 +82,9 @@ public sealed class SwarmTests(ITestOutputHelper output)
                 new SwarmOptions { SafetySeconds = 150, ChangesConfig = true, Degrades = true, Automates = true };
             var result = Run.Of(Swarm.Draw(seed, options));
             summary.Add(result);
-            Assert.True(result.Violation is null, $"seed {seed}: {result.Violation}\n{string.Join('\n', result.Tail)}\n{result.Plan.ToJson()}");
+            Assert.True(
+                result.Violation is null,
+                $"seed {seed}: {result.Violation}\n{string.Join('\n', result.Tail)}\n{result.Plan.ToJson()}");
         }
 
         output.WriteLine(summary.ToJson());
