@@ -137,8 +137,8 @@ internal sealed class StatusReport(
         && state.Nodes.GetValueOrDefault(owner.Node) is { } node
         && observed?.ReportOf(node)?.Of(resource.Id) is { } guest
         && resource.Actual == ActualState.Started
-        && guest.IsStill
-            ? PauseReasons.Text(guest.Standstill, owner.Node)
+        && GuestProblems.PauseOf(guest, owner.Node, observed) is var pause and not Standstill.None
+            ? PauseReasons.Text(pause, owner.Node)
             : null;
 
     // Rounded down, because commands that wait print each new text.

@@ -86,6 +86,24 @@ public sealed class PartialFailureTests
     }
 
     [SimulatedFact]
+    public void The_status_shows_a_pause_while_the_hypervisor_is_unresponsive()
+    {
+        string Reason() => Assert.Single(Ask<ClusterStatus>(StatusRequest.Instance).Resources).Reason;
+        Inject(FaultKind.GuestsPaused, 90, Home);
+        Run(50);
+
+        Inject(FaultKind.HypervisorSilent, 15, Home);
+        for (var second = 0; second < 30; second++)
+        {
+            Assert.Contains("paused", Reason(), StringComparison.Ordinal);
+            Run(1);
+        }
+
+        Run(30);
+        Assert.DoesNotContain("paused", Reason(), StringComparison.Ordinal);
+    }
+
+    [SimulatedFact]
     public void A_muted_problem_raises_its_alert_when_the_mute_ends()
     {
         Ask<CommandAccepted>(new Submit(new MuteProblems("guest-paused", "vm:101", TimeSpan.FromSeconds(70))));

@@ -30,8 +30,8 @@ internal static class GuestProblems
         where PauseReasons.IsResumable(pause)
         select KeyValuePair.Create((guest.Id, host.Session.Node), pause)).ToImmutableDictionary();
 
-    // An order or an unresponsive hypervisor erases the pause from a report, though the guest is still paused.
-    private static Standstill PauseOf(GuestReport report, NodeName node, Observations seen) =>
+    /// <summary>Why a guest is paused. An order or an unresponsive hypervisor erases that from its report.</summary>
+    public static Standstill PauseOf(GuestReport report, NodeName node, Observations seen) =>
         report is { IsStill: false, IsSeenRunning: false, IsReleased: false, KnowsNoCopy: false }
             ? seen.LastPauses.GetValueOrDefault((report.Id, node), Standstill.None)
             : report.Standstill;
