@@ -20,6 +20,7 @@ public sealed class SimulateTests : IDisposable
         var second = await Trace("--seed", "4", "--minutes", "1");
         Assert.Equal(first, second);
         Assert.Contains("FAULT", first, StringComparison.Ordinal);
+        Assert.DoesNotContain(" at Akka.", first, StringComparison.Ordinal);
     }
 
     [Fact]
