@@ -69,7 +69,7 @@ public sealed partial record Observations
     internal ImmutableDictionary<ResourceId, string> CrashCauses { get; init; } =
         ImmutableDictionary<ResourceId, string>.Empty;
 
-    /// <summary>The last known pause reason of each paused guest. Only the list of problems reads it.</summary>
+    /// <summary>The last known pause reason of each paused guest. It is used only for reporting.</summary>
     internal ImmutableDictionary<(ResourceId, NodeName), Standstill> LastPauses { get; init; } =
         ImmutableDictionary<(ResourceId, NodeName), Standstill>.Empty;
 
