@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using AkkaHa.Devices.Linux.Network;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
@@ -25,6 +26,12 @@ internal sealed class StalledStorage : IDisposable
         client.Blocking = false;
         while (client.Send(new byte[4096], SocketFlags.None, out _) is > 0 and var sent)
             _written += sent;
+        client.Close();
+
+        // A child that another test has just forked keeps the socket open until it executes its program.
+        var port = ((IPEndPoint)listener.LocalEndPoint!).Port;
+        bool IsOrphaned() => OrphanConnection.All().Any(orphan => orphan.RemotePort == port);
+        Assert.True(SpinWait.SpinUntil(IsOrphaned, Real.Patience), $"The connection to port {port} was not orphaned.");
     }
 
     public string Disk { get; }

@@ -15,8 +15,8 @@ namespace AkkaHa.Devices.Tests.Hypervisors;
 [Requires("qemu-system-x86_64")]
 public sealed class UnsentWritesTests : IDisposable
 {
-    private static readonly ResourceId Id = ResourceId.Vm(4712);
-    private static readonly Guid Uuid = Guid.Parse("6a3ff6a5-6f0a-4e4c-b9c1-0d1c3d6e4712");
+    private static readonly ResourceId Id = ResourceId.Vm(4717);
+    private static readonly Guid Uuid = Guid.Parse("6a3ff6a5-6f0a-4e4c-b9c1-0d1c3d6e4717");
 
     private readonly TempFolder _folder = new();
 
@@ -95,7 +95,7 @@ public sealed class UnsentWritesTests : IDisposable
     {
         using var other = new StalledStorage(IPAddress.Loopback);
 
-        Assert.True(UnsentWrites.Drop([new GuestTraits(Id, Uuid, ["nbd://127.0.0.1/vm-4712", "/mnt/vm/ssh.raw"])]));
+        Assert.True(UnsentWrites.Drop([new GuestTraits(Id, Uuid, ["nbd://127.0.0.1/vm-4717", "/mnt/vm/ssh.raw"])]));
 
         Assert.True(await other.GetsAllAsync());
     }

@@ -14,7 +14,7 @@ public sealed class VmHostOwnershipTests : IDisposable
     private static readonly ResourceId Id = ResourceId.Vm(101);
 
     private static readonly VmDefinition Definition =
-        new(Id, Guid.Parse("6a3ff6a5-6f0a-4e4c-b9c1-0d1c3d6e0101"), [new VmDisk("/mnt/d.raw") { Storage = "nfs-vm" }]);
+        new(Id, Guid.NewGuid(), [new VmDisk("/mnt/d.raw") { Storage = "nfs-vm" }]);
 
     private readonly TempFolder _folder = new();
 

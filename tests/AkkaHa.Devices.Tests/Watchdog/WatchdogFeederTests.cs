@@ -155,7 +155,7 @@ public sealed class WatchdogFeederTests : IAsyncLifetime
         await _client.EnsureRunningAsync();
         var known = new TraitFile(_fuse.Folder["run"]);
         var uuid = Guid.NewGuid();
-        known.Write([new GuestTraits(ResourceId.Vm(4712), uuid, ["/nowhere/4712.raw"])]);
+        known.Write([new GuestTraits(ResourceId.Vm(4713), uuid, ["/nowhere/4713.raw"])]);
         await _fuse.FedAsync(times: 2);
         Directory.Delete(_fuse.Folder["run"], recursive: true);
 
@@ -173,7 +173,7 @@ public sealed class WatchdogFeederTests : IAsyncLifetime
         await _client.EnsureRunningAsync();
         Assert.True(await _client.SendDeadlineAsync(In(50)));
         _guest = ChildProcess.Start(new ChildOptions("sleep", ["1000"]));
-        new TraitFile(_fuse.Folder["run"]).Write([new GuestTraits(ResourceId.Vm(4714), Guid.NewGuid(), []) { MayRespawn = [KnownProcess.Of(_guest.Process.Id)!.Value] }]);
+        new TraitFile(_fuse.Folder["run"]).Write([new GuestTraits(ResourceId.Vm(4713), Guid.NewGuid(), []) { MayRespawn = [KnownProcess.Of(_guest.Process.Id)!.Value] }]);
         await _fuse.FedAsync(times: 3);
 
         Assert.True(await _client.SendDeadlineAsync(In(0)));
