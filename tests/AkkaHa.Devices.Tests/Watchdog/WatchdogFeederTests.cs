@@ -173,7 +173,9 @@ public sealed class WatchdogFeederTests : IAsyncLifetime
         await _client.EnsureRunningAsync();
         Assert.True(await _client.SendDeadlineAsync(In(50)));
         _guest = ChildProcess.Start(new ChildOptions("sleep", ["1000"]));
-        new TraitFile(_fuse.Folder["run"]).Write([new GuestTraits(ResourceId.Vm(4713), Guid.NewGuid(), []) { MayRespawn = [KnownProcess.Of(_guest.Process.Id)!.Value] }]);
+        var process = KnownProcess.Of(_guest.Process.Id)!.Value;
+        var traits = new GuestTraits(ResourceId.Vm(4713), Guid.NewGuid(), []) { MayRespawn = [process] };
+        new TraitFile(_fuse.Folder["run"]).Write([traits]);
         await _fuse.FedAsync(times: 3);
 
         Assert.True(await _client.SendDeadlineAsync(In(0)));
