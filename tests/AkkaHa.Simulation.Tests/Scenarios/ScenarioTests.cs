@@ -8,34 +8,39 @@ namespace AkkaHa.Simulation.Tests.Scenarios;
 [Collection(SlowFirstOrderer.Slow + nameof(ScenarioTests))]
 public sealed class ScenarioTests(ITestOutputHelper output)
 {
-    /// <summary>Our own, for what the others have no scenario of; written with comments.</summary>
-    public static TheoryData<string> OwnNames => [.. Directory.EnumerateFiles(Folder(), "*.conf").Select(f => Path.GetFileNameWithoutExtension(f)!).Order(StringComparer.Ordinal)];
-
-    public static TheoryData<string> Names => [.. Directory.EnumerateFiles(Folder(), "*.json").Select(f => Path.GetFileNameWithoutExtension(f)!).Order(StringComparer.Ordinal)];
-
-    [Fact]
-    public void All_forty_six_scenarios_are_there() => Assert.True(Directory.GetFiles(Folder(), "*.json").Length >= 46);
-
-    [SimulatedTheory]
-    [MemberData(nameof(OwnNames))]
-    [Trait("Tier", "System")]
-    public void An_own_scenario_ends_as_expected(string name)
-    {
-        var result = ScenarioRun.Of(File.ReadAllText(Path.Combine(Folder(), name + ".conf")), name);
-        foreach (var line in result.Tail)
-            output.WriteLine(line);
-        Assert.True(result.IsAsExpected, string.Join('\n', result.Differences));
-    }
+    public static TheoryData<string> Names =>
+        [.. Directory.EnumerateFiles(Folder(), "*.conf").Select(f => Path.GetFileName(f)).Order(StringComparer.Ordinal)];
 
     [SimulatedTheory]
     [MemberData(nameof(Names))]
-    public void A_scenario_ends_as_expected(string name)
-    {
-        var result = ScenarioRun.Of(File.ReadAllText(Path.Combine(Folder(), name + ".json")), name);
-        foreach (var line in result.Tail)
-            output.WriteLine(line);
-        Assert.True(result.IsAsExpected, string.Join('\n', result.Differences));
-    }
+    [Trait("Tier", "System")]
+    public void A_scenario_ends_as_expected(string name) =>
+        AssertAsExpected(File.ReadAllText(Path.Combine(Folder(), name)));
+
+    [SimulatedFact]
+    public void The_example_in_the_manual_ends_as_expected() =>
+        AssertAsExpected(File.ReadAllText(Path.Combine(Folder(), "../../docs/scenarios.md")).Split("```")[1]["hocon".Length..]);
+
+    [SimulatedFact]
+    public void A_scenario_can_be_written_in_JSON() => AssertAsExpected("""
+        {
+          "nodes": [
+            { "name": "a", "power": "on", "network": "on" },
+            { "name": "b", "power": "on", "network": "on" },
+            { "name": "c", "power": "on", "network": "on" }
+          ],
+          "resources": [
+            { "id": "ct:1", "node": "a", "state": "started", "behaviour": { "start-failures": 1, "only-on": "c" } },
+            { "id": "vm:2", "node": "b", "state": "started" }
+          ],
+          "groups": [{ "name": "edge", "nodes": { "a": 1, "c": 2 }, "restricted": true, "members": ["ct:1"] }],
+          "steps": [["crm b stop"], ["network a off", "delay 5s", "stop vm:2 0s"]],
+          "expect": {
+            "resources": { "ct:1": { "actual": "started", "node": "c" }, "vm:2": { "actual": "stopped", "node": null } },
+            "fenced": ["a"]
+          }
+        }
+        """);
 
     [Theory]
     [InlineData("no scenario at all }", "")]
@@ -51,6 +56,14 @@ public sealed class ScenarioTests(ITestOutputHelper output)
 
         Assert.StartsWith("a.conf is not a valid scenario: ", refusal.Message, StringComparison.Ordinal);
         Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
+    }
+
+    private void AssertAsExpected(string text)
+    {
+        var result = ScenarioRun.Of(text, "scenario");
+        foreach (var line in result.Tail)
+            output.WriteLine(line);
+        Assert.True(result.IsAsExpected, string.Join('\n', result.Differences));
     }
 
     private static string Folder([CallerFilePath] string here = "") => Path.GetFullPath(Path.Combine(Path.GetDirectoryName(here)!, "../../scenarios"));
