@@ -32,6 +32,7 @@ internal sealed class AlertCommand(
             string[] arguments = [.. command.Skip(1), happened.Kind, happened.Subject];
             var result = await tools.RunAsync(new ToolCommand(command[0], arguments, timeout)
             {
+                IsOutputLog = true,
                 Input = happened.Text + "\n",
                 Environment = new Dictionary<string, string?>
                 {

@@ -30,12 +30,36 @@ public sealed class ToolRunnerTests
     }
 
     [Fact]
-    public async Task A_tool_that_floods_its_output_is_read_to_the_end_and_cut()
+    public async Task Output_above_the_limit_fails_the_call()
     {
-        var result = await Real.Tools.RunAsync(Shell("head -c 5000000 /dev/zero | tr '\\0' x; echo done >&2") with { OutputLimitBytes = 1000 });
+        var atLimit = await Real.Tools.RunAsync(Shell("head -c 1000 /dev/zero") with { OutputLimitBytes = 1000 });
+        var above = await Real.Tools.RunAsync(Shell("head -c 1001 /dev/zero") with { OutputLimitBytes = 1000 });
+
+        Assert.Equal((true, 1000), (atLimit.Succeeded, atLimit.Output.Length));
+        Assert.Equal((false, ""), (above.Succeeded, above.Output));
+        Assert.Equal("sh printed more than 1000 bytes, so its output was discarded", above.LastWords);
+    }
+
+    [Fact]
+    public async Task A_long_log_keeps_its_beginning_and_end_and_says_what_is_omitted()
+    {
+        var result = await Real.Tools.RunAsync(Shell("seq 500000; seq 500000 >&2") with { IsOutputLog = true });
+
         Assert.True(result.Succeeded);
-        Assert.Equal(1000, result.Output.Length);
-        Assert.Equal("done\n", result.Error);
+        Assert.Equal(result.Output, result.Error);
+        Assert.StartsWith("1\n2\n", result.Error, StringComparison.Ordinal);
+        Assert.Contains($"\n[{3_388_895 - 65_536} bytes omitted]\n", result.Error, StringComparison.Ordinal);
+        Assert.Equal("500000", result.LastWords);
+    }
+
+    [Fact]
+    public async Task Output_is_whole_although_the_wait_for_the_pipes_ends_at_once()
+    {
+        var stalled = new ToolRunner(new ShortWaitsExpired());
+        var command = new ToolCommand("head", ["-c", "60000", "/dev/zero"], Real.Patience);
+
+        await Parallel.ForAsync(0, 200, new ParallelOptions { MaxDegreeOfParallelism = 8 }, async (_, stop) =>
+            Assert.Equal(60_000, (await stalled.RunAsync(command, stop)).Output.Length));
     }
 
     [Fact]
@@ -88,5 +112,16 @@ public sealed class ToolRunnerTests
     {
         var result = await Real.Tools.RunAsync(Shell("yes | head -1; echo ${PIPESTATUS:-ok}"));
         Assert.Equal("y\nok\n", result.Output);
+    }
+
+    /// <summary>The clock of a process that is stopped for a second whenever it begins to wait.</summary>
+    private sealed class ShortWaitsExpired : TimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            if (dueTime < TimeSpan.FromSeconds(1))
+                callback(state);
+            return base.CreateTimer(callback, state, dueTime, period);
+        }
     }
 }

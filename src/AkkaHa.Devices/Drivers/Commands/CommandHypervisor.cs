@@ -579,7 +579,7 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
     private async Task<(ToolResult? Result, string Problem)> CallAsync(
         GuestAction action, GuestRecord record, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var command = CommandsOf(record).Call(action, record, timeout);
+        var command = CommandsOf(record).Call(action, record, timeout) with { IsOutputLog = true };
         try
         {
             var marked = action switch

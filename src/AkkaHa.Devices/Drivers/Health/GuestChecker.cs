@@ -204,7 +204,10 @@ public sealed class GuestChecker(
                 CheckVerdict.Impossible, $"{check.Target} is not defined in akkaha.health.commands on this node");
         try
         {
-            var call = new ToolCommand(command[0], [.. command.Skip(1), id.ToString()], check.Timeout);
+            var call = new ToolCommand(command[0], [.. command.Skip(1), id.ToString()], check.Timeout)
+            {
+                IsOutputLog = true,
+            };
             var result = await tools.RunAsync(call, cancellationToken).ConfigureAwait(false);
             return result.Succeeded
                 ? new CheckOutcome(CheckVerdict.Passed, $"{check.Target} succeeded")

@@ -89,8 +89,8 @@ internal sealed class ProxmoxCluster(ProxmoxHost host, IToolRunner tools, TimePr
     {
         try
         {
-            var result = await tools.RunAsync(command with { Environment = CleanEnvironment }, cancellationToken)
-                .ConfigureAwait(false);
+            var call = command with { Environment = CleanEnvironment, IsOutputLog = true };
+            var result = await tools.RunAsync(call, cancellationToken).ConfigureAwait(false);
             return result.Succeeded ? null
                 : result.TimedOut ? $"{command.Program} timed out"
                 : Errors($"{result.Output}\n{result.Error}".Split('\n'));

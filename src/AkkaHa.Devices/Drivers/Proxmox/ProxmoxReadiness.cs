@@ -73,11 +73,10 @@ internal sealed partial class ProxmoxReadiness(ProxmoxCluster cluster)
         if (ToolPath.Find(cluster.Host.Root + "/sbin/zfs") is not { } zfs)
             return null;
         string[] list = ["list", "-H", "-t", "snapshot", "-o", "name", "-d", "1", .. datasets];
-        var command = new ToolCommand(zfs, list, ZfsTimeout) { OutputLimitBytes = 16 << 20 };
-        var result = await cluster.Tools.RunAsync(command, cancellationToken).ConfigureAwait(false);
+        var result = await cluster.Tools.RunAsync(new(zfs, list, ZfsTimeout), cancellationToken).ConfigureAwait(false);
         var times = Snapshot().Matches(result.Output).ToLookup(
             match => match.Groups[1].Value, match => long.Parse(match.Groups[2].Value, CultureInfo.InvariantCulture));
-        return datasets.TrueForAll(times.Contains)
+        return result.Succeeded && datasets.TrueForAll(times.Contains)
             ? DateTimeOffset.FromUnixTimeSeconds(datasets.Min(dataset => times[dataset].Max()))
             : null;
     }

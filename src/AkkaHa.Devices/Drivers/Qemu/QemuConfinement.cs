@@ -27,7 +27,7 @@ internal sealed class QemuConfinement(QemuSettings settings, IToolRunner tools)
         var installed = File.GetLastWriteTimeUtc(LibC.RealPath(program) ?? program);
         if (_options?.Installed == installed)
             return;
-        var command = new ToolCommand(program, ["-help"], settings.Timeouts.Spawn) { OutputLimitBytes = 1024 * 1024 };
+        var command = new ToolCommand(program, ["-help"], settings.Timeouts.Spawn);
         var help = await tools.RunAsync(command, cancellationToken).ConfigureAwait(false);
         if (help.Succeeded)
             _options = new Options(installed, HasRunWith: Lists("user=username"), HasSandbox: Lists("\n-sandbox "));

@@ -18,6 +18,7 @@ internal sealed class QemuDriverType : DriverType
         : base("qemu")
     {
         Setup = new QemuSetup();
+        ReportsDefaultsLate = true;
         Acceleration = Acceleration.NodeSetting;
         RunFilesOwner = typeof(QmpHypervisor);
         CanBypassGuard = false;

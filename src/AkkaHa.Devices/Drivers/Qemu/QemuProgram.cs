@@ -134,19 +134,20 @@ internal sealed class QemuProgram(QemuSettings settings, IToolRunner tools) : IG
     public async Task<HypervisorCapabilities> CapabilitiesAsync(CancellationToken cancellationToken)
     {
         await DetectAsync(cancellationToken).ConfigureAwait(false);
-        var result = await AskAsync("--version").ConfigureAwait(false);
-        var version = result.Split('\n')[0].Trim();
-        return new HypervisorCapabilities(
-            true, true, $"{(version.Length > 0 ? version : settings.Program)}, {settings.Accelerator}")
+        var about = await AskAsync("--version").ConfigureAwait(false);
+        var machines = await AskAsync("-M", "help").ConfigureAwait(false);
+        var version = about.Output.Split('\n')[0].Trim();
+        var capabilities = new HypervisorCapabilities(
+            true, true, $"{(version.Length > 0 ? version : settings.Program)}, {settings.Accelerator}");
+        // Without a machine type the daemon asks again, so no guest is pinned to defaults from a missing answer.
+        return about.TimedOut || machines.TimedOut ? capabilities : capabilities with
         {
-            Machine = QemuDefaults.Machine(settings.Machine, await AskAsync("-M", "help").ConfigureAwait(false)),
+            Machine = QemuDefaults.Machine(settings.Machine, machines.Output),
             Cpu = settings.Cpu ?? QemuDefaults.Cpu(settings.Program, settings.Accelerator, version),
         };
 
-        async Task<string> AskAsync(params string[] arguments) =>
-            (await tools.RunAsync(
-                new ToolCommand(settings.Program, arguments, TimeSpan.FromSeconds(5)), cancellationToken)
-                .ConfigureAwait(false)).Output;
+        Task<ToolResult> AskAsync(params string[] arguments) =>
+            tools.RunAsync(new ToolCommand(settings.Program, arguments, TimeSpan.FromSeconds(5)), cancellationToken);
     }
 
     private static string Number(int value) => value.ToString(CultureInfo.InvariantCulture);

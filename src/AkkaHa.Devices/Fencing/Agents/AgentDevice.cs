@@ -105,7 +105,6 @@ internal sealed class AgentDevice : IFenceDevice
             var command = new ToolCommand(_settings.Agent, [], _settings.Timing.CallTimeout)
             {
                 Input = "action=metadata\n",
-                OutputLimitBytes = 1024 * 1024,
             };
             var result = await _tools.RunAsync(command, cancellationToken).ConfigureAwait(false);
             if (!result.Succeeded)

@@ -120,6 +120,7 @@ internal sealed class ExecDevice : IFenceDevice
                 _settings.Command[0], [.. _settings.Command.Skip(1), action, node.Value], _settings.Timing.CallTimeout)
             {
                 Environment = _settings.Environment,
+                IsOutputLog = true,
             };
             return (await _tools.RunAsync(command, cancellationToken).ConfigureAwait(false), "");
         }

@@ -36,8 +36,8 @@ internal sealed class ShutdownHost(Func<MaintenanceSettings> settings, string fi
     {
         if (settings().PowerOff is not [var program, ..] command)
             return "akkaha.maintenance.power-off-command is empty";
-        var result =
-            await tools.RunAsync(new ToolCommand(program, [.. command.Skip(1)], CommandTimeout)).ConfigureAwait(false);
+        var powerOff = new ToolCommand(program, [.. command.Skip(1)], CommandTimeout) { IsOutputLog = true };
+        var result = await tools.RunAsync(powerOff).ConfigureAwait(false);
         return result.Succeeded ? null : $"{program} failed: {result.LastWords}";
     }
 

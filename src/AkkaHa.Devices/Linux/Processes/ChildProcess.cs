@@ -47,7 +47,7 @@ internal sealed record ChildOptions(string Program, IReadOnlyList<string> Argume
 /// </summary>
 internal sealed class ChildProcess : IDisposable
 {
-    private ChildProcess(WatchedProcess process, Stream? input, Stream? output, Stream? error)
+    private ChildProcess(WatchedProcess process, Stream? input, PipeStream? output, PipeStream? error)
     {
         Process = process;
         Input = input;
@@ -61,10 +61,10 @@ internal sealed class ChildProcess : IDisposable
     public Stream? Input { get; }
 
     /// <summary>Reads its standard output, if that is a pipe.</summary>
-    public Stream? Output { get; }
+    public PipeStream? Output { get; }
 
     /// <summary>Reads its standard error, if that is a pipe.</summary>
-    public Stream? Error { get; }
+    public PipeStream? Error { get; }
 
     /// <summary>Starts a child.</summary>
     /// <exception cref="ToolMissingException">The program is not installed.</exception>
@@ -206,7 +206,7 @@ internal sealed class ChildProcess : IDisposable
             }
         }
 
-        public Stream? TakeOurs()
+        public AnonymousPipeClientStream? TakeOurs()
         {
             if (_ours < 0)
                 return null;

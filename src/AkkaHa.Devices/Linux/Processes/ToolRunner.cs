@@ -18,8 +18,14 @@ public sealed record ToolCommand(string Program, IReadOnlyList<string> Arguments
     /// <summary>Its working directory.</summary>
     public string? WorkingDirectory { get; init; }
 
-    /// <summary>How much of each output is kept, in bytes; the rest is read and dropped.</summary>
-    public int OutputLimitBytes { get; init; } = 64 * 1024;
+    /// <summary>The longest standard output that is accepted, in bytes. A longer one fails the call.</summary>
+    public int OutputLimitBytes { get; init; } = 16 * 1024 * 1024;
+
+    /// <summary>
+    /// Whether standard output only serves messages, as that of a user's script does. It may then have any length, and
+    /// is shortened like standard error.
+    /// </summary>
+    public bool IsOutputLog { get; init; }
 
     /// <summary>Selects the descendants that survive when the tool is killed.</summary>
     internal Predicate<ProcessStat>? Spares { get; init; }
@@ -28,8 +34,8 @@ public sealed record ToolCommand(string Program, IReadOnlyList<string> Arguments
 /// <summary>The result of running a tool.</summary>
 /// <param name="Exit">How the process ended.</param>
 /// <param name="TimedOut">Whether it was killed for taking too long.</param>
-/// <param name="Output">Standard output, as far as it was kept.</param>
-/// <param name="Error">Standard error, as far as it was kept.</param>
+/// <param name="Output">All that it wrote to standard output; empty if that exceeded the limit.</param>
+/// <param name="Error">Standard error. Above 64 KiB, a line that says so replaces the middle.</param>
 /// <param name="Elapsed">How long it took.</param>
 public sealed record ToolResult(ProcessExit Exit, bool TimedOut, string Output, string Error, TimeSpan Elapsed)
 {
@@ -38,8 +44,11 @@ public sealed record ToolResult(ProcessExit Exit, bool TimedOut, string Output, 
     /// </summary>
     public WatchedProcess? LeftBehind { get; init; }
 
-    /// <summary>Whether it exited with code 0 before the timeout.</summary>
-    public bool Succeeded => !TimedOut && Exit.Code == 0;
+    /// <summary>Whether standard output exceeded <see cref="ToolCommand.OutputLimitBytes"/>.</summary>
+    public bool IsOutputTooLong { get; init; }
+
+    /// <summary>Whether it exited with code 0 before the timeout, and its output is whole.</summary>
+    public bool Succeeded => !TimedOut && !IsOutputTooLong && Exit.Code == 0;
 
     /// <summary>The last line of standard error, or else of standard output, for error messages.</summary>
     public string LastWords =>
@@ -63,8 +72,10 @@ public sealed class ToolRunner(TimeProvider time) : IToolRunner
     // A killed process can hang in the kernel on a dead storage. The caller must not wait for it.
     private static readonly TimeSpan DeathWait = TimeSpan.FromSeconds(2);
 
-    // A tool may leave a daemon behind that keeps the pipes open. Output after this time is ignored.
+    // A tool may leave a process behind that keeps the pipes open. Only that process's output depends on this wait.
     private static readonly TimeSpan DrainWait = TimeSpan.FromMilliseconds(500);
+
+    private const int LogLimitBytes = 64 * 1024;
 
     /// <inheritdoc />
     public async Task<ToolResult> RunAsync(ToolCommand command, CancellationToken cancellationToken = default)
@@ -80,8 +91,9 @@ public sealed class ToolRunner(TimeProvider time) : IToolRunner
             Error = ChildStream.Pipe,
         });
         using var reading = new CancellationTokenSource();
-        var output = new Capture(child.Output!, command.OutputLimitBytes);
-        var error = new Capture(child.Error!, command.OutputLimitBytes);
+        var logLimit = Math.Min(command.OutputLimitBytes, LogLimitBytes);
+        var output = new PipeCapture(child.Output!, command.IsOutputLog ? logLimit : command.OutputLimitBytes);
+        var error = new PipeCapture(child.Error!, logLimit);
         var pumping = Task.WhenAll(
             WriteInputAsync(child, command.Input, reading.Token),
             output.ReadAsync(reading.Token),
@@ -105,10 +117,15 @@ public sealed class ToolRunner(TimeProvider time) : IToolRunner
             await pumping.ConfigureAwait(false);
         }
         var exit = child.Process.HasExited ? await child.Process.Exited.ConfigureAwait(false) : ProcessExit.Unknown;
-        return new ToolResult(exit, timedOut, output.Text, error.Text, time.GetElapsedTime(started))
+        var result = new ToolResult(exit, timedOut, output.Text, error.Text, time.GetElapsedTime(started))
         {
             LeftBehind = child.Process.HasExited ? null : child.Process,
         };
+        if (output.IsWhole || command.IsOutputLog)
+            return result;
+        var cause = FormattableString.Invariant(
+            $"{command.Program} printed more than {command.OutputLimitBytes} bytes, so its output was discarded\n");
+        return result with { IsOutputTooLong = true, Output = "", Error = $"{result.Error}\n{cause}".TrimStart() };
     }
 
     private static async Task WriteInputAsync(ChildProcess child, string input, CancellationToken cancellationToken)
@@ -126,40 +143,6 @@ public sealed class ToolRunner(TimeProvider time) : IToolRunner
         finally
         {
             await stream.DisposeAsync().ConfigureAwait(false);
-        }
-    }
-
-    private sealed class Capture(Stream stream, int limitBytes)
-    {
-        private readonly MemoryStream _kept = new();
-
-        public string Text
-        {
-            get
-            {
-                lock (_kept)
-                    return Encoding.UTF8.GetString(_kept.GetBuffer(), 0, (int)_kept.Length);
-            }
-        }
-
-        public async Task ReadAsync(CancellationToken cancellationToken)
-        {
-            var buffer = new byte[4096];
-            try
-            {
-                while (true)
-                {
-                    var count = await stream.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
-                    if (count == 0)
-                        return;
-                    lock (_kept)
-                        _kept.Write(buffer, 0, (int)Math.Min(count, limitBytes - _kept.Length));
-                }
-            }
-            catch (Exception e) when (e is IOException or OperationCanceledException)
-            {
-                // The pipe broke, or a process kept it open beyond DrainWait.
-            }
         }
     }
 }
