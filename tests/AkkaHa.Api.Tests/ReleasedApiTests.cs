@@ -6,7 +6,7 @@ namespace AkkaHa.Api.Tests;
 /// <summary>The HTTP API only grows: what the OpenAPI description of a release states is still true.</summary>
 public sealed class ReleasedApiTests
 {
-    public static TheoryData<string> Releases => ["03a21de", "9c9356f"];
+    public static TheoryData<string> Releases => ["03a21de", "9c9356f", "386129f"];
 
     [Theory]
     [MemberData(nameof(Releases))]
@@ -43,14 +43,16 @@ public sealed class ReleasedApiTests
         Assert.Empty(Facts(answer, "").Select(fact => PropertyNames(fact).Last()).Except(known));
     }
 
-    [Fact]
-    public async Task Every_released_metric_has_its_type_and_labels()
+    [Theory]
+    [InlineData("9c9356f")]
+    [InlineData("386129f")]
+    public async Task Every_released_metric_has_its_type_and_labels(string release)
     {
         await using var api = await ServedApi.Start();
 
         var current = await api.Http.GetStringAsync("/metrics");
 
-        Assert.Empty(MetricShapes(Released("9c9356f", "metrics.txt")).Except(MetricShapes(current)));
+        Assert.Empty(MetricShapes(Released(release, "metrics.txt")).Except(MetricShapes(current)));
     }
 
     private static string Released(string release, string file) =>

@@ -42,6 +42,7 @@ public sealed class ReleasedCommandsTests : IDisposable
     [Theory]
     [InlineData("03a21de")]
     [InlineData("9c9356f")]
+    [InlineData("386129f")]
     public async Task Every_released_command_and_option_exists(string release)
     {
         var released = File.ReadLines(Path.Combine(AppContext.BaseDirectory, "released", release, "commands.txt"));

@@ -22,6 +22,7 @@ public sealed class ReleasedDataTests : IDisposable
     private const string First = "48c1a5b";
     private const string Second = "03a21de";
     private const string Third = "9c9356f";
+    private const string Fourth = "386129f";
 
     private readonly string _folder = Directory.CreateTempSubdirectory("akkaha-released").FullName;
     private readonly Transcript _said;
@@ -97,6 +98,7 @@ public sealed class ReleasedDataTests : IDisposable
     [InlineData("pve2", First)]
     [InlineData("pve1", Second)]
     [InlineData("pve1", Third)]
+    [InlineData("pve1", Fourth)]
     public async Task A_journal_that_is_written_further_holds_the_old_and_the_new(string node, string release)
     {
         var self = new NodeName(node);
@@ -166,11 +168,33 @@ public sealed class ReleasedDataTests : IDisposable
         }
     }
 
-    [Fact]
-    public void What_the_third_release_left_for_its_feeder_and_on_the_storage_is_read()
+    [Theory]
+    [InlineData("pve1")]
+    [InlineData("pve2")]
+    [InlineData("pve3")]
+    public async Task The_fourth_release_opens_with_its_priorities_timeouts_and_rehearsals(string node)
     {
-        var boot = Directory.GetDirectories(Path.Combine(_folder, Third, "pve1"), "boot-*").Single();
-        var records = Directory.GetFiles(Path.Combine(_folder, Third, "shared", ".akkaha")).ToDictionary(
+        var said = Said(Fourth);
+
+        var state = await Follow(node, Fourth);
+
+        Assert.Equal(said.Rows("akkaha status", "resource"), state.Resources.Values.Select(r => Row(r)[..5]));
+        Assert.Equal(said.Rows("akkaha group list", "group"), state.Groups.Values.Select(g => Row(g, state)));
+        Assert.Equal(said.Rows("akkaha affinity list", "rule"), state.Affinity.Select(Row));
+        var web = state.Resources[ResourceId.Vm(200)].Definition;
+        Assert.Equal((7, TimeSpan.FromSeconds(540), "libvirt"), (web.Priority, web.StartTimeout, web.Driver?.Name));
+        var rehearsal = Assert.Single(state.Rehearsals.Standing[web.Id]);
+        Assert.Equal(("pve2", "passed"), (rehearsal.Node?.Value, Word(rehearsal.Outcome.Verdict)));
+        Assert.Equal(FeatureLevel.Release03, state.FeatureLevel);
+    }
+
+    [Theory]
+    [InlineData(Third)]
+    [InlineData(Fourth)]
+    public void The_feeder_files_and_owner_records_of_a_release_are_read(string release)
+    {
+        var boot = Directory.GetDirectories(Path.Combine(_folder, release, "pve1"), "boot-*").Single();
+        var records = Directory.GetFiles(Path.Combine(_folder, release, "shared", ".akkaha")).ToDictionary(
             file => Path.GetFileNameWithoutExtension(file), file => OwnershipRecord.Parse(File.ReadAllText(file)));
 
         Assert.Equal(
@@ -186,6 +210,7 @@ public sealed class ReleasedDataTests : IDisposable
     [InlineData(First)]
     [InlineData(Second)]
     [InlineData(Third)]
+    [InlineData(Fourth)]
     public async Task A_backup_with_the_tables_of_a_release_can_be_restored(string release)
     {
         var (self, backup) = (new NodeName("pve1"), Path.Combine(_folder, "backup.db"));
@@ -258,7 +283,7 @@ public sealed class ReleasedDataTests : IDisposable
 
     private static string Seconds(TimeSpan time) => FormattableString.Invariant($"{time.TotalSeconds:0.###} s");
 
-    private static long LastEntry(string release) => release switch { First => 56, Second => 51, _ => 58 };
+    private static long LastEntry(string release) => release switch { First => 56, Second => 51, Third => 58, _ => 65 };
 
     private Transcript Said(string release) => new(File.ReadAllText(Path.Combine(_folder, release, "said.txt")));
 
