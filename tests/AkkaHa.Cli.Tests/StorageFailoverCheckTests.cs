@@ -1,4 +1,6 @@
 using AkkaHa.Cli.Commands.Doctor;
+using AkkaHa.Devices.Drivers.Libvirt;
+using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Node.Checks;
 
@@ -23,6 +25,18 @@ public sealed class StorageFailoverCheckTests
 
         Assert.Matches(pattern, finding.Text);
         Assert.Equal(isProblem, finding.IsProblem);
+    }
+
+    [Fact]
+    public void Ceph_is_called_a_fence_only_for_the_drivers_that_it_covers()
+    {
+        var pool = new StorageDefinition("ceph", StorageType.Rbd, "vms", true) { Fences = true };
+
+        var ofProxmox = StorageFailoverCheck.OfCeph(pool, [new ProxmoxDriverType()])!;
+        var ofBoth = StorageFailoverCheck.OfCeph(pool, [new ProxmoxDriverType(), new LibvirtDriverType()])!;
+
+        Assert.Contains("Ceph does not fence proxmox guests", ofProxmox.Text, StringComparison.Ordinal);
+        Assert.Contains("Ceph fences a lost node's libvirt guests", ofBoth.Text, StringComparison.Ordinal);
     }
 
     [Theory]

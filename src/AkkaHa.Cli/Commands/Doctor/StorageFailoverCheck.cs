@@ -1,3 +1,4 @@
+using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage;
@@ -16,19 +17,27 @@ internal static class StorageFailoverCheck
         var devices = new DeviceFactory(SystemClock.Instance, new ToolRunner(SystemClock.Instance));
         var locks = NfsLockCheck.Of(settings, devices.FenceLevels(settings));
         return settings.OwnStorages.Where(storage => storage.IsShared)
-            .Select(storage =>
-                Of(storage, NfsMount.Of(storage.Path), locks) ?? OfShare(storage, Mounts.EntryOf(storage.Path)?[2]))
+            .Select(storage => OfCeph(storage, settings.Drivers)
+                ?? Of(storage, NfsMount.Of(storage.Path), locks)
+                ?? OfShare(storage, Mounts.EntryOf(storage.Path)?[2]))
             .OfType<Finding>();
+    }
+
+    /// <summary>Which of the node's guests Ceph can fence; null for a storage that fences none.</summary>
+    public static Finding? OfCeph(StorageDefinition storage, IEnumerable<DriverType> drivers)
+    {
+        if (!storage.Fences)
+            return null;
+        var names = drivers.ToLookup(driver => driver.HasKnownCephClients, driver => driver.Name);
+        var text = names[true].Any()
+            ? $"Ceph fences a lost node's {string.Join(" and ", names[true])} guests whose writable disks are all "
+                + "RBD images. Other guests need"
+            : $"Ceph does not fence {string.Join(" or ", names[false])} guests. They need";
+        return new Finding(false, $"Storage '{storage.Name}': {text} a fence device or a watchdog.");
     }
 
     public static Finding? Of(StorageDefinition storage, NfsMount? mount, NfsLockCheck locks)
     {
-        if (storage.Fences)
-        {
-            return new Finding(false, $"Storage '{storage.Name}': Ceph fences a lost node's guests whose writable "
-                + "disks are all RBD images. Other guests need a fence device or a watchdog.");
-        }
-
         if (mount is null)
             return null;
         if (locks.ProblemOf(storage, mount) is { } problem)
