@@ -3,6 +3,7 @@ using Akka.Configuration;
 using AkkaHa.Cluster.Downing;
 using AkkaHa.Cluster.Membership;
 using AkkaHa.Core.Membership;
+using AkkaHa.Core.Model;
 using AkkaHa.Node.Diagnostics;
 using AkkaHa.Node.Remoting;
 using AkkaHa.Node.Scheduling;
@@ -41,7 +42,7 @@ internal static class AkkaConfiguration
                 dot-netty.tcp.dial-timeout = 900ms
               }
               cluster {
-                roles = [{{string.Join(", ", Roles(settings.Self))}}]
+                roles = [{{string.Join(", ", Roles(settings.Self, FeatureLevel.Current))}}]
                 gossip-interval = {{Time(settings.Timing.GossipInterval)}}
                 # A new CRM waits for the leader to remove the old one's member.
                 leader-actions-interval = {{Time(settings.Timing.GossipInterval / 2)}}
@@ -111,7 +112,7 @@ internal static class AkkaConfiguration
 
     private static bool UsesVoteMajority(NodeSettings settings) => settings.Quorum.Resolver == QuorumSettings.VoteMajority;
 
-    private static IEnumerable<string> Roles(PeerSettings self)
+    public static IEnumerable<string> Roles(PeerSettings self, FeatureLevel level)
     {
         if (self.Votes > 0)
             yield return "voter";
@@ -119,8 +120,8 @@ internal static class AkkaConfiguration
             yield return ResolverActor.CrmRole;
         if (self.IsArbiter)
             yield return "arbiter";
-        yield return MembershipView.LogRole;
-        yield return MembershipView.LargeGuestsRole;
+        foreach (var role in LevelRoles.Of(level))
+            yield return role;
     }
 
     private static string Time(TimeSpan time) => string.Create(CultureInfo.InvariantCulture, $"{(long)time.TotalMilliseconds}ms");

@@ -213,6 +213,7 @@ internal static class Samples
         ConfigRevision = ConfigSamples.Revision,
         Roster = ConfigSamples.Roster,
         ExemptsHosts = true,
+        RecordedLevel = FeatureLevel.Release04,
         Mutes = [new("node-down", "", DateTimeOffset.UnixEpoch)],
         NfsFailures = ClusterState.Empty.NfsFailures.Add("vms", "no answer"),
         Nodes = ImmutableSortedDictionary<NodeName, NodeRecord>.Empty.Add(_pve1, new NodeRecord(_pve1, "machine-1", NodeCondition.Lost)
@@ -351,6 +352,7 @@ internal static class Samples
         new BeginWait(_vm, _time),
         new SeekGuest(_vm),
         new EnableExemptions(),
+        new RaiseFeatureLevel(FeatureLevel.Release04),
         OperationSamples.Shutdown,
         new EndShutdown(IsCancelled: true),
         new SetOptions(AdmissionControl: false),

@@ -91,7 +91,7 @@ internal sealed class ConfigActor : TimedActor
     private void OnTick()
     {
         Scan();
-        if (_view.Upgraded.IsSupersetOf(_view.Members))
+        if (_view.MembersBelow(FeatureLevel.Release02).IsEmpty)
             _crm.Tell(new CommittedConfigRequest());
 
         // The resolver ignores a removed node that has joined again. If it then dies, it would block all later joins.
@@ -107,7 +107,9 @@ internal sealed class ConfigActor : TimedActor
         _installError = scan.Gossip.Revision == _scan?.Gossip.Revision ? _installError : null;
         (_scan, _peers[_node.Self]) = (scan, scan.Gossip);
         // Once a revision exists, all nodes understand gossip. A node that is behind may need it in order to join.
-        var peers = scan.Gossip.Revision == default ? _view.Upgraded.Intersect(_view.Reachable) : _node.Nodes.Keys;
+        var peers = scan.Gossip.Revision == default
+            ? _view.Reachable.Except(_view.MembersBelow(FeatureLevel.Release02))
+            : _node.Nodes.Keys;
         foreach (var peer in peers.Where(peer => peer != _node.Self))
             Peer(peer).Tell(scan.Gossip);
         Report();

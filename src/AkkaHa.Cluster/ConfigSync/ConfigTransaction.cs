@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using AkkaHa.Cluster.Membership;
 using AkkaHa.Cluster.StateLog;
+using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Protocol.ConfigSync;
@@ -40,8 +41,8 @@ internal sealed class ConfigTransaction : UntypedActor
     {
         if (message is not ConfigProposal proposal)
             Finish(message);
-        else if (!_view.Upgraded.IsSupersetOf(_view.Members))
-            Finish(Crm.RosterChanges.NotUpgraded);
+        else if (_view.MembersBelow(FeatureLevel.Release02) is { IsEmpty: false } older)
+            Finish(new CommandRefused(FeatureLevels.Refusal(FeatureLevel.Release02, older)) { IsInputWrong = true });
         else
             AskCrm<CommittedConfig>(new CommittedConfigRequest(), committed => Stage(proposal, committed));
     }

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Akka.Actor;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Decisions.Balancing;
@@ -22,8 +21,7 @@ internal sealed class BalanceEffects(
 
     public void OnDeposed() => _rebalancing.Start(null);
 
-    /// <param name="upgraded">The nodes that understand a <see cref="LoadRequest"/>.</param>
-    public void OnTick(ImmutableSortedSet<NodeName> upgraded)
+    public void OnTick()
     {
         var isSampleDue = measuresLoad && crm.Now >= _sampleAt;
         if ((!isSampleDue && _rebalancing.Running is null) || !observer.MayDecide)
@@ -32,7 +30,8 @@ internal sealed class BalanceEffects(
         if (isSampleDue)
         {
             _sampleAt = crm.Now + SampleInterval;
-            foreach (var node in observed.Reports.Keys.Where(upgraded.Contains).Except(observed.Unreachable))
+            var measuring = observed.Reports.Keys.Where(node => observed.HasLevel(node, FeatureLevel.Release02));
+            foreach (var node in measuring.Except(observed.Unreachable))
                 crm.TellLrm(node, new LoadRequest());
             _rebalancing.Watch(log.Projected, observed, settings, _loads);
         }

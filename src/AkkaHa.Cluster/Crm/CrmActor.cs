@@ -117,15 +117,14 @@ internal sealed class CrmActor : TimedActor
         Receive<MembershipView>(view =>
         {
             _view = view;
-            _observer.Observed = Observed with
-            {
-                AreAllUpgraded = view.Upgraded.IsSupersetOf(_node.Nodes.Keys),
-                Outdated = view.Outdated.Intersect(view.Members),
-                LastSeenOutdated = view.Outdated.Intersect(_node.Nodes.Keys),
-            };
+            _observer.ObserveLevels(view);
             _observer.Update(Observed.WithMembers(view.Members, view.Unreachable, view.Absences, Now));
         });
-        Receive<SettingsReloaded>(_ => _observer.OnReloaded());
+        Receive<SettingsReloaded>(_ =>
+        {
+            _observer.ObserveLevels(_view);
+            _observer.OnReloaded();
+        });
         Receive<NodeReport>(m => _observer.Update(Observed.WithReport(m, Now, _observer.Auditor.IsSuspicious)));
         Receive<LifeSignsChanged>(m => _observer.Update(Observed with { LifeSigns = m.Signs }));
         Receive<FenceProven>(m =>
@@ -157,8 +156,8 @@ internal sealed class CrmActor : TimedActor
 
     private void ReceiveCommands(CommandIntake intake)
     {
-        Receive<ChangeNode>(m => _roster.OnChangeNode(m, _view, Sender));
-        Receive<Submit>(m => m.Command is CommitConfig, m => _roster.OnCommit(m, _view, Sender));
+        Receive<ChangeNode>(m => _roster.OnChangeNode(m, Sender));
+        Receive<Submit>(m => m.Command is CommitConfig, m => _roster.OnCommit(m, Sender));
         Receive<RebalanceRequest>(m => _balance.OnRequest(m, Sender));
         Receive<Submit>(m => intake.OnSubmit(m, Sender));
         Receive<CommandIntake.DisksIdentified>(intake.OnDisksIdentified);
@@ -229,7 +228,7 @@ internal sealed class CrmActor : TimedActor
         _rolling.OnTick();
         _rehearsals.OnTick();
         _autoProtect.OnTick();
-        _balance.OnTick(_view.Upgraded);
+        _balance.OnTick();
         _problems.OnTick();
         Advance();
     }

@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using AkkaHa.Cluster.Fencing;
+using AkkaHa.Cluster.Membership;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Audit;
 using AkkaHa.Core.Decisions.Crm;
@@ -59,6 +61,12 @@ internal sealed class CrmObserver(
     /// <summary>A proof counts as a power reading, so that guests do not wait for a dead BMC a second time.</summary>
     public Observations WithProvenOff(NodeName node) =>
         Observed.WithOffHost(node, log.Committed.AppliedIndex, onBy: null, crm.Now);
+
+    public void ObserveLevels(MembershipView view) => Observed = Observed with
+    {
+        Levels = crm.Node.Nodes.Keys.ToImmutableSortedDictionary(
+            node => node, node => view.Levels.TryGetValue(node, out var level) ? level : (FeatureLevel?)null),
+    };
 
     public void OnReloaded() =>
         Update(Observed with { Hosts = WithConfiguredHosts(Observed.Hosts, crm.Node, fencing) });

@@ -73,7 +73,7 @@ internal sealed class ProblemMonitor(
     {
         var announced = new AnnouncedProblems(_history.Tracked.FindAll(problem => problem.IsAnnounced));
         _shares |= !announced.Problems.IsEmpty;
-        foreach (var node in _shares ? seen.Reached.Except(seen.Outdated) : [])
+        foreach (var node in _shares ? seen.Reached.Where(node => seen.HasLevel(node, FeatureLevel.Release03)) : [])
             crm.Tell(node, ActorNames.Gateway, announced);
     }
 }

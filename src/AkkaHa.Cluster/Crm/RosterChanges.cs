@@ -1,6 +1,7 @@
 using Akka.Actor;
-using AkkaHa.Cluster.Membership;
+using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Maintenance;
+using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Protocol.ConfigSync;
@@ -15,17 +16,14 @@ internal sealed class RosterChanges(CrmContext crm, CrmLog log, CrmObserver obse
 
     private TimeSpan _nextTry;
 
-    public static CommandRefused NotUpgraded { get; } =
-        new("Not all nodes have joined with this version of AkkaHa. Upgrade them first.") { IsInputWrong = true };
-
     public static CommittedConfig Describe(ClusterState state) => new(
         state.ConfigRevision,
         state.Configuration?.Generation ?? 0,
         [.. state.Roster.Removed.Where(node => !state.KnowsNode(node))]);
 
-    public void OnCommit(Submit submit, MembershipView view, IActorRef asker)
+    public void OnCommit(Submit submit, IActorRef asker)
     {
-        if (Refusal(view, except: null) is { } refused)
+        if (Refusal(submit.Command, except: null) is { } refused)
             asker.Tell(refused);
         else if (ClusterStateMachine.Refusal(log.Projected, submit.Command) is { } reason)
             asker.Tell(BadInput(reason));
@@ -33,18 +31,20 @@ internal sealed class RosterChanges(CrmContext crm, CrmLog log, CrmObserver obse
             log.Offer([submit.Command], asker, submit.By);
     }
 
-    public void OnChangeNode(ChangeNode request, MembershipView view, IActorRef asker)
+    public void OnChangeNode(ChangeNode request, IActorRef asker)
     {
         var name = request.Node;
         var isInLog = log.Projected.KnowsNode(name) || log.Projected.Roster.Removed.Contains(name);
-        if (Refusal(view, request.Removes && !view.Members.Contains(name) ? name : null) is { } refused)
+        LogCommand command = request.Removes ? new RemoveNode(name) : new AddNode(name, crm.Node.Voters.Contains(name));
+        var removesAbsentNode = request.Removes && !observer.Observed.Members.Contains(name);
+        if (Refusal(command, except: removesAbsentNode ? name : null) is { } refused)
             asker.Tell(refused);
         else if (!crm.Node.Nodes.ContainsKey(name) && !(request.Removes && isInLog))
             asker.Tell(BadInput($"{name} is not in akkaha.nodes ({string.Join(", ", crm.Node.Nodes.Keys)})."));
         else if (request.Removes)
             asker.Tell(Remove(request));
         else
-            log.Offer([new AddNode(name, crm.Node.Voters.Contains(name))], asker, request.By);
+            log.Offer([command], asker, request.By);
     }
 
     public void OnTick()
@@ -69,12 +69,8 @@ internal sealed class RosterChanges(CrmContext crm, CrmLog log, CrmObserver obse
         return step.Refusal is { } reason ? BadInput(reason) : new NodeChangeProgress(step.WaitsFor ?? "");
     }
 
-    // A replica of the previous release would stall on these log commands.
-    private CommandRefused? Refusal(MembershipView view, NodeName? except)
-    {
-        var needed = crm.Node.Nodes.Keys.Except(log.Committed.Roster.Removed).Where(node => node != except);
-        return !log.HasAuthority ? CrmLog.NoCrm
-            : log.Committed.ExemptsHosts || view.Upgraded.IsSupersetOf(needed) ? null
-            : NotUpgraded;
-    }
+    private CommandRefused? Refusal(LogCommand command, NodeName? except) =>
+        !log.HasAuthority ? CrmLog.NoCrm
+        : FeatureLevels.Refusal(log.Projected, observer.Observed, command, except) is { } reason ? BadInput(reason)
+        : null;
 }

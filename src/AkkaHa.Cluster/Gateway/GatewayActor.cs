@@ -168,7 +168,7 @@ internal sealed class GatewayActor : ReceiveActor
     // A CRM of an earlier version would not answer.
     private void AskIfUpgraded(object query, object otherwise)
     {
-        if (_view.Outdated.Overlaps(_view.Members))
+        if (!_view.MembersBelow(FeatureLevel.Release03).IsEmpty)
             Sender.Tell(otherwise);
         else
             Ask(query);

@@ -125,7 +125,7 @@ internal sealed class MembershipObserver : TimedActor
         {
             Members = _view.Members.Add(name),
             Absences = _view.Absences.Remove(name),
-            Outdated = member.HasRole(MembershipView.LargeGuestsRole) ? _view.Outdated.Remove(name) : _view.Outdated.Add(name),
+            Levels = _view.Levels.SetItem(name, LevelRoles.Read(member.Roles)),
             Upgraded = member.HasRole(MembershipView.LogRole) ? _view.Upgraded.Add(name) : _view.Upgraded.Remove(name),
         });
         Record(EventKinds.NodeUp, name, $"{name} is a member of the cluster");

@@ -21,11 +21,8 @@ public sealed record MembershipView(
     ImmutableSortedSet<NodeName> Unreachable,
     ImmutableSortedDictionary<NodeName, Absence> Absences)
 {
-    /// <summary>The Akka.NET role by which a node or arbiter declares which log commands it understands.</summary>
+    /// <summary>The Akka.NET role of a node or arbiter that understands the log commands of 0.2.0.</summary>
     public const string LogRole = "log-2";
-
-    /// <summary>The role of a node that knows per-guest timeouts and the direct hand-over of a migration.</summary>
-    internal const string LargeGuestsRole = "large-guests";
 
     /// <summary>The view before any membership event.</summary>
     public static MembershipView Empty { get; } = new([], [], ImmutableSortedDictionary<NodeName, Absence>.Empty);
@@ -33,9 +30,14 @@ public sealed record MembershipView(
     /// <summary>The nodes that had <see cref="LogRole"/> when they last joined.</summary>
     public ImmutableSortedSet<NodeName> Upgraded { get; init; } = [];
 
-    /// <summary>The nodes that lacked <see cref="LargeGuestsRole"/> when they last joined.</summary>
-    internal ImmutableSortedSet<NodeName> Outdated { get; init; } = [];
+    /// <summary>The level that each node announced when it last joined.</summary>
+    internal ImmutableSortedDictionary<NodeName, FeatureLevel> Levels { get; init; } =
+        ImmutableSortedDictionary<NodeName, FeatureLevel>.Empty;
 
     /// <summary>The members that this node can reach.</summary>
     public ImmutableSortedSet<NodeName> Reachable => Members.Except(Unreachable);
+
+    /// <summary>The members that do not understand the messages of a level.</summary>
+    internal ImmutableSortedSet<NodeName> MembersBelow(FeatureLevel level) =>
+        [.. Members.Where(member => Levels.GetValueOrDefault(member, level) < level)];
 }

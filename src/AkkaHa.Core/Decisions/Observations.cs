@@ -50,14 +50,12 @@ public sealed partial record Observations
     /// <summary>Members that the failure detector cannot reach now: nothing new is placed there.</summary>
     public ImmutableSortedSet<NodeName> Unreachable { get; init; } = [];
 
-    /// <summary>Whether every configured node has joined with support for this release's log commands.</summary>
+    /// <summary>Has no effect: the state log holds the cluster's feature level.</summary>
     public bool AreAllUpgraded { get; init; }
 
-    /// <summary>The members of 0.2.0 or earlier, which know neither per-guest timeouts nor the direct hand-over.</summary>
-    internal ImmutableSortedSet<NodeName> Outdated { get; init; } = [];
-
-    /// <summary>The same, including nodes that are absent now.</summary>
-    internal ImmutableSortedSet<NodeName> LastSeenOutdated { get; init; } = [];
+    /// <summary>Each configured node's level when it last joined; null if this CRM's node has not seen it.</summary>
+    internal ImmutableSortedDictionary<NodeName, FeatureLevel?> Levels { get; init; } =
+        ImmutableSortedDictionary<NodeName, FeatureLevel?>.Empty;
 
     /// <summary>
     /// The nodes whose uplink has been down, or was until a moment ago, for so long that all others would have reported
@@ -147,6 +145,9 @@ public sealed partial record Observations
     /// </summary>
     public Observations WithArming(ClusterState? before, ClusterState? after, TimeSpan now) =>
         before is { IsArmed: false } && after is { IsArmed: true } ? this with { ArmedAt = now, WithoutPower = [] } : this;
+
+    /// <summary>Whether a member understands the messages of a level, and reports its fields.</summary>
+    internal bool HasLevel(NodeName member, FeatureLevel level) => !(Levels.GetValueOrDefault(member) < level);
 
     /// <summary>Whether a node has not been a member since this CRM's node joined, as after a site power cut.</summary>
     public bool HasNeverSeen(NodeName node) => !Members.Contains(node) && !Absences.ContainsKey(node);

@@ -52,6 +52,12 @@ public sealed record ClusterState : IStateSnapshot
     /// <summary>Whether <see cref="EnableExemptions"/> is committed.</summary>
     public bool ExemptsHosts { get; init; }
 
+    /// <summary>The level of the last <see cref="RaiseFeatureLevel"/>.</summary>
+    internal FeatureLevel RecordedLevel { get; init; } = FeatureLevel.Release01;
+
+    /// <summary>The level that every configured node is known to have reached.</summary>
+    internal FeatureLevel FeatureLevel => RequiredLevels.ReachedBy(this);
+
     /// <summary>May include mutes that have expired.</summary>
     internal ImmutableList<Mute> Mutes { get; init; } = [];
 

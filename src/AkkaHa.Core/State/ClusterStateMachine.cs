@@ -73,6 +73,7 @@ internal static class ClusterStateMachine
             EndRequest c => ResourceTransitions.Apply(state, entry, c),
             BeginWait c => ResourceTransitions.Apply(state, c),
             SeekGuest c => AuditTransitions.Apply(state, entry, c),
+            RaiseFeatureLevel c => c.Apply(state),
             EnableExemptions => GuardedHosts.Reset(state) with { ExemptsHosts = true },
             NoteDiskWriter c => AuditTransitions.Apply(state, c),
             MarkPausedSource c => AuditTransitions.Apply(state, c),

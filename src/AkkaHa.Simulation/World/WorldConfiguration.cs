@@ -3,6 +3,7 @@ using System.Globalization;
 using Akka.Cluster.Tools.Client;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Cluster.Tools.Singleton;
+using AkkaHa.Cluster.Downing;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Node;
@@ -24,6 +25,7 @@ internal sealed class WorldConfiguration
     private const int Port = 4400;
 
     private readonly SortedDictionary<NodeName, (NodeSettings Settings, Config Akka)> _nodes = [];
+    private readonly SortedDictionary<NodeName, FeatureLevel> _levels = [];
     private readonly WorldSettings _world;
     private ImmutableSortedSet<NodeName> _withoutCrm = [];
 
@@ -102,9 +104,18 @@ internal sealed class WorldConfiguration
 
     public NodeSettings SettingsOf(NodeName node) => _nodes[node].Settings;
 
-    public Config Of(NodeName node) => _withoutCrm.Contains(node)
-        ? ConfigurationFactory.ParseString("akka.cluster.roles = [voter]").WithFallback(_nodes[node].Akka)
-        : _nodes[node].Akka;
+    public Config Of(NodeName node)
+    {
+        var (settings, akka) = _nodes[node];
+        if (!_withoutCrm.Contains(node) && !_levels.ContainsKey(node))
+            return akka;
+        var roles = AkkaConfiguration.Roles(settings.Self, _levels.GetValueOrDefault(node, FeatureLevel.Current))
+            .Where(role => role != ResolverActor.CrmRole || !_withoutCrm.Contains(node));
+        return ConfigurationFactory.ParseString($"akka.cluster.roles = [{string.Join(", ", roles)}]").WithFallback(akka);
+    }
+
+    /// <summary>Sets the feature level that a node announces, from the daemon's next start.</summary>
+    public void SetLevel(NodeName node, FeatureLevel level) => _levels[node] = level;
 
     /// <summary>Sets whether the CRM may run on a node, from the daemon's next start.</summary>
     public void SetCrm(NodeName node, bool isAllowed) => _withoutCrm = isAllowed ? _withoutCrm.Remove(node) : _withoutCrm.Add(node);

@@ -10,7 +10,7 @@ namespace AkkaHa.Simulation.Tests.World;
 /// <summary>Three simulated nodes with 4 GiB each, and an operator who waits for each answer.</summary>
 internal sealed class ScriptedCluster
 {
-    public ScriptedCluster(bool hasManualTools = false)
+    public ScriptedCluster(bool hasManualTools = false, Action<SimulatedWorld>? prepare = null)
     {
         World = new(new WorldSettings
         {
@@ -20,6 +20,7 @@ internal sealed class ScriptedCluster
             HasManualTools = hasManualTools,
         });
         World.Oracles.OnCommitted = entry => Log.Add(entry.Command);
+        prepare?.Invoke(World);
         World.PowerOn();
         Await(() => State.Nodes.Count == 3, 60);
         Run(1);

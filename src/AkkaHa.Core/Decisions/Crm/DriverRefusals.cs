@@ -12,8 +12,6 @@ internal static class DriverRefusals
 {
     public static string? Of(ClusterState state, LogCommand command, Observations seen) => command switch
     {
-        AddResource add when OfNewProperties(add.Definition, seen) is { } refusal => refusal,
-        SetResource set when OfNewProperties(set.Definition, seen) is { } refusal => refusal,
         AddResource { Definition: { Driver.BoundBecause: { } reason } added } => $"{added.Id} was not added. {reason}",
         AddResource { Definition: { Driver: { } driver } added } => OfSize(added) ?? OfNodes(added.Id, driver, seen),
         SetResource { Definition: var next } when state.Resources.GetValueOrDefault(next.Id) is { Removed: false } known
@@ -43,14 +41,6 @@ internal static class DriverRefusals
             + $"and firmware state. Wait for {home} or a failover, or move the stopped guest with "
             + $"'akkaha relocate {id} NODE'. To discard that copy, run 'akkaha set {id} --state ignored' first.";
     }
-
-    // The replica of an older node would drop them.
-    private static string? OfNewProperties(ResourceDefinition definition, Observations seen) =>
-        seen.Outdated.IsEmpty
-            || definition is { StartTimeout: null, StopTimeout: null, Priority: 0, IsExpendable: false }
-            ? null
-            : $"{definition.Id}: upgrade AkkaHa on {string.Join(", ", seen.Outdated)} before setting its timeouts "
-                + "or priority, or making it expendable.";
 
     private static string? OfSize(ResourceDefinition definition) =>
         definition.Driver?.Content.Length > DriverDefinition.MaxContentLength

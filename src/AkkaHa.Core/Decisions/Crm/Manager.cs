@@ -24,6 +24,8 @@ public static class Manager
     private static readonly Stage HandOvers = new(
         "hand-overs", (state, seen, _) => DirectHandOvers.Decide(state, seen));
 
+    private static readonly Stage Level = new("feature level", (state, seen, _) => FeatureLevels.Raise(state, seen));
+
     private static readonly Stage Audit = new(
         "audit",
         (state, seen, _) => Copies.Decide(state, seen),
@@ -37,7 +39,8 @@ public static class Manager
     internal static readonly ImmutableArray<Stage> Stages =
     [
         HandOvers,
-        new("upgrade", Upgrade) { IsUnchecked = true },
+        Level,
+        new("exemptions", Exemptions) { IsUnchecked = true },
         new(
             "nodes",
             // Disk writers come first: the report of a node that leaves or is lost is discarded.
@@ -69,6 +72,7 @@ public static class Manager
     internal static readonly ImmutableArray<Stage> DisarmedStages =
     [
         HandOvers,
+        Level,
         new(
             "records",
             Admissions.Decide,
@@ -83,6 +87,7 @@ public static class Manager
     private static readonly ImmutableArray<Stage> ShutdownStages =
     [
         HandOvers,
+        Level,
         new(
             "nodes",
             (state, seen, _) => EvidenceNotes.Writers(state, seen),
@@ -125,8 +130,8 @@ public static class Manager
     public static bool IsApplicable(ClusterState projected, LogCommand command) =>
         ClusterStateMachine.Refusal(projected, command) is null;
 
-    private static IEnumerable<LogCommand> Upgrade(ClusterState state, Observations seen, ManagerSettings _) =>
-        seen.AreAllUpgraded && !state.ExemptsHosts ? [new EnableExemptions()] : [];
+    private static IEnumerable<LogCommand> Exemptions(ClusterState state, Observations seen, ManagerSettings _) =>
+        state is { ExemptsHosts: false, FeatureLevel: >= FeatureLevel.Release02 } ? [new EnableExemptions()] : [];
 
     private static IEnumerable<LogCommand> Proofs(ClusterState state, Observations seen, ManagerSettings _) =>
         from proof in seen.Proofs
@@ -162,7 +167,7 @@ public static class Manager
             {
                 foreach (var command in decide(state, seen, settings))
                 {
-                    if (IsUnchecked || IsApplicable(state, command))
+                    if (FeatureLevels.Allows(state, seen, command) && (IsUnchecked || IsApplicable(state, command)))
                         (commands ??= ImmutableList.CreateBuilder<LogCommand>()).Add(command);
                 }
             }

@@ -53,8 +53,7 @@ internal static class Submissions
     public static string? Refusal(
         ClusterState projected, LogCommand command, Observations seen, ManagerSettings settings) => command switch
         {
-            MuteProblems or SetOptions or BeginShutdown or RehearsalCommand when !seen.LastSeenOutdated.IsEmpty =>
-                $"Upgrade AkkaHa on {string.Join(", ", seen.LastSeenOutdated)} before using this command.",
+            _ when FeatureLevels.Refusal(projected, seen, command) is { } refusal => refusal,
             MoveResource or BeginRolling or BeginDrill when projected.Shutdown is not null =>
                 $"Nothing was changed: {BeginShutdown.InProgress}. To end that: akkaha cluster shutdown --cancel",
             BeginShutdown c => ShutdownPlans.InputError(c),
@@ -156,8 +155,12 @@ internal static class Submissions
         {
             BeginShutdown shutdown => ShutdownPlans.Complete(projected, shutdown, seen, settings.StopTimeout),
             BeginRolling rolling => RollingChecks.Complete(projected, rolling, seen),
-            BeginDrill drill =>
-                drill with { At = seen.Clock, IsScheduled = false, CutsPower = DrillPowerCut.IsUsed(drill.Kind, seen) },
+            BeginDrill drill => drill with
+            {
+                At = seen.Clock,
+                IsScheduled = false,
+                CutsPower = DrillPowerCut.IsUsed(drill.Kind, projected, seen),
+            },
             BeginRehearsal rehearsal => rehearsal with { At = seen.Clock, IsScheduled = false },
             ScheduleRehearsal c => new ScheduleRehearsal(c.Schedule with { After = seen.Clock, Skipped = null }),
             StopDrill stop when projected is { OpenDrill: null, Rehearsals.Open: not null } =>

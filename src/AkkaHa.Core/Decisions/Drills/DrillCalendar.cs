@@ -39,7 +39,7 @@ internal static class DrillCalendar
                 By = "schedule",
                 At = seen.Clock,
                 IsScheduled = true,
-                CutsPower = DrillPowerCut.IsUsed(schedule.Kind, seen),
+                CutsPower = DrillPowerCut.IsUsed(schedule.Kind, state, seen),
             };
             var refusal = DrillRefusals.Of(state, begin, seen, settings);
             if (seen.Clock - due > schedule.Window)

@@ -12,8 +12,8 @@ namespace AkkaHa.Core.Decisions.Drills;
 /// <param name="Distrusted">The target's devices that must not be used.</param>
 internal sealed record DrillPowerCut(long Drill, ImmutableList<string> Distrusted)
 {
-    public static bool IsUsed(DrillKind kind, Observations seen) =>
-        kind == DrillKind.PowerOff && seen is { AreAllUpgraded: true, LastSeenOutdated.IsEmpty: true };
+    public static bool IsUsed(DrillKind kind, ClusterState state, Observations seen) =>
+        kind == DrillKind.PowerOff && FeatureLevels.AllHave(state, seen, FeatureLevel.Release03);
 
     public static bool IsPending(Drill drill) =>
         drill is { CutsPower: true, Phase: DrillPhase.Struck, Interrupted: null }

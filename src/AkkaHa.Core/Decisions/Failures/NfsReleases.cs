@@ -57,12 +57,10 @@ internal static class NfsReleases
     public static bool WasIgnored(ClusterState state, Observations seen, IEnumerable<ResourceId> affected) =>
         affected.Any(id => state.Resources.TryGetValue(id, out var guest) && AwaitsLock(guest, seen));
 
-    /// <summary>Records changed clients, unless a node may be unable to read that command.</summary>
+    /// <summary>Records changed clients.</summary>
     public static IEnumerable<LogCommand> Registrations(ClusterState state, Observations seen) =>
         from report in seen.OnlineReports(state)
         where !report.NfsClients.SequenceEqual(state.Nodes[report.Session.Node].NfsClients)
-        where seen.LastSeenOutdated.IsEmpty
-        where seen.AreAllUpgraded || state.Nodes.Values.Any(node => !node.NfsClients.IsEmpty)
         select new SetNfsClients(report.Session, report.NfsClients);
 
     public static IEnumerable<Problem> Problems(ClusterState state)

@@ -58,7 +58,7 @@ internal static class StorageFences
     private static bool RefusesRestart(ClusterState state, NodeRecord host, ResourceRecord guest) =>
         guest.Definition.Driver is not { IsShared: true } && GuardedHosts.NeedsPermit(state, host.Name, guest);
 
-    // Exemptions are committed once all nodes understand this release's log commands.
+    // The start guards' acknowledgements count only once exemptions are committed.
     private static bool IsEnabled(ClusterState state, ManagerSettings settings) =>
         state.ExemptsHosts && !settings.FencingStorages.IsEmpty;
 

@@ -23,8 +23,6 @@ internal static class RollingChecks
 
     public static string? Refusal(ClusterState state, BeginRolling request, Observations seen, PlacementSettings limits)
     {
-        if (!state.ExemptsHosts && !seen.AreAllUpgraded)
-            return "Rolling maintenance needs this version of AkkaHa on all nodes. Until then, use 'akkaha maintenance'.";
         if (ClusterStateMachine.Refusal(state, request) is { } refusal)
             return refusal;
         var inService = request.Nodes.Aggregate(state, (s, node) => s.With(s.Nodes[node] with { Maintenance = false }));

@@ -25,7 +25,7 @@ internal static class MigrationOrders
                     yield return new Order.Send(migration.Source, id, token, address)
                     {
                         ReceivedAs = resource.IsStartInDoubt ? resource.Running : null,
-                        Target = seen.Outdated.IsEmpty ? migration.Target : null,
+                        Target = FeatureLevels.AllHave(state, seen, FeatureLevel.Release03) ? migration.Target : null,
                         MemoryMib = resource.Running.MemoryMib,
                     };
                 }

@@ -31,6 +31,7 @@ internal static class ClusterProblems
 
     private static IEnumerable<Problem> Observed(ClusterState state, Observations seen) =>
     [
+        .. FeatureLevels.Problems(state, seen),
         .. Strangers.FindProblems(state, seen),
         .. Copies.FindProblems(state, seen),
         .. ManualMigrations.Problems(state, seen),

@@ -50,6 +50,13 @@ internal static class ProblemKinds
         "node-quarantined", Warning, ProblemScope.Node, "It has failed too often, and gets no guests.")
     { IsState = true });
 
+    public static ProblemKind UpgradePending { get; } = Add(new(
+        "upgrade-pending", Info, ProblemScope.Node, "New features wait until it has joined with this version.")
+    { Alert = None });
+
+    public static ProblemKind NodeOutdated { get; } = Add(new(
+        "node-outdated", Warning, ProblemScope.Node, "Its version lacks features that the cluster already uses."));
+
     public static ProblemKind VoteSilent { get; } = Add(new(
         "vote-silent", Warning, ProblemScope.Node, "Its replica of the state log does not respond.")
     { Alert = OwnEvent("vote-silent") });

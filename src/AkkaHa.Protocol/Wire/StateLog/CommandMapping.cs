@@ -19,6 +19,7 @@ internal static class CommandMapping
     public static LogCommandPb ToWire(this LogCommand command) => command switch
     {
         NoOp => new LogCommandPb { NoOp = new NoOpPb() },
+        RaiseFeatureLevel c => new LogCommandPb { NoOp = new NoOpPb(), FeatureLevel = (int)c.Level },
         AcknowledgeGuard c => GuardMapping.Write(c),
         MarkRestore c => new LogCommandPb { MarkRestore = new MarkRestorePb { VoidsOrders = c.VoidsOrders, Disarms = c.Disarms } },
         Genesis c => new LogCommandPb
@@ -183,6 +184,8 @@ internal static class CommandMapping
     public static LogCommand FromWire(this LogCommandPb? wire) => wire?.CommandCase switch
     {
         LogCommandPb.CommandOneofCase.NoOp when wire.AcknowledgeGuard is { } guard => GuardMapping.Read(guard),
+        LogCommandPb.CommandOneofCase.NoOp when wire.FeatureLevel > 0 =>
+            new RaiseFeatureLevel((FeatureLevel)wire.FeatureLevel),
         LogCommandPb.CommandOneofCase.NoOp => new NoOp(),
         LogCommandPb.CommandOneofCase.MarkRestore =>
             new MarkRestore { VoidsOrders = wire.MarkRestore.VoidsOrders, Disarms = wire.MarkRestore.Disarms },

@@ -10,13 +10,11 @@ public sealed class RollingTests
     private static readonly BeginRolling Request = new([Cluster.Node(1), Cluster.Node(2)], "", Reboots: true);
 
     [Theory]
-    [InlineData(3, true, false, "this version")]
-    [InlineData(2, true, true, "would lose quorum")]
-    [InlineData(3, false, true, "--allow-downtime")]
-    public void A_run_that_would_do_harm_is_refused(int nodes, bool isLive, bool isUpgraded, string expected)
+    [InlineData(2, true, "would lose quorum")]
+    [InlineData(3, false, "--allow-downtime")]
+    public void A_run_that_would_do_harm_is_refused(int nodes, bool isLive, string expected)
     {
         var cluster = BalancerTests.Crowded(nodes, 1, isLive);
-        cluster.Change(state => state with { ExemptsHosts = isUpgraded });
 
         Assert.Contains(expected, cluster.Refusal(Request), StringComparison.Ordinal);
     }

@@ -171,16 +171,6 @@ public class DriverTests
         Assert.Equal(MoveKind.Relocate, Assert.Single(Moves(WithLesserCpu(2, 3))).Kind);
     }
 
-    [Fact]
-    public void Its_timeouts_are_not_set_beside_a_node_that_would_drop_them()
-    {
-        var set = new SetResource(Guest with { StartTimeout = TimeSpan.FromMinutes(20) });
-        var mixed = Seen() with { Outdated = [Cluster.Node(2)] };
-
-        Assert.Null(DriverRefusals.Of(_cluster.State, set, Seen()));
-        Assert.Contains("upgrade AkkaHa on pve2", DriverRefusals.Of(_cluster.State, set, mixed), StringComparison.Ordinal);
-    }
-
     private IEnumerable<MoveResource> Moves(Observations seen) =>
         Evacuation.Decide(_cluster.State, seen, _cluster.Settings).OfType<MoveResource>();
 

@@ -48,8 +48,8 @@ public sealed class StartCheckTests
     public void The_log_exempts_a_silent_host_only_once_all_nodes_are_upgraded(bool areUpgraded)
     {
         var cluster = new Cluster(3, hasManualTools: false).Add(1, requested: RequestedState.Stopped).Run();
-        var seen = cluster.Seen() with { AreAllUpgraded = areUpgraded };
-        Manager.Decide(cluster.State, seen, cluster.Manager).ForEach(cluster.Give);
+        cluster.Give(new RaiseFeatureLevel(areUpgraded ? FeatureLevel.Release02 : FeatureLevel.Release01));
+        Manager.Decide(cluster.State, cluster.Seen(), cluster.Manager).ForEach(cluster.Give);
         cluster.Leave(3);
 
         cluster.Give(new SetRequested(Cluster.Vm(1), RequestedState.Started));

@@ -1,0 +1,20 @@
+namespace AkkaHa.Core.Model;
+
+/// <summary>
+/// The log commands, stored fields and messages that a node understands.
+/// Each level includes the lower ones. The log stores the numbers.
+/// </summary>
+internal enum FeatureLevel
+{
+    Release01 = 1,
+    Release02 = 2,
+    Release03 = 3,
+    Release04 = 4,
+    Current = Release04,
+}
+
+internal static class FeatureLevelText
+{
+    /// <summary>The first version that has the level.</summary>
+    public static string Version(this FeatureLevel level) => FormattableString.Invariant($"0.{(int)level}.0");
+}
