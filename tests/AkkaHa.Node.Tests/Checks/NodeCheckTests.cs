@@ -45,9 +45,6 @@ public sealed class NodeCheckTests : IDisposable
     [InlineData("host.boot-id-file = /nowhere", "The boot id cannot be read from /nowhere")]
     [InlineData("host.machine-id-file = /nowhere", "The machine id cannot be read from /nowhere")]
     [InlineData("hypervisor { type = qemu, qemu.program = qemu-sistem }", "akkaha.hypervisor needs qemu-sistem")]
-    [InlineData(
-        "hypervisor { type = libvirt, libvirt.uri = \"qemu+unix:///system?socket=/nowhere\" }",
-        "akkaha.hypervisor.libvirt.uri is qemu+unix:///system?socket=/nowhere, but libvirt is not responding there")]
     [InlineData("alerts.command = [page-me-not]", "akkaha.alerts.command needs page-me-not")]
     [InlineData(
         "api.socket = /run/akkaha-of-a-node-with-a-name-so-long-that-no-socket-can-have-the-path/"
@@ -76,6 +73,19 @@ public sealed class NodeCheckTests : IDisposable
         "Nothing can prove pve1, pve2 off after a failure")]
     public async Task What_a_start_would_refuse_or_take_otherwise_than_meant_is_told(string setting, string problem) =>
         Assert.Contains(await Problems(setting), p => p.Contains(problem, StringComparison.Ordinal));
+
+    [Fact]
+    [Requires("virsh")]
+    [Trait("Tier", "System")]
+    public async Task A_libvirt_that_does_not_respond_is_reported()
+    {
+        const string Uri = "qemu+unix:///system?socket=/nowhere";
+
+        var problems = await Problems($"hypervisor {{ type = libvirt, libvirt.uri = \"{Uri}\" }}");
+
+        var expected = $"akkaha.hypervisor.libvirt.uri is {Uri}, but libvirt is not responding there";
+        Assert.Contains(problems, problem => problem.Contains(expected, StringComparison.Ordinal));
+    }
 
     [Theory]
     [InlineData("pve1", false)]
