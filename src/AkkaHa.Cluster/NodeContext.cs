@@ -38,6 +38,9 @@ public sealed record NodeContext
     /// <summary>The node's configuration files; null if nothing manages them.</summary>
     public IConfigStore? ConfigStore { get; init; }
 
+    /// <summary>Waits until a removed guest is handed back to its platform; null if no driver does that.</summary>
+    internal Func<ResourceId, Task>? AwaitRelease { get; init; }
+
     /// <summary>This node.</summary>
     public required NodeName Self { get; init; }
 

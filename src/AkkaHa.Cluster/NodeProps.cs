@@ -66,7 +66,10 @@ internal sealed class NodeProps(NodeContext context)
     {
         var guests = new GuestDevices(
             context.VmHost, _guard, context.GuestChecker, context.DiskOwnership,
-            context.Migration, context.MigrationDeadline, context.MigrationHost);
+            context.Migration, context.MigrationDeadline, context.MigrationHost)
+        {
+            AwaitRelease = context.AwaitRelease,
+        };
         var host = new HostDevices(context.LoadMeter, context.HostJobs, () => context.Faults, context.Uplinks);
         DescribeHost describe = Describe;
         return Props.Create(

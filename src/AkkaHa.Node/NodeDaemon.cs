@@ -142,7 +142,8 @@ public sealed class NodeDaemon
             StaleLocks = new StaleRbdLocks(storages, storageDeadline, _time, _log.Warn),
         };
         var volumes = new SharedVolumes(_settings.DefaultDriver.ActivatesVolumes ? [] : storages, _devices.Tools);
-        using var released = hypervisor.Watch(exit => _ = exit.Id is { } id ? volumes.EndedAsync(id) : Task.CompletedTask);
+        using var released = hypervisor.Watch(
+            exit => _ = exit is { Id: { } id, Successor: null } ? volumes.EndedAsync(id) : Task.CompletedTask);
         var migratedAway = OutgoingMigrationFile.Open(_settings.Hypervisor.RunDirectory, (bootDirectory, _time));
         var rehearsals = Rehearsals(hypervisor);
         rehearsals.Recover();
@@ -228,6 +229,7 @@ public sealed class NodeDaemon
             {
                 Reloaded = () => reloadable,
                 ConfigStore = configStore,
+                AwaitRelease = drivers.AwaitReleaseAsync,
                 MigratesLive = capabilities.LiveMigration,
                 HasManualTools = hypervisor is not QmpHypervisor && !AreGuestsInProcess,
                 GuestDefaults = () => (capabilities.Machine, capabilities.Cpu),

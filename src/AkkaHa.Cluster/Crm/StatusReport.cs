@@ -13,7 +13,6 @@ using AkkaHa.Core.Decisions.Starts;
 using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
-using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
 using AkkaHa.Protocol.Operator;
@@ -88,7 +87,8 @@ internal sealed class StatusReport(
     public static IEnumerable<string> Remarks(
         ResourceRecord resource, ClusterState state, Observations? observed, IEnumerable<StartBlocker> blockers) =>
         blockers.DistinctBy(blocker => blocker.Text).Select(blocker => blocker.Describe())
-            .Prepend(PauseText(resource, state, observed) ?? MigrationProgressText(resource, observed) ?? resource.Reason)
+            .Prepend(PauseText(resource, state, observed) ?? MigrationProgressText(resource, observed)
+                ?? OperationText(resource, observed) ?? resource.Reason)
             .Append(TimeTaken(resource, observed))
             .Append(ReplicaLag.Describe(resource, observed))
             .OfType<string>()
@@ -137,8 +137,14 @@ internal sealed class StatusReport(
         && state.Nodes.GetValueOrDefault(owner.Node) is { } node
         && observed?.ReportOf(node)?.Of(resource.Id) is { } guest
         && resource.Actual == ActualState.Started
-        && GuestProblems.PauseOf(guest, owner.Node, observed) is var pause and not Standstill.None
-            ? PauseReasons.Text(pause, owner.Node)
+            ? GuestProblems.Pause(guest, owner.Node, observed)?.Text
+            : null;
+
+    // A guest that waits for its start has the operation as a blocker.
+    private static string? OperationText(ResourceRecord resource, Observations? observed) =>
+        resource.Actual is ActualState.Started or ActualState.Stopped or ActualState.Stopping
+        && observed?.OperationOn(resource.Id) is var (operation, node)
+            ? $"busy on {node} with {operation.Text}"
             : null;
 
     // Rounded down, because commands that wait print each new text.

@@ -19,6 +19,7 @@ internal sealed class DefinitionSync(DriverContext node, string driver, IDefinit
 
     private readonly CommittedGuests _committed = new(node);
     private readonly ConcurrentDictionary<Guid, GuestSync> _syncs = new();
+    private readonly ConcurrentDictionary<ResourceId, TaskCompletionSource> _unreleased = new();
     private ImmutableList<ResourceRecord> _guests = [];
     private ImmutableList<ResourceDefinition> _removed = [];
     private Task _releasing = Task.CompletedTask;
@@ -29,6 +30,9 @@ internal sealed class DefinitionSync(DriverContext node, string driver, IDefinit
 
     public IEnumerable<Problem> Problems =>
         _syncs.Values.Select(sync => sync.Problem).OfType<Problem>().OrderBy(p => p.Subject, StringComparer.Ordinal);
+
+    /// <summary>Completes once this node has learned of the guest's removal, and has released it.</summary>
+    public Task AwaitReleaseAsync(ResourceId id) => _unreleased.GetValueOrDefault(id)?.Task ?? Task.CompletedTask;
 
     public async Task RunAsync(CancellationToken stop)
     {
@@ -63,6 +67,8 @@ internal sealed class DefinitionSync(DriverContext node, string driver, IDefinit
         store.Know(_guests.ConvertAll(guest => guest.Definition));
         (store as ISharedDefinitions)?.Know(
             new FenceEvidence(_committed.Hosts, [.. _guests.Where(g => g.AwaySince is not null).Select(g => g.Id)]));
+        foreach (var guest in _guests)
+            _unreleased.GetOrAdd(guest.Id, _ => new(TaskCreationOptions.RunContinuationsAsynchronously));
         foreach (var gone in before.ExceptBy(_guests.Select(UuidOf), UuidOf))
         {
             _syncs.TryRemove(UuidOf(gone), out _);
@@ -80,10 +86,16 @@ internal sealed class DefinitionSync(DriverContext node, string driver, IDefinit
     {
         var owned = _removed;
         (_removed, _isReleaseDue, _releasedAt) = ([], false, node.Time.GetTimestamp());
+        var removed = _unreleased.Keys.Except(_guests.Select(guest => guest.Id)).ToList();
         try
         {
             foreach (var done in await store.ReleaseAsync(owned, stop).ConfigureAwait(false))
                 node.Record(new RecordEvent(EventKinds.GuestDefinition, node.Self.Value, done));
+            foreach (var id in removed)
+            {
+                if (_unreleased.TryRemove(id, out var released))
+                    released.SetResult();
+            }
         }
         catch (IOException e)
         {

@@ -88,6 +88,8 @@ internal sealed class DriverServices : IAsyncDisposable
 
     private IEnumerable<PlatformProblem> PlatformProblems => _platforms.SelectMany(platform => platform.Problems);
 
+    public Task AwaitReleaseAsync(ResourceId id) => Task.WhenAll(_syncs.Select(sync => sync.AwaitReleaseAsync(id)));
+
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync().ConfigureAwait(false);

@@ -79,6 +79,7 @@ internal sealed class GatewayActor : ReceiveActor
         Receive<FoundGuestsRequest>(_ => FindGuests(Sender));
         Receive<ReadinessRequest>(request => CheckGuests(request, Sender));
         Receive<Submit>(submit => submit.TakesOver, Adopt);
+        Receive<Submit>(submit => submit.Command is RemoveResource, Remove);
         Receive<Submit>(Order);
         Receive<ConfirmOff>(confirmation => OrderAfter(Confirmation.DeviceTimeout, confirmation));
         Receive<ResourceQuery>(Ask);
@@ -137,6 +138,15 @@ internal sealed class GatewayActor : ReceiveActor
             Context.ActorOf(Props.Create(() => new GuestAdoptionActor(_node, _crm, submit, add!, asker)));
     }
 
+    private void Remove(Submit submit)
+    {
+        var (asker, id) = (Sender, ((RemoveResource)submit.Command).Id);
+        var hosts = _view.Reachable.Intersect(_node.Nodes.Keys).Except(_node.Arbiters)
+            .Except(_view.MembersBelow(FeatureLevel.Release04));
+        var removal = Context.ActorOf(Props.Create(() => new GuestRemovalActor(_node, hosts, id, asker)));
+        OrderAfter(TimeSpan.Zero, submit, removal);
+    }
+
     /// <summary>No CRM answered. If this node lacks quorum, that is the cause, and its replica may be enough.</summary>
     private void Diagnose(Unanswered m) =>
         _bootstrap.Ask<BootstrapStatus>(BootstrapStatusRequest.Instance, _node.Times.StatusTimeout).PipeTo(
@@ -181,16 +191,17 @@ internal sealed class GatewayActor : ReceiveActor
 
     private void Order(object order) => OrderAfter(TimeSpan.Zero, order);
 
-    private void OrderAfter(TimeSpan checks, object order) => Send(
-        order, checks + _node.Times.AuthorityTtl + _node.Times.StatusTimeout,
+    private void OrderAfter(TimeSpan checks, object order, IActorRef? asker = null) => Send(
+        asker ?? Sender, order, checks + _node.Times.AuthorityTtl + _node.Times.StatusTimeout,
         "no CRM answered, and the command may or may not be committed. Check 'akkaha status' before retrying.",
         mayBeCommitted: true);
 
-    private void Ask(object question) => Send(question, _node.Times.StatusTimeout, "no CRM answered; try again in a moment");
+    private void Ask(object question) =>
+        Send(Sender, question, _node.Times.StatusTimeout, "no CRM answered; try again in a moment");
 
-    private void Send(object message, TimeSpan timeout, string ifLate, bool mayBeCommitted = false)
+    private void Send(IActorRef asker, object message, TimeSpan timeout, string ifLate, bool mayBeCommitted = false)
     {
-        var (asker, late, self) = (Sender, new CommandRefused($"{_node.Self}: {ifLate}") { MayBeCommitted = mayBeCommitted }, Self);
+        var (late, self) = (new CommandRefused($"{_node.Self}: {ifLate}") { MayBeCommitted = mayBeCommitted }, Self);
         Context.ActorOf(Props.Create(() => new CrmRequestActor(_crm, message, timeout, asker, late, self)));
     }
 

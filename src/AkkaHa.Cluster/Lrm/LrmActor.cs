@@ -34,6 +34,8 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
 {
     private sealed record ScanDue;
 
+    private sealed record OperationChanged;
+
     private sealed record ReportDue;
 
     private sealed record LeaveTimedOut;
@@ -73,6 +75,7 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
     private bool _isCheckingUplinks;
     private LocalManager _manager;
     private IDisposable? _watch;
+    private IDisposable? _operationWatch;
     private IActorRef _leaver = ActorRefs.Nobody;
 
     public LrmActor(
@@ -99,6 +102,7 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
     {
         var self = Self;
         _watch = _devices.VmHost.Watch(exit => self.Tell(exit));
+        _operationWatch = (_devices.VmHost as IOperationEvents)?.WatchOperations(() => self.Tell(new OperationChanged()));
 
         // The scan must wait for any start that an earlier incarnation has left in progress.
         _survivors.AwaitHost();
@@ -111,6 +115,7 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
     protected override void PostStop()
     {
         _watch?.Dispose();
+        _operationWatch?.Dispose();
         base.PostStop();
     }
 
@@ -135,6 +140,7 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
         Receive<FreshLease>(m => Take(_manager.OnLeaseRound(m.Id, m.Token, m.Promised, m.Problem)));
         Receive<GuestReport>(guest => Take(_manager.Change(guest)));
         Receive<GuestExit>(exit => Take(_manager.OnExit(exit)));
+        Receive<OperationChanged>(_ => Take(_manager.Rescan()));
         Receive<GuestSearch>(search => Take(_manager.Search(search)));
         Receive<LeaveAccepted>(m => Take(_manager.Left(m.Session)));
         Receive<ReportRequest>(OnReportRequest);
@@ -153,6 +159,8 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
         Receive<GuestQueries.Found>(_queries.OnFound);
         Receive<HandOverRequest>(m => _queries.OnHandOverRequest(m, Sender));
         Receive<GuestQueries.HandedOver>(_queries.OnHandedOver);
+        Receive<ReleaseRequest>(m => (_devices.AwaitRelease?.Invoke(m.Id) ?? Task.CompletedTask)
+            .PipeTo(Sender, Self, () => new ReleaseReply()));
         Receive<ReadinessRequest>(m => _queries.OnReadinessRequest(m, Sender));
         Receive<GuestQueries.Checked>(m => m.Asker.Tell(m.Readiness));
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drills;
 using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Health;
@@ -15,6 +16,9 @@ internal sealed record GuestDevices(
     IVmHost VmHost, ILeaseGuard Guard, IGuestChecker? Checker, IDiskOwnership? Ownership,
     MigrationLimits Migration, MigrationDeadline MigrationDeadline, string? MigrationHost)
 {
+    /// <inheritdoc cref="NodeContext.AwaitRelease" />
+    public Func<ResourceId, Task>? AwaitRelease { get; init; }
+
     public bool IsArmed => Guard.LeaseFreeSince is null;
 }
 

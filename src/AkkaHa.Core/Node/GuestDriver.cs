@@ -96,6 +96,8 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
             return (this with { ExitedMeanwhile = ExitedMeanwhile.SetItem(exit.ProcessId, exit) }).Do();
         if (Process != exit.ProcessId)
             return Do();
+        if (exit.Successor is { } successor)
+            return (this with { Process = successor }).UpdateMonitoring();
         if (IsHeldElsewhere(exit, State))
             return (this with { Process = null }).Do();
         var next = this with
@@ -311,6 +313,8 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
     private GuestStep Done(int? process, GuestState state, string? reason)
     {
         var cause = Cause;
+        while (process is { } replaced && ExitedMeanwhile.GetValueOrDefault(replaced)?.Successor is { } successor)
+            process = successor;
         if (process is { } id && ExitedMeanwhile.TryGetValue(id, out var exit))
         {
             (process, state, reason) = (null, StateAfter(exit, state), IsHeldElsewhere(exit, state) ? reason : exit.Detail);

@@ -84,10 +84,11 @@ internal sealed record GuestHealth(TimeSpan Since)
         WasPaused || After(check, hasPassed: false, now).Step != HealthStep.Booting;
 
     /// <summary>
-    /// Whether an operator, a migration or a disk error has paused the guest, which is then not hung.
+    /// Whether an operator, an operation, a migration or a disk error has paused the guest, which is then not hung.
     /// </summary>
     public static bool IsPausedExternally(RunningGuest guest) => guest
         is { SeemsPaused: true }
+        or { Operation.Rule.SuspendsHealthCheck: true }
         or { State: RunState.Paused, Standstill: not (Standstill.Watchdog or Standstill.Asleep) };
 
     public (GuestHealth Next, HealthStep Step) After(HealthCheck check, bool hasPassed, TimeSpan now)

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
 using LocalStep = AkkaHa.Core.Node.Step<AkkaHa.Core.Node.LocalManager, AkkaHa.Core.Node.LocalEffect>;
 
@@ -41,6 +42,8 @@ internal sealed partial record LocalManager
     private long AskedAuditRound { get; init; } = -1;
 
     private bool IsScanning { get; init; }
+
+    private bool IsRescanDue { get; init; }
 
     // The queries and reports when the current scan began. A change during the scan is newer than its result.
     private (long AsOf, long AuditRound, ImmutableSortedDictionary<ResourceId, GuestReport> Guests) Before { get; init; } =
@@ -108,7 +111,10 @@ internal sealed partial record LocalManager
     public LocalStep Scan(bool isUnasked = false) =>
         IsScanning || (AskedAsOf <= AsOf && AskedAuditRound == AuditRound && !isUnasked)
             ? Do()
-            : (this with { IsScanning = true }).Do(new LocalEffect.Scan());
+            : (this with { IsScanning = true, IsRescanDue = false }).Do(new LocalEffect.Scan());
+
+    /// <summary>An operation has begun or ended. A scan that is in progress may have missed that.</summary>
+    public LocalStep Rescan() => (this with { IsRescanDue = true }).Scan(isUnasked: true);
 
     /// <summary>Marks the moment at which the scan queries the hypervisor.</summary>
     public LocalManager ScanStarted() => this with { Before = (AskedAsOf, AskedAuditRound, Guests), ExitedDuringScan = [] };
@@ -128,7 +134,8 @@ internal sealed partial record LocalManager
         };
         var step = guests.Where(g => g.Id is not null).Aggregate(
             next.Do(), (step, guest) => step.Then(m => m.Observe(guest.Id!.Value, m.Spared(guest.Id.Value, guest, isArmed))));
-        return step.Then(m => m.ForgetArrivals(guests)).Then(m => m.Do(new LocalEffect.Report())).Then(m => m.Scan());
+        return step.Then(m => m.ForgetArrivals(guests)).Then(m => m.Do(new LocalEffect.Report()))
+            .Then(m => m.Scan(isUnasked: m.IsRescanDue));
     }
 
     // An operator has migrated the guest's memory, perhaps only to a file, and may resume it. It counts as a paused
@@ -164,6 +171,7 @@ internal sealed partial record LocalManager
             var observed = known with
             {
                 Standstill = pauseReason,
+                Operation = guest.Operation,
                 IsSeenRunning = guest.State == RunState.Running,
                 KnowsNoCopy = guest.SeemsGone || guest.IsExiting || (known.KnowsNoCopy && guest.IsWaiting),
                 HasMovedDisk = guest.HasMovedDisk,
@@ -191,10 +199,11 @@ internal sealed partial record LocalManager
             return Do();
         if (guest.State == RunState.Stopped
             || ExitedDuringScan.Contains(guest.ProcessId)
-            || (guest.IsWaiting && Arriving.Contains(id)))
+            || (guest.IsWaiting && Arriving.Contains(id) && guest.Operation == known?.Operation))
             return Do();
+        var copy = guest.Operation is { } operation ? $"a paused copy of {id} for {operation.Text}" : null;
         return guest.IsWaiting
-            ? Adopt(id, guest, GuestState.Incoming, $"found an incoming copy of {id} that HA did not create")
+            ? Adopt(id, guest, GuestState.Incoming, $"found {copy ?? $"an incoming copy of {id} that HA did not create"}")
             : Adopt(id, guest, GuestState.Running, $"{id} runs here and was not started by HA");
     }
 
@@ -213,7 +222,9 @@ internal sealed partial record LocalManager
         return next.Do(
         [
             .. gone.Select(g => new LocalEffect.Found(g.Id, g.Uuid, null, GuestState.Stopped)),
-            .. next.Arriving.Take(1).Select(_ => new LocalEffect.Scan(IsSoon: true)),
+            // A paused start may last for hours, and its driver reports the end.
+            .. next.Arriving.Where(id => Guests[id].Operation?.Kind != OperationKind.PausedStart)
+                .Take(1).Select(_ => new LocalEffect.Scan(IsSoon: true)),
         ]);
     }
 
@@ -251,13 +262,15 @@ internal sealed partial record LocalManager
         // Its writes may still be pending, so there is no answer yet.
         if (guest is { IsExiting: true } && guest.Id == id)
             return next.Do();
+        var operation = guest is { Id: null } ? guest.Operation : null;
         var step = guest is null || guest.Id != id
             ? next.With((search.Before ?? new GuestReport(id, search.Wanted.Uuid, GuestState.Stopped, Token.None)) with
             {
                 SearchedAsOf = search.AsOf,
                 SearchRound = search.Round,
                 DiskWriter = guest?.Id?.ToString() ?? guest?.Name,
-                IsWriterPlatform = guest is { Id: null, Standstill: Standstill.PlatformTask },
+                IsWriterPlatform = operation is not null,
+                Operation = operation,
             }).Do()
             : next.AdoptUnmanaged(id, guest);
         // After a failure a node is asked for many guests at once, and one report answers for all of them.
@@ -270,7 +283,7 @@ internal sealed partial record LocalManager
             guest,
             guest.IsWaiting ? GuestState.Incoming : GuestState.Running,
             $"{id} was missed by the first scan and is adopted",
-            isWarning: true);
+            isWarning: guest.Operation is null);
 
     /// <summary>
     /// Adopts a copy that no order has created. A copy that may resume at any moment blocks the resource from starting
@@ -287,6 +300,7 @@ internal sealed partial record LocalManager
         var next = With(new GuestReport(id, guest.Uuid, state, TokenOf(id))
         {
             Standstill = pauseReason,
+            Operation = guest.Operation,
             KnowsNoCopy = guest.IsExiting,
         });
         var isPresumed = state == GuestState.Running && guest.State == RunState.Unknown;

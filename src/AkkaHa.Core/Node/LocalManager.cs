@@ -132,7 +132,9 @@ internal sealed partial record LocalManager(Session Session)
     /// </summary>
     public LocalStep Change(GuestReport guest)
     {
-        var isLeaving = !guest.IsReleased && Guests.GetValueOrDefault(guest.Id)?.Standstill == Standstill.Leaving;
+        var known = Guests.GetValueOrDefault(guest.Id);
+        var isLeaving = !guest.IsReleased && known?.Standstill == Standstill.Leaving;
+        var isSameCopy = !guest.IsReleased && known is { IsReleased: false };
         var presumed = guest.State == GuestState.Running ? Presumed : Presumed.Remove(guest.Id);
         var gone = guest.IsReleased || guest.State == GuestState.Starting ? SeemingGone.Remove(guest.Id) : SeemingGone;
         var arriving = guest.State == GuestState.Incoming ? Arriving : Arriving.Remove(guest.Id);
@@ -140,6 +142,7 @@ internal sealed partial record LocalManager(Session Session)
             .With(guest with
             {
                 Standstill = isLeaving ? Standstill.Leaving : guest.Standstill,
+                Operation = isSameCopy ? known!.Operation : null,
                 KnowsNoCopy = guest.KnowsNoCopy || gone.Contains(guest.Id),
             })
             .Do(new LocalEffect.Report())

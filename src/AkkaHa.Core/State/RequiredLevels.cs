@@ -17,6 +17,8 @@ internal static class RequiredLevels
         AddResource add => Of(add.Definition),
         SetResource set => Of(set.Definition),
 
+        NoteCopy { AwaitsRun: true } => FeatureLevel.Release04,
+
         MuteProblems or SetOptions or BeginShutdown or EndShutdown or RehearsalCommand or SetNfsClients or SetNfsFailure
             or BeginDrill { CutsPower: true } => FeatureLevel.Release03,
 

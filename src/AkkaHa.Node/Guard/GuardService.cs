@@ -164,11 +164,15 @@ internal sealed class GuardService : IAsyncDisposable
             // The node reports the backup process from now on, and is asked before the guest starts elsewhere.
             case [GuardSocket.Backup, _]:
                 return _vmHost.IsGateOpen ? null : PermitBroker.NoQuorum;
-            case [(GuardSocket.Start or GuardSocket.Migrate) and var kind, var guest]
+            case [(GuardSocket.Start or GuardSocket.Migrate or GuardSocket.Restore) and var kind, var guest]
                 when ResourceId.TryParse(guest, out var id):
                 if (!_hook.StartsPaused && _vmHost.IsSpawning(id) && !_vmHost.IsGateOpen)
                     return PermitBroker.NoQuorum;
-                var permit = new PermitRequest(_boot, id, kind == GuardSocket.Migrate);
+                var permit = new PermitRequest(_boot, id, kind == GuardSocket.Migrate)
+                {
+                    HasStaleMemory = kind == GuardSocket.Restore
+                        && !await _vmHost.HasCurrentMemoryAsync(id).ConfigureAwait(false),
+                };
                 return await _permits.DecideAsync(permit, _stop.Token).ConfigureAwait(false);
             default:
                 return "The daemon does not understand the guard's request. Restart it: systemctl restart akkaha";

@@ -37,7 +37,7 @@ internal sealed class PermitBroker(
     {
         var began = time.GetTimestamp();
         // The daemon's own starts are committed already, and must not depend on a reachable CRM.
-        while (request.IsMigration || !vmHost.IsSpawning(request.Id))
+        while (request.IsMigration || request.HasStaleMemory || !vmHost.IsSpawning(request.Id))
         {
             var answer = await askCrm(request).ConfigureAwait(false);
             if (answer is CommandRefused { IsInputWrong: true } final)
@@ -55,6 +55,9 @@ internal sealed class PermitBroker(
     // Reverting to a snapshot stops the guest first, and refusing the restart would cause an outage. But a guest that
     // Ceph has fenced runs elsewhere while this node is alive, and a new process would not be blocklisted.
     private bool IsRestartWithoutQuorum(PermitRequest request) =>
-        !request.IsMigration && vmHost.HasLapsedLease && !isOnCeph(request.Id)
-        && _exitedWithoutLease.TryGetValue(request.Id, out var exitedAt) && time.GetElapsedTime(exitedAt) < Timeout;
+        request is { IsMigration: false, HasStaleMemory: false } && vmHost.HasLapsedLease && !isOnCeph(request.Id)
+        && (vmHost.IsReverting(request.Id) || HasJustExited(request.Id));
+
+    private bool HasJustExited(ResourceId id) =>
+        _exitedWithoutLease.TryGetValue(id, out var exitedAt) && time.GetElapsedTime(exitedAt) < Timeout;
 }

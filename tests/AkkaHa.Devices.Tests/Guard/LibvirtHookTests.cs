@@ -109,6 +109,18 @@ public sealed class LibvirtHookTests : IDisposable
         Assert.EndsWith("start vm:100", await Prepare(_managed), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_start_that_follows_the_restore_hook_is_a_restore()
+    {
+        using var echo = new GuardSocket(_files.Socket, Task.FromResult<string?>);
+        await Hook("restore", _managed);
+        Assert.EndsWith("restore vm:100", await Prepare(_managed), StringComparison.Ordinal);
+
+        await Hook("restore", _managed);
+        await Hook("release", _managed);
+        Assert.EndsWith("start vm:100", await Prepare(_managed), StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(0, true, true)]
     [InlineData(LibvirtHook.Refused, false, false)]

@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State.Nodes;
 using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Drivers.Proxmox;
@@ -88,7 +89,8 @@ public sealed class ProxmoxOperationTests : IDisposable
 
         var (outcome, found) = (await node.Start(guest), await node.Search(guest));
 
-        Assert.Equal((StartVerdict.Waiting, Standstill.PlatformTask), (outcome.Verdict, found?.Standstill));
+        Assert.Equal(StartVerdict.Waiting, outcome.Verdict);
+        Assert.True(found?.Operation?.Kind is OperationKind.Task or OperationKind.Lock);
         Assert.Contains(task ?? (held is null ? $"'{configLock}'" : held.Name), found!.Name, StringComparison.Ordinal);
         Assert.Contains(found.Name, outcome.Detail, StringComparison.Ordinal);
         Assert.Equal(configLock, ProxmoxView.Read(host).Guests[guest.Id].Lock);

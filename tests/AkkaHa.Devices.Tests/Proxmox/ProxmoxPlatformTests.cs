@@ -39,7 +39,7 @@ public sealed class ProxmoxPlatformTests : StandInCluster
         var clone = _a.Qm("clone 100 101");
         await Until(() => File.Exists(_folder["cloning"]));
 
-        Assert.Equal(Standstill.PlatformTask, (await _a.Search(StandInNode.Vm))!.Standstill);
+        Assert.NotNull((await _a.Search(StandInNode.Vm))!.Operation);
         Assert.Equal(StartVerdict.Waiting, (await _a.Start()).Verdict);
         Assert.Equal(StartVerdict.Waiting, (await _b.Start()).Verdict);
         Assert.Equal(StartVerdict.Waiting, (await _b.Start()).Verdict);

@@ -46,7 +46,9 @@ internal sealed class Balancer
         return careful._mayStrand.IsSupersetOf(stranded) ? plan : careful.Run();
 
         Balancer Create() =>
-            new(state, round, BalanceHost.All(state, seen, loads, mayMove ?? (_ => true)), settings.Balance.Tolerance);
+            new(state, round, BalanceHost.All(state, seen, loads, IsMovable), settings.Balance.Tolerance);
+
+        bool IsMovable(ResourceRecord guest) => mayMove?.Invoke(guest) != false && !seen.DelaysMoveOf(guest.Id);
     }
 
     internal static MoveResource Migration(ResourceId id, NodeName target) =>

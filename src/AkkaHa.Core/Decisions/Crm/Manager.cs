@@ -29,7 +29,8 @@ public static class Manager
     private static readonly Stage Audit = new(
         "audit",
         (state, seen, _) => Copies.Decide(state, seen),
-        (state, seen, _) => ManualMigrations.Decide(state, seen));
+        (state, seen, _) => ManualMigrations.Decide(state, seen),
+        (state, seen, _) => PausedStarts.Decide(state, seen));
 
     private static readonly Stage Lifecycle = new("lifecycle", NextSteps) { IsUnchecked = true };
 

@@ -213,7 +213,7 @@ internal static class DrillSteps
         if (canaries.Any(r => r.Owner?.Node == drill.Node || Moves(r, drill.Node)))
             return null;
         return canaries
-            .Where(r => !seen.PausedMoves.Contains(r.Id))
+            .Where(r => !seen.DelaysMoveOf(r.Id))
             .Select(r => new MoveResource(r.Id, drill.Node, MoveKind.Migrate, $"a drill is running on {drill.Node}")
             {
                 IsLiveOnly = true,

@@ -12,7 +12,11 @@ namespace AkkaHa.Core.Decisions.Guard;
 /// <param name="Boot">The host. It reports a copy of the guest from before it asks until the attempt ends.</param>
 /// <param name="Id">The guest.</param>
 /// <param name="IsMigration">Whether the guest arrives by live migration.</param>
-internal sealed record PermitRequest(Boot Boot, ResourceId Id, bool IsMigration);
+internal sealed record PermitRequest(Boot Boot, ResourceId Id, bool IsMigration)
+{
+    /// <summary>Whether it is restored from saved memory, and the host cannot rule out a run since the save.</summary>
+    public bool HasStaleMemory { get; init; }
+}
 
 /// <summary>The answer to a <see cref="PermitRequest"/>.</summary>
 /// <param name="Commands">What must be committed before the start is permitted.</param>
@@ -43,6 +47,8 @@ internal static class StartPermits
 
         if (projected.Shutdown is not null)
             return Refuse($"{id} must stay off: {BeginShutdown.InProgress}. See: akkaha status");
+        if (request.HasStaleMemory)
+            return Refuse(StaleMemoryText(id));
 
         var refusal = request.IsMigration
             ? MigrationRefusal(projected, guest, node, seen, settings)
@@ -50,10 +56,19 @@ internal static class StartPermits
         if ((refusal ?? OtherCopyRefusal(projected, guest, node, seen)) is { } refused)
             return refused;
         var permit = new NoteCopy(id, session) { IsPermit = true };
-        return guest is { IsWanted: true, Actual: not ActualState.Error }
-            ? new([permit])
-            : new([new SetRequested(id, RequestedState.Started), permit]);
+        // An older CRM would stop the guest once it runs, so its start is requested at once.
+        var awaiting = permit with { AwaitsRun = true };
+        var awaitsRun = !guest.IsWanted && FeatureLevels.Allows(projected, seen, awaiting);
+        var requested = awaitsRun ? RequestedState.Stopped : RequestedState.Started;
+        return guest.Requested == requested && guest.Actual != ActualState.Error
+            ? new([awaitsRun ? awaiting : permit])
+            : new([new SetRequested(id, requested), awaitsRun ? awaiting : permit]);
     }
+
+    private static string StaleMemoryText(ResourceId id) =>
+        $"{id} may have run since this memory was saved, and restoring it would corrupt its disks. "
+        + "Start it without the saved memory. If you have also restored the disks of that moment, "
+        + $"first run: akkaha set {id} --state ignored";
 
     private static PermitDecision? MigrationRefusal(
         ClusterState state, ResourceRecord guest, NodeName node, Observations seen, PlacementSettings settings)
@@ -104,7 +119,7 @@ internal static class StartPermits
             var report = seen.ReportOf(host);
             // The platform checks its own locks before it asks, and the report of one may be outdated.
             if (guest.Occupies(host.Name)
-                || report?.Of(id) is { IsReleased: false } or { DiskWriter: not null, IsWriterPlatform: false })
+                || report?.Of(id) is { IsReleased: false } or { DiskWriter: not null, Operation: null })
                 return Wait($"{host.Name} may be running {id} or writing its disks. See: akkaha explain {id}");
             if (!GuardedHosts.IsGuarded(state, host.Name, guest) && !HasNoCopy(host, report, guest))
                 return Wait($"{host.Name} has not confirmed that {id} is not running there. See: akkaha status");

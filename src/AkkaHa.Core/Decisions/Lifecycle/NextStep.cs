@@ -3,6 +3,7 @@ using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Decisions.Moves;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.Resources;
 
@@ -34,6 +35,8 @@ internal static class NextStep
             // Released without a stop order, so that the history says who shut it down.
             ActualState.Started when answer is { IsShutDown: true } && resource.Requested == RequestedState.Stopped =>
                 Release(ReleaseCause.Stopped),
+            ActualState.Started when resource is { Requested: RequestedState.Stopped, HasStartPermit: true } =>
+                new SetRequested(resource.Id, RequestedState.Started),
             ActualState.Started when resource.Requested == RequestedState.Stopped && owner is not null =>
                 new OrderStop(resource.Id),
             // Any other request cancels an unconfirmed start, since the node must answer whether it happened.
@@ -67,6 +70,9 @@ internal static class NextStep
                 && Copies.IsOrphanedTarget(resource, view!.Report!) => new OrderStop(resource.Id),
             // While a start waits for a slow hypervisor, an operator may start the guest elsewhere.
             ActualState.Starting when owner is not null && WasStartedManually(resource, nodes) => new OrderStop(resource.Id),
+            // It was restored or started on another node, which can only be adopted once this one has let it go.
+            ActualState.Started when answer is { Operation.Kind: OperationKind.Saved } && resource.IsWanted
+                && RunsBesideOwner(resource, nodes) => new OrderStop(resource.Id),
             ActualState.Started when answer is not null && RtoViolations.HasBecomeHealthy(resource, answer) =>
                 new ConfirmHealthy(resource.Id, owner!.Session!.Value, seen.Clock),
             ActualState.Starting or ActualState.Started or ActualState.Stopping or ActualState.Relocating => null,
@@ -116,6 +122,9 @@ internal static class NextStep
     private static bool WasStartedManually(ResourceRecord resource, NodeViews nodes) => nodes.Alive(resource.Id).Any(view =>
         view.Node is { IsOnline: true, Admitted: { } boot } && !resource.MayRun.Contains(boot)
         && view.Report!.Of(resource.Id) is { State: GuestState.Running });
+
+    private static bool RunsBesideOwner(ResourceRecord resource, NodeViews nodes) => nodes.Alive(resource.Id).Any(view =>
+        view.Node.Name != resource.Owner?.Node && view.Report!.Of(resource.Id) is { IsSeenRunning: true });
 
     private static bool StaysOff(ResourceRecord resource) =>
         resource is { IsWanted: true, Definition.OnShutdown: GuestShutdownPolicy.Stop };

@@ -56,7 +56,10 @@ internal static class Evacuation
         ClusterState state, ResourceRecord resource, NodeRecord node, Observations seen, PlacementRound round,
         MoveLimit moving)
     {
-        if (seen.PausedMoves.Contains(resource.Id) || !moving.AllowsLeaving(node.Name))
+        // A node that is about to go down cannot wait for an operation.
+        var isDoomed = node.Leaving is not null || node.Condemned is not null;
+        var mustWait = isDoomed ? seen.PausedMoves.Contains(resource.Id) : seen.DelaysMoveOf(resource.Id);
+        if (mustWait || !moving.AllowsLeaving(node.Name))
             return null;
         // After a failed move, try another target.
         var free = MoveChecks.Placeable(resource) with
@@ -66,7 +69,6 @@ internal static class Evacuation
         };
         var live = round.Best(free, out _);
         // A guest that can migrate nowhere is restarted elsewhere only if it would go down with its node.
-        var isDoomed = node.Leaving is not null || node.Condemned is not null;
         if ((live ?? (isDoomed ? round.Fork(state).Best(free, out _) : null)) is not { } target || target.Name == node.Name)
             return null;
         if (!moving.TryTake(target.Name, resource))
@@ -95,7 +97,7 @@ internal static class Evacuation
         if (node.Name == home || !state.Nodes.TryGetValue(home, out var back) || !ClusterState.ReturnsAfterMaintenance(resource))
             return new ForgetReturn(resource.Id);
         if (!back.IsOnline || back.IsEvacuated || !moving.AllowsLeaving(node.Name) || round.WouldCutOff(resource, home)
-            || seen.PausedMoves.Contains(resource.Id))
+            || seen.DelaysMoveOf(resource.Id))
             return null;
         // A drill that is stopped early cannot remove its fault at once, and the node is online until that is detected.
         if (state.OpenDrill is { EmptiesNode: true, Phase: DrillPhase.Struck or DrillPhase.Healing } drill

@@ -28,8 +28,7 @@ internal static class Evacuations
         if (what is null || !node.IsOnline || node is { Leaving: null, Maintenance: false, Condemned: null })
             return what;
         var left = Remaining(state, node, report).ToList();
-        var named = left.Take(5)
-            .Select(id => MigrationText.Progress(report?.Of(id)) is { } sent ? $"{id} ({sent})" : id.ToString());
+        var named = left.Take(5).Select(id => Describe(id, report?.Of(id)));
         return left.Count == 0
             ? $"{what}; empty"
             : $"{what}; still there: {string.Join(", ", named)}{(left.Count > 5 ? $" and {left.Count - 5} more" : "")}";
@@ -37,4 +36,9 @@ internal static class Evacuations
 
     public static IEnumerable<ResourceId> Remaining(ClusterState state, NodeRecord node, NodeReport? report) =>
         Left(state, node).Union(report?.Guests.Values.Where(guest => !guest.IsReleased).Select(guest => guest.Id) ?? []);
+
+    private static string Describe(ResourceId id, GuestReport? guest) =>
+        MigrationText.Progress(guest) is { } sent ? $"{id} ({sent})"
+        : guest is { IsReleased: false, Operation: { } operation } ? $"{id} (waits for {operation.Text})"
+        : id.ToString();
 }

@@ -70,7 +70,7 @@ internal static class Failback
 
     private static bool MayGoBack(ClusterState state, ResourceRecord resource, Observations seen) =>
         resource is { Actual: ActualState.Started, IsWanted: true, ReturnTo: null, Owner: not null }
-        && state.FailsBack(resource) && !seen.PausedMoves.Contains(resource.Id);
+        && state.FailsBack(resource) && !seen.DelaysMoveOf(resource.Id);
 
     /// <summary>A cheap check before placement: whether the group prefers any usable node.</summary>
     private static bool HasBetter(ClusterState state, ResourceGroup group, NodeName current)

@@ -75,12 +75,12 @@ internal sealed class RollingSteps(ClusterState state, RollingRun run, Observati
     private string? WaitsFor() => run.Phase switch
     {
         RollingPhase.Checking => Result is null ? $"{run.Node} to answer" : AbsentNodes() ?? UnsettledGuests(),
-        RollingPhase.Draining => AbsentNodes() ?? Listed(Remaining(), $"to leave {run.Node}") ?? UnsettledGuests(),
+        RollingPhase.Draining => AbsentNodes() ?? Moves(Remaining(), $"to leave {run.Node}") ?? UnsettledGuests(),
         RollingPhase.Executing => Result is null ? $"'{run.Request.Command}' to finish on {run.Node}" : AbsentNodes(),
         RollingPhase.Rebooting => Node.Admitted == run.Boot ? $"{run.Node} to reboot and rejoin" : null,
         RollingPhase.Verifying => AbsentNodes() ?? Health(seen.ReportOf(Node)!),
         RollingPhase.Returning =>
-            Listed(Displaced.Where(g => g.ReturnTo == run.Node).Select(g => g.Id), $"to return to {run.Node}")
+            Moves(Displaced.Where(g => g.ReturnTo == run.Node).Select(g => g.Id), $"to return to {run.Node}")
             ?? UnsettledGuests()
             ?? Listed(run.Guests.Where(IsStartingUp), "to pass the health check"),
         _ => throw new InvariantViolation($"rolling maintenance is in the unknown phase {run.Phase}"),
@@ -109,6 +109,13 @@ internal sealed class RollingSteps(ClusterState state, RollingRun run, Observati
         .Union(seen.ReportOf(Node)!.Guests.Values.Where(guest => !guest.IsReleased).Select(guest => guest.Id));
 
     private bool IsStartingUp(ResourceId id) => seen.Reports.Values.Any(r => r.Of(id) is { IsStartingUp: true });
+
+    private string? Moves(IEnumerable<ResourceId> guests, string what)
+    {
+        var ids = guests.ToList();
+        var delays = ids.Select(id => seen.OperationOn(id) is var (op, _) ? $"; {id} waits for {op.Text}" : null);
+        return Listed(ids, what + delays.FirstOrDefault(text => text is not null));
+    }
 
     private static string? Listed<T>(IEnumerable<T> items, string what) => items.ToList() switch
     {

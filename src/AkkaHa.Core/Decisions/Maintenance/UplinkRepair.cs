@@ -53,7 +53,7 @@ internal static class UplinkRepair
 
     // A paused guest gains nothing from an uplink, and whoever paused it expects it where it is.
     private static bool CanGoLive(ClusterState state, MoveResource move, Observations seen) =>
-        !seen.PausedMoves.Contains(move.Id) && MoveRefusals.Of(state, move) is null
+        !seen.DelaysMoveOf(move.Id) && MoveRefusals.Of(state, move) is null
         && MoveRefusals.KindOf(state, move) == MoveKind.Migrate
         && !seen.Reports.Values.Any(report => report.Of(move.Id) is { IsStill: true });
 }

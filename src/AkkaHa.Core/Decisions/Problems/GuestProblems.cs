@@ -36,6 +36,16 @@ internal static class GuestProblems
             ? seen.LastPauses.GetValueOrDefault((report.Id, node), Standstill.None)
             : report.Standstill;
 
+    /// <summary>The problem of a paused guest, and its text; null if it is not paused.</summary>
+    public static (ProblemKind Kind, string Text)? Pause(GuestReport report, NodeName node, Observations seen) =>
+        (PauseOf(report, node, seen), report.Operation) switch
+        {
+            (Standstill.PlatformTask, { } operation) =>
+                (operation.Rule.WhileHalted, $"it waits on {node} for {operation.Text}"),
+            (Standstill.None, _) => null,
+            var (pause, _) => (KindOf(pause), PauseReasons.Text(pause, node)),
+        };
+
     private static Problem Crashing(ResourceRecord guest, string? cause) => new(
         ProblemKinds.GuestCrashing,
         $"{guest.Id}",
@@ -50,8 +60,8 @@ internal static class GuestProblems
         var host = state.Nodes.GetValueOrDefault(node) is { } record ? seen.ReportOf(record) : null;
         if (host?.Of(guest.Id) is not { } report)
             return null;
-        if (PauseOf(report, node, seen) is var pause and not Standstill.None)
-            return (KindOf(pause), PauseReasons.Text(pause, node));
+        if (Pause(report, node, seen) is { } pause)
+            return pause;
         if (guest.Migration is not null)
         {
             return report.State is GuestState.Running or GuestState.Sending

@@ -60,7 +60,7 @@ internal static class RuleRepair
 
     private static bool IsSettled(ResourceRecord resource, Observations seen) =>
         resource is { Actual: ActualState.Started, IsWanted: true, Owner: not null, MayRun.Count: 1 }
-        && !seen.PausedMoves.Contains(resource.Id);
+        && !seen.DelaysMoveOf(resource.Id);
 
     private static bool IsBroken(ClusterState state, List<ResourceRecord> running)
     {

@@ -87,7 +87,12 @@ internal sealed class StartCheck(ClusterState state, Observations seen)
         foreach (var host in _unadmittedCopies[guest.Id])
             yield return new(BlockerKind.UnmanagedCopy, guest.Id, host);
         foreach (var host in Nodes.Alive(guest.Id).Where(h => h.Report!.Of(guest.Id)!.State == GuestState.Incoming))
-            yield return new(BlockerKind.IncomingCopy, guest.Id, host.Node.Name);
+        {
+            yield return host.Report!.Of(guest.Id)!.Operation is { } operation
+                ? new(BlockerKind.PlatformOperation, guest.Id, host.Node.Name) { Detail = operation.Text }
+                : new(BlockerKind.IncomingCopy, guest.Id, host.Node.Name);
+        }
+
         if (guest.Unheard.IsEmpty)
             yield break;
         // Answers count once they are committed, so one host is named even if all have answered.
@@ -105,7 +110,7 @@ internal sealed class StartCheck(ClusterState state, Observations seen)
         var report = seen.ReportOf(host);
         if (report?.Of(guest.Id) is { DiskWriter: { } writer } found)
         {
-            var kind = found.IsWriterPlatform ? BlockerKind.PlatformOperation
+            var kind = found.Operation is not null ? BlockerKind.PlatformOperation
                 : writer == GuestReport.KernelAsWriter ? BlockerKind.PendingWrites
                 : BlockerKind.DiskWriter;
             yield return new(kind, guest.Id, host.Name) { Detail = writer };

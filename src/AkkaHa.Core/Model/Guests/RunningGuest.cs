@@ -1,3 +1,5 @@
+using AkkaHa.Core.Model.Guests;
+
 namespace AkkaHa.Core.Model;
 
 /// <summary>What a live guest is doing.</summary>
@@ -41,6 +43,9 @@ public sealed record RunningGuest(string Name, Guid Uuid, int ProcessId, RunStat
     /// <summary>Its pause reason, if any.</summary>
     public Standstill Standstill { get; init; }
 
+    /// <summary>What its platform is doing with it. A guest that this holds may have no process.</summary>
+    internal GuestOperation? Operation { get; init; }
+
     /// <summary>
     /// Whether libvirt's status file shows it as paused. It still counts as running, since it can resume unnoticed.
     /// </summary>
@@ -82,6 +87,9 @@ public sealed record RunningGuest(string Name, Guid Uuid, int ProcessId, RunStat
 /// <param name="Detail">A sentence for operators, with the hypervisor's last output, if any.</param>
 public sealed record GuestExit(string Name, Guid Uuid, int ProcessId, GuestExitReason Reason, string Detail)
 {
+    /// <summary>The process in which the guest goes on, after a restore or a revert; null if it has ended.</summary>
+    internal int? Successor { get; init; }
+
     /// <summary>The resource, if the name contains its id.</summary>
     public ResourceId? Id => ResourceId.TryParse(Name.Replace('-', ':'), out var id) ? id : null;
 }

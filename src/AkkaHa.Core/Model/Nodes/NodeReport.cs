@@ -81,6 +81,9 @@ public sealed record GuestReport(ResourceId Id, Guid Uuid, GuestState State, Tok
     /// <summary>Its pause reason, if any. A paused guest writes nothing.</summary>
     public Standstill Standstill { get; init; }
 
+    /// <summary>What its platform is doing with it there; for a guest without a copy, as of the last search.</summary>
+    internal GuestOperation? Operation { get; init; }
+
     /// <summary>Whether it is paused, or has already migrated to another node.</summary>
     public bool IsStill => Standstill != Standstill.None;
 

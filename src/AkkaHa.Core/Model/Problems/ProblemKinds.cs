@@ -161,6 +161,10 @@ internal static class ProblemKinds
         "guest-paused", Critical, ProblemScope.Guest, "A person, a tool or a stalled migration keeps it paused.")
     { IsDebounced = true });
 
+    public static ProblemKind GuestSaved { get; } = Add(new(
+        "guest-saved", Critical, ProblemScope.Guest, "Its memory was saved to a file, and it waits for its restore.")
+    { IsDebounced = true });
+
     public static ProblemKind GuestExiting { get; } = Add(new(
         "guest-exiting", Critical, ProblemScope.Guest, "It no longer runs, and restarts once its process is gone."));
 

@@ -61,7 +61,10 @@ internal static class AuditTransitions
         (note.IsPermit || (guest.IsHeldByOwner && !guest.MayRun.Contains(note.Session.Boot)))
         && guest.Migration is null && state.IsOpen(note.Session)
             ? GuardedHosts.Withdraw(state, note.Session.Node, guest)
-                .With(guest.Evidence.Asked([note.Session.Boot], entry.Index))
+                .With(guest.Evidence.Asked([note.Session.Boot], entry.Index) with
+                {
+                    HasStartPermit = guest.HasStartPermit || note.AwaitsRun,
+                })
             : NoChange(state, note.Id, "its copy on", note.Session));
 
     public static Applied Apply(ClusterState state, NoteDeparture note) => Change(state, note.Id, guest =>

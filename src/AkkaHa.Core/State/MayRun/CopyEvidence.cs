@@ -156,6 +156,7 @@ internal readonly struct CopyEvidence(ResourceRecord guest)
     {
         Owner = guest.Owner?.Boot == boot ? null : guest.Owner,
         StartedAs = MayStartOn(boot) ? null : guest.StartedAs,
+        HasStartPermit = guest.HasStartPermit && !MayStartOn(boot),
     };
 
     /// <summary>No node is known to run it, so the possible targets of a manual migration are asked.</summary>

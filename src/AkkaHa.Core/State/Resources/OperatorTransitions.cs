@@ -142,6 +142,7 @@ internal static class OperatorTransitions
             AwaySince = requested == RequestedState.Started ? resource.AwaySince : null,
             UnhealthySince = requested == RequestedState.Started ? resource.UnhealthySince : null,
             StopWithin = stopWithin,
+            HasStartPermit = false,
             ChangedIndex = entry.Index,
             RequestEnd = until is { } end ? new RequestEnd(end, afterwards) : null,
         };

@@ -161,6 +161,9 @@ public sealed record NoteCopy(ResourceId Id, Session Session) : LogCommand
 {
     /// <summary>Whether the node's start guard has asked before the copy exists. The guest may have no owner.</summary>
     public bool IsPermit { get; init; }
+
+    /// <summary>Sets <see cref="ResourceRecord.HasStartPermit"/>.</summary>
+    internal bool AwaitsRun { get; init; }
 }
 
 /// <summary>

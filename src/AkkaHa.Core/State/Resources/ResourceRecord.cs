@@ -120,6 +120,12 @@ public sealed record ResourceRecord(ResourceDefinition Definition, RequestedStat
     public bool IsNewlyWanted { get; init; }
 
     /// <summary>
+    /// Whether it is requested stopped, and a start with the platform's tools was permitted since. It is requested
+    /// started once that copy has run. A backup tool destroys its paused copy before that.
+    /// </summary>
+    internal bool HasStartPermit { get; init; }
+
+    /// <summary>
     /// The boots for which time and a clean leave are no proof for this guest: an unmanaged process wrote one of its
     /// disks there, or the node went silent before answering for a guest that <see cref="IsNewlyWanted"/>. Each must
     /// answer or be proven off before a start. Empty once it runs.

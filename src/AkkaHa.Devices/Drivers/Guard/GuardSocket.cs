@@ -13,6 +13,9 @@ internal sealed class GuardSocket : IDisposable
     /// <summary>Asks for a permit to receive the guest whose id follows.</summary>
     public const string Migrate = "migrate";
 
+    /// <summary>Asks for a permit to restore the saved memory of the guest whose id follows.</summary>
+    public const string Restore = "restore";
+
     /// <summary>Asks whether a backup may spawn a paused process of the guest whose id follows.</summary>
     public const string Backup = "backup";
 

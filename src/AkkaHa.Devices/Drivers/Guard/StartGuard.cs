@@ -16,6 +16,9 @@ internal sealed record StartAttempt(string Name, Guid Uuid, IReadOnlyList<string
 {
     /// <summary>Whether a backup spawns it paused, which does not change its requested state.</summary>
     public bool IsBackup { get; init; }
+
+    /// <summary>Whether it loads saved memory.</summary>
+    public bool IsRestore { get; init; }
 }
 
 /// <summary>The platform-independent part of a hook. It never calls the hypervisor.</summary>
@@ -31,7 +34,13 @@ internal static class StartGuard
         // Recorded before asking: every scan that follows the permit, or the end of the lease, must see this start.
         var pending = new PendingStarts(files.RunDirectory);
         pending.Add(attempt.Name, guest, attempt.Starter);
-        var kind = attempt.IsBackup ? GuardSocket.Backup : attempt.IsMigration ? GuardSocket.Migrate : GuardSocket.Start;
+        var kind = attempt switch
+        {
+            { IsBackup: true } => GuardSocket.Backup,
+            { IsMigration: true } => GuardSocket.Migrate,
+            { IsRestore: true } => GuardSocket.Restore,
+            _ => GuardSocket.Start,
+        };
         var request = $"{kind} {guest.Id}";
         if (await GuardSocket.AskAsync(files.Socket, request).ConfigureAwait(false) is not { } reason)
             return null;

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers;
+using AkkaHa.Devices.Drivers.Guard;
 using AkkaHa.Devices.Drivers.Hosting;
 using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Drivers.Migration;
@@ -16,7 +17,7 @@ namespace AkkaHa.Devices.Hypervisors;
 /// <inheritdoc cref="IVmHost" />
 public sealed class VmHost
     : IVmHost, IMigrationHost, IDirectHandOver, IGuestHost, IGuestSearch, ICopyFinder, IGuestFinder, IGuestRepair,
-        IDiskErrorRecovery, IAsyncDisposable
+        IDiskErrorRecovery, IOperationEvents, IAsyncDisposable
 {
     private readonly IHypervisor _hypervisor;
     private readonly Departures _outgoing;
@@ -86,6 +87,16 @@ public sealed class VmHost
 
     /// <summary>Whether the driver is creating the guest on the cluster's order right now.</summary>
     public bool IsSpawning(ResourceId id) => _starter.IsSpawning(id);
+
+    /// <inheritdoc cref="IRestoreCheck.HasCurrentMemoryAsync" />
+    internal Task<bool> HasCurrentMemoryAsync(ResourceId id) =>
+        DriverSet.Find<IRestoreCheck>(_hypervisor)?.HasCurrentMemoryAsync(id) ?? Task.FromResult(false);
+
+    /// <inheritdoc cref="IRestoreCheck.IsReverting" />
+    internal bool IsReverting(ResourceId id) => DriverSet.Find<IRestoreCheck>(_hypervisor)?.IsReverting(id) == true;
+
+    IDisposable? IOperationEvents.WatchOperations(Action onChange) =>
+        DriverSet.Find<IOperationEvents>(_hypervisor)?.WatchOperations(onChange);
 
     /// <summary>Loads the guests that the previous daemon knew.</summary>
     public void Recall() => _catalog.Restore();

@@ -73,6 +73,17 @@ internal sealed partial class DomainLog : IDisposable
     /// <summary>Whether the guest migrated away; false if the log cannot be read.</summary>
     public bool ShowsMigration() => Reasons().Contains("migrated");
 
+    public bool ShowsSave() => Reasons().Contains("saved");
+
+    public bool ShowsRevert() => Reasons().Contains("from snapshot");
+
+    public bool ShowsFailedStart() => Reasons().Contains("failed");
+
+    /// <summary>Whether the log has all of this run, and libvirt has not begun a migration in it.</summary>
+    public bool RulesOutMigration() => _directories.Select(directory => Path.Combine(directory, _name)).Any(path =>
+        CanLogExit(path) && Tail(path) is { } tail
+        && !LastRun(tail).Contains(": initiating migration", StringComparison.Ordinal));
+
     /// <summary>Whether libvirt has logged the exit of this run, or there is no log to wait for.</summary>
     public bool IsComplete => !_existed || Reasons().Any();
 
@@ -96,12 +107,14 @@ internal sealed partial class DomainLog : IDisposable
     /// <summary>Whether libvirt has sent the signal that QEMU exited on; null if there was none.</summary>
     private static bool? IsSignalFromLibvirt(string tail)
     {
-        var run = tail[Math.Max(0, tail.LastIndexOf(": starting up ", StringComparison.Ordinal))..];
-        if (Signal().Match(run) is not { Success: true } signal)
+        if (Signal().Match(LastRun(tail)) is not { Success: true } signal)
             return null;
         return int.TryParse(signal.Groups["pid"].Value, CultureInfo.InvariantCulture, out var sender)
             && ProcessStat.Read(sender)?.Name is "libvirtd" or "virtqemud";
     }
+
+    private static string LastRun(string tail) =>
+        tail[Math.Max(0, tail.LastIndexOf(": starting up ", StringComparison.Ordinal))..];
 
     private static bool CanLogExit(string path)
     {
@@ -139,7 +152,7 @@ internal sealed partial class DomainLog : IDisposable
             ? cache
             : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".cache");
 
-    [GeneratedRegex(@"(?<at>[0-9-]{10} [0-9:.]{12})\+0000: (starting up |shutting down, reason=(?<reason>\w+))")]
+    [GeneratedRegex(@"(?<at>[0-9-]{10} [0-9:.]{12})\+0000: (starting up |shutting down, reason=(?<reason>from snapshot|\w+))")]
     private static partial Regex StartOrEnd();
 
     [GeneratedRegex(@"terminating on signal [0-9]+( from pid (?<pid>[0-9]+))?")]

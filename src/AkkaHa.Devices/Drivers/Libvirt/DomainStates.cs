@@ -2,6 +2,9 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Drivers.Libvirt;
 
+/// <summary>Why a domain is shut off. libvirt forgets that when it restarts.</summary>
+internal enum ShutOffReason { Unknown, Saved, Other }
+
 /// <summary>Parses the output of <c>virsh domstats --state</c>.</summary>
 internal static class DomainStates
 {
@@ -19,6 +22,18 @@ internal static class DomainStates
 
     /// <summary>The same without the domains that are shut off.</summary>
     public static Dictionary<string, RunState> OfActive(string output) => Read(output, skipsInactive: true);
+
+    /// <summary>The name of the one domain in the output, and why it is shut off; null if it is not.</summary>
+    public static (string Name, ShutOffReason Reason)? OfShutOff(string output) =>
+        output.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
+            is [var domain, ShutOff, var reason]
+            ? (domain[Domain.Length..].TrimEnd('\''), reason switch
+            {
+                Reason + "0" => ShutOffReason.Unknown,
+                Reason + "5" => ShutOffReason.Saved,
+                _ => ShutOffReason.Other,
+            })
+            : null;
 
     private static Dictionary<string, RunState> Read(string output, bool skipsInactive)
     {

@@ -37,6 +37,9 @@ internal sealed partial class DomainStatus : IDisposable
     /// <summary>Whether the domain is paused for a reason other than a failure of the guest itself.</summary>
     public bool IsPaused() => HasLine(Paused().IsMatch);
 
+    public bool IsPausedBySnapshot() =>
+        HasLine(line => line.StartsWith("<domstatus state='paused' reason='from snapshot'", StringComparison.Ordinal));
+
     public bool IsRunning() => HasLine(line => line.StartsWith("<domstatus state='running'", StringComparison.Ordinal));
 
     /// <summary>Whether QEMU has reported a shutdown, and libvirt has not finished its cleanup.</summary>

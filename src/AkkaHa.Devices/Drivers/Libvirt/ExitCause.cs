@@ -10,6 +10,12 @@ internal enum ExitCause
 
     Migration,
 
+    /// <summary>Its memory was saved to a file.</summary>
+    Save,
+
+    /// <summary>It is being reverted to a snapshot.</summary>
+    Revert,
+
     /// <summary>libvirt could not record the reason.</summary>
     Unrecorded,
 }

@@ -68,6 +68,8 @@ internal sealed class GuestLifecycle(
             return await existing.AlreadyStartedAsync(definition, StateAsync).ConfigureAwait(false);
         }
 
+        if (table.Held.Find(definition.Id) is { } held)
+            return new(StartVerdict.AlreadyRunning, $"{definition.Id} waits for {held.Operation.Text}.", held.Report());
         if (!isGenerated)
             return null;
         // A list of all domains would wait for each one that is in a slow hook.
@@ -121,8 +123,9 @@ internal sealed class GuestLifecycle(
         ResourceId id, TimeSpan timeout, CancellationToken cancellationToken = default)
     {
         TakeSession(id)?.Dispose();
+        await AwaitOperationAsync(id, timeout, cancellationToken).ConfigureAwait(false);
         if (table.Find(id) is not { } guest)
-            return new StopOutcome(StopVerdict.NotRunning, $"{id} is not active on this node.");
+            return WithoutProcess(id);
         // A guest that ignores the power button is killed after the timeout.
         Task Press(TimeSpan within) =>
             virsh.RunAsync(within, cancellationToken, "shutdown", guest.Domain, "--mode", "acpi");
@@ -146,7 +149,7 @@ internal sealed class GuestLifecycle(
         TakeSession(id)?.Dispose();
         return table.Find(id) is { } guest
             ? await KillAsync(guest, cancellationToken).ConfigureAwait(false)
-            : new StopOutcome(StopVerdict.NotRunning, $"{id} is not active on this node.");
+            : WithoutProcess(id);
     }
 
     public async Task<string?> ResetAsync(ResourceId id, CancellationToken cancellationToken = default) =>
@@ -165,6 +168,22 @@ internal sealed class GuestLifecycle(
             return null;
         var resumed = virsh.RunAsync(settings.Timeouts.Command, cancellationToken, "resume", guest.Domain);
         return (await resumed.ConfigureAwait(false)).Problem;
+    }
+
+    private StopOutcome WithoutProcess(ResourceId id) => table.Release(id)
+        ? new StopOutcome(StopVerdict.Stopped, $"{id} had no process.")
+        : new StopOutcome(StopVerdict.NotRunning, $"{id} is not active on this node.");
+
+    private async Task AwaitOperationAsync(ResourceId id, TimeSpan stopTimeout, CancellationToken cancellationToken)
+    {
+        var began = time.GetTimestamp();
+        while (time.GetElapsedTime(began) / OperationRule.StopDelayFactor < stopTimeout
+            && monitor.OperationOn(id) is { Rule.DelaysStop: true })
+        {
+            await Task.Delay(_killPoll, time, cancellationToken).ConfigureAwait(false);
+            await table.AwaitExitReportsAsync().ConfigureAwait(false);
+            table.EndAbandoned();
+        }
     }
 
     private VirshSession? TakeSession(ResourceId id) => _sessions.TryRemove(id, out var session) ? session : null;

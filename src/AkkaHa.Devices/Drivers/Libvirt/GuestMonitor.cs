@@ -1,6 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
+using AkkaHa.Devices.Drivers.Libvirt.Operations;
 using AkkaHa.Devices.Drivers.Qmp;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Libvirt;
@@ -11,14 +13,26 @@ namespace AkkaHa.Devices.Drivers.Libvirt;
 /// <summary>Determines the guests' states from libvirt, QEMU and libvirt's status files.</summary>
 internal sealed class GuestMonitor(
     LibvirtSettings settings, Virsh virsh, GuestTable table, MigrationMarks marks, UnansweredStarts starts,
-    LibvirtMigration migration)
+    LibvirtMigration migration, DomainOperations operations, SavedMemory saved)
 {
+    // Values of virDomainJobOperation.
+    private const int Save = 2;
+    private const int MigrationOut = 5;
+    private const int Snapshot = 6;
+    private const int Dump = 8;
+
     public async Task<IReadOnlyList<RunningGuest>> ListAsync(CancellationToken cancellationToken)
     {
         var guests = await PollAsync(cancellationToken).ConfigureAwait(false);
         await table.AwaitExitReportsAsync().ConfigureAwait(false);
-        return guests;
+        table.EndAbandoned();
+        var held = table.Held.All.Select(guest => guest.Report()).ToList();
+        return held.Count == 0 ? guests : [.. held.UnionBy(guests, guest => guest.Name)];
     }
+
+    /// <summary>What libvirt is doing with the guest right now; null if nothing.</summary>
+    public GuestOperation? OperationOn(ResourceId id) =>
+        table.Find(id) is { } guest ? operations.Read(guest.Domain) : table.Held.Find(id)?.Operation;
 
     public async Task<AgentAnswer> PingAgentAsync(
         ResourceId id, TimeSpan timeout, CancellationToken cancellationToken = default)
@@ -38,6 +52,9 @@ internal sealed class GuestMonitor(
     public RunState MarkRunning(LibvirtGuest guest)
     {
         marks.ForgetArrival(guest.Name);
+        // A poll may answer after the guest was saved.
+        if (!guest.Process.HasExited)
+            saved.Forget(guest.Uuid);
         (guest.PauseReason, guest.WasSeenRunning) = (Standstill.None, true);
         return RunState.Running;
     }
@@ -85,10 +102,13 @@ internal sealed class GuestMonitor(
 
         async Task<RunningGuest> ReportAsync(LibvirtGuest guest)
         {
+            var job = operations.Read(guest.Domain);
             var state = states.GetValueOrDefault(guest.Domain) switch
             {
                 // libvirt reports the last state that it knows, and a suspended process sends no updates.
                 _ when ProcessStat.IsStopped(guest.Process.Id) => RunState.Unknown,
+                // QEMU cannot be asked before the job has ended.
+                RunState.Paused or RunState.Incoming when job is { Kind: OperationKind.Snapshot } => PausedByJob(guest),
                 RunState.Paused or RunState.Stopped =>
                     await AskQemuAsync(guest, settings.Timeouts.Command, cancellationToken).ConfigureAwait(false),
                 RunState.Incoming when marks.IsSending(guest.Name) => RunState.Paused,
@@ -97,8 +117,36 @@ internal sealed class GuestMonitor(
                 RunState.Unknown => StateFromStatusFile(guest),
                 var other => other,
             };
-            return guest.Report(starts.Judge(guest, state));
+            return WithOperation(guest, guest.Report(starts.Judge(guest, state)), job);
         }
+    }
+
+    private static RunState PausedByJob(LibvirtGuest guest)
+    {
+        if (guest.Operation is { Kind: OperationKind.PausedStart })
+            return RunState.Prelaunch;
+        guest.PauseReason = guest.PauseReason == Standstill.Leaving ? Standstill.Leaving : Standstill.PlatformTask;
+        return RunState.Paused;
+    }
+
+    private static RunningGuest WithOperation(LibvirtGuest guest, RunningGuest report, GuestOperation? job)
+    {
+        var described = report switch
+        {
+            // Only AkkaHa's own starts have a token.
+            { State: RunState.Prelaunch, Token: null } => report with
+            {
+                Standstill = Standstill.PlatformTask,
+                Operation = new(OperationKind.PausedStart, job?.Text ?? "a tool that has started it paused"),
+            },
+            { State: RunState.Incoming } when guest is { Predecessor: { } held, WasSeenRunning: false } =>
+                report with { State = RunState.Paused, Standstill = Standstill.PlatformTask, Operation = held.Operation },
+            { State: RunState.Paused } when guest.HasWrittenMemory =>
+                report with { Operation = job ?? DomainOperations.PausedAfterSnapshot },
+            _ => report with { Operation = job },
+        };
+        guest.Operation = described.Operation;
+        return described;
     }
 
     public async Task<bool> IsPausedByDiskErrorAsync(LibvirtGuest guest, CancellationToken cancellationToken) =>
@@ -129,11 +177,14 @@ internal sealed class GuestMonitor(
             var (state, pauseReason) = QemuStatus.Of(answer.Problem is null
                 ? (string?)JsonNode.Parse(answer.Output)?["return"]?["status"]
                 : null);
-            // For a guest that was paused before its migration, libvirt keeps the earlier reason. The guest counts as a
-            // migration source until it runs again, whatever is done to it.
+            var hasSentMemory = pauseReason == Standstill.MovedAway && !marks.IsSending(guest.Name);
+            // The guest counts as a migration source until it runs again, whatever is done to it.
             if (guest.PauseReason == Standstill.Leaving
-                || (pauseReason == Standstill.MovedAway && !marks.IsSending(guest.Name)))
+                || (hasSentMemory && await MayHaveMigratedAsync(guest, timeout).ConfigureAwait(false)))
                 (state, pauseReason) = (RunState.Paused, Standstill.Leaving);
+            else if (hasSentMemory || (state == RunState.Prelaunch && HasRun(guest)))
+                (state, pauseReason) = (RunState.Paused, Standstill.Paused);
+            guest.HasWrittenMemory = hasSentMemory && pauseReason == Standstill.Paused;
             guest.PauseReason = pauseReason;
             return state == RunState.Paused && marks.IsArrival(guest) ? RunState.Arrived : state;
         }
@@ -141,6 +192,32 @@ internal sealed class GuestMonitor(
         {
             return RunState.Unknown;
         }
+    }
+
+    // QEMU also reports a paused guest as never started after a reset or a revert.
+    private static bool HasRun(LibvirtGuest guest)
+    {
+        using var status = new DomainStatus(guest.Process.Id, guest.Domain);
+        return guest.WasSeenRunning || guest.Predecessor is not null || status.IsPausedBySnapshot();
+    }
+
+    /// <summary>
+    /// QEMU writes a snapshot's memory by migrating to a file, and libvirt keeps the pause reason of a guest that was
+    /// paused before. Only its jobs and its log tell the two apart. Without them, the guest may run elsewhere.
+    /// </summary>
+    private async Task<bool> MayHaveMigratedAsync(LibvirtGuest guest, TimeSpan timeout)
+    {
+        if (operations.IsMigratingAway(guest.Domain))
+            return true;
+        string[] lastJob = ["domjobinfo", guest.Domain, "--completed", "--keep-completed", "--rawstats"];
+        var job = await virsh.RunAsync(timeout, CancellationToken.None, lastJob).ConfigureAwait(false);
+        using var log = new DomainLog(guest.Process.Id, guest.Domain, settings.Uri);
+        return LibvirtMigration.Number(job.Output, "operation") switch
+        {
+            MigrationOut => true,
+            Save or Snapshot or Dump => false,
+            _ => !log.RulesOutMigration(),
+        };
     }
 
     /// <summary>
@@ -169,6 +246,10 @@ internal sealed class GuestMonitor(
             var state = await AskQemuAsync(guest, settings.Timeouts.Command, cancellationToken).ConfigureAwait(false);
             isSource = guest.PauseReason == Standstill.Leaving
                 || (state, guest.PauseReason) is (RunState.Paused, Standstill.Unsaid);
+            // libvirt gives the same reason after a restore that leaves the guest paused.
+            var isRestored = guest.Predecessor is not null || saved.IsCurrent(guest.Uuid);
+            if (!isSource && state == RunState.Paused && isRestored)
+                return RunState.Paused;
         }
 
         guest.PauseReason = isSource ? Standstill.Leaving : guest.PauseReason;

@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
+using AkkaHa.Devices.Drivers.Libvirt.Operations;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Libvirt;
 using AkkaHa.Devices.Linux.Processes;
@@ -12,7 +14,7 @@ namespace AkkaHa.Devices.Drivers.Libvirt;
 /// <summary>Tracks the QEMU processes of managed guests, and reports why each one exits.</summary>
 internal sealed class GuestTable(
     LibvirtSettings settings, Virsh virsh, LibvirtFiles files, MigrationMarks marks, DomainStore store,
-    TimeProvider time) : IDisposable
+    SavedMemory saved, TimeProvider time) : IDisposable
 {
     private static readonly TimeSpan _poll = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan _logPoll = TimeSpan.FromMilliseconds(10);
@@ -24,12 +26,19 @@ internal sealed class GuestTable(
 
     private readonly ConcurrentDictionary<string, LibvirtGuest> _guests = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<LibvirtGuest, bool> _unreported = new();
+    private readonly Lock _holding = new();
     private volatile IReadOnlyDictionary<Guid, string>? _resources;
     private LifecycleEvents? _events;
+    private HeldGuests? _held;
+
+    /// <summary>Raised when an operation begins to hold a guest, or libvirt reports its progress.</summary>
+    public event Action? OperationChanged;
 
     public IReadOnlyDictionary<string, LibvirtGuest> Guests => _guests;
 
     public ExitWatchers Watchers { get; } = new();
+
+    public HeldGuests Held => LazyInitializer.EnsureInitialized(ref _held, () => new HeldGuests(files, Watchers, time));
 
     private LifecycleEvents Events =>
         LazyInitializer.EnsureInitialized(ref _events, () => new LifecycleEvents(settings.Uri, OnEvent, time));
@@ -71,6 +80,67 @@ internal sealed class GuestTable(
         return guest is { Process.HasExited: false } ? guest : null;
     }
 
+    /// <inheritdoc cref="Guard.IRestoreCheck.HasCurrentMemoryAsync" />
+    public async Task<bool> HasCurrentMemoryAsync(ResourceId id)
+    {
+        // A script may restore the guest before its save is reported.
+        await AwaitExitReportsAsync().ConfigureAwait(false);
+        return Held.Find(id) is { Operation.Kind: OperationKind.Saved }
+            || saved.Guests.Any(uuid => _resources?.GetValueOrDefault(uuid) == VmDefinition.NameOf(id));
+    }
+
+    /// <summary>
+    /// Holds a guest that was saved before this daemon started. The caller must know that the log still places it on
+    /// this boot, since only that rules out a run elsewhere.
+    /// </summary>
+    public async Task<RunningGuest?> FindSavedAsync(VmDefinition guest, CancellationToken cancellationToken)
+    {
+        // It may be placed here again after a run on another node.
+        if (guest.Driver is { IsFollowed: true } driver && driver.Source != settings.Node)
+            return null;
+        string[] query = ["domstats", "--state", $"{guest.Uuid}"];
+        var stats = await virsh.RunAsync(settings.Timeouts.Command, cancellationToken, query).ConfigureAwait(false);
+        var (domain, reason) = DomainStates.OfShutOff(stats.Output) ?? (guest.GuestName, ShutOffReason.Unknown);
+        var isSaved = reason == ShutOffReason.Saved
+            || (reason == ShutOffReason.Unknown && (saved.IsCurrent(guest.Uuid) || Held.HasManagedSave(domain) == true));
+        if (isSaved && Find(guest.Id) is null && Held.Find(guest.Id) is null)
+        {
+            saved.Note(guest.Uuid, guest.Driver is { IsFollowed: true });
+            Hold(Held.Saved(guest.GuestName, guest.Uuid, domain, HeldGuest.UnknownProcess));
+        }
+
+        return Held.Find(guest.Id)?.Report();
+    }
+
+    /// <summary>Lets go of a guest without a process. Its saved memory stays valid until it runs again.</summary>
+    /// <returns>Whether an operation held it.</returns>
+    public bool Release(ResourceId id)
+    {
+        lock (_holding)
+        {
+            foreach (var guest in _unreported.Keys.Where(guest => guest.Name == VmDefinition.NameOf(id)))
+                guest.IsReleased = true;
+            if (Held.Find(id) is not { } held)
+                return false;
+            // Nothing would show that a generated domain has run elsewhere since.
+            if (!store.IsManaged(held.Uuid))
+                saved.Forget(held.Uuid);
+            return Held.End(held, GuestExitReason.Stopped, "this node has let it go");
+        }
+    }
+
+    /// <summary>Reports the exit of each held guest that no process will follow.</summary>
+    public void EndAbandoned()
+    {
+        foreach (var held in Held.All)
+        {
+            if ((store.IsReleased(held.Uuid) ? "it was removed from HA" : held.Abandoned()) is not { } why)
+                continue;
+            Discover();
+            Held.End(held, GuestExitReason.Crashed, why);
+        }
+    }
+
     /// <summary>Starts tracking the guests that are new on this host.</summary>
     /// <returns>Those that another node started, which are not tracked yet. They may have been migrated here.</returns>
     public List<LibvirtProcess> Discover()
@@ -95,9 +165,14 @@ internal sealed class GuestTable(
         }
 
         marks.MigratedAway.TryRemove(found.Name, out _);
-        if (!_guests.TryAdd(found.Name, guest))
-            return;
-        _unreported[guest] = true;
+        lock (_holding)
+        {
+            if (!_guests.TryAdd(found.Name, guest))
+                return;
+            _unreported[guest] = true;
+            Held.HandTo(guest);
+        }
+
         Listen();
         store.NoteShutdown(guest.Uuid, hasShutDown: false);
         _ = ReportExitAsync(guest, found);
@@ -147,24 +222,79 @@ internal sealed class GuestTable(
             { KillSent: true } => (GuestExitReason.Killed, "this node killed it"),
             { StopAsked: true } => (GuestExitReason.Stopped, "it was asked to shut down"),
             _ when cause == ExitCause.Shutdown => (GuestExitReason.GuestShutdown, "the guest shut down"),
+            _ when cause == ExitCause.Save => (GuestExitReason.Stopped, "its memory was saved"),
             _ when cause == ExitCause.Unrecorded => (GuestExitReason.MigratedAway, DomainLog.MissingReasonText),
             _ => (GuestExitReason.Crashed, "it crashed or was killed; see libvirt's log of the domain"),
         };
         marks.ForgetSending(guest.Name);
         store.NoteShutdown(guest.Uuid, reason == GuestExitReason.GuestShutdown);
-        Watchers.Notify(new GuestExit(guest.Name, guest.Uuid, guest.Process.Id, reason,
-            $"The process {guest.Process.Id} of {guest.Name} {exit}: {why}."));
+        // A restore that has failed can be repeated.
+        var isSaved = cause == ExitCause.Save
+            || (guest.Predecessor?.Operation.Kind == OperationKind.Saved && !guest.WasSeenRunning && log.ShowsFailedStart());
+        if (isSaved)
+            saved.Note(guest.Uuid, store.IsManaged(guest.Uuid));
+        else if (!log.ShowsFailedStart())
+            saved.Forget(guest.Uuid);
+        var held = isSaved ? Held.Saved(guest.Name, guest.Uuid, guest.Domain, guest.Process.Id)
+            : cause == ExitCause.Revert ? Held.Reverting(guest)
+            : null;
+        if (held is null || reason == GuestExitReason.MigratedAway || !TryHold(guest, held))
+        {
+            Watchers.Notify(new GuestExit(guest.Name, guest.Uuid, guest.Process.Id, reason,
+                $"The process {guest.Process.Id} of {guest.Name} {exit}: {why}."));
+        }
+
         guest.ExitReported.TrySetResult(reason);
         _unreported.TryRemove(guest, out _);
+    }
+
+    private bool TryHold(LibvirtGuest guest, HeldGuest held)
+    {
+        lock (_holding)
+        {
+            // A held guest counts as one that has run.
+            var mayGoOn = guest is
+            { IsReleased: false, KillSent: false, StopAsked: false, Operation: not { Kind: OperationKind.PausedStart } };
+            if (mayGoOn)
+                Hold(held);
+            return mayGoOn;
+        }
+    }
+
+    private void Hold(HeldGuest held)
+    {
+        lock (_holding)
+        {
+            Held.Add(held);
+            if (_guests.TryGetValue(held.Name, out var successor))
+                Held.HandTo(successor);
+        }
+
+        Listen();
+        OperationChanged?.Invoke();
     }
 
     private void OnEvent(LifecycleEvent lifecycleEvent)
     {
         // Finds the process before the migration's downtime, and kills a refused guest before the copy completes.
-        if (lifecycleEvent is { Kind: "Started", Detail: "Migrated" })
+        // A restored guest must be tracked before it can exit again, or it would still count as saved.
+        var mayBeRestored = Held.All.Count > 0 || saved.Guests.Any();
+        if (lifecycleEvent.Kind == "Started" && (lifecycleEvent.Detail == "Migrated" || mayBeRestored))
             Discover();
         foreach (var guest in _unreported.Keys.Where(guest => guest.Domain == lifecycleEvent.Domain))
+        {
             guest.OnEvent(lifecycleEvent);
+            if (guest is { Operation: not null } or { Predecessor: not null, WasSeenRunning: false })
+                OperationChanged?.Invoke();
+        }
+
+        // Its next process has run and ended before it could be tracked.
+        if (lifecycleEvent is { Kind: "Stopped", Detail: "Destroyed" or "Shutdown" or "Crashed" }
+            && Held.All.FirstOrDefault(guest => guest.Domain == lifecycleEvent.Domain) is { } held)
+        {
+            saved.Forget(held.Uuid);
+            Held.End(held, GuestExitReason.Crashed, "it was restored, and has exited since");
+        }
     }
 
     /// <summary>
@@ -183,6 +313,8 @@ internal sealed class GuestTable(
         var isUnrecorded = isUnexpected && log.MayLackReason
             && await AwaitInactiveAsync(guest, CancellationToken.None).ConfigureAwait(false) && log.MayLackReason;
         return log.ShowsMigration() ? ExitCause.Migration
+            : log.ShowsSave() ? ExitCause.Save
+            : log.ShowsRevert() ? ExitCause.Revert
             : log.ShowsShutdown() ? ExitCause.Shutdown
             : isUnrecorded ? ExitCause.Unrecorded
             : ExitCause.Failure;

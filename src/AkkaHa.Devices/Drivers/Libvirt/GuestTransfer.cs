@@ -11,7 +11,7 @@ namespace AkkaHa.Devices.Drivers.Libvirt;
 /// switch-over.
 /// </summary>
 internal sealed class GuestTransfer(
-    LibvirtSettings settings, GuestTable table, GuestLifecycle lifecycle, MigrationMarks marks,
+    LibvirtSettings settings, GuestTable table, GuestMonitor monitor, GuestLifecycle lifecycle, MigrationMarks marks,
     LibvirtMigration migration, DomainStore store, TimeProvider time)
 {
     public async Task<IncomingOutcome> PrepareIncomingAsync(
@@ -51,6 +51,12 @@ internal sealed class GuestTransfer(
         ResourceId id, string address, MigrationLimits limits, Action<MigrationProgress> onProgress,
         CancellationToken cancellationToken = default)
     {
+        if (monitor.OperationOn(id) is { Rule.DelaysMove: true } operation)
+        {
+            return new MigrationOutcome(
+                MigrationStage.Failed, $"{id} was not migrated: it must wait for {operation.Text}. It stays here.");
+        }
+
         if (table.Find(id) is not { } guest)
             return new MigrationOutcome(MigrationStage.Unknown, $"{id} is not active on this node.");
         if (LibvirtDestination.Parse(address) is not { } target)
@@ -113,7 +119,7 @@ internal sealed class GuestTransfer(
         var name = VmDefinition.NameOf(id);
         return Task.FromResult(
             marks.MigratedAway.ContainsKey(name) ? new MigrationOutcome(MigrationStage.Completed, $"{id} was handed over.")
-            : table.Find(id) is null
+            : table.Find(id) is null && table.Held.Find(id) is null
                 ? new MigrationOutcome(MigrationStage.Unknown, $"{id} is not active on this node.")
             : marks.IsSending(name) ? new MigrationOutcome(MigrationStage.Copying, $"{id} is being copied.")
             : new MigrationOutcome(MigrationStage.None, $"{id} is not being migrated."));

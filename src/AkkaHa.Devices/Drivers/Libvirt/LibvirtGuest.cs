@@ -1,5 +1,7 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
+using AkkaHa.Devices.Drivers.Libvirt.Operations;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Drivers.Libvirt;
@@ -27,6 +29,18 @@ internal sealed class LibvirtGuest(string name, string domain, Guid uuid, Watche
     /// <summary>Whether it was killed because it had never run.</summary>
     public bool IsLeftOver { get; set; }
 
+    /// <summary>The operation in its last report.</summary>
+    public GuestOperation? Operation { get; set; }
+
+    /// <summary>Whether it is still paused after its memory was written to a file.</summary>
+    public bool HasWrittenMemory { get; set; }
+
+    /// <summary>The saved or reverted guest that goes on in this process, if any.</summary>
+    public HeldGuest? Predecessor { get; set; }
+
+    /// <summary>Whether this node has reported it gone after its exit, so that no operation may hold it.</summary>
+    public bool IsReleased { get; set; }
+
     /// <summary>The migration that this daemon started. The result is whether the guest migrated away.</summary>
     public Task<bool> OutgoingMigration { get; set; } = Task.FromResult(false);
 
@@ -47,6 +61,8 @@ internal sealed class LibvirtGuest(string name, string domain, Guid uuid, Watche
         _stopped.TrySetResult(lifecycleEvent.Detail switch
         {
             "Migrated" => ExitCause.Migration,
+            "Saved" => ExitCause.Save,
+            "Snapshot" => ExitCause.Revert,
             // libvirt also reports anyone else's SIGTERM as a shutdown.
             "Shutdown" when _shutdown != "Finished after host request" => ExitCause.Shutdown,
             _ => ExitCause.Failure,

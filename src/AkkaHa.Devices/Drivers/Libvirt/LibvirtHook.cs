@@ -20,6 +20,7 @@ internal sealed partial class LibvirtHook(
 
     internal const string ProbeDomain = "akkaha-guard-probe";
     internal const string IncomingSuffix = ".incoming";
+    internal const string RestoringSuffix = ".restoring";
 
     private const UnixFileMode Executable = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
@@ -91,11 +92,13 @@ internal sealed partial class LibvirtHook(
         umask 077
         # AppArmor lets libvirtd run only some programs, but the shell is one of them and runs unconfined.
         run() { /bin/sh -c 'exec "$@"' sh "$@"; }
+        note() { [ -s "$list" ] && { [ -d "$pending" ] || run mkdir -p "$pending"; } && printf '' >"$pending/$1"; }
         case "$2" in
-        migrate)
-            [ -s "$list" ] && { [ -d "$pending" ] || run mkdir -p "$pending"; } && printf '' >"$pending/$1{{IncomingSuffix}}" ;;
+        migrate) note "$1{{IncomingSuffix}}" ;;
+        restore) note "$1{{RestoringSuffix}}" ;;
         started | release)
-            for mark in "$pending/$1{{PendingStarts.Suffix}}" "$pending/$1{{IncomingSuffix}}"; do
+            for mark in "$pending/$1{{PendingStarts.Suffix}}" "$pending/$1{{IncomingSuffix}}" \
+                "$pending/$1{{RestoringSuffix}}"; do
                 [ ! -e "$mark" ] || run rm -f "$mark" || printf '' >"$mark"
             done ;;
         prepare)

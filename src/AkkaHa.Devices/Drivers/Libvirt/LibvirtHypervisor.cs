@@ -1,11 +1,14 @@
 using System.Xml.Linq;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Drills;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Drivers;
+using AkkaHa.Devices.Drivers.Guard;
 using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Drivers.Libvirt;
 using AkkaHa.Devices.Drivers.Libvirt.Copies;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
+using AkkaHa.Devices.Drivers.Libvirt.Operations;
 using AkkaHa.Devices.Drivers.Migration;
 using AkkaHa.Devices.Drivers.Qemu;
 using AkkaHa.Devices.Drivers.Rehearsals;
@@ -21,7 +24,7 @@ namespace AkkaHa.Devices.Hypervisors.Libvirt;
 /// </summary>
 public sealed class LibvirtHypervisor
     : IHypervisor, IGuestControl, ILiveMigration, ILiveMoveCheck, IGuestFinder, ICopyFinder, IDiskErrorRecovery,
-        IDriverReports, IRehearsalDriver
+        IDriverReports, IRehearsalDriver, IGuestSearch, IOperationEvents, IRestoreCheck
 {
     private readonly LibvirtSettings _settings;
     private readonly Virsh _virsh;
@@ -35,6 +38,7 @@ public sealed class LibvirtHypervisor
     private readonly LibvirtHealth _health;
     private readonly DomainClient _client;
     private readonly LibvirtRehearsals _rehearsals;
+    private readonly Func<Action, OperationWatch> _newWatch;
 
     /// <summary>Creates the driver. It finds the guests of an earlier daemon in the process table.</summary>
     public LibvirtHypervisor(LibvirtSettings settings, IToolRunner tools, TimeProvider time)
@@ -44,15 +48,18 @@ public sealed class LibvirtHypervisor
         _virsh = new Virsh(settings.Uri, tools, _health);
         var client = _client = new DomainClient(_virsh, settings.Timeouts.Spawn);
         var files = new LibvirtFiles(settings);
-        var store = new DomainStore(settings, client, files, time);
+        var saved = new SavedMemory(settings);
+        var operations = new DomainOperations(files);
+        var store = new DomainStore(settings, client, files, saved, time);
         var marks = new MigrationMarks(settings.RunDirectory);
         var starts = new UnansweredStarts(marks);
         var migration = new LibvirtMigration(settings, _virsh, files, time);
         var disks = new DeviceThread("libvirt-check");
-        _table = new GuestTable(settings, _virsh, files, marks, store, time);
-        _monitor = new GuestMonitor(settings, _virsh, _table, marks, starts, migration);
+        _table = new GuestTable(settings, _virsh, files, marks, store, saved, time);
+        _monitor = new GuestMonitor(settings, _virsh, _table, marks, starts, migration, operations, saved);
+        _newWatch = onChange => new OperationWatch(_table, operations, onChange, time);
         _lifecycle = new GuestLifecycle(settings, _virsh, _table, _monitor, marks, starts, store, time);
-        _transfer = new GuestTransfer(settings, _table, _lifecycle, marks, migration, store, time);
+        _transfer = new GuestTransfer(settings, _table, _monitor, _lifecycle, marks, migration, store, time);
         _finder = new DomainFinder(client, files, new DomainSummary(settings.Node, client, files), store);
         _autostart = new AutostartGuard(_virsh, store.IsReleased, settings.Timeouts.Command, time);
         _newCheck = () => new HostCheck(client, files, disks, guest => _table.Guests.ContainsKey(guest.GuestName), time);
@@ -69,6 +76,8 @@ public sealed class LibvirtHypervisor
     public IDefinitionStore Definitions { get; }
 
     string? IDriverReports.Outage => _health.Outage;
+
+    bool IGuestSearch.HidesStrangers => false;
 
     internal string Uri => _settings.Uri;
 
@@ -111,6 +120,16 @@ public sealed class LibvirtHypervisor
 
     Task<LocalExport> IRehearsalDriver.ExportAsync(VmDefinition guest, Workspace workspace) =>
         _rehearsals.ExportAsync(guest, workspace);
+
+    Task<RunningGuest?> IGuestSearch.SearchAsync(
+        VmDefinition definition, bool isPlaced, CancellationToken cancellationToken) =>
+        isPlaced ? _table.FindSavedAsync(definition, cancellationToken) : Task.FromResult<RunningGuest?>(null);
+
+    IDisposable IOperationEvents.WatchOperations(Action onChange) => _newWatch(onChange);
+
+    Task<bool> IRestoreCheck.HasCurrentMemoryAsync(ResourceId id) => _table.HasCurrentMemoryAsync(id);
+
+    bool IRestoreCheck.IsReverting(ResourceId id) => _table.Held.Find(id) is { Operation.Kind: OperationKind.Task };
 
     Task<string?> IDiskErrorRecovery.RetryIoAsync(ResourceId id, CancellationToken cancellationToken) =>
         _lifecycle.RetryIoAsync(id, cancellationToken);

@@ -28,21 +28,27 @@ internal sealed class LibvirtPrepare(GuardFiles files, TimeProvider time, string
         var uuid = Guid.Parse(domain.Element("uuid")?.Value ?? "");
         var disks = domain.Elements("devices").Elements("disk").Where(disk => disk.Element("readonly") is null)
             .Elements("source").Select(NameOf).OfType<string>();
-        var attempt = new StartAttempt(name, uuid, [.. disks], libvirt, TakeIncomingMarker(name));
+        var attempt = new StartAttempt(name, uuid, [.. disks], libvirt, TakeIncomingMarker(name))
+        {
+            IsRestore = TakeMarker(name + LibvirtHook.RestoringSuffix) is not null,
+        };
         return await StartGuard.CheckAsync(files, attempt).ConfigureAwait(false);
     }
 
     // Only the preceding 'migrate' hook distinguishes a migration from a start. 'virsh migrate --offline' fires it too,
     // but then saves a definition instead of going on to 'prepare'.
-    private bool TakeIncomingMarker(string name)
+    private bool TakeIncomingMarker(string name) => TakeMarker(name + LibvirtHook.IncomingSuffix) is { } marked
+        && File.GetLastWriteTimeUtc(Path.Combine(configuration, "qemu", name + ".xml")) < marked;
+
+    /// <summary>When the preceding hook wrote the marker; null if there is no recent one.</summary>
+    private DateTime? TakeMarker(string file)
     {
-        var marker = Path.Combine(new PendingStarts(files.RunDirectory).DirectoryPath, name + LibvirtHook.IncomingSuffix);
+        var marker = Path.Combine(new PendingStarts(files.RunDirectory).DirectoryPath, file);
         if (!File.Exists(marker))
-            return false;
+            return null;
         var marked = File.GetLastWriteTimeUtc(marker);
         File.Delete(marker);
-        var defined = File.GetLastWriteTimeUtc(Path.Combine(configuration, "qemu", name + ".xml"));
-        return defined < marked && (time.GetUtcNow().UtcDateTime - marked).Duration() < MarkerLifetime;
+        return (time.GetUtcNow().UtcDateTime - marked).Duration() < MarkerLifetime ? marked : null;
     }
 
     private string? NameOf(XElement source)

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Qmp;
 using AkkaHa.Devices.Processes;
@@ -16,6 +17,9 @@ internal sealed class GuestWatcher(ResourceId id, ProxmoxCluster cluster, Action
     private static readonly TimeSpan GapBetweenTasks = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan RebootTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan FollowTimeout = TimeSpan.FromSeconds(5);
+
+    private static readonly GuestOperation _unnamedTask =
+        new(OperationKind.Task, "a reboot, backup, rollback or migration");
 
     private readonly ProxmoxProcesses _processes = new(cluster.Host);
     private readonly TaskCompletionSource _polled = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -64,6 +68,8 @@ internal sealed class GuestWatcher(ResourceId id, ProxmoxCluster cluster, Action
                 // A guest that is reported as running before its requested state is updated would be stopped.
                 State = IsExpected && !run.IsWaiting ? RunState.Arrived : IsNewlyStarted ? RunState.Prelaunch : state,
                 Standstill = pauseReason,
+                Operation = ProxmoxOperation.OfLocked(cluster, id)
+                    ?? (pauseReason == Standstill.PlatformTask ? _unnamedTask : null),
                 Uptime = run.Process?.Uptime() ?? TimeSpan.Zero,
             };
         }

@@ -130,7 +130,7 @@ internal sealed class ProxmoxHypervisor
         await _cluster.TryRecentAsync().IsCompletedWithinAsync(PollTimeout, _cluster.Time, cancellationToken)
             .ConfigureAwait(false);
         return ProxmoxOperation.Find(_cluster, guest.Id, _cluster.Last) is { } operation
-            ? new RunningGuest(operation.Text, Guid.Empty, 0, RunState.Running) { Standstill = Standstill.PlatformTask }
+            ? new RunningGuest(operation.Text, Guid.Empty, 0, RunState.Running) { Operation = operation }
             : null;
     }
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
@@ -8,9 +9,6 @@ namespace AkkaHa.Devices.Drivers.Proxmox;
 internal sealed class ProxmoxLifecycle(
     ProxmoxCluster cluster, ProxmoxReadiness readiness, ConfigMover mover, ProxmoxHook hook)
 {
-    /// <summary>A stop waits this many stop timeouts for a task. A hung task would block all later orders.</summary>
-    private const int TaskTimeoutFactor = 10;
-
     private static readonly TimeSpan KillTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan KillInterval = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan MonitorGrace = TimeSpan.FromSeconds(3);
@@ -68,8 +66,8 @@ internal sealed class ProxmoxLifecycle(
             return await KillAsync(guest).ConfigureAwait(false);
         guest.IsExpected = false;
         var orderedAt = cluster.Time.GetTimestamp();
-        bool HasTime() => cluster.Time.GetElapsedTime(orderedAt) / TaskTimeoutFactor < timeout;
-        await AwaitTasksAsync(guest, HasTime, cancellationToken).ConfigureAwait(false);
+        bool HasTime() => cluster.Time.GetElapsedTime(orderedAt) / OperationRule.StopDelayFactor < timeout;
+        await AwaitTasksAsync(guest, rule => rule.DelaysStop, HasTime, cancellationToken).ConfigureAwait(false);
         guest.ExpectExit(GuestExitReason.Stopped);
         var began = cluster.Time.GetTimestamp();
         if (guest.HasProcess)
@@ -108,13 +106,15 @@ internal sealed class ProxmoxLifecycle(
     }
 
     /// <summary>Lets a backup, clone, disk move, snapshot or reboot finish first.</summary>
-    public async Task AwaitTasksAsync(GuestWatcher guest, Func<bool> hasTime, CancellationToken cancellationToken)
+    public async Task AwaitTasksAsync(
+        GuestWatcher guest, Func<OperationRule, bool> delays, Func<bool> hasTime, CancellationToken cancellationToken)
     {
         while (hasTime())
         {
             var view = await cluster.TryReadAsync().ConfigureAwait(false);
             var isRestarting = !guest.HasProcess && guest.Describe() is not null;
-            if (!isRestarting && ProxmoxOperation.Find(cluster, guest.Id, view) is not { IsActive: true })
+            var isBusy = ProxmoxOperation.Find(cluster, guest.Id, view) is { } operation && delays(operation.Rule);
+            if (!isRestarting && !isBusy)
                 return;
             await Task.Delay(GuestWatcher.PollInterval, cluster.Time, cancellationToken).ConfigureAwait(false);
         }

@@ -27,7 +27,8 @@ internal sealed class ProxmoxMigration(ProxmoxCluster cluster, ProxmoxLifecycle 
         var (id, time) = (guest.Id, cluster.Time);
         var progressAt = time.GetTimestamp();
         _sent.TryRemove(id, out _);
-        await lifecycle.AwaitTasksAsync(guest, HasTime, CancellationToken.None).ConfigureAwait(false);
+        await lifecycle.AwaitTasksAsync(guest, rule => rule.DelaysMove, HasTime, CancellationToken.None)
+            .ConfigureAwait(false);
         if (!HasTime())
             return new(MigrationStage.Failed, $"The migration of {id} was cancelled or timed out before it began.");
 

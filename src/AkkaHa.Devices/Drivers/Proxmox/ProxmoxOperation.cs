@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage;
@@ -7,12 +8,10 @@ using AkkaHa.Devices.Storage;
 namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>
-/// A Proxmox operation on a guest on this node. No single indicator covers all operations: a clone sets no
+/// Finds the Proxmox operation on a guest on this node. No single indicator covers all of them: a clone sets no
 /// <c>lock:</c>, a mount has no task, and <c>pct fsck</c> has neither.
 /// </summary>
-/// <param name="Text">Its description, with the command that ends it if it does not end by itself.</param>
-/// <param name="IsActive">Whether a process is working on it. Otherwise it lasts until an operator ends it.</param>
-internal sealed record ProxmoxOperation(string Text, bool IsActive)
+internal static class ProxmoxOperation
 {
     private const int LockExclusive = 2;
     private const int LockNonBlocking = 4;
@@ -22,28 +21,35 @@ internal sealed record ProxmoxOperation(string Text, bool IsActive)
     private static readonly Lock _probing = new();
 
     /// <summary>What holds the guest on this node; null if nothing does.</summary>
-    public static ProxmoxOperation? Find(ProxmoxCluster cluster, ResourceId id, ProxmoxView? view)
+    public static GuestOperation? Find(ProxmoxCluster cluster, ResourceId id, ProxmoxView? view)
     {
         var (host, config) = (cluster.Host, view?.Local(id));
         var (tool, vmid) = (ProxmoxHost.ToolName(id), ProxmoxHost.Vmid(id));
         var held = config is { IsLocked: true } && !IsFromEarlierBoot(config, cluster.Time) ? config.Lock : null;
         if (ProxmoxTask.Of(host, id, view).Find(task => task.IsRunning) is { } running)
-            return new($"the Proxmox task {running.Type}{(held is null ? "" : $" (lock '{held}')")}", IsActive: true);
+            return Of(running, held);
         if (IsFileLocked(host.LockFile(id)))
-            return new($"the {tool} operation that holds {host.LockFile(id)}", IsActive: true);
+            return new(OperationKind.Task, $"the {tool} operation that holds {host.LockFile(id)}");
         if (held == "mounted")
-            return new($"the Proxmox lock 'mounted' (end it with: pct unmount {vmid})", IsActive: false);
+            return new(OperationKind.Lock, $"the Proxmox lock 'mounted' (end it with: pct unmount {vmid})");
         if (held is not null)
-            return new($"the Proxmox lock '{held}' (if nothing works on it: {tool} unlock {vmid})", IsActive: false);
+            return new(OperationKind.Lock, $"the Proxmox lock '{held}' (if nothing works on it: {tool} unlock {vmid})");
         return id.Kind == ResourceKind.Ct
             && Mounts.Parse(File.ReadLines("/proc/self/mountinfo")).Contains(host.Rootfs(id))
-            ? new($"the mount of its volumes (end it with: umount -R {host.Rootfs(id)})", IsActive: false)
+            ? new(OperationKind.Lock, $"the mount of its volumes (end it with: umount -R {host.Rootfs(id)})")
             : null;
     }
+
+    /// <summary>The task that has locked a guest with a process. It reads no file for an unlocked guest.</summary>
+    public static GuestOperation? OfLocked(ProxmoxCluster cluster, ResourceId id) =>
+        ProxmoxTask.Locking(cluster.Host, id, cluster.Last) is { } task ? Of(task, held: null) : null;
 
     /// <summary>Whether the guest is on this node and has a lock left over from an earlier boot.</summary>
     public static bool HasStaleLock(ProxmoxCluster cluster, ResourceId id, ProxmoxView view) =>
         view.Local(id) is { IsLocked: true } && Find(cluster, id, view) is null;
+
+    private static GuestOperation Of(ProxmoxTask task, string? held) =>
+        new(OperationKind.Task, $"the Proxmox task {task.Type}{(held is null ? "" : $" (lock '{held}')")}");
 
     private static bool IsFromEarlierBoot(ProxmoxConfig config, TimeProvider time) =>
         ProcessStat.Read(1) is { } init && config.WrittenAt < time.GetUtcNow() - init.Uptime();

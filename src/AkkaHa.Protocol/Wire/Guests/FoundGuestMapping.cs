@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Protocol.Lrm;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Protocol.Wire.Guests;
@@ -36,6 +37,11 @@ internal static class FoundGuestMapping
             {
                 Guest = w.Definition?.FromWire(),
             })),
+        Codec.Of<ReleaseRequest, ReleaseRequestPb>(
+            "lrm.release?", m => new ReleaseRequestPb { Id = m.Id.ToString() }, ReleaseRequestPb.Parser,
+            w => new ReleaseRequest(ResourceId.Parse(w.Id))),
+        Codec.Of<ReleaseReply, ReleaseReplyPb>(
+            "lrm.release", _ => new ReleaseReplyPb(), ReleaseReplyPb.Parser, _ => new ReleaseReply()),
         Codec.Of<ReadinessRequest, ReadinessRequestPb>(
             "op.readiness?", m => new ReadinessRequestPb { Guests = { m.Guests.Select(g => g.ToWire()) } },
             ReadinessRequestPb.Parser, w => new ReadinessRequest([.. w.Guests.Select(g => g.FromWire())])),

@@ -36,9 +36,15 @@ internal static class GuardMapping
             w => new GuardReply(w.Replaces ? [.. w.List.Select(ReadEntry)] : null, w.Settled)),
         Codec.Of<PermitRequest, PermitRequestPb>(
             "guard.permit?",
-            m => new PermitRequestPb { Boot = m.Boot.ToWire(), Id = m.Id.ToString(), Migration = m.IsMigration },
+            m => new PermitRequestPb
+            {
+                Boot = m.Boot.ToWire(),
+                Id = m.Id.ToString(),
+                Migration = m.IsMigration,
+                StaleMemory = m.HasStaleMemory,
+            },
             PermitRequestPb.Parser,
-            w => new PermitRequest(w.Boot.FromWire(), ResourceId.Parse(w.Id), w.Migration)),
+            w => new PermitRequest(w.Boot.FromWire(), ResourceId.Parse(w.Id), w.Migration) { HasStaleMemory = w.StaleMemory }),
     ];
 
     // Earlier versions stall on an unknown command, but skip an unknown field beside a no-op.

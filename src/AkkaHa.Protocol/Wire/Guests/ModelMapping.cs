@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Protocol.Wire.Nodes;
 using AkkaHa.Protocol.Wire.Operator;
 using Google.Protobuf;
@@ -225,6 +226,8 @@ internal static class ModelMapping
                 entry.SearchRound = guest.SearchRound;
             if (guest.DiskWriter is { } writer)
                 entry.DiskWriter = writer;
+            if (guest.Operation is { } operation)
+                entry.Operation = new GuestOperationPb { Kind = (int)operation.Kind, Text = operation.Text };
             wire.Guests.Add(entry);
         }
 
@@ -327,7 +330,15 @@ internal static class ModelMapping
         SearchRound = wire.HasSearchRound ? wire.SearchRound : -1,
         DiskWriter = wire.HasDiskWriter ? wire.DiskWriter : null,
         IsWriterPlatform = wire.WriterPlatform,
+        Operation = OperationOf(wire),
     };
+
+    // Earlier versions report an operation only as a disk writer, and later ones may add kinds.
+    private static GuestOperation? OperationOf(GuestReportPb wire) =>
+        wire.Operation is { Kind: var kind, Text: var text }
+            ? new(System.Enum.IsDefined((OperationKind)kind) ? (OperationKind)kind : OperationKind.Task, text)
+        : wire.WriterPlatform ? new(OperationKind.Task, wire.DiskWriter)
+        : null;
 
     private static bool HasKnownPauseReason(GuestReportPb wire) =>
         wire.Standstill > 0 && System.Enum.IsDefined((Standstill)wire.Standstill);

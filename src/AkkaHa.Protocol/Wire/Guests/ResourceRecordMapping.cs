@@ -35,6 +35,7 @@ internal static class ResourceRecordMapping
             MovedByHand = resource.IsMovedByHand,
             AwaitsEveryAnswer = resource.AwaitsEveryAnswer,
             NewlyWanted = resource.IsNewlyWanted,
+            StartPermit = resource.HasStartPermit,
             StartInDoubt = resource.IsStartInDoubt,
         };
         wire.MayRun.AddRange(resource.MayRun.Select(b => b.ToWire()));
@@ -114,6 +115,7 @@ internal static class ResourceRecordMapping
         IsMovedByHand = wire.MovedByHand,
         AwaitsEveryAnswer = wire.AwaitsEveryAnswer,
         IsNewlyWanted = wire.NewlyWanted,
+        HasStartPermit = wire.StartPermit,
         AwaitedHosts = [.. wire.AwaitedHosts.Select(b => b.FromWire())],
         IsStartInDoubt = wire.StartInDoubt,
         LostStorage = wire.HasLostStorage ? wire.LostStorage : null,

@@ -134,7 +134,13 @@ internal static class CommandMapping
         },
         NoteCopy c => new LogCommandPb
         {
-            NoteCopy = new NoteCopyPb { Id = c.Id.ToString(), Session = c.Session.ToWire(), Permit = c.IsPermit },
+            NoteCopy = new NoteCopyPb
+            {
+                Id = c.Id.ToString(),
+                Session = c.Session.ToWire(),
+                Permit = c.IsPermit,
+                AwaitsRun = c.AwaitsRun,
+            },
         },
         EnableExemptions => new LogCommandPb { EnableExemptions = new EnableExemptionsPb() },
         SetNfsClients c => new LogCommandPb { SetNfsClients = NfsMapping.Write(c) },
@@ -284,6 +290,7 @@ internal static class CommandMapping
             new NoteCopy(ResourceId.Parse(wire.NoteCopy.Id), wire.NoteCopy.Session.FromWire())
             {
                 IsPermit = wire.NoteCopy.Permit,
+                AwaitsRun = wire.NoteCopy.AwaitsRun,
             },
         LogCommandPb.CommandOneofCase.EnableExemptions => new EnableExemptions(),
         LogCommandPb.CommandOneofCase.SetNfsClients => NfsMapping.Read(wire.SetNfsClients),

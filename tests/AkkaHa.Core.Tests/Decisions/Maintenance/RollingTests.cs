@@ -1,5 +1,6 @@
 using AkkaHa.Core.Decisions.Maintenance;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
 using AkkaHa.Core.Tests.Decisions.Placement;
 
@@ -36,6 +37,20 @@ public sealed class RollingTests
         Advance(cluster, Request.Timeout);
         Assert.StartsWith("timed out", cluster.State.Rolling!.Problem, StringComparison.Ordinal);
         Assert.True(cluster.State.Nodes[Cluster.Node(2)].Maintenance);
+    }
+
+    [Fact]
+    public void It_waits_for_a_backup_and_names_it()
+    {
+        var cluster = BalancerTests.Crowded(3, 1);
+        cluster.Operate(1, node: 1, new(OperationKind.Backup, "a backup"));
+        cluster.Give(Request);
+
+        Assert.Equal(("vm:1 to leave pve1; vm:1 waits for a backup", "pve1"), (Advance(cluster), cluster.Where(1)));
+        Assert.Equal(0, cluster[1].FailedMoves);
+
+        cluster.Operate(1, node: 1, null);
+        Assert.Equal(("pve1 to reboot and rejoin", "pve2"), (Advance(cluster), cluster.Where(1)));
     }
 
     [Fact]

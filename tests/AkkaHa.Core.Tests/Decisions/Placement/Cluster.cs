@@ -5,6 +5,7 @@ using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Tests.Decisions.Placement;
@@ -232,6 +233,15 @@ internal sealed class Cluster
     /// <summary>A copy of it waits for somebody to send it.</summary>
     public void AwaitByHand(int vm, int node, Standstill why = Standstill.None) =>
         _guests[Node(node)][Vm(vm)] = new(Vm(vm), Guid.Empty, GuestState.Incoming, Token.None) { Standstill = why };
+
+    /// <summary>The node's copy is in an operation; null ends it.</summary>
+    public void Operate(int vm, int node, GuestOperation? operation, Standstill pause = Standstill.None) =>
+        _guests[Node(node)][Vm(vm)] = _guests[Node(node)][Vm(vm)] with
+        {
+            Operation = operation,
+            Standstill = pause,
+            IsSeenRunning = pause == Standstill.None,
+        };
 
     /// <summary>Somebody migrates it away; where to is not told by this node.</summary>
     public void Depart(int vm, int node) =>

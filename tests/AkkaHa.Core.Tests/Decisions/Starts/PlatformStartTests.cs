@@ -1,6 +1,7 @@
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.Nodes;
 using AkkaHa.Core.Tests.Decisions.Placement;
@@ -22,7 +23,7 @@ public sealed class PlatformStartTests
         var held = new GuestReport(Cluster.Vm(1), Guid.Empty, GuestState.Stopped, Token.None)
         {
             DiskWriter = "the task qmclone",
-            IsWriterPlatform = true,
+            Operation = new(OperationKind.Task, "the task qmclone"),
         };
         report = report with { Guests = report.Guests.SetItem(held.Id, held) };
         var seen = _cluster.Seen() with { Reports = _cluster.Seen().Reports.SetItem(Cluster.Node(2), report) };

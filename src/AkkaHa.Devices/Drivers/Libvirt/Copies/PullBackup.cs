@@ -13,6 +13,8 @@ namespace AkkaHa.Devices.Drivers.Libvirt.Copies;
 /// </summary>
 internal sealed class PullBackup(LibvirtSettings settings, LibvirtFiles files, Workspace workspace)
 {
+    public const string SocketName = "rehearsal.nbd";
+
     private const long HeaderBytes = 16L << 20;
 
     private readonly RehearsalVirsh _virsh = new(settings, files, workspace);
@@ -22,7 +24,7 @@ internal sealed class PullBackup(LibvirtSettings settings, LibvirtFiles files, W
         var domain = DomainElements.Parse(await _virsh.Client.RunAsync(["dumpxml", $"{uuid}"]).ConfigureAwait(false));
         var calls = new BlockedCalls(files, workspace);
         var daemon = await calls.FindDaemonAsync().ConfigureAwait(false);
-        var socket = $"{files.PrivateDirectory(domain.DomainName())}/rehearsal.nbd";
+        var socket = $"{files.PrivateDirectory(domain.DomainName())}/{SocketName}";
         workspace.OnUndo(AbortScript(uuid, domain.DomainName(), socket));
 
         var (images, disks) = (new ScratchImages(workspace, _virsh), new XElement("disks"));

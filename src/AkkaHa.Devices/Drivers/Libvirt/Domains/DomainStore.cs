@@ -1,12 +1,14 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Libvirt.Operations;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Libvirt;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 
 /// <summary>The managed domains of this host. Starts, migrations and replication are serialized per domain.</summary>
-internal sealed class DomainStore(LibvirtSettings settings, DomainClient client, LibvirtFiles files, TimeProvider time)
+internal sealed class DomainStore(
+    LibvirtSettings settings, DomainClient client, LibvirtFiles files, SavedMemory saved, TimeProvider time)
     : IDefinitionStore
 {
     private static readonly TimeSpan _commitTimeout = TimeSpan.FromSeconds(10);
@@ -24,6 +26,13 @@ internal sealed class DomainStore(LibvirtSettings settings, DomainClient client,
         _committed = committed.ToDictionary(guest => guest.Uuid, guest => guest.Driver!);
         foreach (var guest in committed)
             _everManaged.TryAdd(guest.Uuid, true);
+
+        // Another node has had the guest, or AkkaHa no longer knows who runs it.
+        foreach (var uuid in saved.Guests.Where(_everManaged.ContainsKey))
+        {
+            if (_committed.GetValueOrDefault(uuid)?.Source != settings.Node)
+                saved.Forget(uuid);
+        }
     }
 
     public Task DefineAsync(ResourceDefinition committed, CancellationToken cancellationToken) =>

@@ -159,9 +159,11 @@ internal sealed class ManagedDomain(
     /// <param name="owned">Its last definition, if this node owned it.</param>
     public async Task<string?> ReleaseAsync(ResourceDefinition? owned)
     {
-        var local = owned is null
-            ? await _cache.DomainAsync().ConfigureAwait(false)
-            : await DefineAsync(owned.Id, owned.Driver!).ConfigureAwait(false);
+        var local = await _cache.DomainAsync().ConfigureAwait(false);
+
+        // A domain that was defined here and is gone was undefined on purpose.
+        if (owned is not null && (local is not null || _lastCommitted?.Source != settings.Node))
+            local = await DefineAsync(owned.Id, owned.Driver!).ConfigureAwait(false);
         if (local is null || (owned is null && local is not { Marker: not null, IsPersistent: true }))
             return null;
 

@@ -1,0 +1,70 @@
+using System.Xml.Linq;
+using AkkaHa.Core.Model.Guests;
+using AkkaHa.Devices.Drivers.Libvirt.Copies;
+using AkkaHa.Devices.Drivers.Libvirt.Domains;
+
+namespace AkkaHa.Devices.Drivers.Libvirt.Operations;
+
+/// <summary>
+/// Reads a running domain's jobs from its status file. libvirt records each job there before it begins, and reading the
+/// file neither starts a process nor waits for the job.
+/// </summary>
+internal sealed class DomainOperations(LibvirtFiles files)
+{
+    public static GuestOperation Backup { get; } = new(OperationKind.Backup, "a backup");
+
+    /// <summary>QEMU cannot migrate a guest whose memory it has written to a file until the guest has run again.</summary>
+    public static GuestOperation PausedAfterSnapshot { get; } =
+        new(OperationKind.Backup, "a snapshot that has left it paused");
+
+    /// <summary>The operation; null if there is none, or the file cannot be read.</summary>
+    public GuestOperation? Read(string domain) => ReadJobs(domain) is { } status ? Of(status) : null;
+
+    public bool IsMigratingAway(string domain) => ReadJobs(domain).Get("job", "async") == "migration out";
+
+    /// <summary>A value that changes with the file.</summary>
+    public string Stamp(string domain)
+    {
+        try
+        {
+            return files.Stamp(files.Status(domain));
+        }
+        catch (IOException)
+        {
+            return "";
+        }
+    }
+
+    public static GuestOperation? Of(XElement status) => status.Get("job", "async") switch
+    {
+        "snapshot" => new(OperationKind.Snapshot, "a snapshot"),
+        "save" => new(OperationKind.Snapshot, "a save of its memory"),
+        "dump" => new(OperationKind.Snapshot, "a dump of its memory"),
+        "backup" => IsRehearsal(status) ? null : Backup,
+        // A migration with local disks has block jobs of its own.
+        "migration out" or "migration in" or "start" => null,
+        _ => status.Elements("blockjobs").Elements("blockjob").Select(job => job.Get("type"))
+            .FirstOrDefault(type => type is not ("backup" or "create")) is { } type
+            ? new(OperationKind.BlockJob, $"a block job ({type})")
+            : null,
+    };
+
+    // A rehearsal gives way to a migration by itself.
+    private static bool IsRehearsal(XElement status) => status.Elements("backups").Elements("domainbackup")
+        .Any(backup => Path.GetFileName(backup.Get("server", "socket")) == PullBackup.SocketName);
+
+    private XElement? ReadJobs(string domain)
+    {
+        try
+        {
+            var text = File.ReadAllText(files.Local(files.Status(domain)));
+            var hasJobs = text.Contains("<job ", StringComparison.Ordinal)
+                || text.Contains("<blockjob ", StringComparison.Ordinal);
+            return hasJobs ? DomainElements.Parse(text) : null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+}

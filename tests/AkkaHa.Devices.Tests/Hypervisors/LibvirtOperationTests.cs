@@ -1,0 +1,242 @@
+using System.Threading.Channels;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
+using AkkaHa.Devices.Drills.Canary;
+using AkkaHa.Devices.Drivers;
+using AkkaHa.Devices.Drivers.Guard;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Hypervisors.Libvirt;
+
+namespace AkkaHa.Devices.Tests.Hypervisors;
+
+/// <summary>What the driver reports while virsh works on a managed domain of a real libvirt.</summary>
+[Collection(LibvirtCollection.Name)]
+[Trait("Tier", "System")]
+[Requires("root", "libvirtd", "virsh", "qemu-system-x86_64", "qemu-img")]
+public sealed class LibvirtOperationTests(LibvirtDaemons daemons) : IAsyncLifetime
+{
+    private const string Node = "pve1";
+    private const string Domain = "files";
+
+    private readonly TempFolder _folder = new();
+    private readonly Guid _uuid = Guid.NewGuid();
+    private readonly Channel<GuestExit> _exits = Channel.CreateUnbounded<GuestExit>();
+    private LibvirtHypervisor _driver = null!;
+    private ResourceDefinition _committed = null!;
+
+    private VmDefinition Guest => new(_committed.Id, _uuid, []) { Driver = _committed.Driver };
+
+    private IRestoreCheck Guard => _driver;
+
+    public async Task InitializeAsync()
+    {
+        await daemons.ReadyAsync(Node);
+        CanaryDisk.Create(_folder["raw"]);
+        await Real.RunAsync("qemu-img", "convert", "-O", "qcow2", _folder["raw"], _folder["disk"]);
+        await VirshAsync("define", _folder.Write("xml", $"""
+            <domain type='qemu'><name>{Domain}</name><uuid>{_uuid}</uuid><memory unit='MiB'>16</memory>
+            <os><type machine='pc'>hvm</type></os><features><acpi/></features><devices><disk type='file'>
+            <driver type='qcow2' cache='none'/><source file='{_folder["disk"]}'/><target dev='hda'/>
+            </disk></devices></domain>
+            """));
+        _driver = NewDriver();
+        _committed = (await _driver.HandOverAsync(_uuid, HandOverStep.Hold)).Guest!;
+        await RestartDaemonAsync();
+    }
+
+    public async Task DisposeAsync()
+    {
+        await _driver.DisposeAsync();
+        await daemons.EmptyAsync(Node, Domain);
+        string[] undefine = ["-c", daemons.UriOf(Node), "undefine", Domain, "--managed-save", "--snapshots-metadata"];
+        await Real.Tools.RunAsync(new("virsh", undefine, Real.Patience));
+        _folder.Dispose();
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_snapshot_with_memory_of_a_paused_guest_is_no_migration(bool isJobForgotten)
+    {
+        await StartAsync();
+        await VirshAsync("suspend", Domain);
+        await VirshAsync(
+            "snapshot-create-as", Domain, "--memspec", $"file={_folder["memory"]}", "--diskspec", $"hda,file={_folder["top"]}");
+        if (isJobForgotten)
+            await VirshAsync("domjobinfo", Domain, "--completed");
+
+        var guest = await ListedAsync();
+
+        Assert.Equal((RunState.Paused, Standstill.Paused), (guest.State, guest.Standstill));
+        Assert.False((await _driver.KillAsync(Guest.Id)).WasLeaving);
+    }
+
+    [Fact]
+    public async Task A_backup_is_announced_and_refuses_a_migration_by_name()
+    {
+        await StartAsync();
+        var announced = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var watch = ((IOperationEvents)_driver).WatchOperations(() => announced.TrySetResult());
+
+        await BeginBackupAsync();
+
+        await announced.Task.WaitAsync(Real.Patience);
+        Assert.Equal(OperationKind.Backup, (await ListedAsync()).Operation?.Kind);
+        var refused = await _driver.CopyToSwitchOverAsync(Guest.Id, "", new MigrationLimits(), _ => { });
+        Assert.Contains("a backup", refused.Detail, StringComparison.Ordinal);
+        await VirshAsync("domjobabort", Domain);
+        await Real.EventuallyAsync(ListedAsync, guest => guest.Operation is null, "its end");
+    }
+
+    [Fact]
+    public async Task A_block_job_is_an_operation()
+    {
+        await StartAsync();
+
+        await VirshAsync("blockcopy", Domain, "hda", _folder["copy"], "--transient-job");
+
+        Assert.Equal(new(OperationKind.BlockJob, "a block job (copy)"), (await ListedAsync()).Operation);
+    }
+
+    [Fact]
+    public async Task A_paused_start_has_not_run_until_it_is_resumed()
+    {
+        await VirshAsync("start", Domain, "--paused");
+        await BeginBackupAsync();
+
+        var guest = await ListedAsync();
+        Assert.Equal((RunState.Prelaunch, false), (guest.State, guest.IsUnbegun));
+        Assert.Equal(new(OperationKind.PausedStart, "a backup"), guest.Operation);
+
+        await VirshAsync("resume", Domain);
+        Assert.Equal(RunState.Running, (await ListedAsync()).State);
+    }
+
+    [Theory]
+    [InlineData(true, "--running", RunState.Running)]
+    [InlineData(false, "--running", RunState.Running)]
+    [InlineData(false, "--paused", RunState.Paused)]
+    public async Task A_saved_guest_stays_listed_until_its_restore(bool isManaged, string how, RunState restored)
+    {
+        var first = await StartAsync();
+        await (isManaged ? VirshAsync("managedsave", Domain, how) : VirshAsync("save", Domain, _folder["memory"], how));
+
+        Assert.True(await Guard.HasCurrentMemoryAsync(Guest.Id));
+        Assert.Equal(OperationKind.Saved, (await ListedAsync()).Operation?.Kind);
+        Assert.False(_exits.Reader.TryPeek(out _));
+
+        await (isManaged ? VirshAsync("start", Domain) : VirshAsync("restore", _folder["memory"]));
+        var guest = await ListedAsync();
+        var exit = await NextExitAsync();
+        Assert.Equal((restored, null), (guest.State, guest.Operation));
+        Assert.Equal((first, guest.ProcessId), (exit.ProcessId, exit.Successor));
+
+        await _driver.KillAsync(Guest.Id);
+        Assert.False(await Guard.HasCurrentMemoryAsync(Guest.Id));
+    }
+
+    [Fact]
+    public async Task A_new_daemon_holds_a_saved_guest_only_where_the_log_places_it()
+    {
+        await StartAsync();
+        await _driver.DisposeAsync();
+        await VirshAsync("save", Domain, _folder["memory"]);
+        await RestartDaemonAsync();
+        IGuestSearch search = _driver;
+
+        Assert.Null(await search.SearchAsync(Guest, isPlaced: false));
+        Assert.Equal(OperationKind.Saved, (await search.SearchAsync(Guest, isPlaced: true))?.Operation?.Kind);
+    }
+
+    [Fact]
+    public async Task Saved_memory_outlasts_a_stop_and_the_daemon_but_not_a_stay_on_another_node()
+    {
+        await StartAsync();
+        await VirshAsync("save", Domain, _folder["memory"]);
+        await ListedAsync();
+
+        Assert.Equal(StopVerdict.Stopped, (await _driver.StopAsync(Guest.Id, Real.Patience)).Verdict);
+        Assert.Empty(await _driver.ListAsync());
+        await RestartDaemonAsync();
+        Assert.True(await Guard.HasCurrentMemoryAsync(Guest.Id));
+
+        _driver.Definitions.Know([_committed with { Driver = _committed.Driver! with { Source = new("pve2") } }]);
+        Assert.False(await Guard.HasCurrentMemoryAsync(Guest.Id));
+    }
+
+    [Fact]
+    public async Task A_guest_whose_saved_memory_is_removed_has_exited()
+    {
+        await StartAsync();
+        await VirshAsync("managedsave", Domain);
+        await ListedAsync();
+
+        await VirshAsync("managedsave-remove", Domain);
+
+        Assert.Empty(await _driver.ListAsync());
+        Assert.Null((await NextExitAsync()).Successor);
+    }
+
+    [Theory]
+    [InlineData("--running", RunState.Running)]
+    [InlineData("--paused", RunState.Paused)]
+    public async Task A_revert_is_no_crash(string how, RunState reverted)
+    {
+        await StartAsync();
+        await VirshAsync("snapshot-create-as", Domain, "before");
+
+        await VirshAsync("snapshot-revert", Domain, "before", how);
+
+        var guest = await ListedAsync();
+        Assert.Equal((reverted, guest.ProcessId), (guest.State, (await NextExitAsync()).Successor));
+    }
+
+    [Fact]
+    public async Task A_removed_domain_that_was_undefined_stays_undefined()
+    {
+        await VirshAsync("undefine", Domain);
+
+        _driver.Definitions.Know([]);
+        await _driver.Definitions.ReleaseAsync([_committed], default);
+
+        Assert.DoesNotContain(Domain, await VirshAsync("list", "--all", "--name"), StringComparison.Ordinal);
+    }
+
+    private async Task<int> StartAsync()
+    {
+        var spawned = await _driver.SpawnPausedAsync(Guest, Real.Token(4));
+        Assert.True((await _driver.ContinueAsync(Guest.Id)).Runs, spawned.Detail);
+        return spawned.Guest!.ProcessId;
+    }
+
+    private Task<string> BeginBackupAsync() => VirshAsync("backup-begin", Domain, _folder.Write("backup", $"""
+        <domainbackup mode='pull'><server transport='unix' socket='{_folder["nbd"]}'/>
+        <disks><disk name='hda' type='file'><scratch file='{_folder["scratch"]}'/></disk></disks></domainbackup>
+        """));
+
+    private async Task<RunningGuest> ListedAsync() => Assert.Single(await _driver.ListAsync());
+
+    private Task<GuestExit> NextExitAsync() => _exits.Reader.ReadAsync().AsTask().WaitAsync(Real.Patience);
+
+    private async Task<string> VirshAsync(params string[] arguments) =>
+        (await Real.RunAsync("virsh", ["-c", daemons.UriOf(Node), .. arguments])).Output;
+
+    private LibvirtHypervisor NewDriver() => new(
+        new LibvirtSettings(new NodeName(Node), daemons.UriOf(Node), _folder[Node])
+        {
+            Timeouts = new() { Command = Real.Patience },
+        },
+        Real.Tools,
+        Real.Time);
+
+    private async Task RestartDaemonAsync()
+    {
+        await _driver.DisposeAsync();
+        _driver = NewDriver();
+        _driver.Watch(exit => _exits.Writer.TryWrite(exit));
+        _driver.Know([GuestTraits.Of(Guest)]);
+        _driver.Definitions.Know([_committed]);
+        await _driver.Definitions.DefineAsync(_committed, default);
+    }
+}
