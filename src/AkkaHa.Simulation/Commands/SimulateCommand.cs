@@ -172,6 +172,7 @@ internal static class SimulateCommand
             Maintains = true,
             Degrades = true,
             Automates = true,
+            HasRoutineWork = true,
         };
         if (parsed.GetValue(_seed) is { } seed)
         {

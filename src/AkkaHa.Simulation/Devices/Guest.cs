@@ -43,6 +43,8 @@ internal sealed class Guest(VmDefinition definition, Token token, Boot boot, int
     /// <summary>What has paused it outside any migration.</summary>
     public Standstill Pause { get; set; }
 
+    public GuestOperation? Operation { get; set; }
+
     public MigrationStage Stage { get; set; }
 
     /// <summary>The target of that migration, as <c>node:pid</c>.</summary>

@@ -125,7 +125,7 @@ internal sealed class SimulatedLeaseGuard : ILeaseGuard
 
     public Task<bool> RetireAsync() => _process.Run(async () =>
     {
-        if (_machine.Guests.Count > 0)
+        if (_vmHost.HasGuests)
             return false;
         _retired = true;
         return (await _vmHost.CloseGateAsync("the daemon is being stopped", KillTimeout)).AllDead;
@@ -178,7 +178,7 @@ internal sealed class SimulatedLeaseGuard : ILeaseGuard
     {
         if (_vmHost.IsGateOpen || _enforcing)
             return;
-        if (_machine.Guests.Count > 0)
+        if (_vmHost.HasGuests)
             CheckLease();
         else
             KillUnmanaged();

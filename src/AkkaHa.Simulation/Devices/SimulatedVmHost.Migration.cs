@@ -86,6 +86,8 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, IDirectHandOver,
         ResourceId id, string address, MigrationLimits limits, Action<MigrationProgress> onProgress,
         CancellationToken cancellationToken = default)
     {
+        if ((machine.Guests.GetValueOrDefault(id)?.Operation ?? Saved.Find(id)?.Operation) is { Rule.DelaysMove: true } busy)
+            return Task.FromResult(new MigrationOutcome(MigrationStage.Failed, $"{id} must wait for {busy.Text}."));
         if (!machine.Guests.TryGetValue(id, out var guest) || guest.State != RunState.Running)
             return Task.FromResult(guest is { IsLeftPaused: true }
                 ? new MigrationOutcome(MigrationStage.Failed, $"a migration by hand has left {id} paused")
@@ -272,6 +274,7 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, IDirectHandOver,
     {
         var stage = machine.Guests.TryGetValue(id, out var guest) ? guest.Stage
             : _migratedAway.Contains(id) ? MigrationStage.Completed
+            : Saved.Find(id) is not null ? MigrationStage.None
             : MigrationStage.Unknown;
         return _outgoingMigrations.Note(id, new MigrationOutcome(stage, $"the migration of {id} is {stage}"));
     }

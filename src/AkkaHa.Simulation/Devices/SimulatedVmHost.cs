@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
@@ -12,7 +13,7 @@ namespace AkkaHa.Simulation.Devices;
 /// with the daemon. A guest that was spawned but not yet resumed then stays paused.
 /// </summary>
 internal sealed partial class SimulatedVmHost(Machine machine, Coroutines process)
-    : IVmHost, IGuestSearch, IDiskErrorRecovery, IUplinkCheck, IGuestFinder
+    : IVmHost, IGuestSearch, IDiskErrorRecovery, IUplinkCheck, IGuestFinder, IOperationEvents
 {
     private static readonly TimeSpan SweepInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
@@ -20,6 +21,7 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
     private readonly List<Action<GuestExit>> _watchers = [];
     private readonly List<Task> _starting = [];
     private readonly Departures _outgoingMigrations = new(machine.OutgoingMigrations, list => machine.OutgoingMigrations = list);
+    private Action? _onOperation;
     private bool _open;
     private TimeSpan _until;
     private int _gateGeneration;
@@ -29,6 +31,11 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
     public bool IsGateOpen => _open && machine.BootTime < _until;
 
     public IEnumerable<ResourceId> MovedByHand => _outgoingMigrations.ByHand;
+
+    public SavedGuests Saved => field ??= new(machine, ReportExit);
+
+    /// <summary>Whether a listing would show any guest.</summary>
+    public bool HasGuests => machine.Guests.Count > 0 || Saved.Reports.Any();
 
     private SimulatedWorld World => machine.World;
 
@@ -67,6 +74,8 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
             known = null;
         }
 
+        if (Saved.Find(definition.Id) is { } saved)
+            return Task.FromResult(new StartOutcome(StartVerdict.AlreadyRunning, $"{definition.Id} is saved.", saved));
         if (machine.IsHypervisorSilent)
             return process.Run(() => NoAnswer(definition.Id, known));
         if (known is not null)
@@ -107,7 +116,7 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
         process.Run(async () =>
         {
             if (!machine.Guests.TryGetValue(id, out var guest))
-                return _outgoingMigrations.Note(id, new StopOutcome(StopVerdict.NotRunning, $"{id} does not run here."));
+                return WithoutProcess(id, "does not run here");
             var shutdown = machine.StopsHang
                 ? TimeSpan.MaxValue
                 : machine.Chance.Span(World.Settings.GuestStopMin, World.Settings.GuestStopMax);
@@ -121,8 +130,11 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
                 };
             if (shutdown >= timeout && IsAlive(guest) && IsSlow(id))
                 return await KillSlowly(guest);
+            // It may have been saved and restored meanwhile.
+            if (!IsAlive(guest) && machine.Guests.ContainsKey(id))
+                return await KillAsync(id, cancellationToken);
             if (!IsAlive(guest))
-                return _outgoingMigrations.Note(id, new StopOutcome(StopVerdict.NotRunning, $"{id} does not run here any more."));
+                return WithoutProcess(id, "does not run here any more");
             var asked = shutdown < timeout;
             var (reason, detail, verdict) = asked
                 ? (GuestExitReason.Stopped, "it shut down", StopVerdict.Stopped)
@@ -134,7 +146,7 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
     public Task<StopOutcome> KillAsync(ResourceId id, CancellationToken cancellationToken = default) => process.Run(async () =>
     {
         if (!machine.Guests.TryGetValue(id, out var guest))
-            return _outgoingMigrations.Note(id, new StopOutcome(StopVerdict.NotRunning, $"{id} does not run here."));
+            return WithoutProcess(id, "does not run here");
         await process.Delay(machine.Chance.Span(TimeSpan.FromMilliseconds(5), TimeSpan.FromMilliseconds(60)));
         if (!TryKill(guest))
             return new StopOutcome(StopVerdict.Failed, $"{id} cannot be killed: its process does not end.")
@@ -145,6 +157,9 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
             return await KillSlowly(guest);
         if (IsAlive(guest))
             machine.ExitGuest(guest, GuestExitReason.Killed, "it was killed");
+        else if (machine.Guests.ContainsKey(id))
+            return await KillAsync(id, cancellationToken);
+        Saved.Release(id);
         return _outgoingMigrations.Note(id, new StopOutcome(StopVerdict.Killed, $"{id} is gone.") { WasLeaving = guest.MayHaveMigrated });
     });
 
@@ -152,7 +167,8 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
     {
         var found = _outgoingMigrations.Look();
         await process.Delay(machine.Chance.Span(TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(20)));
-        IReadOnlyList<RunningGuest> guests = [.. machine.Guests.Values.Where(g => !g.IsForgotten).Select(Describe)];
+        IReadOnlyList<RunningGuest> guests =
+            [.. machine.Guests.Values.Where(g => !g.IsForgotten).Select(Describe), .. Saved.Reports];
         found(guests);
         return guests;
     });
@@ -170,6 +186,8 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
             if (machine.IsHypervisorSilent)
                 throw new IOException(
                     $"whether {definition.Id} runs on {machine.Name} cannot be told: its hypervisor does not answer");
+            if ((isPlaced ? Saved.Hold(definition.Id) : Saved.Find(definition.Id)) is { } saved)
+                return saved;
             if (!machine.Guests.ContainsKey(definition.Id) && machine.Rescues(definition))
                 return new RunningGuest("a rescue system", Guid.Empty, 0, RunState.Running);
             if (!machine.Guests.TryGetValue(definition.Id, out var guest))
@@ -222,6 +240,14 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
         return new Subscription(() => _watchers.Remove(onExit));
     }
 
+    public IDisposable WatchOperations(Action onChange)
+    {
+        _onOperation += onChange;
+        return new Subscription(() => _onOperation -= onChange);
+    }
+
+    public void ReportOperation() => process.Post(_ => _onOperation?.Invoke(), null);
+
     public void ReportExit(GuestExit exit) => process.Post(
         _ =>
         {
@@ -230,6 +256,9 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
                 watcher(exit);
         },
         null);
+
+    private StopOutcome WithoutProcess(ResourceId id, string text) => _outgoingMigrations.Note(
+        id, new StopOutcome(Saved.Release(id) ? StopVerdict.Stopped : StopVerdict.NotRunning, $"{id} {text}."));
 
     private async Task<StartOutcome> NoAnswer(ResourceId id, Guest? known)
     {
@@ -329,6 +358,8 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
                     await KillAsync(guest.Id, CancellationToken.None);
             }
 
+            foreach (var saved in Saved.Reports.ToList())
+                Saved.Release(saved.Id!.Value);
             var isDone = machine.Guests.Count == 0;
             if (isDone || World.Elapsed - began >= timeout)
             {
@@ -357,10 +388,11 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
         guest.Definition.GuestName, guest.Definition.Uuid, guest.ProcessId,
         machine.IsHypervisorSilent ? RunState.Unknown : guest.State)
     {
-        Token = guest.Token,
+        Token = guest.Operation?.Kind == OperationKind.PausedStart ? null : guest.Token,
         Standstill = guest.IsLeftPaused ? Standstill.Leaving
             : guest.MayHaveMigrated ? Standstill.MovedAway
             : guest.Pause,
+        Operation = guest.Operation,
         IsExiting = guest.IsExiting,
         Uptime = World.Elapsed - guest.SpawnedAt,
     };

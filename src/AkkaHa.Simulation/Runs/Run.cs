@@ -21,7 +21,7 @@ public sealed class Run
     private const int VmMemoryMib = 512;
 
     // VM numbers start just above this.
-    private const int FirstVm = 100;
+    internal const int FirstVm = 100;
 
     /// <summary>
     /// The time from healing until everything must run. It covers boots, the rejoin grace and retry backoff.
@@ -43,6 +43,7 @@ public sealed class Run
     private readonly FaultInjector _faults;
     private readonly OperatorClient _operator;
     private readonly ManualOperations _manual;
+    private readonly RoutineWork _routine;
     private readonly MajorityLoss _majorityLoss;
     private readonly DiskRestore _diskRestore;
     private readonly Rollback _rollback;
@@ -88,6 +89,7 @@ public sealed class Run
         _faults = new FaultInjector(_world);
         _operator = new OperatorClient(_world);
         _manual = new ManualOperations(_world, _operator, _faults);
+        _routine = new RoutineWork(_world, _operator);
         _diskRestore = new DiskRestore(_world, new Chance(plan.Seed, "restore")) { Disarms = plan.RestoresDisarmed };
         _majorityLoss = new MajorityLoss(_world, _operator, new Chance(plan.Seed, "majority loss"));
         _rollback = new Rollback(_world, _operator, _diskRestore, _majorityLoss, new Chance(plan.Seed, "rollback"));
@@ -262,6 +264,10 @@ public sealed class Run
             "rebalance" => () => _operator.Rebalance(node),
             "create" => () => AutomationSteps.Create(_world.Machine(node), Definition(Id())),
             "lend-disks" => () => _manual.LendDisks(node, Id(), To()),
+            "back-up" => () => _routine.BackUp(Id()),
+            "back-up-stopped" => () => _routine.BackUpStopped(node, Id()),
+            "snapshot" => () => _routine.Snapshot(Id()),
+            "save" => () => _routine.Save(Id()),
             _ => () => _operator.Submit(node, Command(step, Id, To)),
         };
         act();

@@ -28,6 +28,9 @@ public sealed record SwarmOptions
     /// <summary>Whether some runs also have priorities, admission control, new guests and cluster shutdowns.</summary>
     public bool Automates { get; init; }
 
+    /// <summary>Whether some runs also have backups, snapshots and saved guests.</summary>
+    public bool HasRoutineWork { get; init; }
+
     /// <summary>How long faults happen.</summary>
     public double SafetySeconds { get; init; } = 300;
 
@@ -100,6 +103,8 @@ public static class Swarm
     /// <summary>The plan of a seed.</summary>
     public static RunPlan Draw(long seed, SwarmOptions options)
     {
+        if (options.HasRoutineWork)
+            return RoutineWork.AddTo(Draw(seed, options with { HasRoutineWork = false }));
         if (options.Automates)
             return AutomationSteps.AddTo(Draw(seed, options with { Automates = false }));
         if (options.Degrades)

@@ -126,7 +126,7 @@ internal sealed class Daemon
             _machine.World.Trace.Add(_machine.Name.Value, "has left cleanly");
             await _leaseGuard.DisarmAsync();
         }
-        else if (_machine.Guests.Count > 0 && !_machine.IsGoingDown)
+        else if (VmHost.HasGuests && !_machine.IsGoingDown)
         {
             var restartTtl = _machine.World.Configuration.SettingsOf(_machine.Name).Lease.RestartTtl;
             isLogged = await RestartLeases.TryAsync(system, _leaseGuard, restartTtl);

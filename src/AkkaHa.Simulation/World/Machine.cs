@@ -83,6 +83,9 @@ internal sealed class Machine
 
     public SortedDictionary<ResourceId, Guest> Guests { get; } = [];
 
+    /// <summary>The guests whose last process here ended with a save, each with that process.</summary>
+    public Dictionary<ResourceId, Guest> Saved { get; } = [];
+
     /// <summary>Null while no daemon runs.</summary>
     public Daemon? Daemon { get; private set; }
 
@@ -417,6 +420,7 @@ internal sealed class Machine
     {
         var guest = new Guest(definition, token, Boot, ++_processIds, World.Elapsed);
         Guests.Add(definition.Id, guest);
+        Daemon?.VmHost.Saved.Release(definition.Id, guest.ProcessId);
         return guest;
     }
 
@@ -431,6 +435,9 @@ internal sealed class Machine
     {
         (guest.State, guest.IsLeftPaused, guest.Pause) = (RunState.Running, false, Standstill.None);
         World.Trace.Add(Name.Value, $"{guest.Id} runs");
+        // The real driver learns this from the guest's definition. It does not end what a daemon holds.
+        foreach (var machine in World.Machines.Values)
+            machine.Saved.Remove(guest.Id);
         World.Oracles.GuestRuns(this, guest);
     }
 
@@ -451,6 +458,17 @@ internal sealed class Machine
         Daemon?.VmHost.ReportExit(new GuestExit(
             guest.Definition.GuestName, guest.Definition.Uuid, guest.ProcessId,
             guest.MayHaveMigrated ? GuestExitReason.MigratedAway : reason, $"{guest.Id}: {detail}"));
+    }
+
+    /// <summary>Ends the guest's process, and keeps its memory.</summary>
+    public void Save(Guest guest)
+    {
+        Guests.Remove(guest.Id);
+        Saved[guest.Id] = guest;
+        World.Trace.Add(Name.Value, $"{guest.Id} is saved");
+        World.Oracles.GuestExits(this, guest);
+        Daemon?.VmHost.Saved.Hold(guest.Id);
+        Daemon?.VmHost.ReportOperation();
     }
 
     /// <summary>Kills every process that works on the start, not only the command.</summary>
@@ -529,6 +547,7 @@ internal sealed class Machine
         foreach (var guest in Guests.Values)
             World.Oracles.GuestExits(this, guest);
         Guests.Clear();
+        Saved.Clear();
         World.Oracles.TopologyChanged();
     }
 }
