@@ -153,6 +153,7 @@ internal sealed class ChildProcess : IDisposable
         foreach (System.Collections.DictionaryEntry entry in Environment.GetEnvironmentVariables())
             variables[(string)entry.Key] = (string?)entry.Value ?? "";
         variables["PATH"] = ToolPath.SearchPath;
+        ToolLocale.Apply(variables);
         foreach (var (name, value) in options.Environment)
         {
             if (value is null)
