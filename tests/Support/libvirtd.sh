@@ -3,6 +3,7 @@
 # Its socket is FOLDER/libvirt-sock. Debian's package of the daemon alone makes neither the user nor the group that the driver looks for before it reads its
 # configuration.
 # With an ADDRESS after FOLDER it is a host of a cluster: it accepts migrations there, and its files in FOLDER/root survive a power cut.
+# FOLDER/prepare, if it exists, is sourced last, to change the settings and the environment.
 set -e
 (cat /etc/passwd; echo 'libvirt-qemu:x:64055:64055::/:/bin/false') > "$1/passwd"
 (cat /etc/group; echo 'libvirt-qemu:x:64055:'; echo 'kvm:x:64056:') > "$1/group"
@@ -25,4 +26,6 @@ if [ -n "$2" ]; then
     mkdir -p /var/log/swtpm "$1/root/var/log/swtpm"
     mount --bind "$1/root/var/log/swtpm" /var/log/swtpm
 fi
+# shellcheck source=/dev/null
+[ ! -e "$1/prepare" ] || . "$1/prepare"
 exec libvirtd ${2:+--listen} --config "$1/libvirtd.conf" --pid-file "$1/pid"

@@ -3,7 +3,7 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Drivers;
 
-/// <summary>Classifies a failed start by the error output of QEMU or libvirt: a disk, or a host resource.</summary>
+/// <summary>Classifies a failed start by QEMU's errors, which are never translated: a disk, or a host resource.</summary>
 internal static partial class StartErrors
 {
     public static StartVerdict Classify(string output) =>
@@ -26,14 +26,14 @@ internal static partial class StartErrors
     [GeneratedRegex(@"Failed to (get (shared )?""[^""]+"" lock|lock byte [0-9]+\b)(?!: No locks available)", RegexOptions.CultureInvariant)]
     private static partial Regex LockRefused();
 
-    // Errors of files, devices and NBD; of Ceph; of libvirt's checks before QEMU runs; of the embedded hypervisor.
-    [GeneratedRegex(@"Could not open '[^']*': (No such (file or directory|device)|Input/output error|Connection |Transport endpoint|Stale file handle)|Failed to connect to |error connecting: |error opening image|Cannot access storage file|Could not find file", RegexOptions.CultureInvariant)]
+    // Errors of files, devices and NBD; of Ceph; of the embedded hypervisor.
+    [GeneratedRegex(@"Could not open '[^']*': (No such (file or directory|device)|Input/output error|Connection |Transport endpoint|Stale file handle)|Failed to connect to |error connecting: |error opening image|Could not find file", RegexOptions.CultureInvariant)]
     private static partial Regex DiskNotOpened();
 
     // CPU virtualization, memory, a bridge, and free space for the guest's files.
     [GeneratedRegex(
         "Could not access KVM kernel module|failed to initialize kvm|cannot set up guest memory|unable to map backing store"
-        + "|bridge helper failed|Cannot get interface MTU on|No space left on device",
+        + "|bridge helper failed|No space left on device",
         RegexOptions.CultureInvariant)]
     private static partial Regex HostLacks();
 }

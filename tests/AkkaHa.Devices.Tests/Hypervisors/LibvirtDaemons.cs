@@ -26,6 +26,14 @@ public sealed class LibvirtDaemons : IDisposable
         return $"qemu+unix:///system?socket={folder}/libvirt-sock";
     }
 
+    /// <summary>Sets the shell commands that run before a node's daemon starts, and returns its directory.</summary>
+    public string Prepare(string node, string script)
+    {
+        Directory.CreateDirectory(_folder[node]);
+        File.WriteAllText(_folder[$"{node}/prepare"], script);
+        return _folder[node];
+    }
+
     /// <summary>The process of a node's daemon.</summary>
     public int ProcessOf(string node) => _daemons[node].Process.Id;
 

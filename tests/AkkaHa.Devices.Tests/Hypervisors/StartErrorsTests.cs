@@ -20,12 +20,10 @@ public sealed class StartErrorsTests
     [InlineData("qemu-system-x86_64: -blockdev x: Could not open '/dev/disk/by-id/wwn-0x1': No such device or address", StartVerdict.DiskMissing)]
     [InlineData("qemu-system-x86_64: -drive file=nbd://10.0.0.1/d: Failed to connect to '10.0.0.1:10809': Connection refused", StartVerdict.DiskMissing)]
     [InlineData("qemu-system-x86_64: -drive file=rbd:vm/d: error connecting: Connection timed out", StartVerdict.DiskMissing)]
-    [InlineData("error: Cannot access storage file '/mnt/vm/d.raw' (as uid:64055, gid:64055): No such file or directory", StartVerdict.DiskMissing)]
     [InlineData("qemu-system-x86_64: -drive file=d.raw: Failed to get \"write\" lock", StartVerdict.DiskLocked)]
     [InlineData("qemu-system-x86_64: -drive file=d.raw: Image is not in qcow2 format", StartVerdict.Failed)]
     [InlineData("qemu-system-x86_64: -accel kvm: failed to initialize kvm: No such file or directory", StartVerdict.HostLacks)]
     [InlineData("qemu-system-x86_64: cannot set up guest memory 'pc.ram': Cannot allocate memory", StartVerdict.HostLacks)]
     [InlineData("qemu-system-x86_64: -netdev bridge,id=n,br=vmbr9: bridge helper failed", StartVerdict.HostLacks)]
-    [InlineData("error: Cannot get interface MTU on 'vmbr9': No such device", StartVerdict.HostLacks)]
     public void A_disk_that_cannot_be_opened_or_a_host_that_lacks_something_is_no_fault_of_the_guest(string words, StartVerdict expected) => Assert.Equal(expected, StartErrors.Classify(words));
 }

@@ -18,6 +18,9 @@ internal static class ArrivingDomain
         if (target.KeepsDomain)
             return DomainMarker.WithToken(DomainElements.Parse(xml), target.Token);
         var domain = XElement.Parse(xml);
+
+        // A generated domain asks for no label, so it gets the destination's default, as it would at a start there.
+        domain.Elements("seclabel").Remove();
         var command = domain.Element(Qemu + "commandline");
         if (command is null)
             domain.Add(command = new XElement(Qemu + "commandline"));

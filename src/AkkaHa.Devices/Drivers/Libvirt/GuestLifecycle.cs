@@ -20,6 +20,7 @@ internal sealed class GuestLifecycle(
     private static readonly TimeSpan _queryBeforeKillTimeout = TimeSpan.FromMilliseconds(300);
 
     private readonly SlowCalls _slow = new(virsh, settings.Timeouts, time);
+    private readonly LibvirtRefusals _refusals = new(settings, virsh);
     private readonly ConcurrentDictionary<ResourceId, VirshSession> _sessions = new();
 
     /// <summary>Connects to libvirt in advance, so that connecting adds nothing to a migration's downtime.</summary>
@@ -102,14 +103,17 @@ internal sealed class GuestLifecycle(
             var limit = GuestTimeouts.Start(memoryMib: 0);
             var resumed = await _slow.RunAsync(["resume", guest.Domain], "", limit, cancellationToken)
                 .ConfigureAwait(false);
-            if (resumed.Problem?.Contains("already running", StringComparison.Ordinal) != false || IsRunning(guest))
+            var verdict = resumed.Problem is null || IsRunning(guest)
+                ? StartVerdict.Started
+                : await _refusals.OfResumeAsync(guest.Uuid, resumed, cancellationToken).ConfigureAwait(false);
+            if (verdict == StartVerdict.Started)
                 return new StartOutcome(StartVerdict.Started, $"{id} runs (process {guest.Process.Id}).",
                     guest.Report(monitor.MarkRunning(guest)));
 
             // The guest may be running, and a failed start must leave no process: the caller may start it elsewhere.
             var killed = await KillAsync(guest, CancellationToken.None).ConfigureAwait(false);
             return new StartOutcome(
-                StartVerdict.Failed, $"{id} could not be resumed: {resumed.Problem}. {killed.Detail}",
+                verdict, $"{id} could not be resumed: {resumed.Problem}. {killed.Detail}",
                 killed.IsGone ? null : guest.Report(RunState.Unknown));
         }
         catch (OperationCanceledException)
@@ -236,12 +240,16 @@ internal sealed class GuestLifecycle(
         var started = time.GetTimestamp();
         while (true)
         {
+            var hadStatusFile = _refusals.HasStatusFile(xml);
             var answer = await CreateOnceAsync(definition.Id, xml, limit, cancellationToken).ConfigureAwait(false);
             if (answer.IsOverdue)
                 return answer with { Problem = $"it {StartErrors.Overdue(definition.Id, limit)}" };
-            if (answer.Problem?.Contains("already active", StringComparison.Ordinal) != true
-                || time.GetElapsedTime(started) >= settings.Timeouts.Death)
+            if (answer is not { IsAnswered: true, Problem: { } problem })
                 return answer;
+            var wasActive = hadStatusFile
+                || await _refusals.IsActiveAsync(definition.Uuid, cancellationToken).ConfigureAwait(false);
+            if (!wasActive || time.GetElapsedTime(started) >= settings.Timeouts.Death)
+                return answer with { Cause = _refusals.OfCreate(xml, problem) };
             await Task.Delay(_poll, time, cancellationToken).ConfigureAwait(false);
         }
     }
@@ -279,7 +287,7 @@ internal sealed class GuestLifecycle(
         var killed = await KillAsync(definition.Id, CancellationToken.None).ConfigureAwait(false);
         if (!killed.IsGone && table.Find(definition.Id) is { } left)
             return new StartOutcome(StartVerdict.Failed, killed.Detail, left.Report(RunState.Unknown));
-        var verdict = StartErrors.Classify(problem);
+        var verdict = created.Cause;
         return new StartOutcome(verdict, verdict == StartVerdict.DiskLocked
             ? $"{definition.Id} was not started: a disk is held by another process, here or on another node. {problem}."
             : $"{definition.Id} did not start: {problem}.")

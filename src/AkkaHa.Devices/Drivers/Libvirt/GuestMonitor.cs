@@ -41,12 +41,10 @@ internal sealed class GuestMonitor(
             return AgentAnswer.NoChannel;
         var answer = await virsh.RunAsync(timeout, cancellationToken, "qemu-agent-command", guest.Domain,
             """{"execute":"guest-ping"}""").ConfigureAwait(false);
-        return answer.Problem is not { } problem ? AgentAnswer.Answers
-            : problem.Contains("agent is not configured", StringComparison.Ordinal) ? AgentAnswer.NoChannel
-            // The call fails in the same way whether the agent or libvirt does not answer.
-            : (await virsh.RunAsync(settings.Timeouts.Command, cancellationToken, "domid", $"{guest.Uuid}")
-                .ConfigureAwait(false)).Problem is null ? AgentAnswer.Silent
-            : AgentAnswer.NotAsked;
+        return answer.Problem is null
+            ? AgentAnswer.Answers
+            : await new LibvirtRefusals(settings, virsh).OfAgentPingAsync(guest.Uuid, cancellationToken)
+                .ConfigureAwait(false);
     }
 
     public RunState MarkRunning(LibvirtGuest guest)

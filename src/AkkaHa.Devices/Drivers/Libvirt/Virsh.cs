@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using AkkaHa.Core.Model;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Drivers.Libvirt;
@@ -11,14 +12,17 @@ internal sealed record VirshAnswer(string Output, string? Problem)
 
     /// <summary>Whether libvirt answered other commands, but did not finish this one within its limit.</summary>
     public bool IsOverdue { get; init; }
+
+    /// <summary>The cause of a refused start, once <see cref="LibvirtRefusals"/> has found it.</summary>
+    public StartVerdict Cause { get; init; } = StartVerdict.Failed;
 }
 
 internal sealed class Virsh(string uri, IToolRunner tools, LibvirtHealth? health = null)
 {
     // More than the longest string in libvirt's protocol, so that no XML is truncated.
-    private const int MaxOutputBytes = 8 * 1024 * 1024;
+    public const int MaxOutputBytes = 8 * 1024 * 1024;
 
-    // Errors are recognized by their English text.
+    // For what virsh itself prints. The errors of libvirt's daemon stay in the daemon's language.
     private static readonly Dictionary<string, string?> Environment = new() { ["LC_ALL"] = "C", ["LANGUAGE"] = null };
 
     /// <summary>A client for another node's libvirt.</summary>

@@ -36,6 +36,10 @@ internal sealed partial record DomainBundle(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? RunningCpu { get; init; }
 
+    /// <summary>The <see cref="SecurityModels"/> of its last run; null if it had none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? RunningSecurity { get; init; }
+
     /// <exception cref="IOException">The definition is damaged, or has a later format version.</exception>
     public static DomainBundle Decode(DriverDefinition definition)
     {

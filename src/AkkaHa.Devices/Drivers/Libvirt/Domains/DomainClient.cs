@@ -23,6 +23,9 @@ internal sealed record LocalDomain(string Xml, DomainMarker? Marker, IReadOnlyLi
     /// <summary>Its <see cref="Devices.Drivers.Libvirt.Domains.RunningCpu"/>; null unless it runs.</summary>
     public string? Cpu { get; init; }
 
+    /// <summary>Its <see cref="SecurityModels"/>; null unless it runs with one.</summary>
+    public IReadOnlyList<string>? Security { get; init; }
+
     /// <inheritdoc cref="FoundGuest.Exemption" />
     public string? Exemption { get; init; }
 
@@ -73,6 +76,7 @@ internal sealed class DomainClient(Virsh virsh, TimeSpan timeout)
         {
             Name = domain.DomainName(),
             Cpu = running is null ? null : await RunningCpu.ReadAsync(domain, running, this).ConfigureAwait(false),
+            Security = running is null ? null : SecurityModels.NamedBy(running),
             IsPersistent = isPersistent,
             Exemption = running is null ? null : DomainExemptions.Of(domain, running, isPersistent, isRunning),
             HasAutostart = info["Autostart"].Contains("enable"),

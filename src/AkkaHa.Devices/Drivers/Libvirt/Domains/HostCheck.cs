@@ -53,6 +53,9 @@ internal sealed class HostCheck(
                 var domain = bundle.Effective();
                 if (RunningCpu.Obstacle(domain) is { } obstacle)
                     found[guest.Id] = obstacle;
+                else if (await MissingSecurityModelAsync(bundle.RunningSecurity).ConfigureAwait(false) is { } model)
+                    found[guest.Id] = $"the guest runs under the security driver {model}, which this host lacks "
+                        + "(enable it, or restart the guest here with 'akkaha relocate')";
                 else if (bundle.RunningCpu is { } cpu && await LacksFeaturesAsync(domain, cpu).ConfigureAwait(false))
                     found[guest.Id] = "the guest uses CPU features of its present host that this one lacks";
             }
@@ -70,11 +73,25 @@ internal sealed class HostCheck(
         cpu != RunningCpu.OfHost(await AskAsync(RunningCpu.Capabilities(domain)).ConfigureAwait(false), domain)
         && await IsIncompatibleAsync(domain, cpu).ConfigureAwait(false);
 
-    private async Task<bool> IsIncompatibleAsync(XElement domain, string cpu) =>
-        (await AskAsync(RunningCpu.Compare(domain), cpu).ConfigureAwait(false)).Problem is { } difference
-        && (difference.Contains("incompatible", StringComparison.Ordinal)
-            // The other host's libvirt knows a CPU model that this one does not.
-            || difference.Contains("Unknown CPU", StringComparison.OrdinalIgnoreCase));
+    private async Task<bool> IsIncompatibleAsync(XElement domain, string cpu)
+    {
+        Task<VirshAnswer> CompareAsync(string other) => AskAsync(RunningCpu.Compare(domain), other);
+
+        // virsh prints the result of a comparison on its output, and an error does not go there.
+        var compared = await CompareAsync(cpu).ConfigureAwait(false);
+        if (compared.Problem is null || !string.IsNullOrWhiteSpace(compared.Output))
+            return compared.Problem is not null;
+
+        // If libvirt can compare this host's own CPU, it does not know the guest's model or one of its features.
+        var own = RunningCpu.OfHost(await AskAsync(RunningCpu.Capabilities(domain)).ConfigureAwait(false), domain);
+        return own is not null && await CompareAsync(own).ConfigureAwait(false) is { Problem: null }
+            && await CompareAsync(RunningCpu.FeaturesOf(cpu)).ConfigureAwait(false) is { Problem: not null };
+    }
+
+    private async Task<string?> MissingSecurityModelAsync(IReadOnlyList<string>? needed) =>
+        needed is [_, ..] && await AskAsync(["capabilities"]).ConfigureAwait(false) is { Problem: null } host
+            ? SecurityModels.MissingOn(host.Output, needed)
+            : null;
 
     private async Task<Dictionary<Guid, string>> DomainsAsync()
     {
@@ -95,6 +112,8 @@ internal sealed class HostCheck(
         if (HostResources.AreNamedBy(domain)
             && await AskAsync(["capabilities"]).ConfigureAwait(false) is { Problem: null } host)
             problems.AddRange(new HostResources(DomainElements.Parse(host.Output)).Problems(domain));
+        if (await MissingSecurityModelAsync(SecurityModels.NamedBy(domain)).ConfigureAwait(false) is { } model)
+            problems.Add($"<seclabel> needs the security driver {model} (enable it, or remove the element)");
         if (!holdsItsPages && domain.Elements("memoryBacking").Elements("hugepages").Any()
             && await AskAsync(["freepages", "--all"]).ConfigureAwait(false) is { Problem: null } free)
             problems.AddRange(HostResources.MissingPages(domain, free.Output, HostDevices.DefaultHugePageKib()));
@@ -202,11 +221,12 @@ internal sealed class HostCheck(
             if (link is not null && !HostDevices.HasInterface(link))
                 problems.Add($"<interface> needs the {(type == "bridge" ? type : "interface")} {link} (create it)");
             if (type == "network" && source.Get("network") is { } network
-                && await RowAsync(["net-list", "--name"], network).ConfigureAwait(false) is null)
-                problems.Add($"<interface> needs the active network {network} (virsh net-define, net-start)");
+                && await RowAsync(["net-list", "--name"], network).ConfigureAwait(false) is (null, var noNetworks))
+                problems.Add(
+                    noNetworks ?? $"<interface> needs the active network {network} (virsh net-define, net-start)");
             if (nic.Get("filterref", "filter") is { } filter
-                && await RowAsync(["nwfilter-list"], filter).ConfigureAwait(false) is null)
-                problems.Add($"<filterref> needs the filter {filter} (virsh nwfilter-define)");
+                && await RowAsync(["nwfilter-list"], filter).ConfigureAwait(false) is (null, var noFilters))
+                problems.Add(noFilters ?? $"<filterref> needs the filter {filter} (virsh nwfilter-define)");
         }
 
         return problems;
@@ -220,8 +240,9 @@ internal sealed class HostCheck(
         List<string> problems = [];
         foreach (var secret in secrets.OfType<string>())
         {
-            if (await RowAsync(["secret-list"], secret).ConfigureAwait(false) is not { } row)
-                problems.Add($"<secret> {secret} is not defined (virsh secret-define, secret-set-value)");
+            var (row, noSecrets) = await RowAsync(["secret-list"], secret).ConfigureAwait(false);
+            if (row is null)
+                problems.Add(noSecrets ?? $"<secret> {secret} is not defined (virsh secret-define, secret-set-value)");
             else if (LacksValue(row.Split(' ')[0]))
                 problems.Add($"<secret> {secret} has no value (virsh secret-set-value)");
         }
@@ -272,10 +293,15 @@ internal sealed class HostCheck(
         }
     }
 
-    /// <summary>The row of a <c>virsh</c> list that has this value in any column; null if there is none.</summary>
-    private async Task<string?> RowAsync(string[] list, string value) =>
-        (await AskAsync(list).ConfigureAwait(false)).Output.Split('\n', StringSplitOptions.TrimEntries)
-        .FirstOrDefault(row => $" {row} ".Contains($" {value} ", StringComparison.Ordinal));
+    /// <summary>The row of a <c>virsh</c> list that has this value in any column, or why there is no list.</summary>
+    private async Task<(string? Row, string? Failure)> RowAsync(string[] list, string value)
+    {
+        var listed = await AskAsync(list).ConfigureAwait(false);
+        var rows = listed.Output.Split('\n', StringSplitOptions.TrimEntries);
+        return listed.Problem is { } refusal
+            ? (null, $"{value} cannot be looked up: {refusal}")
+            : (rows.FirstOrDefault(row => $" {row} ".Contains($" {value} ", StringComparison.Ordinal)), null);
+    }
 
     private Task<VirshAnswer> AskAsync(string[] command, string input = "")
     {

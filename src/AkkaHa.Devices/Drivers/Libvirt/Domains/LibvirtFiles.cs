@@ -22,6 +22,8 @@ internal sealed class LibvirtFiles(LibvirtSettings settings)
 
     public string Secrets => $"{Configuration}/secrets";
 
+    public string DriverSettings => $"{Configuration}/qemu.conf";
+
     private string Configuration => _isSession ? $"{Xdg("XDG_CONFIG_HOME", ".config")}/libvirt" : "/etc/libvirt";
 
     private static string SessionLogs => $"{Xdg("XDG_CACHE_HOME", ".cache")}/libvirt/qemu/log";

@@ -214,6 +214,7 @@ internal sealed class ManagedDomain(
             committed?.HadAutostart ?? local.HasAutostart)
         {
             RunningCpu = local.IsActive ? local.Cpu : committed?.RunningCpu,
+            RunningSecurity = local.IsActive ? local.Security : committed?.RunningSecurity,
             StateSharing = _cache.Firmware.Sharing(local.IsActive ? null : committed?.StateSharing),
         };
         foreach (var address in HostDevices.PciAddresses(bundle.Effective()))

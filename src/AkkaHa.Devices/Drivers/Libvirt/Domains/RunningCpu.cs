@@ -15,7 +15,7 @@ internal static class RunningCpu
 
     /// <summary>The command that compares the CPU on its input with what this host offers the domain.</summary>
     public static string[] Compare(XElement domain) =>
-        ["hypervisor-cpu-compare", "/dev/stdin", "--error", .. Machine(domain, "--emulator")];
+        ["hypervisor-cpu-compare", "/dev/stdin", .. Machine(domain, "--emulator")];
 
     /// <summary>The CPU as a custom model; null if the definition names one itself, or libvirt cannot tell.</summary>
     public static async Task<string?> ReadAsync(XElement defined, XElement live, DomainClient client)
@@ -37,6 +37,9 @@ internal static class RunningCpu
             .Where(feature => feature.Get("policy") is "disable" or "forbid");
         return model is null ? null : Custom(model, [.. disabled.Select(feature => feature.Get("name"))]);
     }
+
+    /// <summary>The model and features of a CPU, without its topology and other settings.</summary>
+    public static string FeaturesOf(string cpu) => Custom(DomainElements.Parse(cpu), []);
 
     /// <summary>Why the domain's CPU makes libvirt refuse any migration; null if it does not.</summary>
     public static string? Obstacle(XElement domain) =>

@@ -1,0 +1,105 @@
+using System.Text.RegularExpressions;
+using System.Xml.Linq;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Libvirt.Copies;
+using AkkaHa.Devices.Drivers.Libvirt.Domains;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Hypervisors.Libvirt;
+
+namespace AkkaHa.Devices.Drivers.Libvirt;
+
+/// <summary>
+/// Finds out why libvirt has refused a command. Its daemons write errors in their own language, and <c>virsh</c> prints
+/// no error code. So the cause is taken from the state of the domain and the host, and from the names in the error.
+/// Only the lines that libvirt quotes from QEMU are always English.
+/// </summary>
+internal sealed partial class LibvirtRefusals(LibvirtSettings settings, Virsh virsh)
+{
+    private const long FullBelowBytes = 64 * 1024;
+
+    // Values of virDomainState and virDomainPausedReason.
+    private const string Running = "state.state=1";
+    private const string Paused = "state.state=3";
+    private const string PausedByDiskError = "state.reason=5";
+
+    private readonly LibvirtFiles _files = new(settings);
+
+    /// <summary>A ping fails in the same way without a channel, without an agent, and without libvirt.</summary>
+    public async Task<AgentAnswer> OfAgentPingAsync(Guid uuid, CancellationToken cancellationToken)
+    {
+        var live = await AskAsync(["dumpxml", $"{uuid}"], cancellationToken).ConfigureAwait(false);
+        return live.Problem is not null ? AgentAnswer.NotAsked
+            : CopyDomain.Agent(DomainElements.Parse(live.Output)) is null ? AgentAnswer.NoChannel
+            : AgentAnswer.Silent;
+    }
+
+    /// <summary>
+    /// <c>Started</c> if the guest had been resumed already. virtlockd and sanlock take a domain's locks when it is
+    /// resumed, so with one of them a guest that stays paused waits for a lock.
+    /// </summary>
+    public async Task<StartVerdict> OfResumeAsync(Guid uuid, VirshAnswer refusal, CancellationToken cancellationToken)
+    {
+        if (!refusal.IsAnswered)
+            return StartVerdict.Failed;
+        var stats = await AskAsync(["domstats", "--state", $"{uuid}"], cancellationToken).ConfigureAwait(false);
+        var state = stats.Output.Split('\n', StringSplitOptions.TrimEntries);
+        var isPaused = state.Contains(Paused);
+        return state.Contains(Running) || (isPaused && state.Contains(PausedByDiskError)) ? StartVerdict.Started
+            : isPaused && HasLockManager() ? StartVerdict.DiskLocked
+            : StartVerdict.Failed;
+    }
+
+    /// <summary>Whether libvirt has the status file of a run of the domain. It costs no call.</summary>
+    public bool HasStatusFile(string domainXml) =>
+        OrFalse(() => File.Exists(_files.Local(_files.Status(DomainElements.Parse(domainXml).DomainName()))));
+
+    public async Task<bool> IsActiveAsync(Guid uuid, CancellationToken cancellationToken) =>
+        await AskAsync(["domid", $"{uuid}"], cancellationToken).ConfigureAwait(false) is { Problem: null } id
+        && id.Output.Trim() != "-";
+
+    /// <summary>Whether a disk, the host or the guest itself has failed the creation of a domain.</summary>
+    public StartVerdict OfCreate(string domainXml, string problem)
+    {
+        var domain = DomainElements.Parse(domainXml);
+        bool IsNamed(string name) => problem.Contains(name, StringComparison.Ordinal);
+
+        // QEMU repeats the option that it fails on. An error that names a disk without it is libvirt's own.
+        return StartErrors.Classify(problem) is not StartVerdict.Failed and var ofQemu ? ofQemu
+            : !IsNamed("-blockdev") && DiskFiles(domain).Any(IsNamed) ? StartVerdict.DiskMissing
+            : Links(domain).Any(link => IsNamed(link) && !HostDevices.HasInterface(link)) ? StartVerdict.HostLacks
+            : IsOutOfSpace(domain.DomainName()) ? StartVerdict.HostLacks
+            : StartVerdict.Failed;
+    }
+
+    private static IEnumerable<string> DiskFiles(XElement domain) => domain.Devices("disk").Descendants("source")
+        .Select(source => source.Get("volume") is { } name ? $"/{name}" : source.Get("file") ?? source.Get("dev"))
+        .OfType<string>();
+
+    private static IEnumerable<string> Links(XElement domain) => domain.Devices("interface").Elements("source")
+        .Select(source => source.Get("bridge") ?? source.Get("dev")).OfType<string>();
+
+    private bool IsOutOfSpace(string name) =>
+        _files.Logs(name).Append(_files.Status(name)).Select(file => Path.GetDirectoryName(file)!).Append(_files.Data)
+            .Any(directory => OrFalse(() => new DriveInfo(_files.Local(directory)).AvailableFreeSpace < FullBelowBytes));
+
+    private bool HasLockManager() =>
+        OrFalse(() => LockManager().IsMatch(File.ReadAllText(_files.Local(_files.DriverSettings))));
+
+    private Task<VirshAnswer> AskAsync(string[] command, CancellationToken cancellationToken) =>
+        virsh.RunAsync(settings.Timeouts.Command, cancellationToken, command);
+
+    private static bool OrFalse(Func<bool> read)
+    {
+        try
+        {
+            return read();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
+    [GeneratedRegex("""^[ \t]*lock_manager[ \t]*=[ \t]*["'](lockd|sanlock)["']""", RegexOptions.Multiline)]
+    private static partial Regex LockManager();
+}

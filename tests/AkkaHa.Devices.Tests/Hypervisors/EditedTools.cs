@@ -1,0 +1,22 @@
+using AkkaHa.Devices.Processes;
+
+namespace AkkaHa.Devices.Tests.Hypervisors;
+
+/// <summary>Runs the real tools, and lets a test act on each result before the driver sees it.</summary>
+internal sealed class EditedTools(Func<ToolCommand, ToolResult, Task<ToolResult>> edit) : IToolRunner
+{
+    /// <summary>A host with AppArmor, which the tests' kernel may lack: its running domains have libvirt's label.</summary>
+    public static EditedTools WithAppArmor { get; } = new((command, result) =>
+    {
+        const string Label = """
+            <seclabel type='dynamic' model='apparmor' relabel='yes'>
+            <label>libvirt-1</label><imagelabel>libvirt-1</imagelabel></seclabel></domain>
+            """;
+        return Task.FromResult(command.Arguments.Contains("--migratable")
+            ? result with { Output = result.Output.Replace("</domain>", Label, StringComparison.Ordinal) }
+            : result);
+    });
+
+    public async Task<ToolResult> RunAsync(ToolCommand command, CancellationToken cancellationToken = default) =>
+        await edit(command, await Real.Tools.RunAsync(command, cancellationToken));
+}
