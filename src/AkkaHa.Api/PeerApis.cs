@@ -1,3 +1,4 @@
+using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Node.Settings;
 using Microsoft.AspNetCore.Http;
 
@@ -30,8 +31,8 @@ internal sealed class PeerApis(IReadOnlyCollection<PeerSettings> nodes)
             && nodes.SelectMany(n => n.Names).Any(name => Address(name, request.Host.Port ?? 443) == origin);
     }
 
-    private static bool IsSameHost(string name, string host) => name.Equals(host, StringComparison.OrdinalIgnoreCase);
+    private static bool IsSameHost(string name, string host) => HostText.Canonical(name) == HostText.Canonical(host);
 
     private static string Address(string host, int port) =>
-        port == 443 ? $"https://{host}" : FormattableString.Invariant($"https://{host}:{port}");
+        "https://" + (port == 443 ? HostText.Canonical(host) : HostText.WithPort(HostText.Canonical(host), port));
 }

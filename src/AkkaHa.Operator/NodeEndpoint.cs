@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Operator;
@@ -58,17 +58,11 @@ internal sealed record NodeEndpoint(string Host, int Port)
 
     public static NodeEndpoint Of(string socket) => new("", 0) { Socket = socket };
 
-    public static NodeEndpoint Parse(string text)
-    {
-        var colon = text.LastIndexOf(':');
-        return colon > 0
-            && int.TryParse(text.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var port)
-            && port is > 0 and < 65536
-            ? new NodeEndpoint(text[..colon], port)
-            : throw new FormatException(
-                $"Invalid node address '{text}': expected HOST:PORT, for example 10.0.0.1:4400.");
-    }
+    public static NodeEndpoint Parse(string text) => HostText.Split(text) is var (host, port)
+        ? new NodeEndpoint(host, port)
+        : throw new FormatException(
+            $"Invalid node address '{text}': expected HOST:PORT, for example 10.0.0.1:4400 or [fd00::1]:4400.");
 
     public override string ToString() =>
-        Host.Length == 0 ? $"the daemon at {Socket}" : string.Create(CultureInfo.InvariantCulture, $"{Host}:{Port}");
+        Host.Length == 0 ? $"the daemon at {Socket}" : HostText.WithPort(Host, Port);
 }

@@ -57,6 +57,25 @@ public sealed class SetupTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "System")]
+    public async Task IPv6_addresses_are_taken_with_or_without_brackets()
+    {
+        var folder = Path.Combine(_scratch.Folder, "new");
+
+        var made = await Akkaha.Run(
+            _scratch.Folder, "setup", "--folder", folder, "--name", "pve1", "--nodes", "pve1=::1,pve2=[::ffff:127.98.7.2]",
+            "--storage", "", "--bmc", "");
+
+        Assert.True(made.ExitCode == 0, made.Error);
+        Assert.Contains("Web page: https://[::1]:4480/", made.Output, StringComparison.Ordinal);
+        var node = SettingsReader.ReadFile(Path.Combine(folder, "node.conf"));
+        Assert.Equal(["[::1]", "[::ffff:127.98.7.2]"], node.Nodes.Values.Select(each => each.Host));
+        Assert.Equal("[::1]:4480", $"{node.Api.Listen}");
+        using var certificate = X509CertificateLoader.LoadPkcs12FromFile(node.Tls!.Certificate, null);
+        Assert.True(certificate.MatchesHostname("::1"));
+    }
+
+    [Fact]
     public async Task Two_hypervisors_get_an_arbiter_for_their_third_vote()
     {
         var folder = Path.Combine(_scratch.Folder, "new");

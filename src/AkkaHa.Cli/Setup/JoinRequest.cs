@@ -5,6 +5,7 @@ using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Node.Hocon;
 using AkkaHa.Node.Reload;
 using AkkaHa.Node.Settings;
@@ -87,7 +88,7 @@ internal sealed record JoinRequest(NodeName Node, string? Address, string? Fqdn,
                 $"{Node} is not one of {string.Join(", ", cluster.Nodes.Keys)}. To add it, give --address.");
         var role =
             IsArbiter ? "role = arbiter" : cluster.Voters.Count < Configuration.MaxVoters ? "votes = 1" : "votes = 0";
-        var address = Conversions.Quoted(FormattableString.Invariant($"{Address}:{cluster.Self.Port}"));
+        var address = Conversions.Quoted(HostText.WithPort(Address, cluster.Self.Port));
         return $"akkaha.nodes.{Node} {{ address = {address}, {role} }}";
     }
 

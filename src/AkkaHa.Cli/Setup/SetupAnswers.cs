@@ -4,6 +4,7 @@ using System.Net;
 using AkkaHa.Cli.Import;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers;
+using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Node.Hocon;
 
 namespace AkkaHa.Cli.Setup;
@@ -85,13 +86,12 @@ internal sealed record SetupAnswers
     /// <summary>Adds what the platform's configuration says. The operator's answers take precedence.</summary>
     public SetupAnswers CompletedBy(IClusterPlatform platform)
     {
-        static string Bracketed(string host) => host.Contains(':', StringComparison.Ordinal) ? $"[{host}]" : host;
         var links = platform.Links(ImportFile.Lines);
         var hasSecondLink = Nodes.IsEmpty
             && links.Values.All(each => IPAddress.TryParse(each.ElementAtOrDefault(1), out _));
         return this with
         {
-            Nodes = links.ToImmutableSortedDictionary(n => n.Key, n => Bracketed(n.Value[0])).SetItems(Nodes),
+            Nodes = links.ToImmutableSortedDictionary(n => n.Key, n => HostText.Bracketed(n.Value[0])).SetItems(Nodes),
             SecondAddresses = links.Where(_ => hasSecondLink).ToImmutableSortedDictionary(n => n.Key, n => n.Value[1]),
             PlatformStorages = platform.Storages(links.Keys, Conversions.Quoted)
                 .ExceptBy(Storages.Keys, storage => storage.Key).ToImmutableSortedDictionary(),

@@ -7,6 +7,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Node.Embedding;
@@ -259,8 +260,8 @@ internal static class SetupCommand
         SecretFile.Write(files.Cluster, Encoding.UTF8.GetBytes(files.ClusterText(answers, bmcs)));
         var nodeText = files.NodeText(own, address, HostFacts.MemoryMib() ?? 2048, HostFacts.HasKvm);
         SecretFile.Write(files.Node, Encoding.UTF8.GetBytes(nodeText));
-        await Console.Out.WriteLineAsync(
-            $"Web page: https://{address}:{SetupAnswers.ApiPort}/; sign in as admin with {adminPassword}")
+        var page = HostText.WithPort(address, SetupAnswers.ApiPort);
+        await Console.Out.WriteLineAsync($"Web page: https://{page}/; sign in as admin with {adminPassword}")
             .ConfigureAwait(false);
         await Console.Out.WriteLineAsync($"Hypervisor: {answers.Driver.Name}").ConfigureAwait(false);
         foreach (var bmc in bmcs)
@@ -336,7 +337,7 @@ internal static class SetupCommand
     {
         var addressed = request with { Address = request.Address ?? JoinRequest.LocalAddressToward(host) };
         var invite = string.Join(' ', addressed.RemoteArguments());
-        string[] arguments = ["--", $"root@{host}", "akkaha", "setup", invite];
+        string[] arguments = ["--", $"root@{HostText.Bare(host)}", "akkaha", "setup", invite];
         return await TerminalTool.OutputAsync("ssh", arguments, stop).ConfigureAwait(false)
             ?? throw new InvalidOperationException(
                 $"{host} returned no invitation. Fix the error above and try again. If SSH is unavailable, run on {host}: "

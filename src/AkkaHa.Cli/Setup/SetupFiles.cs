@@ -1,7 +1,9 @@
 using System.Globalization;
 using System.Net;
+using System.Net.Sockets;
 using System.Text;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Storage;
 using static AkkaHa.Node.Hocon.Conversions;
 
@@ -44,7 +46,7 @@ internal sealed class SetupFiles(string directory)
         {
             text.Append(
                 CultureInfo.InvariantCulture,
-                $"    {name} {{ address = {Quoted($"{address}:{SetupAnswers.Port}")}, {(name == answers.Arbiter ? "role = arbiter" : "votes = 1")} }}\n");
+                $"    {name} {{ address = {Quoted(HostText.WithPort(address, SetupAnswers.Port))}, {(name == answers.Arbiter ? "role = arbiter" : "votes = 1")} }}\n");
         }
         text.Append(CultureInfo.InvariantCulture, $"  }}\n  hypervisor.type = {answers.Driver.Name}\n");
         text.Append(answers.Driver.Setup.ClusterSettings);
@@ -92,13 +94,27 @@ internal sealed class SetupFiles(string directory)
           # kvm where the host has /dev/kvm; tcg emulates the CPU, which is many times slower.
           hypervisor.qemu.accelerator = {{(hasKvm ? "kvm" : "tcg")}}
           tls.certificate = {{Quoted(Certificate(node))}}
-          api.listen = {{Quoted($"{ListenAddress(address)}:{SetupAnswers.ApiPort}")}}
+          api.listen = {{Quoted(HostText.WithPort(ListenAddress(address), SetupAnswers.ApiPort))}}
         }
 
         """);
 
-    // The API takes no name, so that it can listen while DNS is down.
-    private static string ListenAddress(string host) => IPAddress.TryParse(host, out _) ? host : "0.0.0.0";
+    // The API takes no name, so that it can listen while DNS is down. On "::" it also accepts IPv4.
+    private static string ListenAddress(string host) =>
+        IPAddress.TryParse(host, out _) ? host : HasIPv6Address(host) ? "::" : "0.0.0.0";
+
+    private static bool HasIPv6Address(string name)
+    {
+        try
+        {
+            return Socket.OSSupportsIPv6 && Dns.GetHostAddresses(name, AddressFamily.InterNetworkV6)
+                .Any(address => !address.IsIPv6LinkLocal && !IPAddress.IsLoopback(address));
+        }
+        catch (Exception e) when (e is SocketException or ArgumentException)
+        {
+            return false;
+        }
+    }
 
     private static string StorageSettings(string location) => SetupStorages.CephSettings(location)
         ?? $"type = dir, path = {Quoted(location)}, shared = on, mount-point = {Quoted(Mounts.PointOf(location))}";

@@ -52,7 +52,7 @@ internal sealed class HypervisorCalls(
                 break;
             case GuestEffect.Prepare prepare:
                 Await(Host!.PrepareIncomingAsync(
-                    VmDefinitions.Of(prepare.Definition), prepare.Token, ListenAddress(), stopped));
+                    VmDefinitions.Of(prepare.Definition), prepare.Token, OwnListenAddress(), stopped));
                 break;
             case GuestEffect.Continue arrived:
                 Await(Host!.ContinueIncomingAsync(
@@ -111,9 +111,5 @@ internal sealed class HypervisorCalls(
     private void Await<T>(Task<T> work, Func<T, object?>? read = null) =>
         work.PipeTo(actor, actor, result => new Answer(read is null ? result : read(result)), e => new Answer(e));
 
-    private string ListenAddress()
-    {
-        var host = devices.MigrationHost ?? node.Nodes[node.Self].Host!;
-        return host.Contains(':', StringComparison.Ordinal) ? $"tcp:[{host}]:0" : $"tcp:{host}:0";
-    }
+    private string OwnListenAddress() => ListenAddress.Of(devices.MigrationHost ?? node.Nodes[node.Self].Host!);
 }

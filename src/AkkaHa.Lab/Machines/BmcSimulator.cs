@@ -148,10 +148,11 @@ public sealed class BmcSimulator
     // Checked before the start: another simulator on the port would answer the ping instead.
     private bool IsPortFree()
     {
-        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
+        var address = IPAddress.Parse(_settings.Address);
+        using var socket = new Socket(address.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
         try
         {
-            socket.Bind(new IPEndPoint(IPAddress.Parse(_settings.Address), _settings.Port));
+            socket.Bind(new IPEndPoint(address, _settings.Port));
             return true;
         }
         catch (SocketException)

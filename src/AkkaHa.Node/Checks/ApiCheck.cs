@@ -25,7 +25,7 @@ internal static class ApiCheck
 
         if (api.Listen is { } listen && !AddressCheck.CanListen(listen.Address, 0))
             yield return $"akkaha.api.listen is {listen}, which is not an address of this host. "
-                + "Use a local address, or 0.0.0.0 for all addresses.";
+                + "Use a local address, or 0.0.0.0 for all addresses ([::] with IPv6).";
         else if (api.Listen is { } taken && !isRunning && !AddressCheck.CanListen(taken.Address, taken.Port))
             yield return $"akkaha.api.listen is {taken}, but the port is in use or this user may not bind it. "
                 + "Stop the program that uses it, or choose another port.";

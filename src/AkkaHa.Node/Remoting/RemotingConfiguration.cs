@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Node.Settings;
 using static AkkaHa.Node.Hocon.Conversions;
 
@@ -21,7 +22,7 @@ public static class RemotingConfiguration
           maximum-frame-size = 64MiB
           # For the TCP connect only. Akka.Remote's connection-timeout also limits its handshake, which is slow on a busy host.
           dial-timeout = 15s
-          hostname = {{Quoted(host)}}
+          hostname = {{Quoted(HostText.Bracketed(host))}}
           port = {{FormattableString.Invariant($"{port}")}}
           tls { certificate = {{Quoted(tls?.Certificate)}}, password-file = {{Quoted(tls?.PasswordFile)}}, authority = {{Quoted(tls?.Authority)}}, nodes = [{{string.Join(", ", nodes.Select(Quoted))}}] }
         }

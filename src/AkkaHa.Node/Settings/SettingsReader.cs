@@ -1,11 +1,11 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Node.Embedding;
 using AkkaHa.Node.Hocon;
 
@@ -171,7 +171,7 @@ public static class SettingsReader
         if (nodes.Count > ConnectedSet.MaxMembers)
             throw root.Wrong("nodes", FormattableString.Invariant(
                 $"names {nodes.Count} nodes; expected at most {ConnectedSet.MaxMembers}"));
-        var twice = nodes.Values.GroupBy(n => (n.Host, n.Port)).FirstOrDefault(g => g.Count() > 1);
+        var twice = nodes.Values.GroupBy(n => (Host: HostText.Canonical(n.Host), n.Port)).FirstOrDefault(g => g.Count() > 1);
         return twice is null
             ? nodes.ToImmutable()
             : throw root.Wrong(
@@ -182,12 +182,8 @@ public static class SettingsReader
     private static (string Host, int Port) Endpoint(Section node)
     {
         var address = node.Text("address");
-        var colon = address.LastIndexOf(':');
-        return colon > 0
-            && int.TryParse(address.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var port)
-            && port is > 0 and < 65536
-            ? (address[..colon], port)
-            : throw node.Wrong("address", $"is '{address}'; expected HOST:PORT with a port from 1 to 65535");
+        return HostText.Split(address) ?? throw node.Wrong(
+            "address", $"is '{address}'; expected HOST:PORT with a port from 1 to 65535, or \"[IPV6]:PORT\"");
     }
 
     private static NodeName Name(Section section, string key, string text) =>

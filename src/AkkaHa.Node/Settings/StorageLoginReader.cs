@@ -1,3 +1,4 @@
+using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Storage.Ceph;
 using AkkaHa.Devices.Storage.Iscsi;
 
@@ -38,7 +39,7 @@ internal static class StorageLoginReader
             throw section.Wrong(missing, "is missing; CHAP needs both user and password-file");
         }
 
-        var portal = Word(section, "portal", "/@?, ", "10.0.0.9:3260");
+        var portal = HostText.Bracketed(Word(section, "portal", "/@?, ", "10.0.0.9:3260"));
         return new IscsiAccess(portal, Word(section, "target", "/@? ", "iqn.2026-01.com.example:vms"))
         {
             User = Optional(section, "user"),

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Devices.Processes;
@@ -17,15 +18,18 @@ internal sealed class LibvirtCluster : IDisposable
     private readonly Dictionary<int, Process> _machines = [];
     private readonly ToolRunner _tools = new(TimeProvider.System);
     private readonly Process _network;
+    private readonly bool _isIPv6;
 
-    public LibvirtCluster()
+    public LibvirtCluster(bool isIPv6 = false)
     {
+        _isIPv6 = isIPv6;
         Directory.CreateDirectory(Shared);
         var authority = new CertificateAuthority($"{Folder}/ca", TimeProvider.System);
         authority.Create("test", TimeSpan.FromDays(2));
         for (var host = 1; host <= 3; host++)
-            authority.Issue($"pve{host}", [$"127.0.0.{host}"], $"{Folder}/pve{host}.p12", null, TimeSpan.FromDays(1));
-        string[] network = ["--net", "sh", "-c", "ip link set lo up && echo up && read end"];
+            authority.Issue($"pve{host}", [Address(host)], $"{Folder}/pve{host}.p12", null, TimeSpan.FromDays(1));
+        var addresses = isIPv6 ? "for n in 1 2 3; do ip address add fd00:a::$n dev lo nodad; done" : ":";
+        string[] network = ["--net", "sh", "-ec", $"ip link set lo up; {addresses}; echo up; read end"];
         _network = Process.Start(
             new ProcessStartInfo("unshare", network) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
         Assert.Equal("up", _network.StandardOutput.ReadLine());
@@ -52,6 +56,10 @@ internal sealed class LibvirtCluster : IDisposable
         _scratch.Dispose();
     }
 
+    public string Address(int host) => _isIPv6 ? $"fd00:a::{host}" : $"127.0.0.{host}";
+
+    public string Endpoint(int host) => HostText.WithPort(Address(host), 7000 + host);
+
     /// <summary>A file of a host's libvirt.</summary>
     public string PathOn(int host, string path) => $"{Folder}/pve{host}/root{path}";
 
@@ -67,7 +75,7 @@ internal sealed class LibvirtCluster : IDisposable
         var boot = $"""
             exec >>{home}/log 2>&1
             hostname pve{host}; rm -rf {home}/run; chmod +x {Folder}/virsh
-            [ {host} = 3 ] || unshare --mount sh '{AppContext.BaseDirectory}/libvirtd.sh' {home} 127.0.0.{host} &
+            [ {host} = 3 ] || unshare --mount sh '{AppContext.BaseDirectory}/libvirtd.sh' {home} {Address(host)} &
             PATH={Folder}:$PATH '{Akkaha.Program}' node run --config {home}/node.conf &
             read end
             """;
@@ -140,12 +148,13 @@ internal sealed class LibvirtCluster : IDisposable
           node = pve{{host}}
           data-directory = {{home}}/data
           api.socket = {{home}}/api.sock
+          api.listen = "{{(_isIPv6 ? HostText.WithPort(Address(host), 4480) : "")}}"
           tls { certificate = {{Folder}}/pve{{host}}.p12, authority = {{Folder}}/ca/ca.pem }
           rehearsal.directory = {{home}}
           nodes {
-            pve1 { address = "127.0.0.1:7001" }
-            pve2 { address = "127.0.0.2:7002" }
-            pve3 { address = "127.0.0.3:7003", role = arbiter }
+            pve1 { address = "{{Endpoint(1)}}" }
+            pve2 { address = "{{Endpoint(2)}}" }
+            pve3 { address = "{{Endpoint(3)}}", role = arbiter }
           }
           host { boot-id-file = {{home}}/boot-id, machine-id-file = {{home}}/machine-id, guest-memory = 8GiB }
           host.guest-cpus = 32

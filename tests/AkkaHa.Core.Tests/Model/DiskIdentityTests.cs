@@ -24,6 +24,8 @@ public sealed class DiskIdentityTests
     [InlineData("rbd:rbd/vm-100", "/dev/rbd/rbd/vm-100")]
     [InlineData("rbd:ssd/lab/vm-100", "/dev/rbd-pve/6e2a/ssd/lab/vm-100")]
     [InlineData("rbd:ssd/lab/vm-100", """json:{"driver":"rbd","pool":"ssd","namespace":"lab","image":"vm-100"}""")]
+    [InlineData(@"rbd:rbd/vm-100:mon_host=[fd00\:\:1]\:6789;[fd00\:\:2]\:6789", @"rbd:rbd/vm-100:mon_host=[fd00\:\:2]")]
+    [InlineData(@"rbd:rbd/vm-100:mon_host=fd00\:\:1", @"rbd:rbd/vm-100:mon_host=[v2\:[fd00\:\:1]\:3300/0]")]
     [InlineData(@"rbd:rbd/vm-100:mon_host=10.0.0.1\:6789", @"rbd:rbd/vm-100:mon_host=[v2\:10.0.0.1\:3300/0,v1\:10.0.0.1\:6789/0]")]
     [InlineData("iscsi://10.0.0.9/iqn.2003-01.org.x:san/1", "iscsi://admin%secret@SAN:3260/iqn.2003-01.org.X:san/01")]
     [InlineData("iscsi://10.0.0.9/iqn.2003-01.org.x:san/1", "/dev/disk/by-path/ip-10.0.0.9:3260-iscsi-iqn.2003-01.org.x:san-lun-1")]

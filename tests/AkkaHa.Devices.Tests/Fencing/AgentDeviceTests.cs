@@ -11,11 +11,12 @@ public sealed class AgentDeviceTests
 {
     private static readonly FenceTiming Patient = new() { Deadline = TimeSpan.FromSeconds(40), CallTimeout = TimeSpan.FromSeconds(25) };
 
-    private static AgentDevice Ipmilan(LabPower lab, FenceTiming? timing = null, string? passwordFile = null)
+    private static AgentDevice Ipmilan(
+        LabPower lab, FenceTiming? timing = null, string? passwordFile = null, string address = "127.0.0.1")
     {
         var parameters = new Dictionary<string, string>
         {
-            ["ip"] = "127.0.0.1",
+            ["ip"] = address,
             ["ipport"] = lab.Bmc.Port.ToString(),
             ["username"] = "admin",
             ["lanplus"] = "1",
@@ -31,11 +32,13 @@ public sealed class AgentDeviceTests
             }, Real.Tools, Real.Time);
     }
 
-    [Fact]
-    public async Task fence_ipmilan_switches_a_machine_off_and_on()
+    [Theory]
+    [InlineData("127.0.0.1")]
+    [InlineData("::1")]
+    public async Task fence_ipmilan_switches_a_machine_off_and_on(string address)
     {
-        await using var lab = await LabPower.StartAsync();
-        var device = Ipmilan(lab);
+        await using var lab = await LabPower.StartAsync(address);
+        var device = Ipmilan(lab, address: address);
         Assert.Empty(await device.CheckAsync([Real.Pve1]));
         Assert.Equal(PowerState.On, (await device.StatusAsync(Real.Pve1)).State);
         var off = await device.OffAsync(Real.Pve1);

@@ -39,6 +39,20 @@ public sealed class IpmiDeviceTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_BMC_at_an_IPv6_address_is_found_and_switches()
+    {
+        await using var lab = await LabPower.StartAsync("::1");
+        var address = $"[::1]:{lab.Bmc.Port}";
+        Assert.True((await BmcProbe.RunAsync(address, "admin", LabPower.Password, "", Real.Time, default)).HasIpmi);
+        var (host, port) = FenceAddress.Split(address);
+
+        var off = await Device(settings => settings with { Host = host, Port = port!.Value }).OffAsync(Real.Pve1);
+
+        Assert.True(off.IsProof, off.Detail);
+        Assert.Equal(PowerState.Off, await lab.Machine.StatusAsync());
+    }
+
+    [Fact]
     public async Task A_BMC_tells_whose_power_it_switches()
     {
         var told = await Device().IdentifyAsync(Real.Pve1);

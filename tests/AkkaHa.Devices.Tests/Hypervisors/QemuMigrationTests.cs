@@ -71,6 +71,7 @@ public sealed partial class QemuMigrationTests : IAsyncLifetime
 
     [Theory]
     [InlineData("tcp:127.0.0.1:0")]
+    [InlineData("tcp:[::1]:0")]
     [InlineData("unix:")]
     public async Task A_guest_moves_without_a_restart_or_a_second_writer(string listen)
     {

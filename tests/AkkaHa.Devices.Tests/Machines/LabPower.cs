@@ -22,13 +22,13 @@ internal sealed class LabPower : IAsyncDisposable
 
     public BmcSimulator Bmc { get; }
 
-    public static async Task<LabPower> StartAsync()
+    public static async Task<LabPower> StartAsync(string address = "127.0.0.1")
     {
         var folder = new TempFolder();
         var machine = LabMachine.Create(
             new LabMachineSettings(Real.Pve1, folder["machines/pve1"], ["sleep", "100000"], MachineIsolation.PidNamespace), Real.Tools, Real.Time);
         await machine.PowerOnAsync();
-        var bmc = BmcSimulator.Create(new BmcSettings("pve1", folder["bmc"], FreeUdpPort(), machine.PowerScript) { Password = Password }, Real.Time);
+        var bmc = BmcSimulator.Create(new BmcSettings("pve1", folder["bmc"], FreeUdpPort(), machine.PowerScript) { Password = Password, Address = address }, Real.Time);
         await bmc.StartAsync();
         return new LabPower(folder, machine, bmc);
     }

@@ -9,6 +9,7 @@ public sealed class LinkMonitorTests : IAsyncLifetime, IDisposable
     private readonly TempFolder _folder = new();
     private readonly LabNetwork _network = new(string.Create(CultureInfo.InvariantCulture, $"al{Environment.ProcessId % 1_000_000}"), "10.126", 2, Real.Tools);
     private readonly List<ChildProcess> _nodes = [];
+    private bool _isIPv6;
 
     public Task InitializeAsync() => Task.CompletedTask;
 
@@ -61,6 +62,32 @@ public sealed class LinkMonitorTests : IAsyncLifetime, IDisposable
             () => Log(1).Split("now uses the second link").Length,
             times => times == 3,
             "the second way over the second link");
+        await TicksGoOnAsync();
+        Assert.DoesNotContain("the connection ended", Log(1) + Log(2), StringComparison.Ordinal);
+    }
+
+    [NamespacesFact]
+    public async Task A_connection_over_IPv6_lives_on_without_the_cable_or_the_interface_of_the_first_link()
+    {
+        _isIPv6 = true;
+        await StartAsync();
+
+        await _network.SetCarrierAsync(LabLink.Cluster, 1, up: false);
+        await ReadsAsync(2, "Traffic to peer now uses the second link.");
+        await TicksGoOnAsync();
+        await _network.SetCarrierAsync(LabLink.Cluster, 1, up: true);
+        await ReadsAsync(1, "Traffic to peer now uses the first link.");
+        await ReadsAsync(2, "Traffic to peer now uses the first link.");
+        await TicksGoOnAsync();
+
+        // Unlike an IPv4 address, an IPv6 address goes with its interface.
+        await IpAsync(1, "link", "set", "eth0", "down");
+        await Real.EventuallyAsync(() => RoutesAsync(2), routes => routes.Length > 0, "the route over the second link");
+        await TicksGoOnAsync();
+        await IpAsync(1, "link", "set", "eth0", "up");
+        await IpAsync(1, "addr", "add", $"{Address(LabLink.Cluster, 1)}/64", "dev", "eth0");
+        foreach (var node in new[] { 1, 2 })
+            await Real.EventuallyAsync(() => RoutesAsync(node), routes => routes.Length == 0, "the first link");
         await TicksGoOnAsync();
         Assert.DoesNotContain("the connection ended", Log(1) + Log(2), StringComparison.Ordinal);
     }
@@ -156,6 +183,13 @@ public sealed class LinkMonitorTests : IAsyncLifetime, IDisposable
         await _network.CreateAsync();
         await _network.PlugAsync(1);
         await _network.PlugAsync(2);
+        foreach (var node in _isIPv6 ? [1, 2] : Array.Empty<int>())
+        {
+            await IpAsync(node, "-4", "addr", "flush", "scope", "global");
+            await IpAsync(node, "addr", "add", $"{Address(LabLink.Cluster, node)}/64", "dev", "eth0", "nodad");
+            await IpAsync(node, "addr", "add", $"{Address(LabLink.Second, node)}/64", "dev", "eth2", "nodad");
+        }
+
         Start(1, 2);
         Start(2, 1);
         await TicksGoOnAsync();
@@ -166,12 +200,15 @@ public sealed class LinkMonitorTests : IAsyncLifetime, IDisposable
         string[] command =
         [
             .. _network.CommandPrefix(host ?? self), .. Program.Command("link-monitor"),
-            _network.Address(LabLink.Cluster, self), _network.Address(LabLink.Second, self),
-            _network.Address(LabLink.Cluster, peer), _network.Address(LabLink.Second, peer),
+            Address(LabLink.Cluster, self), Address(LabLink.Second, self),
+            Address(LabLink.Cluster, peer), Address(LabLink.Second, peer),
         ];
         var log = ChildStream.AppendTo(_folder[self.ToString(CultureInfo.InvariantCulture)]);
         _nodes.Add(ChildProcess.Start(new ChildOptions(command[0], command[1..]) { Output = log, Error = log }));
     }
+
+    private string Address(LabLink link, int node) =>
+        _isIPv6 ? $"fd00:126:{(int)link}::{node}" : _network.Address(link, node);
 
     private string Log(int node)
     {
@@ -191,7 +228,7 @@ public sealed class LinkMonitorTests : IAsyncLifetime, IDisposable
         }
     }
 
-    private Task<string> RoutesAsync(int node) => IpAsync(node, "route", "show", "proto", "176");
+    private Task<string> RoutesAsync(int node) => IpAsync(node, _isIPv6 ? "-6" : "-4", "route", "show", "proto", "176");
 
     private async Task<string> IpAsync(int node, params string[] arguments) =>
         (await Real.RunAsync(_network.CommandPrefix(node)[0], [.. _network.CommandPrefix(node).Skip(1), "ip", .. arguments])).Output.Trim();

@@ -47,10 +47,11 @@ public sealed class NetworkCheckTests
             "//filer/share /mnt/share cifs rw 0 0",
             "mon1:6789,mon2:6789:/ /mnt/ceph ceph rw 0 0",
             "ceph-fuse /mnt/fs fuse.ceph-fuse rw 0 0",
+            "fd00::8:/vms /mnt/gluster fuse.glusterfs rw 0 0",
         ]);
 
-        Assert.Equal(["nas", "2001:db8::9", "filer", "mon1", ""], mounts.Select(m => m.Server));
-        Assert.Equal(["10.0.2.9", "2001:db8::9", "filer", "mon1", ""], mounts.Select(m => m.Address));
+        Assert.Equal(["nas", "2001:db8::9", "filer", "mon1", "", "fd00::8"], mounts.Select(m => m.Server));
+        Assert.Equal(["10.0.2.9", "2001:db8::9", "filer", "mon1", "", "fd00::8"], mounts.Select(m => m.Address));
     }
 
     private static Func<string, IReadOnlySet<string>> Below(params (string Name, string Lower)[] lower) =>

@@ -31,6 +31,12 @@ public sealed class NfsReleaseTests
         Assert.Contains("lock", await lab.AskAsync(3, "lock 101"), StringComparison.Ordinal);
     }
 
+    [Fact]
+    [Trait("Tier", "Long")]
+    [Requires("root", "linux.uml", "rpc.nfsd", "qemu-io", "/dev/net/tun")]
+    public Task A_lock_is_freed_on_hosts_with_only_IPv6() =>
+        A_real_server_frees_the_image_lock_of_a_dead_kernel_client_and_no_other("nfs4-ipv6");
+
     [Theory]
     [Trait("Tier", "Quick")]
     [InlineData("(null)\n", "\n", "Linux NFSv4.2 pve1.example.org")]

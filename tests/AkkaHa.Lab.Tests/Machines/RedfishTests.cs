@@ -201,6 +201,21 @@ public sealed class RedfishTests : IAsyncLifetime
         Assert.Equal(works, (found with { HasIpmi = true }).UsesRedfish);
     }
 
+    [Fact]
+    public async Task A_BMC_at_an_IPv6_address_is_found_and_switches()
+    {
+        var simulator = new RedfishSimulator(_bmc, new ToolRunner(TimeProvider.System));
+        await using var server = RedfishSimulator.Server(_bmc with { Address = "::1" }, simulator.AnswerAsync);
+        await server.StartAsync();
+        var address = new Uri(server.Urls.Single()).Authority;
+        var (host, port) = FenceAddress.Split(address);
+
+        var found = await BmcProbe.RunAsync(address, "admin", _bmc.Password, "", TimeProvider.System, default);
+        var off = await Device(Settings with { Host = host, Port = port!.Value }).OffAsync(Node);
+
+        Assert.True(found.UsesRedfish && off.IsProof && File.Exists(OffFile), $"{found} {off.Detail}");
+    }
+
     private RedfishDevice Device(RedfishSettings? settings = null) => new(settings ?? Settings, TimeProvider.System);
 
     private IFenceDevice Identified(PowerOwners owners) => IdentifiedDevice.WrapAll(

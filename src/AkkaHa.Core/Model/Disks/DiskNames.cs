@@ -154,9 +154,10 @@ internal static partial class DiskNames
     [GeneratedRegex(@"(\A|&)socket=(?<path>[^&]*)", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Socket();
 
-    // 10.0.0.1:6789, ceph1, [fd00::1]:6789, [v2:10.0.0.1:3300/0,v1:10.0.0.1:6789/0]
+    // 10.0.0.1:6789, ceph1, fd00::1, [fd00::1]:6789, [v2:10.0.0.1:3300/0,v1:10.0.0.1:6789/0]
     [GeneratedRegex(
-        @"(\A|[,;\s\[]+)(v[12]:)?(?<host>\[[0-9a-fA-F:]+\]|[^\[\],;:/\s]+)(:[0-9]+)?(/[0-9]+)?\]?",
+        @"(\A|[,;\s\[]+)(v[12]:)?(?<host>\[[0-9a-fA-F:]+\]|([0-9a-fA-F]*:){2}[0-9a-fA-F:]*|[^\[\],;:/\s]+)"
+        + @"(:[0-9]+)?(/[0-9]+)?\]?",
         RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Monitor();
 

@@ -5,6 +5,7 @@ using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Libvirt;
+using AkkaHa.Devices.Linux.Network;
 
 namespace AkkaHa.Devices.Drivers.Libvirt;
 
@@ -171,7 +172,7 @@ internal static class DomainXml
             new XAttribute("name", uri.AbsolutePath.TrimStart('/')),
             new XElement(
                 "host",
-                new XAttribute("name", uri.Host),
+                new XAttribute("name", HostText.Bare(uri.Host)),
                 new XAttribute("port", port.ToString(CultureInfo.InvariantCulture))));
     }
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Migration;
 using AkkaHa.Devices.Hypervisors.Libvirt;
 
 namespace AkkaHa.Devices.Drivers.Libvirt;
@@ -34,7 +35,7 @@ internal sealed record LibvirtDestination(string Uri, string Host, string Node, 
     /// <summary>Describes this node. <paramref name="listen"/> has the form <c>tcp:HOST:PORT</c>.</summary>
     public static LibvirtDestination Here(LibvirtSettings settings, string migrationUri, string listen, Token token)
     {
-        var host = listen[(listen.IndexOf(':', StringComparison.Ordinal) + 1)..listen.LastIndexOf(':')];
+        var host = ListenAddress.HostOf(listen);
         return new LibvirtDestination(
             migrationUri.Replace("{host}", host, StringComparison.Ordinal), host, settings.Node.Value,
             Path.GetFullPath(settings.RunDirectory), GuestToken.Format(token));

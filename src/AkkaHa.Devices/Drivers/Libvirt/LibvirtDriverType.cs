@@ -51,19 +51,26 @@ internal sealed class LibvirtDriverType : DriverType
             own.IsOff("migration-uri") ? null : Checked("migration-uri", LibvirtSettings.MigrationProblem));
     }
 
-    public override IHypervisor Create(DriverNode node, DriverTools host)
+    public static LibvirtSettings Settings(DriverNode node)
     {
         var (options, qemu) = (node.Options<LibvirtOptions>(), node.Options<QemuDriverOptions>());
-        var settings = new LibvirtSettings(node.Name, options.Uri, node.RunDirectory)
+        return new LibvirtSettings(node.Name, options.Uri, node.RunDirectory)
         {
             Accelerator = qemu.Accelerator,
             Machine = qemu.Machine,
             Cpu = qemu.Cpu,
             MigrationUri = options.MigrationUri,
             StateDirectory = Path.Combine(node.DataDirectory, "domains"),
+            MigratesOverTls = node.MigrationTlsDirectory is not null,
+        };
+    }
+
+    public override IHypervisor Create(DriverNode node, DriverTools host)
+    {
+        var settings = Settings(node) with
+        {
             SharedDirectories = new LiveList<string>(
                 () => host.Storages.Where(s => s is { IsShared: true, HasFiles: true }).Select(s => s.Path)),
-            MigratesOverTls = node.MigrationTlsDirectory is not null,
         };
         return new LibvirtHypervisor(settings, host.Tools, host.Time);
     }

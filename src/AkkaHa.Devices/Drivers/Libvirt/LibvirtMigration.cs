@@ -16,8 +16,6 @@ namespace AkkaHa.Devices.Drivers.Libvirt;
 /// </summary>
 internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, LibvirtFiles files, TimeProvider time)
 {
-    private const long BytesPerMib = 1024 * 1024;
-
     // A value of virDomainJobOperation.
     private const int MigrationOut = 5;
 
@@ -77,7 +75,7 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Li
         using var source = new SourceWatch(files, guest.Domain, limits.OnMigratedAway);
         var migrating = virsh.RunAsync(
             ArrivingDomain.Of(described, target), limits.Timeout + FinishTimeout, CancellationToken.None,
-            Command(guest, described, target, limits));
+            MigrateCommand.Of(settings, guest.Domain, described, target, limits));
         var sending = Task.WhenAny(migrating, source.MigratedAway);
         var started = time.GetTimestamp();
         var tuner = new MigrationTuner(id, limits);
@@ -162,22 +160,6 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Li
             .ConfigureAwait(false);
         return DomainStates.Of(stats.Output).TryGetValue(guest.Domain, out var state) ? state : null;
     }
-
-    private IReadOnlyList<string> Command(
-        LibvirtGuest guest, string domainXml, LibvirtDestination target, MigrationLimits limits) =>
-    [
-        "migrate", "--live", "--p2p", "--suspend", "--abort-on-error", "--xml", "/dev/stdin",
-        "--migrateuri", $"tcp://{target.Host}", "--listen-address", target.Host.Trim('[', ']'),
-        .. limits.BandwidthBytes is { } bytes
-            ? ["--bandwidth", Math.Max(1, bytes / BytesPerMib).ToString(CultureInfo.InvariantCulture)]
-            : Array.Empty<string>(),
-        .. limits.AutoConverge ? ["--auto-converge"] : Array.Empty<string>(),
-        .. settings.MigratesOverTls ? ["--tls"] : Array.Empty<string>(),
-        .. CephFuseDisks.NeedOverride(domainXml, File.ReadLines("/proc/self/mounts"))
-            ? ["--unsafe"]
-            : Array.Empty<string>(),
-        guest.Domain, target.Uri,
-    ];
 
     // These commands run to completion even if the caller cancels.
     private Task<VirshAnswer> AskAsync(params IReadOnlyList<string> arguments) =>

@@ -2,6 +2,7 @@ using System.Xml;
 using System.Xml.Linq;
 using AkkaHa.Devices.Drivers.Guard;
 using AkkaHa.Devices.Guard;
+using AkkaHa.Devices.Linux.Network;
 
 namespace AkkaHa.Devices.Drivers.Libvirt;
 
@@ -64,7 +65,7 @@ internal sealed class LibvirtPrepare(GuardFiles files, TimeProvider time, string
         {
             null => null,
             "rbd" => $"rbd:{name}",
-            var protocol => $"{protocol}://{host?.Attribute("name")?.Value}{port}/{name}",
+            var protocol => $"{protocol}://{HostText.Bracketed(host?.Attribute("name")?.Value ?? "")}{port}/{name}",
         };
     }
 

@@ -1,7 +1,5 @@
-using System.Security.Cryptography;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Linux.Processes;
-using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Drivers.Libvirt;
 
@@ -9,8 +7,6 @@ namespace AkkaHa.Devices.Drivers.Libvirt;
 internal sealed class LibvirtSetup : DriverSetup
 {
     private static readonly TimeSpan ReloadTimeout = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(20);
-    private static readonly TimeSpan MigrationTimeout = TimeSpan.FromMinutes(1);
 
     public override bool IsOffered => true;
 
@@ -29,11 +25,11 @@ internal sealed class LibvirtSetup : DriverSetup
         if (LibvirtDriverType.Hook(host.Node, host.Time) is not { } hook || !IsPresent)
             return;
         await InstallGuardAsync(host, hook, stop).ConfigureAwait(false);
-        foreach (var peer in Peers(host))
+        foreach (var check in Checks(host))
         {
-            var finding = await Connect(host, peer, stop).ConfigureAwait(false);
+            var finding = await check.ConnectAsync(stop).ConfigureAwait(false);
             if (!finding.IsProblem)
-                finding = await Migrate(host, peer, stop).ConfigureAwait(false);
+                finding = await check.MigrateAsync(stop).ConfigureAwait(false);
             host.Print($"{(finding.IsProblem ? "!!" : "ok")}  {finding.Text}");
         }
     }
@@ -42,7 +38,7 @@ internal sealed class LibvirtSetup : DriverSetup
     {
         if (LibvirtDriverType.Hook(host.Node, host.Time) is not { } hook || ToolPath.Find("virsh") is null)
             return [];
-        var connections = Peers(host).Select(peer => Connect(host, peer, CancellationToken.None));
+        var connections = Checks(host).Select(check => check.ConnectAsync(CancellationToken.None));
         return await Task.WhenAll(connections.Prepend(hook.StatusAsync())).ConfigureAwait(false);
     }
 
@@ -59,68 +55,10 @@ internal sealed class LibvirtSetup : DriverSetup
     }
 
     // With a separate migration network, only each node itself knows its address there.
-    private static IEnumerable<SetupPeer> Peers(SetupHost host) =>
-        Options(host).MigrationUri is null || host.Node.MigrationNetwork is not null
-            ? []
-            : host.Nodes.Where(peer => !peer.IsArbiter && peer.Name != host.Node.Name);
-
-    private static async Task<Finding> Connect(SetupHost host, SetupPeer peer, CancellationToken stop)
-    {
-        var uri = UriOf(host, peer);
-        if (await Virsh(host, uri, ["uri"], ConnectTimeout, "", stop).ConfigureAwait(false) is not { } problem)
-            return new(false, $"Libvirt on {peer.Name} is reachable for live migration.");
-        var remedy = IsSsh(uri) ? $" If root cannot log in there with a key, run: ssh-copy-id root@{peer.Host}" : "";
-        return new(true, $"Live migration to {peer.Name} cannot connect to {uri}: {problem}.{remedy}");
-    }
-
-    private static async Task<Finding> Migrate(SetupHost host, SetupPeer peer, CancellationToken stop)
-    {
-        var (here, there) = (Options(host).Uri, UriOf(host, peer));
-        var name = "akkaha-migration-test-" + RandomNumberGenerator.GetHexString(8, lowercase: true);
-        string[] create = ["create", "/dev/stdin", "--paused"];
-        string[] migrate = ["migrate", "--live", "--p2p", "--migrateuri", $"tcp://{HostOf(peer)}", name, there];
-        try
-        {
-            var domain = LibvirtHook.EmptyDomain(name);
-            var problem = await Virsh(host, here, create, MigrationTimeout, domain, stop).ConfigureAwait(false)
-                ?? await Virsh(host, here, migrate, MigrationTimeout, "", stop).ConfigureAwait(false);
-            return problem is null
-                ? new(false, $"A test domain migrated live to {peer.Name}.")
-                : new(true, $"A test migration to {peer.Name} failed: {problem}. It needs TCP ports 49152-49215.");
-        }
-        finally
-        {
-            foreach (var uri in new[] { here, there })
-                await Virsh(host, uri, ["destroy", name], ConnectTimeout, "", default).ConfigureAwait(false);
-        }
-    }
-
-    // Libvirt's daemon cannot answer a password prompt, so the test must not get one either.
-    private static string UriOf(SetupHost host, SetupPeer peer)
-    {
-        var uri = Options(host).MigrationUri!.Replace("{host}", HostOf(peer), StringComparison.Ordinal);
-        return IsSsh(uri) ? $"{uri}{(uri.Contains('?', StringComparison.Ordinal) ? '&' : '?')}no_tty=1" : uri;
-    }
-
-    private static LibvirtOptions Options(SetupHost host) => host.Node.Options<LibvirtOptions>();
-
-    private static bool IsSsh(string uri) => uri.StartsWith("qemu+ssh:", StringComparison.Ordinal);
-
-    private static string HostOf(SetupPeer peer) =>
-        peer.Host.Contains(':', StringComparison.Ordinal) ? $"[{peer.Host.Trim('[', ']')}]" : peer.Host;
-
-    private static async Task<string?> Virsh(
-        SetupHost host, string uri, string[] arguments, TimeSpan timeout, string input, CancellationToken stop)
-    {
-        var command = new ToolCommand("virsh", ["--quiet", "--connect", uri, .. arguments], timeout)
-        {
-            Input = input,
-            // Libvirt's daemon has no access to the administrator's SSH agent, so the test must not use it.
-            Environment = new Dictionary<string, string?> { ["SSH_AUTH_SOCK"] = null },
-        };
-        var result = await host.Tools.RunAsync(command, stop).ConfigureAwait(false);
-        return result.Succeeded ? null
-            : result.TimedOut ? "timed out"
-            : result.Error.Replace("error: ", "", StringComparison.Ordinal).ReplaceLineEndings(" ").TrimEnd(' ', '.');
-    }
+    private static IEnumerable<MigrationCheck> Checks(SetupHost host) =>
+        from peer in host.Nodes
+        let settings = LibvirtDriverType.Settings(host.Node)
+        where settings.MigrationUri is not null && host.Node.MigrationNetwork is null
+        where !peer.IsArbiter && peer.Name != host.Node.Name
+        select new MigrationCheck(settings, peer, host.Tools);
 }

@@ -19,9 +19,6 @@ internal sealed record VirshAnswer(string Output, string? Problem)
 
 internal sealed class Virsh(string uri, IToolRunner tools, LibvirtHealth? health = null)
 {
-    // More than the longest string in libvirt's protocol, so that no XML is truncated.
-    public const int MaxOutputBytes = 8 * 1024 * 1024;
-
     // For what virsh itself prints. The errors of libvirt's daemon stay in the daemon's language.
     private static readonly Dictionary<string, string?> Environment = new() { ["LC_ALL"] = "C", ["LANGUAGE"] = null };
 
@@ -45,7 +42,6 @@ internal sealed class Virsh(string uri, IToolRunner tools, LibvirtHealth? health
             {
                 Input = input,
                 Environment = Environment,
-                OutputLimitBytes = MaxOutputBytes,
             };
             var result = await tools.RunAsync(command, cancellationToken).ConfigureAwait(false);
             var isAnswered = !result.TimedOut

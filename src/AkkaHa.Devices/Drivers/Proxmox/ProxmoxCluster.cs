@@ -22,6 +22,7 @@ internal sealed class ProxmoxCluster(ProxmoxHost host, IToolRunner tools, TimePr
     /// <summary>Removes the daemon's variables. A guest's QEMU and hookscript inherit the environment of qm.</summary>
     public static IReadOnlyDictionary<string, string?> CleanEnvironment =>
         Environment.GetEnvironmentVariables().Keys.Cast<string>().Where(name => name != "PATH")
+            .Union(ToolLocale.Variables)
             .ToDictionary(name => name, _ => (string?)null);
 
     public ProxmoxHost Host => host;

@@ -100,7 +100,7 @@ internal sealed class ProxmoxMigration(ProxmoxCluster cluster, ProxmoxLifecycle 
     private static string CidrOf(string setting) => NetworkInterface.GetAllNetworkInterfaces()
         .SelectMany(nic => nic.GetIPProperties().UnicastAddresses)
         .Where(own => IPAddress.TryParse(setting, out var address) && own.Address.Equals(address))
-        .Select(own => FormattableString.Invariant($"{setting}/{own.PrefixLength}")).FirstOrDefault(setting);
+        .Select(own => FormattableString.Invariant($"{own.Address}/{own.PrefixLength}")).FirstOrDefault(setting);
 
     // As in the GUI, only if both nodes support it: an older target rejects the option.
     private async Task<bool> CarriesConntrackAsync(string node)

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Linux.Network;
 
 namespace AkkaHa.Devices.Drivers.Proxmox;
 
@@ -28,7 +29,8 @@ internal sealed record ProxmoxStorage(string Name, string Type, ImmutableSortedD
         // The volume is CHANNEL.ID.LUN.NAME, and only NAME identifies the device.
         "iscsi" => $"/dev/disk/by-id/{(volume.Split('.', 4) is [_, _, _, var device] ? device : volume)}",
         "iscsidirect" =>
-            $"iscsi://{Required("portal")}/{Required("target")}/{volume.Replace("lun", "", StringComparison.Ordinal)}",
+            $"iscsi://{HostText.Bracketed(Required("portal"))}/{Required("target")}/"
+            + volume.Replace("lun", "", StringComparison.Ordinal),
         _ => throw new FormatException(
             $"The storage '{Name}' is of type {Type}: where its volumes lie is not in its settings. Ask 'pvesm path {Name}:{volume}' on the Proxmox host, and add the guest with 'akkaha add --disk {Name}:PATH'."),
     };
@@ -65,14 +67,10 @@ internal sealed record ProxmoxStorage(string Name, string Type, ImmutableSortedD
         var user = Property("username");
         if (Property("monhost") is not { } monitors)
             return user is null ? path : $"{path}:id={user}";
-        var hosts = string.Join(';', ProxmoxFile.List(monitors).Select(Host))
+        var hosts = string.Join(';', ProxmoxFile.List(monitors).Select(HostText.Bracketed))
             .Replace(":", "\\:", StringComparison.Ordinal);
         return $"{path}:mon_host={hosts}:auth_supported=cephx:id={user ?? "admin"}:keyring={Keyring}";
     }
-
-    // An IPv6 address without a port needs brackets, since a colon also separates host and port.
-    private static string Host(string monitor) =>
-        monitor.StartsWith('[') || monitor.Count(c => c == ':') < 2 ? monitor : $"[{monitor}]";
 
     /// <summary>The path of an external Ceph cluster's keyring on each host; null for other storages.</summary>
     public string? Keyring =>

@@ -1,5 +1,6 @@
 using System.Globalization;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
@@ -38,7 +39,7 @@ internal sealed class IpmiDevice : IFenceDevice
 
     public bool ReadsMachine => true;
 
-    private string Address => string.Create(CultureInfo.InvariantCulture, $"{_settings.Host}:{_settings.Port}");
+    private string Address => HostText.WithPort(_settings.Host, _settings.Port);
 
     public Task<IReadOnlyList<string>> CheckAsync(
         IReadOnlyCollection<NodeName> nodes, CancellationToken cancellationToken = default)

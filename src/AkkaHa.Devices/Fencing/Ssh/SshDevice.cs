@@ -1,6 +1,7 @@
 using System.Globalization;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
@@ -111,7 +112,7 @@ internal sealed class SshDevice(SshSettings settings, IToolRunner tools, TimePro
             "-o", "BatchMode=yes", "-o", "IdentitiesOnly=yes", "-o", "StrictHostKeyChecking=yes",
             "-o", $"UserKnownHostsFile={settings.KnownHostsFile}",
             "-o", string.Create(CultureInfo.InvariantCulture, $"ConnectTimeout={connectSeconds}"),
-            "-l", settings.User, "--", host, command,
+            "-l", settings.User, "--", HostText.Bare(host), command,
         ];
         try
         {
@@ -123,7 +124,7 @@ internal sealed class SshDevice(SshSettings settings, IToolRunner tools, TimePro
                 : result.LastWords.Length > 0 ? result.LastWords : result.Exit.ToString();
             return (
                 result,
-                $"{node} ({host}:{settings.Port.ToString(CultureInfo.InvariantCulture)}): "
+                $"{node} ({HostText.WithPort(host, settings.Port)}): "
                 + $"the SSH command failed (device '{Name}'): {cause.TrimEnd('.')}. The node may still be running.");
         }
         catch (ToolMissingException e)

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.RegularExpressions;
 using AkkaHa.Devices.Storage;
 
@@ -41,6 +42,11 @@ internal sealed record NetworkMount(string MountPoint, string Server)
     private static string? ServerOf(string source)
     {
         var bracketed = Regex.Match(source, @"\A\[([^\]]+)\]");
-        return bracketed.Success ? bracketed.Groups[1].Value : source.Split(':')[0] is { Length: > 0 } name ? name : null;
+        if (bracketed.Success)
+            return bracketed.Groups[1].Value;
+
+        // GlusterFS takes an IPv6 address without brackets.
+        var server = source[..Math.Max(0, source.LastIndexOf(':'))];
+        return IPAddress.TryParse(server, out _) ? server : source.Split(':')[0] is { Length: > 0 } name ? name : null;
     }
 }

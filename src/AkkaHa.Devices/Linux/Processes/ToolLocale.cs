@@ -6,6 +6,9 @@ namespace AkkaHa.Devices.Linux.Processes;
 /// </summary>
 internal static class ToolLocale
 {
+    /// <summary>The variables that a child may get although this process lacks them.</summary>
+    public static IEnumerable<string> Variables => ["LANG", "LC_MESSAGES"];
+
     public static void Apply(IDictionary<string, string> variables)
     {
         // LC_ALL would override LC_MESSAGES. Without other LC_ variables, LANG has the same effect on the rest.

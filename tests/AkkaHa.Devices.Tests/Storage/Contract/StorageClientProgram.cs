@@ -76,7 +76,7 @@ internal sealed class StorageClientProgram
     private static List<StorageDefinition> Storages(string kind, string lab) => kind switch
     {
         "dir" => [new("vms", StorageType.Dir, Share, true)],
-        "nfs3" or "nfs4" or "ganesha" => [new("vms", StorageType.Nfs, Share, true)],
+        "nfs3" or "nfs4" or "nfs4-ipv6" or "ganesha" => [new("vms", StorageType.Nfs, Share, true)],
         "gluster" or "gluster-virt" => [new("vms", StorageType.Glusterfs, Share, true)],
         "cephfs" or "cephfs-kernel" => [new("vms", StorageType.Cephfs, Share, true)],
         "cifs" => [new("vms", StorageType.Cifs, Share, true)],

@@ -1,5 +1,6 @@
 using System.Xml;
 using System.Xml.Linq;
+using AkkaHa.Devices.Linux.Network;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 
@@ -41,7 +42,7 @@ internal static class DomainElements
     {
         var source = disk.Element("source");
         var (name, host) = (source.Get("name"), source.Get("host", "name"));
-        var server = host?.Contains(':', StringComparison.Ordinal) == true ? $"[{host}]" : host;
+        var server = host is null ? null : HostText.Bracketed(host);
         var port = source.Get("host", "port") is { } number ? $":{number}" : "";
         return source.Get("protocol") switch
         {

@@ -1,0 +1,28 @@
+using System.Globalization;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Hypervisors.Libvirt;
+using AkkaHa.Devices.Linux.Network;
+
+namespace AkkaHa.Devices.Drivers.Libvirt;
+
+/// <summary>The <c>virsh</c> command of a live migration. It reads the destination's XML from its input.</summary>
+internal static class MigrateCommand
+{
+    private const long BytesPerMib = 1024 * 1024;
+
+    public static IReadOnlyList<string> Of(
+        LibvirtSettings settings, string domain, string domainXml, LibvirtDestination target, MigrationLimits limits) =>
+    [
+        "migrate", "--live", "--p2p", "--suspend", "--abort-on-error", "--xml", "/dev/stdin",
+        "--migrateuri", $"tcp://{target.Host}", "--listen-address", HostText.Bare(target.Host),
+        .. limits.BandwidthBytes is { } bytes
+            ? ["--bandwidth", Math.Max(1, bytes / BytesPerMib).ToString(CultureInfo.InvariantCulture)]
+            : Array.Empty<string>(),
+        .. limits.AutoConverge ? ["--auto-converge"] : Array.Empty<string>(),
+        .. settings.MigratesOverTls ? ["--tls"] : Array.Empty<string>(),
+        .. CephFuseDisks.NeedOverride(domainXml, File.ReadLines("/proc/self/mounts"))
+            ? ["--unsafe"]
+            : Array.Empty<string>(),
+        domain, target.Uri,
+    ];
+}
