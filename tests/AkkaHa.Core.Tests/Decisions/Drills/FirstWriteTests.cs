@@ -12,7 +12,7 @@ public sealed class FirstWriteTests
     public FirstWriteTests()
     {
         _cluster.Add(9, Cluster.Definition(9) with { IsCanary = true }, on: 2).Run();
-        _cluster.Submit(new BeginDrill(DrillKind.PowerOff, Cluster.Node(2)));
+        _cluster.Give(new BeginDrill(DrillKind.PowerOff, Cluster.Node(2)) { At = _cluster.Clock });
         _cluster.Canaries = CanaryDuties.Count(Drill, 0, "");
         _cluster.Run().Clock += TimeSpan.FromSeconds(3);
         _cluster.SwitchOff(2);
