@@ -41,7 +41,7 @@ internal sealed record StorageHealth(NodeName Node, string Storage, bool IsShare
 
     private StorageSpace Space { get; init; }
 
-    // Whether it has been down long enough for on-storage-failure to apply.
+    // Whether on-storage-failure applies. A storage that has just answered is no reason to kill a guest.
     private bool HasFailed { get; init; }
 
     private int Successes { get; init; }
@@ -71,7 +71,7 @@ internal sealed record StorageHealth(NodeName Node, string Storage, bool IsShare
         var next = this with
         {
             IsAvailable = isAvailable,
-            HasFailed = now - downSince >= settings.FailAfter,
+            HasFailed = !probe.Succeeded && now - downSince >= settings.FailAfter,
             LastGood = probe.Succeeded ? probe : LastGood,
             LastError = probe.Error ?? probe.RecordProblem ?? LastError,
             RecordProblem = probe.Succeeded ? probe.RecordProblem : RecordProblem,

@@ -39,11 +39,17 @@ public sealed class StorageHealthTests
             "15 s bad: down",
             "20 s bad: down",
             "25 s bad: failed. pve1 has had no access to storage nfs for 15 s: applying each affected guest's on-storage-failure policy",
-            "30 s good: failed",
+            "30 s good: down",
             "35 s good: up. pve1 can access storage nfs again",
             "40 s bad: up",
         ], Probe("good bad bad bad bad bad good good bad"));
     }
+
+    [Fact]
+    public void A_stall_that_ends_at_the_limit_gives_up_no_guest() =>
+        Assert.Equal(
+            ["20 s bad: down", "25 s good: down", "30 s good: up. pve1 can access storage nfs again"],
+            Probe("good bad bad bad bad good good")[4..]);
 
     [Fact]
     public void Failing_owner_records_keep_new_guests_away_and_never_give_up_a_running_one()
