@@ -50,6 +50,35 @@ public sealed class AlertChannelsTests : IDisposable
     }
 
     [Fact]
+    public async Task A_refusal_gives_the_reply_without_the_secret()
+    {
+        using var receiver = new TcpListener(IPAddress.Loopback, 0);
+        receiver.Start();
+        var request = Receive(receiver, "400 Bad Request", "no such hook:\n /hook/s3cr3t-token");
+        using var alert = new AlertWebHook(new($"http://{receiver.LocalEndpoint}/hook/s3cr3t-token"), _kinds, Real.Patience);
+
+        Assert.Equal("127.0.0.1 answered with HTTP 400: no such hook: /hook/***", await alert.RaiseAsync(Real.Pve1, _killed));
+        await request;
+    }
+
+    [Theory]
+    [InlineData("301 Moved Permanently", false)]
+    [InlineData("308 Permanent Redirect", true)]
+    public async Task A_redirect_counts_as_delivered_only_if_it_keeps_the_alert(string status, bool isDelivered)
+    {
+        using var receiver = new TcpListener(IPAddress.Loopback, 0);
+        receiver.Start();
+        using var alert = new AlertWebHook(new($"http://{receiver.LocalEndpoint}/old"), _kinds, Real.Patience);
+
+        var raising = alert.RaiseAsync(Real.Pve1, _killed);
+        await Receive(receiver, $"{status}\r\nLocation: /new");
+        var (head, _) = await Receive(receiver, "200 OK");
+
+        Assert.StartsWith(isDelivered ? "POST /new " : "GET /new ", head, StringComparison.Ordinal);
+        Assert.Equal(isDelivered, await raising is null);
+    }
+
+    [Fact]
     public async Task A_way_that_fails_keeps_no_other_from_telling()
     {
         var told = _folder["told"];
@@ -66,7 +95,7 @@ public sealed class AlertChannelsTests : IDisposable
         Assert.False(ways.Tells("node-up"));
     }
 
-    private static async Task<(string Head, JsonNode Body)> Receive(TcpListener receiver, string answer)
+    private static async Task<(string Head, JsonNode Body)> Receive(TcpListener receiver, string answer, string reply = "")
     {
         using var client = await receiver.AcceptTcpClientAsync();
         var stream = client.GetStream();
@@ -83,7 +112,7 @@ public sealed class AlertChannelsTests : IDisposable
         var body = new StringBuilder();
         while (Encoding.UTF8.GetByteCount(body.ToString()) < length)
             body.Append((char)reader.Read());
-        await stream.WriteAsync(Encoding.ASCII.GetBytes($"HTTP/1.1 {answer}\r\nContent-Length: 0\r\nConnection: close\r\n\r\n"));
-        return (head.ToString(), JsonNode.Parse(body.ToString())!);
+        await stream.WriteAsync(Encoding.ASCII.GetBytes($"HTTP/1.1 {answer}\r\nContent-Length: {reply.Length}\r\nConnection: close\r\n\r\n{reply}"));
+        return (head.ToString(), JsonNode.Parse(length > 0 ? body.ToString() : "{}")!);
     }
 }
