@@ -31,4 +31,17 @@ public sealed class UplinksTests
 
         Assert.Equal(isDead, new Uplinks(sysfs.Path).IsDead("br0"));
     }
+
+    [Fact]
+    public void The_internal_port_of_an_Open_vSwitch_bridge_says_nothing_about_its_uplinks()
+    {
+        using var sysfs = new TempFolder();
+        // The carrier of an interface that is down cannot be read.
+        foreach (var directory in new[] { "ovs-system", "vmbr0", "eth0/device" })
+            Directory.CreateDirectory(sysfs[directory]);
+        var uplinks = new Uplinks(sysfs.Path);
+
+        Assert.False(uplinks.IsDead("vmbr0"));
+        Assert.True(uplinks.IsDead("eth0"));
+    }
 }

@@ -7,30 +7,48 @@ internal sealed class Uplinks(string directory = "/sys/class/net")
     // Proxmox's firewall use for ports that are not tap devices.
     private static readonly string[] _guestPorts = ["veth", "vnet", "fwpr", "fwln"];
 
-    /// <summary>False for a bridge that has only guests as ports, and for an interface that does not exist.</summary>
-    public bool IsDead(string name) => !name.Contains('/', StringComparison.Ordinal) && Works(name) == false;
+    private static readonly string[] _openVSwitchDatapaths = ["ovs-system", "ovs-netdev"];
+    private static readonly string[] _kernelKinds = ["device", "bridge", "bonding"];
+
+    /// <summary>
+    /// False for a bridge that has only guests as ports, for one of Open vSwitch, and for an interface that does not exist.
+    /// </summary>
+    public bool IsDead(string name) =>
+        !name.Contains('/', StringComparison.Ordinal) && Works(name) == false && !MayBeOpenVSwitch(name);
+
+    // Such a bridge's interface is only its internal port, which guests do not need. sysfs does not link it to the
+    // other ports, so it looks like a virtual NIC on a host that has a datapath.
+    private bool MayBeOpenVSwitch(string name) =>
+        _openVSwitchDatapaths.Any(datapath => Directory.Exists(Path.Combine(directory, datapath)))
+        && !_kernelKinds.Any(entry => Directory.Exists(Path.Combine(directory, name, entry)))
+        && LowerOf(name) is null or [];
 
     // Null if it has no uplink by design.
     private bool? Works(string name)
     {
         var path = Path.Combine(directory, name);
-        List<string> lower;
-        try
-        {
-            lower = [.. Directory.GetFileSystemEntries(path, "lower_*")
-                .Select(e => Path.GetFileName(e)["lower_".Length..])];
-        }
-        catch (DirectoryNotFoundException)
-        {
+        if (LowerOf(name) is not { } lower)
             return null;
-        }
-
         var isBridge = Directory.Exists(Path.Combine(path, "bridge"));
         if (lower.Count == 0 && !isBridge)
             return HasCarrier(path);
         // A bond without link monitoring keeps its carrier, so its members are read too.
         var uplinks = lower.Where(port => !isBridge || !IsGuestPort(port)).Select(Works).OfType<bool>().ToList();
         return uplinks.Count == 0 ? null : uplinks.Contains(true) && HasCarrier(path);
+    }
+
+    // Null if the interface does not exist.
+    private List<string>? LowerOf(string name)
+    {
+        try
+        {
+            return [.. Directory.GetFileSystemEntries(Path.Combine(directory, name), "lower_*")
+                .Select(entry => Path.GetFileName(entry)["lower_".Length..])];
+        }
+        catch (DirectoryNotFoundException)
+        {
+            return null;
+        }
     }
 
     private bool IsGuestPort(string port) => File.Exists(Path.Combine(directory, port, "tun_flags"))
