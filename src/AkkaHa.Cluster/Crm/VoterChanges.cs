@@ -20,8 +20,9 @@ internal sealed class VoterChanges(CrmContext crm, CrmLog log, CrmObserver obser
     private ImmutableSortedSet<NodeName> _reportedSilent = [];
     private TimeSpan _lastUpkeep;
 
-    public ImmutableSortedSet<NodeName> Silent =>
-        log.IsLeading ? log.Leader!.Silent(observer.Observed.ReachedSince, crm.Now, SilentVotes.Limit) : [];
+    public ImmutableSortedSet<NodeName> Silent => log.IsLeading
+        ? log.Leader!.Silent(observer.Observed.ReachedSince, crm.Now, SilentVotes.LimitFor(crm.Node.Times.AuthorityTtl))
+        : [];
 
     public VotersReply Describe()
     {

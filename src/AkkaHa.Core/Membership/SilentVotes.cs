@@ -14,6 +14,9 @@ internal static class SilentVotes
     /// <summary>How long a replica may take to respond before its vote is reported as missing.</summary>
     public static readonly TimeSpan Limit = TimeSpan.FromSeconds(5);
 
+    /// <summary>The limit for a leader, which asks its voters only four times per <c>authority-ttl</c>.</summary>
+    public static TimeSpan LimitFor(TimeSpan authorityTtl) => authorityTtl > Limit ? authorityTtl : Limit;
+
     /// <summary>
     /// The reachable nodes whose votes count. <paramref name="silent"/> is null if no CRM reports it.
     /// </summary>
