@@ -36,7 +36,7 @@ internal static class ProblemsCommand
             var mute = new MuteProblems(parsed.GetValue(kind)!, parsed.GetValue(subject) ?? "", time);
             if (mute.InputError is { } error)
                 throw new FormatException(error);
-            var namesGuest = mute.Subject.Length > 0 && ProblemKinds.Find(mute.Kind)!.Scope == ProblemScope.Guest;
+            var namesGuest = mute.Subject.Length > 0 && ProblemKinds.Find(mute.Kind)!.HasGuestId;
             return namesGuest ? mute with { Subject = Input.Resource(mute.Subject).ToString() } : mute;
         });
     }

@@ -27,6 +27,11 @@ internal sealed record ProblemKind(string Name, Severity Severity, ProblemScope 
     public bool IsDebounced { get; init; }
 
     public AlertRule Alert { get; init; } = new(AlertRule.Usual);
+
+    /// <summary>Whether its subject is a guest's name. A guest that AkkaHa does not manage has no ID.</summary>
+    public bool IsOfUnmanagedGuest { get; init; }
+
+    public bool HasGuestId => Scope == ProblemScope.Guest && !IsOfUnmanagedGuest;
 }
 
 /// <summary>When a problem raises an alert.</summary>

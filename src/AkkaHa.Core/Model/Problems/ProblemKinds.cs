@@ -189,7 +189,8 @@ internal static class ProblemKinds
     { Alert = None });
 
     public static ProblemKind GuestUnprotected { get; } = Add(new(
-        "guest-unprotected", Warning, ProblemScope.Guest, "Automatic protection cannot add it."));
+        "guest-unprotected", Warning, ProblemScope.Guest, "Automatic protection cannot add it.")
+    { IsOfUnmanagedGuest = true });
 
     public static ProblemKind NoFailover { get; } = Add(new(
         "no-failover", Warning, ProblemScope.Guest, "No other node can run it as it is defined now.")
