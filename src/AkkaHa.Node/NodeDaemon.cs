@@ -160,9 +160,11 @@ public sealed class NodeDaemon
         var capabilitiesQuery = vmHost.CapabilitiesAsync(stop);
         using var checker = _devices.GuestChecker(_settings, vmHost.Control);
         var feeder = _settings.Self.IsArbiter ? null : await _devices.WatchdogAsync(_settings, stop).ConfigureAwait(false);
-        var reason = feeder is null
-            ? null
-            : _settings.Watchdog.Doubt((await feeder.TryStatusAsync(stop).ConfigureAwait(false))?.Identity);
+        var watchdog = feeder is null ? null : (await feeder.TryStatusAsync(stop).ConfigureAwait(false))?.Identity;
+        var reason = feeder is null ? null : _settings.Watchdog.Doubt(watchdog);
+        Problem[] watchdogProblems = feeder is not null && _settings.Watchdog.WhyNoReset(watchdog) is { } noReset
+            ? [new(ProblemKinds.WatchdogNoReset, boot.Node.Value, $"{boot.Node}: {noReset}") { Node = boot.Node }]
+            : [];
         if (reason is not null)
             _log.Warn($"{_settings.Node}: its watchdog is active, but provides no time proof: {reason}");
         var armed = feeder?.ArmedTimeout ?? TimeSpan.Zero;
@@ -213,7 +215,7 @@ public sealed class NodeDaemon
             OfGuests = () => reports.SelectMany(driver => driver.Warnings(_settings.Node)),
             OfHost = () =>
             [
-                .. drivers.Problems, .. names.Problems, .. alerts.ProblemsOf(boot.Node),
+                .. drivers.Problems, .. names.Problems, .. alerts.ProblemsOf(boot.Node), .. watchdogProblems,
                 .. nfs.Mounted.Select(on => NfsLockCheck.Of(_settings, live.Fences).ProblemOf(on.Storage, on.Mount))
                     .OfType<Problem>(),
                 .. links?.ProblemsOf(boot.Node) ?? probe?.ProblemsOf(boot.Node) ?? [],

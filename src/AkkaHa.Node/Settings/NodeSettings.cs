@@ -90,6 +90,8 @@ public sealed record WatchdogSettings(string? Device, TimeSpan Timeout)
     /// <param name="identity">The identity that the watchdog driver reports, if already known.</param>
     public string? Doubt(string? identity = null)
     {
+        if (WhyNoReset(identity) is { } reason)
+            return reason;
         if (!ProvesOnVirtualHost && HostFacts.MayBeVirtual())
             return "this host is or may be a virtual machine, which can be paused together with its watchdog "
                 + "(akkaha.watchdog.proves-on-virtual-host)";
@@ -97,6 +99,10 @@ public sealed record WatchdogSettings(string? Device, TimeSpan Timeout)
             ? facts.Warning(ProvesWithSoftdog)
             : "its watchdog cannot be identified";
     }
+
+    /// <summary>Why the watchdog would not reset this host at all; null if it would.</summary>
+    internal string? WhyNoReset(string? identity) =>
+        WatchdogFacts.Read(Device!, identity) is { } facts ? WatchdogAction.OfThisHost.WhyNoReset(facts) : null;
 }
 
 /// <summary>The configured intervals and timeouts.</summary>

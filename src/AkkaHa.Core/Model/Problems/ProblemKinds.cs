@@ -87,6 +87,9 @@ internal static class ProblemKinds
     public static ProblemKind StartGuard { get; } = Add(new(
         "start-guard", Warning, ProblemScope.Node, "Its start guard does not work."));
 
+    public static ProblemKind WatchdogNoReset { get; } = Add(new(
+        "watchdog-no-reset", Warning, ProblemScope.Node, "Its watchdog is set not to reset it, and proves nothing."));
+
     public static ProblemKind Certificate { get; } = Add(new(
         "certificate", Warning, ProblemScope.Node, "Its certificate is invalid or expires soon.")
     { Alert = OwnEvent("certificate-ends") });
