@@ -32,6 +32,19 @@ public sealed class DomainBundleTests
     }
 
     [Fact]
+    public void Checkpoints_are_stored_and_an_empty_list_changes_no_definition()
+    {
+        var bundle = new DomainBundle("<domain/>", [], [], [], [], false);
+        var content = bundle.With([new("night.0", "<domaincheckpoint/>")]).Encode();
+
+        var decoded = DomainBundle.Decode(new DriverDefinition("libvirt") { Version = 1, Content = content });
+
+        Assert.Equal([new("night.0", "<domaincheckpoint/>")], decoded.Checkpoints);
+        Assert.False(decoded.HasMetadataOf(bundle));
+        Assert.Equal(bundle.Encode(), decoded.With([]).Encode());
+    }
+
+    [Fact]
     public void A_damaged_definition_is_an_ordinary_error()
     {
         var bundle =

@@ -40,6 +40,10 @@ internal sealed partial record DomainBundle(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? RunningSecurity { get; init; }
 
+    /// <summary>The checkpoints, oldest first; null if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<DomainCheckpoint>? Checkpoints { get; init; }
+
     /// <exception cref="IOException">The definition is damaged, or has a later format version.</exception>
     public static DomainBundle Decode(DriverDefinition definition)
     {
@@ -80,6 +84,15 @@ internal sealed partial record DomainBundle(
             json.Write(JsonSerializer.SerializeToUtf8Bytes(this, BundleJson.Default.DomainBundle));
         return Convert.ToBase64String(packed.ToArray());
     }
+
+    // Without checkpoints it encodes as in earlier versions, so an upgrade changes no definition.
+    public DomainBundle With(IReadOnlyList<DomainCheckpoint>? checkpoints) =>
+        this with { Checkpoints = checkpoints is [] ? null : checkpoints };
+
+    /// <summary>Whether it has the same persistent XML, snapshots and checkpoints.</summary>
+    public bool HasMetadataOf(DomainBundle other) =>
+        Xml == other.Xml && Snapshots.SequenceEqual(other.Snapshots)
+        && (Checkpoints ?? []).SequenceEqual(other.Checkpoints ?? []);
 
     /// <summary>The domain that a failover starts.</summary>
     public XElement Effective() => LiveChanges.Apply(DomainElements.Parse(Xml), LiveDevices);

@@ -44,8 +44,10 @@ internal sealed class DomainCache(Guid uuid, DomainClient client, LibvirtFiles f
         return _snapshots;
     }
 
-    // If libvirt's files are inaccessible, the stamp changes every second.
-    private string Stamp(params string[] paths)
+    /// <summary>
+    /// The stamp of files of the domain that was read last. If they are inaccessible, it changes every second.
+    /// </summary>
+    public string Stamp(params string[] paths)
     {
         var expected = _domain!.IsActive ? files.Status(_domain.Name) : files.Definition(_domain.Name);
         return File.Exists(files.Local(expected)) ? files.Stamp(paths) : $"{time.GetUtcNow().ToUnixTimeSeconds()}";

@@ -6,6 +6,12 @@ namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 /// <summary>libvirt did not answer. That is the node's problem, not the guest's.</summary>
 internal sealed class LibvirtUnreachableException(string message) : IOException(message);
 
+/// <summary>One QEMU process of a domain.</summary>
+/// <param name="Id">libvirt's number for it.</param>
+/// <param name="IsRunning">Whether its CPUs run.</param>
+/// <param name="Disks">The target names of its disks.</param>
+internal sealed record DomainRun(string Id, bool IsRunning, IReadOnlyList<string> Disks);
+
 /// <summary>A domain as this host's libvirt reports it.</summary>
 /// <param name="Xml">Its persistent XML without AkkaHa's metadata; for a transient domain, its live XML.</param>
 /// <param name="Marker">That metadata.</param>
@@ -28,6 +34,9 @@ internal sealed record LocalDomain(string Xml, DomainMarker? Marker, IReadOnlyLi
 
     /// <inheritdoc cref="FoundGuest.Exemption" />
     public string? Exemption { get; init; }
+
+    /// <summary>Null unless it is active.</summary>
+    public DomainRun? Run { get; init; }
 
     public bool IsActive => LiveDevices is not null;
 }
@@ -77,6 +86,7 @@ internal sealed class DomainClient(Virsh virsh, TimeSpan timeout)
             Name = domain.DomainName(),
             Cpu = running is null ? null : await RunningCpu.ReadAsync(domain, running, this).ConfigureAwait(false),
             Security = running is null ? null : SecurityModels.NamedBy(running),
+            Run = running is null ? null : new(info["Id"].First(), isRunning, [.. Targets(running)]),
             IsPersistent = isPersistent,
             Exemption = running is null ? null : DomainExemptions.Of(domain, running, isPersistent, isRunning),
             HasAutostart = info["Autostart"].Contains("enable"),
@@ -150,11 +160,21 @@ internal sealed class DomainClient(Virsh virsh, TimeSpan timeout)
     public static ILookup<string, string> Info(string output) => output.Split('\n')
         .Select(line => line.Split(':', 2, StringSplitOptions.TrimEntries)).ToLookup(row => row[0], row => row[^1]);
 
+    private static IEnumerable<string> Targets(XElement domain) =>
+        domain.Devices("disk").Select(disk => disk.Get("target", "dev")).OfType<string>();
+
     // A list of all domains would wait for each one that is in a slow hook.
     private async Task<bool> IsUnknownAsync(Guid uuid) =>
         (await TryAsync(["domname", $"{uuid}"]).ConfigureAwait(false)).Problem is { } problem
         && problem.Contains("failed to get domain", StringComparison.Ordinal);
 
-    private async Task<string> CurrentSnapshotAsync(Guid uuid) =>
-        (await TryAsync(["snapshot-current", $"{uuid}", "--name"]).ConfigureAwait(false)).Output.TrimEnd('\n');
+    private async Task<string?> CurrentSnapshotAsync(Guid uuid)
+    {
+        var current = await TryAsync(["snapshot-current", $"{uuid}", "--name"]).ConfigureAwait(false);
+
+        // virsh prints this itself, in its own locale. Any other failure says nothing about the snapshots.
+        return current.Problem is not { } problem ? current.Output.TrimEnd('\n')
+            : problem.Contains("has no current snapshot", StringComparison.Ordinal) ? null
+            : throw new IOException(problem);
+    }
 }

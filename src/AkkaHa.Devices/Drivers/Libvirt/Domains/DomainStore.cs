@@ -99,7 +99,7 @@ internal sealed class DomainStore(
 
     /// <summary>Defines a guest before its incoming migration, so that it is never transient.</summary>
     public Task ExpectAsync(VmDefinition guest, CancellationToken cancellationToken) =>
-        WithAsync(guest.Uuid, domain => domain.InstallAsync(guest.Id, Newest(guest)), cancellationToken);
+        WithAsync(guest.Uuid, domain => domain.ExpectAsync(guest.Id, Newest(guest)), cancellationToken);
 
     /// <summary>Waits until the domain's current definition is committed, and makes the domain migratable.</summary>
     /// <exception cref="IOException">The domain must not migrate.</exception>

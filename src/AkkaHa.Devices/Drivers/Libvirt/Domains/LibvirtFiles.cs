@@ -55,6 +55,8 @@ internal sealed class LibvirtFiles(LibvirtSettings settings)
 
     public string Snapshots(string name) => $"{Data}/snapshot/{name}";
 
+    public string Checkpoints(string name) => $"{Data}/checkpoint/{name}";
+
     public string Nvram(string name) => $"{Data}/nvram/{name}_VARS.fd";
 
     public string Tpm(string uuid) => _isSession ? $"{Data}/swtpm/{uuid}" : $"/var/lib/libvirt/swtpm/{uuid}";

@@ -17,13 +17,16 @@ internal sealed class ManagedDomain(
     private DriverDefinition? _lastCommitted;
 
     private sealed record ReadInputs(
-        LocalDomain Domain, IReadOnlyList<DomainSnapshot>? Snapshots, string StateStamp, string Committed, bool IsOff);
+        LocalDomain Domain, IReadOnlyList<DomainSnapshot>? Snapshots, IReadOnlyList<DomainCheckpoint>? Checkpoints,
+        string StateStamp, string Committed, bool IsOff);
 
     /// <summary>Whether its last run here ended with a shutdown that AkkaHa had not asked for.</summary>
     public bool HasShutDown { get; set; }
 
     /// <summary>Whether it is migrating away, so that its snapshots must stay out of libvirt.</summary>
     public bool IsMigratingAway { get; set; }
+
+    private DomainCheckpoints Checkpoints => field ??= new(uuid, client, _cache, files, settings.StateDirectory);
 
     // While this file exists libvirt lacks committed snapshots, which must not be mistaken for their deletion.
     private string SnapshotsPending => Path.Combine(settings.StateDirectory, $"{uuid}.snapshots-pending");
@@ -54,10 +57,19 @@ internal sealed class ManagedDomain(
 
         if (bundle.Snapshots.Count > 0)
             PrivateFile.Write(SnapshotsPending, []);
+        Checkpoints.Expect(bundle);
         HasShutDown = false;
         await client.DefineAsync(MarkerOf(id, committed).AddTo(domain).Text()).ConfigureAwait(false);
         _cache.Clear();
         return await _cache.DomainAsync().ConfigureAwait(false) ?? throw new IOException("the domain was undefined");
+    }
+
+    /// <summary>Prepares an incoming migration. A backup may follow it at once, and needs the checkpoints.</summary>
+    public async Task<LocalDomain> ExpectAsync(ResourceId id, DriverDefinition committed)
+    {
+        var local = await InstallAsync(id, committed).ConfigureAwait(false);
+        await RestoreCheckpointsAsync(committed).ConfigureAwait(false);
+        return local;
     }
 
     /// <inheritdoc cref="IDefinitionStore.DefineAsync" />
@@ -66,11 +78,15 @@ internal sealed class ManagedDomain(
         _lastCommitted = committed;
         var local = await InstallAsync(id, committed).ConfigureAwait(false);
         var marker = MarkerOf(id, committed);
+        NoteManualArrival(local, committed);
         if (local.HasAutostart)
             await client.SetAutostartAsync(uuid, isOn: false).ConfigureAwait(false);
         if (local.IsPersistent && (local.Marker?.Id, local.Marker?.Node) != (marker.Id, marker.Node))
             await client.MarkAsync(uuid, marker).ConfigureAwait(false);
         await RestoreSnapshotsAsync(committed).ConfigureAwait(false);
+        await RestoreCheckpointsAsync(committed).ConfigureAwait(false);
+        if (!Checkpoints.ArePending)
+            await Checkpoints.PruneAsync(local).ConfigureAwait(false);
         return local;
     }
 
@@ -101,7 +117,8 @@ internal sealed class ManagedDomain(
         if (await _cache.DomainAsync().ConfigureAwait(false) is not { } local)
             return null;
         var bundle = Bundle(local, await _cache.SnapshotsAsync().ConfigureAwait(false), committed: null, isOff: true);
-        return await _summary.DescribeAsync(uuid, bundle).ConfigureAwait(false);
+        var checkpoints = await Checkpoints.ReadAsync(local).ConfigureAwait(false);
+        return await _summary.DescribeAsync(uuid, bundle.With(checkpoints)).ConfigureAwait(false);
     }
 
     /// <inheritdoc cref="IDefinitionStore.ReadAsync" />
@@ -110,12 +127,15 @@ internal sealed class ManagedDomain(
         if (await _cache.DomainAsync().ConfigureAwait(false) is not { } local || !IsCurrent(local, committed))
             return null;
         var snapshots = File.Exists(SnapshotsPending) ? null : await _cache.SnapshotsAsync().ConfigureAwait(false);
+        NoteManualArrival(local, committed);
+        var checkpoints = Checkpoints.ArePending ? null : await Checkpoints.ReadAsync(local).ConfigureAwait(false);
         var isOff = isStopped || HasShutDown;
-        var inputs = new ReadInputs(local, snapshots, _cache.Firmware.Stamp(), committed.Content, isOff);
+        var inputs = new ReadInputs(local, snapshots, checkpoints, _cache.Firmware.Stamp(), committed.Content, isOff);
         if (_lastRead is { } last && last.Inputs == inputs)
             return last.Guest;
         var before = DomainBundle.Decode(committed);
-        var bundle = Bundle(local, snapshots ?? before.Snapshots, before, isOff);
+        var bundle = Bundle(local, snapshots ?? before.Snapshots, before, isOff)
+            .With(checkpoints ?? before.Checkpoints);
         var guest = await _summary.DescribeAsync(uuid, bundle).ConfigureAwait(false);
         _lastRead = (inputs, guest);
         return guest;
@@ -128,7 +148,7 @@ internal sealed class ManagedDomain(
         if (await ReadAsync(committed, isStopped: false).ConfigureAwait(false) is not { Driver: { } read })
             return false;
         var (now, before) = (DomainBundle.Decode(read), DomainBundle.Decode(committed));
-        if (now.Xml != before.Xml || !now.Snapshots.SequenceEqual(before.Snapshots))
+        if (!now.HasMetadataOf(before))
             return false;
         IsMigratingAway = true;
         var names = before.Snapshots.Select(snapshot => snapshot.Name).ToHashSet();
@@ -151,6 +171,7 @@ internal sealed class ManagedDomain(
         PrivateFile.Write(backup, Encoding.UTF8.GetBytes(local.Xml));
         await client.UndefineAsync(uuid, local).ConfigureAwait(false);
         File.Delete(SnapshotsPending);
+        Checkpoints.Forget();
         _cache.Clear();
         return $"the domain {local.Name} is undefined on {settings.Node}; its last XML there is in {backup}";
     }
@@ -201,6 +222,16 @@ internal sealed class ManagedDomain(
         await client.RedefineSnapshotsAsync(uuid, DomainBundle.Decode(committed).Snapshots).ConfigureAwait(false);
         File.Delete(SnapshotsPending);
     }
+
+    // 'virsh migrate --persistent' defines the domain here, and leaves its checkpoints on the source.
+    private void NoteManualArrival(LocalDomain local, DriverDefinition committed)
+    {
+        if (committed.Source != settings.Node && local.Marker?.Node != settings.Node.Value)
+            Checkpoints.Expect(DomainBundle.Decode(committed));
+    }
+
+    private Task RestoreCheckpointsAsync(DriverDefinition committed) =>
+        Checkpoints.ArePending ? Checkpoints.RestoreAsync(DomainBundle.Decode(committed)) : Task.CompletedTask;
 
     private DomainBundle Bundle(
         LocalDomain local, IReadOnlyList<DomainSnapshot> snapshots, DomainBundle? committed, bool isOff)
