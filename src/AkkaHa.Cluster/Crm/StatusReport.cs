@@ -13,6 +13,7 @@ using AkkaHa.Core.Decisions.Starts;
 using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
 using AkkaHa.Protocol.Operator;
@@ -143,7 +144,7 @@ internal sealed class StatusReport(
     // A guest that waits for its start has the operation as a blocker.
     private static string? OperationText(ResourceRecord resource, Observations? observed) =>
         resource.Actual is ActualState.Started or ActualState.Stopped or ActualState.Stopping
-        && observed?.OperationOn(resource.Id) is var (operation, node)
+        && observed?.OperationOn(resource.Id) is ({ Kind: not OperationKind.Pause } operation, var node)
             ? $"busy on {node} with {operation.Text}"
             : null;
 

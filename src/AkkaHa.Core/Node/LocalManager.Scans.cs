@@ -171,7 +171,7 @@ internal sealed partial record LocalManager
             var observed = known with
             {
                 Standstill = pauseReason,
-                Operation = guest.Operation,
+                Operation = OperationOf(guest),
                 IsSeenRunning = guest.State == RunState.Running,
                 KnowsNoCopy = guest.SeemsGone || guest.IsExiting || (known.KnowsNoCopy && guest.IsWaiting),
                 HasMovedDisk = guest.HasMovedDisk,
@@ -300,7 +300,7 @@ internal sealed partial record LocalManager
         var next = With(new GuestReport(id, guest.Uuid, state, TokenOf(id))
         {
             Standstill = pauseReason,
-            Operation = guest.Operation,
+            Operation = OperationOf(guest),
             KnowsNoCopy = guest.IsExiting,
         });
         var isPresumed = state == GuestState.Running && guest.State == RunState.Unknown;
@@ -321,6 +321,9 @@ internal sealed partial record LocalManager
         guest.State is not (RunState.Paused or RunState.Incoming) ? Standstill.None
         : guest.Standstill is Standstill.None ? Standstill.Unsaid
         : guest.Standstill;
+
+    private static GuestOperation? OperationOf(RunningGuest guest) =>
+        guest.Operation ?? (guest is { State: RunState.Paused, Standstill: Standstill.Paused } ? GuestOperation.Pause : null);
 
     private static ForeignLoad ForeignOf(IEnumerable<RunningGuest> guests) => new(guests.Count(g => g.Id is null), 0, 0);
 }

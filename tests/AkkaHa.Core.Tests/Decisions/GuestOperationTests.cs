@@ -136,6 +136,18 @@ public sealed class GuestOperationTests
         Assert.Equal(node, _cluster.Run().Where(1));
     }
 
+    [Theory]
+    [InlineData(Standstill.Paused, true)]
+    [InlineData(Standstill.DiskError, false)]
+    public void Moves_wait_for_a_manual_pause_with_any_driver(Standstill reason, bool waits)
+    {
+        var paused = new RunningGuest("vm-1", Guid.Empty, 7, RunState.Paused) { Standstill = reason };
+
+        var node = new LocalManager(_cluster[1].Owner!.Value).Begin([new Survivor(paused)]).Next;
+
+        Assert.Equal(waits, node.Guests[_vm].Operation is { Rule.DelaysMove: true });
+    }
+
     [Fact]
     public void A_guest_goes_on_in_the_process_that_succeeds_its_own()
     {

@@ -23,6 +23,9 @@ internal enum OperationKind
 
     /// <summary>Its memory is in a file, and it has no process until that is restored.</summary>
     Saved = 6,
+
+    /// <summary>A person or a script has paused it, perhaps to copy its disks. A migration would resume it.</summary>
+    Pause = 7,
 }
 
 /// <summary>
@@ -33,5 +36,7 @@ internal enum OperationKind
 /// <param name="Text">A phrase that follows "waits for", with the command that ends it if it needs one.</param>
 internal sealed record GuestOperation(OperationKind Kind, string Text)
 {
+    public static GuestOperation Pause { get; } = new(OperationKind.Pause, "the end of its manual pause");
+
     public OperationRule Rule => OperationRule.Of(Kind);
 }

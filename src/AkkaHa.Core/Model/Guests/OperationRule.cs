@@ -20,7 +20,7 @@ internal sealed record OperationRule(bool DelaysStop, bool DelaysMove, bool Susp
     {
         OperationKind.Task or OperationKind.Snapshot =>
             new(DelaysStop: true, DelaysMove: true, SuspendsHealthCheck: true, ProblemKinds.GuestInTask),
-        OperationKind.Backup or OperationKind.BlockJob or OperationKind.PausedStart =>
+        OperationKind.Backup or OperationKind.BlockJob or OperationKind.PausedStart or OperationKind.Pause =>
             new(DelaysStop: false, DelaysMove: true, SuspendsHealthCheck: false, ProblemKinds.GuestPaused),
         OperationKind.Saved =>
             new(DelaysStop: false, DelaysMove: true, SuspendsHealthCheck: true, ProblemKinds.GuestSaved),

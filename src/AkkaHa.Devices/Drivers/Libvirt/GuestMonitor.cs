@@ -139,8 +139,6 @@ internal sealed class GuestMonitor(
             },
             { State: RunState.Incoming } when guest is { Predecessor: { } held, WasSeenRunning: false } =>
                 report with { State = RunState.Paused, Standstill = Standstill.PlatformTask, Operation = held.Operation },
-            { State: RunState.Paused } when guest.HasWrittenMemory =>
-                report with { Operation = job ?? DomainOperations.PausedAfterSnapshot },
             _ => report with { Operation = job },
         };
         guest.Operation = described.Operation;
@@ -182,7 +180,6 @@ internal sealed class GuestMonitor(
                 (state, pauseReason) = (RunState.Paused, Standstill.Leaving);
             else if (hasSentMemory || (state == RunState.Prelaunch && HasRun(guest)))
                 (state, pauseReason) = (RunState.Paused, Standstill.Paused);
-            guest.HasWrittenMemory = hasSentMemory && pauseReason == Standstill.Paused;
             guest.PauseReason = pauseReason;
             return state == RunState.Paused && marks.IsArrival(guest) ? RunState.Arrived : state;
         }

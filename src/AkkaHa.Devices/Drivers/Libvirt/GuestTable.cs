@@ -284,7 +284,9 @@ internal sealed class GuestTable(
         foreach (var guest in _unreported.Keys.Where(guest => guest.Domain == lifecycleEvent.Domain))
         {
             guest.OnEvent(lifecycleEvent);
-            if (guest is { Operation: not null } or { Predecessor: not null, WasSeenRunning: false })
+            var isInOperation = guest is { Operation: not null } or { Predecessor: not null, WasSeenRunning: false };
+            var isManualPause = lifecycleEvent is { Kind: "Suspended", Detail: "Paused" } or { Kind: "Resumed", Detail: "Unpaused" };
+            if (isInOperation || (isManualPause && guest.WasSeenRunning))
                 OperationChanged?.Invoke();
         }
 

@@ -32,9 +32,6 @@ internal sealed class LibvirtGuest(string name, string domain, Guid uuid, Watche
     /// <summary>The operation in its last report.</summary>
     public GuestOperation? Operation { get; set; }
 
-    /// <summary>Whether it is still paused after its memory was written to a file.</summary>
-    public bool HasWrittenMemory { get; set; }
-
     /// <summary>The saved or reverted guest that goes on in this process, if any.</summary>
     public HeldGuest? Predecessor { get; set; }
 

@@ -11,12 +11,6 @@ namespace AkkaHa.Devices.Drivers.Libvirt.Operations;
 /// </summary>
 internal sealed class DomainOperations(LibvirtFiles files)
 {
-    public static GuestOperation Backup { get; } = new(OperationKind.Backup, "a backup");
-
-    /// <summary>QEMU cannot migrate a guest whose memory it has written to a file until the guest has run again.</summary>
-    public static GuestOperation PausedAfterSnapshot { get; } =
-        new(OperationKind.Backup, "a snapshot that has left it paused");
-
     /// <summary>The operation; null if there is none, or the file cannot be read.</summary>
     public GuestOperation? Read(string domain) => ReadJobs(domain) is { } status ? Of(status) : null;
 
@@ -35,12 +29,12 @@ internal sealed class DomainOperations(LibvirtFiles files)
         }
     }
 
-    public static GuestOperation? Of(XElement status) => status.Get("job", "async") switch
+    private static GuestOperation? Of(XElement status) => status.Get("job", "async") switch
     {
         "snapshot" => new(OperationKind.Snapshot, "a snapshot"),
         "save" => new(OperationKind.Snapshot, "a save of its memory"),
         "dump" => new(OperationKind.Snapshot, "a dump of its memory"),
-        "backup" => IsRehearsal(status) ? null : Backup,
+        "backup" => IsRehearsal(status) ? null : new(OperationKind.Backup, "a backup"),
         // A migration with local disks has block jobs of its own.
         "migration out" or "migration in" or "start" => null,
         _ => status.Elements("blockjobs").Elements("blockjob").Select(job => job.Get("type"))
