@@ -102,7 +102,8 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
     {
         var self = Self;
         _watch = _devices.VmHost.Watch(exit => self.Tell(exit));
-        _operationWatch = (_devices.VmHost as IOperationEvents)?.WatchOperations(() => self.Tell(new OperationChanged()));
+        _operationWatch = (_devices.VmHost as IOperationEvents)
+            ?.WatchOperations(() => self.Tell(new OperationChanged()));
 
         // The scan must wait for any start that an earlier incarnation has left in progress.
         _survivors.AwaitHost();

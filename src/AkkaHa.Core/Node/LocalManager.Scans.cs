@@ -201,9 +201,11 @@ internal sealed partial record LocalManager
             || ExitedDuringScan.Contains(guest.ProcessId)
             || (guest.IsWaiting && Arriving.Contains(id) && guest.Operation == known?.Operation))
             return Do();
-        var copy = guest.Operation is { } operation ? $"a paused copy of {id} for {operation.Text}" : null;
+        var copy = guest.Operation is { } operation
+            ? $"a paused copy of {id} for {operation.Text}"
+            : $"an incoming copy of {id} that HA did not create";
         return guest.IsWaiting
-            ? Adopt(id, guest, GuestState.Incoming, $"found {copy ?? $"an incoming copy of {id} that HA did not create"}")
+            ? Adopt(id, guest, GuestState.Incoming, $"found {copy}")
             : Adopt(id, guest, GuestState.Running, $"{id} runs here and was not started by HA");
     }
 
@@ -323,7 +325,8 @@ internal sealed partial record LocalManager
         : guest.Standstill;
 
     private static GuestOperation? OperationOf(RunningGuest guest) =>
-        guest.Operation ?? (guest is { State: RunState.Paused, Standstill: Standstill.Paused } ? GuestOperation.Pause : null);
+        guest.Operation
+        ?? (guest is { State: RunState.Paused, Standstill: Standstill.Paused } ? GuestOperation.Pause : null);
 
     private static ForeignLoad ForeignOf(IEnumerable<RunningGuest> guests) => new(guests.Count(g => g.Id is null), 0, 0);
 }

@@ -86,7 +86,8 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, IDirectHandOver,
         ResourceId id, string address, MigrationLimits limits, Action<MigrationProgress> onProgress,
         CancellationToken cancellationToken = default)
     {
-        if ((machine.Guests.GetValueOrDefault(id)?.Operation ?? Saved.Find(id)?.Operation) is { Rule.DelaysMove: true } busy)
+        var operation = machine.Guests.GetValueOrDefault(id)?.Operation ?? Saved.Find(id)?.Operation;
+        if (operation is { Rule.DelaysMove: true } busy)
             return Task.FromResult(new MigrationOutcome(MigrationStage.Failed, $"{id} must wait for {busy.Text}."));
         if (!machine.Guests.TryGetValue(id, out var guest) || guest.State != RunState.Running)
             return Task.FromResult(guest is { IsLeftPaused: true }

@@ -226,7 +226,8 @@ internal sealed class ManualOperations(SimulatedWorld world, OperatorClient clie
     private void Begin(ResourceId id, NodeName to, Action then, bool checksTarget = true)
     {
         var source = world.Machines.Values.FirstOrDefault(
-            m => m.Guests.GetValueOrDefault(id) is { State: RunState.Running, Stage: MigrationStage.None, Operation: null });
+            m => m.Guests.GetValueOrDefault(id)
+                is { State: RunState.Running, Stage: MigrationStage.None, Operation: null });
         if (source is null || (checksTarget && !CanHost(world.Machine(to), source.Guests[id])))
         {
             then();

@@ -75,7 +75,8 @@ internal sealed class RoutineWork(SimulatedWorld world, OperatorClient client)
         {
             if (isStopped)
                 StartPaused(host, guest, Seconds(5, 40), _chance.Is(ShareResumed));
-            world.Loop.After(Seconds(1, 45), () => client.Submit(through, new SetRequested(id, RequestedState.Started)));
+            world.Loop.After(Seconds(1, 45),
+                () => client.Submit(through, new SetRequested(id, RequestedState.Started)));
         }));
     }
 
@@ -152,7 +153,8 @@ internal sealed class RoutineWork(SimulatedWorld world, OperatorClient client)
         host is { IsPaused: false, Daemon: { IsSuspended: false, VmHost.IsGateOpen: true } } && IsGuarded(id);
 
     private bool IsGuarded(ResourceId id) =>
-        world.Oracles.State.Resources.GetValueOrDefault(id) is { } guest && GuardedHosts.IsListed(world.Oracles.State, guest);
+        world.Oracles.State.Resources.GetValueOrDefault(id) is { } guest
+        && GuardedHosts.IsListed(world.Oracles.State, guest);
 
     private bool HasCopy(ResourceId id) => world.Machines.Values.Any(machine => machine.Guests.ContainsKey(id));
 

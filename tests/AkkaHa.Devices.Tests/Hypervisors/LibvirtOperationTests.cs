@@ -62,7 +62,8 @@ public sealed class LibvirtOperationTests(LibvirtDaemons daemons) : IAsyncLifeti
         await StartAsync();
         await VirshAsync("suspend", Domain);
         await VirshAsync(
-            "snapshot-create-as", Domain, "--memspec", $"file={_folder["memory"]}", "--diskspec", $"hda,file={_folder["top"]}");
+            "snapshot-create-as", Domain, "--memspec", $"file={_folder["memory"]}",
+            "--diskspec", $"hda,file={_folder["top"]}");
         if (isJobForgotten)
             await VirshAsync("domjobinfo", Domain, "--completed");
 

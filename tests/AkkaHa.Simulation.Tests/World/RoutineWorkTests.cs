@@ -40,7 +40,8 @@ public sealed class RoutineWorkTests
         Cluster.Client.Submit(Cluster.Other, new SetRequested(OneGuestCluster.Vm, RequestedState.Stopped));
         Run(30);
 
-        new RoutineWork(World, Cluster.Client).StartPaused(Cluster.Home, Cluster.Guest, TimeSpan.FromSeconds(60), false);
+        new RoutineWork(World, Cluster.Client)
+            .StartPaused(Cluster.Home, Cluster.Guest, TimeSpan.FromSeconds(60), false);
         Run(10);
         Cluster.Home.CrashDaemon(TimeSpan.FromSeconds(1));
         Run(40);
@@ -49,7 +50,8 @@ public sealed class RoutineWorkTests
 
         Run(60);
         Assert.False(Cluster.Runs);
-        Assert.Equal((RequestedState.Stopped, ActualState.Stopped), (Cluster.Resource.Requested, Cluster.Resource.Actual));
+        Assert.Equal((RequestedState.Stopped, ActualState.Stopped),
+            (Cluster.Resource.Requested, Cluster.Resource.Actual));
     }
 
     [SimulatedFact]

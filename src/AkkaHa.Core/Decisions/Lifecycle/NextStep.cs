@@ -123,8 +123,8 @@ internal static class NextStep
         view.Node is { IsOnline: true, Admitted: { } boot } && !resource.MayRun.Contains(boot)
         && view.Report!.Of(resource.Id) is { State: GuestState.Running });
 
-    private static bool RunsBesideOwner(ResourceRecord resource, NodeViews nodes) => nodes.Alive(resource.Id).Any(view =>
-        view.Node.Name != resource.Owner?.Node && view.Report!.Of(resource.Id) is { IsSeenRunning: true });
+    private static bool RunsBesideOwner(ResourceRecord resource, NodeViews nodes) => nodes.Alive(resource.Id).Any(
+        view => view.Node.Name != resource.Owner?.Node && view.Report!.Of(resource.Id) is { IsSeenRunning: true });
 
     private static bool StaysOff(ResourceRecord resource) =>
         resource is { IsWanted: true, Definition.OnShutdown: GuestShutdownPolicy.Stop };

@@ -11,7 +11,8 @@ namespace AkkaHa.Core.Model.Guests;
 /// <param name="DelaysMove">Whether moves wait for it.</param>
 /// <param name="SuspendsHealthCheck">Whether a failed check is ignored.</param>
 /// <param name="WhileHalted">The problem of a guest that it keeps from running, which decides on the alert.</param>
-internal sealed record OperationRule(bool DelaysStop, bool DelaysMove, bool SuspendsHealthCheck, ProblemKind WhileHalted)
+internal sealed record OperationRule(
+    bool DelaysStop, bool DelaysMove, bool SuspendsHealthCheck, ProblemKind WhileHalted)
 {
     /// <summary>A hung operation would otherwise block all later orders.</summary>
     public const int StopDelayFactor = 10;

@@ -36,6 +36,6 @@ public enum Standstill
     /// <summary>It is the source of a manual migration, and may already run on the other host.</summary>
     Leaving,
 
-    /// <summary>An operation of its platform has halted it, such as a restart, a migration, a backup or a save.</summary>
+    /// <summary>An operation of its platform has halted it, such as a restart, a backup or a save.</summary>
     PlatformTask,
 }

@@ -137,8 +137,12 @@ internal sealed class GuestMonitor(
                 Standstill = Standstill.PlatformTask,
                 Operation = new(OperationKind.PausedStart, job?.Text ?? "a tool that has started it paused"),
             },
-            { State: RunState.Incoming } when guest is { Predecessor: { } held, WasSeenRunning: false } =>
-                report with { State = RunState.Paused, Standstill = Standstill.PlatformTask, Operation = held.Operation },
+            { State: RunState.Incoming } when guest is { Predecessor: { } held, WasSeenRunning: false } => report with
+            {
+                State = RunState.Paused,
+                Standstill = Standstill.PlatformTask,
+                Operation = held.Operation,
+            },
             _ => report with { Operation = job },
         };
         guest.Operation = described.Operation;

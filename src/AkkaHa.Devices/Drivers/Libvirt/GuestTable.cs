@@ -101,8 +101,8 @@ internal sealed class GuestTable(
         string[] query = ["domstats", "--state", $"{guest.Uuid}"];
         var stats = await virsh.RunAsync(settings.Timeouts.Command, cancellationToken, query).ConfigureAwait(false);
         var (domain, reason) = DomainStates.OfShutOff(stats.Output) ?? (guest.GuestName, ShutOffReason.Unknown);
-        var isSaved = reason == ShutOffReason.Saved
-            || (reason == ShutOffReason.Unknown && (saved.IsCurrent(guest.Uuid) || Held.HasManagedSave(domain) == true));
+        var isRecorded = saved.IsCurrent(guest.Uuid) || Held.HasManagedSave(domain) == true;
+        var isSaved = reason == ShutOffReason.Saved || (reason == ShutOffReason.Unknown && isRecorded);
         if (isSaved && Find(guest.Id) is null && Held.Find(guest.Id) is null)
         {
             saved.Note(guest.Uuid, guest.Driver is { IsFollowed: true });
@@ -229,8 +229,8 @@ internal sealed class GuestTable(
         marks.ForgetSending(guest.Name);
         store.NoteShutdown(guest.Uuid, reason == GuestExitReason.GuestShutdown);
         // A restore that has failed can be repeated.
-        var isSaved = cause == ExitCause.Save
-            || (guest.Predecessor?.Operation.Kind == OperationKind.Saved && !guest.WasSeenRunning && log.ShowsFailedStart());
+        var wasRestoring = guest is { Predecessor.Operation.Kind: OperationKind.Saved, WasSeenRunning: false };
+        var isSaved = cause == ExitCause.Save || (wasRestoring && log.ShowsFailedStart());
         if (isSaved)
             saved.Note(guest.Uuid, store.IsManaged(guest.Uuid));
         else if (!log.ShowsFailedStart())
@@ -253,8 +253,8 @@ internal sealed class GuestTable(
         lock (_holding)
         {
             // A held guest counts as one that has run.
-            var mayGoOn = guest is
-            { IsReleased: false, KillSent: false, StopAsked: false, Operation: not { Kind: OperationKind.PausedStart } };
+            var mayGoOn = guest is { IsReleased: false, KillSent: false, StopAsked: false }
+                && guest.Operation?.Kind != OperationKind.PausedStart;
             if (mayGoOn)
                 Hold(held);
             return mayGoOn;
@@ -285,7 +285,7 @@ internal sealed class GuestTable(
         {
             guest.OnEvent(lifecycleEvent);
             var isInOperation = guest is { Operation: not null } or { Predecessor: not null, WasSeenRunning: false };
-            var isManualPause = lifecycleEvent is { Kind: "Suspended", Detail: "Paused" } or { Kind: "Resumed", Detail: "Unpaused" };
+            var isManualPause = lifecycleEvent is { Kind: "Suspended" or "Resumed", Detail: "Paused" or "Unpaused" };
             if (isInOperation || (isManualPause && guest.WasSeenRunning))
                 OperationChanged?.Invoke();
         }

@@ -39,7 +39,7 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Li
         {
             Problem = described.Problem
                 ?? (await JobAsync(guest).ConfigureAwait(false) != DomainJob.None
-                    ? $"libvirt has another job on it, such as a manual migration; see 'virsh domjobinfo {guest.Domain}'"
+                    ? $"libvirt has another job on it, such as a migration; see 'virsh domjobinfo {guest.Domain}'"
                     : null)
                 ?? (guest.PauseReason == Standstill.Leaving
                     || await StateAsync(guest).ConfigureAwait(false) is null or RunState.Incoming

@@ -44,7 +44,8 @@ internal static class GuardMapping
                 StaleMemory = m.HasStaleMemory,
             },
             PermitRequestPb.Parser,
-            w => new PermitRequest(w.Boot.FromWire(), ResourceId.Parse(w.Id), w.Migration) { HasStaleMemory = w.StaleMemory }),
+            w =>
+                new PermitRequest(w.Boot.FromWire(), ResourceId.Parse(w.Id), w.Migration) { HasStaleMemory = w.StaleMemory }),
     ];
 
     // Earlier versions stall on an unknown command, but skip an unknown field beside a no-op.

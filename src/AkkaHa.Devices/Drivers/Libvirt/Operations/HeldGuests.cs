@@ -34,7 +34,7 @@ internal sealed class HeldGuests(LibvirtFiles files, ExitWatchers watchers, Time
         var revert = new GuestOperation(OperationKind.Task, "a revert to a snapshot");
         return new(guest.Name, guest.Uuid, guest.Domain, guest.Process.Id, revert)
         {
-            Abandoned = () => time.GetElapsedTime(began) >= _revertTimeout ? "a revert to a snapshot left it off" : null,
+            Abandoned = () => time.GetElapsedTime(began) >= _revertTimeout ? "a revert has left it off" : null,
         };
     }
 

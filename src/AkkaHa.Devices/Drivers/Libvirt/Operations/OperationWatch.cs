@@ -33,7 +33,8 @@ internal sealed class OperationWatch : IDisposable
             await Task.Delay(_interval, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             _table.EndAbandoned();
             var before = _known;
-            _known = _table.Guests.Values.ToDictionary(guest => guest, guest => Read(guest, before.GetValueOrDefault(guest)));
+            _known = _table.Guests.Values
+                .ToDictionary(guest => guest, guest => Read(guest, before.GetValueOrDefault(guest)));
             if (_known.Any(now => now.Value.Operation != before.GetValueOrDefault(now.Key).Operation))
                 _onChange();
         }
