@@ -257,6 +257,7 @@ public sealed class EndpointTests
     }
 
     [PromtoolFact]
+    [Trait("Tier", "System")]
     public async Task Prometheus_finds_nothing_wrong_with_the_metrics()
     {
         await using var api = await ServedApi.Start();

@@ -16,6 +16,7 @@ public sealed class LocalCallerTests
     }
 
     [OtherUserFact]
+    [Trait("Tier", "System")]
     public async Task A_member_of_the_group_is_an_operator_and_others_cannot_connect()
     {
         var folder = Path.Combine(Path.GetTempPath(), $"akkaha-group-{Environment.ProcessId}");

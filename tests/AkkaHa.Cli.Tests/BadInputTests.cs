@@ -70,7 +70,8 @@ public sealed class BadInputTests : IDisposable
         using var taken = new TcpListener(IPAddress.Loopback, 0);
         taken.Start();
         var port = ((IPEndPoint)taken.LocalEndpoint).Port;
-        var file = _scratch.File("node.conf", Configuration("pve1", port));
+        var machineId = _scratch.File("machine-id", $"{Guid.NewGuid():N}");
+        var file = _scratch.File("node.conf", $"{Configuration("pve1", port)}\nakkaha.host.machine-id-file = \"{machineId}\"");
 
         var result = await Akkaha.Run(_scratch.Folder, "node", "run", "--config", file);
 

@@ -56,7 +56,8 @@ public sealed class SimulateTests : IDisposable
             while (await simulation.StandardOutput.ReadLineAsync() is { } line && !line.Contains("FAULT", StringComparison.Ordinal))
                 Assert.DoesNotContain("violations", line, StringComparison.Ordinal);
 
-            Process.Start("kill", ["-INT", $"{simulation.Id}"])!.WaitForExit();
+            // The shell has its own kill. The program is not in a minimal Debian.
+            Process.Start("sh", ["-c", $"kill -INT {simulation.Id}"])!.WaitForExit();
             var rest = await simulation.StandardOutput.ReadToEndAsync(new CancellationTokenSource(TimeSpan.FromMinutes(2)).Token);
             await simulation.WaitForExitAsync();
 

@@ -203,6 +203,8 @@ public sealed class NodeCheckTests : IDisposable
               node = pve1
               data-directory = {{Quote(Path.Combine(_folder, "data"))}}
               api.socket = {{Quote(Path.Combine(_folder, "own.sock"))}}
+              # A host without systemd has no machine ID.
+              host.machine-id-file = /proc/sys/kernel/random/boot_id
               nodes { pve1 { address = "127.0.0.1:4400" }, pve2 { address = "127.0.0.2:4400" } }
               hypervisor { type = embedded, run-directory = {{Quote(Path.Combine(_folder, "run"))}} }
               fencing { devices.staff { type = manual }, nodes { pve1 = [[staff]], pve2 = [[staff]] } }
