@@ -93,7 +93,7 @@ class Lab(ABC):
                 each["condition"] == "online" for each in status["nodes"])
 
         until(is_online, f"{node} to see all nodes online")
-        until(lambda: self.run(node, "virsh uri && akkaha guard status").returncode == 0, f"the guard of {node}")
+        until(lambda: self.run(node, "virsh uri").returncode == 0, f"libvirtd on {node}")
 
 
 class Containers(Lab):

@@ -93,6 +93,7 @@ class LibvirtPlatform:
         """Returns the version of libvirt."""
         for node in NODES:
             self.lab.await_ready(node)
+            until(lambda: self.lab.run(node, "akkaha guard status").returncode == 0, f"the guard of {node}")
         self._check_commands()
         for host in (NODES[0], PLAIN):
             boot = self.lab.path(host, "/mnt/vm/boot")
