@@ -35,8 +35,8 @@ DOMAIN = """
   </devices>
 </domain>"""
 
-# What differs between two runs of one domain without AkkaHa, too.
-INCIDENTAL = re.compile(r" (id|index)='\d+'|<creationTime>\d+|<target dev='vnet\d+'/>")
+# What differs between two runs of one domain without AkkaHa, too. A revert names its overlay after the time.
+INCIDENTAL = re.compile(r" (id|index)='\d+'|<creationTime>\d+|\.\d{10}(?=')|<target dev='vnet\d+'/>")
 CONTROLLER = re.compile(r" *<controller [^>]*?(?:/>|>.*?</controller>)\n", re.DOTALL)
 MARKER = re.compile(r" *<akkaha:guest .*\n")
 EMPTY_METADATA = re.compile(r" *<metadata(/>|>\s*</metadata>)\n")
