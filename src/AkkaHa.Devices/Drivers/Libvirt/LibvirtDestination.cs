@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Migration;
 using AkkaHa.Devices.Hypervisors.Libvirt;
@@ -11,7 +12,8 @@ namespace AkkaHa.Devices.Drivers.Libvirt;
 /// <param name="Node">The destination node.</param>
 /// <param name="RunDirectory">Its directory for serial logs.</param>
 /// <param name="Token">The migration's token, in the format of a guest's environment variable.</param>
-internal sealed record LibvirtDestination(string Uri, string Host, string Node, string RunDirectory, string Token)
+internal sealed partial record LibvirtDestination(
+    string Uri, string Host, string Node, string RunDirectory, string Token)
 {
     /// <summary>Whether the domain is the administrator's own, so that only AkkaHa's metadata may change.</summary>
     public bool KeepsDomain { get; init; }
@@ -21,7 +23,7 @@ internal sealed record LibvirtDestination(string Uri, string Host, string Node, 
     {
         try
         {
-            var parsed = JsonSerializer.Deserialize<LibvirtDestination>(address);
+            var parsed = JsonSerializer.Deserialize(address, DestinationJson.Default.LibvirtDestination);
             var isComplete =
                 parsed is { Uri: not null, Host: not null, Node: not null, RunDirectory: not null, Token: not null };
             return isComplete ? parsed : null;
@@ -41,5 +43,9 @@ internal sealed record LibvirtDestination(string Uri, string Host, string Node, 
             Path.GetFullPath(settings.RunDirectory), GuestToken.Format(token));
     }
 
-    public override string ToString() => JsonSerializer.Serialize(this);
+    public override string ToString() => JsonSerializer.Serialize(this, DestinationJson.Default.LibvirtDestination);
+
+    // The native program reaches this through 'akkaha setup', and cannot serialize by reflection.
+    [JsonSerializable(typeof(LibvirtDestination))]
+    private sealed partial class DestinationJson : JsonSerializerContext;
 }
