@@ -208,8 +208,6 @@ DEFINITION = [
     Operation("add-cpu", "running", 1, "virsh setvcpus $D 2 --live"),
     Operation("enable-cpu", "", 1, "virsh setvcpu $D 1 --enable --config"),
     Operation("tune-later", "", 1, """
-        virsh blkiotune $D --weight 200 --config
-        virsh memtune $D --soft-limit 1G --config
         virsh numatune $D --mode preferred --nodeset 0 --config
         virsh perf $D --disable cpu_cycles --config
         virsh domiftune $D 52:54:00:00:00:01 --inbound 0 --config"""),
@@ -281,7 +279,7 @@ NOT_GENERATED = {
         guestinfo guestvcpus qemu-agent-command set-user-password set-user-sshkeys""",
     "needs a virtio-mem driver in the guest": "update-memory-device",
     "needs a display": "domdisplay domdisplay-reload screenshot vncdisplay",
-    "needs cgroup controllers, which the hosts of the labs lack": "cpu-stats schedinfo",
+    "needs cgroup controllers, which the hosts of the labs lack": "blkiotune cpu-stats memtune schedinfo",
     "needs a CPU with SEV": "domsetlaunchsecstate",
     "needs a migration that lasts; these guests migrate at once": "migrate-postcopy",
     "holds files for as long as its connection lasts": "dom-fd-associate",

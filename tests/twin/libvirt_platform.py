@@ -9,7 +9,7 @@ import time
 import uuid
 import xml.etree.ElementTree as ElementTree
 from collections import Counter
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from labs import HERE, NODES, PLAIN, Lab, until
 from libvirt_operations import FUNCTIONS, NOT_GENERATED, OPERATIONS, WHILE_TRANSIENT, Operation
@@ -239,7 +239,9 @@ class LibvirtPair:
             self.is_wanted = True
             self._settle_twin()
         check(self)
-        self._apply(OPERATIONS["backup-anew"])
+        # With a script of its own for the twin, agreeing is not enough: the managed guest's must succeed.
+        backup = OPERATIONS["backup-anew"]
+        self._apply(replace(backup, twin=backup.script))
 
     def remove(self) -> None:
         if self.is_removed:
