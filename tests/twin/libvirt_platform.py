@@ -36,7 +36,8 @@ DOMAIN = """
 </domain>"""
 
 # What differs between two runs of one domain without AkkaHa, too. A revert names its overlay after the time.
-INCIDENTAL = re.compile(r" (id|index)='\d+'|<creationTime>\d+|\.\d{10}(?=')|<target dev='vnet\d+'/>")
+INCIDENTAL = re.compile(r" (id|index)='\d+'|<creationTime>\d+|\.\d{10}(?=')|<target dev='vnet\d+'/>"
+                        r"|<bandwidth>\s*</bandwidth>")
 CONTROLLER = re.compile(r" *<controller [^>]*?(?:/>|>.*?</controller>)\n", re.DOTALL)
 MARKER = re.compile(r" *<akkaha:guest .*\n")
 EMPTY_METADATA = re.compile(r" *<metadata(/>|>\s*</metadata>)\n")
