@@ -42,13 +42,19 @@ internal static class GuardLists
             return (new AcknowledgeGuard(node, [], stale), _unsettled);
         if (report.Digest != GuardEntry.Digest(list))
             return (null, new GuardReply([.. list], IsSettled: false));
-        if (!report.IsEnforcing || acknowledged.Count == list.Count)
+        // A paused start keeps its entry unacknowledged for as long as its backup lasts.
+        var isComplete = guests.Zip(list)
+            .All(each => acknowledged.Contains(each.Second.Fingerprint) || HasPermit(each.First, report.Boot));
+        if (!report.IsEnforcing || isComplete)
             return (null, new GuardReply(null, IsSettled: true));
 
         var added = list.Where(entry => IsAccountedFor(projected.Resources.GetValueOrDefault(entry.Id), report))
             .Select(entry => entry.Fingerprint).ToImmutableSortedSet().Except(acknowledged);
         return (added.IsEmpty ? null : new AcknowledgeGuard(node, added, []), _unsettled);
     }
+
+    private static bool HasPermit(ResourceRecord guest, Boot boot) =>
+        guest.HasStartPermit && guest.MayRun.Contains(boot);
 
     // A list does nothing about a copy that started before it arrived, or that has a permit.
     private static bool IsAccountedFor(ResourceRecord? guest, GuardReport report) =>

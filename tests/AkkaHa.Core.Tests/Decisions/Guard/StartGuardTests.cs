@@ -143,6 +143,25 @@ public sealed class StartGuardTests
     }
 
     [Fact]
+    public void A_guard_is_settled_during_a_paused_start_and_acknowledges_the_guest_again_afterwards()
+    {
+        Stop();
+        Sync(1);
+        _cluster.AwaitByHand(1, node: 1);
+        Assert.Null(Ask(1));
+        var state = _cluster.Run().State;
+        var report = new GuardReport(BootOf(1), GuardEntry.Digest(_lists[1]), IsEnforcing: true, [_vm]);
+
+        Assert.True(GuardLists.Decide(state, state, report).Reply.IsSettled);
+        Assert.Empty(GuardedHosts.Acknowledged(state, Cluster.Node(1)));
+
+        _cluster.HasNone(1, node: 1);
+        _cluster.Run();
+        Sync(1);
+        Assert.Single(GuardedHosts.Acknowledged(_cluster.State, Cluster.Node(1)));
+    }
+
+    [Fact]
     public void A_host_that_is_lost_with_a_permit_must_be_fenced()
     {
         Stop();
