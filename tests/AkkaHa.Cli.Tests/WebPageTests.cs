@@ -27,7 +27,7 @@ public sealed class WebPageTests : IDisposable
         await browser.Sees("every running guest can fail over");
         await page.Locator(".card meter").Nth(5).WaitForAsync();
         if (Environment.GetEnvironmentVariable("AKKAHA_SCREENSHOT") is { } picture)
-            await page.ScreenshotAsync(new() { Path = picture });
+            await page.ScreenshotAsync(new() { Path = picture, FullPage = true });
         await StopsEditsAndAddsAGuest(browser);
         // Before later events push it off the first page.
         await browser.Open("History", "remove vm:100 (mail) from HA");
