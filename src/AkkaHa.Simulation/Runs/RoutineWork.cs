@@ -106,6 +106,13 @@ internal sealed class RoutineWork(SimulatedWorld world, OperatorClient client)
         bool IsHeld() => host.Daemon?.VmHost.Saved.Find(saved.Id)?.ProcessId == saved.ProcessId;
         void RetryLater() => world.Loop.After(Retry, () => Restore(host, saved));
 
+        // The guard's hook refuses saved memory that has another guest's disk, without asking the CRM.
+        if (IsHeld() && saved.Attached.Count > 0)
+        {
+            RetryLater();
+            return;
+        }
+
         if (!IsHeld() || !CanAskGuard(host, saved.Id))
         {
             // The guard does not check a guest that AkkaHa leaves alone, so the script starts no second copy itself.

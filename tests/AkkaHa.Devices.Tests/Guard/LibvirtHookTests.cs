@@ -109,6 +109,19 @@ public sealed class LibvirtHookTests : IDisposable
         Assert.EndsWith("start vm:100", await Prepare(_managed), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("a disk", "restore vm:100")]
+    [InlineData("scratch", "restore vm:100")]
+    [InlineData("borrowed", "akkaha remove vm:101")]
+    public async Task Saved_memory_is_not_restored_with_the_disk_of_another_guest(string disk, string answer)
+    {
+        _files.WriteList([_entry, new(ResourceId.Vm(101), _other, [_folder["a disk"], _folder.Write("borrowed", "")])]);
+        using var echo = new GuardSocket(_files.Socket, Task.FromResult<string?>);
+        await Hook("restore", _managed);
+
+        Assert.EndsWith(answer, await Prepare(_managed, $"<source file='{_folder[disk]}'/>"), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_start_that_follows_the_restore_hook_is_a_restore()
     {

@@ -30,6 +30,8 @@ internal static class StartGuard
         var list = files.ReadList();
         if (list.Find(entry => entry.Uuid == attempt.Uuid) is not { } guest)
             return DiskRefusal(list, attempt);
+        if (attempt.IsRestore && BorrowedDiskRefusal(list, guest, attempt) is { } refusal)
+            return refusal;
 
         // Recorded before asking: every scan that follows the permit, or the end of the lease, must see this start.
         var pending = new PendingStarts(files.RunDirectory);
@@ -46,6 +48,13 @@ internal static class StartGuard
             return null;
         pending.Remove(attempt.Name);
         return $"AkkaHa manages {attempt.Name} as {guest.Id} and refuses to run it here. {reason}";
+    }
+
+    // Saved memory includes hot-plugged disks. No process held them meanwhile, so their own guest may have started.
+    private static string? BorrowedDiskRefusal(IReadOnlyList<GuardEntry> list, GuardEntry guest, StartAttempt attempt)
+    {
+        var borrowed = attempt.Disks.Where(disk => DiskRefusal([guest], attempt with { Disks = [disk] }) is null);
+        return DiskRefusal(list, attempt with { Disks = [.. borrowed] });
     }
 
     // For managed disks only device links are resolved: a hung share must not block a guest that does not use it.
