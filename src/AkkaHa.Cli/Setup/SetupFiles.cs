@@ -46,7 +46,8 @@ internal sealed class SetupFiles(string directory)
         {
             text.Append(
                 CultureInfo.InvariantCulture,
-                $"    {name} {{ address = {Quoted(HostText.WithPort(address, SetupAnswers.Port))}, {(name == answers.Arbiter ? "role = arbiter" : "votes = 1")} }}\n");
+                $"    {name} {{ address = {Quoted(HostText.WithPort(address, SetupAnswers.Port))}, "
+                + $"{(name == answers.Arbiter ? "role = arbiter" : "votes = 1")} }}\n");
         }
         text.Append(CultureInfo.InvariantCulture, $"  }}\n  hypervisor.type = {answers.Driver.Name}\n");
         text.Append(answers.Driver.Setup.ClusterSettings);

@@ -27,7 +27,11 @@ internal static partial class StartErrors
     private static partial Regex LockRefused();
 
     // Errors of files, devices and NBD; of Ceph; of the embedded hypervisor.
-    [GeneratedRegex(@"Could not open '[^']*': (No such (file or directory|device)|Input/output error|Connection |Transport endpoint|Stale file handle)|Failed to connect to |error connecting: |error opening image|Could not find file", RegexOptions.CultureInvariant)]
+    [GeneratedRegex(
+        "Could not open '[^']*': (No such (file or directory|device)|Input/output error|Connection "
+        + "|Transport endpoint|Stale file handle)"
+        + "|Failed to connect to |error connecting: |error opening image|Could not find file",
+        RegexOptions.CultureInvariant)]
     private static partial Regex DiskNotOpened();
 
     // CPU virtualization, memory, a bridge, and free space for the guest's files.

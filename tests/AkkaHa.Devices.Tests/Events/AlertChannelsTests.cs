@@ -112,7 +112,8 @@ public sealed class AlertChannelsTests : IDisposable
         var body = new StringBuilder();
         while (Encoding.UTF8.GetByteCount(body.ToString()) < length)
             body.Append((char)reader.Read());
-        await stream.WriteAsync(Encoding.ASCII.GetBytes($"HTTP/1.1 {answer}\r\nContent-Length: {reply.Length}\r\nConnection: close\r\n\r\n{reply}"));
+        await stream.WriteAsync(Encoding.ASCII.GetBytes(
+            $"HTTP/1.1 {answer}\r\nContent-Length: {reply.Length}\r\nConnection: close\r\n\r\n{reply}"));
         return (head.ToString(), JsonNode.Parse(length > 0 ? body.ToString() : "{}")!);
     }
 }

@@ -28,7 +28,13 @@ internal sealed class LabPower : IAsyncDisposable
         var machine = LabMachine.Create(
             new LabMachineSettings(Real.Pve1, folder["machines/pve1"], ["sleep", "100000"], MachineIsolation.PidNamespace), Real.Tools, Real.Time);
         await machine.PowerOnAsync();
-        var bmc = BmcSimulator.Create(new BmcSettings("pve1", folder["bmc"], FreeUdpPort(), machine.PowerScript) { Password = Password, Address = address }, Real.Time);
+        var bmc = BmcSimulator.Create(
+            new BmcSettings("pve1", folder["bmc"], FreeUdpPort(), machine.PowerScript)
+            {
+                Password = Password,
+                Address = address,
+            },
+            Real.Time);
         await bmc.StartAsync();
         return new LabPower(folder, machine, bmc);
     }

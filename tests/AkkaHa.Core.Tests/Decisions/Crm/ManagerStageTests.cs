@@ -6,7 +6,8 @@ public sealed class ManagerStageTests
 {
     [Fact]
     public void Nodes_come_before_guests_and_guests_that_are_down_before_misplaced_ones() => Assert.Equal(
-        "hand-overs, feature level, exemptions, nodes, audit, lifecycle, starts, storage failures, evacuation, uplink repair, rule repair, failback, "
+        "hand-overs, feature level, exemptions, nodes, audit, lifecycle, starts, storage failures, "
+        + "evacuation, uplink repair, rule repair, failback, "
         + "nfs clients, drills",
         string.Join(", ", Manager.Stages.Select(stage => stage.Name)));
 

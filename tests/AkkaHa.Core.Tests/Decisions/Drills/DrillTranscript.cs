@@ -124,7 +124,9 @@ internal sealed class DrillTranscript
         // Beside a node of 0.2.0, a power-off drill declares its target lost. PowerOffDrillTests covers the real cut.
         var seen = _cluster.Seen();
         seen = seen with { Levels = seen.Levels.Add(Cluster.Node(1), FeatureLevel.Release02) };
-        var (commands, refusal) = Submissions.IsOperatorCommand(command) ? Submissions.Decide(_cluster.State, command, seen, _cluster.Manager) : ([command], null);
+        var (commands, refusal) = Submissions.IsOperatorCommand(command)
+            ? Submissions.Decide(_cluster.State, command, seen, _cluster.Manager)
+            : ([command], null);
         if (refusal is not null)
             _lines.Add($"refused: {refusal}");
         foreach (var given in commands)
