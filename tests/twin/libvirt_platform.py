@@ -9,7 +9,7 @@ import time
 import uuid
 import xml.etree.ElementTree as ElementTree
 from collections import Counter
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 
 from labs import HERE, NODES, PLAIN, Lab, until
 from libvirt_operations import FUNCTIONS, NOT_GENERATED, OPERATIONS, WHILE_TRANSIENT, Operation
@@ -18,7 +18,7 @@ from runner import TIMEOUT_SECONDS, BrokenTwin, Mismatch, check, in_parallel, ta
 MANUAL = HERE.parent.parent / "docs" / "start-guard.md"
 # The rows of the manual's table. The twin is made to follow each of them, and nothing else is tolerated.
 INTENDED = {"metadata", "autostart", "undefine", "restart", "live devices", "saved memory", "paused move",
-            "checkpoints"}
+            "checkpoints", "reverted snapshot"}
 
 DOMAIN = """
 <domain type='qemu'><name>{name}</name><uuid>{uuid}</uuid><title>new</title>
@@ -37,7 +37,8 @@ DOMAIN = """
 
 # What differs between two runs of one domain without AkkaHa, too. A revert names its overlay after the time.
 INCIDENTAL = re.compile(r" (id|index)='\d+'|<creationTime>\d+|\.\d{10}(?=')|<target dev='vnet\d+'/>"
-                        r"|<bandwidth>\s*</bandwidth>")
+                        r"|<bandwidth>\s*</bandwidth>|<backingStore/>")
+SNAPSHOT_DISK = re.compile(r" *<disk name='(\w+)' snapshot='external'.*?</disk>\n", re.DOTALL)
 CONTROLLER = re.compile(r" *<controller [^>]*?(?:/>|>.*?</controller>)\n", re.DOTALL)
 MARKER = re.compile(r" *<akkaha:guest .*\n")
 EMPTY_METADATA = re.compile(r" *<metadata(/>|>\s*</metadata>)\n")
@@ -47,6 +48,11 @@ def normalized(text: str) -> str:
     # A migration reorders the controllers, and a restart of libvirtd drops the alias of an absent one.
     controllers = iter(sorted("" if "model='none'" in each else each for each in CONTROLLER.findall(text)))
     return INCIDENTAL.sub("", CONTROLLER.sub(lambda _: next(controllers), text))
+
+
+def without_later_disks(snapshot: str) -> str:
+    domain = snapshot.partition("</domain>")[0]
+    return SNAPSHOT_DISK.sub(lambda disk: disk[0] if f"<target dev='{disk[1]}'" in domain else "", snapshot)
 
 
 @dataclass(frozen=True)
@@ -205,12 +211,18 @@ class LibvirtPair:
         summary = f"AkkaHa: {resource['requested']}, {resource['actual']} on {self.node}: {resource['reason']}"
         if self.node not in self.lab.inits:
             return summary
+        # A chain that is still being restored could agree by chance.
+        if self.lab.path(self.node, f"/var/lib/akkaha/domains/{self.uuid}.checkpoints-pending").exists():
+            return f"the checkpoints are not restored\n{summary}"
         managed = self._observe(self.node)
         diff = difflib.unified_diff(self.twin.lines(), managed.lines(), n=0, lineterm="")
         sides = {"-": "twin   ", "+": "managed"}
         lines = [f"{sides[line[0]]} {line[1:]}" for line in list(diff)[2:] if line[0] in sides]
         if managed.state != self.twin.state:
             lines = [line for line in lines if not line[8:].startswith("live:")]
+        # The name of a snapshot or checkpoint that only one side has says all.
+        unpaired = tuple(f"{name}:" for name in self.twin.sections.keys() ^ managed.sections.keys())
+        lines = [line for line in lines if not line[8:].startswith(unpaired)]
         if lines:
             # A restart of libvirtd changes details of the twin too.
             self.twin = self._observe(PLAIN)
@@ -240,9 +252,16 @@ class LibvirtPair:
             self.is_wanted = True
             self._settle_twin()
         check(self)
-        # With a script of its own for the twin, agreeing is not enough: the managed guest's must succeed.
-        backup = OPERATIONS["backup-anew"]
-        self._apply(replace(backup, twin=backup.script))
+        script = OPERATIONS["backup-anew"].script
+        codes, output = self._exit_codes(self.node, script)
+        if any(codes) or not codes:
+            raise Mismatch(f"the first backup after the power cut has failed with {codes}: {output}")
+        # Plain libvirt may have kept a bitmap of the old chain, which fails its backup.
+        if any(self._exit_codes(PLAIN, script)[0]):
+            self.platform.intend("checkpoints")
+            return
+        self._settle_twin()
+        check(self)
 
     def remove(self) -> None:
         if self.is_removed:
@@ -377,6 +396,10 @@ class LibvirtPair:
         sections |= self._query(host, dumps) if dumps else {}
         if any(MARKER.search(text) for text in sections.values()):
             self.platform.intend("metadata")
+        for name, text in sections.items():
+            if name.startswith("snapshot ") and (accepted := without_later_disks(text)) != text:
+                self.platform.intend("reverted snapshot")
+                sections[name] = accepted
         sections = {name: EMPTY_METADATA.sub("", MARKER.sub("", text)) for name, text in sections.items()}
         return Observation(sections | {"boots": str(self._serial(host).count(b"B"))})
 

@@ -45,7 +45,7 @@ class Pair(Protocol):
         """Where the managed guest is."""
 
     def follow_power_cut(self) -> None:
-        """Does to the twin what the failover does to the managed guest, and checks that backups work again."""
+        """Does to the twin what the failover does to the managed guest, compares them, and takes a backup."""
 
     def remove(self) -> None: ...
 
@@ -169,15 +169,11 @@ class Runner:
             check(pair)
 
     def _cut_power(self, pairs: list[tuple[Trial, Pair]]) -> None:
-        def fail_over(_: Trial, pair: Pair) -> None:
-            pair.follow_power_cut()
-            check(pair)
-
         hosts = [pair.host() for _, pair in pairs]
         for host in sorted(set(hosts)):
             victims = [each for each, its in zip(pairs, hosts) if its == host]
             self.platform.cut_power(host)
-            self._each(victims, fail_over)
+            self._each(victims, lambda _, pair: pair.follow_power_cut())
             self.platform.restore_power(host)
             in_parallel(lambda each: each[1].remove(), victims)
 

@@ -61,5 +61,16 @@ public sealed class DomainBundleTests
         }
     }
 
+    [Fact]
+    public void A_snapshot_is_redefined_without_the_disks_that_its_domain_lacks()
+    {
+        var domain = Domain("<disk><target dev='vda'/></disk>");
+        var xml = $"<domainsnapshot><disks><disk name='vda'/><disk name='vdb'/></disks>{domain}</domainsnapshot>";
+
+        var redefined = XElement.Parse(new DomainSnapshot("reverted", xml, IsCurrent: true).Redefinable());
+
+        Assert.Equal(["vda"], redefined.Elements("disks").Elements().Select(disk => disk.Get("name")));
+    }
+
     private static XElement Domain(string devices) => XElement.Parse($"<domain><devices>{devices}</devices></domain>");
 }

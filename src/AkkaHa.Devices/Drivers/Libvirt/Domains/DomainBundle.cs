@@ -6,9 +6,6 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 
-/// <summary>The metadata of one snapshot, as <c>virsh snapshot-dumpxml</c> prints it.</summary>
-internal sealed record DomainSnapshot(string Name, string Xml, bool IsCurrent);
-
 /// <summary>
 /// Everything that the cluster replicates about a domain: the content of its <see cref="DriverDefinition"/>.
 /// </summary>

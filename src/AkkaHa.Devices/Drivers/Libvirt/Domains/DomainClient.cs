@@ -128,7 +128,7 @@ internal sealed class DomainClient(Virsh virsh, TimeSpan timeout)
     {
         string[] redefine = ["snapshot-create", $"{uuid}", "/dev/stdin", "--redefine"];
         foreach (var snapshot in snapshots)
-            await RunAsync(snapshot.IsCurrent ? [.. redefine, "--current"] : redefine, snapshot.Xml)
+            await RunAsync(snapshot.IsCurrent ? [.. redefine, "--current"] : redefine, snapshot.Redefinable())
                 .ConfigureAwait(false);
     }
 

@@ -41,11 +41,12 @@ internal sealed class ManagedDomain(
         var domain = DomainElements.Parse(bundle.Xml);
 
         // Migrated here and changed while HA was disarmed: the committed XML may name an outdated base image.
+        // A disk that only the committed XML has was added for the next start.
         if (local is { IsActive: true, IsPersistent: false })
         {
             var running = DomainElements.Parse(local.Xml);
             var disks = running.Devices("disk").Select(DomainElements.SourceKey).ToHashSet();
-            if (!disks.SetEquals(bundle.Effective().Devices("disk").Select(DomainElements.SourceKey)))
+            if (!disks.IsSubsetOf(bundle.Effective().Devices("disk").Select(DomainElements.SourceKey)))
                 domain = running;
         }
 
