@@ -98,7 +98,10 @@ internal static class NodeContexts
                 JoinGrace = ResolverSettings.JoinGraceFor(timing.SilentGrace),
             },
             Formation = FormationSettings.Default with { QuorumTimeout = timing.QuorumTimeout },
-            Log = LogSettings.Default with { HeartbeatInterval = timing.AuthorityTtl / 4 },
+            // Voters learn of a commit from the next round, and a stopping daemon waits for that only briefly.
+            Log = timing.AuthorityTtl / 4 < LogSettings.Default.HeartbeatInterval
+                ? LogSettings.Default with { HeartbeatInterval = timing.AuthorityTtl / 4 }
+                : LogSettings.Default,
         };
     }
 }

@@ -57,6 +57,17 @@ public sealed partial class DocumentationTests
     public void The_problem_reference_is_current() => AssertGenerated("problems.md", ProblemReference.Page());
 
     [Fact]
+    public void Every_remedy_in_the_source_parses()
+    {
+        var remedies = Directory.EnumerateFiles(Path.Combine(_repository, "src"), "*.cs", SearchOption.AllDirectories)
+            .SelectMany(file => Remedy().Matches(File.ReadAllText(file)))
+            .Select(match => Placeholder().Replace(match.Groups["arguments"].Value, "100")).ToList();
+
+        Assert.Contains("cluster shutdown --cancel", remedies);
+        Assert.Empty(remedies.SelectMany(Errors, (remedy, error) => $"{remedy}: {error.Message}"));
+    }
+
+    [Fact]
     public void Every_command_is_in_a_task_group() =>
         Assert.DoesNotContain(CommandGroups.Of(_commands), group => group.Key == "Other");
 
@@ -99,6 +110,13 @@ public sealed partial class DocumentationTests
 
     [GeneratedRegex(@"^ *([$#] )?akkaha (?<arguments>[^#|<>;&\n]+)", RegexOptions.Multiline)]
     private static partial Regex Invocation();
+
+    // The first argument of a constructor, up to the first expression that has a string of its own.
+    [GeneratedRegex(@"new(?: Remedy)?\(\s*\$?""akkaha (?<arguments>([^""{]|\{[^""}]*\})*)")]
+    private static partial Regex Remedy();
+
+    [GeneratedRegex(@"\{[^}]*\}")]
+    private static partial Regex Placeholder();
 
     [GeneratedRegex(@"[^\w -]")]
     private static partial Regex Punctuation();

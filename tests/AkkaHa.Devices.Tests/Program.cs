@@ -1,4 +1,5 @@
 using AkkaHa.Devices.Fencing.Watchdog;
+using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Tests.Storage.Contract;
 using AkkaHa.Lab.Canary;
 using AkkaHa.Lab.Machines;
@@ -17,6 +18,7 @@ public static class Program
         [Storage.RootSquashTests.Command, var share] => Storage.RootSquashTests.UseShareAsync(share),
         [StorageClientProgram.Command, var kind, var lab, var host] =>
             StorageClientProgram.RunAsync(kind, lab, int.Parse(host)),
+        [PathProbe.CommandName, "--", .. var request] => PathProbe.MainAsync(request),
         ["look-without-files"] => Processes.FileShortageTests.LookAsync(),
         ["link-monitor", .. var rest] => Network.LinkMonitorProgram.RunAsync(rest),
         _ => Task.FromResult(64),

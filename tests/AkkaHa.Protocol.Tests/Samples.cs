@@ -15,6 +15,7 @@ using AkkaHa.Core.Model.Starts;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.Maintenance;
 using AkkaHa.Core.State.Nodes;
+using AkkaHa.Core.State.Resources;
 using AkkaHa.Protocol.Downing;
 using AkkaHa.Protocol.Fencing;
 using AkkaHa.Protocol.Formation;
@@ -112,6 +113,11 @@ internal static class Samples
         {
             new GuestReport(_vm, _uuid, GuestState.Incoming, _token) { Address = "tcp:10.0.0.2:49152", IsSeenRunning = true, KnowsNoCopy = true, EndedEarlier = true, HasMovedDisk = true, IsShutDown = true },
             new GuestReport(ResourceId.Vm(6), _uuid, GuestState.Running, _token) { IsHandedOver = true },
+            new GuestReport(ResourceId.Vm(5), _uuid, GuestState.Running, _token)
+            {
+                WasAskedToStop = true,
+                Writes = WriteFailure.Persistent,
+            },
             new GuestReport(new ResourceId(ResourceKind.Vm, 8), _uuid, GuestState.Sending, _token)
             {
                 SearchedAsOf = 12,
@@ -152,7 +158,7 @@ internal static class Samples
         Machine = "pc-i440fx-7.2",
         Cpu = "x86-64-v2",
         Storages = ImmutableSortedDictionary.Create<string, StorageSight>(StringComparer.Ordinal)
-            .Add("nfs", new StorageSight(IsUp: true) { IsJustBack = true })
+            .Add("nfs", new StorageSight(IsUp: true) { IsJustBack = true, IsFailing = true })
             .Add("local", new StorageSight(IsUp: false, IsShared: false, HasFailed: true))
             .Add("gluster", new StorageSight(IsUp: false) { RecordsFail = true, Space = StorageSpace.Low }),
         Foreign = new ForeignLoad(2, 512, 3),
@@ -393,6 +399,9 @@ internal static class Samples
         new DeclareSplit(_vm, [_session, _session]) { EndsMigration = true },
         new LeaveStorage(_vm, "nfs", _pve2),
         new LeaveStorage(_vm, "nfs", null),
+        new LeaveStorage(_vm, "nfs", null) { AreWritesFailing = true },
+        new WithdrawStop(_vm),
+        new DismissRolling(),
         new BeginDrill(DrillKind.PowerOff, _pve1) { Rto = TimeSpan.FromSeconds(61), RisksAll = true, IsForced = true, By = "root@pve1", At = _time, IsScheduled = true },
         new BeginDrill(DrillKind.PowerOff, _pve1) { CutsPower = true },
         .. RehearsalSamples.Commands,
@@ -483,6 +492,7 @@ internal static class Samples
         new Order.Start(_session, _definition, _token),
         new Order.Stop(_session, _vm, _token) { Epoch = _epoch },
         new Order.Stop(_session, _vm, _token) { Within = TimeSpan.FromSeconds(7), IsRepeated = true },
+        new Order.Stop(_session, _vm, _token) { LostStorage = "nfs" },
         new Order.Stop(_session, _vm, _token) { MemoryMib = 65536, KillTimeout = TimeSpan.FromMinutes(3) },
         new Order.Receive(_session, _definition, _token) { Epoch = _epoch },
         new Order.Send(_session, _vm, _token, "unix:/run/in") { MemoryMib = 65536, Target = _session },
@@ -580,6 +590,10 @@ internal static class Samples
         new CommandRefused("no"),
         new CommandRefused("no") { IsInputWrong = true, MayBeCommitted = true },
         new ResumeGuest(_session, _vm, _token),
+        new AnnouncedProblems([])
+        {
+            Clocks = new(_pve2, DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddDays(1)),
+        },
         new AnnouncedProblems([new(new("node-down", "pve1"), DateTimeOffset.UnixEpoch, IsAnnounced: true)]),
         new GuestChecks(_session, ImmutableSortedDictionary<ResourceId, HealthCheck>.Empty.Add(_vm, _check)) { LeftAlone = [_vm] },
         new Submit(Commands[0]) { TakesOver = true, SkipsAdmission = true },

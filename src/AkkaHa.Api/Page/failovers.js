@@ -6,7 +6,7 @@ const steps = ['resource-placed', 'resource-released', 'resource-error', 'operat
 const nodeSteps = ['fence-confirmed', 'fence-power-ordered', 'fence-power-ended', 'node-admitted'];
 const minute = 60000;
 
-// A failover lasts from when a node becomes unreachable, or is ordered off, until its last recovered guest runs.
+// A failover lasts from when a node was last heard, or is ordered off, until its last recovered guest runs.
 export function failoversIn(events) {
   const found = events.flatMap((event, index) => failure(events, event, index) ?? []);
   const byProof = new Map(found.map(failover => [failover.proven, failover]));
@@ -37,8 +37,10 @@ function failure(events, lost, index) {
   const proven = next?.kind === 'fence-confirmed' ? next : undefined;
   // Only a power-off is followed by a proof.
   if (isOrdered && !proven) return null;
-  const silent = events.slice(0, index)
-    .findLast(e => e.kind === 'node-unreachable' && e.subject === node && at(lost) - at(e) < minute);
+  const last = kind => events.slice(0, index)
+    .findLast(e => e.kind === kind && e.subject === node && at(lost) - at(e) < minute);
+  // Versions before 0.4.0 record only the detection.
+  const silent = last('node-silent') ?? last('node-unreachable');
   return { node, isOrdered, began: at(silent ?? lost), lost, proven, recovered: [] };
 }
 

@@ -26,6 +26,7 @@ function help({ kind, scope, subject }) {
     return button(`clear-${subject}`, 'Retry', 'operator', retry);
   }
   if (kind === 'no-quorum') return link('#/nodes', 'Show votes');
-  if (kind === 'node-down' || scope === 'device') return link('#/protection', 'Test fence devices');
+  if (kind === 'node-down') return link('#/nodes', 'Show nodes');
+  if (scope === 'device') return link('#/protection', 'Test fence devices');
   return scope === 'guest' && link(`#/guest/${subject}`, 'Details');
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using AkkaHa.Devices.Fencing.Watchdog;
+using AkkaHa.Devices.Storage;
 using AkkaHa.Operator;
 
 namespace AkkaHa.Cli.Commands;
@@ -13,5 +14,7 @@ internal static class HiddenCommands
     {
         yield return HiddenCommand.Create(
             WatchdogFeederName, "the feeder of a watchdog", (arguments, _) => WatchdogFeeder.RunAsync(arguments));
+        yield return HiddenCommand.Create(
+            PathProbe.CommandName, "one probe of a storage", (arguments, _) => PathProbe.MainAsync(arguments));
     }
 }

@@ -219,6 +219,7 @@ internal sealed class CrmActor : TimedActor
         _roster.OnTick();
         if (_log.IsLeading)
         {
+            _observer.Clock = _observer.Clock.Tick(Context.System.Scheduler.Now, Now, _log.Projected);
             _events.ReportSlowCommit();
             _voters.ReportSilent();
         }
@@ -244,6 +245,7 @@ internal sealed class CrmActor : TimedActor
     private void OnElected()
     {
         _observer.Observed = Observed.AsLeader(Now);
+        _observer.Clock = _status.Concerns?.Clocks.Inherited(Now) ?? new();
         _events.OnElected();
         _problems.OnElected();
         _orders.OnElected();
@@ -313,7 +315,7 @@ internal sealed class CrmActor : TimedActor
     {
         var seen = _observer.Current();
         var status = _status.Of(_log.Committed, _view, _node.Self, seen, _fencing.Progress(), seen.Clock, _voters.Silent);
-        status = status.WithFindings(status.Findings.Concat(_autoProtect.Guests.Problems));
+        status = status.WithFindings([.. status.Findings, .. _autoProtect.Guests.Problems, .. _problems.WithoutRoom]);
         return status with { Epoch = _log.Epoch, IsStale = !_log.HasAuthority, WaitsFor = _log.WaitsFor };
     }
 }

@@ -20,6 +20,8 @@ internal sealed record CrmContext(
 
     public TimeSpan Now => Actor.System.Scheduler.MonotonicClock;
 
+    public DateTimeOffset HostClock => Actor.System.Scheduler.Now;
+
     public IActorRef Self => Actor.Self;
 
     public void Tell(NodeName node, string actor, object message) =>

@@ -22,6 +22,8 @@ internal sealed class CrmObserver(
             CanaryWrites = readsCanaries ? [] : null,
         };
 
+    public ClusterClock Clock { get; set; } = new();
+
     public Auditor Auditor { get; } = new();
 
     public MovePauses MovePauses { get; } = new();
@@ -47,7 +49,7 @@ internal sealed class CrmObserver(
         return Observed with
         {
             Now = crm.Now,
-            Clock = crm.Actor.System.Scheduler.Now,
+            Clock = Clock.Read(crm.HostClock, crm.Now),
             HostUptime = node.BootTime(),
             HasJustResumed = node.BootTime() - guard.Freeze?.Notices.FrozenAt < crm.Settings.ReturnGrace,
             OrderedAt = Rounds.OrderedAt,

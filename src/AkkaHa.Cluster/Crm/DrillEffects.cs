@@ -60,7 +60,7 @@ internal sealed class DrillEffects(
     public void OnCanaryWatched(CanaryWatched m)
     {
         _watchedCanaries.Remove(m.Canary);
-        var write = new CanaryWrite(m.Drill, m.Canary, m.Writes is null ? null : crm.Actor.System.Scheduler.Now);
+        var write = new CanaryWrite(m.Drill, m.Canary, m.Writes is null ? null : observer.Current().Clock);
         if (m.Writes == false)
             retry();
         else

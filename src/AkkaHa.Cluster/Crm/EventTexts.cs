@@ -6,6 +6,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.Drills;
 using AkkaHa.Core.State.Maintenance;
+using AkkaHa.Core.State.Resources;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Crm;
@@ -109,6 +110,18 @@ internal static class EventTexts
             ReleaseGuest c when after.Resources.TryGetValue(c.Id, out var failed)
                 && failed.Actual == ActualState.Error =>
                 new RecordEvent(EventKinds.ResourceError, c.Id.ToString(), $"{c.Id}: {failed.Reason}", epoch),
+            ReleaseGuest { Cause: ReleaseCause.Stopped } c when IsMigrationTarget(before.Resources[c.Id], c.Session) =>
+                new RecordEvent(
+                    EventKinds.ResourceReleased,
+                    c.Id.ToString(),
+                    $"{c.Session.Node} no longer waits for the migration of {c.Id}{Because(c.Reason)}",
+                    epoch),
+            WithdrawStop c => new RecordEvent(
+                EventKinds.ResourceStarted,
+                c.Id.ToString(),
+                $"{c.Id} stays on {after.Resources[c.Id].LastNode}: "
+                + (before.Resources[c.Id].LostStorage is null ? "its stop is withdrawn" : "its storage works again"),
+                epoch),
             ReleaseGuest c => new RecordEvent(
                 EventKinds.ResourceReleased,
                 c.Id.ToString(),
@@ -126,8 +139,7 @@ internal static class EventTexts
             LeaveStorage c => new RecordEvent(
                 EventKinds.StorageFailed,
                 c.Id.ToString(),
-                $"{c.Id} failed: {after.Resources[c.Id].Reason}; "
-                + $"it is killed there and {(c.Target is { } to ? $"started on {to}" : "waits for an operator")}",
+                $"{c.Id} failed: {after.Resources[c.Id].Reason}; it is killed there and {AfterKill(c, after)}",
                 epoch),
             HandOver c => new RecordEvent(
                 EventKinds.ResourceHandedOver,
@@ -143,6 +155,11 @@ internal static class EventTexts
                 EventKinds.ResourceAdopted,
                 c.Id.ToString(),
                 $"{c.Id} runs on {c.Session.Node} after all, and is adopted there",
+                epoch),
+            AdoptGuest c when IsJustAdded(before.Resources[c.Id]) => new RecordEvent(
+                EventKinds.ResourceAdopted,
+                c.Id.ToString(),
+                $"{c.Id} runs on {c.Session.Node}, and is managed from now on",
                 epoch),
             AdoptGuest c => new RecordEvent(
                 EventKinds.ResourceAdopted,
@@ -202,6 +219,18 @@ internal static class EventTexts
                 : null,
         };
     }
+
+    private static bool IsMigrationTarget(ResourceRecord guest, Session session) =>
+        guest.Migration is { Phase: MigrationPhase.Aborting } migration && migration.Target.Boot == session.Boot
+        && guest.Owner?.Boot != session.Boot;
+
+    private static bool IsJustAdded(ResourceRecord guest) => guest is { IsNewlyWanted: true, StartedAt: null }
+        && guest.Token == Token.None;
+
+    private static string AfterKill(LeaveStorage command, ClusterState state) =>
+        command.Target is { } target ? $"started on {target}"
+        : state.Resources[command.Id].Definition.OnStorageFailure == StorageFailurePolicy.Stop ? "waits for an operator"
+        : "started again";
 
     // A hypervisor that was restarting can complete a start that it did not confirm.
     private static bool HasJustFailedOn(ResourceRecord guest, NodeName node) =>

@@ -89,7 +89,13 @@ internal static class OperatorTexts
             yield return now.IsExpendable ? "expendable" : "not expendable";
         if (now.Failback != old.Failback)
             yield return $"failback {now.Failback switch { true => "on", false => "off", null => "as its group" }}";
-        var withoutListedChanges = now with
+        foreach (var (before, after) in Policies(old).Zip(Policies(now)))
+        {
+            if (after != before)
+                yield return after;
+        }
+
+        var withoutListedChanges = WithPoliciesOf(old, now) with
         {
             Driver = old.Driver is { IsFollowed: true } ? old.Driver : now.Driver,
             Name = old.Name,
@@ -100,11 +106,49 @@ internal static class OperatorTexts
             Priority = old.Priority,
             IsExpendable = old.IsExpendable,
             Failback = old.Failback,
-            After = now.After.SetEquals(old.After) ? old.After : now.After,
         };
         if (withoutListedChanges != old)
             yield return "other settings (akkaha resource show)";
     }
+
+    // In the words of the options of 'akkaha set'.
+    private static string[] Policies(ResourceDefinition guest) =>
+    [
+        Number("max-restart", guest.MaxRestart),
+        Number("max-relocate", guest.MaxRelocate),
+        Number("boot-order", guest.BootOrder),
+        Time("start-delay", guest.StartDelay),
+        Time("readiness-timeout", guest.ReadinessTimeout),
+        Time("rto", guest.Rto),
+        Time("start-timeout", guest.StartTimeout, "auto"),
+        Time("stop-timeout", guest.StopTimeout, "auto"),
+        $"on-stop-failure {guest.OnStopFailure.Word()}",
+        $"on-storage-failure {guest.OnStorageFailure.Word()}",
+        $"on-shutdown {guest.OnShutdown.Word()}",
+        $"after {(guest.After.IsEmpty ? "none" : string.Join(' ', guest.After))}",
+    ];
+
+    private static ResourceDefinition WithPoliciesOf(ResourceDefinition source, ResourceDefinition guest) => guest with
+    {
+        MaxRestart = source.MaxRestart,
+        MaxRelocate = source.MaxRelocate,
+        BootOrder = source.BootOrder,
+        StartDelay = source.StartDelay,
+        ReadinessTimeout = source.ReadinessTimeout,
+        Rto = source.Rto,
+        StartTimeout = source.StartTimeout,
+        StopTimeout = source.StopTimeout,
+        OnStopFailure = source.OnStopFailure,
+        OnStorageFailure = source.OnStorageFailure,
+        OnShutdown = source.OnShutdown,
+        After = source.After,
+    };
+
+    private static string Number(string name, int? value) =>
+        value is null ? $"{name} none" : FormattableString.Invariant($"{name} {value}");
+
+    private static string Time(string name, TimeSpan? value, string unset = "none") =>
+        value is { } time ? FormattableString.Invariant($"{name} {time.TotalSeconds:0.###} s") : $"{name} {unset}";
 
     public static string SubjectOf(LogCommand command) => command switch
     {

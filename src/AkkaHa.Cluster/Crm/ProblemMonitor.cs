@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Problems;
@@ -21,7 +22,10 @@ internal sealed class ProblemMonitor(
 {
     private ProblemHistory _history = new();
     private TimeSpan _polledAt;
-    private bool _shares;
+    private (ClusterState State, object Reports, PlacementSettings Settings)? _forecastOf;
+
+    /// <summary>The result of the last poll's forecast, which is too expensive for every status request.</summary>
+    public ImmutableList<Problem> WithoutRoom { get; private set; } = [];
 
     public void OnElected()
     {
@@ -52,8 +56,9 @@ internal sealed class ProblemMonitor(
         if (crm.Now - _polledAt < ProblemHistory.PollInterval || !observer.MayDecide)
             return;
         _polledAt = crm.Now;
-        var (seen, problems) = (observer.Current(), ProblemList.Of(rawStatus()));
-        (_history, var alerts) = _history.Poll(problems, seen);
+        var seen = observer.Current();
+        Forecast(seen);
+        (_history, var alerts) = _history.Poll(ProblemList.Of(rawStatus()), seen);
         foreach (var alert in alerts)
             crm.Record(alert.Event, alert.Subject, alert.Text, log.Epoch);
         Share(seen);
@@ -62,18 +67,31 @@ internal sealed class ProblemMonitor(
         observer.Observed = observer.Observed with
         {
             WithoutUplink = [.. cutOff],
+            LastingWriteFailures = [.. _history.Lasting(ProblemKinds.GuestWritesFail).Select(ResourceId.Parse)],
             LastPauses = GuestProblems.Pauses(seen),
         };
         foreach (var order in DiskErrors.ToResume(log.Committed, seen))
             crm.TellLrm(order.Session.Node, order);
     }
 
+    private void Forecast(Observations seen)
+    {
+        var (state, settings) = (log.Committed, crm.Settings.Placement);
+        var isCurrent = _forecastOf is var (oldState, oldReports, oldSettings)
+            && ReferenceEquals(oldState, state) && ReferenceEquals(oldReports, seen.Reports) && oldSettings == settings;
+        if (!isCurrent)
+            WithoutRoom = [.. RoomProblems.Of(state, seen, settings)];
+        _forecastOf = seen.Unreachable.IsEmpty ? (state, seen.Reports, settings) : null;
+    }
+
     // Repeated even when nothing is left, because a node may have been away when the last problem cleared.
     private void Share(Observations seen)
     {
-        var announced = new AnnouncedProblems(_history.Tracked.FindAll(problem => problem.IsAnnounced));
-        _shares |= !announced.Problems.IsEmpty;
-        foreach (var node in _shares ? seen.Reached.Where(node => seen.HasLevel(node, FeatureLevel.Release03)) : [])
+        var announced = new AnnouncedProblems(_history.Tracked.FindAll(problem => problem.IsAnnounced))
+        {
+            Clocks = new(crm.Node.Self, crm.HostClock, seen.Clock),
+        };
+        foreach (var node in seen.Reached.Where(node => seen.HasLevel(node, FeatureLevel.Release03)))
             crm.Tell(node, ActorNames.Gateway, announced);
     }
 }

@@ -124,6 +124,12 @@ internal sealed class ResolverActor : TimedActor
 
         if (CurrentView() is not { } view)
             return;
+        foreach (var member in view.Missing.Union(_resolver.Off))
+        {
+            if (_resolver.HeardAt(member) is { } heardAt)
+                Context.System.EventStream.Publish(new MemberMissing(member.Node, heardAt));
+        }
+
         (_resolver, var steps) = _resolver.Look(view, Now);
         LogVerdict(_resolver.Verdict);
         PublishPowerLoss();

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using AkkaHa.Core.Membership;
+using AkkaHa.Core.Model;
 
 namespace AkkaHa.Cluster.Downing;
 
@@ -17,6 +18,9 @@ public sealed record ResolverStatus(string Verdict) : INoSerializationVerificati
 
 /// <summary>Published locally with all silent members whose power some member has read as off.</summary>
 internal sealed record MembersWithoutPower(ImmutableSortedSet<Peer> Members) : INoSerializationVerificationNeeded;
+
+/// <summary>Published locally while a member is missing, with the monotonic time of its last sign of life.</summary>
+internal sealed record MemberMissing(NodeName Node, TimeSpan HeardAt) : INoSerializationVerificationNeeded;
 
 /// <summary>Registers this node's resolver with its proxy.</summary>
 internal sealed record RegisterResolver(IActorRef Resolver) : INoSerializationVerificationNeeded;

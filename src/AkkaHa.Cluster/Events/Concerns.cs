@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
 using AkkaHa.Protocol.Operator;
@@ -38,6 +39,8 @@ public sealed class Concerns(Func<IReadOnlyList<string>> look)
     /// <summary>The cluster's problems that have had their alert. Kept here to outlive the actor system.</summary>
     internal ImmutableList<TrackedProblem> Announced { get; set; } = [];
 
+    internal ClockReadings Clocks { get; private set; } = new();
+
     /// <summary>Stores the result of a fence device test.</summary>
     /// <param name="failing">One sentence per failed device, worded the same on every node.</param>
     public void Tested(IEnumerable<string> failing) => OfDevices = [.. failing.Select(Problem.Untyped)];
@@ -51,6 +54,12 @@ public sealed class Concerns(Func<IReadOnlyList<string>> look)
         return [.. _now.Except(before)];
     }
 
+    internal void Take(AnnouncedProblems shared, DateTimeOffset host, TimeSpan now)
+    {
+        Announced = shared.Problems;
+        Clocks = shared.Clocks is { } clocks ? Clocks.With(clocks, host, now) : new();
+    }
+
     internal ImmutableList<Problem> ProblemsOf(NodeName self)
     {
         IEnumerable<Problem> As(ProblemKind kind, IEnumerable<string> texts) =>
@@ -60,6 +69,7 @@ public sealed class Concerns(Func<IReadOnlyList<string>> look)
         [
             .. As(ProblemKinds.Certificate, _now), .. OfDevices, .. OfHost(), .. As(ProblemKinds.Other, OfGuests()),
             .. As(ProblemKinds.StartGuard, OfGuard()), .. As(ProblemKinds.ConfigDrift, OfConfig),
+            .. Clocks.Problems(self),
         ];
     }
 }

@@ -20,6 +20,9 @@ public sealed record RecordEvent(string Kind, string Subject, string Text, Epoch
 
     /// <summary>Whether several nodes record it, so that the one alert comes from the CRM's list of problems.</summary>
     internal bool IsAlertedByCrm { get; init; }
+
+    /// <summary>How long ago it happened, for an event that is recognized only in hindsight.</summary>
+    internal TimeSpan Ago { get; init; }
 }
 
 /// <summary>Gives the event log the names to show beside the ids of guests.</summary>
@@ -135,8 +138,8 @@ internal sealed class EventLog : TimedActor, IWithUnboundedStash
 
     private void Take(RecordEvent e)
     {
-        var now = Context.System.Scheduler.Now;
-        var record = new EventRecord(++_sequence, now, _self, e.Kind, e.Subject, e.Text, e.Epoch) { By = e.By };
+        var at = Context.System.Scheduler.Now - e.Ago;
+        var record = new EventRecord(++_sequence, at, _self, e.Kind, e.Subject, e.Text, e.Epoch) { By = e.By };
         _events = _events.Add(record);
         if (_events.Count > MaxEvents)
             _events = _events.RemoveAt(0);

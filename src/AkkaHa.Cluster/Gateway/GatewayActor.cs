@@ -60,7 +60,8 @@ internal sealed class GatewayActor : ReceiveActor
             (node, status, guard, crm, replica, bootstrap, events);
         membership.Tell(WatchMembership.Instance, Self);
         Receive<MembershipView>(view => _view = view);
-        Receive<AnnouncedProblems>(m => status.Concerns?.Announced = m.Problems);
+        Receive<AnnouncedProblems>(m =>
+            status.Concerns?.Take(m, Context.System.Scheduler.Now, Context.System.Scheduler.MonotonicClock));
         Receive<EventsRequest>(_events.Forward);
         Receive<HistoryRequest>(request =>
         {

@@ -45,6 +45,8 @@ internal sealed class FreezeActor : TimedActor
 
         var notices = _keeper.Notices;
         var hasLease = _node.BootTime() < _guard.Until;
+        var isExpiryExplained =
+            _keeper.IsWakingUp || _keeper.IsJoining || notices.IsRetired || _keeper.State.DeniedAsOf is not null;
         if (hasLease && notices.IsLossReported)
         {
             notices.IsLossReported = false;
@@ -53,7 +55,7 @@ internal sealed class FreezeActor : TimedActor
                 Record(EventKinds.ProblemCleared, _node.Self.Value, $"{_node.Self}: no-quorum has cleared");
             notices.HasAlerted = false;
         }
-        else if (!hasLease && !notices.IsLossReported && !_keeper.IsWakingUp && _keeper.State.DeniedAsOf is null)
+        else if (!hasLease && !notices.IsLossReported && !isExpiryExplained)
         {
             ReportLoss();
         }

@@ -60,7 +60,8 @@ internal sealed class LeaseActor : TimedActor
         _rounds = _rounds.Begin(request.Number);
         foreach (var voter in _holder.Voters(_node.Voters).Where(_node.Nodes.ContainsKey))
             Context.ActorSelection(_node.PathOn(voter, ActorNames.Grants)).Tell(request);
-        var timeout = _settings.Patience(_holder.Until - _node.BootTime());
+        // A stopping daemon has a few seconds, whatever the round's timeout is.
+        var timeout = _restarter is null ? _settings.Patience(_holder.Until - _node.BootTime()) : RestartAskInterval;
         Timers.StartSingleTimer("round", new RoundOver(request.Number), timeout);
     }
 

@@ -17,6 +17,7 @@ internal sealed class HypervisorCalls(
 
     private CancellationTokenSource? _sending;
     private CancellationTokenSource? _starting;
+    private CancellationTokenSource? _stopping;
 
     private IMigrationHost? Host => devices.VmHost as IMigrationHost;
 
@@ -30,6 +31,9 @@ internal sealed class HypervisorCalls(
             case GuestEffect.AbortStart:
                 _starting?.Cancel();
                 break;
+            case GuestEffect.AbortStop:
+                _stopping?.Cancel();
+                break;
             case GuestEffect.Forget forget:
                 devices.Ownership?.Forget(forget.Holder);
                 break;
@@ -39,7 +43,9 @@ internal sealed class HypervisorCalls(
                 break;
             case GuestEffect.ShutDown shutDown:
                 var timeout = shutDown.Within ?? node.Times.StopTimeoutOf(shutDown.MemoryMib);
-                Await(devices.VmHost.StopAsync(id, timeout, stopped));
+                _stopping?.Dispose();
+                _stopping = CancellationTokenSource.CreateLinkedTokenSource(stopped);
+                Await(devices.VmHost.StopAsync(id, timeout, _stopping.Token));
                 break;
             case GuestEffect.Kill:
                 Await(devices.VmHost.KillAsync(id, stopped));
@@ -85,6 +91,7 @@ internal sealed class HypervisorCalls(
         _sending?.Dispose();
         _starting?.Cancel();
         _starting?.Dispose();
+        _stopping?.Dispose();
     }
 
     private void Send(Order.Send send)

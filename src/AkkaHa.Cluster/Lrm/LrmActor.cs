@@ -136,6 +136,8 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
     private void Working()
     {
         ReceiveAlways();
+        Receive<Order.Stop>(stop =>
+            Take(_manager.Take(stop.Rechecked(_manager.Guests.GetValueOrDefault(stop.Id), _reporter.Storages))));
         Receive<Order>(order => Take(_manager.Take(order)));
         Receive<SourceLeft>(report => Take(_manager.Take(report)));
         Receive<FreshLease>(m => Take(_manager.OnLeaseRound(m.Id, m.Token, m.Promised, m.Problem)));

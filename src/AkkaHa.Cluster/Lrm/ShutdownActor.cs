@@ -2,6 +2,7 @@ using Akka.Actor;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Node;
+using AkkaHa.Devices.Drivers.Hosting;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Protocol.Operator;
@@ -18,6 +19,8 @@ internal sealed class ShutdownActor : TimedActor
     private sealed record Listed(IReadOnlyList<RunningGuest> Guests);
     private sealed record StopCall(ResourceId Id, bool IsKill);
     private sealed record PowerOffOrdered(string? Problem);
+
+    private const string KillReason = "it did not shut down in the time that the cluster shutdown gave it";
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
@@ -64,10 +67,19 @@ internal sealed class ShutdownActor : TimedActor
             return;
         (_shutdown, _host.Timetable) = (shutdown, ShutdownMapping.ToText(shutdown));
         _events.Tell(new ExpectQuorumLoss(shutdown is not null));
+        (_guests as IKillReasons)?.PendingReason = shutdown is null ? null : KillReason;
         if (shutdown is null)
-            Timers.CancelAll();
+            AbandonStops();
         else if (!Timers.IsTimerActive("step"))
             Timers.StartPeriodicTimer("step", new StepDue(), TimeSpan.Zero, Interval);
+    }
+
+    private void AbandonStops()
+    {
+        Timers.CancelAll();
+        using var stops = _host.Stops;
+        _host.Stops = new();
+        stops.Cancel();
     }
 
     private void Step()
@@ -94,10 +106,9 @@ internal sealed class ShutdownActor : TimedActor
         _isListing = false;
         foreach (var (id, timeout) in Active?.DueStops(guests, _node.BootTime()) ?? [])
         {
-            // Not cancelled with this actor: a loss of quorum restarts the actor system.
             var call = new StopCall(id, IsKill: timeout == TimeSpan.Zero);
             if (_calls.Add(call))
-                (call.IsKill ? _guests.KillAsync(id) : _guests.StopAsync(id, timeout))
+                (call.IsKill ? _guests.KillAsync(id) : _guests.StopAsync(id, timeout, _host.Stops.Token))
                     .PipeTo(Self, Self, _ => call, _ => call);
         }
     }

@@ -30,11 +30,15 @@ internal sealed class MembershipObserver : TimedActor
         ImmutableList<IActorRef> Subscribers, ImmutableSortedDictionary<NodeName, Absence> Absences)
         : INoSerializationVerificationNeeded;
 
+    // The resolver repeats that a member is missing. An older notice is of an earlier silence.
+    private static readonly TimeSpan SilenceValidity = TimeSpan.FromSeconds(5);
+
     private readonly LocalNode _node;
     private readonly IActorRef _events;
     private readonly HashSet<IActorRef> _subscribers = [];
     private readonly Dictionary<NodeName, int> _incarnations = [];
     private readonly Dictionary<NodeName, TimeSpan> _missedSince = [];
+    private readonly Dictionary<NodeName, (TimeSpan HeardAt, TimeSpan MissedAt)> _silences = [];
     private readonly Dictionary<UniqueAddress, Member> _unnamed = [];
 
     // The members that some node cannot reach, and whether this node can.
@@ -61,12 +65,14 @@ internal sealed class MembershipObserver : TimedActor
         Receive<SettingsReloaded>(_ => OnReloaded());
         Receive<Terminated>(t => _subscribers.Remove(t.ActorRef));
         Receive<CheckDue>(_ => Check());
+        Receive<MemberMissing>(m => _silences[m.Node] = (m.HeardAt, Now));
         Receive<MembersWithoutPower>(m => _withoutPower = (m.Members, Now));
     }
 
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe(Self, typeof(MembersWithoutPower));
+        Context.System.EventStream.Subscribe(Self, typeof(MemberMissing));
         Context.System.EventStream.Subscribe(Self, typeof(SettingsReloaded));
         AkkaCluster.Get(Context.System).Subscribe(
             Self, ClusterEvent.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.IReachabilityEvent));
@@ -140,12 +146,12 @@ internal sealed class MembershipObserver : TimedActor
         Publish(Without(name) with { Absences = _view.Absences.SetItem(name, absence) });
         // A power reading or another member's decision can come before this node's failure detector.
         if (absence.Downed && isNews)
-            Record(EventKinds.NodeUnreachable, name, $"{name} is unreachable");
+            RecordUnreachable(name);
         Record(
             EventKinds.NodeDowned,
             name,
             absence.Downed
-                ? $"{name} was downed by the split-brain resolver"
+                ? absence.Describe(name)
                 : $"{name} was downed although it answers: its daemon has restarted, or not all members reach it");
     }
 
@@ -170,7 +176,7 @@ internal sealed class MembershipObserver : TimedActor
         _missedSince.TryAdd(name, Now);
         Check();
         if (_view.Members.Contains(name))
-            Record(EventKinds.NodeUnreachable, name, $"{name} is unreachable");
+            RecordUnreachable(name);
     }
 
     private void Reachable(Member member)
@@ -220,6 +226,17 @@ internal sealed class MembershipObserver : TimedActor
         _view = view;
         foreach (var subscriber in _subscribers)
             subscriber.Tell(view);
+    }
+
+    private void RecordUnreachable(NodeName name)
+    {
+        if (_silences.Remove(name, out var silence) && Now - silence.MissedAt < SilenceValidity)
+        {
+            var text = $"{name} was heard for the last time";
+            _events.Tell(new RecordEvent(EventKinds.NodeSilent, name.Value, text) { Ago = Now - silence.HeardAt });
+        }
+
+        Record(EventKinds.NodeUnreachable, name, $"{name} is unreachable");
     }
 
     private void Record(string kind, NodeName subject, string text) => _events.Tell(new RecordEvent(kind, subject.Value, text));

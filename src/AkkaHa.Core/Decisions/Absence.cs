@@ -1,3 +1,5 @@
+using AkkaHa.Core.Model;
+
 namespace AkkaHa.Core.Decisions;
 
 /// <summary>How a node dropped out of the membership, as observed by the CRM's node.</summary>
@@ -10,6 +12,10 @@ public sealed record Absence(TimeSpan Since, bool Downed)
 
     /// <summary>Whether its fence devices read off when it was downed.</summary>
     public bool IsWithoutPower { get; init; }
+
+    /// <summary>What was observed of a node that was downed.</summary>
+    internal string Describe(NodeName node) =>
+        $"{node} stopped answering{(IsWithoutPower ? ", and its fence device reads off" : "")}";
 
     /// <summary>
     /// The absence of a member that was downed. If its node responds, the member only made way for its next

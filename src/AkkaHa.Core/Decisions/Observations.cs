@@ -63,6 +63,9 @@ public sealed partial record Observations
     /// </summary>
     internal ImmutableSortedSet<NodeName> WithoutUplink { get; init; } = [];
 
+    /// <summary>The guests whose writes have failed for so long that a retry would have succeeded by now.</summary>
+    internal ImmutableSortedSet<ResourceId> LastingWriteFailures { get; init; } = [];
+
     /// <summary>Why each guest last crashed.</summary>
     internal ImmutableDictionary<ResourceId, string> CrashCauses { get; init; } =
         ImmutableDictionary<ResourceId, string>.Empty;

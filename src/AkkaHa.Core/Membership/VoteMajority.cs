@@ -22,6 +22,9 @@ public sealed record VoteMajority(Peer Self, ResolverSettings Settings, TimeSpan
 {
     private Reports Reports { get; init; } = new();
 
+    /// <summary>When a member made its last report; null if that has expired.</summary>
+    public TimeSpan? HeardAt(Peer member) => Reports.MadeAt(member);
+
     private Links Links { get; init; } = new(Settings);
 
     private PowerWatch Power { get; init; } = new();

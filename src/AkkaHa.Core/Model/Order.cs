@@ -54,6 +54,16 @@ internal abstract record Order(Session Session, ResourceId Id, Token Token)
 
         /// <summary>How long it may take to exit after a kill; null for the limit that the node knows.</summary>
         public TimeSpan? KillTimeout { get; init; }
+
+        /// <summary>The storage whose loss is the reason for the kill; null if the order is unconditional.</summary>
+        public string? LostStorage { get; init; }
+
+        /// <summary>This order, or only a report if the guest's storage works again.</summary>
+        public Order Rechecked(GuestReport? guest, IReadOnlyDictionary<string, StorageSight> storages) =>
+            LostStorage is { } storage && !storages.GetValueOrDefault(storage).HasFailed
+            && guest is { State: GuestState.Running, KnowsNoCopy: false, Writes: not WriteFailure.Persistent }
+                ? new Attest(Session, Id, Token) { Epoch = Epoch }
+                : this;
     }
 
     /// <summary>Wait paused for an incoming migration, and report the address for it.</summary>

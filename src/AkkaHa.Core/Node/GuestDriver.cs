@@ -7,8 +7,8 @@ namespace AkkaHa.Core.Node;
 
 /// <summary>
 /// Executes the orders for one guest on this node, one at a time. A newer order waits for the one in progress, and
-/// replaces any other that is waiting. There are two exceptions: any order aborts a migration's copying, and a stop
-/// aborts a start or an arrival.
+/// replaces any other that is waiting. There are three exceptions: any order aborts a migration's copying, a stop
+/// aborts a start or an arrival, and an order to keep the guest running aborts a shutdown.
 /// </summary>
 /// <param name="Id">The resource.</param>
 /// <param name="Node">This node.</param>
@@ -61,6 +61,14 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
     // A stop aborts only the work in progress. Later steps that would let the guest run must check this.
     private bool IsStopPending => Waiting is Order.Stop;
 
+    private bool IsStopWithdrawn => Waiting is Order.Start { IsConfirmation: true } or Order.Resume;
+
+    // Whether the work in progress is a shutdown that still gives the guest time.
+    private bool IsShuttingDown { get; init; }
+
+    // Whether the last process has exited on this node's request.
+    private bool WasAskedToStop { get; init; }
+
     // The token of the newest order that was to confirm a guest which had already exited.
     private Token? ExitedBefore { get; init; }
 
@@ -84,6 +92,7 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
             Process = found.Process,
             State = found.State,
             MayBeSent = found.State != GuestState.Running,
+            WasAskedToStop = false,
         }).UpdateMonitoring();
 
     /// <summary>
@@ -109,10 +118,12 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
                 : GuestState.Stopped,
             // A kill without an order means that the node's lease has expired.
             Cause = exit.Reason == GuestExitReason.Killed ? FailureCause.SelfFence : FailureCause.Guest,
+            WasAskedToStop = exit.Reason == GuestExitReason.Stopped,
         };
+        var why = exit.KillReason ?? exit.Detail;
         return next.UpdateMonitoring()
             .Then(g => g.Do(new GuestEffect.Warn($"{Id} exited: {exit.Detail}")))
-            .Then(g => exit.Reason == GuestExitReason.Killed ? g.Do(WasKilled(exit.Detail)) : g.Do())
+            .Then(g => exit.Reason == GuestExitReason.Killed ? g.Do(WasKilled(why)) : g.Do())
             .Then(g => g.Report(g.State, exit.Detail, exit.Reason));
     }
 
@@ -131,6 +142,8 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
         next = next with { IsHandedOver = IsHandedOver && order is Order.Complete or Order.Attest or Order.Continue };
         if (IsBusy && next.IsHandedOver && order is Order.Attest)
             return next.Report(GuestState.Starting);
+        if (IsShuttingDown && IsStopWithdrawn)
+            return next.Report(UnderWay(order)).Then(g => g.Do(new GuestEffect.AbortStop()));
         if (IsBusy)
             return next.Report(UnderWay(order)).Then(g => order is Order.Stop
                 ? g.Do(new GuestEffect.AbortCopy(), new GuestEffect.AbortStart())
@@ -247,16 +260,22 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
         _ => ShutDown(order),
     };
 
-    private GuestStep ShutDown(Order.Stop order) => AwaitExit(
-        new GuestEffect.ShutDown(order.Within, order.MemoryMib),
-        (g, outcome) => g.Done(
-                outcome.IsGone ? null : g.Process,
-                !outcome.IsGone ? GuestState.StopFailed : outcome.WasLeaving ? GuestState.Departed : GuestState.Stopped,
-                IsIntended(order, outcome) ? null : outcome.Detail)
-            .Then(g => outcome.Verdict == StopVerdict.Killed && !IsIntended(order, outcome)
-                ? g.Do(WasKilled(outcome.Detail))
-                : g.Do()),
-        (g, why) => g.Done(g.Process, GuestState.StopFailed, why));
+    private GuestStep ShutDown(Order.Stop order) => IsStopWithdrawn
+        ? Stay()
+        : (this with { IsShuttingDown = order.Within != TimeSpan.Zero }).AwaitExit(
+            new GuestEffect.ShutDown(order.Within, order.MemoryMib),
+            (g, outcome) => (g with { WasAskedToStop = outcome.IsGone }).Stopped(order, outcome),
+            (g, why) => g.IsShuttingDown && g.Waiting is not null
+                ? g.Stay()
+                : g.Done(g.Process, GuestState.StopFailed, why));
+
+    private GuestStep Stopped(Order.Stop order, StopOutcome outcome) => Done(
+            outcome.IsGone ? null : Process,
+            !outcome.IsGone ? GuestState.StopFailed : outcome.WasLeaving ? GuestState.Departed : GuestState.Stopped,
+            IsIntended(order, outcome) ? null : outcome.Detail)
+        .Then(g => outcome.Verdict == StopVerdict.Killed && !IsIntended(order, outcome)
+            ? g.Do(WasKilled(outcome.Detail))
+            : g.Do());
 
     private GuestEffect.Killed WasKilled(string how) => new($"{Node} had to kill {Id}: {how}");
 
@@ -312,18 +331,21 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
     /// <summary>Finishes the order in progress, and begins the waiting one, if any.</summary>
     private GuestStep Done(int? process, GuestState state, string? reason)
     {
-        var cause = Cause;
+        var (cause, wasAsked) = (Cause, WasAskedToStop && process is null);
         while (process is { } replaced && ExitedMeanwhile.GetValueOrDefault(replaced)?.Successor is { } successor)
             process = successor;
         if (process is { } id && ExitedMeanwhile.TryGetValue(id, out var exit))
         {
             (process, state, reason) = (null, StateAfter(exit, state), IsHeldElsewhere(exit, state) ? reason : exit.Detail);
             cause = exit.Reason == GuestExitReason.Killed ? FailureCause.SelfFence : cause;
+            wasAsked = exit.Reason == GuestExitReason.Stopped;
         }
 
         var step = (this with
         {
             Next = null,
+            IsShuttingDown = false,
+            WasAskedToStop = wasAsked,
             ExitedMeanwhile = ExitedMeanwhile.Clear(),
             Process = process,
             State = state,
@@ -393,6 +415,7 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
                 && State is GuestState.Stopped or GuestState.Failed or GuestState.Departed or GuestState.Incoming,
             EndedEarlier = ExitedBefore == Token,
             IsShutDown = state == GuestState.Stopped && exit == GuestExitReason.GuestShutdown,
+            WasAskedToStop = WasAskedToStop && state is GuestState.Stopped or GuestState.Failed,
             IsMovedByHand = state == GuestState.Departed && !MayBeSent,
             IsHandedOver = IsHandedOver,
             IsStartingUp = state == GuestState.Running && IsStartingUp,

@@ -24,6 +24,9 @@ internal abstract record GuestEffect
     /// <summary>Abort a start in progress. The guest may have been started elsewhere in the meantime.</summary>
     public sealed record AbortStart : GuestEffect;
 
+    /// <summary>Abandon a shutdown in progress, so that its timeout does not kill the guest.</summary>
+    public sealed record AbortStop : GuestEffect;
+
     /// <summary>Discard a disk's ownership record, whose guest no longer runs with the disk.</summary>
     public sealed record Forget(OwnershipRecord Holder) : GuestEffect;
 

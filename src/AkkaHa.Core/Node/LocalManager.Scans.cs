@@ -175,6 +175,7 @@ internal sealed partial record LocalManager
                 IsSeenRunning = guest.State == RunState.Running,
                 KnowsNoCopy = guest.SeemsGone || guest.IsExiting || (known.KnowsNoCopy && guest.IsWaiting),
                 HasMovedDisk = guest.HasMovedDisk,
+                Writes = guest.Writes,
             };
             var next = observed == known || ExitedDuringScan.Contains(guest.ProcessId) ? this : With(observed);
             var seemsGone = (guest.SeemsGone || guest.IsExiting) && known.State != GuestState.Starting;

@@ -143,6 +143,7 @@ internal sealed partial record LocalManager(Session Session)
             {
                 Standstill = isLeaving ? Standstill.Leaving : guest.Standstill,
                 Operation = isSameCopy ? known!.Operation : null,
+                Writes = isSameCopy ? known!.Writes : WriteFailure.None,
                 KnowsNoCopy = guest.KnowsNoCopy || gone.Contains(guest.Id),
             })
             .Do(new LocalEffect.Report())

@@ -65,6 +65,8 @@ internal static class ClusterStateMachine
             ConfirmStart c => ResourceTransitions.Apply(state, c),
             ConfirmHealthy c => RecoveryTransitions.Apply(state, c),
             OrderStop c => ResourceTransitions.Apply(state, entry, c),
+            WithdrawStop c => c.Apply(state, entry),
+            DismissRolling => DismissRolling.Apply(state),
             ReleaseGuest c => Releases.Apply(state, entry, c),
             ReleaseUnheard c => Releases.Apply(state, entry, c),
             AdoptGuest c => ResourceTransitions.Apply(state, entry, c),

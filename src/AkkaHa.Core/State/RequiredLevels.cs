@@ -3,6 +3,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.State.Drills;
 using AkkaHa.Core.State.Maintenance;
 using AkkaHa.Core.State.Nodes;
+using AkkaHa.Core.State.Resources;
 
 namespace AkkaHa.Core.State;
 
@@ -17,7 +18,8 @@ internal static class RequiredLevels
         AddResource add => Of(add.Definition),
         SetResource set => Of(set.Definition),
 
-        NoteCopy { AwaitsRun: true } => FeatureLevel.Release04,
+        NoteCopy { AwaitsRun: true } or WithdrawStop or DismissRolling or LeaveStorage { AreWritesFailing: true } =>
+            FeatureLevel.Release04,
 
         MuteProblems or SetOptions or BeginShutdown or EndShutdown or RehearsalCommand or SetNfsClients or SetNfsFailure
             or BeginDrill { CutsPower: true } => FeatureLevel.Release03,

@@ -57,7 +57,10 @@ public interface IHypervisor : IAsyncDisposable
     /// <summary>Resumes a paused guest.</summary>
     Task<StartOutcome> ContinueAsync(ResourceId id, CancellationToken cancellationToken = default);
 
-    /// <summary>Asks the guest to shut down; kills it when the timeout has passed.</summary>
+    /// <summary>
+    /// Asks the guest to shut down; kills it when the timeout has passed. A cancellation withdraws the stop: it must
+    /// end the call without a kill.
+    /// </summary>
     Task<StopOutcome> StopAsync(ResourceId id, TimeSpan timeout, CancellationToken cancellationToken = default);
 
     /// <summary>Kills the guest's process and waits until it is gone.</summary>

@@ -9,6 +9,8 @@ namespace AkkaHa.Devices.Drivers;
 /// <summary>A live guest process on this node, with the facts that will explain its exit.</summary>
 internal abstract class ProcessGuest(string name, Guid uuid, WatchedProcess process)
 {
+    private volatile Func<bool>? _isStopOpen;
+
     public string Name => name;
 
     public Guid Uuid => uuid;
@@ -18,8 +20,10 @@ internal abstract class ProcessGuest(string name, Guid uuid, WatchedProcess proc
     /// <summary>The token that it was started with; null if AkkaHa did not start it.</summary>
     public virtual Token? Token => GuestToken.OfProcess(process.Id);
 
-    /// <summary>This node asked it to shut down.</summary>
-    public bool StopAsked { get; private set; }
+    /// <summary>This node asked it to shut down. A withdrawn request counts until its timeout.</summary>
+    public bool StopAsked => _isStopOpen?.Invoke() == true;
+
+    public FailedWrites FailedWrites { get; } = new();
 
     public bool KillSent { get; set; }
 
@@ -34,6 +38,7 @@ internal abstract class ProcessGuest(string name, Guid uuid, WatchedProcess proc
         Token = Token,
         Standstill = state is RunState.Paused or RunState.Stopped ? PauseReason : Standstill.None,
         IsExiting = KillSent,
+        Writes = FailedWrites.State,
         SinceReboot = SinceReboot,
         Uptime = ProcessStat.Read(process.Id)?.Uptime() ?? TimeSpan.Zero,
     };
@@ -63,14 +68,23 @@ internal abstract class ProcessGuest(string name, Guid uuid, WatchedProcess proc
         CancellationToken cancellationToken)
     {
         var started = time.GetTimestamp();
-        StopAsked = true;
-        while (!process.HasExited && Remaining() is { Ticks: > 0 } left)
+        _isStopOpen = () => true;
+        try
         {
-            await press(Shorter(timeouts.Command, left)).ConfigureAwait(false);
-            if (Remaining() is { Ticks: > 0 } rest)
-                await process.Exited
-                    .IsCompletedWithinAsync(Shorter(timeouts.PowerButtonAgain, rest), time, cancellationToken)
-                    .ConfigureAwait(false);
+            while (!process.HasExited && Remaining() is { Ticks: > 0 } left)
+            {
+                await press(Shorter(timeouts.Command, left)).ConfigureAwait(false);
+                if (Remaining() is { Ticks: > 0 } rest)
+                    await process.Exited
+                        .IsCompletedWithinAsync(Shorter(timeouts.PowerButtonAgain, rest), time, cancellationToken)
+                        .ConfigureAwait(false);
+                cancellationToken.ThrowIfCancellationRequested();
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            _isStopOpen = () => Remaining() > TimeSpan.Zero;
+            throw;
         }
 
         return process.HasExited;

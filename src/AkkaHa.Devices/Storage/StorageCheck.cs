@@ -29,24 +29,21 @@ internal static class StorageCheck
     {
         if (storage.Iscsi is { } target)
             return await ProblemAsync(new IscsiProbe(storage, target, tools)).ConfigureAwait(false);
-        if (storage.Ceph is { } pool)
-        {
 #pragma warning disable RS0030 // It bounds a call to a real server, in a command that is never simulated.
-            var probe = new CephProbe(storage, pool, TimeProvider.System) { IsReadOnly = true };
+        var time = TimeProvider.System;
 #pragma warning restore RS0030
-            return await ProblemAsync(probe).ConfigureAwait(false);
-        }
+        if (storage.Ceph is { } pool)
+            return await ProblemAsync(new CephProbe(storage, pool, time) { IsReadOnly = true }).ConfigureAwait(false);
 
         // RBD images are not in any directory of this host.
         if (storage.Type == StorageType.Rbd)
             return null;
         if (Mounts.Problem(storage) is { } problem)
             return $"The storage {storage.Name} is unavailable: {problem}.";
-        // In a separate process, because a hung mount blocks whoever touches it.
-        var command = new ToolCommand("sh", ["-c", "[ -e \"$1\" ]", "storage-look", storage.Path], Deadline);
-        var exists = await tools.RunAsync(command).ConfigureAwait(false);
-        return exists.Succeeded ? null
-            : exists.TimedOut
+        var exists = await new PathProbe(storage.Path, tools, time)
+            .RunAsync([PathAccess.Exists, storage.Path], Deadline, CancellationToken.None).ConfigureAwait(false);
+        return exists is { Succeeded: true } ? null
+            : exists is null
                 ? string.Create(
                     CultureInfo.InvariantCulture,
                     $"The storage {storage.Name} is not responding: "

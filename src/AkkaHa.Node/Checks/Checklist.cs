@@ -42,10 +42,8 @@ internal sealed class Checklist(NodeSettings settings, IToolRunner tools, TimePr
                 settings.Nodes.Values.All(n => n.SecondAddress is not null) ? null : "one switch failure loses quorum",
                 "Give every node a second-address on another switch"),
             new("Dedicated storage network",
-                NetworkCheck.Run([(NetworkUses.Cluster, settings.Self.Host)], hasSecondLink: true)
-                    .FirstOrDefault(f => f is { IsProblem: true, Network: not (null or NetworkUses.Cluster) })
-                    ?.Text.TrimEnd('.'),
-                "Move storage or cluster traffic to another interface"),
+                StorageNetworkProblem(),
+                "Keep storage and cluster traffic on different interfaces"),
             new("Spare capacity (N+1)", capacityProblem?.TrimEnd('.'), "See what does not fit: akkaha plan --fail NODE"),
             new("UPS monitoring",
                 await UpsProblemAsync().ConfigureAwait(false),
@@ -57,11 +55,21 @@ internal sealed class Checklist(NodeSettings settings, IToolRunner tools, TimePr
             DrillCheck.Judge(drills, time.GetUtcNow()),
         ]);
 
+    private string? StorageNetworkProblem() =>
+        !settings.Self.IsArbiter && !NetworkMount.All().Any(mount => mount.Server.Length > 0)
+            ? "not checked, because only the servers of mounted shares are known, and this host has none"
+            : NetworkCheck.Run([(NetworkUses.Cluster, settings.Self.Host)], hasSecondLink: true)
+                .FirstOrDefault(f => f is { IsProblem: true, Network: not (null or NetworkUses.Cluster) })
+                ?.Text.TrimEnd('.');
+
     private async Task<string?> StorageProblemAsync()
     {
         var shared = settings.Storages.Values.Select(s => s.Definition).Where(s => s.IsShared).ToList();
         if (shared.Count == 0)
             return "none is configured, so other nodes cannot reach a guest's disks";
+        // An arbiter runs no guest, and needs no storage.
+        if (settings.Self.IsArbiter)
+            return null;
         var checks = shared.Select(s => settings.OwnStorages.Contains(s)
             ? StorageCheck.StartProblemAsync(s, shared, settings.Node, tools, time)
             : StorageCheck.ProblemAsync(s, tools));

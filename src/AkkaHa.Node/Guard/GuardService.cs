@@ -77,7 +77,7 @@ internal sealed class GuardService : IAsyncDisposable
             }
             catch (Exception e) when (e is not OutOfMemoryException && !_stop.IsCancellationRequested)
             {
-                Warn(e.Message);
+                Warn(new(e.Message));
             }
 
             var isUpdating = reply is { IsSettled: false } && (wasSettled || reply.List is not null);
@@ -191,6 +191,6 @@ internal sealed class GuardService : IAsyncDisposable
         }
     }
 
-    private void Warn(string reason) => _problem =
-        $"The start guard on {_boot.Node} does not work: {reason.TrimEnd('.')}. Run there: akkaha guard install";
+    private void Warn(HookAnswer reason) => _problem =
+        $"The start guard on {_boot.Node} does not work: {reason.Text.TrimEnd('.')}. Run there: {reason.Remedy}";
 }

@@ -43,6 +43,7 @@ internal static class StorageSettingsReader
             Rise = section.Number("rise", 1, 1000),
             Fall = section.Number("fall", 1, 1000),
             FailAfter = Of("fail-after"),
+            ReturnGrace = Of("return-grace"),
             WarnPercent = section.Number("warn-percent", 1, 100),
         };
     }

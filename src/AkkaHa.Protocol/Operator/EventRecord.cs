@@ -7,6 +7,9 @@ namespace AkkaHa.Protocol.Operator;
 /// <summary>The kinds of events, as they appear in timelines.</summary>
 public static class EventKinds
 {
+    /// <summary>A node that has become unreachable was last heard. The event is dated back to that moment.</summary>
+    public const string NodeSilent = "node-silent";
+
     /// <summary>The failure detector marked a node unreachable.</summary>
     public const string NodeUnreachable = "node-unreachable";
 
@@ -233,6 +236,7 @@ public static class EventKinds
     public static ImmutableSortedSet<string> All { get; } = ImmutableSortedSet.Create(
         StringComparer.Ordinal,
         [
+            NodeSilent,
             NodeUnreachable,
             NodeReachable,
             NodeDowned,

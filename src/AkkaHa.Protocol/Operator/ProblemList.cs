@@ -1,10 +1,15 @@
 using System.Collections.Immutable;
+using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Model.Problems;
 
 namespace AkkaHa.Protocol.Operator;
 
 /// <summary>The CRM shares the problems that have had their alert with the nodes that may succeed it.</summary>
-internal sealed record AnnouncedProblems(ImmutableList<TrackedProblem> Problems);
+internal sealed record AnnouncedProblems(ImmutableList<TrackedProblem> Problems)
+{
+    /// <summary>Null from a version before 0.4.0.</summary>
+    public CrmClocks? Clocks { get; init; }
+}
 
 /// <summary>The one list of problems that the commands, alerts, metrics and the web page read.</summary>
 internal static class ProblemList

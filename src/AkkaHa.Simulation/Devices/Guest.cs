@@ -36,8 +36,11 @@ internal sealed class Guest(VmDefinition definition, Token token, Boot boot, int
     /// <summary>The paths of the disks whose storage refuses this process.</summary>
     public HashSet<string> BlockedDisks { get; } = [];
 
-    /// <summary>Whether it runs, and is not fenced from all of its disks.</summary>
-    public bool CanWrite => State == RunState.Running
+    /// <summary>Whether the files that this process holds open have stopped working.</summary>
+    public bool HasStaleHandles { get; set; }
+
+    /// <summary>Whether it runs, and is not cut off from all of its disks.</summary>
+    public bool CanWrite => State == RunState.Running && !HasStaleHandles
         && (BlockedDisks.Count == 0 || !definition.Disks.Concat(Attached).All(disk => BlockedDisks.Contains(disk.Path)));
 
     /// <summary>What has paused it outside any migration.</summary>

@@ -127,7 +127,7 @@ internal sealed class SimulatedLeaseGuard : ILeaseGuard
     {
         if (_vmHost.HasGuests)
             return false;
-        _retired = true;
+        _retired = Freeze.Notices.IsRetired = true;
         return (await _vmHost.CloseGateAsync("the daemon is being stopped", KillTimeout)).AllDead;
     });
 

@@ -14,6 +14,8 @@ internal sealed class SimulatedShutdownHost(Machine machine) : IShutdownHost
         set => _saved = (machine.Boot, value);
     }
 
+    public CancellationTokenSource Stops { get; set; } = new();
+
     public Task<string?> PowerOffAsync()
     {
         var boot = machine.Boot;

@@ -122,7 +122,13 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
                 : machine.Chance.Span(World.Settings.GuestStopMin, World.Settings.GuestStopMax);
             // The process exits sooner if the guest is migrated manually meanwhile.
             for (var left = shutdown < timeout ? shutdown : timeout; left > TimeSpan.Zero && IsAlive(guest); left -= SweepInterval)
+            {
+                if (cancellationToken.IsCancellationRequested && shutdown < timeout)
+                    World.Loop.After(left, () => ObeyLate(guest));
+                cancellationToken.ThrowIfCancellationRequested();
                 await process.Delay(left < SweepInterval ? left : SweepInterval);
+            }
+
             if (!TryKill(guest))
                 return new StopOutcome(StopVerdict.Failed, $"{id} cannot be stopped: its process does not end.")
                 {
@@ -256,6 +262,13 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
                 watcher(exit);
         },
         null);
+
+    // A withdrawn stop cannot take the power button back.
+    private void ObeyLate(Guest guest)
+    {
+        if (IsAlive(guest) && guest.State == RunState.Running && machine is { IsPaused: false, KillsHang: false })
+            machine.ExitGuest(guest, GuestExitReason.Stopped, "it shut down");
+    }
 
     private StopOutcome WithoutProcess(ResourceId id, string text) => _outgoingMigrations.Note(
         id, new StopOutcome(Saved.Release(id) ? StopVerdict.Stopped : StopVerdict.NotRunning, $"{id} {text}."));
@@ -393,6 +406,7 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
             : guest.MayHaveMigrated ? Standstill.MovedAway
             : guest.Pause,
         Operation = guest.Operation,
+        Writes = guest.HasStaleHandles ? WriteFailure.Persistent : WriteFailure.None,
         IsExiting = guest.IsExiting,
         Uptime = World.Elapsed - guest.SpawnedAt,
     };

@@ -56,6 +56,7 @@ internal sealed class FaultInjector(SimulatedWorld world)
             machine.Mailbox.IsReadable = true;
             machine.IsHypervisorSilent = machine.IsFencePathCut = machine.DaemonHeld = false;
             machine.StartsFail = machine.StopsHang = machine.KillsHang = machine.HandOversBreak = false;
+            machine.SetClockSkew(TimeSpan.Zero);
             machine.Resume();
             machine.WritesFail = machine.IsUplinkDown = false;
             ResumeGuests(machine);

@@ -34,6 +34,7 @@ internal sealed class AvailabilityOracle(OracleBoard board, SimulatedWorld world
     public void Alerted(NodeName node, StoredEvent alert)
     {
         Alerts.Add(alert);
+        board.QuietDay?.Alerted(alert);
         if (alert.Kind == EventKinds.GuestKilled)
             _unreported.Remove(new Kill(world.Machine(node), world.Machine(node).Daemon, alert.Subject));
     }

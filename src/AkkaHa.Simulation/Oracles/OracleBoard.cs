@@ -56,6 +56,9 @@ internal sealed class OracleBoard
 
     public ProblemOracle Problems { get; }
 
+    /// <summary>Null unless the run has only routine work.</summary>
+    public QuietDayOracle? QuietDay { get; set; }
+
     public ClusterState State => _mayRun.State;
 
     public OutageRecord Outages { get; }
@@ -174,6 +177,7 @@ internal sealed class OracleBoard
         Decisions.Add(entry, _world.Elapsed);
         OnCommitted?.Invoke(entry);
         Stops.Committed(entry.Command);
+        QuietDay?.Committed(entry.Command);
         if (entry.Command is LoseNode loss)
             Availability.Lost(loss);
         switch (entry.Command)

@@ -22,6 +22,7 @@ internal sealed class ProblemOracle(OracleBoard board, SimulatedWorld world)
         ProblemKinds.GuestIgnored, ProblemKinds.NoSpareVote, ProblemKinds.VoteMismatch, ProblemKinds.NoFencing,
         ProblemKinds.FalseProof, ProblemKinds.FenceDeviceDistrusted, ProblemKinds.UntrackedGuests,
         ProblemKinds.GuestCrashing, ProblemKinds.GuestUnprotected, ProblemKinds.NfsLockDelay,
+        ProblemKinds.NoRoom,
     ];
 
     private Dictionary<ResourceId, TimeSpan> _haltedSince = [];
@@ -41,6 +42,7 @@ internal sealed class ProblemOracle(OracleBoard board, SimulatedWorld world)
         if (world.Elapsed < _nextPoll)
             return;
         _nextPoll = world.Elapsed + Interval;
+        board.QuietDay?.Poll();
         _haltedSince = board.State.Resources.Values.Where(guest => guest.IsWanted).Select(guest => guest.Id)
             .Except(Writers()).ToDictionary(id => id, id => _haltedSince.GetValueOrDefault(id, world.Elapsed));
     }

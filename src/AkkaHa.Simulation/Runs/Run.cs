@@ -86,6 +86,9 @@ public sealed class Run
             sink);
         foreach (var machine in _world.Machines.Values)
             machine.Bmc.HasOwnPower = plan.BmcsHaveOwnPower;
+        foreach (var (machine, skew) in _world.Machines.Values.Zip(plan.ClockSkewSeconds))
+            machine.SetClockSkew(TimeSpan.FromSeconds(skew));
+        _world.Oracles.QuietDay = plan.IsQuietDay ? new QuietDayOracle(_world.Oracles, _world) : null;
         _faults = new FaultInjector(_world);
         _operator = new OperatorClient(_world);
         _manual = new ManualOperations(_world, _operator, _faults);
@@ -224,6 +227,9 @@ public sealed class Run
         {
             Group = id.Number <= FirstVm + _plan.RestrictedVms ? Restricted.Name : null,
         };
+        // No simulated host can read a canary's disk, which would fail every drill.
+        if (_plan.IsQuietDay)
+            return guest with { IsCanary = false };
         return _plan.HasPriorities ? AutomationSteps.Ranked(guest) : guest;
     }
 

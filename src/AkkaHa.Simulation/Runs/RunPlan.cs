@@ -96,6 +96,12 @@ public sealed record RunPlan
     /// <summary>Whether the run lasts until the healed cluster lists no problem.</summary>
     public bool AwaitsNoProblems { get; init; }
 
+    /// <summary>Whether nothing fails, so that no guest may be killed and no alert may be false.</summary>
+    public bool IsQuietDay { get; init; }
+
+    /// <summary>By how much the wall clock of each node is wrong until all is healed.</summary>
+    public ImmutableArray<double> ClockSkewSeconds { get; init; } = [];
+
     /// <summary>Whether the hypervisor has its own tools that start guests, as libvirt has.</summary>
     public bool HasManualTools { get; init; } = true;
 

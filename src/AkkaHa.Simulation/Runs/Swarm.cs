@@ -31,6 +31,9 @@ public sealed record SwarmOptions
     /// <summary>Whether some runs also have backups, snapshots and saved guests.</summary>
     public bool HasRoutineWork { get; init; }
 
+    /// <summary>Whether some runs have no failure at all, only routine work and random settings.</summary>
+    public bool HasQuietDays { get; init; }
+
     /// <summary>How long faults happen.</summary>
     public double SafetySeconds { get; init; } = 300;
 
@@ -103,6 +106,9 @@ public static class Swarm
     /// <summary>The plan of a seed.</summary>
     public static RunPlan Draw(long seed, SwarmOptions options)
     {
+        var isUnconstrained = options is { Nodes: null, Vms: null, Faults.IsEmpty: true };
+        if (options.HasQuietDays && isUnconstrained && new Chance(seed, "is quiet").Is(QuietDays.ShareOfSeeds))
+            return QuietDays.Draw(seed);
         if (options.HasRoutineWork)
             return RoutineWork.AddTo(Draw(seed, options with { HasRoutineWork = false }));
         if (options.Automates)

@@ -60,6 +60,8 @@ internal sealed class Daemon
 
     public bool IsSuspended => _process.IsSuspended;
 
+    public TimeSpan WallClockOffset => _process.WallClockOffset;
+
     public bool IsDead => _process.IsDead;
 
     public void Start()
@@ -131,6 +133,8 @@ internal sealed class Daemon
             var restartTtl = _machine.World.Configuration.SettingsOf(_machine.Name).Lease.RestartTtl;
             isLogged = await RestartLeases.TryAsync(system, _leaseGuard, restartTtl);
             _machine.World.Trace.Add(_machine.Name.Value, isLogged ? "has a lease for its restart" : "has no lease for its restart");
+            if (!isLogged)
+                _machine.World.Oracles.QuietDay?.HasNoRestartLease(_machine);
         }
 
         var dependents = await LastVote.AwaitAsync(system, isLogged, _machine.IsGoingDown ? TimeSpan.Zero : LastVote.MaxWait);

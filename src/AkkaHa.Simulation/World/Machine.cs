@@ -61,6 +61,8 @@ internal sealed class Machine
             FormattableString.Invariant($"4c4c4544004235108053b4c04f46{World.Settings.Nodes.IndexOf(Name):x4}"))
         : null;
 
+    public TimeSpan ClockSkew { get; private set; }
+
     /// <summary>Whether a firewall rejects connections to it while it does not answer.</summary>
     public bool IsBehindRejectingFirewall { get; set; }
 
@@ -308,11 +310,19 @@ internal sealed class Machine
         PowerOn();
     }
 
+    /// <summary>Makes the wall clock wrong by this much, or right again.</summary>
+    public void SetClockSkew(TimeSpan skew)
+    {
+        ClockSkew = skew;
+        Daemon?.ShiftWallClock(skew - Daemon.WallClockOffset);
+    }
+
     public void StartDaemon()
     {
         if (!IsOn || Daemon is not null || DaemonHeld)
             return;
         Daemon = new Daemon(this);
+        Daemon.ShiftWallClock(ClockSkew);
         World.Trace.Add(Name.Value, "daemon starts");
         World.Oracles.TopologyChanged();
         Daemon.Start();
@@ -455,6 +465,8 @@ internal sealed class Machine
             return;
         World.Trace.Add(Name.Value, $"{guest.Id} ended: {detail}");
         World.Oracles.GuestExits(this, guest);
+        if (reason == GuestExitReason.Killed)
+            World.Oracles.QuietDay?.Killed(this, guest, detail);
         Daemon?.VmHost.ReportExit(new GuestExit(
             guest.Definition.GuestName, guest.Definition.Uuid, guest.ProcessId,
             guest.MayHaveMigrated ? GuestExitReason.MigratedAway : reason, $"{guest.Id}: {detail}"));

@@ -21,8 +21,18 @@ public sealed class StorageTests : IAsyncLifetime
         _folder.Dispose();
     }
 
-    private StorageProbe Probe(string path, string? mountPoint = null) =>
-        new(new StorageDefinition("vm-disks", StorageType.Dir, path, true) { MountPoint = mountPoint }, Real.Pve1, Real.Tools, Real.Time);
+    private static StorageProbe Probe(string path, string? mountPoint = null, bool inProcess = false) =>
+        Probe(new StorageDefinition("vm-disks", StorageType.Dir, path, true) { MountPoint = mountPoint },
+            inProcess, Real.Tools);
+
+    private static StorageProbe Probe(StorageDefinition storage, bool inProcess, IToolRunner tools) =>
+        new(storage, Real.Pve1, tools, Real.Time)
+        {
+            Access = new(storage.Path, tools, Real.Time)
+            {
+                Command = inProcess ? Program.Command(PathProbe.CommandName) : null,
+            },
+        };
 
     private async Task<string> MountTmpfsAsync(string name)
     {
@@ -68,11 +78,13 @@ public sealed class StorageTests : IAsyncLifetime
     public void A_type_that_is_what_it_is_cannot_be_overridden(StorageType type, bool said) =>
         Assert.Contains("'s' is of type", Assert.Throws<ArgumentException>(() => StorageDefinition.Create("s", type, "/mnt/s", said)).Message);
 
-    [Fact]
-    public async Task A_probe_writes_reads_and_tells_latency_and_space()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_probe_writes_reads_and_tells_latency_and_space(bool inProcess)
     {
         Directory.CreateDirectory(_folder["s"]);
-        var probe = Probe(_folder["s"]);
+        var probe = Probe(_folder["s"], inProcess: inProcess);
         for (var i = 0; i < 2; i++)
         {
             var result = await probe.ProbeAsync(Real.Patience);
@@ -86,7 +98,7 @@ public sealed class StorageTests : IAsyncLifetime
     [Fact]
     public async Task A_storage_that_is_missing_or_full_fails_with_the_systems_own_words()
     {
-        var refused = await Probe("/proc").ProbeAsync(Real.Patience);
+        var refused = await Probe("/proc", inProcess: true).ProbeAsync(Real.Patience);
         Assert.False(refused.Succeeded);
         Assert.Contains("/proc/.akkaha", refused.Error);
         var gone = await Probe(_folder["none/such"], mountPoint: _folder["none"]).ProbeAsync(Real.Patience);
@@ -97,13 +109,25 @@ public sealed class StorageTests : IAsyncLifetime
         Assert.Contains("No space left", (await Probe(full).ProbeAsync(Real.Patience)).Error);
     }
 
-    [Theory]
-    [InlineData("storage-probe: 3: Cannot fork")]
-    [InlineData("storage-probe: fork: retry: Resource temporarily unavailable")]
-    public async Task A_shell_that_has_no_process_to_probe_with_says_nothing_of_the_storage(string words)
+    [Fact]
+    public async Task A_probe_whose_process_fails_says_nothing_of_the_storage()
     {
-        var probe = new StorageProbe(new StorageDefinition("nfs", StorageType.Dir, _folder.Path, true), Real.Pve1, new Says(words), Real.Time);
-        Assert.Equal(words, (await Assert.ThrowsAsync<IOException>(() => probe.ProbeAsync(Deadline))).Message);
+        var probe =
+            Probe(new StorageDefinition("nfs", StorageType.Dir, _folder.Path, true), true, new Says("out of memory"));
+        Assert.Contains("out of memory",
+            (await Assert.ThrowsAsync<IOException>(() => probe.ProbeAsync(Deadline))).Message);
+    }
+
+    [Theory]
+    [InlineData(StorageType.Dir, "")]
+    [InlineData(StorageType.Iscsi, "device")]
+    public async Task A_probe_needs_neither_a_shell_nor_dd(StorageType type, string path)
+    {
+        File.WriteAllBytes(_folder["device"], new byte[8192]);
+        var storage = new StorageDefinition("s", type, _folder[path], true);
+        var probe = new StorageProbe(storage, Real.Pve1, new Says("dd: IO error: Invalid input"), Real.Time);
+
+        Assert.Null((await probe.ProbeAsync(Real.Patience)).Error);
     }
 
     [Fact]
@@ -117,11 +141,13 @@ public sealed class StorageTests : IAsyncLifetime
         Assert.False(Directory.Exists(Path.Combine(mount, ".akkaha")));
     }
 
-    [Fact]
-    public async Task A_storage_that_hangs_gets_no_second_process_and_is_probed_again_when_it_answers()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_storage_that_hangs_gets_no_second_process_and_is_probed_again_when_it_answers(bool inProcess)
     {
         await using var hanging = await HangingFolder.StartAsync(_folder);
-        var probe = Probe(hanging.Path);
+        var probe = Probe(hanging.Path, inProcess: inProcess);
         Assert.True((await probe.ProbeAsync(Real.Patience)).Succeeded);
         hanging.Hang(true);
         Assert.Contains("did not answer within", (await probe.ProbeAsync(Deadline)).Error);
@@ -216,10 +242,10 @@ public sealed class StorageTests : IAsyncLifetime
             Task.FromResult(new ToolResult(new ProcessExit(2, null), TimedOut: false, "", error, TimeSpan.Zero));
     }
 
-    /// <summary>Tools that find those of a folder first.</summary>
+    /// <summary>Runs the tools in a directory.</summary>
     private sealed class ToolsOf(string folder) : IToolRunner
     {
-        public Task<ToolResult> RunAsync(ToolCommand command, CancellationToken cancellationToken = default) => Real.Tools.RunAsync(
-            command with { Environment = new Dictionary<string, string?>(command.Environment) { ["PATH"] = $"{folder}:{Environment.GetEnvironmentVariable("PATH")}" } }, cancellationToken);
+        public Task<ToolResult> RunAsync(ToolCommand command, CancellationToken cancellationToken = default) =>
+            Real.Tools.RunAsync(command with { Program = Path.Combine(folder, command.Program) }, cancellationToken);
     }
 }

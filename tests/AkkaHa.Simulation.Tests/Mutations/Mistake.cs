@@ -23,8 +23,11 @@ internal sealed class Mistake : IDisposable
     public static IReadOnlyList<string> Names { get; } = [.. Types.Select(t => t.Name)];
 
     private static IEnumerable<Type> Types =>
-        new[] { typeof(Mistakes), typeof(FreezeMistakes), typeof(NfsMistakes), typeof(CapacityMistakes) }
-            .SelectMany(type => type.GetNestedTypes());
+        new[]
+        {
+            typeof(Mistakes), typeof(FreezeMistakes), typeof(NfsMistakes), typeof(CapacityMistakes),
+            typeof(QuietDayMistakes),
+        }.SelectMany(type => type.GetNestedTypes());
 
     /// <summary>Makes a mistake from now on.</summary>
     /// <exception cref="HarmonyException">The rule that it breaks has another name now.</exception>

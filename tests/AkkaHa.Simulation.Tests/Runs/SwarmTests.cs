@@ -24,6 +24,22 @@ public sealed class SwarmTests(ITestOutputHelper output)
     [MemberData(nameof(SoakBatches))]
     public void The_rules_hold_and_everything_runs_in_the_end_for_ten_more_seeds(int first) => RunSeedsFrom(first);
 
+    [SimulatedTheory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    [InlineData(4)]
+    [InlineData(14)]
+    [InlineData(53)]
+    [InlineData(118)]
+    public void On_a_quiet_day_no_guest_is_killed_and_no_alert_is_false(int seed)
+    {
+        var result = Run.Of(QuietDays.Draw(seed));
+
+        Assert.True(result.Violation is null, $"{result.Violation}\n{string.Join('\n', result.Tail)}");
+        Assert.NotNull(result.SettledAfterSeconds);
+    }
+
     [SimulatedFact]
     public void A_node_that_joins_while_another_one_is_read_off_sets_off_no_storm_of_reports()
     {
@@ -80,7 +96,7 @@ public sealed class SwarmTests(ITestOutputHelper output)
         {
             var options =
                 new SwarmOptions { SafetySeconds = 150, ChangesConfig = true, Degrades = true, Automates = true };
-            var result = Run.Of(Swarm.Draw(seed, options));
+            var result = Run.Of(Swarm.Draw(seed, options with { HasQuietDays = seed > SeedsInARow }));
             summary.Add(result);
             Assert.True(
                 result.Violation is null,

@@ -10,7 +10,8 @@ public sealed class HealthyGuestTests
 {
     [SimulatedTheory]
     [InlineData(6, true)]
-    [InlineData(60, false)]
+    [InlineData(60, true)]
+    [InlineData(240, false)]
     public void A_storage_that_was_away_from_all_has_time_to_come_back_to_the_node_of_a_guest(int lateSeconds, bool stays)
     {
         var cluster = new OneGuestCluster(hasBmcs: true, shape: settings => settings with { HasStorage = true });

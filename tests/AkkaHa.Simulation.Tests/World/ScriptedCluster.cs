@@ -1,5 +1,6 @@
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
 using AkkaHa.Protocol.Operator;
 using AkkaHa.Simulation.Runs;
@@ -10,15 +11,19 @@ namespace AkkaHa.Simulation.Tests.World;
 /// <summary>Three simulated nodes with 4 GiB each, and an operator who waits for each answer.</summary>
 internal sealed class ScriptedCluster
 {
-    public ScriptedCluster(bool hasManualTools = false, Action<SimulatedWorld>? prepare = null)
+    public ScriptedCluster(
+        bool hasManualTools = false,
+        Action<SimulatedWorld>? prepare = null,
+        Func<WorldSettings, WorldSettings>? shape = null)
     {
-        World = new(new WorldSettings
+        var settings = new WorldSettings
         {
             Seed = 1,
             Nodes = [new("n1"), new("n2"), new("n3")],
             MemoryMib = 4096,
             HasManualTools = hasManualTools,
-        });
+        };
+        World = new(shape?.Invoke(settings) ?? settings);
         World.Oracles.OnCommitted = entry => Log.Add(entry.Command);
         prepare?.Invoke(World);
         World.PowerOn();
@@ -35,6 +40,8 @@ internal sealed class ScriptedCluster
     public List<Machine> Hosts => [.. World.Machines.Values];
 
     public IEnumerable<string> Alerts => World.Oracles.Availability.Alerts.Select(alert => alert.Kind);
+
+    public List<Problem> Problems => [.. ProblemList.Of(Ask<ClusterStatus>(StatusRequest.Instance))];
 
     public List<int> Running =>
         [.. Hosts.SelectMany(host => host.Guests.Values).Where(guest => guest.CanWrite)

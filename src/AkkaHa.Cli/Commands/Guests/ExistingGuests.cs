@@ -31,6 +31,7 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
     private sealed record Candidate(FoundGuest Guest, AddResource Command, List<NodeName> AlsoOn);
 
     private readonly HashSet<int> _taken = [];
+    private readonly AddedGuests _summary = new();
 
     private bool IsAll => request.Guest is null;
 
@@ -60,6 +61,7 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
             }
         }
 
+        _summary.Write();
         if (IsAll && !report.Silent.IsEmpty)
             Console.WriteLine($"{string.Join(", ", report.Silent)} did not answer.");
         if (request.IsDryRun)
@@ -89,6 +91,14 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
             return null;
         }
 
+        if (IsAll)
+        {
+            command = request.IsDryRun ? command : (await SubmitAsync(candidate).ConfigureAwait(false)).Command;
+            _summary.Add(guest.Name, command, checks);
+            _summary.Remark(guest.Name, Changes(candidate).Concat(Checks(checks, id, namesSuccess: false)));
+            return request.IsDryRun ? null : command;
+        }
+
         if (request.IsDryRun)
         {
             Console.WriteLine($"{subject} would become {id}");
@@ -107,7 +117,7 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
     }
 
     // Another 'akkaha add' may have chosen the same free id at the same time.
-    private async Task<(AddResource, CommandAccepted)> SubmitAsync(Candidate candidate)
+    private async Task<(AddResource Command, CommandAccepted Entry)> SubmitAsync(Candidate candidate)
     {
         for (var command = candidate.Command; ;)
         {
@@ -136,16 +146,21 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
             yield return $"Its definition on {node} is removed; a copy stays in that node's data directory.";
         if (!guest.Losses.IsEmpty)
             yield return $"After its next start it will no longer have: {string.Join(", ", guest.Losses)}.";
-        if (guest.IsOff && request.State is null)
+        // The table of --all shows the state.
+        if (guest.IsOff && request.State is null && !IsAll)
             yield return $"It stays off. To start it: akkaha set {command.Definition.Id} --state started";
     }
 
-    private static IEnumerable<string> Checks(ReadinessReport? checks, ResourceId id)
+    private static IEnumerable<string> Checks(ReadinessReport? checks, ResourceId id, bool namesSuccess = true)
     {
         foreach (var (node, cannotRun) in checks?.Nodes ?? [])
-            yield return cannotRun.TryGetValue(id, out var why)
-                ? $"{node} cannot run it: {why}."
-                : $"{node} can run it.";
+        {
+            if (cannotRun.TryGetValue(id, out var why))
+                yield return $"{node} cannot run it: {why}.";
+            else if (namesSuccess)
+                yield return $"{node} can run it.";
+        }
+
         foreach (var node in checks?.Silent ?? [])
             yield return $"{node} did not answer, and was not checked.";
     }

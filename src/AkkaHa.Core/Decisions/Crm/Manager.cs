@@ -58,12 +58,14 @@ public static class Manager
         new(
             "storage failures",
             (state, seen, settings) => StorageFailures.Decide(state, seen, settings.Placement),
+            (state, seen, _) => FailingWrites.Decide(state, seen),
             (state, seen, settings) => StorageFailures.StuckStarts(state, seen, settings.Placement)),
         new("evacuation", (state, seen, settings) => Evacuation.Decide(state, seen, settings.Placement)),
         new("uplink repair", (state, seen, settings) => UplinkRepair.Decide(state, seen, settings.Placement)),
         new("rule repair", (state, seen, settings) => RuleRepair.Decide(state, seen, settings.Placement)),
         new("failback", (state, seen, settings) => Failback.Decide(state, seen, settings.Placement)),
         new("nfs clients", (state, seen, _) => NfsReleases.Registrations(state, seen)),
+        new("stopped rolling", (state, _, _) => StoppedRolling.Decide(state)),
         new("drills", DrillSteps.Decide) { IsUnchecked = true },
     ];
 

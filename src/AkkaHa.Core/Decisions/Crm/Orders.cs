@@ -84,17 +84,20 @@ internal static class Orders
                 {
                     RunsAs = resource.Evidence.RunsAsLoggedOn(session.Boot) ? resource.Running : null,
                 }],
-            ActualState.Stopping or ActualState.Relocating => [StopOf(resource, session)],
+            ActualState.Stopping or ActualState.Relocating => [StopOf(committed, resource, session)],
             _ => [],
         };
     }
 
-    private static Order.Stop StopOf(ResourceRecord resource, Session session)
+    private static Order.Stop StopOf(ClusterState committed, ResourceRecord resource, Session session)
     {
         var guest = resource.Running;
         var hasLostStorage = resource.LostStorage is not null;
         // Its administrator prefers a fenced node to a guest that waits for a hung kill.
         var isFencedIfHung = hasLostStorage && guest.OnStopFailure == StopFailurePolicy.Fence;
+        // The node may spare the guest only if the log can record that.
+        var maySpare = committed.FeatureLevel >= FeatureLevel.Release04
+            && resource is { IsWanted: true, IsSplit: false, MayRun.Count: 1 };
         return new Order.Stop(session, resource.Id, resource.Token)
         {
             Within = hasLostStorage
@@ -102,6 +105,7 @@ internal static class Orders
                 : resource.StopWithin ?? PlatformStartup.StopTimeoutOf(resource.Definition),
             MemoryMib = guest.MemoryMib,
             KillTimeout = isFencedIfHung ? GuestTimeouts.KillOnLostStorage(guest.MemoryMib) : GuestTimeouts.Kill(guest),
+            LostStorage = maySpare ? resource.LostStorage : null,
         };
     }
 

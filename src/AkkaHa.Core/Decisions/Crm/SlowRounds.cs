@@ -30,7 +30,7 @@ internal sealed record SlowRounds(Func<int, TimeSpan> StopTimeout)
 
     /// <summary>When the current start or stop was first observed; null if there is none.</summary>
     public TimeSpan? OrderedAt(ResourceRecord resource) =>
-        Ordered.TryGetValue((resource.Id, resource.Token), out var wait) ? wait.Since : null;
+        IsUnderWay(resource) && Ordered.TryGetValue((resource.Id, resource.Token), out var wait) ? wait.Since : null;
 
     public (SlowRounds Next, SlowRound? Slow) OfCommit(Leader leader, TimeSpan now)
     {
@@ -55,8 +55,7 @@ internal sealed record SlowRounds(Func<int, TimeSpan> StopTimeout)
         var slow = ImmutableList.CreateBuilder<SlowRound>();
         foreach (var (_, resource) in committed.Resources)
         {
-            if (resource.Owner is not { } owner
-                || resource.Actual is not (ActualState.Starting or ActualState.Stopping or ActualState.Relocating))
+            if (resource.Owner is not { } owner || !IsUnderWay(resource))
                 continue;
             var wait = Ordered.TryGetValue((resource.Id, resource.Token), out var known) ? known : new Wait(seen.Now, false);
             var shutdown = resource.StopWithin ?? PlatformStartup.StopTimeoutOf(resource.Definition)
@@ -74,6 +73,9 @@ internal sealed record SlowRounds(Func<int, TimeSpan> StopTimeout)
 
         return (this with { Ordered = ordered.ToImmutable(), CheckedAt = seen.Now }, slow.ToImmutable());
     }
+
+    private static bool IsUnderWay(ResourceRecord resource) =>
+        resource.Actual is ActualState.Starting or ActualState.Stopping or ActualState.Relocating;
 
     private static string Describe(ClusterState state, ResourceRecord resource, NodeName node, Observations seen, TimeSpan taken)
     {

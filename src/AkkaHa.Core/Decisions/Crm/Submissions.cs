@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using AkkaHa.Core.Decisions.Audit;
 using AkkaHa.Core.Decisions.Drills;
 using AkkaHa.Core.Decisions.Failures;
+using AkkaHa.Core.Decisions.Lifecycle;
 using AkkaHa.Core.Decisions.Maintenance;
 using AkkaHa.Core.Decisions.Moves;
 using AkkaHa.Core.Decisions.Storages;
@@ -175,9 +176,10 @@ internal static class Submissions
         };
         if (DriverRefusals.Of(projected, command, seen) is { } ofDriver)
             return ([], ofDriver);
-        return (Refusal(projected, command, seen, settings) ?? LostNodeRefusal(projected, command)) is { } refusal
-            ? ([], refusal)
-            : ([.. Adoption(projected, command, seen), .. WithUnit(projected, command)], null);
+        if ((Refusal(projected, command, seen, settings) ?? LostNodeRefusal(projected, command)) is { } refusal)
+            return ([], refusal);
+        var withdrawals = WithdrawnStops.By(command, projected, seen);
+        return ([.. Adoption(projected, command, seen), .. withdrawals, .. WithUnit(projected, command)], null);
     }
 
     /// <summary>

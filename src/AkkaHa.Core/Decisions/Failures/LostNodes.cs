@@ -126,7 +126,7 @@ internal static class LostNodes
         if (absence is not null)
         {
             if (absence.Downed && !node.Terms.IsRestarting)
-                return $"{node.Name} was downed by the split-brain resolver";
+                return absence.Describe(node.Name);
             // It could not be readmitted while no CRM was leading.
             var since = absence.Since > seen.LeadingSince ? absence.Since : seen.LeadingSince;
             return seen.Now - since >= grace ? $"{node.Name} left the cluster and did not rejoin" : null;

@@ -53,10 +53,18 @@ internal static class NextStep
                 Release(resource.MayRun.Count > 1 ? ReleaseCause.Stopped : ReleaseCause.StartFailed),
             ActualState.Started when answer is { IsShutDown: true } && StaysOff(resource) =>
                 new SetRequested(resource.Id, RequestedState.Stopped),
+            // It has obeyed a stop that was withdrawn too late, which is no failure.
+            ActualState.Started when answer is { IsReleased: true, WasAskedToStop: true } =>
+                Release(ReleaseCause.Stopped),
             ActualState.Started when answer is { IsReleased: true } =>
                 Release(answer.State == GuestState.Departed ? ReleaseCause.Departed : ReleaseCause.Died),
             ActualState.Stopping or ActualState.Relocating when answer is { IsReleased: true } =>
                 Release(ReleaseCause.Stopped),
+            // Its storage had returned when the order arrived.
+            ActualState.Stopping or ActualState.Relocating when answer is { State: GuestState.Running }
+                && resource.LostStorage is not null && state.FeatureLevel >= FeatureLevel.Release04
+                && ClusterStateMachine.Refusal(state, new WithdrawStop(resource.Id)) is null =>
+                new WithdrawStop(resource.Id),
             // It was stopped and then started manually. The completed order does not stop it again.
             ActualState.Stopping when answer is { State: GuestState.Running } =>
                 new OrderStop(resource.Id) { IsAgain = true },

@@ -19,6 +19,7 @@ internal static class ClusterProblems
     public static IEnumerable<Problem> Of(ClusterState state, Observations? seen) =>
     [
         .. ShutdownSteps.Problems(state),
+        .. StoppedRolling.Problems(state),
         .. FalseProofs.Problems(state),
         .. DistrustedDevices.Problems(state),
         .. Disarming.Problems(state, seen),
@@ -37,6 +38,7 @@ internal static class ClusterProblems
         .. ManualMigrations.Problems(state, seen),
         .. GuestProblems.Of(state, seen),
         .. StorageFailures.Problems(state, seen),
+        .. FailingWrites.Problems(state, seen),
         .. UnusedStorages(state, seen),
         .. FillingStorages(state, seen),
         .. DeadUplinks(state, seen),

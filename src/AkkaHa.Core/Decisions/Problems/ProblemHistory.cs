@@ -77,13 +77,17 @@ internal sealed record ProblemHistory
                 alerts.Add((problem.Kind.Name, new(problem.Kind.Alert.Event, problem.Subject, TextOf(problem))));
         }
 
+        // A guest's problem that has given way to a critical one, such as its kill, has not cleared.
+        var critical = next.Values.Select(entry => entry.Last!)
+            .Where(problem => problem.Kind is { Severity: Severity.Critical, HasGuestId: true })
+            .Select(problem => problem.Subject).ToHashSet();
         foreach (var (key, entry) in Entries.RemoveRange(next.Keys).OrderBy(e => $"{e.Key}", StringComparer.Ordinal))
         {
             if (!entry.Shared.IsAnnounced)
                 continue;
             if (IsUnknown(entry, seen))
                 next[key] = entry with { SeenAt = seen.Now };
-            else if (seen.Now - entry.SeenAt < ClearAfter)
+            else if (seen.Now - entry.SeenAt < ClearAfter || critical.Contains(key.Subject))
                 next[key] = entry;
             else
                 alerts.Add((key.Kind, new(AlertRule.Cleared, key.Subject, $"{key.Subject}: {key.Kind} has cleared")));

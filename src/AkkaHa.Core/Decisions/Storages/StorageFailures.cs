@@ -28,9 +28,7 @@ internal static class StorageFailures
                 continue;
             }
 
-            // Nodes notice a storage's return one by one, and the first would otherwise get everyone's guests.
-            if (seen.Reports.Values.Select(report => report.Storages.GetValueOrDefault(storage))
-                .All(status => !status.IsUp || status.IsJustBack))
+            if (IsOutageShared(storage, seen))
                 continue;
             round ??= new PlacementRound(state, seen, settings);
             if (round.Best(MoveChecks.Placeable(resource), out _) is not { } slot || slot.Name == resource.Owner!.Value.Node)
@@ -62,6 +60,11 @@ internal static class StorageFailures
     public static IEnumerable<Problem> Problems(ClusterState state, Observations seen) =>
         LeftGuests(state, seen).Concat(UnfitNodes(state, seen));
 
+    // Clients return from an outage of the storage itself minutes apart. A blocked guest loses nothing by waiting.
+    private static bool IsOutageShared(string storage, Observations seen) =>
+        seen.Reports.Values.Select(report => report.Storages.GetValueOrDefault(storage))
+            .All(status => !status.IsUp || status.IsJustBack);
+
     private static IEnumerable<Problem> UnfitNodes(ClusterState state, Observations seen) =>
         from node in state.Nodes.Values
         where node.IsOnline && seen.ReportOf(node) is not null
@@ -79,12 +82,23 @@ internal static class StorageFailures
     private static IEnumerable<Problem> LeftGuests(ClusterState state, Observations seen) =>
         from stranded in Stranded(state, seen, all: true)
         let resource = stranded.Resource
+        let hasFailed = seen.Reports[resource.Owner!.Value.Node].Storages[stranded.Storage].HasFailed
+        let isReturning = IsOutageShared(stranded.Storage, seen)
+            && seen.Reports.Values.Any(report => report.Storages.GetValueOrDefault(stranded.Storage).IsUp)
         let text = $"{resource.Id} remains on {resource.Owner!.Value.Node}, which cannot access storage "
             + $"{stranded.Storage}: "
             + (resource.Definition.OnStorageFailure == StorageFailurePolicy.Nothing
                 ? "its on-storage-failure is nothing"
+                : !hasFailed
+                ? "its on-storage-failure applies after storage-probe.fail-after"
+                : isReturning
+                ? "the other nodes had lost it too, so it may be about to return there"
                 : "no other node can run it now")
-        select new Problem(ProblemKinds.GuestWithoutStorage, $"{resource.Id}", text) { Node = resource.Owner?.Node };
+        select new Problem(ProblemKinds.GuestWithoutStorage, $"{resource.Id}", text)
+        {
+            Node = resource.Owner?.Node,
+            AlertAfter = hasFailed ? AlertRule.Brief : AlertRule.Usual,
+        };
 
     private static IEnumerable<(ResourceRecord Resource, string Storage)> Stranded(
         ClusterState state, Observations seen, bool all = false)
@@ -97,7 +111,7 @@ internal static class StorageFailures
                 continue;
             foreach (var (name, status) in report.Storages)
             {
-                if (!status.HasFailed)
+                if (!status.HasFailed && !(all && status.IsFailing))
                     continue;
                 lost ??= [];
                 if (!lost.TryGetValue(node.Name, out var names))

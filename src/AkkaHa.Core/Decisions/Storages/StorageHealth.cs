@@ -32,7 +32,8 @@ internal sealed record StorageHealth(NodeName Node, string Storage, bool IsShare
     /// </summary>
     public StorageSight Status => new(IsAvailable == true && RecordProblem is null, IsShared, HasFailed)
     {
-        IsJustBack = BackSince is not null,
+        IsJustBack = IsAvailable == true && JustBackUntil is not null,
+        IsFailing = IsAvailable == false && Failures > 0,
         RecordsFail = IsAvailable == true && RecordProblem is not null,
         Space = Space,
     };
@@ -50,8 +51,8 @@ internal sealed record StorageHealth(NodeName Node, string Storage, bool IsShare
 
     private TimeSpan? DownSince { get; init; }
 
-    // When it became available again. Cleared after FailAfter.
-    private TimeSpan? BackSince { get; init; }
+    // Until when other nodes may still be in an outage that this node has left. Null once that has passed.
+    private TimeSpan? JustBackUntil { get; init; }
 
     /// <summary>Applies a probe's result.</summary>
     public (StorageHealth Next, ImmutableList<StorageEvent> News) After(ProbeResult probe, ProbeSettings settings, TimeSpan now)
@@ -66,8 +67,11 @@ internal sealed record StorageHealth(NodeName Node, string Storage, bool IsShare
             false => successes >= settings.Rise,
         };
         TimeSpan? downSince = isAvailable ? null : DownSince ?? now;
-        // A daemon that has just started cannot know whether the storage was down before.
-        var backSince = !isAvailable ? null : IsAvailable == true ? BackSince : now;
+        // One failed probe counts: an outage that this node has hardly noticed can make other clients back off for
+        // minutes. A daemon that has just started cannot know whether the storage was down before.
+        var justBackUntil = !probe.Succeeded || IsAvailable == false ? now + settings.ReturnGrace
+            : IsAvailable is null ? now + settings.FailAfter
+            : JustBackUntil;
         var next = this with
         {
             IsAvailable = isAvailable,
@@ -79,7 +83,7 @@ internal sealed record StorageHealth(NodeName Node, string Storage, bool IsShare
             Successes = successes,
             Failures = failures,
             DownSince = downSince,
-            BackSince = now - backSince < settings.FailAfter ? backSince : null,
+            JustBackUntil = now < justBackUntil ? justBackUntil : null,
         };
         return (next, [.. next.EventsSince(this, settings)]);
     }

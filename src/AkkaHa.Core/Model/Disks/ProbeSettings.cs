@@ -21,6 +21,12 @@ public sealed record ProbeSettings
     /// </summary>
     public TimeSpan FailAfter { get; init; } = TimeSpan.FromSeconds(15);
 
+    /// <summary>
+    /// How long the other nodes have to regain a storage that all had lost, once the first has it back. The default
+    /// covers an NFS client's retransmission timeout of 60 s and a server's grace period of 90 s.
+    /// </summary>
+    internal TimeSpan ReturnGrace { get; init; } = TimeSpan.FromMinutes(3);
+
     /// <summary>The use, in percent, from which a storage is reported as almost full.</summary>
     public int WarnPercent { get; init; } = 90;
 }

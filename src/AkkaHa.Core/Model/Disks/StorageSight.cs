@@ -11,6 +11,9 @@ public readonly record struct StorageSight(bool IsUp, bool IsShared = true, bool
     /// <summary>Whether it has only just recovered here, so it may be about to on other nodes.</summary>
     public bool IsJustBack { get; init; }
 
+    /// <summary>Whether its probes fail, even if not yet for as long as <c>fail-after</c>.</summary>
+    internal bool IsFailing { get; init; }
+
     /// <summary>Whether it is down only because ownership records fail. Running guests are unaffected.</summary>
     internal bool RecordsFail { get; init; }
 

@@ -66,6 +66,9 @@ public sealed record RunningGuest(string Name, Guid Uuid, int ProcessId, RunStat
     /// <summary>Whether this node has killed it. A large guest stays listed while the kernel releases its memory.</summary>
     internal bool IsExiting { get; init; }
 
+    /// <inheritdoc cref="GuestReport.Writes" />
+    internal WriteFailure Writes { get; init; }
+
     /// <inheritdoc cref="GuestReport.HasMovedDisk" />
     public bool HasMovedDisk { get; init; }
 
@@ -89,6 +92,9 @@ public sealed record GuestExit(string Name, Guid Uuid, int ProcessId, GuestExitR
 {
     /// <summary>The process in which the guest goes on, after a restore or a revert; null if it has ended.</summary>
     internal int? Successor { get; init; }
+
+    /// <summary>Why this node has killed it without an order for this guest; null if it has not.</summary>
+    internal string? KillReason { get; init; }
 
     /// <summary>The resource, if the name contains its id.</summary>
     public ResourceId? Id => ResourceId.TryParse(Name.Replace('-', ':'), out var id) ? id : null;

@@ -108,6 +108,12 @@ public sealed record GuestReport(ResourceId Id, Guid Uuid, GuestState State, Tok
     /// <summary>Whether it shut down cleanly without an order.</summary>
     public bool IsShutDown { get; init; }
 
+    /// <summary>Whether it has exited after this node asked it to.</summary>
+    internal bool WasAskedToStop { get; init; }
+
+    /// <summary>Whether its writes failed at the last scan.</summary>
+    internal WriteFailure Writes { get; init; }
+
     /// <summary>Whether it has <see cref="GuestState.Departed"/> by a migration that HA did not order.</summary>
     public bool IsMovedByHand { get; init; }
 

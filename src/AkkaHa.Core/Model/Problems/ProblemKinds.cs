@@ -42,6 +42,14 @@ internal static class ProblemKinds
         "rule-violated", Warning, ProblemScope.Cluster, "A group or affinity rule is not met.")
     { Alert = new(Planned) });
 
+    public static ProblemKind ClockSkew { get; } = Add(new(
+        "clock-skew", Warning, ProblemScope.Cluster, "A node's clock differs from the CRM's by more than 5 s.")
+    { IsDebounced = true });
+
+    public static ProblemKind RollingStopped { get; } = Add(new(
+        "rolling-stopped", Warning, ProblemScope.Node, "Rolling maintenance has stopped, and left it in maintenance.")
+    { Alert = OwnEvent("rolling-stopped") });
+
     public static ProblemKind NodeDown { get; } = Add(new(
         "node-down", Warning, ProblemScope.Node, "It is unreachable, lost, off or about to shut down.")
     { IsState = true, Alert = new(Planned) { Trigger = "node-lost" } });
@@ -184,8 +192,12 @@ internal static class ProblemKinds
     { Alert = new(TimeSpan.Zero) });
 
     public static ProblemKind GuestWithoutStorage { get; } = Add(new(
-        "guest-without-storage", Warning, ProblemScope.Guest, "It stays on a node that has lost its storage.")
+        "guest-without-storage", Critical, ProblemScope.Guest, "It stays on a node that has lost its storage.")
     { Alert = new(Brief) });
+
+    public static ProblemKind GuestWritesFail { get; } = Add(new(
+        "guest-writes-fail", Critical, ProblemScope.Guest, "Its writes fail, although its node can use the storage.")
+    { IsDebounced = true });
 
     public static ProblemKind GuestIgnored { get; } = Add(new(
         "guest-ignored", Warning, ProblemScope.Guest, "HA does not keep it running.")
@@ -198,6 +210,10 @@ internal static class ProblemKinds
     public static ProblemKind NoFailover { get; } = Add(new(
         "no-failover", Warning, ProblemScope.Guest, "No other node can run it as it is defined now.")
     { Alert = new(Usual, "no-failover") });
+
+    public static ProblemKind NoRoom { get; } = Add(new(
+        "no-room", Warning, ProblemScope.Guest, "If its node failed, capacity or rules would keep it off all others.")
+    { IsDebounced = true, Alert = new(Usual, "no-failover") });
 
     public static ProblemKind SecondCopy { get; } = Add(new(
         "second-copy", Warning, ProblemScope.Guest, "A second copy has not stopped yet.")

@@ -67,6 +67,17 @@ public sealed record AdvanceRolling(long Step) : LogCommand
     };
 }
 
+/// <summary>
+/// Records that the node at which rolling maintenance has stopped is back in service, so that a later maintenance of it
+/// is not taken for that one.
+/// </summary>
+internal sealed record DismissRolling : LogCommand
+{
+    public static Applied Apply(ClusterState state) => state.Rolling is { HasLeftNodeBehind: true } run
+        ? state with { Rolling = run with { Boot = null } }
+        : new Applied(state, "No rolling maintenance has left a node behind.");
+}
+
 /// <summary>Stops rolling maintenance. A node that is in maintenance stays there, since it may be broken.</summary>
 /// <param name="Why">The reason.</param>
 public sealed record StopRolling(string Why) : LogCommand

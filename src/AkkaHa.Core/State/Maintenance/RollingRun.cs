@@ -39,7 +39,9 @@ public sealed record RollingRun(long Index, BeginRolling Request)
     /// <summary>The log index at which that step began.</summary>
     public long Step { get; init; }
 
-    /// <summary>The node's boot when that step began; null while checking.</summary>
+    /// <summary>
+    /// The node's boot when that step began; null while checking, and once a stopped run is dismissed.
+    /// </summary>
     public Boot? Boot { get; init; }
 
     /// <summary>The guests that are due to return to the node.</summary>
@@ -56,4 +58,6 @@ public sealed record RollingRun(long Index, BeginRolling Request)
 
     /// <summary>Whether the current step keeps the node in maintenance.</summary>
     public bool HoldsNode => Phase is not (RollingPhase.Checking or RollingPhase.Returning);
+
+    internal bool HasLeftNodeBehind => Problem is not null && HoldsNode && Boot is not null;
 }

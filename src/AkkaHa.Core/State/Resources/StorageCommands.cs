@@ -9,5 +9,9 @@ namespace AkkaHa.Core.State;
 /// </summary>
 /// <param name="Id">The resource.</param>
 /// <param name="Storage">The lost storage.</param>
-/// <param name="Target">The node to start it on; null if it stays stopped.</param>
-public sealed record LeaveStorage(ResourceId Id, string Storage, NodeName? Target) : LogCommand;
+/// <param name="Target">The node to start it on; null to leave that to its policy.</param>
+public sealed record LeaveStorage(ResourceId Id, string Storage, NodeName? Target) : LogCommand
+{
+    /// <summary>Whether only the guest's process has lost the storage, so that it can restart in place.</summary>
+    internal bool AreWritesFailing { get; init; }
+}

@@ -21,7 +21,9 @@ internal static class StorageTransitions
             Token = entry.Token,
             LostStorage = command.Storage,
             PreferredNode = command.Target ?? resource.PreferredNode,
-            Reason = $"{owner.Node} cannot access storage {command.Storage}",
+            Reason = command.AreWritesFailing
+                ? $"its writes keep failing on {owner.Node}, although the storage answers"
+                : $"{owner.Node} cannot access storage {command.Storage}",
         });
     }
 

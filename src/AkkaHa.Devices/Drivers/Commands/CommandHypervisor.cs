@@ -191,6 +191,8 @@ internal sealed partial class CommandHypervisor : IHypervisor, IGuestSearch, IGu
         var stopped = await (isAbortedStart ? RunKillAsync(record) : RunStopAsync(record, GuestAction.Stop, timeout))
             .ConfigureAwait(false);
         var isLate = _time.GetElapsedTime(began) >= timeout;
+        if (!stopped.IsGone && !isAbortedStart && timeout > TimeSpan.Zero)
+            cancellationToken.ThrowIfCancellationRequested();
         if (!stopped.IsGone && await KillAsync(record).ConfigureAwait(false) is { IsGone: true } killed)
             stopped = isLate
                 ? killed.After(id, timeout)

@@ -2,6 +2,9 @@ using AkkaHa.Devices.Linux.Network;
 
 namespace AkkaHa.Devices.Drivers.Guard;
 
+/// <summary>Why a hook has not fired, and the command that repairs it.</summary>
+internal sealed record HookAnswer(string Text, string Remedy = "akkaha guard install");
+
 /// <summary>A platform's hook, as the daemon sees it.</summary>
 internal interface IGuardHook
 {
@@ -19,5 +22,5 @@ internal interface IGuardHook
 
     /// <summary>Makes the platform run the hook, which sends <see cref="GuardSocket.Probe"/> to the daemon.</summary>
     /// <returns>What the platform answered, to explain a probe that did not arrive.</returns>
-    Task<string> FireAsync(CancellationToken cancellationToken);
+    Task<HookAnswer> FireAsync(CancellationToken cancellationToken);
 }

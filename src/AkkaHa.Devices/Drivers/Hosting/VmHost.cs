@@ -17,7 +17,7 @@ namespace AkkaHa.Devices.Hypervisors;
 /// <inheritdoc cref="IVmHost" />
 public sealed class VmHost
     : IVmHost, IMigrationHost, IDirectHandOver, IGuestHost, IGuestSearch, ICopyFinder, IGuestFinder, IGuestRepair,
-        IDiskErrorRecovery, IOperationEvents, IAsyncDisposable
+        IDiskErrorRecovery, IOperationEvents, IKillReasons, IAsyncDisposable
 {
     private readonly IHypervisor _hypervisor;
     private readonly Departures _outgoing;
@@ -27,6 +27,7 @@ public sealed class VmHost
     private readonly GuestScanner _scanner;
     private readonly GuestStopper _stopper;
     private readonly GuestStarter _starter;
+    private volatile string? _gateReason;
 
     /// <summary>Creates the host of a driver's guests, with its gate closed.</summary>
     public VmHost(
@@ -85,6 +86,8 @@ public sealed class VmHost
     /// </remarks>
     public bool HidesStrangers => true;
 
+    string? IKillReasons.PendingReason { get; set; }
+
     /// <summary>Whether the driver is creating the guest on the cluster's order right now.</summary>
     public bool IsSpawning(ResourceId id) => _starter.IsSpawning(id);
 
@@ -105,8 +108,11 @@ public sealed class VmHost
     public bool OpenGate(TimeSpan until) => _gate.Open(until);
 
     /// <inheritdoc />
-    public Task<GateClosed> CloseGateAsync(string reason, TimeSpan timeout) =>
-        _gate.CloseAsync(() => _stopper.KillAllAsync(_gate, reason, timeout));
+    public Task<GateClosed> CloseGateAsync(string reason, TimeSpan timeout)
+    {
+        _gateReason = reason;
+        return _gate.CloseAsync(() => _stopper.KillAllAsync(_gate, reason, timeout));
+    }
 
     /// <inheritdoc />
     public Task SettleAsync() => Task.WhenAll(_gate.Starting());
@@ -213,7 +219,8 @@ public sealed class VmHost
 
     /// <inheritdoc />
     public IDisposable Watch(Action<GuestExit> onExit) => new Subscriptions(
-        _hypervisor.Watch(exit => onExit(WithOomKill(WithManualMigration(exit)))), _catalog.Unmanaged.Watch(onExit));
+        _hypervisor.Watch(exit => onExit(WithKillReason(WithOomKill(WithManualMigration(exit))))),
+        _catalog.Unmanaged.Watch(exit => onExit(WithKillReason(exit))));
 
     /// <summary>Disposes the driver; the guests keep running.</summary>
     public ValueTask DisposeAsync() => _hypervisor.DisposeAsync();
@@ -222,6 +229,10 @@ public sealed class VmHost
         exit is { Reason: GuestExitReason.Crashed, ProcessId: > 0 } && KernelLog.ShowsOomKill(exit.ProcessId)
             ? exit with { Detail = $"{exit.Detail} The host ran out of memory, and its OOM killer killed the guest." }
             : exit;
+
+    private GuestExit WithKillReason(GuestExit exit) => exit.Reason == GuestExitReason.Killed
+        ? exit with { KillReason = (IsGateOpen ? null : _gateReason) ?? ((IKillReasons)this).PendingReason }
+        : exit;
 
     // A command does not know why its guest is gone.
     private GuestExit WithManualMigration(GuestExit exit) =>

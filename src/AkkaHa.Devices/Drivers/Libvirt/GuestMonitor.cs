@@ -86,14 +86,17 @@ internal sealed class GuestMonitor(
             refused.Process.Kill();
         if (table.Guests.Count == 0 && arrived.Count == 0)
             return [];
-        var domains = table.Guests.Values.Select(guest => guest.Uuid).Union(arrived.Select(guest => guest.Uuid));
+        var domains = table.Guests.Values.Select(guest => guest.Uuid).Concat(arrived.Select(guest => guest.Uuid))
+            .ToHashSet();
         var stats = await StatesAsync(domains, cancellationToken).ConfigureAwait(false);
         var states = DomainStates.OfActive(stats.Output);
         // Lab nodes may share a process table, so guests of another libvirt are skipped. While this libvirt does not
         // answer, all are tracked.
         foreach (var guest in arrived.Where(guest => stats.Problem is not null || states.ContainsKey(guest.Domain)))
             table.Track(guest);
-        var reports = await Task.WhenAll(table.Guests.Values.Select(ReportAsync)).ConfigureAwait(false);
+        // A guest that has appeared since has no state in the answer, and would count as running.
+        var asked = table.Guests.Values.Where(guest => domains.Contains(guest.Uuid));
+        var reports = await Task.WhenAll(asked.Select(ReportAsync)).ConfigureAwait(false);
         return [.. reports.Where(IsAlive).OrderBy(report => report.Name, StringComparer.Ordinal)];
 
         bool IsAlive(RunningGuest guest) => table.Guests.GetValueOrDefault(guest.Name) is { Process.HasExited: false };
@@ -115,7 +118,24 @@ internal sealed class GuestMonitor(
                 RunState.Unknown => StateFromStatusFile(guest),
                 var other => other,
             };
+            if (state == RunState.Running && guest.FailedWrites.IsSuspected)
+                await ReadCountersAsync(guest, cancellationToken).ConfigureAwait(false);
             return WithOperation(guest, guest.Report(starts.Judge(guest, state)), job);
+        }
+    }
+
+    // libvirt's own statistics have no failed requests.
+    private async Task ReadCountersAsync(LibvirtGuest guest, CancellationToken cancellationToken)
+    {
+        var answer = await virsh.RunAsync(settings.Timeouts.Command, cancellationToken, "qemu-monitor-command",
+            guest.Domain, $$"""{"execute":"{{FailedWrites.Query}}"}""").ConfigureAwait(false);
+        try
+        {
+            guest.FailedWrites.Note(answer.Problem is null ? JsonNode.Parse(answer.Output)?["return"] : null);
+        }
+        catch (JsonException)
+        {
+            // The next poll asks again.
         }
     }
 
@@ -182,6 +202,8 @@ internal sealed class GuestMonitor(
             if (guest.PauseReason == Standstill.Leaving
                 || (hasSentMemory && await MayHaveMigratedAsync(guest, timeout).ConfigureAwait(false)))
                 (state, pauseReason) = (RunState.Paused, Standstill.Leaving);
+            else if (hasSentMemory && guest.Operation is { Kind: OperationKind.PausedStart })
+                (state, pauseReason) = (RunState.Prelaunch, Standstill.Unsaid);
             else if (hasSentMemory || (state == RunState.Prelaunch && HasRun(guest)))
                 (state, pauseReason) = (RunState.Paused, Standstill.Paused);
             guest.PauseReason = pauseReason;

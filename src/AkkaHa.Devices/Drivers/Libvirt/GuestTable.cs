@@ -276,6 +276,12 @@ internal sealed class GuestTable(
 
     private void OnEvent(LifecycleEvent lifecycleEvent)
     {
+        if (lifecycleEvent.Kind == LifecycleEvent.IoError)
+        {
+            _guests.Values.FirstOrDefault(guest => guest.Domain == lifecycleEvent.Domain)?.FailedWrites.OnError();
+            return;
+        }
+
         // Finds the process before the migration's downtime, and kills a refused guest before the copy completes.
         // A restored guest must be tracked before it can exit again, or it would still count as saved.
         var mayBeRestored = Held.All.Count > 0 || saved.Guests.Any();

@@ -76,12 +76,14 @@ internal sealed partial class LibvirtHook(
         RandomAccess.FlushToDisk(file);
     }
 
-    public async Task<string> FireAsync(CancellationToken cancellationToken)
+    public async Task<HookAnswer> FireAsync(CancellationToken cancellationToken)
     {
         string[] create = ["create", "/dev/stdin", "--paused", "--autodestroy"];
         var answer = await new Virsh(uri, tools)
             .RunAsync(EmptyDomain(ProbeDomain), ProbeTimeout, cancellationToken, create).ConfigureAwait(false);
-        return answer.Problem ?? "libvirt has not loaded the hook";
+        return answer.IsAnswered
+            ? new(answer.Problem ?? "libvirt has not loaded the hook")
+            : new($"{answer.Problem}", "systemctl restart libvirtd || systemctl restart virtqemud");
     }
 
     private string Script(string program) => $$"""

@@ -7,12 +7,18 @@ namespace AkkaHa.Devices.Drivers.Libvirt;
 /// <summary>A libvirt lifecycle event, such as <c>Stopped</c> with the detail <c>Migrated</c>.</summary>
 internal sealed record LifecycleEvent(string Domain, string Kind, string Detail)
 {
+    /// <summary>The kind of the one event that is no change of the lifecycle.</summary>
+    public const string IoError = "io-error";
+
     private const string Prefix = "event 'lifecycle' for domain '";
+    private const string IoErrorPrefix = $"event '{IoError}' for domain '";
     private const string Separator = "': ";
 
-    /// <summary>Parses a line of <c>virsh event</c>; null if it is not a lifecycle event.</summary>
+    /// <summary>Parses a line of <c>virsh event</c>; null if it is an event of another type.</summary>
     public static LifecycleEvent? Parse(string line)
     {
+        if (line.StartsWith(IoErrorPrefix, StringComparison.Ordinal))
+            return new LifecycleEvent(line[IoErrorPrefix.Length..].Split(Separator)[0], IoError, "");
         var end = line.LastIndexOf(Separator, StringComparison.Ordinal);
         return line.StartsWith(Prefix, StringComparison.Ordinal) && end >= Prefix.Length
             && line[(end + Separator.Length)..].Split(' ', 2) is [var kind, var detail]
@@ -26,7 +32,7 @@ internal sealed class LifecycleEvents(string uri, Action<LifecycleEvent> onEvent
 {
     // virsh would outlive a killed daemon, so the script kills it when its input closes.
     private const string Script =
-        """exec 3<&0; (read -r _ <&3; kill 0) >/dev/null & exec virsh --connect "$1" event --loop --event lifecycle""";
+        """exec 3<&0; (read -r _ <&3; kill 0) >/dev/null & exec virsh --connect "$1" event --loop --all""";
 
     private static readonly TimeSpan _reconnectPause = TimeSpan.FromSeconds(5);
 

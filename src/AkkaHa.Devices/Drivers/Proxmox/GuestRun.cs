@@ -33,7 +33,9 @@ internal sealed class GuestRun(int firstPid)
     public string? Status { get; private set; }
 
     /// <summary>Set when this node stops, kills or migrates it.</summary>
-    public GuestExitReason? OrderedExit { get; set; }
+    public Func<GuestExitReason?>? OrderedExit { get; set; }
+
+    public FailedWrites FailedWrites { get; private set; } = new();
 
     /// <summary>The backup task that has held the guest since its process exited.</summary>
     public ProxmoxTask? Backup { get; set; }
@@ -42,7 +44,7 @@ internal sealed class GuestRun(int firstPid)
 
     public void Attach(ProcessStat? process)
     {
-        (Process, Status) = (process, null);
+        (Process, Status, FailedWrites) = (process, null, new());
         if (process is null)
             return;
         var commandLine = new HostProcess(process).CommandLine;
@@ -96,7 +98,7 @@ internal sealed class GuestRun(int firstPid)
     /// </summary>
     public (GuestExitReason Reason, string Text) ExitReason(List<ProxmoxTask> tasks, bool isElsewhere, DateTimeOffset now)
     {
-        if (OrderedExit is { } ordered)
+        if (OrderedExit?.Invoke() is { } ordered)
             return (ordered, ordered == GuestExitReason.MigratedAway ? "was migrated" : "was stopped by this node");
         if (IsWaiting)
             return (GuestExitReason.Stopped, "had a paused process for a migration or backup, which has ended");

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using System.Text.Json.Nodes;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Hypervisors;
@@ -13,6 +14,7 @@ internal sealed class GuestWatcher(ResourceId id, ProxmoxCluster cluster, Action
     public static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
     private static readonly TimeSpan StatusInterval = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan CountersInterval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan MonitorTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan GapBetweenTasks = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan RebootTimeout = TimeSpan.FromSeconds(30);
@@ -26,6 +28,7 @@ internal sealed class GuestWatcher(ResourceId id, ProxmoxCluster cluster, Action
     private readonly Lock _lock = new();
     private GuestRun? _run;
     private long? _statusAt;
+    private long? _countersAt;
     private long? _aliveAt;
     private long? _heldAt;
     private long? _startedAt;
@@ -70,12 +73,14 @@ internal sealed class GuestWatcher(ResourceId id, ProxmoxCluster cluster, Action
                 Standstill = pauseReason,
                 Operation = ProxmoxOperation.OfLocked(cluster, id)
                     ?? (pauseReason == Standstill.PlatformTask ? _unnamedTask : null),
+                Writes = run.FailedWrites.State,
                 Uptime = run.Process?.Uptime() ?? TimeSpan.Zero,
             };
         }
     }
 
-    public void ExpectExit(GuestExitReason? reason) => Refresh()?.OrderedExit = reason;
+    public void ExpectExit(GuestExitReason? reason, Func<bool>? until = null) =>
+        Refresh()?.OrderedExit = () => until?.Invoke() == true ? null : reason;
 
     /// <summary>Reports the exit of a guest that this node has stopped. False while it still has a process.</summary>
     public bool TryFinish() => Refresh() is not { } run || TryFinish(run, run.ExitReason([], false, default));
@@ -104,14 +109,16 @@ internal sealed class GuestWatcher(ResourceId id, ProxmoxCluster cluster, Action
 
     /// <summary>Connects for one command only: the socket serves one client, and Proxmox needs it too.</summary>
     /// <returns>The status in the answer, if any.</returns>
-    public async Task<string?> AskQemuAsync(string command, CancellationToken stop)
+    public async Task<string?> AskQemuAsync(string command, CancellationToken stop) =>
+        (string?)(await ExecuteAsync(command, stop).ConfigureAwait(false))?["status"];
+
+    private async Task<JsonNode?> ExecuteAsync(string command, CancellationToken stop)
     {
         try
         {
             using var qemu = await QmpClient.ConnectAsync(
                 cluster.Host.RunFile(id, "qmp"), MonitorTimeout, cluster.Time, _ => { }, stop).ConfigureAwait(false);
-            var answer = await qemu.ExecuteAsync(command, null, MonitorTimeout, stop).ConfigureAwait(false);
-            return (string?)answer?["status"];
+            return await qemu.ExecuteAsync(command, null, MonitorTimeout, stop).ConfigureAwait(false);
         }
         catch (Exception e) when (e is SocketException or QmpException)
         {
@@ -133,6 +140,13 @@ internal sealed class GuestWatcher(ResourceId id, ProxmoxCluster cluster, Action
         if (id.Kind == ResourceKind.Ct || (isSteady && IsWithin(_statusAt, StatusInterval)))
             return;
         var status = Migration is null ? await AskQemuAsync("query-status", stop).ConfigureAwait(false) : null;
+        // Without a lasting connection, no event announces an I/O error.
+        if (status == "running" && !IsWithin(_countersAt, CountersInterval))
+        {
+            _countersAt = cluster.Time.GetTimestamp();
+            run.FailedWrites.Note(await ExecuteAsync(FailedWrites.Query, stop).ConfigureAwait(false));
+        }
+
         var view = run.IsIncoming && status is "paused" or "inmigrate"
             ? await cluster.TryReadAsync().ConfigureAwait(false)
             : null;

@@ -53,11 +53,11 @@ internal sealed class ProxmoxHook(ProxmoxHost host, GuardFiles files, string pro
         });
     }
 
-    public async Task<string> FireAsync(CancellationToken cancellationToken)
+    public async Task<HookAnswer> FireAsync(CancellationToken cancellationToken)
     {
         string[] arguments = ["guard", "proxmox-hook", files.DataDirectory, files.RunDirectory, GuardSocket.Probe, "0"];
-        return (await tools.RunAsync(new(program, arguments, ProbeTimeout), cancellationToken).ConfigureAwait(false))
-            .LastWords;
+        var run = await tools.RunAsync(new(program, arguments, ProbeTimeout), cancellationToken).ConfigureAwait(false);
+        return new(run.LastWords);
     }
 
     /// <summary>Extracts the user's own hookscript from a guest's setting.</summary>

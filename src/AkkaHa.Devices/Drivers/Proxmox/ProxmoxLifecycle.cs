@@ -68,13 +68,16 @@ internal sealed class ProxmoxLifecycle(
         var orderedAt = cluster.Time.GetTimestamp();
         bool HasTime() => cluster.Time.GetElapsedTime(orderedAt) / OperationRule.StopDelayFactor < timeout;
         await AwaitTasksAsync(guest, rule => rule.DelaysStop, HasTime, cancellationToken).ConfigureAwait(false);
-        guest.ExpectExit(GuestExitReason.Stopped);
         var began = cluster.Time.GetTimestamp();
+        bool IsLate() => cluster.Time.GetElapsedTime(began) >= timeout;
+        // A guest may still obey a withdrawn stop, but a later exit has another cause.
+        guest.ExpectExit(GuestExitReason.Stopped, until: () => cancellationToken.IsCancellationRequested && IsLate());
         if (guest.HasProcess)
             await ShutDownAsync(guest, timeout, cancellationToken).ConfigureAwait(false);
         while (!guest.TryFinish())
         {
-            if (cluster.Time.GetElapsedTime(began) >= timeout)
+            cancellationToken.ThrowIfCancellationRequested();
+            if (IsLate())
                 return (await KillAsync(guest).ConfigureAwait(false)).After(guest.Id, timeout);
             await Task.Delay(GuestWatcher.PollInterval, cluster.Time, cancellationToken).ConfigureAwait(false);
         }

@@ -126,6 +126,12 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
                     (_wasStopped, _wasSent) = (state != RunState.Running, _wasSent && state != RunState.Running);
             }
 
+            if (state == RunState.Running && FailedWrites.IsSuspected)
+            {
+                FailedWrites.Note(
+                    await ExecuteAsync(FailedWrites.Query, null, timeout, cancellationToken).ConfigureAwait(false));
+            }
+
             var isInMigration = (state, PauseReason) is (RunState.Paused, Standstill.Unsaid);
             if (!MayHaveMigrated && (isInMigration || PauseReason == Standstill.MovedAway))
             {
@@ -211,6 +217,8 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
         // A guest may be configured to keep running after a panic, so only the resulting shutdown counts.
         if (qmpEvent.Name == "SHUTDOWN" && qmpEvent.Data["reason"]?.GetValue<string>() == "guest-panic")
             _guestPanicked = true;
+        if (qmpEvent.Name == "BLOCK_IO_ERROR")
+            FailedWrites.OnError();
         if (qmpEvent.Name == "RESET")
             Volatile.Write(ref _rebootedAt, time.GetTimestamp());
         // A migration also completes on its destination, but only the source pauses for it.

@@ -29,6 +29,9 @@ public sealed class FreezeKeeper
     // After a stall of this process, the first read gets this long. The watchdog enforces the deadline.
     private static readonly TimeSpan FirstReadTimeout = TimeSpan.FromSeconds(3);
 
+    // A loaded host needs several seconds to join the cluster.
+    private static readonly TimeSpan JoinTimeout = TimeSpan.FromSeconds(20);
+
     private readonly Lock _lock = new();
     private readonly IFreezeStore _store;
     private readonly Func<TimeSpan> _bootTime;
@@ -95,6 +98,9 @@ public sealed class FreezeKeeper
     };
 
     internal bool IsWakingUp => HasStalled || IsStarting || _bootTime() - _awakeSince < FirstReadTimeout;
+
+    /// <summary>Whether a daemon that has just started is still waiting for its first lease.</summary>
+    internal bool IsJoining => _leaseUntil == TimeSpan.Zero && _bootTime() - _startedAt < JoinTimeout;
 
     // The feeder's last extension lasts this long, and a new daemon first has to connect to the storages.
     private bool IsStarting => _extendedUntil == TimeSpan.Zero && _bootTime() - _startedAt < _settings.Lease.NodeTtl;

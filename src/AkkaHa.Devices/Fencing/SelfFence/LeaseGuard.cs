@@ -222,6 +222,7 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
             return false;
         lock (_state)
             _retired = true;
+        Freeze?.Notices.IsRetired = true;
         var closed = await _vmHost.CloseGateAsync("the daemon is being stopped", KillTimeout).ConfigureAwait(false);
         return closed.AllDead;
     }

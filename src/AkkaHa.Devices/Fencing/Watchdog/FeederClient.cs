@@ -56,7 +56,10 @@ public sealed class FeederClient(FeederSettings settings, IReadOnlyList<string> 
                 return await AttachAsync(status, cancellationToken).ConfigureAwait(false);
             await Task.Delay(StartPause, time, cancellationToken).ConfigureAwait(false);
         }
-        throw new InvalidOperationException($"The watchdog feeder did not start: {LastLogLine(logged)}");
+        throw new InvalidOperationException(child.Process.HasExited
+            ? $"The watchdog feeder did not start: {LastLogLine(logged)}"
+            : $"The watchdog feeder (process {child.Process.Id}) runs, but has not answered in time. "
+                + "It may still arm the watchdog, so start the daemon again now: systemctl start akkaha");
     }
 
     /// <summary>

@@ -12,6 +12,9 @@ internal interface IShutdownHost
     /// </summary>
     string Timetable { get; set; }
 
+    /// <summary>Cancels the guests' stops, which outlive the actor system: a loss of quorum restarts that.</summary>
+    CancellationTokenSource Stops { get; set; }
+
     /// <summary>Begins the host's orderly shutdown. Returns why it could not, or null.</summary>
     Task<string?> PowerOffAsync();
 }
@@ -31,6 +34,8 @@ internal sealed class ShutdownHost(Func<MaintenanceSettings> settings, string fi
             field = value;
         }
     } = HintFile.Read(file);
+
+    public CancellationTokenSource Stops { get; set; } = new();
 
     public async Task<string?> PowerOffAsync()
     {

@@ -137,6 +137,13 @@ internal static unsafe partial class LibC
     [LibraryImport(Library, EntryPoint = "fsync", SetLastError = true)]
     public static partial int Fsync(int descriptor);
 
+    [LibraryImport(Library, EntryPoint = "posix_fadvise")]
+    public static partial int Fadvise(int descriptor, long offset, long length, int advice);
+
+    /// <summary>struct statvfs, which begins with the sizes of a block and a fragment, and the block counts.</summary>
+    [LibraryImport(Library, EntryPoint = "statvfs", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    public static partial int StatVfs(string path, long* answer);
+
     [LibraryImport(Library, EntryPoint = "sync_file_range", SetLastError = true)]
     public static partial int SyncFileRange(int descriptor, long offset, long length, uint flags);
 

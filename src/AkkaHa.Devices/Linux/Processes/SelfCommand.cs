@@ -16,6 +16,11 @@ internal static class SelfCommand
             : [program];
     }
 
+    /// <summary>The native program of an installed AkkaHa, which starts in milliseconds; null elsewhere.</summary>
+    public static string? Native { get; } = File.Exists(Path.Combine(AppContext.BaseDirectory, "akkaha-node"))
+        ? Path.Combine(AppContext.BaseDirectory, "akkaha")
+        : null;
+
     /// <summary>Another of AkkaHa's programs, run in the way this one is.</summary>
     /// <param name="program">Its path without an extension, relative to this program's directory.</param>
     public static IReadOnlyList<string> Beside(string program)

@@ -191,6 +191,7 @@ internal static class ModelMapping
             Failed = s.Value.HasFailed,
             Space = (int)s.Value.Space,
             JustBack = s.Value.IsJustBack,
+            Failing = s.Value.IsFailing,
             RecordsFail = s.Value.RecordsFail,
         }));
         foreach (var guest in report.Guests.Values)
@@ -211,6 +212,8 @@ internal static class ModelMapping
                 MovedDisk = guest.HasMovedDisk,
                 HandedOver = guest.IsHandedOver,
                 ShutDown = guest.IsShutDown,
+                AskedToStop = guest.WasAskedToStop,
+                WriteFailure = (int)guest.Writes,
                 WriterPlatform = guest.IsWriterPlatform,
                 Standstill = (int)guest.Standstill,
             };
@@ -251,6 +254,7 @@ internal static class ModelMapping
                     s => new StorageSight(s.Up, !s.Local, s.Failed)
                     {
                         IsJustBack = s.JustBack,
+                        IsFailing = s.Failing,
                         RecordsFail = s.RecordsFail,
                         Space = (StorageSpace)s.Space,
                     },
@@ -320,6 +324,11 @@ internal static class ModelMapping
         HasMovedDisk = wire.MovedDisk,
         IsHandedOver = wire.HandedOver,
         IsShutDown = wire.ShutDown,
+        WasAskedToStop = wire.AskedToStop,
+        // Later versions may add kinds.
+        Writes = System.Enum.IsDefined((WriteFailure)wire.WriteFailure)
+            ? (WriteFailure)wire.WriteFailure
+            : WriteFailure.Seen,
         // Earlier versions report a pause without its reason, and later ones may add reasons.
         Standstill = !wire.Still ? Standstill.None
             : HasKnownPauseReason(wire) ? (Standstill)wire.Standstill

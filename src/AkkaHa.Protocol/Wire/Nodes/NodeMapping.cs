@@ -36,6 +36,7 @@ internal static class NodeMapping
         if (order is Order.Stop { KillTimeout: { } killTimeout })
             wire.KillTimeoutTicks = killTimeout.Ticks;
         wire.MemoryMib = (order as Order.Stop)?.MemoryMib ?? 0;
+        wire.LostStorage = (order as Order.Stop)?.LostStorage ?? "";
         return wire;
     }
 
@@ -53,6 +54,7 @@ internal static class NodeMapping
             IsRepeated = wire.StopIsRepeated,
             MemoryMib = wire.MemoryMib,
             KillTimeout = TimeMapping.Duration(wire.HasKillTimeoutTicks, wire.KillTimeoutTicks),
+            LostStorage = wire.LostStorage is "" ? null : wire.LostStorage,
         };
 
     public static FormationQuestionPb ToWire(this FormationQuestion m) =>

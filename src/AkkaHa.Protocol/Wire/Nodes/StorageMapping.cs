@@ -34,6 +34,7 @@ internal static class StorageMapping
                 Id = c.Id.ToString(),
                 Storage = c.Storage,
                 Target = c.Target?.Value ?? "",
+                WritesFailing = c.AreWritesFailing,
             },
         }
         : null;
@@ -43,6 +44,9 @@ internal static class StorageMapping
             ResourceId.Parse(wire.LeaveStorage.Id),
             wire.LeaveStorage.Storage,
             ModelMapping.NodeOrNull(wire.LeaveStorage.Target))
+        {
+            AreWritesFailing = wire.LeaveStorage.WritesFailing,
+        }
         : null;
 
     private static StorageStatusReportPb ToWire(StorageStatusReport report) => new()

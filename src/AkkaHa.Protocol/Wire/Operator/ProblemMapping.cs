@@ -1,3 +1,4 @@
+using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
 using AkkaHa.Protocol.Operator;
@@ -11,9 +12,9 @@ internal static class ProblemMapping
     [
         Codec.Of<AnnouncedProblems, AnnouncedProblemsPb>(
             "problems.announced",
-            m => new() { Problems = { m.Problems.Select(Write) } },
+            m => new() { Problems = { m.Problems.Select(Write) }, Clocks = m.Clocks is { } c ? Write(c) : null },
             AnnouncedProblemsPb.Parser,
-            w => new([.. w.Problems.Select(Read)])),
+            w => new([.. w.Problems.Select(Read)]) { Clocks = w.Clocks is { } c ? Read(c) : null }),
     ];
 
     public static ProblemPb Write(Problem problem) => new()
@@ -47,4 +48,10 @@ internal static class ProblemMapping
 
     public static MuteProblems Read(MuteProblemsPb w) =>
         new(w.Kind, w.Subject, TimeSpan.FromTicks(w.DurationTicks)) { At = TimeMapping.Time(w.AtTicks) };
+
+    private static CrmClocksPb Write(CrmClocks m) =>
+        new() { Crm = m.Crm.Value, HostTicks = m.Host.UtcTicks, ClusterTicks = m.Cluster.UtcTicks };
+
+    private static CrmClocks Read(CrmClocksPb w) =>
+        new(ModelMapping.Node(w.Crm), TimeMapping.Time(w.HostTicks), TimeMapping.Time(w.ClusterTicks));
 }

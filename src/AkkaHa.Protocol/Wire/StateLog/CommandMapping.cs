@@ -3,6 +3,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.Maintenance;
 using AkkaHa.Core.State.Nodes;
+using AkkaHa.Core.State.Resources;
 using AkkaHa.Protocol.Wire.Guests;
 using AkkaHa.Protocol.Wire.Nodes;
 using AkkaHa.Protocol.Wire.Operator;
@@ -107,6 +108,8 @@ internal static class CommandMapping
         },
         ConfirmHealthy c => new LogCommandPb { ConfirmStart = ResourceCommandMapping.ToWire(c) },
         ConfirmStart c => new LogCommandPb { ConfirmStart = ResourceCommandMapping.ToWire(c) },
+        DismissRolling => new LogCommandPb { DismissRolling = new() },
+        WithdrawStop c => new LogCommandPb { WithdrawStop = new() { Id = $"{c.Id}" } },
         OrderStop c =>
             new LogCommandPb { OrderStop = new() { Id = $"{c.Id}", Again = c.IsAgain, YieldsTo = $"{c.YieldsTo}" } },
         ReleaseGuest c => new LogCommandPb { ReleaseGuest = ResourceCommandMapping.ToWire(c) },
@@ -267,6 +270,8 @@ internal static class CommandMapping
         LogCommandPb.CommandOneofCase.PlaceStart => new PlaceStart(
             ResourceId.Parse(wire.PlaceStart.Id), wire.PlaceStart.Session.FromWire(), wire.PlaceStart.Why),
         LogCommandPb.CommandOneofCase.ConfirmStart => ResourceCommandMapping.FromWire(wire.ConfirmStart),
+        LogCommandPb.CommandOneofCase.DismissRolling => new DismissRolling(),
+        LogCommandPb.CommandOneofCase.WithdrawStop => new WithdrawStop(ResourceId.Parse(wire.WithdrawStop.Id)),
         LogCommandPb.CommandOneofCase.OrderStop => new OrderStop(ResourceId.Parse(wire.OrderStop.Id))
         {
             IsAgain = wire.OrderStop.Again,

@@ -23,6 +23,15 @@ public sealed class ProblemHistoryTests
     }
 
     [Fact]
+    public void A_problem_has_not_cleared_while_its_guest_is_down()
+    {
+        Assert.Single(For(20, new Problem(ProblemKinds.GuestWithoutStorage, "vm:1", "it has no storage")));
+
+        Assert.DoesNotContain(For(600, _down), alert => alert.Event == AlertRule.Cleared);
+        Assert.Equal(2, For(20).Count(alert => alert.Event == AlertRule.Cleared));
+    }
+
+    [Fact]
     public void A_brief_problem_raises_neither() => Assert.Empty(For(25, _down).Concat(For(600)));
 
     [Fact]

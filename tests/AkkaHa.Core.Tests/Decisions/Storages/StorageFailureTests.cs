@@ -3,6 +3,7 @@ using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Resources;
 using AkkaHa.Core.Tests.Decisions.Placement;
 
 namespace AkkaHa.Core.Tests.Decisions.Storages;
@@ -66,6 +67,30 @@ public sealed class StorageFailureTests
         var stop = Assert.IsType<Order.Stop>(Assert.Single(Orders.Outstanding(cluster.State, cluster.Seen())));
         Assert.Equal(TimeSpan.Zero, stop.Within);
         Assert.Equal(Cluster.Node(1), stop.Session.Node);
+    }
+
+    [Fact]
+    public void A_storage_that_answers_before_the_order_arrives_is_no_reason_for_a_kill()
+    {
+        var cluster = Nodes(2);
+        cluster.Give(new RaiseFeatureLevel(FeatureLevel.Current));
+        cluster.Add(1, on: 1).Run();
+        cluster.See(1, "nfs", Failed);
+        cluster.Give(Assert.Single(Manager.Decide(cluster.State, cluster.Seen(), ManagerSettings.Default)));
+        var stop = Assert.IsType<Order.Stop>(Assert.Single(Orders.Outstanding(cluster.State, cluster.Seen())));
+        var report = cluster.Seen().Reports[Cluster.Node(1)];
+        var guest = report.Of(stop.Id)!;
+        Assert.Same(stop, stop.Rechecked(guest, report.Storages));
+
+        var storages = report.Storages.SetItem("nfs", Down);
+        Assert.IsType<Order.Attest>(stop.Rechecked(guest, storages));
+
+        var guests = report.Guests.SetItem(stop.Id, guest with { Token = stop.Token });
+        var answer = report with { Storages = storages, Guests = guests };
+        var seen = cluster.Seen() with { Reports = cluster.Seen().Reports.SetItem(Cluster.Node(1), answer) };
+        cluster.Give(Assert.IsType<WithdrawStop>(
+            Assert.Single(Manager.Decide(cluster.State, seen, ManagerSettings.Default))));
+        Assert.Equal((ActualState.Started, null), (cluster[1].Actual, cluster[1].LostStorage));
     }
 
     [Fact]

@@ -76,11 +76,22 @@ public sealed class StorageHealthTests
     [Theory]
     [InlineData("good good good", true)]
     [InlineData("good good good good", false)]
-    [InlineData("bad good good good good", true)]
-    [InlineData("bad good good good good good", false)]
-    public void A_storage_is_just_back_for_fifteen_seconds_also_after_the_start_of_the_daemon(string probes, bool isJustBack)
+    public void A_storage_is_just_back_for_fifteen_seconds_after_the_start_of_the_daemon(string probes, bool isJustBack)
     {
         Probe(probes);
+
+        Assert.Equal(isJustBack, _health.Status.IsJustBack);
+    }
+
+    [Theory]
+    [InlineData("good bad", 35, true)]
+    [InlineData("good bad", 36, false)]
+    [InlineData("good bad bad good good", 35, true)]
+    [InlineData("good bad bad good good", 36, false)]
+    public void A_storage_is_just_back_for_three_minutes_after_any_outage(
+        string outage, int goodProbes, bool isJustBack)
+    {
+        Probe(outage + string.Concat(Enumerable.Repeat(" good", goodProbes)));
 
         Assert.Equal(isJustBack, _health.Status.IsJustBack);
     }

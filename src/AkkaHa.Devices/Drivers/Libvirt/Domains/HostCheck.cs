@@ -1,6 +1,7 @@
 using System.Xml.Linq;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Storage;
 
@@ -143,6 +144,8 @@ internal sealed class HostCheck(
     {
         var os = domain.Element("os");
         var answer = await AskAsync(RunningCpu.Capabilities(domain)).ConfigureAwait(false);
+        if (answer.Problem is not null && domain.Get("type") == "kvm" && !HostFacts.HasKvm)
+            return ["<domain type='kvm'> finds no /dev/kvm (enable virtualization in the firmware, and load KVM)"];
         if (answer.Problem is { } refusal)
             return [$"<os> or <emulator> is not supported (install the same QEMU): {refusal}"];
         var host = DomainElements.Parse(answer.Output);

@@ -1,0 +1,29 @@
+using AkkaHa.Core.Log;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
+using AkkaHa.Core.State;
+
+namespace AkkaHa.Core.Decisions.Maintenance;
+
+/// <summary>Rolling maintenance that has stopped leaves its node in maintenance, where it needs a person.</summary>
+internal static class StoppedRolling
+{
+    public static IEnumerable<LogCommand> Decide(ClusterState state) =>
+        state.Rolling is { HasLeftNodeBehind: true } run && !IsInMaintenance(state, run) ? [new DismissRolling()] : [];
+
+    public static IEnumerable<Problem> Problems(ClusterState state)
+    {
+        // Below that level, the run may be one that could never be dismissed.
+        if (state is not { Rolling: { HasLeftNodeBehind: true } run, FeatureLevel: >= FeatureLevel.Release04 }
+            || !IsInMaintenance(state, run))
+            yield break;
+        var text = $"rolling maintenance has stopped, and {run.Node} is still in maintenance: {run.Problem}";
+        yield return new(ProblemKinds.RollingStopped, run.Node.Value, text)
+        {
+            Remedy = new($"akkaha maintenance {run.Node} --disable", "return it to service once it is healthy"),
+        };
+    }
+
+    private static bool IsInMaintenance(ClusterState state, RollingRun run) =>
+        state.Nodes.GetValueOrDefault(run.Node) is { Maintenance: true };
+}
