@@ -35,6 +35,11 @@ internal sealed partial class FenceTestActor : TimedActor
     {
         /// <summary>Whether an operator requested the test for one specific node.</summary>
         public bool IsNodeNamed { get; init; }
+
+        public bool IsByOperator { get; init; }
+
+        /// <summary>The devices whose last login had failed before this test.</summary>
+        public ImmutableList<IFenceDevice> FailedLogins { get; init; } = [];
     }
 
     private sealed record Read(Checked Checked, ImmutableList<DevicePower> Readings, ImmutableList<SystemUuid?> Uuids);
@@ -94,8 +99,9 @@ internal sealed partial class FenceTestActor : TimedActor
             Ask(other);
     }
 
-    private void Ask(NodeName node) =>
-        Context.ActorSelection(_node.PathOn(node, ActorNames.FenceTest)).Tell(FenceTestRequest.WhoAreYou);
+    private void Ask(NodeName node) => TesterOn(node).Tell(FenceTestRequest.WhoAreYou);
+
+    private ActorSelection TesterOn(NodeName node) => Context.ActorSelection(_node.PathOn(node, ActorNames.FenceTest));
 
     private void OnIntroduced(FenceTestReport report)
     {
@@ -123,23 +129,29 @@ internal sealed partial class FenceTestActor : TimedActor
                where request.Device is null || device.Name == request.Device
                select new LevelDevice(node.Key, level.Number, device),
         ];
+        var test = new Checked(uses, [], askedBy)
+        {
+            IsNodeNamed = request.Node is not null,
+            IsByOperator = askedBy.Path.Name != Self.Path.Name,
+            FailedLogins = [.. uses.Select(u => u.Device).Distinct().Where(device => device.Logins?.Last is not null)],
+        };
         Task.WhenAll(uses.Select(u => u.Device.CheckAsync(NodesOf(u.Device), Stopped)))
-            .PipeTo(
-                Self,
-                Self,
-                problems => new Checked(uses, [.. problems], askedBy) { IsNodeNamed = request.Node is not null },
-                cause => new Broken(cause));
+            .PipeTo(Self, Self, problems => test with { Problems = [.. problems] }, cause => new Broken(cause));
     }
 
     private void ReadAll(Checked m)
     {
-        var readings = PowerReader.ReadAsync(m.Uses, Stopped);
-        var identities = m.Uses.ConvertAll(u => u.Device.IdentifyAsync(u.Node, Stopped));
+        var isAutomatic = m.AskedBy.Equals(Self);
+        bool IsPaused(LevelDevice use) => isAutomatic && use.Device.Logins?.PauseReason is not null;
+        var readings = isAutomatic ? PowerReader.PollAsync(m.Uses, Stopped) : PowerReader.ReadAsync(m.Uses, Stopped);
+        var identities = m.Uses.ConvertAll(
+            u => IsPaused(u) ? Task.FromResult<SystemUuid?>(null) : u.Device.IdentifyAsync(u.Node, Stopped));
         // Record each identity as it arrives: a fence may start while an unresponsive device is still awaited.
         foreach (var (use, identity) in m.Uses.Zip(identities).Where(asked => !asked.Second.IsCompleted))
             identity.PipeTo(Self, Self, uuid => new Identified(use, uuid), _ => new Identified(use, null));
         var uuids = Task.WhenAll(identities);
-        var refusals = Task.WhenAll(m.Uses.Select(u => u.Device.SwitchProblemAsync(u.Node, Stopped)));
+        var refusals = Task.WhenAll(m.Uses.Select(
+            u => IsPaused(u) ? Task.FromResult<string?>(null) : u.Device.SwitchProblemAsync(u.Node, Stopped)));
         Checked WithRefusals() => m with
         {
             Problems = [.. m.Problems.Zip(refusals.Result, (found, more) => more is null ? found : [.. found, more])],
@@ -161,7 +173,19 @@ internal sealed partial class FenceTestActor : TimedActor
             _last = report with { At = Context.System.Scheduler.Now };
         else
             m.Checked.AskedBy.Tell(report);
+        if (m.Checked.IsByOperator)
+            RetestOnOtherNodes(m.Checked.FailedLogins.Where(device => device.Logins?.Last is null));
         RecordResults(report);
+    }
+
+    // The account was repaired at the device, which the other nodes would notice only after their pause.
+    private void RetestOnOtherNodes(IEnumerable<IFenceDevice> devices)
+    {
+        foreach (var device in devices)
+        {
+            foreach (var other in _node.Nodes.Keys.Where(n => n != _node.Self))
+                TesterOn(other).Tell(new FenceTestRequest(null, device.Name));
+        }
     }
 
     private FenceTestResult Result(
@@ -183,6 +207,12 @@ internal sealed partial class FenceTestActor : TimedActor
 
     private ImmutableList<NodeName> NodesOf(IFenceDevice device) =>
         [.. _fencing.Levels.Where(n => n.Value.Any(l => l.Contains(device))).Select(n => n.Key)];
+
+    private string ProblemText(DeviceUse use) =>
+        _fencing.DevicesOf(use.Node).Find(device => device.Name == use.Device)?.Logins?.Last is { IsRefusal: true }
+            ? $"fence device {use.Device} of {use.Node} refuses the login; "
+                + $"correct the secret or the account, then run: akkaha fence test {use.Node}"
+            : $"fence device {use.Device} failed its test for {use.Node}; for details: akkaha fence test {use.Node}";
 
     private void RecordResults(FenceTestReport report)
     {
@@ -219,9 +249,7 @@ internal sealed partial class FenceTestActor : TimedActor
         _concerns?.OfDevices =
         [
             .. from use in _tested.Failing
-               let text = $"fence device {use.Device} failed its test for {use.Node}; "
-                   + $"for details: akkaha fence test {use.Node}"
-               select new Problem(ProblemKinds.FenceDeviceFailed, use.Device, text) { Node = use.Node },
+               select new Problem(ProblemKinds.FenceDeviceFailed, use.Device, ProblemText(use)) { Node = use.Node },
         ];
         if (_tested.NextTestIn(_node.Times.FenceTestRepeat, isAnyAway: !_away.IsEmpty) is { } soon)
             Timers.StartSingleTimer("again", TestAll.Instance, soon);

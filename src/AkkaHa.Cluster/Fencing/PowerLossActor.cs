@@ -85,9 +85,8 @@ internal sealed class PowerLossActor : TimedActor
     {
         ImmutableList<LevelDevice> uses = [.. LevelDevice.Of(Target, level, _levels[level])];
         _readAt[level] = _node.BootTime();
-        var reading = _asksHost
-            ? _fencing.Power.ReadWithHostAsync(Target, uses, Stopped)
-            : PowerReader.ReadAsync(uses, Stopped);
+        var devices = PowerReader.PollAsync(uses, Stopped);
+        var reading = _asksHost ? _fencing.Power.WithHostAsync(Target, devices, Stopped) : devices;
         reading.PipeTo(Self, Self, round => new LevelRead(level, number, round));
     }
 

@@ -39,17 +39,27 @@ internal sealed class PowerReader(FenceDevices fencing)
         (await ReadAsync([new LevelDevice(node, 0, device)], stop).ConfigureAwait(false)).Devices[0].Reading;
 
     /// <summary>Reads the devices in parallel.</summary>
-    public static async Task<PowerRound> ReadAsync(ImmutableList<LevelDevice> uses, CancellationToken stop)
-    {
-        var read = await Task.WhenAll(uses.Select(u => u.Device.StatusAsync(u.Node, stop))).ConfigureAwait(false);
-        return new PowerRound([.. uses.Zip(read, (use, power) => new DevicePower(use, power.State, power.Detail))]);
-    }
+    public static Task<PowerRound> ReadAsync(ImmutableList<LevelDevice> uses, CancellationToken stop) =>
+        RoundAsync(uses, use => use.Device.StatusAsync(use.Node, stop));
+
+    /// <summary>Reads as a reader that repeats itself must: without the devices whose logins are paused.</summary>
+    public static Task<PowerRound> PollAsync(ImmutableList<LevelDevice> uses, CancellationToken stop) => RoundAsync(
+        uses,
+        use => use.Device.Logins?.PauseReason is { } reason
+            ? Task.FromResult(PowerReading.Unknown(reason))
+            : use.Device.StatusAsync(use.Node, stop));
+
+    /// <inheritdoc cref="PollAsync(ImmutableList{LevelDevice}, CancellationToken)" />
+    public static async Task<FenceReading> PollAsync(NodeName node, IFenceDevice device, CancellationToken stop) =>
+        (await PollAsync([new LevelDevice(node, 0, device)], stop).ConfigureAwait(false)).Devices[0].Reading;
 
     /// <summary>Probes a host while devices are read. Its own devices must come first.</summary>
-    public async Task<PowerRound> ReadWithHostAsync(
-        NodeName host, ImmutableList<LevelDevice> uses, CancellationToken stop)
+    public Task<PowerRound> ReadWithHostAsync(NodeName host, ImmutableList<LevelDevice> uses, CancellationToken stop) =>
+        WithHostAsync(host, ReadAsync(uses, stop), stop);
+
+    /// <inheritdoc cref="ReadWithHostAsync" />
+    public async Task<PowerRound> WithHostAsync(NodeName host, Task<PowerRound> reading, CancellationToken stop)
     {
-        var reading = ReadAsync(uses, stop);
         var reply = await ProbeAsync(host, HostAnswers.ShortTimeout, stop).ConfigureAwait(false);
         var round = await reading.ConfigureAwait(false);
         if (fencing.Heartbeat is { } heartbeat && await heartbeat.WritesAgainAsync(host).ConfigureAwait(false))
@@ -68,7 +78,7 @@ internal sealed class PowerReader(FenceDevices fencing)
         var bmc = fencing.ProvingLevels(host, committed).SelectMany(level => level)
             .FirstOrDefault(device => fencing.Owners.IsOwnBmc(host, device));
         var isOwnBmcOff = reply == HostReply.Reset && bmc is not null
-            && (await ReadAsync(host, bmc, stop).ConfigureAwait(false)).IsOff;
+            && (await PollAsync(host, bmc, stop).ConfigureAwait(false)).IsOff;
         return HostAnswers.IsOn(host, reply, isOwnBmcOff);
     }
 
@@ -81,4 +91,11 @@ internal sealed class PowerReader(FenceDevices fencing)
 
     public bool IsOwnBmcOff(NodeName host, IEnumerable<DevicePower> devices) =>
         devices.Any(d => d.Use.Node == host && d.Reading.IsOff && fencing.Owners.IsOwnBmc(host, d.Use.Device));
+
+    private static async Task<PowerRound> RoundAsync(
+        ImmutableList<LevelDevice> uses, Func<LevelDevice, Task<PowerReading>> read)
+    {
+        var readings = await Task.WhenAll(uses.Select(read)).ConfigureAwait(false);
+        return new PowerRound([.. uses.Zip(readings, (use, power) => new DevicePower(use, power.State, power.Detail))]);
+    }
 }

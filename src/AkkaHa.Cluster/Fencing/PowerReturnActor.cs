@@ -52,7 +52,7 @@ internal sealed class PowerReturnActor : TimedActor
         _fencing.Power.ProbeAsync(_host, HostAnswers.ProbeTimeout, Stopped)
             .PipeTo(Self, Self, reply => new HostProbed(reply), _ => new HostProbed(HostReply.Silent));
         foreach (var device in _devices)
-            PowerReader.ReadAsync(_host, device, Stopped).PipeTo(
+            PowerReader.PollAsync(_host, device, Stopped).PipeTo(
                 Self,
                 Self,
                 reading => new DeviceRead(device, reading),

@@ -77,6 +77,9 @@ public interface IFenceDevice
     /// <summary>Powers the node on, and polls until it reads on or the device's deadline passes.</summary>
     Task<FenceOutcome> OnAsync(NodeName node, CancellationToken cancellationToken = default);
 
+    /// <summary>Its failed logins; null if it uses no password.</summary>
+    internal LoginBackoff? Logins => null;
+
     /// <summary>Why the device would refuse to switch the node, as far as it reveals that; otherwise null.</summary>
     internal Task<string?> SwitchProblemAsync(NodeName node, CancellationToken cancellationToken) =>
         Task.FromResult<string?>(null);

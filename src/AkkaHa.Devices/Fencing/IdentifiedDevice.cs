@@ -34,6 +34,8 @@ internal sealed class IdentifiedDevice(IFenceDevice device, PowerOwners owners, 
 
     public SystemUuid? ExpectedUuid => device.ExpectedUuid;
 
+    LoginBackoff? IFenceDevice.Logins => device.Logins;
+
     /// <summary>Wraps every device in the levels. A device that serves several nodes gets one wrapper.</summary>
     public static ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<IFenceDevice>>> WrapAll(
         ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<IFenceDevice>>> levels,

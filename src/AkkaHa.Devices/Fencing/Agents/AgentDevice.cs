@@ -13,10 +13,14 @@ internal sealed class AgentDevice : IFenceDevice
 {
     private const int StatusOff = 2;
 
+    // A device that is only busy with other nodes does not fail for this long.
+    private static readonly TimeSpan LongestContention = TimeSpan.FromSeconds(30);
+
     private readonly AgentSettings _settings;
     private readonly IToolRunner _tools;
     private readonly PowerSwitch _switch;
     private readonly DeviceQueryQueue _queries;
+    private readonly LoginBackoff? _logins;
     private AgentMetadata? _metadata;
 
     public AgentDevice(AgentSettings settings, IToolRunner tools, TimeProvider time)
@@ -25,6 +29,7 @@ internal sealed class AgentDevice : IFenceDevice
         _tools = tools;
         _switch = new PowerSwitch(this, settings.Timing, time, SendCommandAsync);
         _queries = new DeviceQueryQueue(time);
+        _logins = settings.SecretFiles.Count > 0 ? new LoginBackoff(settings.SecretFiles.Values, time) : null;
     }
 
     public string Name => _settings.Name;
@@ -36,6 +41,8 @@ internal sealed class AgentDevice : IFenceDevice
     public bool ReadsMachine => _settings.IsOfBmc;
 
     public bool ProvesOff => _settings.ProvesOff ?? !IsKnownNotToReadPower;
+
+    LoginBackoff? IFenceDevice.Logins => _logins;
 
     private bool IsKnownNotToReadPower =>
         PowerlessAgents.Contains(_settings.Agent, _settings.Parameters) || _metadata?.IsForFabric == true;
@@ -66,7 +73,7 @@ internal sealed class AgentDevice : IFenceDevice
     {
         var (result, problem) = await _queries.AskAsync(
             () => CallAsync(node, "status", cancellationToken),
-            answer => answer.Result is { TimedOut: false, Exit.Code: 0 or StatusOff },
+            answer => IsAnswer(answer.Result) || _logins?.FailingFor > LongestContention,
             cancellationToken).ConfigureAwait(false);
         return result switch
         {
@@ -78,6 +85,8 @@ internal sealed class AgentDevice : IFenceDevice
             _ => PowerReading.Unknown(Failure(node, "status", result)),
         };
     }
+
+    private static bool IsAnswer(ToolResult? result) => result is { TimedOut: false, Exit.Code: 0 or StatusOff };
 
     // Agents, shells and interpreters also exit with 2 on a usage error, but then print a message. ClusterLabs agents
     // print "Status: OFF".
@@ -140,11 +149,18 @@ internal sealed class AgentDevice : IFenceDevice
         var (metadata, _) = await MetadataAsync(cancellationToken).ConfigureAwait(false);
         try
         {
+            var login = _logins?.Begin();
             var command = new ToolCommand(_settings.Agent, [], _settings.Timing.CallTimeout)
             {
                 Input = Input(node, action, metadata),
             };
-            return (await _tools.RunAsync(command, cancellationToken).ConfigureAwait(false), "");
+            var result = await _tools.RunAsync(command, cancellationToken).ConfigureAwait(false);
+            // Agents report a wrong password like any other failure.
+            if (IsAnswer(result))
+                _logins?.Note(login!, LoginResult.Accepted);
+            else if (!result.TimedOut)
+                _logins?.Note(login!, LoginResult.Failed, Failure(node, action, result));
+            return (result, "");
         }
         catch (Exception e) when (e is ToolMissingException or Win32Exception)
         {

@@ -18,6 +18,7 @@ internal sealed class IpmiDevice : IFenceDevice
     private readonly PowerSwitch _switch;
     private readonly DeviceQueryQueue _queries;
     private readonly BmcRestart _restart;
+    private readonly LoginBackoff _logins;
     private volatile SessionOptions _session;
 
     public IpmiDevice(IpmiSettings settings, IToolRunner tools, TimeProvider time, IpmitoolHome? home = null)
@@ -28,6 +29,7 @@ internal sealed class IpmiDevice : IFenceDevice
         _switch = new PowerSwitch(this, settings.Timing, time, SendCommandAsync);
         _queries = new DeviceQueryQueue(time);
         _restart = new BmcRestart(time);
+        _logins = new LoginBackoff([settings.PasswordFile], time);
         _session = new SessionOptions(settings.Cipher, WaitsLonger: false);
     }
 
@@ -38,6 +40,8 @@ internal sealed class IpmiDevice : IFenceDevice
     public bool ProvesOff => true;
 
     public bool ReadsMachine => true;
+
+    LoginBackoff IFenceDevice.Logins => _logins;
 
     private string Address => HostText.WithPort(_settings.Host, _settings.Port);
 
@@ -112,11 +116,18 @@ internal sealed class IpmiDevice : IFenceDevice
     }
 
     private Task<(ToolResult? Result, string Problem)> AskAsync(
-        NodeName node, string action, string[] arguments, CancellationToken cancellationToken) =>
-        _queries.AskAsync(
-            () => RunAsync(node, action, arguments, cancellationToken),
-            answer => answer.Result is not null || answer.Problem.Contains(UnknownCommand, StringComparison.Ordinal),
+        NodeName node, string action, string[] arguments, CancellationToken cancellationToken)
+    {
+        var known = _logins.Last;
+        return _queries.AskAsync(
+            () => _logins.RefusalAfter(known) is { } refusal
+                ? Task.FromResult<(ToolResult? Result, string Problem)>((null, refusal))
+                : RunAsync(node, action, arguments, cancellationToken),
+            answer => answer.Result is not null
+                || answer.Problem.Contains(UnknownCommand, StringComparison.Ordinal)
+                || _logins.RefusalAfter(known) is not null,
             cancellationToken);
+    }
 
     private async Task<(ToolResult? Result, string Problem)> RunAsync(
         NodeName node, string action, string[] arguments, CancellationToken cancellationToken)
@@ -125,11 +136,17 @@ internal sealed class IpmiDevice : IFenceDevice
             return (null, $"{node}: the BMC of device '{Name}' ({Address}) was not contacted: {problem}.");
         try
         {
+            var login = _logins.Begin();
             var result = await CallAsync(arguments, cancellationToken).ConfigureAwait(false);
             // A BMC that is busy with another node refuses at once.
             if (!result.Succeeded && result.Elapsed >= TimeSpan.FromSeconds(_settings.PacketSeconds))
                 _restart.NoteSilence();
-            return result.Succeeded ? (result, "") : (null, Failure(node, action, result));
+            var ended = IpmiLogin.Of(result);
+            var detail = result.Succeeded ? ""
+                : ended == LoginResult.Refused ? Refusal(node)
+                : Failure(node, action, result);
+            _logins.Note(login, ended, detail);
+            return (result.Succeeded ? result : null, detail);
         }
         catch (ToolMissingException e)
         {
@@ -156,7 +173,8 @@ internal sealed class IpmiDevice : IFenceDevice
     private ToolCommand Command(SessionOptions session, string[] arguments) => new(
         _settings.Program,
         [
-            "-I", _settings.Interface, "-H", _settings.Host, "-p", Number(_settings.Port),
+            // Without -v, ipmitool prints the same error for a closed port and for a wrong password.
+            "-v", "-I", _settings.Interface, "-H", _settings.Host, "-p", Number(_settings.Port),
             "-U", _settings.User, "-f", _settings.PasswordFile, "-L", _settings.Privilege,
             .. session.Arguments(_settings),
             .. arguments,
@@ -166,7 +184,11 @@ internal sealed class IpmiDevice : IFenceDevice
         Environment = _home?.Environment ?? new Dictionary<string, string?>(),
     };
 
-    // ipmitool prints the same error for a closed port, a wrong password and a wrong cipher, so list them all.
+    private string Refusal(NodeName node) =>
+        $"{node}: the BMC of device '{Name}' ({Address}) refuses the user '{_settings.User}' with the password in "
+        + $"{_settings.PasswordFile} and the privilege {_settings.Privilege}.";
+
+    // Some BMCs do not answer a wrong login or cipher at all, so list every cause.
     private string Failure(NodeName node, string action, ToolResult result) =>
         $"{node}: the BMC of device '{Name}' ({Address}) did not answer '{action}' "
         + string.Create(CultureInfo.InvariantCulture, $"within {result.Elapsed.TotalSeconds:0.0} s. ")

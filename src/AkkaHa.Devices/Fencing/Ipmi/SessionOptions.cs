@@ -30,7 +30,7 @@ internal sealed record SessionOptions(int? Cipher, bool WaitsLonger)
         if (settings.DetectsCipher && IsCipherRefused(call.Error))
             return this with { Cipher = Cipher == Sha1Suite ? Sha256Suite : Sha1Suite };
         // A BMC that has refused a command has answered in time.
-        var isUnanswered = wasSlow && !call.Error.Contains("Invalid command", StringComparison.Ordinal);
+        var isUnanswered = wasSlow && !call.LastWords.Contains("Invalid command", StringComparison.Ordinal);
         return isUnanswered ? this with { WaitsLonger = !WaitsLonger } : this;
     }
 

@@ -18,6 +18,8 @@ internal sealed class RedfishDevice : IFenceDevice
     private readonly RedfishClient _client;
     private readonly RedfishAccount _account;
     private readonly PowerSwitch _switch;
+    private readonly LoginBackoff _logins;
+    private volatile Task _status = Task.CompletedTask;
     private Func<NodeName, SystemUuid?> _hostUuid = _ => null;
     private volatile Selection? _last;
 
@@ -25,6 +27,7 @@ internal sealed class RedfishDevice : IFenceDevice
     {
         (_settings, _time, _restart) = (settings, time, new BmcRestart(time));
         _client = new RedfishClient(settings, Password, time) { OnOutage = _restart.NoteSilence };
+        _logins = new LoginBackoff([settings.PasswordFile], time);
         _account = new RedfishAccount(_client, settings.User);
         _switch = new PowerSwitch(this, settings.Timing, time, SendCommandAsync);
     }
@@ -39,6 +42,8 @@ internal sealed class RedfishDevice : IFenceDevice
 
     public SystemUuid? ExpectedUuid => _settings.Uuid;
 
+    LoginBackoff IFenceDevice.Logins => _logins;
+
     void IFenceDevice.SelectBy(Func<NodeName, SystemUuid?> hostUuid) => _hostUuid = hostUuid;
 
     public Task<IReadOnlyList<string>> CheckAsync(
@@ -52,7 +57,14 @@ internal sealed class RedfishDevice : IFenceDevice
         return Task.FromResult<IReadOnlyList<string>>(problems);
     }
 
-    public async Task<PowerReading> StatusAsync(NodeName node, CancellationToken cancellationToken = default)
+    public Task<PowerReading> StatusAsync(NodeName node, CancellationToken cancellationToken = default)
+    {
+        var reading = ReadPowerAsync(node, cancellationToken);
+        _status = reading;
+        return reading;
+    }
+
+    private async Task<PowerReading> ReadPowerAsync(NodeName node, CancellationToken cancellationToken)
     {
         try
         {
@@ -73,6 +85,8 @@ internal sealed class RedfishDevice : IFenceDevice
 
     public async Task<SystemUuid?> IdentifyAsync(NodeName node, CancellationToken cancellationToken = default)
     {
+        if (await IsRefusedMeanwhileAsync(cancellationToken).ConfigureAwait(false))
+            return null;
         try
         {
             return _last is { } last && _time.GetElapsedTime(last.ReadAt) < UuidTtl
@@ -93,6 +107,8 @@ internal sealed class RedfishDevice : IFenceDevice
 
     async Task<string?> IFenceDevice.SwitchProblemAsync(NodeName node, CancellationToken cancellationToken)
     {
+        if (await IsRefusedMeanwhileAsync(cancellationToken).ConfigureAwait(false))
+            return null;
         using var timeout = new CancellationTokenSource(_settings.Timing.CallTimeout, _time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
@@ -113,6 +129,14 @@ internal sealed class RedfishDevice : IFenceDevice
             cancellationToken.ThrowIfCancellationRequested();
             return null;
         }
+    }
+
+    // A test asks three questions at once. The power reading logs in first, so that a wrong password is sent once.
+    private async Task<bool> IsRefusedMeanwhileAsync(CancellationToken stop)
+    {
+        var known = _logins.Last;
+        await _status.WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return _logins.RefusalAfter(known) is not null;
     }
 
     private async Task<PowerReply> SendCommandAsync(NodeName node, PowerState wanted, CancellationToken stop)
@@ -142,12 +166,21 @@ internal sealed class RedfishDevice : IFenceDevice
 
     private async Task<RedfishSystem> ReadAsync(NodeName node, CancellationToken stop)
     {
-        var wanted = _settings.Uuid ?? _hostUuid(node);
-        var system = await ReadKnownAsync(wanted, stop).ConfigureAwait(false)
-            ?? Select(await RedfishSystem.ListAsync(_client, stop).ConfigureAwait(false), wanted);
-        _last = new(system, wanted, _time.GetTimestamp());
-        _restart.NoteAnswer(system.Power == PowerState.On);
-        return system;
+        var (wanted, login) = (_settings.Uuid ?? _hostUuid(node), _logins.Begin());
+        try
+        {
+            var system = await ReadKnownAsync(wanted, stop).ConfigureAwait(false)
+                ?? Select(await RedfishSystem.ListAsync(_client, stop).ConfigureAwait(false), wanted);
+            _last = new(system, wanted, _time.GetTimestamp());
+            _restart.NoteAnswer(system.Power == PowerState.On);
+            _logins.Note(login, LoginResult.Accepted);
+            return system;
+        }
+        catch (RedfishException e) when (e.Status == HttpStatusCode.Unauthorized)
+        {
+            _logins.Note(login, LoginResult.Refused, About(node, e.Message));
+            throw;
+        }
     }
 
     // Null if the system must be selected again, because the node or the path now has another one.
