@@ -22,6 +22,8 @@ internal sealed class PullBackup(LibvirtSettings settings, LibvirtFiles files, W
     public async Task<LocalExport> BeginAsync(Guid uuid)
     {
         var domain = DomainElements.Parse(await _virsh.Client.RunAsync(["dumpxml", $"{uuid}"]).ConfigureAwait(false));
+        if (WouldLoseMacvtap(domain))
+            throw new IOException("exporting its disks could cut off its macvtap NIC under AppArmor");
         var calls = new BlockedCalls(files, workspace);
         var daemon = await calls.FindDaemonAsync().ConfigureAwait(false);
         var socket = $"{files.PrivateDirectory(domain.DomainName())}/{SocketName}";
@@ -49,6 +51,14 @@ internal sealed class PullBackup(LibvirtSettings settings, LibvirtFiles files, W
         _ = calls.WatchAsync(daemon);
         return new(files.Local(socket), sizes.ToImmutable(), CopyDomain.Agent(domain).Get("state") == "connected");
     }
+
+    /// <summary>
+    /// At the end of a backup job, libvirt rebuilds a running domain's AppArmor profile from its XML. That drops the
+    /// rule for <c>/dev/tapN</c>, which it added at the start.
+    /// </summary>
+    internal static bool WouldLoseMacvtap(XElement running) =>
+        running.Elements("seclabel").Any(label => label.Get("model") == "apparmor" && label.Get("type") == "dynamic")
+        && running.Devices("interface").Any(nic => nic.Get("type") == "direct" || nic.Get("target", "managed") == "no");
 
     // 'domjobabort' aborts whichever job runs, so it is sent only while the job is this one, and accepted only once.
     private string AbortScript(Guid uuid, string name, string socket) => $$"""
