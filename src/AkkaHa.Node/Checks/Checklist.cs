@@ -49,7 +49,7 @@ internal sealed class Checklist(NodeSettings settings, IToolRunner tools, TimePr
             new("Spare capacity (N+1)", capacityProblem?.TrimEnd('.'), "See what does not fit: akkaha plan --fail NODE"),
             new("UPS monitoring",
                 await UpsProblemAsync().ConfigureAwait(false),
-                "Install nut, and let it run 'akkaha cluster shutdown --power-off': /usr/share/doc/akkaha/power.md"),
+                "Install nut, and let it run /usr/lib/akkaha/nut-shutdown: /usr/share/doc/akkaha/power.md"),
             new("Time synchronization",
                 HostClock.IsSynchronized ? null : "this host's clock is not synchronized; logs and certificates need that",
                 "Install chrony, then run: chronyc tracking"),
@@ -76,8 +76,11 @@ internal sealed class Checklist(NodeSettings settings, IToolRunner tools, TimePr
             var timeout = TimeSpan.FromSeconds(5);
             var listed = await tools.RunAsync(new ToolCommand("upsc", ["-l"], timeout)).ConfigureAwait(false);
             var local = listed.Succeeded ? listed.Output.Trim().Split('\n')[0] : "";
-            if ((MonitoredUps(HintFile.Read("/etc/nut/upsmon.conf")) ?? local) is not { Length: > 0 } ups)
+            var upsmonConf = HintFile.Read("/etc/nut/upsmon.conf");
+            if ((MonitoredUps(upsmonConf) ?? local) is not { Length: > 0 } ups)
                 return "NUT lists no UPS on this host";
+            if (ShutsDownDirectly(upsmonConf))
+                return "SHUTDOWNCMD runs 'akkaha cluster shutdown' itself, so hosts may stay off when the mains return";
             var read = await tools.RunAsync(new ToolCommand("upsc", [ups, "ups.status"], timeout)).ConfigureAwait(false);
             return read.Succeeded ? null : $"NUT cannot read the UPS {ups}: {read.LastWords}";
         }
@@ -89,8 +92,15 @@ internal sealed class Checklist(NodeSettings settings, IToolRunner tools, TimePr
 
     // Most hosts monitor a UPS that is attached to another one.
     internal static string? MonitoredUps(string upsmonConf) =>
-        upsmonConf.Split('\n').Select(line => line.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries))
-            .FirstOrDefault(words => words is ["MONITOR", _, ..])?[1].Trim('"');
+        Directives(upsmonConf).FirstOrDefault(words => words is ["MONITOR", _, ..])?[1].Trim('"');
+
+    // That can power the primary off before it has set its killpower flag.
+    internal static bool ShutsDownDirectly(string upsmonConf) =>
+        Directives(upsmonConf).LastOrDefault(words => words is ["SHUTDOWNCMD", ..]) is { } command
+        && string.Join(' ', command).Contains("akkaha cluster shutdown", StringComparison.Ordinal);
+
+    private static IEnumerable<string[]> Directives(string upsmonConf) =>
+        upsmonConf.Split('\n').Select(line => line.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
 
     private string? BackupProblem() => (time.GetUtcNow() - StateStore.LastBackup(settings.DataDirectory))?.TotalDays switch
     {
