@@ -11,9 +11,12 @@ internal sealed class FailedWrites
 {
     public const string Query = "query-blockstats";
 
-    private sealed record Disk(long Writes, long FailedWrites, long FailedReads, WriteFailure State);
+    private sealed record Disk(long Writes, long Reads, long FailedWrites, long FailedReads)
+    {
+        public WriteFailure State { get; init; }
+    }
 
-    private static readonly Disk Unused = new(0, 0, 0, WriteFailure.None);
+    private static readonly Disk Unused = new(0, 0, 0, 0);
 
     private readonly Lock _lock = new();
     private Dictionary<string, Disk>? _disks;
@@ -39,15 +42,19 @@ internal sealed class FailedWrites
             var isBaseline = _disks is null && !_hasNewError;
             _hasNewError = false;
             Dictionary<string, Disk> disks = [];
+            var hasUnreadableDisk = false;
             foreach (var device in devices)
             {
                 var (name, now) = ($"{device?["qdev"] ?? device?["device"]}", Read(device?["stats"]));
                 var before = isBaseline ? now : _disks?.GetValueOrDefault(name) ?? Unused;
                 disks[name] = now with { State = Next(before, now) };
+                hasUnreadableDisk |= FailsEveryRead(before, now);
             }
 
             _disks = disks;
-            _state = disks.Values.Select(disk => disk.State).DefaultIfEmpty().Max();
+            _state = hasUnreadableDisk
+                ? WriteFailure.Persistent
+                : disks.Values.Select(disk => disk.State).DefaultIfEmpty().Max();
         }
     }
 
@@ -64,9 +71,15 @@ internal sealed class FailedWrites
         return hasWritten || now.Writes == 0 ? WriteFailure.Seen : WriteFailure.Persistent;
     }
 
+    // A guest that reads before it writes never gets to a write. This holds only while the failures go on, so that a
+    // bad block or a CD kills nothing.
+    private static bool FailsEveryRead(Disk before, Disk now) =>
+        now.FailedReads > before.FailedReads
+        && now.Writes > 0 && (now.Writes, now.Reads) == (before.Writes, before.Reads);
+
     private static Disk Read(JsonNode? stats)
     {
         long Count(string name) => (long?)stats?[$"{name}_operations"] ?? 0;
-        return new(Count("wr"), Count("failed_wr") + Count("failed_flush"), Count("failed_rd"), WriteFailure.None);
+        return new(Count("wr"), Count("rd"), Count("failed_wr") + Count("failed_flush"), Count("failed_rd"));
     }
 }

@@ -8,14 +8,16 @@ namespace AkkaHa.Devices.Tests.Drivers;
 [Trait("Tier", "Quick")]
 public sealed class FailedWritesTests
 {
-    // Each poll is: completed writes, failed writes, failed reads.
+    // Each poll is: completed writes, failed writes, failed reads, and completed reads if any.
     [Theory]
     [InlineData("a stale handle", "50 3 0; 50 9 0", "Seen Persistent")]
     [InlineData("a guest that has gone read-only", "50 3 0; 50 3 0; 50 3 2", "Seen Seen Persistent")]
     [InlineData("an error that passes", "50 3 0; 60 3 0", "Seen None")]
     [InlineData("one bad block", "50 3 0; 60 4 0", "Seen Seen")]
     [InlineData("a disk that never worked", "0 3 0; 0 9 0", "Seen Seen")]
-    [InlineData("only reads fail", "50 0 3; 50 0 9", "None None")]
+    [InlineData("a stale handle that a read finds first", "50 0 3; 50 0 9; 50 0 9", "None Persistent None")]
+    [InlineData("some reads fail", "50 0 3 20; 50 0 9 30", "None None")]
+    [InlineData("a CD that cannot be read", "0 0 3; 0 0 9", "None None")]
     public void The_counters_after_an_announced_error_show(string what, string polls, string expected)
     {
         var writes = new FailedWrites();
@@ -48,7 +50,8 @@ public sealed class FailedWritesTests
             [{"device": "", "qdev": "ide0-1-0", "stats": {"wr_operations": 0} },
              {"device": "", "qdev": "/machine/peripheral/virtio-disk0/virtio-backend", "stats": {
                "wr_operations": {{counts[0]}}, "failed_wr_operations": {{counts[1]}},
-               "failed_rd_operations": {{counts[2]}}, "failed_flush_operations": 0} }]
+               "failed_rd_operations": {{counts[2]}}, "rd_operations": {{counts.ElementAtOrDefault(3) ?? "0"}},
+               "failed_flush_operations": 0} }]
             """));
         return writes.State;
     }
