@@ -412,7 +412,10 @@ class LibvirtPair:
 
     def _exit_codes(self, host: str, script: str) -> tuple[list[int], str]:
         lines = [line.strip() for line in script.splitlines() if line.strip()]
-        result = self._run(host, "\n".join(f"{{ {line}; }} >&2; echo $?" for line in lines))
+        try:
+            result = self._run(host, "\n".join(f"{{ {line}; }} >&2; echo $?" for line in lines))
+        except subprocess.TimeoutExpired:
+            raise (BrokenTwin if host == PLAIN else Mismatch)(f"it hangs in {lines}") from None
         return [int(code) for code in result.stdout.split()], result.stderr.strip()[-900:]
 
     def _run(self, host: str, script: str, check: bool = False) -> subprocess.CompletedProcess[str]:

@@ -28,7 +28,7 @@ class Mismatch(Exception):
 
 
 class BrokenTwin(Exception):
-    """The sequence has left the twin unable to start, so there is nothing more to compare."""
+    """The sequence has left the twin hung or unable to start, so there is nothing more to compare."""
 
 
 class Pair(Protocol):
@@ -185,7 +185,7 @@ class Runner:
                 work(trial, pair)
             except BrokenTwin as reason:
                 trial.is_cut_short = True
-                print(f"{trial.title} ends after {','.join(trial.done)}: the twin cannot start: {reason}", flush=True)
+                print(f"{trial.title} ends after {','.join(trial.done)}: the twin is broken: {reason}", flush=True)
                 pair.remove()
             except (Mismatch, RuntimeError, TimeoutError) as problem:
                 trial.failure = str(problem)
