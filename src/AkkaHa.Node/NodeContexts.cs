@@ -98,10 +98,11 @@ internal static class NodeContexts
                 JoinGrace = ResolverSettings.JoinGraceFor(timing.SilentGrace),
             },
             Formation = FormationSettings.Default with { QuorumTimeout = timing.QuorumTimeout },
-            // Voters learn of a commit from the next round, and a stopping daemon waits for that only briefly.
-            Log = timing.AuthorityTtl / 4 < LogSettings.Default.HeartbeatInterval
-                ? LogSettings.Default with { HeartbeatInterval = timing.AuthorityTtl / 4 }
-                : LogSettings.Default,
+            Log = LogSettings.Default with { HeartbeatInterval = LogHeartbeat(timing.AuthorityTtl) },
         };
     }
+
+    // Voters learn of a commit from the next round, and a stopping daemon gets its lease only after that.
+    private static TimeSpan LogHeartbeat(TimeSpan authorityTtl) =>
+        TimeSpan.FromTicks(Math.Min(authorityTtl.Ticks / 4, (RestartLeases.Timeout * 0.6).Ticks));
 }

@@ -6,6 +6,7 @@ using AkkaHa.Core.Node;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.Maintenance;
 using AkkaHa.Core.State.Resources;
+using AkkaHa.Protocol.Operator;
 using AkkaHa.Simulation.Runs;
 using AkkaHa.Simulation.Tests.Processes;
 using AkkaHa.Simulation.Tests.World;
@@ -19,7 +20,7 @@ public sealed class QuietDayMutationTests
 {
     [SimulatedTheory]
     [InlineData(nameof(QuietDayMistakes.StopsAreNotWithdrawn), "stopped", "has killed")]
-    [InlineData(nameof(QuietDayMistakes.NoOutageIsShared), null, "has killed")]
+    [InlineData(nameof(QuietDayMistakes.NoOutageIsShared), null, "storage-failed is false")]
     [InlineData(nameof(QuietDayMistakes.CrmUsesItsHostClock), "drill", "")]
     public void The_quiet_day_oracle_finds(string mistake, string? verb, string text)
     {
@@ -35,12 +36,26 @@ public sealed class QuietDayMutationTests
         Assert.Null(Run.Of(found.Plan).Violation);
     }
 
-    [SimulatedTheory]
-    [InlineData(nameof(QuietDayMistakes.GuestsStartDuringShutdown))]
-    [InlineData(nameof(QuietDayMistakes.HostsPowerOffUnasked))]
-    public void The_oracle_of_cluster_shutdowns_finds(string name)
+    [SimulatedFact]
+    public void The_oracle_finds_a_move_during_a_cluster_shutdown()
     {
-        using var mistake = Mistake.Make(name);
+        using var mistake = Mistake.Make(nameof(QuietDayMistakes.GuestsMoveDuringShutdown));
+        var cluster = new ScriptedCluster();
+        cluster.Add(0, ScriptedCluster.Vm(1));
+        cluster.Hosts[0].StopsHang = true;
+        cluster.Commit(new BeginShutdown(TimeSpan.FromSeconds(300), PowersOff: false));
+        var move = new MoveResource(ScriptedCluster.Vm(1).Id, cluster.Hosts[1].Name, MoveKind.Relocate, "a test");
+
+        cluster.Hosts[0].Daemon!.Ask(new Submit(move), _ => { });
+        cluster.World.RunFor(TimeSpan.FromSeconds(5));
+
+        Assert.Equal("A4", cluster.World.Oracles.Violation?.Rule);
+    }
+
+    [SimulatedFact]
+    public void The_oracle_finds_a_host_that_powers_off_without_an_order()
+    {
+        using var mistake = Mistake.Make(nameof(QuietDayMistakes.HostsPowerOffUnasked));
         var cluster = new ScriptedCluster();
         cluster.Add(0, ScriptedCluster.Vm(1));
 
@@ -84,8 +99,8 @@ internal static class QuietDayMistakes
         public static void Postfix(ref ClusterClock __result) => __result = new();
     }
 
-    [HarmonyPatch(typeof(Manager), nameof(Manager.Decide))]
-    public static class GuestsStartDuringShutdown
+    [HarmonyPatch(typeof(Submissions), nameof(Submissions.Refusal))]
+    public static class GuestsMoveDuringShutdown
     {
         public static void Prefix(ref ClusterState projected) => projected = projected with { Shutdown = null };
     }
