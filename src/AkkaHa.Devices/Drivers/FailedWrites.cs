@@ -14,6 +14,8 @@ internal sealed class FailedWrites
     private sealed record Disk(long Writes, long Reads, long FailedWrites, long FailedReads)
     {
         public WriteFailure State { get; init; }
+
+        public bool IsUnreadable { get; init; }
     }
 
     private static readonly Disk Unused = new(0, 0, 0, 0);
@@ -42,17 +44,15 @@ internal sealed class FailedWrites
             var isBaseline = _disks is null && !_hasNewError;
             _hasNewError = false;
             Dictionary<string, Disk> disks = [];
-            var hasUnreadableDisk = false;
             foreach (var device in devices)
             {
                 var (name, now) = ($"{device?["qdev"] ?? device?["device"]}", Read(device?["stats"]));
                 var before = isBaseline ? now : _disks?.GetValueOrDefault(name) ?? Unused;
-                disks[name] = now with { State = Next(before, now) };
-                hasUnreadableDisk |= FailsEveryRead(before, now);
+                disks[name] = now with { State = Next(before, now), IsUnreadable = FailsEveryRead(before, now) };
             }
 
             _disks = disks;
-            _state = hasUnreadableDisk
+            _state = disks.Values.Any(disk => disk.IsUnreadable)
                 ? WriteFailure.Persistent
                 : disks.Values.Select(disk => disk.State).DefaultIfEmpty().Max();
         }
@@ -71,10 +71,10 @@ internal sealed class FailedWrites
         return hasWritten || now.Writes == 0 ? WriteFailure.Seen : WriteFailure.Persistent;
     }
 
-    // A guest that reads before it writes never gets to a write. This holds only while the failures go on, so that a
-    // bad block or a CD kills nothing.
+    // A guest that reads before it writes never gets to a write. Any good request ends this, so that a bad block
+    // kills nothing. Silence does not: two polls may come at the same moment.
     private static bool FailsEveryRead(Disk before, Disk now) =>
-        now.FailedReads > before.FailedReads
+        (before.IsUnreadable || now.FailedReads > before.FailedReads)
         && now.Writes > 0 && (now.Writes, now.Reads) == (before.Writes, before.Reads);
 
     private static Disk Read(JsonNode? stats)

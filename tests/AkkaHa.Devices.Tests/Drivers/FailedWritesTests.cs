@@ -15,7 +15,8 @@ public sealed class FailedWritesTests
     [InlineData("an error that passes", "50 3 0; 60 3 0", "Seen None")]
     [InlineData("one bad block", "50 3 0; 60 4 0", "Seen Seen")]
     [InlineData("a disk that never worked", "0 3 0; 0 9 0", "Seen Seen")]
-    [InlineData("a stale handle that a read finds first", "50 0 3; 50 0 9; 50 0 9", "None Persistent None")]
+    [InlineData("a stale handle that a read finds first", "50 0 3; 50 0 9; 50 0 9", "None Persistent Persistent")]
+    [InlineData("reads that work again", "50 0 3; 50 0 9; 50 0 9 1", "None Persistent None")]
     [InlineData("some reads fail", "50 0 3 20; 50 0 9 30", "None None")]
     [InlineData("a CD that cannot be read", "0 0 3; 0 0 9", "None None")]
     public void The_counters_after_an_announced_error_show(string what, string polls, string expected)
