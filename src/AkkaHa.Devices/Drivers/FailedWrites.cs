@@ -58,21 +58,18 @@ internal sealed class FailedWrites
         }
     }
 
-    // A guest that has remounted its file system read-only stops writing, and only its reads go on failing.
     private static WriteFailure Next(Disk before, Disk now)
     {
         var hasWritten = now.Writes != before.Writes;
-        var hasFailed = now.FailedWrites > before.FailedWrites
-            || (before.State != WriteFailure.None && !hasWritten && now.FailedReads > before.FailedReads);
-        if (!hasFailed)
+        if (now.FailedWrites <= before.FailedWrites)
             return hasWritten ? WriteFailure.None : before.State;
 
         // A restart would not help a disk that has never taken a write from this process.
         return hasWritten || now.Writes == 0 ? WriteFailure.Seen : WriteFailure.Persistent;
     }
 
-    // A guest that reads before it writes never gets to a write. Any good request ends this, so that a bad block
-    // kills nothing. Silence does not: two polls may come at the same moment.
+    // A guest that has gone read-only, or reads before it writes, has only failed reads. Any good request clears this,
+    // so that a bad block kills nothing. Unchanged counters do not, because two polls may come at the same moment.
     private static bool FailsEveryRead(Disk before, Disk now) =>
         (before.IsUnreadable || now.FailedReads > before.FailedReads)
         && now.Writes > 0 && (now.Writes, now.Reads) == (before.Writes, before.Reads);

@@ -7,7 +7,7 @@ using Microsoft.Win32.SafeHandles;
 namespace AkkaHa.Devices.Storage;
 
 /// <summary>
-/// The I/O of a storage probe. Every call may hang with the storage, so only <see cref="PathProbe"/> calls.
+/// The I/O of a storage probe. It may hang with the storage, so call it only through <see cref="PathProbe"/>.
 /// </summary>
 internal static class PathAccess
 {

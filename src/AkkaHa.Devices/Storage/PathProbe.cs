@@ -38,11 +38,11 @@ internal sealed class PathProbe(string path, IToolRunner tools, TimeProvider tim
     /// <exception cref="IOException">The probe could not run, which says nothing about the storage.</exception>
     public Task<ProbeResult?> RunAsync(string[] request, TimeSpan deadline, CancellationToken cancellationToken) =>
         Command is [var program, ..]
-            ? InProcessAsync(
+            ? InChildAsync(
                 new ToolCommand(program, [.. Command.Skip(1), "--", .. request], deadline), cancellationToken)
             : OnThreadAsync(request, deadline, cancellationToken);
 
-    private async Task<ProbeResult?> InProcessAsync(ToolCommand command, CancellationToken cancellationToken)
+    private async Task<ProbeResult?> InChildAsync(ToolCommand command, CancellationToken cancellationToken)
     {
         if (_hanging is { HasExited: false })
             return null;
