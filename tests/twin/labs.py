@@ -18,6 +18,8 @@ from typing import Any
 HERE = Path(__file__).resolve().parent
 NODES = ("pve1", "pve2", "pve3")
 PLAIN = "pve4"
+# A hung command holds up its whole batch.
+COMMAND_SECONDS = 240
 ENVIRONMENT = {"PATH": "/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL": "C", "HOME": "/root"} | {
     name: value for name, value in os.environ.items() if name.startswith("DOTNET_")}
 
@@ -60,7 +62,7 @@ class Lab(ABC):
     def run(self, host: str, script: str, check: bool = False) -> subprocess.CompletedProcess[str]:
         command = ["nsenter", "--target", str(self.inits.get(host, 0)), "--mount", "--uts", "--net", "--pid"]
         result = subprocess.run([*command, "bash", "-c", script], env=ENVIRONMENT, stdin=subprocess.DEVNULL,
-                                capture_output=True, text=True, check=False, timeout=600)
+                                capture_output=True, text=True, check=False, timeout=COMMAND_SECONDS)
         if check and result.returncode:
             raise RuntimeError(f"{host}: {script[-200:]}\n{result.stdout}{result.stderr}")
         return result
