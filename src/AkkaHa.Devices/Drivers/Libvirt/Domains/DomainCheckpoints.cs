@@ -82,9 +82,20 @@ internal sealed class DomainCheckpoints(
         if (domain.Run is not { IsRunning: true } run || run.Id == _prunedRun)
             return;
 
-        // A crash breaks every checkpoint before it, so the first usable one ends the search.
+        // A crash breaks every checkpoint before it. But a guest that was restored paused has not opened its images for
+        // writing, and loses only the checkpoints that were created since.
+        var all = await ReadAsync(domain).ConfigureAwait(false);
+        var deleted = await DeleteBrokenAsync(all, run).ConfigureAwait(false);
+        var newestFirst = all.Skip(deleted + 1).Reverse();
+        if (deleted < Batch && await DeleteBrokenAsync(newestFirst, run).ConfigureAwait(false) < Batch)
+            _prunedRun = run.Id;
+    }
+
+    // Stops at the first usable one.
+    private async Task<int> DeleteBrokenAsync(IEnumerable<DomainCheckpoint> checkpoints, DomainRun run)
+    {
         var deleted = 0;
-        foreach (var checkpoint in (await ReadAsync(domain).ConfigureAwait(false)).Take(Batch))
+        foreach (var checkpoint in checkpoints.Take(Batch))
         {
             var sized = DomainElements.Parse(await DumpAsync(checkpoint.Name, "--size").ConfigureAwait(false));
             if (!HasLostItsBitmaps(sized, run.Disks))
@@ -93,8 +104,7 @@ internal sealed class DomainCheckpoints(
             deleted++;
         }
 
-        if (deleted < Batch)
-            _prunedRun = run.Id;
+        return deleted;
     }
 
     // libvirt reports a size for each attached disk whose bitmap is usable.
