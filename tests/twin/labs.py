@@ -40,6 +40,7 @@ def child_of(process: int) -> int:
 
 class Lab(ABC):
     migration_uri: str
+    platform_check = "virsh uri"
 
     def __init__(self) -> None:
         self.inits: dict[str, int] = {}
@@ -95,7 +96,7 @@ class Lab(ABC):
                 each["condition"] == "online" for each in status["nodes"])
 
         until(is_online, f"{node} to see all nodes online")
-        until(lambda: self.run(node, "virsh uri").returncode == 0, f"libvirtd on {node}")
+        until(lambda: self.run(node, self.platform_check).returncode == 0, f"'{self.platform_check}' on {node}")
 
 
 class Containers(Lab):
@@ -137,6 +138,19 @@ class Containers(Lab):
         settings = {"MACHINES": str(self.directory), "COUNT": "4", "PATIENT": "1", "RELEASED": str(self.package or "")}
         return subprocess.run([HERE.parent / "machines" / name, *arguments], env=os.environ | settings, check=check,
                               stdin=subprocess.DEVNULL, stderr=None if check else subprocess.DEVNULL).returncode
+
+
+class ProxmoxCluster(Containers):
+    """Running machines of tests/machines, in $MACHINES, that have Proxmox and AkkaHa. See docs/testing.md."""
+
+    platform_check = "touch /etc/pve/twin"
+
+    def up(self) -> None:
+        for node in NODES:
+            self._find(node)
+
+    def down(self) -> None:
+        """They are the caller's."""
 
 
 class Namespaces(Lab):

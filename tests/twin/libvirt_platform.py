@@ -40,6 +40,7 @@ INCIDENTAL = re.compile(r" (id|index)='\d+'|<creationTime>\d+|\.\d{10}(?=')|<tar
                         r"|<bandwidth>\s*</bandwidth>|<backingStore/>")
 SNAPSHOT_DISK = re.compile(r" *<disk name='(\w+)' snapshot='external'.*?</disk>\n", re.DOTALL)
 CONTROLLER = re.compile(r" *<controller [^>]*?(?:/>|>.*?</controller>)\n", re.DOTALL)
+EMPTY_DRIVE = re.compile(r"(device='cdrom'>\s*<driver name='qemu')(?: type='raw')?/>\s*(?:<source/>\s*)?<target")
 MARKER = re.compile(r" *<akkaha:guest .*\n")
 EMPTY_METADATA = re.compile(r" *<metadata(/>|>\s*</metadata>)\n")
 
@@ -47,7 +48,9 @@ EMPTY_METADATA = re.compile(r" *<metadata(/>|>\s*</metadata>)\n")
 def normalized(text: str) -> str:
     # A migration reorders the controllers, and a restart of libvirtd drops the alias of an absent one.
     controllers = iter(sorted("" if "model='none'" in each else each for each in CONTROLLER.findall(text)))
-    return INCIDENTAL.sub("", CONTROLLER.sub(lambda _: next(controllers), text))
+    text = INCIDENTAL.sub("", CONTROLLER.sub(lambda _: next(controllers), text))
+    # A revert gives an empty drive a format and an empty source, and a migration drops them.
+    return EMPTY_DRIVE.sub(r"\1/><target", text)
 
 
 def without_later_disks(snapshot: str) -> str:
@@ -87,7 +90,7 @@ class LibvirtPlatform:
     daemons = ("akkaha", "libvirtd")
 
     def __init__(self, lab: Lab) -> None:
-        self.lab = lab
+        self.lab, self.table = lab, OPERATIONS
         self.created = 0
         self.differences: Counter[str] = Counter()
         self.operations: Counter[str] = Counter()
@@ -97,7 +100,6 @@ class LibvirtPlatform:
             raise RuntimeError(f"the test and the table in {MANUAL.name} disagree on {documented ^ INTENDED}")
 
     def prepare(self) -> str:
-        """Returns the version of libvirt."""
         for node in NODES:
             self.lab.await_ready(node)
             until(lambda: self.lab.run(node, "akkaha guard status").returncode == 0, f"the guard of {node}")
@@ -106,7 +108,7 @@ class LibvirtPlatform:
             boot = self.lab.path(host, "/mnt/vm/boot")
             boot.write_bytes(subprocess.check_output(["nasm", HERE / "guest.asm", "-o", "/dev/stdout"]))
             self.lab.run(host, "truncate -s 1M /mnt/vm/boot", check=True)
-        return self.lab.run(PLAIN, "virsh --version", check=True).stdout.strip()
+        return "libvirt " + self.lab.run(PLAIN, "virsh --version", check=True).stdout.strip()
 
     def create(self, count: int) -> list["LibvirtPair"]:
         pairs = [LibvirtPair(self, self.created + n) for n in range(count)]
