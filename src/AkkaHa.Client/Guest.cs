@@ -89,6 +89,10 @@ public sealed record Guest
     /// <summary>The recovery time objective.</summary>
     public double? RtoSeconds { get; set; }
 
+    /// <summary>How old a replica may be for a failover to use it. Responses omit the default.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? RpoSeconds { get; set; }
+
     /// <summary>How long a start may take. Responses omit the default, which grows with the guest's memory.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? StartTimeoutSeconds { get; set; }

@@ -191,6 +191,9 @@ public sealed record NodeContext
     /// <inheritdoc cref="NodeReport.Replicas" />
     public Func<ImmutableSortedDictionary<ResourceId, DateTimeOffset>?> Replicas { get; init; } = () => null;
 
+    /// <inheritdoc cref="NodeReport.ReplicaDeadlines" />
+    internal Func<ImmutableSortedDictionary<ResourceId, DateTimeOffset>?> ReplicaDeadlines { get; init; } = () => null;
+
     /// <summary>Creates UUIDs for replicas and clusters.</summary>
     public required Func<Guid> NewUuid { get; init; }
 

@@ -115,6 +115,8 @@ internal sealed class NodeProps(NodeContext context)
             CannotRun = context.CannotRun(),
             CannotReceive = context.CannotReceive(),
             Replicas = context.Replicas() ?? ImmutableSortedDictionary<ResourceId, DateTimeOffset>.Empty,
+            ReplicaDeadlines =
+                context.ReplicaDeadlines() ?? ImmutableSortedDictionary<ResourceId, DateTimeOffset>.Empty,
             TakesMovedGuests = context.HasManualTools,
             Machine = machine,
             Cpu = cpu,

@@ -224,6 +224,8 @@ public sealed class NodeDaemon
         var reloadable = Reloadable();
         var configHost = new DaemonConfigHost(_settings, _devices, _time, Reload);
         var configStore = new ConfigStore(_settings, configHost);
+        if (_settings.DefaultDriver.Setup is IClusterPlatform platform && !_settings.Self.IsArbiter)
+            _ = new PlatformStorageMonitor(platform, configStore, _time).RunAsync(stop);
         var isFirst = true;
         while (!stop.IsCancellationRequested && !File.Exists(configHost.RemovalMarker))
         {
@@ -259,6 +261,8 @@ public sealed class NodeDaemon
                 CannotRun = () => drivers.CannotRun,
                 CannotReceive = () => drivers.CannotReceive,
                 Replicas = () => reports.Select(driver => driver.Replicas).FirstOrDefault(found => found is not null),
+                ReplicaDeadlines =
+                    () => reports.Select(driver => driver.ReplicaDeadlines).FirstOrDefault(found => found is not null),
                 Witness = (ILinkWitness?)links ?? probe,
             };
             await RunIncarnation(context, configHost, isFirst, stop).ConfigureAwait(false);

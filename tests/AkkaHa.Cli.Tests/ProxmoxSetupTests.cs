@@ -30,12 +30,34 @@ public sealed class ProxmoxSetupTests : IDisposable
 
         var text = new SetupFiles(_host.Root).ClusterText(typed.CompletedBy(new ProxmoxSetup(_host)));
 
-        var own = "akkaha { node = pve1, data-directory = /var/lib/akkaha, tls.authority = \"\", api.users = \"\" }";
-        var settings = SettingsReader.ReadFile(Write("node.conf", text + own));
+        var own = $"akkaha {{ node = pve1, data-directory = \"{_host.Root}\", tls.authority = \"\", api.users = \"\" }}";
+        var settings = Followed(SettingsReader.ReadFile(Write("node.conf", text + own)));
         Assert.Equal("ceph san vm", string.Join(' ', settings.Storages.Keys));
         Assert.Equal("root", settings.Alerts?.Mail);
         Assert.False(settings.Storages["vm"].IsOn(new NodeName("pve3")));
         Assert.Equal("127.0.0.1 127.0.1.1", $"{settings.Self.Host} {settings.Self.SecondAddress}");
+    }
+
+    [Fact]
+    public void Storages_follow_Proxmox_unless_the_configuration_names_them()
+    {
+        var file = Write("node.conf", $$"""
+            akkaha {
+              node = pve1, nodes.pve1.address = "127.0.0.1:4400", data-directory = "{{_host.Root}}"
+              hypervisor.type = proxmox, storage.own { type = nfs, path = /own }
+            }
+            """);
+        Write("etc/pve/storage.cfg", "nfs: old\nnfs: own\n");
+        var settings = Followed(SettingsReader.ReadFile(file));
+        Assert.Equal("old own", string.Join(' ', settings.Storages.Keys));
+
+        Write("etc/pve/storage.cfg", "nfs: own\nnfs: new\nnfs: theirs\n\tnodes pve9\nrbd: bad\n\tpool a/b\n");
+        Assert.Equal("new own", string.Join(' ', Followed(settings).Storages.Keys));
+
+        File.Delete(_host.Etc + "/.members");
+        Assert.Throws<IOException>(() => Followed(settings));
+        var restarted = SettingsReader.ReadFile(file);
+        Assert.Equal(["/mnt/pve/new", "/own"], restarted.Storages.Values.Select(storage => storage.Definition.Path));
     }
 
     [Fact]
@@ -82,6 +104,12 @@ public sealed class ProxmoxSetupTests : IDisposable
     [InlineData("/usr/share/OVMF/OVMF_CODE.fd")]
     public void Import_finds_the_firmware_where_the_host_has_it(string path) =>
         Assert.Equal(path, ProxmoxHardware.FirmwarePath("OVMF_CODE.fd", file => file == path));
+
+    private NodeSettings Followed(NodeSettings settings)
+    {
+        PlatformStorages.Save(settings, PlatformStorages.Read(new ProxmoxSetup(_host)));
+        return PlatformStorages.AddTo(settings);
+    }
 
     private string Write(string name, string text)
     {

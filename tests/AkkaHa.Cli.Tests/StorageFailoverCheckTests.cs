@@ -3,6 +3,7 @@ using AkkaHa.Devices.Drivers.Libvirt;
 using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Node.Checks;
+using AkkaHa.Node.Embedding;
 
 namespace AkkaHa.Cli.Tests;
 
@@ -31,12 +32,13 @@ public sealed class StorageFailoverCheckTests
     public void Ceph_is_called_a_fence_only_for_the_drivers_that_it_covers()
     {
         var pool = new StorageDefinition("ceph", StorageType.Rbd, "vms", true) { Fences = true };
+        var scripts = Plugins.BuiltIn.Driver("exec");
 
-        var ofProxmox = StorageFailoverCheck.OfCeph(pool, [new ProxmoxDriverType()])!;
-        var ofBoth = StorageFailoverCheck.OfCeph(pool, [new ProxmoxDriverType(), new LibvirtDriverType()])!;
+        var ofScripts = StorageFailoverCheck.OfCeph(pool, [scripts])!;
+        var ofAll = StorageFailoverCheck.OfCeph(pool, [new ProxmoxDriverType(), scripts, new LibvirtDriverType()])!;
 
-        Assert.Contains("Ceph does not fence proxmox guests", ofProxmox.Text, StringComparison.Ordinal);
-        Assert.Contains("Ceph fences a lost node's libvirt guests", ofBoth.Text, StringComparison.Ordinal);
+        Assert.Contains("Ceph does not fence exec guests", ofScripts.Text, StringComparison.Ordinal);
+        Assert.Contains("Ceph fences a lost node's proxmox and libvirt guests", ofAll.Text, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -23,13 +23,17 @@ internal static class DriverSamples
             Source = _node,
             BoundBecause = "USB",
             Startup = new(0, TimeSpan.FromSeconds(30), TimeSpan.FromSeconds(300)),
+            Platform = new("web", IsFenceable: true, TimeSpan.FromSeconds(8)),
         },
     };
 
     public static IEnumerable<object> All =>
     [
         new HandOverReply(Guest.Uuid, HandOverStep.Hold, new HandOverOutcome(null) { Guest = Guest }),
-        new OwnGuests(_node, [new("web01", Guest) { IsOff = true, Exemption = "tag", Changes = ["autostart"] }]) { KnowsDrivers = true },
+        new OwnGuests(_node, [new("web01", Guest) { IsOff = true, Exemption = "CD", IsInstaller = true, Changes = ["autostart"] }])
+        {
+            KnowsDrivers = true,
+        },
         new ReadinessRequest([Guest]),
         new NodeReadiness(_node, _cannotRun),
         new ReadinessReport([new NodeReadiness(_node, _cannotRun)], [_node]),
@@ -46,6 +50,8 @@ internal static class DriverSamples
             Drivers = ["qemu", "libvirt"],
             CannotRun = _cannotRun,
             CannotReceive = _cannotRun,
+            ReplicaDeadlines = ImmutableSortedDictionary<ResourceId, DateTimeOffset>.Empty
+                .Add(ResourceId.Vm(100), DateTimeOffset.FromUnixTimeSeconds(1_700_003_600)),
             Replicas = ImmutableSortedDictionary<ResourceId, DateTimeOffset>.Empty
                 .Add(ResourceId.Vm(100), DateTimeOffset.FromUnixTimeSeconds(1_700_000_000)),
         },

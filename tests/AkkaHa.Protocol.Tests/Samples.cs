@@ -74,6 +74,7 @@ internal static class Samples
             After = [ResourceId.Vm(99)],
             ReadinessTimeout = TimeSpan.FromSeconds(4),
             Rto = TimeSpan.FromSeconds(5),
+            Rpo = TimeSpan.FromHours(2),
             StartTimeout = TimeSpan.FromMinutes(20),
             StopTimeout = TimeSpan.FromMinutes(7),
             Priority = -3,

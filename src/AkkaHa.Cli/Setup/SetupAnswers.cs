@@ -93,8 +93,7 @@ internal sealed record SetupAnswers
         {
             Nodes = links.ToImmutableSortedDictionary(n => n.Key, n => HostText.Bracketed(n.Value[0])).SetItems(Nodes),
             SecondAddresses = links.Where(_ => hasSecondLink).ToImmutableSortedDictionary(n => n.Key, n => n.Value[1]),
-            PlatformStorages = platform.Storages(links.Keys, Conversions.Quoted)
-                .ExceptBy(Storages.Keys, storage => storage.Key).ToImmutableSortedDictionary(),
+            PlatformStorages = platform.Storages(Conversions.Quoted).RemoveRange(Storages.Keys),
         };
     }
 

@@ -60,8 +60,6 @@ internal sealed class SetupFiles(string directory)
             text.Append(CultureInfo.InvariantCulture, $"  nodes.{name}.second-address = {Quoted(address)}\n");
         if (answers.AcceptsSoftdog)
             text.Append("  watchdog.proves-with-softdog = on\n");
-        foreach (var (name, settings) in answers.PlatformStorages)
-            text.Append(CultureInfo.InvariantCulture, $"  storage.{Quoted(name)} {{ {settings} }}\n");
         if (!answers.Storages.IsEmpty)
         {
             text.Append("  storage {\n");

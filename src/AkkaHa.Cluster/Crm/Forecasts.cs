@@ -3,6 +3,7 @@ using AkkaHa.Cluster.Fencing;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Balancing;
 using AkkaHa.Core.Decisions.Drills;
+using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
@@ -56,10 +57,12 @@ internal sealed class Forecasts(
 
     private Lazy<object> Protection(ClusterState state)
     {
-        var (observed, settings, silent) = (observer.Current(), crm.Settings.Placement, voters.Silent);
+        var (observed, settings, silent) = (observer.Current(), crm.Settings, voters.Silent);
         var levels = state.Nodes.Keys.ToDictionary(
             node => node, node => fencing.ProvingLevels(node, state).Select(level => level.Select(d => d.Name)));
-        return new(() => new ProtectionReply(FailoverForecast.Explained(state, observed, settings, silent, levels)));
+        return new(() => new ProtectionReply(FailoverForecast.Explained(
+            state, observed, settings.Placement, silent, levels,
+            guest => StorageFences.InstanceOf(state, guest, settings) is not null)));
     }
 
     private sealed class Worker : ReceiveActor

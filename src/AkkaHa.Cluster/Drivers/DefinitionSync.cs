@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
+using AkkaHa.Core.Node;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Hypervisors;
@@ -50,7 +51,10 @@ internal sealed class DefinitionSync(DriverContext node, string driver, IDefinit
 
             // Guests are processed independently, so that one whose storage hangs does not delay the others.
             foreach (var guest in _guests.Where(guest => !busy.Contains(guest.Definition.Uuid)))
-                _syncs.GetOrAdd(guest.Definition.Uuid, _ => new GuestSync(node, store)).Step(guest, isFresh, stop);
+            {
+                _syncs.GetOrAdd(guest.Definition.Uuid, _ => new GuestSync(node, store))
+                    .Step(guest, isFresh, DefinitionDuties.NeedsReview(guest, _committed.Hosts), stop);
+            }
 
             // Clones and restored backups inherit the start guard with the definition.
             _isReleaseDue |= store is ISharedDefinitions && node.Time.GetElapsedTime(_releasedAt) >= _copyPoll;

@@ -36,10 +36,10 @@ internal sealed class GuestSync(DriverContext node, IDefinitionStore store)
     private TimeSpan Now => node.Time.GetElapsedTime(0);
 
     /// <summary>Starts a step. If the record is stale, it only checks for changes to warn about.</summary>
-    public void Step(ResourceRecord guest, bool isFresh, CancellationToken stop) =>
-        _step = RunAsync(guest, isFresh, stop);
+    public void Step(ResourceRecord guest, bool isFresh, bool needsReview, CancellationToken stop) =>
+        _step = RunAsync(guest, isFresh, needsReview, stop);
 
-    private async Task RunAsync(ResourceRecord guest, bool isFresh, CancellationToken stop)
+    private async Task RunAsync(ResourceRecord guest, bool isFresh, bool needsReview, CancellationToken stop)
     {
         var duty = DefinitionDuties.Of(guest, node.Self);
         var mayChange = isFresh && node.IsArmed();
@@ -53,6 +53,8 @@ internal sealed class GuestSync(DriverContext node, IDefinitionStore store)
             await TryAsync("a stale definition may be left", () => DropAsync(guest, stop)).ConfigureAwait(false);
         if (duty is DefinitionDuty.Keep or DefinitionDuty.Follow)
             await TryAsync("changes are not replicated", () => FollowAsync(guest, isFresh, stop)).ConfigureAwait(false);
+        if (isFresh && needsReview && store is IDefinitionReview review)
+            await TryAsync("it cannot be checked", () => ReviewAsync(review, guest, stop)).ConfigureAwait(false);
 
         // A stale definition does not keep the guest from failing over.
         var kind = duty == DefinitionDuty.Drop ? ProblemKinds.Other : ProblemKinds.NoFailover;
@@ -96,6 +98,21 @@ internal sealed class GuestSync(DriverContext node, IDefinitionStore store)
     {
         if (await store.UndefineAsync(guest.Definition, stop).ConfigureAwait(false) is { } done)
             node.Record(new RecordEvent(EventKinds.GuestDefinition, guest.Id.ToString(), done));
+    }
+
+    // Only a node that could run the guest commits its judgement, so two survivors never contradict each other.
+    private async Task ReviewAsync(IDefinitionReview review, ResourceRecord guest, CancellationToken stop)
+    {
+        if (await review.ReviewAsync(guest.Definition).ConfigureAwait(false) is { } read
+            && FoundGuests.OnSharedStorages(read, node.Storages) is { Driver.BoundBecause: null } freed
+            && DefinitionDuties.Update(guest, freed) is { } update)
+        {
+            // A refusal means that another survivor was first.
+            var submit = new Submit(update) { By = $"{read.Driver!.Name}@{node.Self}", SkipsAdmission = true };
+            await node.Ask(submit, _commitTimeout, stop).ConfigureAwait(false);
+        }
+
+        await Task.Delay(_retry, node.Time, stop).ConfigureAwait(false);
     }
 
     private async Task FollowAsync(ResourceRecord guest, bool isFresh, CancellationToken stop)

@@ -1,6 +1,7 @@
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Nodes;
 
 namespace AkkaHa.Core.Node;
 
@@ -42,6 +43,11 @@ internal static class DefinitionDuties
             return DriverRefusals.MayUpdate(resource, self) ? DefinitionDuty.Follow : DefinitionDuty.Wait;
         return isLeftAlone || resource.Occupies(self) ? DefinitionDuty.Wait : DefinitionDuty.Drop;
     }
+
+    /// <summary>Whether the other nodes judge again what binds the guest, because its own node no longer can.</summary>
+    public static bool NeedsReview(ResourceRecord resource, IReadOnlyDictionary<NodeName, HostState> hosts) =>
+        resource.Definition.Driver is { BoundBecause: not null, Source: { } source }
+        && resource.LastNode == source && hosts.GetValueOrDefault(source, HostState.Member) != HostState.Member;
 
     /// <summary>The command that commits what a node has read; null if that is already committed.</summary>
     public static SetResource? Update(ResourceRecord resource, ResourceDefinition read)

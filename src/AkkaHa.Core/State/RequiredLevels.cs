@@ -41,10 +41,12 @@ internal static class RequiredLevels
         : state.ExemptsHosts ? FeatureLevel.Release02
         : state.RecordedLevel;
 
-    private static FeatureLevel Of(ResourceDefinition guest) =>
-        guest is { StartTimeout: null, StopTimeout: null, Priority: 0, IsExpendable: false }
-            ? FeatureLevel.Release01
-            : FeatureLevel.Release03;
+    private static FeatureLevel Of(ResourceDefinition guest) => guest switch
+    {
+        { Rpo: not null } => FeatureLevel.Release04,
+        { StartTimeout: null, StopTimeout: null, Priority: 0, IsExpendable: false } => FeatureLevel.Release01,
+        _ => FeatureLevel.Release03,
+    };
 
     private static bool HasRelease03Commands(ClusterState state) =>
         state.Shutdown is not null

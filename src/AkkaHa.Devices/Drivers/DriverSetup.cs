@@ -49,7 +49,8 @@ internal interface IClusterPlatform
     Dictionary<NodeName, List<string>> Links(Func<string, string[]> readLines);
 
     /// <summary>The storages that hold shared disks, each with its settings as HOCON.</summary>
-    IEnumerable<KeyValuePair<string, string>> Storages(IEnumerable<NodeName> nodes, Func<string, string> quote);
+    /// <exception cref="IOException">The platform does not answer. The call may also block.</exception>
+    ImmutableSortedDictionary<string, string> Storages(Func<string, string> quote);
 
     /// <summary>Creates a canary as the platform's guest, so that a drill takes the path of a real failover.</summary>
     /// <returns>The command that removes it.</returns>

@@ -9,6 +9,9 @@ internal interface IDriverReports
     /// <summary>When each guest's replica on this node was last updated; null if the driver has no replicas.</summary>
     ImmutableSortedDictionary<ResourceId, DateTimeOffset>? Replicas => null;
 
+    /// <inheritdoc cref="NodeReport.ReplicaDeadlines" />
+    ImmutableSortedDictionary<ResourceId, DateTimeOffset>? ReplicaDeadlines => null;
+
     /// <summary>Why the hypervisor can do nothing now; null if it works.</summary>
     string? Outage => null;
 

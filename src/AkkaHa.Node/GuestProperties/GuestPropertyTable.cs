@@ -165,6 +165,10 @@ internal static class GuestPropertyTable
             .InApi(g => g.Expendable ?? false, (g, v) => g.Expendable = v ? true : null)
             .AsOption("--expendable", OnOff, "on or off: whether it is shut down when a recovery needs its room.")
             .Shown("expendable", v => v ? "on" : "off"),
+        Of(d => d.Rpo, (d, v) => d with { Rpo = v })
+            .InApi(g => Time.FromApi(g.RpoSeconds, "rpoSeconds"), (g, v) => g.RpoSeconds = v?.TotalSeconds)
+            .AsOption("--rpo", OrNone(Duration), "How old a replica may be for a failover, such as 1h, or none.")
+            .Shown("rpo", v => v is { } rpo ? Seconds(rpo) : null),
         Of(d => d.IsCanary, (d, v) => d with { IsCanary = v })
             .InApi(g => g.Canary, (g, v) => g.Canary = v),
     ];

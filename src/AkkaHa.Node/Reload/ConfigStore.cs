@@ -122,6 +122,15 @@ internal sealed class ConfigStore : IConfigStore
         return result;
     }
 
+    /// <summary>
+    /// Puts the platform's storages into effect, as <see cref="PlatformStorages.Read"/> has returned them.
+    /// </summary>
+    public void Follow(string storages)
+    {
+        PlatformStorages.Save(_loaded.Settings, storages);
+        Activate(_loaded with { Settings = PlatformStorages.AddTo(_loaded.Settings) });
+    }
+
     private LoadedConfig Open(ConfigBundle bundle)
     {
         RequireTls();

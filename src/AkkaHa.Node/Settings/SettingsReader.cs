@@ -109,6 +109,7 @@ public static class SettingsReader
             Warnings = warnings,
         };
         root.RefuseUnknown();
+        settings = PlatformStorages.AddTo(settings);
         // The feeder would find no guest and keep the host alive, while the others take its timeout as proof of death.
         if (settings.Watchdog.Device is not null && plugins.CustomDrivers.FirstOrDefault() is { } driver)
         {

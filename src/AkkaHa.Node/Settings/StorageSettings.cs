@@ -9,6 +9,9 @@ namespace AkkaHa.Node.Settings;
 /// <param name="Nodes">The nodes that have it; empty for all.</param>
 public sealed record StorageSettings(StorageDefinition Definition, ImmutableSortedSet<NodeName> Nodes)
 {
+    /// <summary>Whether it comes from the platform, and not from the configuration.</summary>
+    internal bool IsFollowed { get; init; }
+
     /// <summary>Whether a node has it.</summary>
     public bool IsOn(NodeName node) => Nodes.IsEmpty || Nodes.Contains(node);
 }

@@ -12,7 +12,8 @@ internal static class StorageSettingsReader
     public static ImmutableSortedDictionary<string, StorageSettings> Storages(Section root, ImmutableSortedSet<NodeName> nodes)
     {
         var sections = root.Children("storage").ToDictionary(s => s.Key, s => s.Value, StringComparer.Ordinal);
-        var storages = sections.ToImmutableSortedDictionary(s => s.Key, s => Storage(s.Key, s.Value, nodes), StringComparer.Ordinal);
+        var storages = sections.ToImmutableSortedDictionary(
+            s => s.Key, s => Configured(s.Key, s.Value), StringComparer.Ordinal);
         foreach (var (name, storage) in storages)
         {
             if (storage.Definition.RecordsIn is { } keeper
@@ -24,6 +25,17 @@ internal static class StorageSettingsReader
         }
 
         return storages;
+
+        StorageSettings Configured(string name, Section section) =>
+            new(Storage(name, section), section.Has("nodes") ? Nodes(section, nodes) : []);
+    }
+
+    /// <summary>A platform's storage; null if only nodes without AkkaHa have it.</summary>
+    public static StorageSettings? Followed(string name, Section section, ImmutableSortedSet<NodeName> nodes)
+    {
+        var named = section.Has("nodes") ? section.Texts("nodes") : [];
+        ImmutableSortedSet<NodeName> own = [.. nodes.Where(node => named.Contains(node.Value))];
+        return own.IsEmpty && !named.IsEmpty ? null : new(Storage(name, section), own) { IsFollowed = true };
     }
 
     private static string? RecordsProblem(StorageSettings storage, StorageSettings? keeper, ImmutableSortedSet<NodeName> nodes) =>
@@ -48,7 +60,7 @@ internal static class StorageSettingsReader
         };
     }
 
-    private static StorageSettings Storage(string name, Section section, ImmutableSortedSet<NodeName> nodes)
+    private static StorageDefinition Storage(string name, Section section)
     {
         // A disk is written as STORAGE:PATH on the command line.
         if (name.Contains(':', StringComparison.Ordinal))
@@ -75,7 +87,7 @@ internal static class StorageSettingsReader
                 definition = definition with { MountPoint = section.Text("mount-point") };
             if (section.Has("records-in"))
                 definition = definition with { RecordsIn = section.Text("records-in") };
-            return new StorageSettings(definition, section.Has("nodes") ? Nodes(section, nodes) : []);
+            return definition;
         }
         catch (ArgumentException e)
         {

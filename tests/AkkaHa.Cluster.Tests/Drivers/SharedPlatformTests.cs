@@ -51,6 +51,23 @@ public sealed class SharedPlatformTests
         Assert.Equal(2, _submitted.Count);
     }
 
+    [Theory]
+    [InlineData(null)]
+    [InlineData("Its usb0 is a device of one host.")]
+    public async Task A_survivor_frees_a_guest_that_nothing_binds_to_its_dead_node_any_more(string? stillBound)
+    {
+        var guest = StoppedOn(_other);
+        var bound = guest.Definition.Driver! with { BoundBecause = "Its disk is on an unknown storage." };
+        guest = guest with { Definition = guest.Definition with { Driver = bound } };
+        (_platform.IsHere, _platform.BoundBecause) = (false, stillBound);
+
+        await Step(new GuestSync(Context, _platform), guest, needsReview: true);
+
+        Assert.Equal(
+            stillBound is null ? [bound with { BoundBecause = null, Revision = 1 }] : [],
+            _submitted.Select(submit => ((SetResource)submit.Command).Definition.Driver));
+    }
+
     private static ResourceRecord StoppedOn(NodeName node) => new(
         new(ResourceId.Vm(100), Guid.Empty, "", 1, 1, []) { Driver = new(DriverDefinition.Proxmox) { Source = node } },
         RequestedState.Stopped, ActualState.Stopped)
@@ -58,9 +75,9 @@ public sealed class SharedPlatformTests
         LastNode = node,
     };
 
-    private static async Task Step(GuestSync sync, ResourceRecord guest)
+    private static async Task Step(GuestSync sync, ResourceRecord guest, bool needsReview = false)
     {
-        sync.Step(guest, isFresh: true, default);
+        sync.Step(guest, isFresh: true, needsReview, default);
         while (sync.IsBusy)
             await Task.Yield();
         Assert.Null(sync.Problem);
@@ -82,8 +99,12 @@ public sealed class SharedPlatformTests
     }
 
     /// <summary>A platform that has every guest on this node.</summary>
-    private sealed class Platform : ISharedDefinitions
+    private sealed class Platform : ISharedDefinitions, IDefinitionReview
     {
+        public bool IsHere { get; set; } = true;
+
+        public string? BoundBecause { get; set; }
+
         public List<PlatformProblem> Problems { get; } = [];
 
         public PlatformStartup? Startup { get; set; }
@@ -93,7 +114,7 @@ public sealed class SharedPlatformTests
 
         public Task<PlatformStatus?> ObserveAsync(
             ResourceId id, RequestedState requested, CancellationToken cancellationToken) =>
-            Task.FromResult<PlatformStatus?>(new(Exists: true, IsHere: true, false, false));
+            Task.FromResult<PlatformStatus?>(new(Exists: true, IsHere, false, false));
 
         public Task<bool> IsCurrentAsync(ResourceId id, PlatformStatus status, CancellationToken cancellationToken) =>
             Task.FromResult(true);
@@ -102,6 +123,10 @@ public sealed class SharedPlatformTests
             ResourceDefinition committed, bool isStopped, CancellationToken cancellationToken) =>
             Task.FromResult<ResourceDefinition?>(
                 committed with { Driver = committed.Driver! with { Startup = Startup } });
+
+        public Task<ResourceDefinition?> ReviewAsync(ResourceDefinition committed) =>
+            Task.FromResult<ResourceDefinition?>(
+                committed with { Driver = committed.Driver! with { BoundBecause = BoundBecause } });
 
         public Task FetchAsync(ResourceId id, CancellationToken cancellationToken) => Task.CompletedTask;
 

@@ -1,9 +1,10 @@
 using AkkaHa.Core.Decisions;
-using AkkaHa.Core.Decisions.Storages;
+using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.Node;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Nodes;
 using AkkaHa.Core.Tests.Decisions.Placement;
 
 namespace AkkaHa.Core.Tests.Node;
@@ -83,6 +84,28 @@ public sealed class PlatformChangeTests
         Assert.Equal(RequestedState.Started, After(_here with { IsNewlyStarted = true }));
         Assert.Equal(RequestedState.Ignored, After(_here with { HasOtherManager = true }));
         Assert.IsType<RemoveResource>(PlatformChanges.Follow(_stopped, _home, new(false, false, false, false)));
+    }
+
+    [Fact]
+    public void A_destroyed_guest_is_removed_even_if_its_successor_runs_already()
+    {
+        var running = new Cluster(3).Add(1, _stopped.Definition, on: 1).Run()[1];
+
+        Assert.IsType<RemoveResource>(PlatformChanges.Follow(running, _home, _here with { WasDestroyed = true }));
+    }
+
+    [Theory]
+    [InlineData("Member", "a local disk", false)]
+    [InlineData("Off", null, false)]
+    [InlineData("Off", "a local disk", true)]
+    [InlineData("Unproven", "a local disk", true)]
+    public void Other_nodes_review_a_bound_guest_once_its_node_is_gone(string home, string? bound, bool isReviewed)
+    {
+        var driver = _stopped.Definition.Driver! with { BoundBecause = bound };
+        var guest = _stopped with { Definition = _stopped.Definition with { Driver = driver } };
+        var hosts = new Dictionary<NodeName, HostState> { [_home] = Enum.Parse<HostState>(home) };
+
+        Assert.Equal(isReviewed, DefinitionDuties.NeedsReview(guest, hosts));
     }
 
     [Fact]

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""A stand-in for two Proxmox nodes, a and b. 'proxmox.py DIRECTORY' plays pmxcfs; its copies play qm, pct, ssh and zfs.
+"""A stand-in for two Proxmox nodes, a and b. 'proxmox.py DIRECTORY' plays pmxcfs; its copies play the tools.
 
 Exit codes, files, locks and the order of steps are those observed with Proxmox 8 and 9 (docs/proxmox.md).
 VM backups and ZFS follow Proxmox's sources. hangfs.c adds the blocked writes of an isolated node.
@@ -39,7 +39,7 @@ def publish():
 def pmxcfs():
     for name in 'ab':
         host = cluster / name
-        for tool in 'usr/sbin/qm', 'usr/sbin/pct', 'usr/bin/ssh', 'sbin/zfs':
+        for tool in 'usr/sbin/qm', 'usr/sbin/pct', 'usr/bin/ssh', 'usr/bin/systemctl', 'sbin/zfs':
             write(host / tool, program.read_text(), 0o755)
         for directory in f'nodes/{name}/qemu-server', f'nodes/{name}/lxc', f'{name}/run/qemu-server', f'{name}/etc/pve/ha':
             (cluster / directory).mkdir(parents=True)
@@ -90,7 +90,8 @@ def save(**changes):
 
 
 @contextlib.contextmanager
-def task(kind):
+def task(kind, is_bulk=False):
+    """A task of a bulk action stays in the list as if it were running."""
     active = root / 'var/log/pve/tasks/active'
     upid = f'UPID:{root.name}:{os.getpid():08X}:{int(stat("self")[19]):08X}:{int(time.time()):08X}:{kind}:{vmid}:root@pam:'
     write(active, f'{upid} 0\n' + active.read_text())
@@ -99,7 +100,9 @@ def task(kind):
         yield
         status = 'OK'
     finally:
-        write(active, active.read_text().replace(f'{upid} 0', f'{upid} 1 {int(time.time()):08X} {status}'))
+        write(active.parent / upid.split(':')[4][-1] / upid, 'TASK OK\n' if status == 'OK' else 'TASK ERROR: failed\n')
+        if not is_bulk:
+            write(active, active.read_text().replace(f'{upid} 0', f'{upid} 1 {int(time.time()):08X} {status}'))
 
 
 @contextlib.contextmanager
@@ -187,6 +190,12 @@ if program.name == 'zfs':
     os.execvp('cat', ['cat', cluster / 'snapshots'])
 if program.name == 'ssh':
     os.execve('/bin/sh', ['sh', '-c', sys.argv[-1]], dict(PATH=f'{cluster}/{sys.argv[-2].split("@")[1]}/usr/sbin'))
+restart_job = root / 'restart-job'
+if program.name == 'systemctl':
+    if sys.argv[1] == 'stop':
+        restart_job.unlink(missing_ok=True)
+    print(f'Job={7 if restart_job.exists() else ""}\nActiveState=inactive')
+    sys.exit()
 
 time.sleep(STARTUP_SECONDS)
 verb, vmid, *options = sys.argv[1:]
@@ -212,6 +221,22 @@ elif verb == 'clone':  # without a lock in the configuration, until the file 'cl
         vmid, file = options[0], file.with_name(f'{options[0]}.conf')
         save()
         vmid = sys.argv[2]
+elif verb == 'replace':  # a destroy, and at once a clone to the same number
+    with task('qmdestroy'):
+        save(name='successor')
+elif verb == 'showcmd':
+    drive = dict(driver='raw', file=dict(driver='file', filename=f'{cluster}/disk'), **{'node-name': 'drive-ide0'})
+    print(f"qemu-system-x86_64 -id {vmid} -name 'web,debug-threads=on' -pidfile {run_file('pid')} -daemonize -nodefaults "
+          f"-m 16 -blockdev '{json.dumps(drive)}' -device ide-hd,drive=drive-ide0 -netdev type=tap,id=net0,ifname=tap100i0 "
+          f"-device virtio-net-pci,netdev=net0 -machine accel=tcg,type={config.get('machine', 'pc')}")
+elif verb == 'reboot-inside':  # without a task or a hookscript, until the file 'unit-restarted' exists
+    restart_job.touch()
+    os.kill(int((root / f'sys/fs/cgroup/lxc/{vmid}/ns/cgroup.procs').read_text()), 9)
+    await_file('unit-restarted')
+    if restart_job.exists():
+        config.pop('hookscript', None)
+        start(root)
+        restart_job.unlink()
 elif verb == 'template':
     save(template=1)
 elif verb == 'set':
@@ -222,8 +247,8 @@ elif verb == 'start':
 elif verb == 'shutdown':
     with task('qmshutdown'), file_lock():
         die('VM quit/powerdown failed - got timeout') if options == ['--timeout', '0'] else stop()
-elif verb == 'migrate':
-    with task('qmigrate' if is_vm else 'vzmigrate'):
+elif verb in ('migrate', 'migrateall'):
+    with task('qmigrate' if is_vm else 'vzmigrate', is_bulk=verb == 'migrateall'):
         migrate(cluster / options[0])
 elif verb == 'reboot':
     with task('qmreboot'):
@@ -242,6 +267,14 @@ elif verb == 'long-backup':  # vzdump, until the file 'backup-done' exists
         if is_off:
             stop('quit')
         save(lock=None)
+elif verb == 'quick-backup':  # vzdump --mode stop, whose lock is gone as soon as the container is
+    with task('vzdump'):
+        save(lock='backup')
+        await_file('shut-down')
+        os.kill(int((root / f'sys/fs/cgroup/lxc/{vmid}/ns/cgroup.procs').read_text()), 9)
+        save(lock=None)
+        time.sleep(BACKUP_CLEANUP_SECONDS)
+        start(root)
 elif verb == 'backup' and not is_vm:  # vzdump --mode stop unlocks a container before it restarts it
     with task('vzdump'):
         save(lock='backup')

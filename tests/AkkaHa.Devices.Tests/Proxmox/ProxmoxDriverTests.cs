@@ -167,6 +167,7 @@ public sealed class ProxmoxDriverTests : StandInCluster
         _folder.Write("snapshots", "tank/subvol-200-disk-0@__replicate_200-0_1700000000__\n");
         Assert.Empty(await _b.Driver.CheckAsync([container]));
         Assert.Equal(1700000000, _b.Driver.Replicas[container.Id].ToUnixTimeSeconds());
+        Assert.Equal(1700000100 + 900 + 1800, _b.Driver.ReplicaDeadlines[container.Id].ToUnixTimeSeconds());
 
         var started = await _b.Start(container);
 
@@ -180,7 +181,8 @@ public sealed class ProxmoxDriverTests : StandInCluster
     public void A_damaged_task_line_never_names_init_or_a_process_group()
     {
         const string Line = "UPID:pve1:00000053:0006E297:6B352186:qmigrate:100:root@pam: 1 6B35219B OK";
-        Assert.Equal(new ProxmoxTask(0x53, 0x6E297, "qmigrate", "100", 0x6B35219B, true), ProxmoxTask.Parse(Line));
+        var expected = new ProxmoxTask(0x53, 0x6E297, "qmigrate", "100", 0x6B35219B, true) { Upid = Line.Split(' ')[0] };
+        Assert.Equal(expected, ProxmoxTask.Parse(Line));
         var random = new Random(1);
         for (var round = 0; round < 5000; round++)
         {

@@ -43,7 +43,10 @@ from ansible_collections.akkaha.cluster.plugins.module_utils.api import WAIT_OPT
 FIRST_NUMBER = 100
 
 # The API omits these while they have their defaults.
-OMITTED = {"priority": 0, "expendable": False, "onShutdown": "restart", "startTimeoutSeconds": None, "stopTimeoutSeconds": None}
+OMITTED = {
+    "priority": 0, "expendable": False, "onShutdown": "restart",
+    "startTimeoutSeconds": None, "stopTimeoutSeconds": None, "rpoSeconds": None,
+}
 
 
 def merged(current, wanted):

@@ -31,7 +31,7 @@ internal static class StorageFailoverCheck
         var names = drivers.ToLookup(driver => driver.HasKnownCephClients, driver => driver.Name);
         var text = names[true].Any()
             ? $"Ceph fences a lost node's {string.Join(" and ", names[true])} guests whose writable disks are all "
-                + "RBD images. Other guests need"
+                + "RBD images that QEMU opens itself. Other guests, such as containers, need"
             : $"Ceph does not fence {string.Join(" or ", names[false])} guests. They need";
         return new Finding(false, $"Storage '{storage.Name}': {text} a fence device or a watchdog.");
     }

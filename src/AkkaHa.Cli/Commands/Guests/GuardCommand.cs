@@ -95,7 +95,11 @@ internal static class GuardCommand
             var refusal = await ProxmoxHook.CheckAsync(
                 new ProxmoxHost(), files, parsed.GetValue(vmid)!, parsed.GetValue(worker),
                 Environment.GetEnvironmentVariable).ConfigureAwait(false);
-            return refusal is null ? ExitCodes.Ok : throw new InvalidOperationException(refusal);
+            if (refusal is null)
+                return ExitCodes.Ok;
+            await Console.Error.WriteLineAsync(ProxmoxHook.Line(refusal, Environment.GetEnvironmentVariable))
+                .ConfigureAwait(false);
+            return ExitCodes.Failed;
         }));
         return command;
     }

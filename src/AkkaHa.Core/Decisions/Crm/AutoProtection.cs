@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
 
@@ -20,25 +21,38 @@ internal sealed class AutoProtection
     // An attempt changes the guest's autostart or hookscript, and then changes it back.
     private static readonly TimeSpan RetryPause = TimeSpan.FromMinutes(10);
 
+    // Longer than most installations. After that, someone has probably forgotten the CD.
+    private static readonly TimeSpan InstallationTime = TimeSpan.FromHours(2);
+
     private sealed record Entry(NodeName Node, FoundGuest Guest, TimeSpan Since)
     {
         public (SkipKind Kind, string Reason) Status { get; init; } =
             (SkipKind.Waiting, "It has not run long enough yet.");
 
         public TimeSpan RetryAt { get; init; }
+
+        public bool IsExempt { get; init; }
+
+        public TimeSpan? InstallingSince { get; init; }
+
+        // Names are not unique on a platform that numbers its guests.
+        private bool IsNumbered => Guest.Definition.Driver is { IsShared: true };
+
+        public string Subject => IsNumbered ? $"{Guest.Definition.Id}" : Guest.Name;
+
+        public string Title => IsNumbered ? GuestTitles.Of(Guest.Definition) : Guest.Name;
     }
 
     private SortedDictionary<Guid, Entry> _running = [];
 
     public IEnumerable<SkippedGuest> Skipped =>
-        _running.Values.Select(
-            entry => new SkippedGuest(entry.Guest.Name, entry.Node, entry.Status.Kind, entry.Status.Reason));
+        _running.Values.Select(each => new SkippedGuest(each.Title, each.Node, each.Status.Kind, each.Status.Reason));
 
     public IEnumerable<Problem> Problems =>
-        from guest in Skipped
-        where guest.Kind == SkipKind.Unsuitable
-        let text = $"{guest.Name} on {guest.Node} cannot be protected. {guest.Reason}"
-        select new Problem(ProblemKinds.GuestUnprotected, guest.Name, text) { Node = guest.Node };
+        from entry in _running.Values
+        where entry.Status.Kind == SkipKind.Unsuitable
+        let text = $"{entry.Title} on {entry.Node} cannot be protected. {entry.Status.Reason}"
+        select new Problem(ProblemKinds.GuestUnprotected, entry.Subject, text) { Node = entry.Node };
 
     public static bool IsActive(ClusterState state) =>
         state is { Options.AutoProtect: true, IsArmed: true, Shutdown: null };
@@ -58,12 +72,14 @@ internal sealed class AutoProtection
         foreach (var copies in running.Where(copies => !managed.Contains(copies.Key)))
         {
             var (node, guest) = copies.First();
-            var entry = before.TryGetValue(copies.Key, out var known) && known.Status.Kind != SkipKind.Exempt
+            var entry = before.TryGetValue(copies.Key, out var known) && !known.IsExempt
                 ? known with { Node = node, Guest = guest }
                 : new Entry(node, guest, now);
             var isDue = now - entry.Since >= state.Options.AutoProtectAfter && now >= entry.RetryAt;
-            if (Exemption(state, guest) is { } exemption)
-                entry = entry with { Status = (SkipKind.Exempt, exemption) };
+            if (WasRemoved(state, guest))
+                entry = Exempted(entry, "It was removed with 'akkaha remove'.", installingSince: null, now);
+            else if (guest.Exemption is { } exemption)
+                entry = Exempted(entry, exemption, guest.IsInstaller ? known?.InstallingSince ?? now : null, now);
             else if (isDue && Obstacle(guest, copies.Count()) is { } obstacle)
                 entry = entry with { Status = (SkipKind.Unsuitable, obstacle) };
             else if (isDue)
@@ -110,13 +126,17 @@ internal sealed class AutoProtection
         ];
     }
 
-    private static string? Exemption(ClusterState state, FoundGuest guest)
+    // Earlier versions kept only a tombstone.
+    private static bool WasRemoved(ClusterState state, FoundGuest guest) =>
+        state.OptedOut.Contains(guest.Definition.Uuid)
+        || state.Resources.GetValueOrDefault(guest.Definition.Id)?.Definition.Uuid == guest.Definition.Uuid;
+
+    private static Entry Exempted(Entry entry, string reason, TimeSpan? installingSince, TimeSpan now) => entry with
     {
-        // Earlier versions kept only a tombstone.
-        var wasRemoved = state.OptedOut.Contains(guest.Definition.Uuid)
-            || state.Resources.GetValueOrDefault(guest.Definition.Id)?.Definition.Uuid == guest.Definition.Uuid;
-        return wasRemoved ? "It was removed with 'akkaha remove'." : guest.Exemption;
-    }
+        Status = (now - installingSince >= InstallationTime ? SkipKind.Unsuitable : SkipKind.Exempt, reason),
+        IsExempt = true,
+        InstallingSince = installingSince,
+    };
 
     private static string? Obstacle(FoundGuest guest, int copies) => guest switch
     {

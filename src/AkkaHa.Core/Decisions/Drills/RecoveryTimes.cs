@@ -20,6 +20,10 @@ internal static class RecoveryTimes
         .Select(drill => drill.Timeline.Find(m => m.Event == DrillProgress.FenceConfirmed)?.At - drill.StruckAt)
         .LastOrDefault(time => time > TimeSpan.Zero);
 
+    /// <summary>The same for one guest, whose platform may keep it on the dead node for longer.</summary>
+    public static TimeSpan? FencingOf(ResourceRecord? guest, TimeSpan? fencing) =>
+        fencing < HandOverDelay(guest) ? HandOverDelay(guest) : fencing;
+
     /// <summary>The estimate of one guest, or of all.</summary>
     public static ImmutableList<RecoveryEstimate> Of(
         ClusterState state, ResourceId? only, Func<ResourceDefinition, string> fingerprintOf)
@@ -64,8 +68,16 @@ internal static class RecoveryTimes
             return null;
         var last = results.FindLast(result => result.Outcome.Verdict != RehearsalVerdict.NotRehearsed) ?? results[^1];
         var chosen = last.HasFailed ? last : results.FindLast(result => result.Outcome.HasRun) ?? last;
-        return chosen with { Fencing = fencing, Rto = guest.Definition.Rto };
+        return chosen with
+        {
+            Fencing = FencingOf(guest, fencing),
+            HandOverDelay = HandOverDelay(guest),
+            Rto = guest.Definition.Rto,
+        };
     }
+
+    private static TimeSpan HandOverDelay(ResourceRecord? guest) =>
+        guest?.Definition.Driver?.Platform?.HandOverDelay ?? TimeSpan.Zero;
 
     private static Problem Failed(ClusterState state, ResourceRecord guest, RehearsalResult result)
     {

@@ -58,7 +58,7 @@ internal sealed class RehearsalSteps(
             Run = run.Index,
             Name = guest?.Definition.Name ?? "",
             Fingerprint = guest is null ? "" : FingerprintOf(guest.Definition),
-            Fencing = RecoveryTimes.Fencing(state),
+            Fencing = RecoveryTimes.FencingOf(guest, RecoveryTimes.Fencing(state)),
             Rto = run.Begin.Request.Rto ?? guest?.Definition.Rto,
         }));
 }

@@ -15,7 +15,7 @@ internal static class StorageFences
             return null;
         // The fence covers known clients only, so the host must be unable to create another one.
         var host = state.Nodes[boot.Node];
-        var mayHaveOtherWriter = (host.TakesMovedGuests && !RefusesRestart(state, host, guest))
+        var mayHaveOtherWriter = (host.TakesMovedGuests && !GuardedHosts.NeedsPermit(state, host.Name, guest))
             || host.LeaseFreeSince is not null
             || guest.Evidence.MayHaveUnknownWriterOn(boot);
         return !mayHaveOtherWriter && FenceableDisks(guest, settings) is { } disks
@@ -54,16 +54,15 @@ internal static class StorageFences
             .Select(guest => InstanceOf(state, guest, settings)).OfType<GuestInstance>()
         : [];
 
-    // A platform that shares its definitions gives them up only when their node is proven dead.
-    private static bool RefusesRestart(ClusterState state, NodeRecord host, ResourceRecord guest) =>
-        guest.Definition.Driver is not { IsShared: true } && GuardedHosts.NeedsPermit(state, host.Name, guest);
-
     // The start guards' acknowledgements count only once exemptions are committed.
     private static bool IsEnabled(ClusterState state, ManagerSettings settings) =>
         state.ExemptsHosts && !settings.FencingStorages.IsEmpty;
 
     private static ImmutableList<DiskDefinition>? FenceableDisks(ResourceRecord guest, ManagerSettings settings)
     {
+        // Such a definition lists only the disks on probed storages, and does not show which ones the kernel maps.
+        if (guest.Definition.Driver is { IsShared: true, Platform: not { IsFenceable: true } })
+            return null;
         ImmutableList<DiskDefinition> written =
         [
             .. from disk in DiskUse.Written(guest.Running)

@@ -91,7 +91,9 @@ internal static class StartPermits
                 return Refuse(running);
             // Proxmox migrates a container by stopping it, moving its definition and starting it the ordinary way.
             var source = seen.ReportOf(state.Nodes[owner.Node])?.Of(id);
-            return source?.Standstill == Standstill.PlatformTask ? null : Wait(running);
+            return RuleRefusal(state, guest, node, seen, settings) is { } broken ? Refuse($"{broken}.")
+                : source?.Standstill == Standstill.PlatformTask ? null
+                : Wait(running);
         }
 
         if (guest.Evidence.HasMigratedAway)
@@ -104,9 +106,17 @@ internal static class StartPermits
         // A definition on any other host is a stale copy, and may name outdated disks.
         if (!isShared && guest.LastNode is { } home && home != node)
             return Refuse($"{id} belongs to {home}. Start it there, or move it first: akkaha relocate {id} {node}");
-        var placeable = MoveChecks.Placeable(guest);
+        return RuleRefusal(state, guest, node, seen, settings) is { } reason
+            ? Refuse($"{reason}. To start it elsewhere: akkaha set {id} --state started")
+            : null;
+    }
+
+    private static string? RuleRefusal(
+        ClusterState state, ResourceRecord guest, NodeName node, Observations seen, PlacementSettings settings)
+    {
+        var placeable = MoveChecks.InPlaceOn(guest, node);
         return new PlacementRound(state.With(placeable), seen, settings).UnitRefusal(placeable, node) is { } reason
-            ? Refuse($"{id} cannot run on {node}: {reason}. To start it elsewhere: akkaha set {id} --state started")
+            ? $"{guest.Id} cannot run on {node}: {reason}"
             : null;
     }
 

@@ -48,6 +48,10 @@ internal static class MoveChecks
     internal static ResourceRecord Placeable(ResourceRecord resource) =>
         resource.Evidence.Assuming([]) with { FailedNodes = [] };
 
+    /// <summary>The resource as placement must see it when a person starts it on the node that has it.</summary>
+    internal static ResourceRecord InPlaceOn(ResourceRecord resource, NodeName node) =>
+        Placeable(resource).Evidence.Wanted() with { LastNode = node };
+
     private static string? LiveRefusal(ClusterState state, MoveResource move, Observations seen) =>
         !move.IsForced && MoveRefusals.KindOf(state, move) == MoveKind.Migrate
         && DriverFit.LiveRefusal(state.Resources[move.Id], seen.Reports.GetValueOrDefault(move.Target)) is { } reason
@@ -58,6 +62,9 @@ internal static class MoveChecks
     private static string? Infeasible(ClusterState state, MoveResource move, Observations seen, PlacementSettings settings)
     {
         var resource = Placeable(state.Resources[move.Id]);
+        // The platform moves a stopped guest without asking, and then starts it in place.
+        if (resource is { IsWanted: false, Definition.Driver.IsShared: true })
+            resource = InPlaceOn(resource, move.Target);
         return new PlacementRound(state.With(resource), seen, settings).UnitRefusal(resource, move.Target);
     }
 

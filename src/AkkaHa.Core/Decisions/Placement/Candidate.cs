@@ -55,6 +55,8 @@ public sealed record PlacementDecision(ResourceId Resource, Candidate? Chosen, I
 
     internal static string Because(Rank rank, GroupName? group)
     {
+        if (rank.DataLoss != default)
+            return "it has the newest replica of the nodes that can run it";
         var preferred = group is null ? ""
             : rank.Priority >= Rank.OutOfGroup ? $"no node of group {group} can run it, and "
             : FormattableString.Invariant($"group {group} gives it priority {rank.Priority}, and ");

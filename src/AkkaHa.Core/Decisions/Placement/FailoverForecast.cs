@@ -14,6 +14,9 @@ public sealed record FailoverTarget(ResourceId Id, NodeName? Target, string Prob
 {
     /// <summary>The expendable guests that would be shut down for it.</summary>
     internal ImmutableList<ResourceId> Displaced { get; init; } = [];
+
+    /// <summary>Whether another node would take it with more free memory.</summary>
+    internal bool LacksMemory { get; init; }
 }
 
 /// <summary>
@@ -27,14 +30,21 @@ internal static class FailoverForecast
 
     /// <summary>The forecast for operators, which also considers quorum and fencing.</summary>
     public static ImmutableList<FailoverTarget> Explained(
-        ClusterState state, Observations seen, PlacementSettings settings,
-        ImmutableSortedSet<NodeName> silent, IReadOnlyDictionary<NodeName, IEnumerable<IEnumerable<string>>> fenceLevels)
+        ClusterState state, Observations seen, PlacementSettings settings, ImmutableSortedSet<NodeName> silent,
+        IReadOnlyDictionary<NodeName, IEnumerable<IEnumerable<string>>> fenceLevels,
+        Func<ResourceRecord, bool>? isFencedByStorage = null)
     {
         var obstacles = state.Nodes.Values.ToDictionary(node => node.Name, Obstacle);
+        var fenceGaps = state.Nodes.Values.ToDictionary(
+            node => node.Name,
+            node => node.Terms.IsArmed ? null : FencingObstacle(node.Name, fenceLevels[node.Name], seen));
         return
         [
             .. from target in Of(state, new PlacementRound(state, seen, settings), MostExplained)
-               let obstacle = obstacles[state.Resources[target.Id].Owner!.Value.Node] ?? FaultOf(target, state, seen)
+               let guest = state.Resources[target.Id]
+               let node = guest.Owner!.Value.Node
+               let obstacle = obstacles[node] ?? (isFencedByStorage?.Invoke(guest) == true ? null : fenceGaps[node])
+                   ?? FaultOf(target, state, seen)
                select obstacle is null ? target : new FailoverTarget(target.Id, null, obstacle),
         ];
 
@@ -44,9 +54,9 @@ internal static class FailoverForecast
                 return "the cluster is disarmed";
             if (state.Shutdown is not null)
                 return BeginShutdown.InProgress;
-            if (state.Configuration?.IsMajority(seen.Reached.Except(silent).Remove(node.Name)) != true)
-                return $"the cluster would lose quorum without {node.Name}";
-            return node.Terms.IsArmed ? null : FencingObstacle(node.Name, fenceLevels[node.Name], seen);
+            return state.Configuration?.IsMajority(seen.Reached.Except(silent).Remove(node.Name)) == true
+                ? null
+                : $"the cluster would lose quorum without {node.Name}";
         }
     }
 
@@ -65,7 +75,7 @@ internal static class FailoverForecast
             {
                 if ((finder.Free(guest) ?? finder.Displace(guest)) is not { } room)
                 {
-                    yield return new(guest.Id, null, Problem(round, guest, node.Key, explained-- > 0));
+                    yield return WithoutTarget(round, guest, node.Key, explained-- > 0);
                     continue;
                 }
 
@@ -100,9 +110,14 @@ internal static class FailoverForecast
             : $"{node} cannot be fenced: {string.Join(", ", failed)} failed its test";
     }
 
-    private static string Problem(PlacementRound round, ResourceRecord guest, NodeName failed, bool explains)
+    private static FailoverTarget WithoutTarget(
+        PlacementRound round, ResourceRecord guest, NodeName failed, bool explains)
     {
-        var others = explains ? round.Choose(guest).Candidates.Where(c => c.Node != failed) : [];
-        return string.Join("; ", others.Select(c => $"{c.Node}: {c.Refusal}").Prepend("no other node can run it"));
+        var others = explains ? round.Choose(guest).Candidates.FindAll(c => c.Node != failed) : [];
+        var reasons = others.Select(c => $"{c.Node}: {c.Refusal}").Prepend("no other node can run it");
+        return new(guest.Id, null, string.Join("; ", reasons))
+        {
+            LacksMemory = others.Exists(c => c.Obstacle == Obstacle.Memory),
+        };
     }
 }

@@ -19,18 +19,35 @@ internal sealed partial class PlacementRound
             return own;
         if (view.Apart.Count > 0 && view.Apart.ContainsKey(slot.Index))
             return Obstacle.Apart;
-        if (!Occupies(resource, slot))
-        {
-            if (resource.Definition.MemoryMib > slot.FreeMemoryMib)
-                return Obstacle.Memory;
-            if (resource.Definition.Cpus > slot.FreeCpus)
-                return Obstacle.Cpus;
-        }
+        if (!Occupies(resource, slot) && !StartsInPlace(resource, slot) && Shortage(resource, slot) is { } shortage)
+            return shortage;
 
         return view.UnitOn.Count > 0 && !view.UnitOn.ContainsKey(slot.Index) && !MayMoveUnit(resource, slot, view, group)
             ? Obstacle.Together
             : Obstacle.None;
     }
+
+    private static Obstacle? Shortage(ResourceRecord resource, NodeSlot slot) =>
+        resource.Definition.MemoryMib > slot.FreeMemoryMib ? Obstacle.Memory
+        : resource.Definition.Cpus > slot.FreeCpus ? Obstacle.Cpus
+        : null;
+
+    /// <summary>
+    /// Whether the guest would start there without AkkaHa, too, so that no accounting refuses it. An expendable guest
+    /// that has yielded must not take its room back.
+    /// </summary>
+    private bool StartsInPlace(ResourceRecord resource, NodeSlot slot) =>
+        !_state.Options.AdmissionControl && resource.LastNode == slot.Name
+        && (!resource.Definition.IsExpendable || resource.IsNewlyWanted || resource.FailedStarts > 0);
+
+    /// <summary>Whether the node with the guest's current disks is gone. A move from it would lose no write.</summary>
+    private bool NeedsReplica(ResourceRecord resource) =>
+        resource.Definition.Driver is { AcceptsDataLoss: true, Source: { } source }
+        && _byName.GetValueOrDefault(source) is null or { Report.IsHypervisorDown: true }
+            or { Obstacle: Obstacle.Lost or Obstacle.Offline or Obstacle.NotMember or Obstacle.Unreachable };
+
+    private string? ReplicaRefusal(ResourceRecord resource, NodeSlot slot) =>
+        NeedsReplica(resource) ? ReplicaLag.Refusal(resource, slot.Report, _seen.Clock) : null;
 
     /// <summary>Checks what a resource needs of a node, apart from capacity and affinity.</summary>
     private Obstacle CheckOwn(ResourceRecord resource, NodeSlot slot, ResourceGroup? group)
@@ -38,6 +55,8 @@ internal sealed partial class PlacementRound
         if (group is { Restricted: true } && !group.Nodes.ContainsKey(slot.Name))
             return Obstacle.Restricted;
         if (slot.Report is not null && DriverFit.Refusal(resource, slot.Report) is not null)
+            return Obstacle.Driver;
+        if (ReplicaRefusal(resource, slot) is not null)
             return Obstacle.Driver;
         if (IsForLiveMoves && DriverFit.LiveRefusal(resource, slot.Report) is not null)
             return Obstacle.Driver;
@@ -81,17 +100,19 @@ internal sealed partial class PlacementRound
     {
         long memory = Occupies(resource, slot) ? 0 : resource.Definition.MemoryMib;
         long cpus = Occupies(resource, slot) ? 0 : resource.Definition.Cpus;
+        var isInPlace = StartsInPlace(resource, slot);
         foreach (var member in view.Unit)
         {
             if (Occupies(member, slot))
                 continue;
+            isInPlace &= StartsInPlace(member, slot);
             if (CheckOwn(member, slot, _state.GroupOf(member.Definition)) != Obstacle.None || IsKeptApart(member, slot))
                 return false;
             memory += member.Definition.MemoryMib;
             cpus += member.Definition.Cpus;
         }
 
-        return memory <= slot.FreeMemoryMib && cpus <= slot.FreeCpus;
+        return isInPlace || (memory <= slot.FreeMemoryMib && cpus <= slot.FreeCpus);
     }
 
     private bool IsKeptApart(ResourceRecord resource, NodeSlot slot)

@@ -49,6 +49,10 @@ internal sealed partial class PlacementRound
         {
             IsCutOff = IsCutOff(resource, slot),
             HasFailedRehearsal = hasFailedRehearsal,
+            DataLoss = NeedsReplica(resource) ? ReplicaLag.Of(resource, slot.Report, _seen.Clock) ?? default : default,
+            // A guest that has crashed needs only the room that it has just had.
+            IsOvercommitted =
+                resource.FailedStarts == 0 && !Occupies(resource, slot) && Shortage(resource, slot) is not null,
         };
     }
 

@@ -65,7 +65,7 @@ internal sealed partial class PlacementRound
             $"it has {Math.Max(slot.FreeMemoryMib, 0)} MiB of memory free and {resource.Definition.MemoryMib} MiB are needed"),
         Obstacle.Cpus => FormattableString.Invariant(
             $"it has room for {Math.Max(slot.FreeCpus, 0)} vCPUs and {resource.Definition.Cpus} are needed"),
-        Obstacle.Driver => DriverFit.Refusal(resource, slot.Report!)
+        Obstacle.Driver => DriverFit.Refusal(resource, slot.Report!) ?? ReplicaRefusal(resource, slot)
             ?? $"it cannot migrate there live: {DriverFit.LiveRefusal(resource, slot.Report)}",
         Obstacle.None => "",
         _ => throw new InvariantViolation($"{resource.Id} meets the unknown obstacle {obstacle} on {slot.Name}"),

@@ -18,16 +18,26 @@ public readonly record struct Rank(
     /// <summary>The priority of a node outside the group. A sum of thousands does not overflow.</summary>
     public const long OutOfGroup = 1L << 40;
 
-    /// <summary>Whether the resource or a member of its unit has failed a rehearsal there. Compared first.</summary>
+    /// <summary>The writes that the node's replica lacks. Compared first.</summary>
+    internal TimeSpan DataLoss { get; init; }
+
+    /// <summary>Whether the node has no room for it, and is feasible only for a start in place.</summary>
+    internal bool IsOvercommitted { get; init; }
+
+    /// <summary>Whether the resource or a member of its unit has failed a rehearsal there.</summary>
     internal bool HasFailedRehearsal { get; init; }
 
-    /// <summary>Whether the resource or a member of its unit would have no uplink there. Compared second.</summary>
+    /// <summary>Whether the resource or a member of its unit would have no uplink there.</summary>
     internal bool IsCutOff { get; init; }
 
     /// <inheritdoc />
     public int CompareTo(Rank other)
     {
-        var order = HasFailedRehearsal.CompareTo(other.HasFailedRehearsal);
+        var order = DataLoss.CompareTo(other.DataLoss);
+        if (order == 0)
+            order = IsOvercommitted.CompareTo(other.IsOvercommitted);
+        if (order == 0)
+            order = HasFailedRehearsal.CompareTo(other.HasFailedRehearsal);
         if (order == 0)
             order = IsCutOff.CompareTo(other.IsCutOff);
         if (order == 0)

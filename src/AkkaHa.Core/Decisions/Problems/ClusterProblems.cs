@@ -39,6 +39,7 @@ internal static class ClusterProblems
         .. GuestProblems.Of(state, seen),
         .. StorageFailures.Problems(state, seen),
         .. FailingWrites.Problems(state, seen),
+        .. ReplicaLag.Problems(state, seen),
         .. UnusedStorages(state, seen),
         .. FillingStorages(state, seen),
         .. DeadUplinks(state, seen),

@@ -11,6 +11,9 @@ namespace AkkaHa.Core.Decisions.Problems;
 /// </summary>
 internal static class RoomProblems
 {
+    private const string OvercommitHint =
+        ". If guests use less than their memory, raise akkaha.placement.memory-overcommit";
+
     public static IEnumerable<Problem> Of(ClusterState state, Observations seen, PlacementSettings settings)
     {
         var isNodeAway = state.Nodes.Values.Any(
@@ -28,6 +31,7 @@ internal static class RoomProblems
                 && !unfit.ContainsKey(guest.Id) && !IsStorageDown(guest, seen)
             let node = guest.Owner!.Value.Node
             let text = $"{GuestTitles.Of(guest.Definition)} would stay down if {node} failed: {target.Problem}"
+                + (target.LacksMemory ? OvercommitHint : "")
             select new Problem(ProblemKinds.NoRoom, $"{guest.Id}", text)
             {
                 Node = node,

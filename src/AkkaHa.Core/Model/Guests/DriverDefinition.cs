@@ -33,6 +33,9 @@ public sealed record DriverDefinition(string Name)
     /// <summary>What the platform says about its start and shutdown; null if nothing.</summary>
     public PlatformStartup? Startup { get; init; }
 
+    /// <summary>Null for other platforms, and until a node with 0.4.0 or later has read the guest.</summary>
+    internal PlatformFacts? Platform { get; init; }
+
     /// <summary>Whether the guest is edited with the platform's tools, and the cluster follows.</summary>
     public bool IsFollowed => Source is not null;
 

@@ -28,6 +28,9 @@ public sealed record FoundGuest(string Name, ResourceDefinition Definition)
     /// <summary>Why automatic protection leaves it alone, as a sentence; null if it does not.</summary>
     internal string? Exemption { get; init; }
 
+    /// <summary>Whether the <see cref="Exemption"/> is meant to end with the installation of its system.</summary>
+    internal bool IsInstaller { get; init; }
+
     /// <summary>The lowest id whose number is not taken. It takes that number.</summary>
     internal static ResourceId TakeFreeId(HashSet<int> taken)
     {

@@ -118,6 +118,9 @@ public sealed record ResourceDefinition(
     /// <summary>Its recovery time objective; null for none.</summary>
     public TimeSpan? Rto { get; init; }
 
+    /// <summary>How old a replica may be for a failover to use it; null for any that is not overdue.</summary>
+    public TimeSpan? Rpo { get; init; }
+
     /// <summary>How long a start may take; null for a limit that grows with the guest's memory.</summary>
     public TimeSpan? StartTimeout { get; init; }
 

@@ -204,6 +204,10 @@ public sealed record NodeReport(
     public ImmutableSortedDictionary<ResourceId, DateTimeOffset> Replicas { get; init; } =
         ImmutableSortedDictionary<ResourceId, DateTimeOffset>.Empty;
 
+    /// <summary>When each of the <see cref="Replicas"/> becomes overdue. Versions before 0.4.0 do not say.</summary>
+    internal ImmutableSortedDictionary<ResourceId, DateTimeOffset> ReplicaDeadlines { get; init; } =
+        ImmutableSortedDictionary<ResourceId, DateTimeOffset>.Empty;
+
     /// <summary>Whether its hypervisor has tools of its own that start guests and receive migrations.</summary>
     public bool TakesMovedGuests { get; init; }
 
@@ -249,6 +253,7 @@ public sealed record NodeReport(
             CannotRun = other.CannotRun,
             CannotReceive = other.CannotReceive,
             Replicas = other.Replicas,
+            ReplicaDeadlines = other.ReplicaDeadlines,
             Sequence = other.Sequence,
             Storages = other.Storages,
             Guests = other.Guests,
@@ -262,6 +267,7 @@ public sealed record NodeReport(
         } == other
         && Drivers.SequenceEqual(other.Drivers) && CannotRun.SequenceEqual(other.CannotRun)
         && CannotReceive.SequenceEqual(other.CannotReceive) && Replicas.SequenceEqual(other.Replicas)
+        && ReplicaDeadlines.SequenceEqual(other.ReplicaDeadlines)
         && KilledUnjoined.SequenceEqual(other.KilledUnjoined) && MovedByHand.SequenceEqual(other.MovedByHand)
         && SecondCopies.SequenceEqual(other.SecondCopies) && Concerns.SequenceEqual(other.Concerns)
         && Problems.SequenceEqual(other.Problems) && DeadUplinks.SequenceEqual(other.DeadUplinks)

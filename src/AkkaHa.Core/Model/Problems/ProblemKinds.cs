@@ -215,6 +215,9 @@ internal static class ProblemKinds
         "no-room", Warning, ProblemScope.Guest, "If its node failed, capacity or rules would keep it off all others.")
     { IsDebounced = true, Alert = new(Usual, "no-failover") });
 
+    public static ProblemKind ReplicaOverdue { get; } = Add(new(
+        "replica-overdue", Warning, ProblemScope.Guest, "A replica of its disks is too old for a failover."));
+
     public static ProblemKind SecondCopy { get; } = Add(new(
         "second-copy", Warning, ProblemScope.Guest, "A second copy has not stopped yet.")
     { Alert = OwnEvent("split-brain") });

@@ -36,13 +36,16 @@ internal sealed record RehearsalResult(ResourceId Guest, NodeName? Node, DateTim
     /// <summary>How long the cluster takes to detect a power cut and fence; null if no drill has timed it.</summary>
     public TimeSpan? Fencing { get; init; }
 
+    /// <summary>The platform's own wait, which overlaps the fencing. It is not stored.</summary>
+    public TimeSpan HandOverDelay { get; init; }
+
     public TimeSpan? Rto { get; init; }
 
     public bool HasFailed => Outcome.Verdict == RehearsalVerdict.Failed;
 
     /// <summary>The sum of the parts that were timed; null if the guest would not recover.</summary>
     public TimeSpan? RecoveryTime =>
-        HasFailed ? null : Outcome.Start + Outcome.Boot.GetValueOrDefault() + Fencing.GetValueOrDefault();
+        HasFailed ? null : Outcome.Start + Outcome.Boot.GetValueOrDefault() + (Fencing ?? HandOverDelay);
 
     public bool MissesRto => RecoveryTime > Rto;
 }

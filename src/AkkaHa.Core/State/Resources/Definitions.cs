@@ -19,6 +19,8 @@ internal static class Definitions
         if (definition.StartDelay < TimeSpan.Zero || definition.ReadinessTimeout < TimeSpan.Zero
             || definition.Rto <= TimeSpan.Zero)
             return $"{id}: the start delay and readiness timeout must not be negative, and the rto must be above 0.";
+        if (definition.Rpo <= TimeSpan.Zero)
+            return $"{id}: the rpo must be above 0.";
         if (IsOutOfRange(definition.StartTimeout) || IsOutOfRange(definition.StopTimeout))
             return $"{id}: the start and stop timeouts must be between 1 s and 24 h.";
         if (definition.Health?.Problem is { } problem)

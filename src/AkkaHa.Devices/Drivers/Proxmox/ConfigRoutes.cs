@@ -25,7 +25,7 @@ internal static class ConfigRoutes
         // A guest fails over from an unproven host only once Ceph has blocklisted that host. The guest may still have a
         // process there, and then Proxmox would not migrate it.
         var isBlocklisted = host == HostState.Unproven && evidence?.Failed.Contains(config.Id) == true
-            && new GuestSummary(config, view).IsOnCeph;
+            && new GuestSummary(config, view).IsOnLibrbd;
         if (isBlocklisted && !mayBeMounted)
             return ConfigRoute.Take;
         if (view.Online.ContainsKey(config.Node))

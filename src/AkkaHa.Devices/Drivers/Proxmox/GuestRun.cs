@@ -37,8 +37,11 @@ internal sealed class GuestRun(int firstPid)
 
     public FailedWrites FailedWrites { get; private set; } = new();
 
-    /// <summary>The backup task that has held the guest since its process exited.</summary>
+    /// <summary>The backup task that held the guest when its process exited, or has held it since.</summary>
     public ProxmoxTask? Backup { get; set; }
+
+    /// <summary>When its last process was found to have exited.</summary>
+    public DateTimeOffset? ExitedAt { get; set; }
 
     private long StartTicks => _last?.StartTicks ?? 0;
 
@@ -51,7 +54,7 @@ internal sealed class GuestRun(int firstPid)
         var hasRun = StartTicks > 0 && !IsWaiting;
         IsIncoming = commandLine.Has("-incoming");
         IsWaiting = !hasRun && commandLine.Has("-S") && process.Uptime() < Spawning;
-        (_last, Backup) = (process, null);
+        (_last, Backup, ExitedAt) = (process, null, null);
     }
 
     public void Note(string? status, bool isConfigElsewhere)
@@ -94,16 +97,16 @@ internal sealed class GuestRun(int firstPid)
     }
 
     /// <summary>
-    /// Why the run ended, judged by the tasks that began during its last process and are still recent.
+    /// Why the run ended, judged by the tasks that began during its last process and lasted until about its exit.
     /// </summary>
-    public (GuestExitReason Reason, string Text) ExitReason(List<ProxmoxTask> tasks, bool isElsewhere, DateTimeOffset now)
+    public (GuestExitReason Reason, string Text) ExitReason(List<ProxmoxTask> tasks, bool isElsewhere)
     {
         if (OrderedExit?.Invoke() is { } ordered)
             return (ordered, ordered == GuestExitReason.MigratedAway ? "was migrated" : "was stopped by this node");
         if (IsWaiting)
             return (GuestExitReason.Stopped, "had a paused process for a migration or backup, which has ended");
         var recent = tasks.FindAll(task =>
-            task.StartTicks >= StartTicks && !(now.ToUnixTimeSeconds() - task.EndedAt > RecentSeconds));
+            task.StartTicks >= StartTicks && !(ExitedAt?.ToUnixTimeSeconds() - task.EndedAt > RecentSeconds));
         if (recent.Exists(task => task is { IsMigration: true, IsOk: true }))
         {
             return isElsewhere
@@ -111,8 +114,10 @@ internal sealed class GuestRun(int firstPid)
                 : (GuestExitReason.GuestShutdown, "was migrated to another cluster");
         }
 
-        return Backup is null && recent.Find(task => task.IsStop || task.IsRollback) is { } stop
-            ? (GuestExitReason.GuestShutdown, $"was stopped in Proxmox (task {stop.Type})")
+        if (Backup is null && recent.Find(task => task.IsStop || task.IsRollback) is { } stop)
+            return (GuestExitReason.GuestShutdown, $"was stopped in Proxmox (task {stop.Type})");
+        return recent.Exists(task => task.IsMigration)
+            ? (GuestExitReason.Crashed, "was stopped by a migration in Proxmox that failed")
             : (GuestExitReason.Crashed, "crashed or powered itself off");
     }
 }

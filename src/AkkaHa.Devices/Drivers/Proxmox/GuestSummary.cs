@@ -3,6 +3,12 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Drivers.Proxmox;
 
+/// <summary>A volume under its key in the configuration, such as <c>scsi0</c>. A path has no storage.</summary>
+internal sealed record GuestVolume(string Key, ProxmoxStorage? Storage, string Image)
+{
+    public bool IsTpm => Key.StartsWith("tpmstate", StringComparison.Ordinal);
+}
+
 /// <summary>What the cluster needs to know about a Proxmox guest: size, disks, and what ties it to a node.</summary>
 internal sealed class GuestSummary
 {
@@ -49,8 +55,13 @@ internal sealed class GuestSummary
     /// <summary>The local files that a node must have.</summary>
     public List<(string What, string Path)> Needs { get; } = [];
 
-    /// <summary>Whether it has disks, and all are Ceph images.</summary>
-    public bool IsOnCeph => _disks.Count > 0 && _disks.TrueForAll(disk => _view.Storages[disk.Storage].Type == "rbd");
+    /// <summary>The volumes that it writes.</summary>
+    public List<GuestVolume> Volumes { get; } = [];
+
+    /// <summary>Whether its QEMU is the only Ceph client that writes for it, and it writes nothing else.</summary>
+    /// <remarks>The kernel maps a container's volumes, a TPM's state and the images of a storage with krbd.</remarks>
+    public bool IsOnLibrbd => _config.Id.Kind == ResourceKind.Vm && Volumes.Count > 0 && Volumes.TrueForAll(volume =>
+        volume is { IsTpm: false, Storage.Type: "rbd" } && !ProxmoxFile.IsOn(volume.Storage.Property("krbd")));
 
     public static int MemoryMib(ProxmoxConfig config)
     {
@@ -75,15 +86,19 @@ internal sealed class GuestSummary
                 Content = acceptsDataLoss ? DriverDefinition.Replicated : "",
                 BoundBecause = _hostTies.FirstOrDefault() ?? unaccepted,
                 Startup = Startup(),
+                Platform = new(name, IsOnLibrbd && ProxmoxHook.IsGuard(_config.Hookscript), _view.Corosync.Delay),
             },
         };
     }
 
     private void AddVolume(string key, ProxmoxValue value)
     {
-        var volume = value.Option("file") ?? value.Option("volume") ?? value.Main;
-        var isCd = value.Option("media") == "cdrom";
-        if (volume.Split(':', 2) is not [var name, var image] || !_view.Storages.TryGetValue(name, out var storage))
+        var (volume, isCd) = (value.Volume, value.IsCd);
+        var (name, image) = volume.Split(':', 2) is [var prefix, var rest] ? (prefix, rest) : ("", volume);
+        var storage = _view.Storages.GetValueOrDefault(name);
+        if (!isCd && volume != "none")
+            Volumes.Add(new(key, storage, image));
+        if (storage is null)
         {
             if (!isCd && volume != "none" && !value.Has("shared"))
                 _hostTies.Add($"Its {key} ({volume}) is on no storage. If all nodes have it, mark it with shared=1.");
@@ -122,8 +137,7 @@ internal sealed class GuestSummary
         return new(order, TimeSpan.FromSeconds(up), down is null ? null : TimeSpan.FromSeconds(down.Value));
     }
 
-    private bool HasReplicationJob() => _view.Replications.Exists(job =>
-        job.Name.Split('-')[0] == ProxmoxHost.Vmid(_config.Id) && job.Property("remove_job") is null);
+    private bool HasReplicationJob() => _view.JobsOf(_config.Id).Any();
 
     private int? Count(string key) => Number(_config.Keys.GetValueOrDefault(key));
 

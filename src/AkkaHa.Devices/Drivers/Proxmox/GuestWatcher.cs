@@ -37,6 +37,8 @@ internal sealed class GuestWatcher(ResourceId id, ProxmoxCluster cluster, Action
 
     public ResourceId Id => id;
 
+    public ContainerUnit Unit { get; } = new(cluster, id);
+
     /// <summary>Completes once it is known whether an existing process is running or waiting paused.</summary>
     public Task Polled => _polled.Task;
 
@@ -83,7 +85,7 @@ internal sealed class GuestWatcher(ResourceId id, ProxmoxCluster cluster, Action
         Refresh()?.OrderedExit = () => until?.Invoke() == true ? null : reason;
 
     /// <summary>Reports the exit of a guest that this node has stopped. False while it still has a process.</summary>
-    public bool TryFinish() => Refresh() is not { } run || TryFinish(run, run.ExitReason([], false, default));
+    public bool TryFinish() => Refresh() is not { } run || TryFinish(run, run.ExitReason([], false));
 
     /// <summary>Returns the guest to Proxmox. It no longer depends on this node's lease.</summary>
     public void Release()
@@ -136,8 +138,15 @@ internal sealed class GuestWatcher(ResourceId id, ProxmoxCluster cluster, Action
             return;
         }
 
+        if (id.Kind == ResourceKind.Ct)
+        {
+            // vzdump stops a container without a task, and may unlock a small one before the next poll.
+            run.Backup = ProxmoxTask.Locking(cluster.Host, id, cluster.Last) is { IsBackup: true } task ? task : null;
+            return;
+        }
+
         var isSteady = !run.IsWaiting && run.Status is "running" or "paused" or "suspended";
-        if (id.Kind == ResourceKind.Ct || (isSteady && IsWithin(_statusAt, StatusInterval)))
+        if (isSteady && IsWithin(_statusAt, StatusInterval))
             return;
         var status = Migration is null ? await AskQemuAsync("query-status", stop).ConfigureAwait(false) : null;
         // Without a lasting connection, no event announces an I/O error.
@@ -165,19 +174,23 @@ internal sealed class GuestWatcher(ResourceId id, ProxmoxCluster cluster, Action
 
     private async Task HandleExitAsync(GuestRun run)
     {
-        var now = cluster.Time.GetUtcNow();
+        var now = run.ExitedAt ??= cluster.Time.GetUtcNow();
         var view = await cluster.TryReadAsync().ConfigureAwait(false);
         var tasks = ProxmoxTask.Of(cluster.Host, id, view);
         var holders = tasks.FindAll(task => task is { MayRestart: true, IsRunning: true });
         run.Backup ??= holders.Find(task => task.IsBackup);
-        var isRebooting = File.Exists(cluster.Host.RebootMarker(id)) && IsWithin(_aliveAt, RebootTimeout);
-        if (holders.Count > 0 || isRebooting || MayRestart(run.Backup, view))
+        var isRebooting = id.Kind == ResourceKind.Vm
+            && File.Exists(cluster.Host.RebootMarker(id)) && IsWithin(_aliveAt, RebootTimeout);
+        var mayRestart = holders.Count > 0 || isRebooting || MayRestart(run.Backup, view);
+        if (mayRestart)
             _heldAt = cluster.Time.GetTimestamp();
-        var exit = run.ExitReason(tasks, view?.IsElsewhere(id) != false, now);
+        var exit = run.ExitReason(tasks, view?.IsElsewhere(id) != false);
         if (exit.Reason == GuestExitReason.Crashed && run.HasOpenShutdown(id, ProxmoxTask.History(cluster.Host), now))
             exit = (GuestExitReason.GuestShutdown, "powered off after its shutdown in Proxmox had timed out");
         var mayReturn = exit.Reason is GuestExitReason.Crashed or GuestExitReason.GuestShutdown;
-        if (!mayReturn || !IsWithin(_heldAt, GapBetweenTasks))
+        var isHeld = mayReturn
+            && (mayRestart || IsWithin(_heldAt, GapBetweenTasks) || await Unit.IsBusyAsync().ConfigureAwait(false));
+        if (!isHeld)
             TryFinish(run, exit);
     }
 

@@ -8,18 +8,20 @@ namespace AkkaHa.Devices.Drivers.Proxmox;
 /// <summary>Offers Proxmox guests to <c>akkaha add</c>, maintains their hookscripts and reads their changes.</summary>
 internal sealed class ProxmoxDefinitions(
     NodeName node, ProxmoxCluster cluster, ConfigMover mover, ProxmoxHook hook, Func<ResourceId, GuestWatcher?> watcher)
-    : ISharedDefinitions, IGuestFinder
+    : ISharedDefinitions, IDefinitionReview, IGuestFinder
 {
     private static readonly TimeSpan AddTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan ReleaseRetry = TimeSpan.FromMinutes(10);
 
     private readonly ConcurrentDictionary<ResourceId, long> _adding = new();
     private readonly ConcurrentDictionary<ResourceId, long> _unreleased = new();
+    private readonly DestroyedGuests _destroyed = new(cluster.Host, Path.Combine(hook.DataDirectory, "proxmox-guests"));
     private volatile HashSet<ResourceId> _committed = [];
 
     public void Know(IReadOnlyList<ResourceDefinition> committed)
     {
         _committed = [.. committed.Select(guest => guest.Id)];
+        _destroyed.Track([.. committed.Where(guest => guest.Driver!.Source == node).Select(guest => guest.Id)]);
         foreach (var guest in committed)
             _adding.TryRemove(guest.Id, out _);
     }
@@ -82,10 +84,13 @@ internal sealed class ProxmoxDefinitions(
         ResourceDefinition committed, bool isStopped, CancellationToken cancellationToken)
     {
         var view = await cluster.RecentAsync().ConfigureAwait(false);
-        var acceptsDataLoss = committed.Driver is { AcceptsDataLoss: true };
-        return view.IsQuorate && view.Local(committed.Id) is { Lock: not "create" } config
-            ? committed.WithGuest(new GuestSummary(config, view).Describe(node, acceptsDataLoss))
-            : null;
+        return Updated(committed, view.Local(committed.Id), view, node);
+    }
+
+    public async Task<ResourceDefinition?> ReviewAsync(ResourceDefinition committed)
+    {
+        var view = await cluster.RecentAsync().ConfigureAwait(false);
+        return Updated(committed, view.Guests.GetValueOrDefault(committed.Id), view, committed.Driver!.Source!.Value);
     }
 
     public Task<string?> UndefineAsync(ResourceDefinition committed, CancellationToken cancellationToken) =>
@@ -96,7 +101,7 @@ internal sealed class ProxmoxDefinitions(
     {
         var view = await cluster.ReadAsync().ConfigureAwait(false);
         var unmanaged = view.Guests.Values
-            .Where(config => config.Node == view.Self && ProxmoxHook.Unwrap(config.Hookscript) != config.Hookscript)
+            .Where(config => config.Node == view.Self && ProxmoxHook.IsGuard(config.Hookscript))
             .Where(config => !IsManaged(config.Id) && !IsWithin(_unreleased, config.Id, ReleaseRetry));
         List<string> done = [];
         // This is polled, so a busy guest is handled later.
@@ -154,11 +159,24 @@ internal sealed class ProxmoxDefinitions(
         return new(null, WasAutomatic: true) { Guest = offer.Definition };
     }
 
+    private static ResourceDefinition? Updated(
+        ResourceDefinition committed, ProxmoxConfig? config, ProxmoxView view, NodeName source)
+    {
+        if (!view.IsQuorate || config is null or { IsBeingCreated: true })
+            return null;
+        var guest = new GuestSummary(config, view).Describe(source, committed.Driver is { AcceptsDataLoss: true });
+        var hasProxmoxName = committed.Name == committed.Driver?.Platform?.Name;
+        return committed.WithGuest(guest) with { Name = hasProxmoxName ? guest.Name : committed.Name };
+    }
+
     private PlatformStatus? StatusOf(ResourceId id, ProxmoxView view) => !view.IsQuorate ? null : new(
         view.Guests.GetValueOrDefault(id) is { IsTemplate: false },
-        view.Local(id) is not null,
+        view.Local(id) is { IsBeingCreated: false },
         watcher(id)?.IsNewlyStarted == true,
-        view.IsHaManaged(id));
+        view.IsHaManaged(id))
+    {
+        WasDestroyed = _destroyed.Contains(id),
+    };
 
     private bool IsIdle(ProxmoxConfig config, ProxmoxView view) =>
         view.IsQuorate && config.Lock is null && ProxmoxOperation.Find(cluster, config.Id, view) is null;
@@ -185,14 +203,17 @@ internal sealed class ProxmoxDefinitions(
             changes.Add("'Start at boot' has no effect while AkkaHa manages it.");
         if (summary.Datasets.Count > 0)
             changes.Add("A failover loses what was written since its last replication.");
+        var exemption = view.IsHaManaged(id) ? new("ha-manager manages it.")
+            : ProxmoxExemptions.Of(config.Keys) is { } lasting ? lasting
+            : IsIdle(config, view) ? null
+            : new("Proxmox is working on it, as during a clone, backup or restore.");
         return new(definition.Name.Length > 0 ? definition.Name : id.ToString(), definition)
         {
             HasId = true,
             IsOff = new ProxmoxProcesses(cluster.Host).Find(id) is null,
             Changes = [.. changes],
-            Exemption = view.IsHaManaged(id) ? "ha-manager manages it."
-                : !IsIdle(config, view) ? "Proxmox is working on it, as during a clone, backup or restore."
-                : ProxmoxExemptions.Of(config.Keys),
+            Exemption = exemption?.Reason,
+            IsInstaller = exemption is { IsInstaller: true },
             Obstacle = view.IsHaManaged(id)
                 ? $"ha-manager manages it. Run 'akkaha proxmox switch-over', or first 'ha-manager remove {id}'."
                 : config.Lock is { } held ? $"Proxmox has locked it ({held}). Try again when that has ended."

@@ -17,6 +17,7 @@ internal sealed class ProxmoxDriverType : DriverType
         Setup = new ProxmoxSetup(new ProxmoxHost());
         Acceleration = Acceleration.GuestSetting;
         ActivatesVolumes = true;
+        HasKnownCephClients = true;
         StopTimeout = TimeSpan.FromSeconds(180);
     }
 
@@ -36,6 +37,7 @@ internal sealed class ProxmoxDriverType : DriverType
         node.Name, node.RunDirectory, new ProxmoxHost(), Hook(node, host.Time), host.Tools, host.Time)
     {
         MigrationNetwork = node.MigrationNetwork,
+        Storages = host.Storages,
     };
 
     public override string Program(DriverNode node) => "qm";

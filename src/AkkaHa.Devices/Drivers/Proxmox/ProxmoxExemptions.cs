@@ -5,22 +5,24 @@ internal static class ProxmoxExemptions
 {
     private const string OptOutTag = "no-ha";
 
-    public static string? Of(IReadOnlyDictionary<string, string> config)
+    public static Exemption? Of(IReadOnlyDictionary<string, string> config)
     {
         if (ProxmoxFile.List(config.GetValueOrDefault("tags", ""))
             .Contains(OptOutTag, StringComparer.OrdinalIgnoreCase))
-            return $"It has the tag {OptOutTag}.";
+            return new($"It has the tag {OptOutTag}.");
 
-        // Without an explicit order, every CD drive can boot.
-        var order = ProxmoxValue.Parse(config.GetValueOrDefault("boot", "")).Option("order");
-        var bootable = order is null ? config.Keys : ProxmoxFile.List(order);
-        return bootable.FirstOrDefault(
-            key => HasIso(ProxmoxValue.Parse(config.GetValueOrDefault(key, "")))) is { } drive
-            ? $"It looks like an installer: it can boot from the CD in {drive}. Eject that."
+        // The GUI puts the CD after the disk, where it stays without effect once the system is installed.
+        var boot = ProxmoxValue.Parse(config.GetValueOrDefault("boot", ""));
+        var drives = boot.Option("order") is { } order ? ProxmoxFile.List(order)
+            : (boot.Option("legacy") ?? boot.Main).StartsWith('d') ? config.Keys.Where(IsCd)
+            : [];
+        return drives.TakeWhile(key => IsCd(key) || key.StartsWith("net", StringComparison.Ordinal))
+            .FirstOrDefault(HasIso) is { } drive
+            ? Exemption.Installer($"it boots from the CD in {drive}. Eject that, or boot from its disk first.")
             : null;
-    }
 
-    private static bool HasIso(ProxmoxValue drive) =>
-        drive.Option("media") == "cdrom"
-            && (drive.Option("file") ?? drive.Main).Contains(":iso/", StringComparison.Ordinal);
+        ProxmoxValue Drive(string key) => ProxmoxValue.Parse(config.GetValueOrDefault(key, ""));
+        bool IsCd(string key) => Drive(key).IsCd;
+        bool HasIso(string key) => Drive(key).IsIso;
+    }
 }

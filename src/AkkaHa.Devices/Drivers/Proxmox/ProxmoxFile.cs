@@ -22,6 +22,13 @@ internal sealed record ProxmoxValue(string Main, ImmutableSortedDictionary<strin
         return new ProxmoxValue(main, options.ToImmutable());
     }
 
+    /// <summary>The volume of a drive or a mount point.</summary>
+    public string Volume => Option("file") ?? Option("volume") ?? Main;
+
+    public bool IsCd => Option("media") == "cdrom";
+
+    public bool IsIso => IsCd && Volume.Contains(":iso/", StringComparison.Ordinal);
+
     public string? Option(string name) => Options.GetValueOrDefault(name);
 
     /// <summary>Whether an option is on, in any spelling that Proxmox accepts.</summary>

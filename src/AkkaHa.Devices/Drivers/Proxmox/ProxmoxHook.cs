@@ -29,6 +29,8 @@ internal sealed class ProxmoxHook(ProxmoxHost host, GuardFiles files, string pro
         ? await files.VerifyAsync().ConfigureAwait(false)
         : new(false, "The start guard is off (akkaha.hypervisor.proxmox.hookscript).") { IsOpen = true };
 
+    public string DataDirectory => files.DataDirectory;
+
     public bool StartsPaused => false;
 
     /// <summary>
@@ -59,6 +61,13 @@ internal sealed class ProxmoxHook(ProxmoxHost host, GuardFiles files, string pro
         var run = await tools.RunAsync(new(program, arguments, ProbeTimeout), cancellationToken).ConfigureAwait(false);
         return new(run.LastWords);
     }
+
+    /// <summary>A refusal as the hookscript prints it, so that it reaches the log of the user's task.</summary>
+    /// <remarks>Of the output of a migration's target, Proxmox relays only the lines with this prefix.</remarks>
+    public static string Line(string refusal, Func<string, string?> variable) =>
+        string.IsNullOrEmpty(variable("PVE_MIGRATED_FROM")) ? refusal : $"QEMU: {refusal}";
+
+    internal static bool IsGuard(string? hookscript) => Unwrap(hookscript) != hookscript;
 
     /// <summary>Extracts the user's own hookscript from a guest's setting.</summary>
     internal static string? Unwrap(string? hookscript) => hookscript?.Split('+', 3) switch

@@ -10,6 +10,8 @@ internal sealed record ProxmoxHost(string Root = "")
     /// <summary>The mount point of pmxcfs. Calls there block while corosync's membership changes.</summary>
     public string Etc => Root + "/etc/pve";
 
+    internal string Tasks => Root + "/var/log/pve/tasks";
+
     public bool IsPresent => File.Exists(Tool("qm")) && Directory.Exists(Etc);
 
     public string Tool(string name) => $"{Root}/usr/sbin/{name}";

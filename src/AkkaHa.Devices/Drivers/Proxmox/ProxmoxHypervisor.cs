@@ -1,24 +1,30 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Drills;
+using AkkaHa.Devices.Drivers.Proxmox.Copies;
 using AkkaHa.Devices.Drivers.Qmp;
+using AkkaHa.Devices.Drivers.Rehearsals;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>Runs the VMs and containers of Proxmox VE in place, through <c>qm</c> and <c>pct</c>.</summary>
 internal sealed class ProxmoxHypervisor
     : IHypervisor, ILiveMigration, IGuestControl, IGuestSearch, IGuestFinder, ICopyFinder, IDriverReports,
-        IDiskErrorRecovery
+        IDiskErrorRecovery, IRehearsalDriver
 {
     /// <summary>A file in the run directory that holds the node's name, so that a canary knows where it runs.</summary>
     public const string NodeNameFile = "node-name";
 
     private static readonly TimeSpan PollTimeout = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan AgentTimeout = TimeSpan.FromSeconds(5);
 
+    private readonly NodeName _node;
     private readonly ConcurrentDictionary<ResourceId, GuestWatcher> _guests = new();
     private readonly CancellationTokenSource _stop = new();
     private readonly ExitWatchers _exits = new();
@@ -31,7 +37,7 @@ internal sealed class ProxmoxHypervisor
     public ProxmoxHypervisor(
         NodeName node, string runDirectory, ProxmoxHost host, ProxmoxHook hook, IToolRunner tools, TimeProvider time)
     {
-        _cluster = new(host, tools, time);
+        (_node, _cluster) = (node, new(host, tools, time));
         var mover = new ConfigMover(_cluster);
         _readiness = new(_cluster);
         _lifecycle = new(_cluster, _readiness, mover, hook);
@@ -53,6 +59,14 @@ internal sealed class ProxmoxHypervisor
 
     /// <inheritdoc cref="NodeReport.Replicas" />
     public ImmutableSortedDictionary<ResourceId, DateTimeOffset> Replicas => _readiness.Replicas;
+
+    public ImmutableSortedDictionary<ResourceId, DateTimeOffset> ReplicaDeadlines => _readiness.Deadlines;
+
+    public IReadOnlyList<StorageDefinition> Storages { get; init; } = [];
+
+    public bool NeedsTunnel => false;
+
+    private ProxmoxRehearsals Rehearsals => new(_node, _cluster, _readiness, Storages);
 
     public Task<HypervisorCapabilities> CapabilitiesAsync(CancellationToken cancellationToken = default) =>
         Task.FromResult(new HypervisorCapabilities(LiveMigration: true, AcpiShutdown: true, "Proxmox VE"));
@@ -198,6 +212,12 @@ internal sealed class ProxmoxHypervisor
         ProxmoxTask.Locking(_cluster.Host, id, _cluster.Last) is null
             ? GuestAgent.PingAsync(_cluster.Host.RunFile(id, "qga"), timeout, _cluster.Time, cancellationToken)
             : Task.FromResult(AgentAnswer.NotAsked);
+
+    public Task<RehearsalOutcome> RunCopyAsync(VmDefinition guest, Workspace workspace, CopyBoot? boot) =>
+        Rehearsals.RunCopyAsync(guest, workspace, boot);
+
+    public Task<LocalExport> ExportAsync(VmDefinition guest, Workspace workspace) =>
+        Rehearsals.ExportAsync(guest.Id, workspace, PingAgentAsync(guest.Id, AgentTimeout, workspace.Ended));
 
     public Task<IReadOnlyList<FoundGuest>> FindAsync(
         IReadOnlySet<Guid> known, CancellationToken cancellationToken = default) =>

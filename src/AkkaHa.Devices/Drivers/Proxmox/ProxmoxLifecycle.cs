@@ -93,14 +93,15 @@ internal sealed class ProxmoxLifecycle(
             ProcessTree.Kill(task.Pid);
         if (guest.Describe() is null)
             return new(StopVerdict.NotRunning, $"{id} does not run on this node.");
-        var began = cluster.Time.GetTimestamp();
+        var (began, restartPrevented) = (cluster.Time.GetTimestamp(), guest.Unit.PreventRestartAsync());
         while (cluster.Time.GetElapsedTime(began) is var elapsed && elapsed < KillTimeout)
         {
+            var isFinal = restartPrevented.IsCompleted;
             guest.ExpectExit(GuestExitReason.Killed);
             new ProxmoxProcesses(host).Kill(id, sparesMonitor: elapsed < MonitorGrace);
             if (File.Exists(host.RebootMarker(id)))
                 File.Delete(host.RebootMarker(id));
-            if (guest.TryFinish())
+            if (isFinal && guest.TryFinish())
                 return new(StopVerdict.Killed, $"{id} was killed.");
             await Task.Delay(KillInterval, cluster.Time).ConfigureAwait(false);
         }

@@ -34,6 +34,8 @@ internal static class ProxmoxOperation
             return new(OperationKind.Lock, $"the Proxmox lock 'mounted' (end it with: pct unmount {vmid})");
         if (held is not null)
             return new(OperationKind.Lock, $"the Proxmox lock '{held}' (if nothing works on it: {tool} unlock {vmid})");
+        if (ContainerUnit.IsActive(host, id) && new ProxmoxProcesses(host).Find(id) is null)
+            return new(OperationKind.Task, $"its unit {ContainerUnit.NameOf(id)}");
         return id.Kind == ResourceKind.Ct
             && Mounts.Parse(File.ReadLines("/proc/self/mountinfo")).Contains(host.Rootfs(id))
             ? new(OperationKind.Lock, $"the mount of its volumes (end it with: umount -R {host.Rootfs(id)})")

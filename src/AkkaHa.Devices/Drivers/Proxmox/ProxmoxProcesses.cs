@@ -12,7 +12,8 @@ internal sealed class ProxmoxProcesses(ProxmoxHost host)
 {
     public bool AnyManaged(TraitFile known) => File.Exists(host.Tool("qm")) && known.WrittenAt is not null
         && known.Read().Any(guest =>
-            guest is { Driver: DriverDefinition.Proxmox, IsRemoved: false } && Find(guest.Id) is not null);
+            guest is { Driver: DriverDefinition.Proxmox, IsRemoved: false }
+            && (Find(guest.Id) is not null || ContainerUnit.IsActive(host, guest.Id)));
 
     /// <summary>A VM's QEMU, or the oldest process of a container.</summary>
     public ProcessStat? Find(ResourceId id) => id.Kind == ResourceKind.Vm
@@ -25,7 +26,10 @@ internal sealed class ProxmoxProcesses(ProxmoxHost host)
     {
         if (id.Kind == ResourceKind.Vm && Find(id) is { } qemu)
             LibC.Kill(qemu.Id, LibC.SigKill);
-        foreach (var process in Members(Cgroup(id)).Concat(sparesMonitor ? [] : Members(MonitorCgroup(id))))
+        // A container that is starting runs its hooks in the unit's cgroup, and then moves to the other two.
+        var starting = Members($@"system.slice/system-pve\x2dcontainer.slice/{ContainerUnit.NameOf(id)}");
+        var monitor = sparesMonitor ? [] : Members(MonitorCgroup(id));
+        foreach (var process in starting.Concat(Members(Cgroup(id))).Concat(monitor))
             LibC.Kill(process.Id, LibC.SigKill);
     }
 

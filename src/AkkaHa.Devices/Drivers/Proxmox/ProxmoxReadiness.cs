@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.RegularExpressions;
@@ -17,10 +18,15 @@ internal sealed partial class ProxmoxReadiness(ProxmoxCluster cluster)
 
     private readonly DeviceThread _snippets = new("snippets");
 
-    private ImmutableSortedDictionary<ResourceId, DateTimeOffset> _replicas =
-        ImmutableSortedDictionary<ResourceId, DateTimeOffset>.Empty;
+    private readonly ConcurrentDictionary<ResourceId, Replica> _replicas = [];
 
-    public ImmutableSortedDictionary<ResourceId, DateTimeOffset> Replicas => _replicas;
+    private sealed record Replica(DateTimeOffset SyncedAt, DateTimeOffset Deadline);
+
+    public ImmutableSortedDictionary<ResourceId, DateTimeOffset> Replicas =>
+        _replicas.ToImmutableSortedDictionary(replica => replica.Key, replica => replica.Value.SyncedAt);
+
+    public ImmutableSortedDictionary<ResourceId, DateTimeOffset> Deadlines =>
+        _replicas.ToImmutableSortedDictionary(replica => replica.Key, replica => replica.Value.Deadline);
 
     public async Task<string?> ProblemAsync(ResourceId id, ProxmoxView view, CancellationToken cancellationToken)
     {
@@ -31,7 +37,11 @@ internal sealed partial class ProxmoxReadiness(ProxmoxCluster cluster)
         var guest = new GuestSummary(config, view);
         var needsReplica = guest.Datasets.Count > 0 && config.Node != view.Self;
         var synced = needsReplica ? await SyncedAtAsync(guest.Datasets, cancellationToken).ConfigureAwait(false) : null;
-        ImmutableInterlocked.Update(ref _replicas, all => synced is { } at ? all.SetItem(id, at) : all.Remove(id));
+        var schedule = view.JobsOf(id).FirstOrDefault(job => job.Property("target") == view.Self)?.Property("schedule");
+        if (synced is { } at)
+            _replicas[id] = new(at, ReplicationSchedule.Deadline(schedule, at, cluster.Time.LocalTimeZone));
+        else
+            _replicas.TryRemove(id, out _);
         if (needsReplica && synced is null)
             return "it has no replica of all disks (see: pvesr status)";
         if (guest.Storages.Find(storage => !storage.IsOn(view.Self)) is { } missing)

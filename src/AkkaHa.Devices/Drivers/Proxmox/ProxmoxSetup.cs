@@ -4,7 +4,6 @@ using AkkaHa.Devices.Drills.Canary;
 using AkkaHa.Devices.Drivers.Qemu;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Network;
-using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Devices.Drivers.Proxmox;
 
@@ -56,7 +55,7 @@ internal sealed class ProxmoxSetup(ProxmoxHost proxmox) : DriverSetup, IClusterP
         var firewall = new ProxmoxFirewall(proxmox, view, host.Tools);
         var firewalls = Task.WhenAll(host.Nodes.Where(n => !n.IsArbiter).Select(n => firewall.Check(n, host.Nodes)));
         var hook = ProxmoxDriverType.Hook(host.Node, host.Time);
-        List<Finding> findings = [await hook.StatusAsync().ConfigureAwait(false)];
+        List<Finding> findings = [await hook.StatusAsync().ConfigureAwait(false), view.Corosync.Check()];
         HashSet<ResourceId> known = [];
         try
         {
@@ -123,16 +122,19 @@ internal sealed class ProxmoxSetup(ProxmoxHost proxmox) : DriverSetup, IClusterP
         return nodes;
     }
 
-    public IEnumerable<KeyValuePair<string, string>> Storages(
-        IEnumerable<NodeName> nodes, Func<string, string> quote) =>
-        ProxmoxView.Read(proxmox).Storages.Values.Where(HoldsSharedDisks)
-            .Select(storage => KeyValuePair.Create(storage.Name, Settings(storage, nodes, quote)));
+    public ImmutableSortedDictionary<string, string> Storages(Func<string, string> quote)
+    {
+        var storages = ProxmoxFile.Storages(ProxmoxHost.Lines(proxmox.Etc + "/storage.cfg")).Values
+            .Where(HoldsSharedDisks).ToImmutableSortedDictionary(each => each.Name, each => Settings(each, quote));
+        // Without pmxcfs, the file would seem to be empty.
+        return File.Exists(proxmox.Etc + "/.members") ? storages : throw new IOException(ProxmoxReadiness.NoAnswer);
+    }
 
     private static bool HoldsSharedDisks(ProxmoxStorage storage) =>
         storage.IsProbed && !ProxmoxFile.IsOn(storage.Property("disable"))
         && ProxmoxFile.List(storage.Property("content") ?? "images").Any(content => content is "images" or "rootdir");
 
-    private static string Settings(ProxmoxStorage storage, IEnumerable<NodeName> nodes, Func<string, string> quote)
+    private static string Settings(ProxmoxStorage storage, Func<string, string> quote)
     {
         string? Text(string key, string? value) => value is null ? null : $"{key} = {quote(value)}";
         string? List(string key, string[] values) =>
@@ -152,14 +154,14 @@ internal sealed class ProxmoxSetup(ProxmoxHost proxmox) : DriverSetup, IClusterP
                     : Text("config-file", "/etc/pve/ceph.conf"),
             ],
             "lvm" => ["type = lvm, shared = on", Text("path", $"/dev/{storage.Property("vgname")}")],
-            "nfs" or "cifs" or "glusterfs" => [$"type = {storage.Type}", Text("path", storage.Root)],
+            "nfs" or "cifs" or "cephfs" or "glusterfs" => [$"type = {storage.Type}", Text("path", storage.Root)],
             _ =>
             [
                 "type = dir, shared = on", Text("path", storage.Root),
-                Text("mount-point", mount is ['/', ..] ? mount : Mounts.PointOf(storage.Root)),
+                Text("mount-point", mount is ['/', ..] ? mount : ProxmoxFile.IsOn(mount) ? storage.Root : null),
             ],
         };
-        var only = ProxmoxFile.List(storage.Property("nodes") ?? "").Intersect(nodes.Select(node => node.Value));
-        return string.Join(", ", settings.Append(List("nodes", [.. only])).OfType<string>());
+        var nodes = List("nodes", ProxmoxFile.List(storage.Property("nodes") ?? ""));
+        return string.Join(", ", settings.Append(nodes).OfType<string>());
     }
 }

@@ -36,14 +36,15 @@ internal sealed record ProxmoxStorage(string Name, string Type, ImmutableSortedD
     };
 
     /// <summary>Whether AkkaHa probes it. Shared storages of other types are left to Proxmox.</summary>
-    public bool IsProbed => IsShared && Type is not ("iscsi" or "iscsidirect" or "zfs");
+    public bool IsProbed =>
+        IsShared && Type is "nfs" or "cifs" or "cephfs" or "glusterfs" or "rbd" or "dir" or "lvm" or "btrfs";
 
     /// <summary>The root directory of a file-based storage.</summary>
     public string Root => (Property("path") ?? $"/mnt/pve/{Name}").TrimEnd('/');
 
     private bool HasSharedBackend =>
-        Type is "nfs" or "cifs" or "cephfs" or "glusterfs" or "rbd" or "iscsi" or "iscsidirect" or "zfs"
-        || (Type is "dir" or "lvm" or "btrfs" && ProxmoxFile.IsOn(Property("shared")));
+        Type is "nfs" or "cifs" or "cephfs" or "glusterfs" or "rbd" or "iscsi" or "iscsidirect" or "zfs" or "drbd"
+        || ProxmoxFile.IsOn(Property("shared"));
 
     private string ImageDirectory => DirectoryOf(Images, Images);
 

@@ -6,10 +6,12 @@ namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>
 /// A running or recent task of a node, such as <c>qmstart</c>, and its worker process. <c>Vmid</c> is empty for a
-/// backup of several guests. <c>EndedAt</c> is a Unix time, and null until Proxmox has recorded the end.
+/// backup of several guests. <c>EndedAt</c> is a Unix time, and null until it has ended.
 /// </summary>
 internal sealed record ProxmoxTask(int Pid, long StartTicks, string Type, string Vmid, long? EndedAt, bool IsOk)
 {
+    public string Upid { get; init; } = "";
+
     public bool IsRunning =>
         EndedAt is null && ProcessStat.Read(Pid) is { IsDead: false } worker && worker.StartTicks == StartTicks;
 
@@ -23,6 +25,8 @@ internal sealed record ProxmoxTask(int Pid, long StartTicks, string Type, string
 
     public bool IsRollback => Type is "qmrollback" or "vzrollback";
 
+    public bool IsDestruction => Type is "qmdestroy" or "vzdestroy";
+
     public bool IsBackup => Type == "vzdump";
 
     /// <summary>Whether it may start the guest again, here or elsewhere, after the guest's process exits.</summary>
@@ -31,7 +35,8 @@ internal sealed record ProxmoxTask(int Pid, long StartTicks, string Type, string
     public bool MayBackUp(ResourceId id) => IsBackup && (Vmid.Length == 0 || Vmid == ProxmoxHost.Vmid(id));
 
     public static IEnumerable<ProxmoxTask> All(ProxmoxHost host) =>
-        ProxmoxHost.Lines(host.Root + "/var/log/pve/tasks/active").Select(Parse).OfType<ProxmoxTask>();
+        ProxmoxHost.Lines(host.Tasks + "/active").Select(Parse).OfType<ProxmoxTask>()
+            .Select(task => task is { EndedAt: null, IsRunning: false } ? task.WithLoggedEnd(host) : task);
 
     /// <summary>The recent tasks, and the finished ones that a busy node has already dropped from that list.</summary>
     public static List<ProxmoxTask> History(ProxmoxHost host) =>
@@ -61,12 +66,24 @@ internal sealed record ProxmoxTask(int Pid, long StartTicks, string Type, string
             || Hex(pid) is not (> 1 and <= int.MaxValue and var worker) || Hex(ticks) is not { } start)
             return null;
         var isOk = fields.ElementAtOrDefault(3) is "OK" or "WARNINGS:";
-        return new((int)worker, start, type, vmid, Hex(fields.ElementAtOrDefault(2)), isOk);
+        return new((int)worker, start, type, vmid, Hex(fields.ElementAtOrDefault(2)), isOk) { Upid = fields[0] };
+    }
+
+    // The tasks of a bulk action stay listed as running until another task begins or ends.
+    private ProxmoxTask WithLoggedEnd(ProxmoxHost host)
+    {
+        var log = $"{host.Tasks}/{Upid.Split(':')[4].LastOrDefault()}/{Upid}";
+        var last = ProxmoxHost.Lines(log).LastOrDefault("");
+        return !last.StartsWith("TASK ", StringComparison.Ordinal) ? this : this with
+        {
+            EndedAt = new DateTimeOffset(File.GetLastWriteTimeUtc(log)).ToUnixTimeSeconds(),
+            IsOk = !last.StartsWith("TASK ERROR", StringComparison.Ordinal),
+        };
     }
 
     // Archive lines lack the field that marks a task as archived.
     private static IEnumerable<ProxmoxTask> Archive(ProxmoxHost host, string file) =>
-        ProxmoxHost.Lines($"{host.Root}/var/log/pve/tasks/{file}")
+        ProxmoxHost.Lines($"{host.Tasks}/{file}")
             .Select(line => Parse(string.Join(" 1 ", line.Split(' ', 2)))).OfType<ProxmoxTask>();
 
     private static long? Hex(string? text) =>

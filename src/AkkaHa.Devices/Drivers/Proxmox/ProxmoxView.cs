@@ -23,6 +23,9 @@ internal sealed record ProxmoxConfig(
     /// <summary>Whether the operation that set its lock leaves the disks unusable if it is interrupted.</summary>
     internal bool MayBeIncomplete => Lock is "rollback" or "create" or "clone" or "destroyed";
 
+    /// <summary>Whether it is a placeholder, or still names the disks of a clone's source.</summary>
+    internal bool IsBeingCreated => Lock is "create" or "clone";
+
     internal bool IsTemplate => ProxmoxFile.IsOn(Keys.GetValueOrDefault("template"));
 
     internal string? Hookscript => Keys.GetValueOrDefault("hookscript");
@@ -41,6 +44,8 @@ internal sealed record ProxmoxView(
     ImmutableList<ProxmoxSection> Replications,
     ImmutableList<ProxmoxSection> HaResources)
 {
+    public CorosyncTiming Corosync { get; init; } = CorosyncTiming.Parse([]);
+
     /// <summary>Reads pmxcfs, and reuses unchanged configurations from an earlier view.</summary>
     /// <exception cref="IOException">It is not mounted.</exception>
     public static ProxmoxView Read(ProxmoxHost host, ProxmoxView? earlier = null)
@@ -61,7 +66,10 @@ internal sealed record ProxmoxView(
                 ProxmoxFile.Storages(ProxmoxHost.Lines(host.Etc + "/storage.cfg").Prepend("\tpath /var/lib/vz")
                     .Prepend("dir: local")),
                 ProxmoxFile.Sections(ProxmoxHost.Lines(host.Etc + "/replication.cfg")),
-                ProxmoxFile.Sections(ProxmoxHost.Lines(host.Etc + "/ha/resources.cfg")));
+                ProxmoxFile.Sections(ProxmoxHost.Lines(host.Etc + "/ha/resources.cfg")))
+            {
+                Corosync = CorosyncTiming.Parse(ProxmoxHost.Lines(host.Etc + "/corosync.conf")),
+            };
         }
         catch (Exception e) when (e is IOException or JsonException or UnauthorizedAccessException)
         {
@@ -71,6 +79,9 @@ internal sealed record ProxmoxView(
 
     public bool IsHaManaged(ResourceId id) =>
         HaResources.Exists(each => each.Name == ProxmoxHost.Vmid(id) && each.Property("state") != "ignored");
+
+    internal IEnumerable<ProxmoxSection> JobsOf(ResourceId id) => Replications.Where(job =>
+        job.Name.Split('-')[0] == ProxmoxHost.Vmid(id) && job.Property("remove_job") is null);
 
     internal ProxmoxConfig? Local(ResourceId id) =>
         Guests.TryGetValue(id, out var config) && config.Node == Self ? config : null;

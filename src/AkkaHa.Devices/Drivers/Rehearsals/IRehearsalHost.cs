@@ -18,6 +18,9 @@ internal interface IRehearsalHost
 /// <summary>A driver that can create a throwaway copy of a guest.</summary>
 internal interface IRehearsalDriver
 {
+    /// <summary>Whether its exports go from node to node, instead of through the storage.</summary>
+    bool NeedsTunnel => true;
+
     /// <summary>Creates the copy, and boots it unless <paramref name="boot"/> is null.</summary>
     /// <exception cref="IOException">The rehearsal could not run, through no fault of the guest.</exception>
     Task<RehearsalOutcome> RunCopyAsync(VmDefinition guest, Workspace workspace, CopyBoot? boot);
@@ -29,10 +32,11 @@ internal interface IRehearsalDriver
 }
 
 /// <summary>What a driver needs to boot a copy.</summary>
-internal sealed record CopyBoot(DiskExport Disks, DiskTunnel Tunnel, TimeSpan Timeout, Action<byte[]> SaveScreenshot);
+internal sealed record CopyBoot(
+    DiskExport Disks, Func<DiskTunnel> Tunnel, TimeSpan Timeout, Action<byte[]> SaveScreenshot);
 
-/// <summary>A <see cref="DiskExport"/> as its own host reaches it.</summary>
-internal sealed record LocalExport(string Socket, ImmutableSortedDictionary<string, long> Sizes, bool HasAgent);
+/// <summary>A <see cref="DiskExport"/> as its own host reaches it; without a socket, the storage has it.</summary>
+internal sealed record LocalExport(string? Socket, ImmutableSortedDictionary<string, long> Sizes, bool HasAgent);
 
 /// <summary>The keys below <c>akkaha.rehearsal</c>.</summary>
 internal sealed record RehearsalSettings(string Directory = "/var/tmp", long ReserveBytes = 8L << 30);

@@ -103,10 +103,10 @@ internal sealed class RehearsalHost(
     private async Task<RehearsalOutcome> ExportAsync(
         IRehearsalDriver driver, VmDefinition guest, Workspace workspace, Action<DiskExport> onExported)
     {
-        var tunnel = TunnelIn(workspace);
+        var tunnel = driver.NeedsTunnel ? TunnelIn(workspace) : null;
         var address = (await Dns.GetHostAddressesAsync(Address(), workspace.Ended).ConfigureAwait(false))[0];
         var local = await driver.ExportAsync(guest, workspace).ConfigureAwait(false);
-        onExported(new($"{address}", tunnel.Serve(address, local.Socket), local.Sizes, local.HasAgent));
+        onExported(new($"{address}", tunnel?.Serve(address, local.Socket!) ?? 0, local.Sizes, local.HasAgent));
         await workspace.PauseAsync(Timeout.InfiniteTimeSpan).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return RehearsalOutcome.Skipped(workspace.ReasonToEnd()!);
     }
@@ -116,7 +116,7 @@ internal sealed class RehearsalHost(
     {
         _copy = workspace;
         var boot = job.Disks is { } disks
-            ? new CopyBoot(disks, TunnelIn(workspace), job.BootTimeout, png => SaveScreenshot(job.Id, png))
+            ? new CopyBoot(disks, () => TunnelIn(workspace), job.BootTimeout, png => SaveScreenshot(job.Id, png))
             : null;
         return driver.RunCopyAsync(guest, workspace, boot);
     }

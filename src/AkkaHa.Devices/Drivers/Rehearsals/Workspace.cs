@@ -113,6 +113,14 @@ internal sealed class Workspace : IToolRunner, IDisposable
         EndIf(() => HostFacts.AvailableMemoryMib() < SpareMemoryMib ? $"{_node} is short of memory" : null);
     }
 
+    /// <summary>Makes a copy's process the first to go if memory runs out, and kills it when the job ends.</summary>
+    public void Supervise(WatchedProcess copy)
+    {
+        OomScore.Sacrifice(copy.Id);
+        EndIf(() => copy.HasExited && KernelLog.ShowsOomKill(copy.Id) ? $"{_node} ran out of memory" : null);
+        Ended.Register(() => copy.Kill());
+    }
+
     /// <exception cref="IOException">The tool has failed.</exception>
     public async Task RequireAsync(string program, string[] arguments, string input = "")
     {

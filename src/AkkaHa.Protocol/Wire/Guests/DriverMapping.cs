@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using Google.Protobuf;
 
 namespace AkkaHa.Protocol.Wire.Guests;
@@ -23,6 +24,7 @@ internal static class DriverMapping
             Revision = driver.Revision,
             Source = driver.Source?.Value ?? "",
             Startup = driver.Startup is { } startup ? ToWire(startup) : null,
+            Platform = driver.Platform is { } facts ? ToWire(facts) : null,
         };
         if (driver.BoundBecause is { } reason)
             carried.BoundBecause = reason;
@@ -37,6 +39,9 @@ internal static class DriverMapping
         var hardware = definition.Hardware with { ExtraArguments = arguments.RemoveAt(arguments.Count - 1) };
         return definition with { Hardware = hardware, Driver = driver };
     }
+
+    private static PlatformFactsPb ToWire(PlatformFacts facts) =>
+        new() { Name = facts.Name, Fenceable = facts.IsFenceable, HandOverDelayTicks = facts.HandOverDelay.Ticks };
 
     private static PlatformStartupPb ToWire(PlatformStartup startup)
     {
@@ -68,6 +73,9 @@ internal static class DriverMapping
                 Source = ModelMapping.NodeOrNull(carried.Source),
                 BoundBecause = carried.HasBoundBecause ? carried.BoundBecause : null,
                 Startup = carried.Startup is { } startup ? FromWire(startup) : null,
+                Platform = carried.Platform is { } facts
+                    ? new(facts.Name, facts.Fenceable, TimeSpan.FromTicks(facts.HandOverDelayTicks))
+                    : null,
             };
         }
         catch (Exception e) when (e is FormatException or InvalidProtocolBufferException)

@@ -78,6 +78,7 @@ internal static class FoundGuestMapping
             HasId = guest.HasId,
             Partial = guest.IsPartial,
             Exemption = guest.Exemption ?? "",
+            Installer = guest.IsInstaller,
             Losses = { guest.Losses },
         };
         wire.Off = guest.IsOff;
@@ -93,6 +94,7 @@ internal static class FoundGuestMapping
         IsPartial = wire.Partial,
         IsOff = wire.Off,
         Exemption = wire.Exemption.Length > 0 ? wire.Exemption : null,
+        IsInstaller = wire.Installer,
         Changes = [.. wire.Changes],
         Losses = [.. wire.Losses],
         Obstacle = wire.HasObstacle ? wire.Obstacle : null,

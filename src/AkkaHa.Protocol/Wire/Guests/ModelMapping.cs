@@ -90,6 +90,8 @@ internal static class ModelMapping
             wire.BootOrder = order;
         if (definition.Rto is { } rto)
             wire.RtoTicks = rto.Ticks;
+        if (definition.Rpo is { } rpo)
+            wire.RpoTicks = rpo.Ticks;
         if (definition.StartTimeout is { } startTimeout)
             wire.StartTimeoutTicks = startTimeout.Ticks;
         if (definition.StopTimeout is { } stopTimeout)
@@ -120,6 +122,7 @@ internal static class ModelMapping
                     ? TimeSpan.FromTicks(wire.ReadinessTimeoutTicks)
                     : TimeSpan.FromMinutes(5),
                 Rto = TimeMapping.Duration(wire.HasRtoTicks, wire.RtoTicks),
+                Rpo = TimeMapping.Duration(wire.HasRpoTicks, wire.RpoTicks),
                 StartTimeout = TimeMapping.Duration(wire.HasStartTimeoutTicks, wire.StartTimeoutTicks),
                 Priority = wire.Priority,
                 IsExpendable = wire.Expendable,
@@ -155,6 +158,7 @@ internal static class ModelMapping
             MigratesLive = report.MigratesLive,
             Drivers = { report.Drivers },
             Replicas = { report.Replicas.ToDictionary(r => r.Key.ToString(), r => (uint)r.Value.ToUnixTimeSeconds()) },
+            ReplicaDeadlines = { report.ReplicaDeadlines.ToDictionary(r => $"{r.Key}", r => r.Value.UtcTicks) },
             CannotReceive = { report.CannotReceive.ToDictionary(guest => guest.Key.ToString(), guest => guest.Value) },
             CannotRun = { report.CannotRun.ToDictionary(guest => guest.Key.ToString(), guest => guest.Value) },
             Problems = { report.Problems.Select(ProblemMapping.Write) },
@@ -266,6 +270,8 @@ internal static class ModelMapping
                 Drivers = [.. wire.Drivers],
                 Replicas = wire.Replicas.ToImmutableSortedDictionary(
                     replica => ResourceId.Parse(replica.Key), replica => DateTimeOffset.FromUnixTimeSeconds(replica.Value)),
+                ReplicaDeadlines = wire.ReplicaDeadlines.ToImmutableSortedDictionary(
+                    due => ResourceId.Parse(due.Key), due => new DateTimeOffset(due.Value, TimeSpan.Zero)),
                 CannotReceive = wire.CannotReceive.ToImmutableSortedDictionary(g => ResourceId.Parse(g.Key), g => g.Value),
                 CannotRun = wire.CannotRun.ToImmutableSortedDictionary(g => ResourceId.Parse(g.Key), g => g.Value),
                 SearchesGuests = wire.SearchesGuests,

@@ -97,6 +97,9 @@ internal sealed class Cluster
     /// <summary>Hears of each decision before it is carried out.</summary>
     public Action<LogCommand> Decided { get; set; } = _ => { };
 
+    /// <summary>Adds to the nodes' reports.</summary>
+    public Func<NodeReport, NodeReport> Amend { get; set; } = report => report;
+
     /// <summary>Guests whose health check has not passed.</summary>
     public HashSet<ResourceId> StartingUp { get; } = [];
 
@@ -264,7 +267,7 @@ internal sealed class Cluster
         LeadingSince = TimeSpan.Zero,
         Clock = Clock,
         Members = [.. _members],
-        Reports = _members.ToImmutableSortedDictionary(n => n, Report),
+        Reports = _members.ToImmutableSortedDictionary(n => n, n => Amend(Report(n))),
         Absences = State.Nodes.Keys.Where(n => !_members.Contains(n)).ToImmutableSortedDictionary(n => n, _ => new Absence(TimeSpan.FromHours(1) - AbsentFor, false)),
         Proofs = [.. _proofs],
         CanaryWrites = CanaryWrites,

@@ -1,6 +1,8 @@
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Failures;
+using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
 using AkkaHa.Core.Tests.Decisions.Placement;
 
@@ -60,6 +62,36 @@ public sealed class StorageFenceTests
         cluster.Give(new ConfirmStorageFence(instance.Id, instance.Boot, instance.Token));
 
         Assert.Equal("pve2", cluster.Run().Where(1));
+    }
+
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(false, false)]
+    [InlineData(null, false)]
+    public void A_Proxmox_guest_is_covered_only_if_its_node_says_so(bool? isFenceable, bool isCovered)
+    {
+        var facts = isFenceable is { } says ? new PlatformFacts("", says, TimeSpan.Zero) : null;
+        var driver = new DriverDefinition(DriverDefinition.Proxmox) { Platform = facts };
+        var cluster = Running(guest => guest with { Driver = driver }, hasManualTools: true);
+        Assert.Null(Instance(cluster));
+
+        cluster.Give(new AcknowledgeGuard(Cluster.Node(1), [GuardedHosts.EntryOf(cluster[1]).Fingerprint], []));
+
+        Assert.Equal(isCovered, Instance(cluster) is not null);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Without_a_fence_device_only_a_covered_guest_is_shown_as_protected(bool isCovered)
+    {
+        var cluster = Running(hasManualTools: !isCovered);
+        var levels = cluster.State.Nodes.Keys.ToDictionary(node => node, _ => Enumerable.Empty<IEnumerable<string>>());
+
+        var forecast = FailoverForecast.Explained(
+            cluster.State, cluster.Seen(), cluster.Settings, [], levels, _ => Instance(cluster) is not null);
+
+        Assert.Equal(isCovered, forecast.Single().Target is not null);
     }
 
     [Fact]

@@ -41,7 +41,7 @@ internal sealed class CopyRun(LibvirtSettings settings, LibvirtFiles files, Work
         var outcome = await CreateAsync(copy.Xml, guest).ConfigureAwait(false);
         if (boot is not null && outcome.Start is { } start)
         {
-            var watch = new BootWatch(_name, _virsh, files, workspace, time) { ProcessId = ProcessId };
+            var watch = new BootWatch(new PausedDomain(_name, _virsh, files, ProcessId), workspace, time);
             outcome = await watch.RunAsync(boot).ConfigureAwait(false) with { Start = start };
         }
 
@@ -65,7 +65,7 @@ internal sealed class CopyRun(LibvirtSettings settings, LibvirtFiles files, Work
     private async Task AttachDisksAsync(XElement guest, XElement copy, CopyBoot? boot)
     {
         var images = new ScratchImages(workspace, _virsh);
-        var port = boot?.Tunnel.Offer(boot.Disks, ProcessId);
+        var port = boot?.Tunnel().Offer(boot.Disks, ProcessId);
         foreach (var real in CopyDomain.WritableDisks(guest))
         {
             var target = real.Get("target", "dev")!;
@@ -112,12 +112,8 @@ internal sealed class CopyRun(LibvirtSettings settings, LibvirtFiles files, Work
         WatchedProcess? qemu = null;
         while (qemu is null && !await workspace.Removed.IsCompletedWithinAsync(Poll, time).ConfigureAwait(false))
             qemu = ProcessId() is { } id ? WatchedProcess.Open(id) : null;
-        if (qemu is null)
-            return;
-        OomScore.Sacrifice(qemu.Id);
-        workspace.EndIf(
-            () => qemu.HasExited && KernelLog.ShowsOomKill(qemu.Id) ? $"{settings.Node} ran out of memory" : null);
-        workspace.Ended.Register(() => qemu.Kill());
+        if (qemu is not null)
+            workspace.Supervise(qemu);
     }
 
     private int? ProcessId()

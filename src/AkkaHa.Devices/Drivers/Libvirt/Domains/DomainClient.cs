@@ -33,7 +33,7 @@ internal sealed record LocalDomain(string Xml, DomainMarker? Marker, IReadOnlyLi
     public IReadOnlyList<string>? Security { get; init; }
 
     /// <inheritdoc cref="FoundGuest.Exemption" />
-    public string? Exemption { get; init; }
+    public Exemption? Exemption { get; init; }
 
     /// <summary>Null unless it is active.</summary>
     public DomainRun? Run { get; init; }

@@ -7,19 +7,19 @@ internal static class DomainExemptions
 {
     private const string OptOutUri = "urn:akkaha:no-ha";
 
-    public static string? Of(XElement persistent, XElement live, bool isPersistent, bool isRunning)
+    public static Exemption? Of(XElement persistent, XElement live, bool isPersistent, bool isRunning)
     {
         if (HasOptedOut(persistent) || HasOptedOut(live))
-            return "Its metadata opts out.";
+            return new("Its metadata opts out.");
         // virt-install and virt-manager run an installer with this action, and start the guest again afterwards.
         if (live.Element("on_reboot")?.Value == "destroy")
-            return "It looks like an installer: a reboot ends it.";
+            return Exemption.Installer("a reboot ends it.");
         if (BootsFromCd(live))
-            return "It looks like an installer: it boots from a CD. Eject that.";
+            return Exemption.Installer("it boots from a CD. Eject that.");
         // Tools such as libguestfs create transient domains.
-        return !isPersistent ? "It is transient."
+        return !isPersistent ? new("It is transient.")
             : isRunning ? null
-            : "It is paused, as during a clone or a restore.";
+            : new("It is paused, as during a clone or a restore.");
     }
 
     private static bool HasOptedOut(XElement domain) =>

@@ -79,7 +79,8 @@ internal sealed class DomainFinder(DomainClient client, LibvirtFiles files, Doma
                 {
                     HasId = id is not null,
                     IsOff = !local.IsActive,
-                    Exemption = local.Exemption,
+                    Exemption = local.Exemption?.Reason,
+                    IsInstaller = local.Exemption is { IsInstaller: true },
                     Changes = [.. ChangesTo(local)],
                     Obstacle = SavedState(local) ?? guest.Driver!.BoundBecause,
                 };

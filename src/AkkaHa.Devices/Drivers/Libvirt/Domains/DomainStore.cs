@@ -9,7 +9,7 @@ namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 /// <summary>The managed domains of this host. Starts, migrations and replication are serialized per domain.</summary>
 internal sealed class DomainStore(
     LibvirtSettings settings, DomainClient client, LibvirtFiles files, SavedMemory saved, TimeProvider time)
-    : IDefinitionStore
+    : IDefinitionStore, IDefinitionReview
 {
     private static readonly TimeSpan _commitTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan _commitPoll = TimeSpan.FromMilliseconds(50);
@@ -51,6 +51,14 @@ internal sealed class DomainStore(
         var isRenamed = guest.Name != committed.Name && guest.Driver!.Content != driver.Content
             && DomainBundle.Decode(driver).Effective().DomainName() == committed.Name;
         return committed.WithGuest(guest) with { Name = isRenamed ? guest.Name : committed.Name };
+    }
+
+    public async Task<ResourceDefinition?> ReviewAsync(ResourceDefinition committed)
+    {
+        var (driver, summary) = (committed.Driver!, new DomainSummary(settings.Node, client, files));
+        var guest = await summary.DescribeAsync(committed.Uuid, DomainBundle.Decode(driver), isReplica: true)
+            .ConfigureAwait(false);
+        return committed.WithGuest(guest) with { Driver = driver with { BoundBecause = guest.Driver!.BoundBecause } };
     }
 
     public async Task<string?> UndefineAsync(ResourceDefinition committed, CancellationToken cancellationToken) =>

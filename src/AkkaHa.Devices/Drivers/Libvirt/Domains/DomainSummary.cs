@@ -10,7 +10,8 @@ internal sealed class DomainSummary(NodeName node, DomainClient client, LibvirtF
     private const int KibPerMib = 1024;
 
     /// <summary>The guest with its encoded bundle. The caller fills in its id and its disks' storages.</summary>
-    public async Task<ResourceDefinition> DescribeAsync(Guid uuid, DomainBundle bundle)
+    /// <remarks>A replica is another node's bundle, which must hold the firmware state.</remarks>
+    public async Task<ResourceDefinition> DescribeAsync(Guid uuid, DomainBundle bundle, bool isReplica = false)
     {
         var domain = bundle.Effective();
         var obstacles = DomainObstacles.Of(domain, files.IsShared).ToList();
@@ -25,8 +26,9 @@ internal sealed class DomainSummary(NodeName node, DomainClient client, LibvirtF
         }
 
         var name = domain.DomainName();
-        var isVisible = File.Exists(files.Local(files.Definition(name)))
-            || File.Exists(files.Local(files.Status(name)));
+        var isVisible = isReplica
+            ? bundle.State.Count > 0
+            : File.Exists(files.Local(files.Definition(name))) || File.Exists(files.Local(files.Status(name)));
         if (!isVisible && new FirmwareState(files, domain).Paths.Values.FirstOrDefault() is { } hidden)
             obstacles.Add($"AkkaHa cannot read {hidden} (<nvram> or <tpm>). Run it as root on libvirt's host.");
 

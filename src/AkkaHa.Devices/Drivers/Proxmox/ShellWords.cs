@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
 
-namespace AkkaHa.Cli.Import;
+namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>Splits a line into arguments like a shell: quotes group words, and are removed.</summary>
 internal static class ShellWords

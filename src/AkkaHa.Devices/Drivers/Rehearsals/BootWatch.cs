@@ -1,13 +1,26 @@
 using System.Text.Json.Nodes;
 using AkkaHa.Core.Model.Drills;
-using AkkaHa.Devices.Drivers.Libvirt.Domains;
-using AkkaHa.Devices.Drivers.Rehearsals;
 
-namespace AkkaHa.Devices.Drivers.Libvirt.Copies;
+namespace AkkaHa.Devices.Drivers.Rehearsals;
+
+/// <summary>A copy that its driver has created paused.</summary>
+internal interface IPausedCopy
+{
+    bool IsAlive { get; }
+
+    /// <summary>A file that the copy's QEMU may write, by its path for QEMU and its path for this process.</summary>
+    (string ForQemu, string Local) ScreenFile { get; }
+
+    Task ResumeAsync();
+
+    Task<bool> PingAgentAsync();
+
+    /// <summary>Runs a QMP command, and returns whether it has succeeded.</summary>
+    Task<bool> TryAsync(string command, JsonObject arguments);
+}
 
 /// <summary>Resumes a copy, waits for its guest agent, and keeps the last picture of its screen.</summary>
-internal sealed class BootWatch(
-    string name, RehearsalVirsh virsh, LibvirtFiles files, Workspace workspace, TimeProvider time)
+internal sealed class BootWatch(IPausedCopy copy, Workspace workspace, TimeProvider time)
 {
     private const int MaxScreenshotBytes = 16 << 20;
 
@@ -21,35 +34,31 @@ internal sealed class BootWatch(
 
     private byte[]? _screenshot;
 
-    /// <summary>Returns null once the copy has exited.</summary>
-    public required Func<int?> ProcessId { get; init; }
-
     public async Task<RehearsalOutcome> RunAsync(CopyBoot boot)
     {
-        var file = $"{files.PrivateDirectory(name)}/screen.png";
-        var outcome = await AwaitAgentAsync(boot, file).ConfigureAwait(false);
-        await TakeScreenshotAsync(file).ConfigureAwait(false);
+        var outcome = await AwaitAgentAsync(boot).ConfigureAwait(false);
+        await TakeScreenshotAsync().ConfigureAwait(false);
         if (_screenshot is not null)
             boot.SaveScreenshot(_screenshot);
         return outcome with { HasRun = true, HasScreenshot = _screenshot is not null };
     }
 
-    private async Task<RehearsalOutcome> AwaitAgentAsync(CopyBoot boot, string screenshotFile)
+    private async Task<RehearsalOutcome> AwaitAgentAsync(CopyBoot boot)
     {
         var limit = boot.Disks.HasAgent || boot.Timeout < LimitWithoutAgent ? boot.Timeout : LimitWithoutAgent;
         var (began, screenshotDue) = (time.GetTimestamp(), TimeSpan.Zero);
-        await virsh.Client.RunAsync(["resume", name]).ConfigureAwait(false);
+        await copy.ResumeAsync().ConfigureAwait(false);
         while (time.GetElapsedTime(began) < limit)
         {
             await workspace.PauseAsync(Poll).ConfigureAwait(false);
-            if (ProcessId() is null)
+            if (!copy.IsAlive)
                 return RehearsalOutcome.Failure($"the copy exited after {time.GetElapsedTime(began).TotalSeconds:0} s");
-            if (await SucceedsAsync("qemu-agent-command", new() { ["execute"] = "guest-ping" }).ConfigureAwait(false))
+            if (await copy.PingAgentAsync().ConfigureAwait(false))
                 return new(RehearsalVerdict.Passed) { Boot = time.GetElapsedTime(began) };
             if (time.GetElapsedTime(began) >= screenshotDue)
             {
                 screenshotDue += ScreenshotInterval;
-                await TakeScreenshotAsync(screenshotFile).ConfigureAwait(false);
+                await TakeScreenshotAsync().ConfigureAwait(false);
             }
         }
 
@@ -59,17 +68,12 @@ internal sealed class BootWatch(
     }
 
     // 'virsh screenshot' writes PPM on Debian 12, which browsers cannot show.
-    private async Task TakeScreenshotAsync(string path)
+    private async Task TakeScreenshotAsync()
     {
-        var arguments = new JsonObject { ["filename"] = path, ["format"] = "png" };
-        var command = new JsonObject { ["execute"] = "screendump", ["arguments"] = arguments };
-        if (await SucceedsAsync("qemu-monitor-command", command).ConfigureAwait(false)
-            && new FileInfo(
-                files.Local(path)) is { Exists: true, LinkTarget: null, Length: > 0 and < MaxScreenshotBytes } file
-            && await File.ReadAllBytesAsync(file.FullName).ConfigureAwait(false) is [0x89, (byte)'P', ..] png)
+        var (path, local) = copy.ScreenFile;
+        if (await copy.TryAsync("screendump", new() { ["filename"] = path, ["format"] = "png" }).ConfigureAwait(false)
+            && new FileInfo(local) is { Exists: true, LinkTarget: null, Length: > 0 and < MaxScreenshotBytes }
+            && await File.ReadAllBytesAsync(local).ConfigureAwait(false) is [0x89, (byte)'P', ..] png)
             _screenshot = png;
     }
-
-    private async Task<bool> SucceedsAsync(string channel, JsonObject command) =>
-        await virsh.Client.TryAsync([channel, name, command.ToJsonString()]).ConfigureAwait(false) is { Problem: null };
 }

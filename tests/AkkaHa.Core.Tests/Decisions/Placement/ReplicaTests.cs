@@ -1,0 +1,87 @@
+using AkkaHa.Core.Decisions.Placement;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
+
+namespace AkkaHa.Core.Tests.Decisions.Placement;
+
+/// <summary>A guest on pve1 with replicas on pve2 and pve3, each of which is overdue after an hour.</summary>
+public sealed class ReplicaTests
+{
+    private const int Month = 30 * 24 * 60;
+
+    private readonly Cluster _cluster = new(3);
+
+    [Theory]
+    [InlineData(10, 5, null, "pve3")]
+    [InlineData(5, 10, null, "pve2")]
+    [InlineData(Month, 10, null, "pve3")]
+    [InlineData(Month, 61, null, null)]
+    [InlineData(Month, 61, 90, "pve3")]
+    [InlineData(20, 10, 5, null)]
+    public void A_failover_takes_the_newest_replica_within_the_limit(int second, int third, int? rpo, string? node)
+    {
+        Replicate(second, third, rpo);
+        var round = new PlacementRound(_cluster.State, _cluster.Seen(), _cluster.Settings);
+        Assert.Equal(node, FailoverForecast.Of(_cluster.State, round).Single().Target?.Value);
+
+        _cluster.Kill(1);
+
+        Assert.Equal(node, _cluster.Run().Where(1));
+    }
+
+    [Fact]
+    public void The_printed_limit_lets_an_overdue_replica_fail_over()
+    {
+        Replicate(Month, Month, rpo: null);
+        _cluster.Kill(1);
+        Assert.Contains("akkaha set vm:1 --rpo 721h", _cluster.Run().Blocker(1)!.Describe(), StringComparison.Ordinal);
+
+        _cluster.Give(new SetResource(_cluster[1].Definition with { Rpo = TimeSpan.FromHours(721) }));
+
+        Assert.NotNull(_cluster.Run().Where(1));
+    }
+
+    [Fact]
+    public void The_time_since_the_failure_is_no_loss()
+    {
+        Replicate(10, 10, rpo: 15);
+        _cluster.Lose(1);
+        _cluster.Change(state => state.With(_cluster[1] with { AwaySince = _cluster.Clock }));
+        _cluster.Run().Clock += TimeSpan.FromHours(3);
+
+        _cluster.SwitchOff(1);
+
+        Assert.NotNull(_cluster.Run().Where(1));
+    }
+
+    [Fact]
+    public void An_overdue_replica_is_a_problem_and_no_obstacle_to_a_move()
+    {
+        Replicate(Month, 10, rpo: null);
+
+        var problem = Assert.Single(ReplicaLag.Problems(_cluster.State, _cluster.Seen()));
+
+        Assert.Contains("replica on pve2 is overdue", problem.Text, StringComparison.Ordinal);
+        Assert.Null(_cluster.Refusal(new MoveResource(Cluster.Vm(1), Cluster.Node(2), MoveKind.Relocate, "a test")));
+    }
+
+    private void Replicate(int secondMinutes, int thirdMinutes, int? rpo)
+    {
+        var guest = Cluster.Definition(1) with
+        {
+            Driver = new(DriverDefinition.Proxmox) { Source = Cluster.Node(1), Content = DriverDefinition.Replicated },
+            Rpo = rpo is { } minutes ? TimeSpan.FromMinutes(minutes) : null,
+        };
+        var synced = new Dictionary<NodeName, DateTimeOffset>
+        {
+            [Cluster.Node(2)] = _cluster.Clock.AddMinutes(-secondMinutes),
+            [Cluster.Node(3)] = _cluster.Clock.AddMinutes(-thirdMinutes),
+        };
+        _cluster.Amend = report => !synced.TryGetValue(report.Session.Node, out var at) ? report : report with
+        {
+            Replicas = report.Replicas.Add(guest.Id, at),
+            ReplicaDeadlines = report.ReplicaDeadlines.Add(guest.Id, at.AddHours(1)),
+        };
+        _cluster.Add(1, guest, on: 1).Run();
+    }
+}
