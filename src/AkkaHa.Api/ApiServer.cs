@@ -59,20 +59,22 @@ internal sealed class ApiServer : IAsyncDisposable
     /// <summary>
     /// Serves the network over TLS. <paramref name="certificate"/> has the node's certificate and the CA for client
     /// certificates. <paramref name="users"/> is the password file; null disables password sign-in.
+    /// <paramref name="site"/> is the site's own certificate, if there is one.
     /// </summary>
     /// <exception cref="IOException">It cannot listen there.</exception>
     /// <exception cref="InvalidOperationException">The certificate cannot be used.</exception>
     public static Task<ApiServer> OnNetwork(
         IPEndPoint endpoint, TlsSettings certificate, string? users, IReadOnlyCollection<PeerSettings> nodes,
-        Gateway gateway, TimeProvider time, CancellationToken stop)
+        Gateway gateway, TimeProvider time, CancellationToken stop, SiteCertificate? site = null)
     {
-        var tls = new ServerTls(certificate.Files, gateway.Log.Warn);
+        var tls = new ServerTls(certificate.Files, gateway.Log.Warn) { Site = site };
         var passwords = users is null ? null : new Passwords(users, time, gateway.Log.Warn);
-        var https = new TlsHandshakeCallbackOptions { OnConnection = _ => ValueTask.FromResult(tls.Options()) };
+        var https = new TlsHandshakeCallbackOptions { OnConnection = hello => new(tls.Options(HostOf(hello))) };
         return Start(
             builder =>
             {
-                builder.Services.AddSingleton(tls).AddAccessPolicies(typeof(PasswordHandler), typeof(CertificateHandler));
+                builder.Services.AddSingleton(tls).AddSingleton(new Revocable(gateway.AccessList, time))
+                    .AddAccessPolicies(typeof(PasswordHandler), typeof(TokenHandler), typeof(CertificateHandler));
                 if (passwords is not null)
                     builder.Services.AddSingleton(passwords);
                 builder.WebHost.ConfigureKestrel(o => o.Listen(endpoint, listen => listen.UseHttps(https)));
@@ -120,6 +122,13 @@ internal sealed class ApiServer : IAsyncDisposable
             throw;
         }
     }
+
+    // A client that connects to an address sends no name.
+    private static string HostOf(TlsHandshakeCallbackContext hello) =>
+        hello.ClientHelloInfo.ServerName is { Length: > 0 } name ? name
+        : hello.Connection.LocalEndPoint is IPEndPoint { Address: var own }
+            ? $"{(own.IsIPv4MappedToIPv6 ? own.MapToIPv4() : own)}"
+        : "";
 
     /// <summary>Identifies the peer of a Unix socket before anything is read from it.</summary>
     private static Task IdentifyPeer(ConnectionContext connection, Role groupRole, ConnectionDelegate next)

@@ -1,5 +1,6 @@
 using AkkaHa.Api.SignIn;
 using AkkaHa.Devices;
+using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Node;
 using AkkaHa.Node.Diagnostics;
 using AkkaHa.Node.Settings;
@@ -25,25 +26,28 @@ public sealed class ApiService(NodeSettings settings, NodeGateway node, TimeProv
 
     /// <summary>Creates a service that logs to its host's loggers instead of the console.</summary>
     public ApiService(NodeSettings settings, NodeGateway node, TimeProvider time, ILoggerFactory loggers)
-        : this(settings, node, time) => _log = loggers.CreateLogger<ApiService>();
+        : this(settings, node, time) => _log = node.RecentLog.Beside(loggers, time).CreateLogger<ApiService>();
 
     /// <inheritdoc />
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        var (api, gateway) = (settings.Api, new Gateway(node.AskAsync, node.Record) { Log = _log });
+        var api = settings.Api;
         var peers = new LiveList<PeerSettings>(() => (node.Reloaded ?? settings).Nodes.Values);
         if (api is { Socket: null, Listen: null })
             return;
         try
         {
+            var site = api is { Certificate: { } files, Listen: not null } ? new SiteCertificate(files, _log.Warn) : null;
+            _ = site?.FollowAsync(time, stoppingToken);
             await WaitForGuests(stoppingToken).ConfigureAwait(false);
+            var gateway = new Gateway(node.AskAsync, node.Record) { Log = _log, AccessList = node.Access };
             await using var local = api.Socket is not { } path ? null
                 : await Serve(path, "socket", () => ApiServer.OnSocket(
                     path, api.Group, UserFile.RoleOf(api.GroupRole) ?? Role.Operator, gateway, time, stoppingToken))
                     .ConfigureAwait(false);
             await using var network = api.Listen is not { } endpoint || settings.Tls is not { } certificate ? null
                 : await Serve(endpoint.ToString(), "listen", () => ApiServer.OnNetwork(
-                    endpoint, certificate, api.Users, peers, gateway, time, stoppingToken))
+                    endpoint, certificate, api.Users, peers, gateway, time, stoppingToken, site))
                     .ConfigureAwait(false);
             await Task.Delay(Timeout.InfiniteTimeSpan, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }

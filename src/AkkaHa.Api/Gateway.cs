@@ -2,6 +2,7 @@ using AkkaHa.Api.SignIn;
 using AkkaHa.Client;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Log;
+using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Node.Diagnostics;
 using AkkaHa.Node.Embedding;
 using AkkaHa.Protocol.Operator;
@@ -16,6 +17,9 @@ namespace AkkaHa.Api;
 internal sealed class Gateway(Func<object, TimeSpan, CancellationToken, Task<object>> ask, Action<RecordEvent> record)
 {
     public ILogger Log { get; init; } = NodeLog.StandardError;
+
+    /// <summary>The node's revocations and tokens; null if it has none.</summary>
+    public AccessList? AccessList { get; init; }
 
     /// <summary>Sends messages with the identity and permissions of a request's caller.</summary>
     public NodeRequests For(HttpContext http) => new((message, timeout, _) => Deliver(http, message, timeout));
@@ -45,11 +49,12 @@ internal sealed class Gateway(Func<object, TimeSpan, CancellationToken, Task<obj
                 StatusCodes.Status403Forbidden, $"{message.GetType().Name} is not an operator command"),
         };
         var caller = await http.RequireAsync(needed).ConfigureAwait(false);
+        var isReadOnly = Revocable.CheckAgain(http, needed);
         var answer = await ask(WithAuthor(message, caller), timeout, http.RequestAborted).ConfigureAwait(false);
         // Commands about votes have no author field, so their author is recorded here.
         if (answer is CommandAccepted && VoteText(message) is var (subject, text))
             record(new RecordEvent(EventKinds.OperatorCommand, subject, text) { By = caller.Name });
-        return caller.Role == Role.Admin ? answer : Redaction.WithoutSecrets(answer);
+        return caller.Role == Role.Admin && !isReadOnly ? answer : Redaction.WithoutSecrets(answer);
     }
 
     private static object WithAuthor(object message, Caller caller) =>

@@ -18,6 +18,8 @@ internal sealed class PeerApis(IReadOnlyCollection<PeerSettings> nodes)
     public IReadOnlyList<string> UrlsFor(HttpRequest request)
     {
         var (host, port) = (request.Host.Host, request.Host.Port ?? 443);
+        if (request.IsHttps && DomainOf(host) is { } domain)
+            return [.. nodes.Select(n => n.Name + domain).Where(n => !IsSameHost(n, host)).Select(n => Address(n, port))];
         var byName = nodes.Any(n => IsSameHost(n.Name.Value, host));
         var others = nodes.Where(n => !n.Names.Any(name => IsSameHost(name, host)));
         return !request.IsHttps ? [] : [.. others.Select(n => Address(byName ? n.Name.Value : n.Host, port))];
@@ -27,9 +29,22 @@ internal sealed class PeerApis(IReadOnlyCollection<PeerSettings> nodes)
     public bool IsPeerOrigin(HttpRequest request)
     {
         var origin = request.Headers.Origin.ToString();
+        var qualified = DomainOf(request.Host.Host) is { } domain ? nodes.Select(n => n.Name + domain) : [];
         return origin.Length > 0 && request.IsHttps
-            && nodes.SelectMany(n => n.Names).Any(name => Address(name, request.Host.Port ?? 443) == origin);
+            && nodes.SelectMany(n => n.Names).Concat(qualified)
+                .Any(name => Address(name, request.Host.Port ?? 443) == origin);
     }
+
+    /// <summary>
+    /// The <c>.example.org</c> of <c>pve1.example.org</c>, as a site's own certificate names a node; null for a
+    /// configured name or any other.
+    /// </summary>
+    private string? DomainOf(string host) =>
+        host.IndexOf('.', StringComparison.Ordinal) is > 0 and var dot
+        && nodes.Any(n => IsSameHost(n.Name.Value, host[..dot]))
+        && !nodes.SelectMany(n => n.Names).Any(name => IsSameHost(name, host))
+            ? host[dot..]
+            : null;
 
     private static bool IsSameHost(string name, string host) => HostText.Canonical(name) == HostText.Canonical(host);
 

@@ -77,6 +77,25 @@ public sealed class AkkaHaClient(HttpClient http) : IAkkaHaClient, IDisposable
         return new AkkaHaClient(http);
     }
 
+    /// <summary>Connects to a remote node with an API token.</summary>
+    /// <param name="node">The API address, such as <c>https://10.0.0.1:4480</c>.</param>
+    /// <param name="authority">The CA certificate of the node's certificate; null for the system's trust store.</param>
+    /// <param name="token">The token. White space around it is ignored, so it can be the content of a file.</param>
+    /// <exception cref="ArgumentException">The address is not HTTPS, or the text is no token.</exception>
+    public static AkkaHaClient WithToken(Uri node, X509Certificate2? authority, string token)
+    {
+        ArgumentNullException.ThrowIfNull(node);
+        ArgumentNullException.ThrowIfNull(token);
+        if (node.Scheme != Uri.UriSchemeHttps)
+            throw new ArgumentException("A token is only sent to an https:// address.", nameof(node));
+        token = token.TrimStart('\uFEFF').Trim();
+        if (token.Length == 0 || !token.All(c => char.IsAsciiLetterOrDigit(c) || c == '_'))
+            throw new ArgumentException("Expected the one line that 'akkaha api token create' prints.", nameof(token));
+        var http = Https(node, authority, null);
+        http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token);
+        return new AkkaHaClient(http);
+    }
+
     /// <inheritdoc />
     public Task<ClusterStatus> GetStatusAsync(CancellationToken stop = default) => Get<ClusterStatus>("v1/status", stop);
 
@@ -297,6 +316,26 @@ public sealed class AkkaHaClient(HttpClient http) : IAkkaHaClient, IDisposable
     public Task<FenceTest> TestFencingAsync(FenceTestOrder order, CancellationToken stop = default) =>
         AskAsync<FenceTest>(HttpMethod.Post, "v1/fencing/test", order, stop);
 
+    /// <inheritdoc />
+    public Task<IReadOnlyList<TokenInfo>> GetTokensAsync(CancellationToken stop = default) =>
+        Get<IReadOnlyList<TokenInfo>>("v1/tokens", stop);
+
+    /// <inheritdoc />
+    public Task<CreatedToken> CreateTokenAsync(NewToken token, CancellationToken stop = default) =>
+        AskAsync<CreatedToken>(HttpMethod.Post, "v1/tokens", token, stop);
+
+    /// <inheritdoc />
+    public Task<Committed> RevokeTokenAsync(string name, CancellationToken stop = default) =>
+        Send(HttpMethod.Delete, $"v1/tokens/{Escape(name)}", stop);
+
+    /// <inheritdoc />
+    public Task<CertificateList> GetCertificatesAsync(CancellationToken stop = default) =>
+        Get<CertificateList>("v1/certificates", stop);
+
+    /// <inheritdoc />
+    public Task<Committed> RevokeCertificateAsync(NewRevocation revocation, CancellationToken stop = default) =>
+        Send(HttpMethod.Post, "v1/certificates/revoke", revocation, stop);
+
     /// <summary>Calls any other operation listed in <c>/v1/openapi.json</c>.</summary>
     /// <typeparam name="T">The response type.</typeparam>
     /// <param name="method">The method.</param>
@@ -318,11 +357,11 @@ public sealed class AkkaHaClient(HttpClient http) : IAkkaHaClient, IDisposable
     public void Dispose() => http.Dispose();
 
     private static HttpClient Https(
-        Uri node, X509Certificate2 authority, X509Certificate2? certificate) => new(new SocketsHttpHandler
+        Uri node, X509Certificate2? authority, X509Certificate2? certificate) => new(new SocketsHttpHandler
         {
             SslOptions = new SslClientAuthenticationOptions
             {
-                CertificateChainPolicy = new X509ChainPolicy
+                CertificateChainPolicy = authority is null ? null : new X509ChainPolicy
                 {
                     TrustMode = X509ChainTrustMode.CustomRootTrust,
                     CustomTrustStore = { authority },

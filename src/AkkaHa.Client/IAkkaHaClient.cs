@@ -192,4 +192,29 @@ public interface IAkkaHaClient
     /// <exception cref="NotSupportedException">The implementation was written before 0.3.0.</exception>
     Task<IReadOnlyList<GuestRehearsal>> GetRecoveryTimesAsync(CancellationToken stop = default) =>
         throw new NotSupportedException();
+
+    /// <summary>The API tokens, without their secrets.</summary>
+    /// <exception cref="NotSupportedException">The implementation was written before 0.4.0.</exception>
+    Task<IReadOnlyList<TokenInfo>> GetTokensAsync(CancellationToken stop = default) =>
+        throw new NotSupportedException();
+
+    /// <summary>Creates an API token. Only this result has its secret.</summary>
+    /// <exception cref="NotSupportedException">The implementation was written before 0.4.0.</exception>
+    Task<CreatedToken> CreateTokenAsync(NewToken token, CancellationToken stop = default) =>
+        throw new NotSupportedException();
+
+    /// <summary>Revokes an API token on all nodes.</summary>
+    /// <exception cref="NotSupportedException">The implementation was written before 0.4.0.</exception>
+    Task<Committed> RevokeTokenAsync(string name, CancellationToken stop = default) =>
+        throw new NotSupportedException();
+
+    /// <summary>The certificates of the nodes, and the revocations.</summary>
+    /// <exception cref="NotSupportedException">The implementation was written before 0.4.0.</exception>
+    Task<CertificateList> GetCertificatesAsync(CancellationToken stop = default) =>
+        throw new NotSupportedException();
+
+    /// <summary>Revokes a certificate on all nodes.</summary>
+    /// <exception cref="NotSupportedException">The implementation was written before 0.4.0.</exception>
+    Task<Committed> RevokeCertificateAsync(NewRevocation revocation, CancellationToken stop = default) =>
+        throw new NotSupportedException();
 }

@@ -60,6 +60,12 @@ internal static class ActorNames
     /// <summary>Synchronizes the configuration files with the other nodes.</summary>
     public const string Config = "config";
 
+    /// <summary>Keeps this node's copy of the revocations and tokens current.</summary>
+    public const string Credentials = "credentials";
+
+    /// <summary>Passes requests to this node's daemon, such as those for a renewal or a bug report.</summary>
+    public const string Host = "host";
+
     /// <summary>Answers operators.</summary>
     public const string Gateway = "gateway";
 

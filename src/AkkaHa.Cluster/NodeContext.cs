@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using AkkaHa.Cluster.ConfigSync;
+using AkkaHa.Cluster.Credentials;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Leases;
@@ -172,6 +173,12 @@ public sealed record NodeContext
     internal IShutdownHost? ShutdownHost { get; init; }
 
     internal IRehearsalHost? Rehearsals { get; init; }
+
+    /// <summary>Null without TLS.</summary>
+    internal ICredentialHost? Credentials { get; init; }
+
+    /// <summary>Answers the requests for this node's daemon; null if nothing does.</summary>
+    internal Func<IHostRequest, Task<object>>? AnswerHostRequest { get; init; }
 
     internal IUplinkCheck? Uplinks { get; init; }
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using AkkaHa.Cluster.Bootstrap;
 using AkkaHa.Cluster.ConfigSync;
+using AkkaHa.Cluster.Credentials;
 using AkkaHa.Cluster.Crm;
 using AkkaHa.Cluster.Downing;
 using AkkaHa.Cluster.Fencing;
@@ -101,6 +102,9 @@ internal sealed class NodeProps(NodeContext context)
 
     public Props Config(IActorRef crm, IActorRef replica, IActorRef membership, IActorRef events) => Props.Create(
         () => new ConfigActor(_node, context.ConfigStore!, context.Concerns, crm, replica, membership, events));
+
+    public Props Credentials(ICredentialHost host, IActorRef crm, IActorRef membership, IActorRef events) =>
+        Props.Create(() => new CredentialActor(_node, host, crm, membership, events));
 
     private NodeReport Describe(
         Session session, long sequence, ImmutableSortedDictionary<ResourceId, GuestReport> guests)

@@ -6,6 +6,7 @@ using AkkaHa.Cluster;
 using AkkaHa.Cluster.Downing;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Cluster.Fencing;
+using AkkaHa.Cluster.Gateway;
 using AkkaHa.Cluster.Lrm;
 
 namespace AkkaHa.Node;
@@ -85,6 +86,10 @@ public static class NodeActors
             system.ActorOf(props.Shutdown(host, commands, events), ActorNames.Shutdown);
         if (node.ConfigStore is not null)
             system.ActorOf(props.Config(commands, replica, membership, events), ActorNames.Config);
+        if (node.Credentials is { } credentials)
+            system.ActorOf(props.Credentials(credentials, commands, membership, events), ActorNames.Credentials);
+        if (node.AnswerHostRequest is { } answer)
+            system.ActorOf(Props.Create(() => new HostRequestActor(node.Self, answer)), ActorNames.Host);
         ClusterClientReceptionist.Get(system).RegisterService(gateway);
     }
 

@@ -37,12 +37,14 @@ using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Storage.Ceph;
 using AkkaHa.Devices.Storage.Nfs;
 using AkkaHa.Node.Checks;
+using AkkaHa.Node.Credentials;
 using AkkaHa.Node.Diagnostics;
 using AkkaHa.Node.Guard;
 using AkkaHa.Node.Reload;
 using AkkaHa.Node.Remoting;
 using AkkaHa.Node.Settings;
 using AkkaHa.Node.State;
+using AkkaHa.Protocol.Operator;
 using Microsoft.Extensions.Logging;
 
 namespace AkkaHa.Node;
@@ -84,6 +86,7 @@ public sealed class NodeDaemon
     public NodeDaemon(NodeSettings settings, DeviceFactory devices, TimeProvider time, ILoggerFactory loggers)
         : this(settings, devices, time)
     {
+        loggers = Gateway.RecentLog.Beside(loggers, time);
         _log = loggers.CreateLogger<NodeDaemon>();
         _logging = _logging.And(new LoggerSetup(loggers));
         devices.Log = loggers.CreateLogger("AkkaHa.Devices");
@@ -106,6 +109,8 @@ public sealed class NodeDaemon
     {
         using var daemonLock = DaemonLock.Take(_settings.DataDirectory);
         _settings = new TlsMemory(_settings.DataDirectory).Keep(_settings, _log.Warn);
+        var credentials = _settings.Tls is null ? null : new NodeCredentials(() => _settings, Gateway, _time, _log.Warn);
+        Gateway.Access = credentials?.List;
         var names = new NameMonitor(_settings.Node, Path.Combine(_settings.DataDirectory, "addresses"));
         _ = names.RunAsync(() => _settings.Nodes.Values.Select(node => node.Host), _time, stop);
         // First, because probe replies show the other nodes that a crashed daemon is back and need not be fenced.
@@ -224,6 +229,8 @@ public sealed class NodeDaemon
         var reloadable = Reloadable();
         var configHost = new DaemonConfigHost(_settings, _devices, _time, Reload);
         var configStore = new ConfigStore(_settings, configHost);
+        var report = new NodeDiagnostics(() => _settings, Gateway, _devices.Tools, _time);
+        _ = credentials?.RenewWhenDueAsync(stop);
         var isFirst = true;
         while (!stop.IsCancellationRequested && !File.Exists(configHost.RemovalMarker))
         {
@@ -231,6 +238,10 @@ public sealed class NodeDaemon
             {
                 Reloaded = () => reloadable,
                 ConfigStore = configStore,
+                Credentials = credentials,
+                AnswerHostRequest = request => request is DiagnosticsRequest diagnostics
+                    ? report.AnswerAsync(diagnostics)
+                    : credentials?.AnswerAsync(request) ?? throw new InvalidOperationException("akkaha.tls is not set."),
                 AwaitRelease = drivers.AwaitReleaseAsync,
                 MigratesLive = capabilities.LiveMigration,
                 HasManualTools = hypervisor is not QmpHypervisor && !AreGuestsInProcess,
@@ -308,7 +319,7 @@ public sealed class NodeDaemon
         {
             Settings = () => _settings.Rehearsal,
             Address = () => _settings.Network.MigrationHost(_settings.Self),
-            Tls = () => _settings.Tls is { } tls ? new MutualTls(tls.Files, [], _log.Warn) : null,
+            Tls = () => _settings.Tls is { } tls ? new(tls.Files, [], _log.Warn) { Access = Gateway.Access } : null,
         };
 
     private async Task LogUnitProblemsAsync(CancellationToken stop)
@@ -323,8 +334,8 @@ public sealed class NodeDaemon
         try
         {
             var bootstrap = BootstrapSetup.Create().WithConfig(AkkaConfiguration.Of(_settings));
-            system = ActorSystem.Create(
-                AkkaConfiguration.SystemName, _logging.And(bootstrap).And(new NodeSetup(context)).And(_journal.Value));
+            var setup = _logging.And(bootstrap).And(new NodeSetup(context)).And(new AccessListSetup(Gateway.Access));
+            system = ActorSystem.Create(AkkaConfiguration.SystemName, setup.And(_journal.Value));
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {

@@ -1,6 +1,8 @@
 using Akka.Actor;
 using AkkaHa.Cluster;
 using AkkaHa.Cluster.Events;
+using AkkaHa.Devices.Linux.Security;
+using AkkaHa.Node.Diagnostics;
 
 namespace AkkaHa.Node;
 
@@ -12,6 +14,11 @@ public sealed class NodeGateway
 
     /// <summary>The settings since the last reload; null before the first.</summary>
     internal Settings.NodeSettings? Reloaded { get; set; }
+
+    /// <summary>Set before the gateway opens; null without TLS.</summary>
+    internal AccessList? Access { get; set; }
+
+    internal RecentLog RecentLog { get; } = new();
 
     private Task<ActorSystem> Current
     {

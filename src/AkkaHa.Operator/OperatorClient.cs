@@ -33,8 +33,7 @@ internal sealed class OperatorClient : IAsyncDisposable
     /// <exception cref="OperatorException">It was refused, or the node did not respond.</exception>
     public async Task<T> Ask<T>(NodeEndpoint node, IOperatorRequest<T> request, TimeSpan? timeout = null)
     {
-        var message = (request as IAttributedRequest)?.AttributedTo(Me) ?? request;
-        var answer = await _connection.Ask(node, message, timeout ?? request.Timeout).ConfigureAwait(false);
+        var answer = await Send(node, request, timeout).ConfigureAwait(false);
         return answer switch
         {
             T expected => expected,
@@ -43,6 +42,10 @@ internal sealed class OperatorClient : IAsyncDisposable
                 $"{node} sent {answer.GetType().Name}, which this version does not support"),
         };
     }
+
+    /// <summary>Like <see cref="Ask"/>, but returns the reply unchanged, even a refusal.</summary>
+    public Task<object> Send(NodeEndpoint node, IOperatorRequest request, TimeSpan? timeout = null) =>
+        _connection.Ask(node, (request as IAttributedRequest)?.AttributedTo(Me) ?? request, timeout ?? request.Timeout);
 
     /// <summary>The committed record of a resource, or of all, with the groups and rules.</summary>
     /// <exception cref="OperatorException">There is no such resource, or the node did not respond.</exception>

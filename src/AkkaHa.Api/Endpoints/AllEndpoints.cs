@@ -24,6 +24,7 @@ internal static class AllEndpoints
         DrillEndpoints.Map(api, gateway, client);
         RehearsalEndpoints.Map(api, gateway, client);
         OperationEndpoints.Map(api, client);
+        CredentialEndpoints.Map(api, client);
         MetricsEndpoint.Map(api, gateway);
         PageEndpoints.Map(api, peerApis);
     }

@@ -70,7 +70,8 @@ internal static class AccessPolicies
             }
 
             throw new RefusedException(
-                StatusCodes.Status401Unauthorized, "sign in with a client certificate, or a user name and password");
+                StatusCodes.Status401Unauthorized,
+                "sign in with a client certificate, a token, or a user name and password");
         }
     }
 }

@@ -39,9 +39,9 @@ internal sealed class PeerHandler(IOptionsMonitor<AuthenticationSchemeOptions> o
     protected override ValueTask<Caller?> IdentifyAsync() => new(Context.Features.Get<Caller>());
 }
 
-/// <summary>A client certificate of the cluster's CA. A password takes precedence.</summary>
-internal sealed class CertificateHandler(IOptionsMonitor<AuthenticationSchemeOptions> options, ServerTls tls)
-    : CallerHandler(options)
+/// <summary>A client certificate of the cluster's CA. A password or a token takes precedence.</summary>
+internal sealed class CertificateHandler(
+    IOptionsMonitor<AuthenticationSchemeOptions> options, ServerTls tls, Revocable revocable) : CallerHandler(options)
 {
     protected override ValueTask<Caller?> IdentifyAsync()
     {
@@ -50,9 +50,31 @@ internal sealed class CertificateHandler(IOptionsMonitor<AuthenticationSchemeOpt
             return default;
         if (tls.Refusal(certificate) is { } refusal)
             throw Unauthorized(refusal);
+        revocable.Admit(Context, certificate.Facts());
         // A certificate without a role is also valid on the cluster port, which accepts any command.
         var role = ServerTls.RoleOf(certificate) is { } roleName ? UserFile.RoleOf(roleName) ?? Role.Viewer : Role.Admin;
         return new(Caller.Of(ServerTls.NameOf(certificate), Context.Connection.RemoteIpAddress, role));
+    }
+}
+
+/// <summary>An API token, as a bearer token (RFC 6750).</summary>
+internal sealed class TokenHandler(IOptionsMonitor<AuthenticationSchemeOptions> options, Revocable revocable)
+    : CallerHandler(options)
+{
+    private const string Prefix = "Bearer ";
+
+    public static bool IsBearer(string header) => header.StartsWith(Prefix, StringComparison.OrdinalIgnoreCase);
+
+    protected override ValueTask<Caller?> IdentifyAsync()
+    {
+        var header = Request.Headers.Authorization.ToString();
+        if (!IsBearer(header))
+            return default;
+        // Prometheus passes on the byte order mark of a token's file.
+        var token = revocable.Admit(Context, header[Prefix.Length..].Trim().TrimStart('\uFEFF'));
+        // No user name has a colon, so events cannot confuse the two.
+        var role = UserFile.RoleOf(token.Role) ?? Role.Viewer;
+        return new(Caller.Of($"token:{token.Name}", Context.Connection.RemoteIpAddress, role));
     }
 }
 
@@ -64,7 +86,7 @@ internal sealed class PasswordHandler(IOptionsMonitor<AuthenticationSchemeOption
 
     protected override async ValueTask<Caller?> IdentifyAsync()
     {
-        if (Request.Headers.Authorization.ToString() is not { Length: > 0 } header)
+        if (Request.Headers.Authorization.ToString() is not { Length: > 0 } header || TokenHandler.IsBearer(header))
             return null;
         var (name, password) = Parse(header);
         if (passwords is null)
@@ -81,6 +103,7 @@ internal sealed class PasswordHandler(IOptionsMonitor<AuthenticationSchemeOption
             && Convert.TryFromBase64String(header[Prefix.Length..].Trim(), bytes, out var length)
             && Encoding.UTF8.GetString(bytes, 0, length).Split(':', 2) is [var name, var password]
                 ? (name, password)
-                : throw Unauthorized("invalid Authorization header; expected Basic with a user name and password");
+                : throw Unauthorized(
+                    "invalid Authorization header; expected Basic with a user name and password, or Bearer with a token");
     }
 }

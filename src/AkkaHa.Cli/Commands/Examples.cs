@@ -52,6 +52,10 @@ internal static class Examples
         new("change a cluster setting", "akkaha config edit") { IsEveryday = false },
         new("change the BMC password", "akkaha config apply --secret power-switches=FILE") { IsEveryday = false },
         new("add a read-only user", "akkaha api user anna --role viewer --file") { AlsoAt = ["certificate"] },
+        new("create a token for Prometheus", "akkaha api token create prometheus --for 365d") { IsEveryday = false },
+        new("shut out a lost laptop", "akkaha certificate revoke alice") { IsEveryday = false },
+        new("renew all node certificates", "akkaha certificate renew") { IsEveryday = false },
+        new("collect a bug report", "akkaha doctor --report report.txt") { IsEveryday = false },
         new("back up the state", "akkaha state backup /backup/"),
     ];
 

@@ -100,12 +100,13 @@ internal static class SetupCommand
             Description = "Enable and start the daemon without prompting. '--start false' skips this.",
             Arity = ArgumentArity.ZeroOrOne,
         };
+        var pageCertificate = PageCertificateOffer.Option();
         const string Description =
             "Create a cluster, or join one. Prompts for missing values, and reports unmet requirements.";
         var command = new Command("setup", Description)
         {
             nodes, arbiter, name, hypervisor, storages, bmcOption, user, password, directory, join, invite, start, address,
-            fqdn, softdog, alerts,
+            fqdn, softdog, alerts, pageCertificate,
         };
         command.SetAction((parsed, stop) => CommandRunner.Run(async () =>
         {
@@ -125,6 +126,7 @@ internal static class SetupCommand
             var own = parsed.GetValue(name)
                 ?? platform?.OwnNodeName ?? Environment.MachineName.Split('.')[0].ToLowerInvariant();
             fullName ??= JoinRequest.LocalFqdn();
+            var pageSettings = new PageCertificateOffer().Settings(parsed.GetValue(pageCertificate));
             if (parsed.GetValue(join) is { } from)
             {
                 if (from == "-" && new Option[] { address, fqdn }.Any(option => parsed.GetResult(option) is not null))
@@ -189,6 +191,7 @@ internal static class SetupCommand
 
             async Task<int> Finish(bool? starts, IEnumerable<string> next, CancellationToken stopping)
             {
+                await File.AppendAllTextAsync(files.Node, pageSettings, stopping).ConfigureAwait(false);
                 await EachDriver(files, (setup, host) => setup.PrepareAsync(host)).ConfigureAwait(false);
                 // The result is ignored: the files stay, and the operator can fix the problems there.
                 await check(new FileInfo(files.Node)).ConfigureAwait(false);
@@ -305,7 +308,7 @@ internal static class SetupCommand
             [
                 files.Cluster, files.Authority,
                 .. Directory.GetFiles(files.Secrets)
-                    .Where(file => Path.GetExtension(file) is not (".p12" or Node.Reload.ConfigFiles.BackupSuffix)),
+                    .Where(file => Path.GetExtension(file) is not (".p12" or ".new" or Node.Reload.ConfigFiles.BackupSuffix)),
             ];
             var directory = Path.GetDirectoryName(files.Node)!;
             var all = shared.ToImmutableSortedDictionary(file => Path.GetRelativePath(directory, file), File.ReadAllBytes)

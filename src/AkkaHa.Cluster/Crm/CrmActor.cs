@@ -49,6 +49,7 @@ internal sealed class CrmActor : TimedActor
     private readonly PowerProbes _power;
     private readonly VoterChanges _voters;
     private readonly RosterChanges _roster;
+    private readonly CredentialEffects _credentials;
     private readonly DrillEffects _drills;
     private readonly RehearsalEffects _rehearsals;
     private readonly RollingEffects _rolling;
@@ -81,6 +82,7 @@ internal sealed class CrmActor : TimedActor
         _power = new PowerProbes(crm, _log, _observer, fencing);
         _voters = new VoterChanges(crm, _log, _observer);
         _roster = new RosterChanges(crm, _log, _observer, _voters);
+        _credentials = new CredentialEffects(crm, _log, _observer);
         _drills = new DrillEffects(crm, _log, _observer, devices.Canaries, Advance);
         _rehearsals = new RehearsalEffects(crm, _log, _observer);
         _rolling = new RollingEffects(crm, _log, _observer, _voters);
@@ -157,6 +159,7 @@ internal sealed class CrmActor : TimedActor
     private void ReceiveCommands(CommandIntake intake)
     {
         Receive<ChangeNode>(m => _roster.OnChangeNode(m, Sender));
+        Receive<CredentialPoll>(m => _credentials.OnPoll(m, Sender));
         Receive<Submit>(m => m.Command is CommitConfig, m => _roster.OnCommit(m, Sender));
         Receive<RebalanceRequest>(m => _balance.OnRequest(m, Sender));
         Receive<Submit>(m => intake.OnSubmit(m, Sender));
@@ -177,6 +180,7 @@ internal sealed class CrmActor : TimedActor
         Receive<StatusRequest>(_ => Sender.Tell(_problems.Status()));
         Receive<VotersRequest>(_ => Sender.Tell(_voters.Describe()));
         Answer<CommittedConfigRequest>((_, state) => RosterChanges.Describe(state));
+        Answer<CredentialsQuery>((_, state) => _credentials.Describe(state));
         Answer<DrillQuery>((_, state) => new DrillReply(state.Drills, state.DrillSchedules));
         Answer<RehearsalQuery>((_, state) => new RehearsalReply(state.Rehearsals.Runs, state.Rehearsals.Schedules));
         Receive<RecoveryQuery>(m => _forecasts.OnRecoveryQuery(m, Sender));
@@ -257,6 +261,7 @@ internal sealed class CrmActor : TimedActor
         _events.OnCommitted(committed);
         _problems.OnCommitted(committed.Entry.Command);
         _fencing.OnCommitted(committed);
+        _credentials.OnCommitted(committed);
     }
 
     private void OnDeposed()

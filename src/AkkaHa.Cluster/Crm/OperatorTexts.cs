@@ -2,6 +2,7 @@ using AkkaHa.Core.Decisions.Drills;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Credentials;
 using AkkaHa.Core.State.Drills;
 using AkkaHa.Core.State.Maintenance;
 
@@ -167,6 +168,7 @@ internal static class OperatorTexts
         ReplaceMachine c => c.Node.Value,
         AddNode c => c.Node.Value,
         RemoveNode c => c.Node.Value,
+        RetireCertificate c => c.Node.Value,
         ApproveFencing c => c.Node.Value,
         JudgeDevice c => c.Node.Value,
         SwitchPower c => c.Node.Value,

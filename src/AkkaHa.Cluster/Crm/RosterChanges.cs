@@ -4,6 +4,7 @@ using AkkaHa.Core.Decisions.Maintenance;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Credentials;
 using AkkaHa.Protocol.ConfigSync;
 using AkkaHa.Protocol.Operator;
 
@@ -57,6 +58,12 @@ internal sealed class RosterChanges(CrmContext crm, CrmLog log, CrmObserver obse
             .Concat(state.Roster.Joining.Intersect(observer.Observed.Reached).Select(n => new ChangeVoter(VoterChange.Add, n)));
         if (due.FirstOrDefault() is { } change)
             voters.OnChangeVoter(change, ActorRefs.Nobody);
+        // In case 'node remove' was interrupted.
+        foreach (var node in state.Roster.Removed.Where(state.Credentials.Nodes.ContainsKey))
+        {
+            if (log.HasAuthority && NodeRemoval.Next(state, node, observer.Current()).Command is RetireCertificate retire)
+                log.Offer([retire], ActorRefs.Nobody, by: "");
+        }
     }
 
     private static CommandRefused BadInput(string reason) => new(reason) { IsInputWrong = true };

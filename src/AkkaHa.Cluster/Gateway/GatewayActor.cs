@@ -8,6 +8,7 @@ using AkkaHa.Cluster.Leases;
 using AkkaHa.Cluster.Lrm;
 using AkkaHa.Cluster.Membership;
 using AkkaHa.Cluster.StateLog;
+using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Decisions.Guard;
 using AkkaHa.Core.Leases;
@@ -16,6 +17,7 @@ using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Credentials;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Protocol.Operator;
 
@@ -79,6 +81,9 @@ internal sealed class GatewayActor : ReceiveActor
         Receive<LastFenceTestRequest>(fenceTest.Forward);
         Receive<FoundGuestsRequest>(_ => FindGuests(Sender));
         Receive<ReadinessRequest>(request => CheckGuests(request, Sender));
+        Receive<IHostRequest>(Forward);
+        Receive<CredentialsQuery>(query => IfAllHaveCredentials(() => Ask(query)));
+        Receive<Submit>(m => m.Command is CredentialCommand, m => IfAllHaveCredentials(() => Order(m)));
         Receive<Submit>(submit => submit.TakesOver, Adopt);
         Receive<Submit>(submit => submit.Command is RemoveResource, Remove);
         Receive<Submit>(Order);
@@ -183,6 +188,32 @@ internal sealed class GatewayActor : ReceiveActor
             Sender.Tell(otherwise);
         else
             Ask(query);
+    }
+
+    private void IfAllHaveCredentials(Action send)
+    {
+        if (_view.MembersBelow(FeatureLevel.Release04) is { IsEmpty: false } older)
+            Sender.Tell(new CommandRefused(FeatureLevels.Refusal(FeatureLevel.Release04, older)) { IsInputWrong = true });
+        else
+            send();
+    }
+
+    private void Forward(IHostRequest request)
+    {
+        var node = request.Node;
+        var unreachable = new CommandRefused($"{node} does not answer.") { MayBeCommitted = true };
+        if (!_node.Nodes.ContainsKey(node))
+            Sender.Tell(new CommandRefused($"{node} is not in akkaha.nodes.") { IsInputWrong = true });
+        else if (_view.MembersBelow(FeatureLevel.Release04).Contains(node))
+            Sender.Tell(new CommandRefused($"{node} needs AkkaHa {FeatureLevel.Release04.Version()} for this."));
+        else if (node != _node.Self && _node.HasLinkProbe && !_node.HasAnswered(node) && !_view.Reachable.Contains(node))
+            Sender.Tell(unreachable);
+        else
+        {
+            // Shorter than the asker's timeout, so that the answer names the node.
+            Context.ActorSelection(_node.PathOn(node, ActorNames.Host)).Ask<object>(request, request.Timeout * 0.8)
+                .PipeTo(Sender, failure: _ => unreachable);
+        }
     }
 
     private void FetchScreenshot(ScreenshotRequest request) => Context

@@ -3,6 +3,7 @@ using AkkaHa.Core.Log;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
+using AkkaHa.Core.State.Credentials;
 using AkkaHa.Core.State.Drills;
 using AkkaHa.Core.State.Maintenance;
 
@@ -62,6 +63,8 @@ public sealed record ClusterState : IStateSnapshot
     internal ImmutableList<Mute> Mutes { get; init; } = [];
 
     internal ClusterOptions Options { get; init; } = ClusterOptions.Default;
+
+    internal CredentialBook Credentials { get; init; } = CredentialBook.Empty;
 
     /// <summary>The UUIDs of the guests that an operator has removed. They are not added automatically.</summary>
     internal ImmutableSortedSet<Guid> OptedOut { get; init; } = [];

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.State.Credentials;
 using AkkaHa.Core.State.Drills;
 using AkkaHa.Core.State.Maintenance;
 using AkkaHa.Core.State.MayRun;
@@ -116,6 +117,7 @@ internal static class ClusterStateMachine
             UnscheduleDrill c => DrillTransitions.Apply(state, c),
             SkipDrill c => DrillTransitions.Apply(state, c),
             RehearsalCommand c => c.Apply(state, entry),
+            CredentialCommand c => c.Apply(state, entry),
             _ => throw new InvariantViolation($"the state machine does not know the command {entry.Command.GetType().Name}"),
         };
         return applied with { State = applied.State with { AppliedIndex = entry.Index } };

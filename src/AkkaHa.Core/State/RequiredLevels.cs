@@ -1,5 +1,6 @@
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.State.Credentials;
 using AkkaHa.Core.State.Drills;
 using AkkaHa.Core.State.Maintenance;
 using AkkaHa.Core.State.Nodes;
@@ -20,6 +21,8 @@ internal static class RequiredLevels
 
         NoteCopy { AwaitsRun: true } or WithdrawStop or DismissRolling or LeaveStorage { AreWritesFailing: true } =>
             FeatureLevel.Release04,
+
+        CredentialCommand => FeatureLevel.Release04,
 
         MuteProblems or SetOptions or BeginShutdown or EndShutdown or RehearsalCommand or SetNfsClients or SetNfsFailure
             or BeginDrill { CutsPower: true } => FeatureLevel.Release03,

@@ -10,17 +10,20 @@ internal sealed class CertificateCheck(NodeSettings settings, TimeProvider time)
 {
     private static readonly string[] _migrationFiles = ["ca-cert.pem", "server-cert.pem", "client-cert.pem"];
 
+    // ACME clients renew 30 days before the end, so an earlier warning would be a false alarm.
+    private static readonly TimeSpan SiteNotice = TimeSpan.FromDays(7);
+
     public IReadOnlyList<string> Problems()
     {
         var inspection = Inspect();
         var migration = Migration();
         return inspection is { IsValidNow: false }
-            ? [.. inspection.Faults, .. inspection.Warnings, .. migration.Faults]
-            : [.. inspection?.Faults ?? [], .. migration.Faults];
+            ? [.. inspection.Faults, .. inspection.Warnings, .. migration.Faults, .. Site().Faults]
+            : [.. inspection?.Faults ?? [], .. migration.Faults, .. Site().Faults];
     }
 
     /// <summary>The certificates that expire soon or have expired.</summary>
-    public IReadOnlyList<string> Warnings() => [.. Inspect()?.Warnings ?? [], .. Migration().Warnings];
+    public IReadOnlyList<string> Warnings() => [.. Inspect()?.Warnings ?? [], .. Migration().Warnings, .. Site().Warnings];
 
     public IReadOnlyList<string> All() => [.. Problems().Union(Warnings())];
 
@@ -29,6 +32,25 @@ internal sealed class CertificateCheck(NodeSettings settings, TimeProvider time)
             tls.Files, settings.Self.Names,
             settings.Nodes.Values.Where(n => n.Name != settings.Node).SelectMany(n => n.Names), time.GetUtcNow())
         : null;
+
+    private (string[] Faults, string[] Warnings) Site()
+    {
+        if (settings.Api.Certificate is not { } files)
+            return ([], []);
+        try
+        {
+            var (certificate, now) = (files.Load().TargetCertificate, time.GetUtcNow());
+            var subject = $"The certificate of the web page on {settings.Node} ({files.CertificateFile})";
+            return certificate.NotAfter - now <= SiteNotice
+                && CertificateExpiry.Warning(subject, certificate, now, "Replace the file.") is { } warning
+                    ? ([], [warning])
+                    : ([], []);
+        }
+        catch (InvalidOperationException e)
+        {
+            return ([$"akkaha.api.certificate of {settings.Node}: {e.Message}"], []);
+        }
+    }
 
     /// <summary>Checks QEMU's certificates, which nothing else reads until a live migration.</summary>
     private (List<string> Faults, List<string> Warnings) Migration()

@@ -3,8 +3,10 @@ using AkkaHa.Client;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Credentials;
 using AkkaHa.Core.State.Drills;
 using AkkaHa.Core.State.Maintenance;
+using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Node.Answers;
 using AkkaHa.Protocol.Operator;
 using AkkaHa.Protocol.Wire;
@@ -133,6 +135,27 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
 
     public Task<Committed> MuteProblemAsync(ProblemMute mute, CancellationToken stop) =>
         SubmitAsync(() => new MuteProblems(mute.Kind, mute.Subject ?? "", TimeSpan.FromSeconds(mute.Seconds)), stop);
+
+    public Task<IReadOnlyList<TokenInfo>> GetTokensAsync(CancellationToken stop) =>
+        node.AskAsync(() => new CredentialsQuery(), CredentialAnswers.Tokens, stop);
+
+    public async Task<CreatedToken> CreateTokenAsync(NewToken token, CancellationToken stop)
+    {
+        var secret = TokenSecret.New();
+        var committed = await SubmitAsync(
+            () => new CreateToken(token.Name, token.Role, TokenSecret.Hash(secret), TimeSpan.FromSeconds(token.Seconds)),
+            stop).ConfigureAwait(false);
+        return new(secret, committed.Index);
+    }
+
+    public Task<Committed> RevokeTokenAsync(string name, CancellationToken stop) =>
+        SubmitAsync(() => new RevokeToken(name), stop);
+
+    public Task<CertificateList> GetCertificatesAsync(CancellationToken stop) =>
+        node.AskAsync(() => new CredentialsQuery(), CredentialAnswers.Certificates, stop);
+
+    public Task<Committed> RevokeCertificateAsync(NewRevocation revocation, CancellationToken stop) =>
+        SubmitAsync(() => CredentialAnswers.ToCommand(revocation), stop);
 
     public Task<Committed> BeginRehearsalAsync(NewRehearsal request, CancellationToken stop) =>
         SubmitAsync(() => new BeginRehearsal(RehearsalAnswers.FromApi(request)), stop);

@@ -107,7 +107,7 @@ internal static class SettingsDiff
         }
     }
 
-    private static string Render(HoconValue? value) => value switch
+    public static string Render(HoconValue? value) => value switch
     {
         HoconList list => $"[{string.Join(", ", list.Items.Select(Render))}]",
         HoconObject fields => $"{{{string.Join(", ", fields.Fields.Select(f => $"{f.Key} = {Render(f.Value)}"))}}}",

@@ -75,7 +75,10 @@ internal sealed class NodeTransport : Transport, IPeerConnections
         {
             var files = new CertificateFiles(
                 certificate, OrNull(config.GetString("tls.password-file")), OrNull(config.GetString("tls.authority")));
-            _tls = new MutualTls(files, [.. config.GetStringList("tls.nodes")], text => _connections.Warn(text, "", text));
+            _tls = new MutualTls(files, [.. config.GetStringList("tls.nodes")], text => _connections.Warn(text, "", text))
+            {
+                Access = system.Settings.Setup.Get<AccessListSetup>() is { HasValue: true } setup ? setup.Value.List : null,
+            };
         }
     }
 
@@ -108,7 +111,8 @@ internal sealed class NodeTransport : Transport, IPeerConnections
             if (_tls is not null)
             {
                 using var handshake = Within(TlsTimeout);
-                stream = await _tls.ConnectAsync(stream, remoteAddress.Host, handshake.Token).ConfigureAwait(false);
+                stream = await _tls.ConnectAsync(stream, remoteAddress.Host, handshake.Token, remoteAddress.Port.Value)
+                    .ConfigureAwait(false);
             }
 
             return Open(socket, stream, remoteAddress, isOutbound: true);
@@ -257,8 +261,10 @@ internal sealed class NodeTransport : Transport, IPeerConnections
                     _connections.Warn(
                         $"from {remote.Host}", reason, $"{remote.Host} refused the connection: {reason}"),
         };
+        var revocation = _tls?.Watch(stream, association.Close);
         var end = association.Run();
         _open[end] = association;
+        end.ContinueWith(_ => revocation?.Dispose(), TaskScheduler.Default);
         end.ContinueWith(ended => OnClosed(ended, association), TaskScheduler.Default);
         // A connection accepted just before the shutdown would otherwise stay open and leave its peer waiting.
         if (_shutdown.IsCancellationRequested)

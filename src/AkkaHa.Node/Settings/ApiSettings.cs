@@ -1,5 +1,6 @@
 using System.Net;
 using AkkaHa.Devices.Fencing;
+using AkkaHa.Devices.Linux.Security;
 
 namespace AkkaHa.Node.Settings;
 
@@ -19,6 +20,9 @@ public sealed record ApiSettings(string? Socket)
     /// <summary>The file of users who sign in with a password; null for none.</summary>
     public string? Users { get; init; }
 
+    /// <summary>The site's own certificate for browsers; null for the node's.</summary>
+    internal PemCertificate? Certificate { get; init; }
+
     internal static ApiSettings Read(Section section, TlsSettings? tls)
     {
         var socket = section.TextOrNone("socket");
@@ -35,12 +39,16 @@ public sealed record ApiSettings(string? Socket)
         var users = section.TextOrNone("users");
         if (users is not null && SecretFile.Problem(users) is { } problem)
             section.Warn("users", $"cannot be used, so password sign-in is disabled: {problem}");
+        var (certificate, key) = (section.TextOrNone("certificate"), section.TextOrNone("key"));
+        if (certificate is null && key is not null)
+            throw section.Wrong("certificate", "is not set, but a key is; expected the path of a PEM file");
         return new ApiSettings(socket)
         {
             Group = section.TextOrNone("group"),
             GroupRole = section.Choice("group-role", "viewer", "operator", "admin"),
             Listen = tls is null ? null : listen,
             Users = users,
+            Certificate = certificate is null ? null : new(certificate, key ?? certificate),
         };
     }
 

@@ -32,6 +32,10 @@ internal sealed class SettingsFile(string name, Config own, HoconObject defaults
     /// <summary>Whether a value comes from the file and not from the defaults.</summary>
     public static bool IsExplicit(HoconValue value) => value.Position is { IsNone: false, Source: not ReferenceName };
 
+    public static bool HasDefault(IEnumerable<string> path) =>
+        path.Aggregate<string, HoconValue?>(Reference.Value, (at, key) => (at as HoconObject)?.Fields.GetValueOrDefault(key))
+            is not (null or HoconObject);
+
     public static bool IsSection(string name) =>
         Reference.Value.Fields["akkaha"].GetObject().Fields.TryGetValue(name, out var section)
         && section is HoconObject;

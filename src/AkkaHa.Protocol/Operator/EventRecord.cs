@@ -211,6 +211,9 @@ public static class EventKinds
     /// <summary>A certificate expires soon or has expired.</summary>
     public const string CertificateEnds = "certificate-ends";
 
+    /// <summary>A node has installed a renewed certificate.</summary>
+    public const string CertificateRenewed = "certificate-renewed";
+
     /// <summary>No other node can run a guest, or a change of its definition could not be replicated.</summary>
     public const string NoFailover = "no-failover";
 
@@ -304,6 +307,7 @@ public static class EventKinds
             RoundSlow,
             VoteSilent,
             CertificateEnds,
+            CertificateRenewed,
             NoFailover,
             GuestDefinition,
             Drill,

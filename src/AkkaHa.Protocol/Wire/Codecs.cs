@@ -22,6 +22,7 @@ internal static class Codecs
         ReplicaImageCodec.Codec,
         .. QuorumCodecs.All,
         .. ConfigMapping.Codecs,
+        .. CredentialCodecs.All,
         .. LeaseMapping.Codecs,
         .. RollingMapping.Codecs,
         .. LoadMapping.Codecs,

@@ -1,9 +1,12 @@
-"""The local node's HTTP API, and the steps that all modules share."""
+"""A node's HTTP API, and the steps that all modules share."""
 import json
+import re
 import socket
+import ssl
 import time
-from http.client import HTTPConnection, HTTPException
-from urllib.parse import quote, urlencode
+from contextlib import closing
+from http.client import HTTPConnection, HTTPException, HTTPSConnection
+from urllib.parse import quote, urlencode, urlsplit
 
 from ansible.module_utils.basic import AnsibleModule
 
@@ -11,6 +14,13 @@ from ansible.module_utils.basic import AnsibleModule
 REQUEST_TIMEOUT = 130
 
 WAIT_OPTIONS = {"wait": {"type": "bool", "default": True}, "timeout": {"type": "int", "default": 3600}}
+
+CONNECTION_OPTIONS = {
+    "socket": {"type": "path", "default": "/run/akkaha/api.sock"},
+    "url": {"type": "str"},
+    "token": {"type": "str", "no_log": True},
+    "ca_path": {"type": "path"},
+}
 
 
 class Failure(Exception):
@@ -23,20 +33,41 @@ class Cluster:
         self.params = module.params
         self.result = {"changed": False}
 
-    def request(self, method, *path, body=None, **query):
-        url = "/v1/" + "/".join(quote(part, safe=":") for part in path) + "?" + urlencode(query)
-        connection = HTTPConnection("localhost")
-        try:
+    def connect(self):
+        """A connection, and the headers that authenticate on it."""
+        if not self.params["url"]:
+            connection = HTTPConnection("localhost")
             connection.sock = socket.socket(socket.AF_UNIX)
             connection.sock.settimeout(REQUEST_TIMEOUT)
             connection.sock.connect(self.params["socket"])
-            connection.request(method, url, None if body is None else json.dumps(body), {"Content-Type": "application/json"})
-            response = connection.getresponse()
-            answer = json.loads(response.read() or "{}")
+            return connection, {}
+        node = urlsplit(self.params["url"])
+        if node.scheme != "https" or not node.hostname:
+            raise Failure("url must be an address such as https://10.0.0.1:4480.")
+        token = self.params["token"].lstrip("\ufeff").strip()
+        if not re.fullmatch(r"\w+", token, re.ASCII):
+            raise Failure("token must be the one line that 'akkaha api token create' prints.")
+        try:
+            context = ssl.create_default_context(cafile=self.params["ca_path"])
+        except OSError as error:
+            raise Failure(f"ca_path {self.params['ca_path']} cannot be used: {error}") from error
+        connection = HTTPSConnection(node.hostname, node.port, timeout=REQUEST_TIMEOUT, context=context)
+        return connection, {"Authorization": f"Bearer {token}"}
+
+    def request(self, method, *path, body=None, **query):
+        url = "/v1/" + "/".join(quote(part, safe=":") for part in path) + "?" + urlencode(query)
+        place = self.params["url"] or self.params["socket"]
+        try:
+            connection, headers = self.connect()
+            with closing(connection):
+                content = None if body is None else json.dumps(body)
+                connection.request(method, url, content, {"Content-Type": "application/json", **headers})
+                response = connection.getresponse()
+                answer = json.loads(response.read() or "{}")
+        except ssl.SSLCertVerificationError as error:
+            raise Failure(f"{place} is not trusted: {error.verify_message}. Check url and ca_path.") from error
         except (OSError, HTTPException, ValueError) as error:
-            raise Failure(f"No answer on {self.params['socket']}: {error}. See: systemctl status akkaha") from error
-        finally:
-            connection.close()
+            raise Failure(f"No answer on {place}: {error}. See: systemctl status akkaha") from error
         if response.status >= 400:
             raise Failure(answer.get("reason", f"{method} {url}: {response.status} {response.reason}"))
         return answer
@@ -95,8 +126,8 @@ def camel_case(value):
 
 
 def run(task, options, **checks):
-    options = {"socket": {"type": "path", "default": "/run/akkaha/api.sock"}, **options}
-    cluster = Cluster(AnsibleModule(options, supports_check_mode=True, **checks))
+    options = {**CONNECTION_OPTIONS, **options}
+    cluster = Cluster(AnsibleModule(options, supports_check_mode=True, required_together=[("url", "token")], **checks))
     try:
         task(cluster)
     except Failure as failure:

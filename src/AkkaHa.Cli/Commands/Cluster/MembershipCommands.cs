@@ -31,7 +31,8 @@ internal static class MembershipCommands
             Description = "How long to wait for its guests to move.",
             DefaultValueFactory = _ => 1800,
         };
-        const string Description = "Move a node's guests away, and remove it with its vote and its configuration.";
+        const string Description = "Move a node's guests away, remove it with its vote and its configuration, and "
+            + "revoke its certificate.";
         return OperatorCommand.Create("remove", Description, [name], [wait], parsed =>
         {
             var node = Input.Node(parsed.GetValue(name)!);
@@ -66,8 +67,16 @@ internal static class MembershipCommands
         var exitCode = ExitCodes.Ok;
         await Repeat(DeleteFromFiles).ConfigureAwait(false);
         Console.WriteLine($"{node} is removed. If it is still on, run there: systemctl disable --now akkaha");
+        Console.WriteLine(await IsRevoked().ConfigureAwait(false)
+            ? $"The certificate of {node} is revoked."
+            : $"If {node} has a certificate, that is still valid. See: akkaha certificate revoke --help");
         Console.WriteLine($"If {node} has /etc/akkaha/authority, move that to another node: new nodes need it to join.");
         return exitCode;
+
+        // It is not during an upgrade, or if another node has a certificate with the same name.
+        async Task<bool> IsRevoked() =>
+            await client.Send(endpoint, new CredentialsQuery()).ConfigureAwait(false) is CredentialsReply { Book: var book }
+            && book.Revocations.Exists(revocation => revocation.IsFor(node.Value) && revocation.Serial.Length == 0);
 
         async Task<string> DeleteFromFiles()
         {

@@ -21,8 +21,19 @@ internal static class DoctorCommand
         var config = ConfigOption.Create();
         const string Description =
             "Check networks, tools, fencing and spare capacity. Changes nothing; exit code 1 if there is a problem.";
-        var doctor = new Command("doctor", Description) { config };
-        doctor.SetAction((parsed, _) => CommandRunner.Run(() => Run(parsed.GetValue(config)!)));
+        var report = new Option<FileInfo?>("--report")
+        {
+            Description = "Write the findings to this new file for a bug report, with the versions, settings, problems, "
+                + "events and logs of all reachable nodes, and without secrets. Exit code 0 if it was written.",
+        };
+        var doctor = new Command("doctor", Description) { config, report };
+        doctor.SetAction((parsed, _) => CommandRunner.Run(() =>
+        {
+            var settings = SettingsReader.ReadFile(parsed.GetValue(config)!.FullName);
+            return parsed.GetValue(report) is { } file
+                ? new BugReport(settings).WriteAsync(file, output => Run(settings, output))
+                : Run(settings, Console.Out);
+        }));
         return doctor;
     }
 
@@ -34,9 +45,8 @@ internal static class DoctorCommand
             $"Disks on '{storage.Name}' have no ownership records, so only fencing and the state log prevent a second writer. "
             + $"akkaha.storage.{storage.Name}.records-in can name a shared storage with files, or a Ceph pool, for them.");
 
-    private static async Task<int> Run(FileInfo config)
+    private static async Task<int> Run(NodeSettings settings, TextWriter output)
     {
-        var settings = SettingsReader.ReadFile(config.FullName);
         var networks = Networks(settings);
         var fencing = await FenceCheck.Run(settings).ConfigureAwait(false);
         var spare = await SpareCheck.Run(settings).ConfigureAwait(false);
@@ -55,7 +65,7 @@ internal static class DoctorCommand
         ];
         foreach (var finding in findings.Distinct())
         {
-            await Console.Out.WriteLineAsync(
+            await output.WriteLineAsync(
                 $"{(finding.IsProblem ? "!!" : finding.IsOpen ? "??" : "ok")}  {finding.Text}").ConfigureAwait(false);
         }
         var checklist = new Checklist(settings, new ToolRunner(SystemClock.Instance), SystemClock.Instance);
@@ -63,8 +73,8 @@ internal static class DoctorCommand
             fencing.FirstOrDefault(finding => finding.IsProblem)?.Text,
             spare.Any(finding => finding.IsOpen) ? Checklist.NoAnswer : spare.FirstOrDefault(f => f.IsProblem)?.Text,
             await Drills(cluster).ConfigureAwait(false)).ConfigureAwait(false);
-        await Write("Minimum requirements", "!!", minimum).ConfigureAwait(false);
-        await Write("Production checklist", "--", production).ConfigureAwait(false);
+        await Write(output, "Minimum requirements", "!!", minimum).ConfigureAwait(false);
+        await Write(output, "Production checklist", "--", production).ConfigureAwait(false);
         var hasProblem = findings.Any(f => f.IsProblem) || minimum.Exists(p => p.Problem is not null);
         return hasProblem ? ExitCodes.Failed : ExitCodes.Ok;
     }
@@ -81,14 +91,14 @@ internal static class DoctorCommand
         }
     }
 
-    private static async Task Write(string title, string mark, ImmutableList<ReadinessPoint> points)
+    private static async Task Write(TextWriter output, string title, string mark, ImmutableList<ReadinessPoint> points)
     {
-        await Console.Out.WriteLineAsync(
+        await output.WriteLineAsync(
             $"{Environment.NewLine}{title}: {points.Count(p => p.Problem is null)} of {points.Count}")
             .ConfigureAwait(false);
         foreach (var point in points)
         {
-            await Console.Out.WriteLineAsync(point.Problem is { } why
+            await output.WriteLineAsync(point.Problem is { } why
                 ? $"{mark}  {point.Name}: {why}.{Environment.NewLine}      {point.Remedy}"
                 : $"ok  {point.Name}").ConfigureAwait(false);
         }

@@ -17,21 +17,26 @@ internal static class ApiCommand
 {
     public static Command Create() => new(
         "api",
-        "Manage the users of the web page and the HTTP API. After 'akkaha setup', the page is at https://NODE:4480/ "
-        + "(akkaha.api.listen).")
+        "Manage the users and tokens of the web page and the HTTP API. After 'akkaha setup', the page is at "
+        + "https://NODE:4480/ (akkaha.api.listen).")
     {
-        User(),
+        User(), TokenCommands.Create(),
     };
 
-    private static Command User()
+    public static Option<string> RoleOption()
     {
-        var name = new Argument<string>("name") { Description = "The user name." };
         var role = new Option<string>("--role")
         {
             Description = "A viewer is read-only, an operator can move and stop guests, an admin has full access.",
             DefaultValueFactory = _ => "viewer",
         };
-        role.AcceptOnlyFromAmong("viewer", "operator", "admin");
+        return role.AcceptOnlyFromAmong("viewer", "operator", "admin");
+    }
+
+    private static Command User()
+    {
+        var name = new Argument<string>("name") { Description = "The user name." };
+        var role = RoleOption();
         var defaultFile = new SetupFiles("/etc/akkaha").Users;
         var file = new Option<FileInfo?>("--file")
         {

@@ -14,9 +14,10 @@ internal static class CertificateCommand
     private const int MaxDays = 36_500;
 
     public static Command Create() =>
-        new("certificate", "Create TLS certificates for nodes and operators. See akkaha.tls.")
+        new("certificate", "Create, renew and revoke the TLS certificates of nodes and operators.")
         {
             Authority(), Issue(),
+            ClusterCertificateCommands.List(), ClusterCertificateCommands.Renew(), ClusterCertificateCommands.Revoke(),
         };
 
     private static Command Authority()
@@ -29,7 +30,7 @@ internal static class CertificateCommand
         };
         var days = DaysOption(AuthorityDays);
         const string Description =
-            "Create a certificate authority. Keep its key (ca-key.pem) off the nodes: they only need ca.pem.";
+            "Create a certificate authority. Nodes only need ca.pem; one that also has ca-key.pem renews certificates.";
         var command = new Command("authority", Description) { directory, name, days };
         command.SetAction((parsed, _) => CommandRunner.Run(async () =>
         {
@@ -72,10 +73,12 @@ internal static class CertificateCommand
         {
             var secret = parsed.GetValue(password) is { } file ? SecretFile.Read(file.FullName) : null;
             var written = parsed.GetValue(output)!.FullName;
-            new CertificateAuthority(parsed.GetValue(directory)!.FullName, SystemClock.Instance).Issue(
+            var issued = new CertificateAuthority(parsed.GetValue(directory)!.FullName, SystemClock.Instance).Issue(
                 parsed.GetValue(who)!, parsed.GetValue(hosts) ?? [], written, secret, Validity(parsed.GetValue(days)),
                 parsed.GetValue(role) is var given and not AdminRole ? given : null);
             await Console.Out.WriteLineAsync($"Set akkaha.tls.certificate to {written} for {parsed.GetValue(who)}.")
+                .ConfigureAwait(false);
+            await Console.Out.WriteLineAsync($"Its serial number is {issued.Serial}. It expires on {issued.Expires:u}.")
                 .ConfigureAwait(false);
             if (parsed.GetValue(role) == AdminRole && parsed.GetValue(hosts) is not { Length: > 0 })
             {

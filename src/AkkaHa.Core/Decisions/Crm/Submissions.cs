@@ -10,6 +10,7 @@ using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Credentials;
 using AkkaHa.Core.State.Drills;
 using AkkaHa.Core.State.Maintenance;
 using AkkaHa.Core.State.Moves;
@@ -28,6 +29,7 @@ internal static class Submissions
         or MoveResource or SetMaintenance or BeginLeave or CancelLeave or SetShutdownPolicy or Thaw
         or ReleaseNode or ReplaceMachine or SetArmed or ApproveFencing or SwitchPower or JudgeDevice
         or BeginDrill or StopDrill or ScheduleDrill or UnscheduleDrill
+        or RevokeCertificate or CreateToken or RevokeToken
         or BeginRehearsal or ScheduleRehearsal or UnscheduleRehearsal;
 
     /// <summary>The disks that a node must inspect before the command can be validated; usually none.</summary>
@@ -76,6 +78,9 @@ internal static class Submissions
             BeginRehearsal c => RehearsalChecks.Refusal(projected, c, seen),
             SwitchPower c => PowerRequests.Refusal(projected, c, seen, settings),
             MuteProblems c => c.InputError ?? ClusterStateMachine.Refusal(projected, c),
+            CredentialCommand c when c.InputError() is { } error => error,
+            RevokeCertificate c =>
+                RevocationChecks.Refusal(projected, c, seen) ?? ClusterStateMachine.Refusal(projected, c),
             _ => ClusterStateMachine.Refusal(projected, command),
         };
 
@@ -144,6 +149,7 @@ internal static class Submissions
     {
         BeginDrill drill => drill with { By = by },
         BeginRehearsal rehearsal => rehearsal with { By = by },
+        CreateToken token => token with { By = by },
         _ => command,
     };
 
@@ -169,6 +175,9 @@ internal static class Submissions
             SetArmed { Armed: true } arming => arming with { Unwatched = Unwatched(projected, seen), AsksTwice = true },
             SwitchPower order => order with { At = seen.Clock },
             MuteProblems mute => mute with { At = seen.Clock },
+            RevokeCertificate revocation => revocation with { At = seen.Clock },
+            CreateToken token => token with { At = seen.Clock },
+            RevokeToken revocation => revocation with { At = seen.Clock },
             ScheduleDrill drill => new ScheduleDrill(drill.Schedule with { After = seen.Clock, Skipped = null }),
             AddResource add => Pinned(projected, add with { AsksTwice = true }, seen),
             SetResource set => Pinned(projected, DriverRefusals.KeepDriver(projected, set), seen),

@@ -2,6 +2,7 @@ using AkkaHa.Core.Log;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Credentials;
 
 namespace AkkaHa.Core.Decisions.Maintenance;
 
@@ -18,7 +19,7 @@ internal sealed record NodeRemoval(string? WaitsFor = null, LogCommand? Command 
         {
             return voters.ContainsKey(name) ? new($"removing the vote of {name}")
                 : seen.Members.Contains(name) ? new($"waiting for {name} to leave")
-                : new();
+                : Revocation(state, name, seen);
         }
 
         var remove = new RemoveNode(name);
@@ -33,6 +34,17 @@ internal sealed record NodeRemoval(string? WaitsFor = null, LogCommand? Command 
         var left =
             remove.Guests(state).Union(report.Guests.Values.Where(g => !g.IsReleased).Select(g => g.Id)).ToList();
         return left.Count > 0 ? new($"still on {name}: {string.Join(", ", left)}") : new($"removing {name}", remove);
+    }
+
+    // Last, because the node needs its certificate to learn that it is removed.
+    private static NodeRemoval Revocation(ClusterState state, NodeName name, Observations seen)
+    {
+        var retire = new RetireCertificate(name, seen.Clock);
+        if (!retire.IsDue(state.Credentials) || FeatureLevels.Refusal(state, seen, retire) is not null)
+            return new();
+        return RevocationChecks.Unreported(state, seen) is { IsEmpty: false } unknown
+            ? new($"waiting for the certificate of {string.Join(", ", unknown)}")
+            : new($"revoking the certificate of {name}", retire);
     }
 
     private static string? VoteRefusal(ClusterState state, NodeName name, Observations seen)

@@ -33,6 +33,7 @@ internal static class ClusterProblems
     private static IEnumerable<Problem> Observed(ClusterState state, Observations seen) =>
     [
         .. FeatureLevels.Problems(state, seen),
+        .. TokenProblems.Of(state, seen.Clock),
         .. Strangers.FindProblems(state, seen),
         .. Copies.FindProblems(state, seen),
         .. ManualMigrations.Problems(state, seen),

@@ -42,6 +42,9 @@ internal static class ProblemKinds
         "rule-violated", Warning, ProblemScope.Cluster, "A group or affinity rule is not met.")
     { Alert = new(Planned) });
 
+    public static ProblemKind TokenExpiring { get; } = Add(new(
+        "token-expiring", Warning, ProblemScope.Cluster, "An API token for 30 days or more expires within 7 days."));
+
     public static ProblemKind ClockSkew { get; } = Add(new(
         "clock-skew", Warning, ProblemScope.Cluster, "A node's clock differs from the CRM's by more than 5 s.")
     { IsDebounced = true });

@@ -72,6 +72,7 @@ internal sealed class DiskTunnel(MutualTls tls, Workspace workspace)
     private async Task ServeAsync(NetworkStream peer, string socketPath)
     {
         using var node = await tls.AcceptAsync(peer, workspace.Ended).ConfigureAwait(false);
+        using var revocation = tls.Watch(node, peer.Dispose);
         using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         await socket.ConnectAsync(new UnixDomainSocketEndPoint(socketPath), workspace.Ended).ConfigureAwait(false);
         using var server = new NetworkStream(socket);
@@ -86,6 +87,7 @@ internal sealed class DiskTunnel(MutualTls tls, Workspace workspace)
             await connection.ConnectAsync(export.Host, export.Port, workspace.Ended).ConfigureAwait(false);
             using var node = await tls.ConnectAsync(connection.GetStream(), export.Host, workspace.Ended)
                 .ConfigureAwait(false);
+            using var revocation = tls.Watch(node, connection.Dispose);
             if (await ServerClosesFirstAsync(qemu, node).ConfigureAwait(false))
                 workspace.End($"{export.Host} has ended the export of the disks");
         }

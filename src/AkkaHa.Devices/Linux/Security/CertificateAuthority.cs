@@ -1,7 +1,9 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using AkkaHa.Core.State.Credentials;
 using AkkaHa.Devices.Fencing;
+using AkkaHa.Devices.Security;
 
 namespace AkkaHa.Devices.Linux.Security;
 
@@ -13,7 +15,7 @@ internal sealed class CertificateAuthority(string directory, TimeProvider time)
 {
     private const string ServerUse = "1.3.6.1.5.5.7.3.1";
     private const string ClientUse = "1.3.6.1.5.5.7.3.2";
-    private const int SerialBytes = 16;
+    private const string AlternativeNames = "2.5.29.17";
 
     // A new certificate is accepted even if the nodes' clocks differ by this much.
     private static readonly TimeSpan Backdated = TimeSpan.FromHours(1);
@@ -63,25 +65,71 @@ internal sealed class CertificateAuthority(string directory, TimeProvider time)
     /// <exception cref="InvalidOperationException">
     /// The directory has no authority, its key cannot be used, or the file exists.
     /// </exception>
-    public void Issue(
+    public CertificateFacts Issue(
         string name, IReadOnlyCollection<string> hosts, string file, string? password, TimeSpan validity,
         string? role = null)
+    {
+        RequireExists();
+        if (File.Exists(file))
+            throw new InvalidOperationException($"{file} already exists; nothing was changed.");
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using var issued = Sign(
+            CertificateNames.Subject(name, role), Names(hosts.Count > 0 ? hosts : [name]), new PublicKey(key), validity);
+        using var own = issued.CopyWithPrivateKey(key);
+        SecretFile.Write(file, own.Export(X509ContentType.Pkcs12, password));
+        return issued.Facts();
+    }
+
+    /// <summary>Issues a certificate with the names of an old one, for the key of a PKCS#10 request.</summary>
+    /// <exception cref="InvalidOperationException">The authority cannot be used.</exception>
+    /// <exception cref="CryptographicException">The request is invalid.</exception>
+    public byte[] Renew(X509Certificate2 old, byte[] signingRequest, TimeSpan validity)
+    {
+        var key = CertificateRequest.LoadSigningRequest(signingRequest, HashAlgorithmName.SHA256).PublicKey;
+        using var issued = Sign(old.SubjectName, old.Extensions[AlternativeNames], key, validity);
+        return issued.RawData;
+    }
+
+    /// <summary>Whether this authority has signed the certificate, at whatever date.</summary>
+    /// <exception cref="InvalidOperationException">The authority cannot be used.</exception>
+    public bool HasIssued(X509Certificate2 certificate)
+    {
+        using var authority = Load();
+        using var chain = new X509Chain { ChainPolicy = new CertificateContent(certificate, [], [authority]).Policy() };
+        chain.Build(certificate);
+        return chain.ChainElements is [_, var issuer, ..]
+            && issuer.Certificate.RawData.SequenceEqual(authority.RawData)
+            && !chain.ChainStatus.Any(fault => fault.Status.HasFlag(X509ChainStatusFlags.NotSignatureValid));
+    }
+
+    /// <summary>The end of the authority's validity, which no certificate outlasts.</summary>
+    /// <exception cref="InvalidOperationException">The authority cannot be used.</exception>
+    public DateTimeOffset Expires()
+    {
+        RequireExists();
+        using var authority = Load();
+        return authority.NotAfter.ToUniversalTime();
+    }
+
+    private void RequireExists()
     {
         if (!Exists)
             throw new InvalidOperationException(
                 $"{directory} contains no certificate authority; "
                 + $"create one with 'akkaha certificate authority --folder {directory}'.");
-        if (File.Exists(file))
-            throw new InvalidOperationException($"{file} already exists; nothing was changed.");
+    }
+
+    private X509Certificate2 Sign(X500DistinguishedName subject, X509Extension? names, PublicKey key, TimeSpan validity)
+    {
         using var authority = Load();
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest(CertificateNames.Subject(name, role), key, HashAlgorithmName.SHA256);
+        var request = new CertificateRequest(subject, key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(false, false, 0, true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, true));
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid(ServerUse), new Oid(ClientUse)], false));
-        request.CertificateExtensions.Add(Names(hosts.Count > 0 ? hosts : [name]));
+        if (names is not null)
+            request.CertificateExtensions.Add(names);
         // Strict clients, such as Python 3.13, reject a chain without key identifiers.
-        request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, false));
+        request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(key, false));
         request.CertificateExtensions.Add(KeyIdentifierOf(authority));
         var now = time.GetUtcNow();
         if (now >= authority.NotAfter)
@@ -94,9 +142,11 @@ internal sealed class CertificateAuthority(string directory, TimeProvider time)
         if (end > authority.NotAfter)
             end = authority.NotAfter;
         var start = now - Backdated < authority.NotBefore ? authority.NotBefore : now - Backdated;
-        using var issued = request.Create(authority, start, end, RandomNumberGenerator.GetBytes(SerialBytes));
-        using var own = issued.CopyWithPrivateKey(key);
-        SecretFile.Write(file, own.Export(X509ContentType.Pkcs12, password));
+        using var ecdsa = authority.GetECDsaPrivateKey();
+        using var rsa = authority.GetRSAPrivateKey();
+        var signer = ecdsa is not null ? X509SignatureGenerator.CreateForECDsa(ecdsa)
+            : X509SignatureGenerator.CreateForRSA(rsa!, RSASignaturePadding.Pkcs1);
+        return request.Create(authority.SubjectName, signer, start, end, CertificateSerial.New(now));
     }
 
     private X509Certificate2 Load()

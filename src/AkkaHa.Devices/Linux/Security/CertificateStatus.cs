@@ -44,7 +44,7 @@ internal sealed record CertificateStatus(IReadOnlyList<string> Faults, IReadOnly
             faults.Add($"The certificate in {files.Certificate} was issued to {other}, not to {own[0]}.");
         var whose = $"The certificate of {own[0]} ({files.Certificate})";
         List<string?> warnings = [CertificateExpiry.Warning(
-            whose, certificate, now, "Issue a new one and replace the file; no restart is needed.")];
+            whose, certificate, now, "Run 'akkaha certificate renew', or replace the file; no restart is needed.")];
         if (!isNamed && warnings[0] is not null)
             warnings.Add(
                 $"{whose} names neither {string.Join(" nor ", own)}: the other nodes will refuse it once it expires.");
@@ -73,7 +73,7 @@ internal sealed record CertificateStatus(IReadOnlyList<string> Faults, IReadOnly
         }
     }
 
-    private static string? ReasonToRefuse(CertificateContent content)
+    public static string? ReasonToRefuse(CertificateContent content)
     {
         foreach (var use in (string[])[ServerUse, ClientUse])
         {

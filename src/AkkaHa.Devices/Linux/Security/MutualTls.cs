@@ -14,7 +14,7 @@ namespace AkkaHa.Devices.Linux.Security;
 /// A cluster node's certificate is also accepted outside its validity period, with a warning. Otherwise the nodes would
 /// lose contact and their leases, and kill all guests. Leases, denials and fencing do not depend on the date, so no
 /// guest can run twice as a result. Expiry limits how long a stolen key is useful, so anyone else's expired certificate
-/// is refused, such as an operator's or a removed node's.
+/// is refused, such as an operator's, a removed node's, or one that its node has replaced.
 /// </remarks>
 internal sealed class MutualTls
 {
@@ -40,10 +40,17 @@ internal sealed class MutualTls
         _last = Read();
     }
 
+    /// <summary>The revocations; null for a program that knows none, such as an operator's.</summary>
+    public AccessList? Access { get; init; }
+
+    /// <summary>Calls <paramref name="close"/> if the peer's certificate is revoked before the result is disposed.</summary>
+    public IDisposable? Watch(Stream stream, Action close) =>
+        stream is SslStream { RemoteCertificate: X509Certificate2 peer } ? Access?.Watch(peer, close) : null;
+
     /// <summary>Authenticates as the client.</summary>
     /// <exception cref="AuthenticationException">One side refuses the other.</exception>
     /// <exception cref="IOException">The connection ended.</exception>
-    public Task<SslStream> ConnectAsync(Stream plain, string host, CancellationToken cancellation)
+    public Task<SslStream> ConnectAsync(Stream plain, string host, CancellationToken cancellation, int port = 0)
     {
         var identity = Current();
         return Authenticate(
@@ -54,7 +61,12 @@ internal sealed class MutualTls
                     TargetHost = host,
                     ClientCertificateContext = identity.Own,
                     CertificateChainPolicy = identity.Content.Policy(),
-                    RemoteCertificateValidationCallback = validate,
+                    RemoteCertificateValidationCallback = (sender, certificate, chain, errors) =>
+                    {
+                        if (certificate is X509Certificate2 server)
+                            Access?.NoteServer(host, port, server);
+                        return validate(sender, certificate, chain, errors);
+                    },
                 },
                 cancellation),
             cancellation);
@@ -110,7 +122,8 @@ internal sealed class MutualTls
         {
             await authenticate(tls, (_, certificate, chain, errors) =>
             {
-                refusal = ReasonToRefuse(certificate, chain, errors);
+                refusal = ReasonToRefuse(certificate, chain, errors)
+                    ?? Access?.Refusal((X509Certificate2)certificate!);
                 return true;
             }).ConfigureAwait(false);
             return refusal;
@@ -140,11 +153,12 @@ internal sealed class MutualTls
             return $"The certificate '{shown.Subject}' is refused: {CertificateContent.Text(faults)}.";
         var term = FormattableString.Invariant(
             $"The certificate '{shown.Subject}' is valid from {shown.NotBefore.ToUniversalTime():yyyy-MM-dd HH:mm} to {shown.NotAfter.ToUniversalTime():yyyy-MM-dd HH:mm} UTC only");
-        if (!_nodes.Any(node => CertificateNames.Names(shown, node)))
+        var isOfNode = Access?.NamesNode(shown) ?? _nodes.Any(node => CertificateNames.Names(shown, node));
+        if (!isOfNode || Access?.Book.IsReplaced(shown.Facts()) == true)
             return $"{term}. It is refused; issue a new one ('akkaha certificate issue').";
         _warn(
             $"{term}. It is still accepted to avoid an outage, because it belongs to a node of this cluster; "
-            + "replace it now ('akkaha certificate issue').");
+            + "replace it now ('akkaha certificate renew').");
         return null;
     }
 

@@ -30,16 +30,25 @@ internal sealed class ServerTls
         _last = files.Read();
     }
 
+    /// <summary>The site's own certificate for browsers; null if none is configured.</summary>
+    public SiteCertificate? Site { get; init; }
+
     /// <summary>
     /// The options for the next connection. The handshake accepts any client certificate, so that <see cref="Refusal"/>
     /// can validate it and give a reason.
     /// </summary>
-    public SslServerAuthenticationOptions Options()
+    /// <param name="host">The name that the client asks for, or else the address that it has connected to.</param>
+    public SslServerAuthenticationOptions Options(string host)
     {
         var content = Current();
+        // Programs that trust only the cluster's authority keep working under a name that the site's lacks.
+        var site = Site?.Current is { } own && (IsFor(own.TargetCertificate, host) || !IsFor(content.Own, host))
+            ? own
+            : null;
         return new SslServerAuthenticationOptions
         {
-            ServerCertificateContext = SslStreamCertificateContext.Create(content.Own, content.Others, offline: true),
+            ServerCertificateContext =
+                site ?? SslStreamCertificateContext.Create(content.Own, content.Others, offline: true),
             ClientCertificateRequired = true,
             RemoteCertificateValidationCallback = (_, _, _, _) => true,
         };
@@ -73,6 +82,9 @@ internal sealed class ServerTls
             ? null
             : $"the certificate '{certificate.Subject}' is refused: {CertificateContent.Text(chain.ChainStatus)}";
     }
+
+    private static bool IsFor(X509Certificate2 certificate, string host) =>
+        Uri.CheckHostName(host) != UriHostNameType.Unknown && certificate.MatchesHostname(host);
 
     // The files may be inconsistent for a moment while they are replaced.
     private CertificateContent Current()

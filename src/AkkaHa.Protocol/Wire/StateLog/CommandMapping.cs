@@ -1,6 +1,7 @@
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Credentials;
 using AkkaHa.Core.State.Maintenance;
 using AkkaHa.Core.State.Nodes;
 using AkkaHa.Core.State.Resources;
@@ -95,6 +96,7 @@ internal static class CommandMapping
         ConfirmStorageFence c => StorageFenceMapping.Command(c),
         CommitConfig c => new LogCommandPb { CommitConfig = ConfigMapping.Write(c) },
         AddNode c => new LogCommandPb { AddNode = ConfigMapping.Write(c) },
+        CredentialCommand c => new LogCommandPb { Credentials = CredentialMapping.Write(c) },
         RemoveNode c => new LogCommandPb { RemoveNode = new RemoveNodePb { Node = c.Node.Value } },
         RecordIncident c => new LogCommandPb { RecordIncident = new RecordIncidentPb { Subject = c.Subject, Text = c.Text } },
         AddResource c => new LogCommandPb { AddResource = ResourceCommandMapping.ToWire(c) },
@@ -257,6 +259,7 @@ internal static class CommandMapping
         LogCommandPb.CommandOneofCase.ConfirmStorageFence => wire.ConfirmStorageFence.FromWire(),
         LogCommandPb.CommandOneofCase.CommitConfig => ConfigMapping.Read(wire.CommitConfig),
         LogCommandPb.CommandOneofCase.AddNode => ConfigMapping.Read(wire.AddNode),
+        LogCommandPb.CommandOneofCase.Credentials => CredentialMapping.Read(wire.Credentials),
         LogCommandPb.CommandOneofCase.RemoveNode => new RemoveNode(ModelMapping.Node(wire.RemoveNode.Node)),
         LogCommandPb.CommandOneofCase.RecordIncident => new RecordIncident(wire.RecordIncident.Subject, wire.RecordIncident.Text),
         LogCommandPb.CommandOneofCase.AddResource => ResourceCommandMapping.FromWire(wire.AddResource),

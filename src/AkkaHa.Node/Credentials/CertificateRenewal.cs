@@ -1,0 +1,83 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State.Credentials;
+using AkkaHa.Devices.Linux.Security;
+using AkkaHa.Protocol.Operator;
+
+namespace AkkaHa.Node.Credentials;
+
+/// <summary>
+/// Renews the certificates of nodes where the authority's key is, in a daemon or in the CLI. Each node creates its key
+/// itself, and gets a certificate with the names of its old one.
+/// </summary>
+/// <param name="authority">The issuer.</param>
+/// <param name="book">The current revocations.</param>
+/// <param name="ask">Sends a request to a gateway, and returns its reply or refusal.</param>
+internal sealed class CertificateRenewal(
+    CertificateAuthority authority, Func<CredentialBook> book, Func<IHostRequest, Task<object>> ask)
+{
+    public static readonly TimeSpan MinLifetime = TimeSpan.FromMinutes(1);
+    public static readonly TimeSpan MaxLifetime = TimeSpan.FromDays(36_500);
+
+    /// <summary>Null for that of each old certificate.</summary>
+    public TimeSpan? Lifetime { get; init; }
+
+    /// <summary>The current time, to renew only what is due; null to renew in any case.</summary>
+    public DateTimeOffset? IfDueAt { get; init; }
+
+    public string By { get; init; } = "";
+
+    public async Task<RenewalReport> RunAsync(IEnumerable<NodeName> nodes) =>
+        new([.. await Task.WhenAll(nodes.Distinct().Select(RenewAsync)).ConfigureAwait(false)]);
+
+    private static NodeRenewal Failure(NodeName node, object reply) => reply is CommandRefused refused
+        ? new(node, refused.MayBeCommitted ? RenewalOutcome.Unreachable : RenewalOutcome.Failed, refused.Reason)
+        : new(node, RenewalOutcome.Failed, $"{node} sent {reply.GetType().Name}, which this version does not support.");
+
+    private async Task<NodeRenewal> RenewAsync(NodeName node)
+    {
+        try
+        {
+            var reply = await ask(new PrepareRenewal(node)).ConfigureAwait(false);
+            if (reply is not SigningRequest request)
+                return Failure(node, reply);
+            using var old = X509CertificateLoader.LoadCertificate(request.Current.AsSpan());
+            if (Obstacle(node, old) is { } obstacle)
+                return obstacle;
+            // Whole minutes, so that the lifetime does not shrink by a fraction of a second with each renewal.
+            var lifetime = Lifetime ?? TimeSpan.FromMinutes(Math.Max(1, Math.Round(old.Facts().Lifetime.TotalMinutes)));
+            var issued = authority.Renew(old, [.. request.Request], lifetime);
+            reply = await ask(new InstallCertificate(node, [.. issued]) { By = By }).ConfigureAwait(false);
+            return reply is RenewalReport { Nodes: [var result] } ? result : Failure(node, reply);
+        }
+        catch (TimeoutException)
+        {
+            return new(node, RenewalOutcome.Unreachable, $"{node} does not answer.");
+        }
+        catch (Exception e) when (e is InvalidOperationException or CryptographicException or IOException
+            or UnauthorizedAccessException)
+        {
+            return new(node, RenewalOutcome.Failed, $"{node}: {e.Message}");
+        }
+    }
+
+    private NodeRenewal? Obstacle(NodeName node, X509Certificate2 old)
+    {
+        var facts = old.Facts();
+        if (!authority.HasIssued(old))
+            return new(node, RenewalOutcome.LeftAlone, $"{node}: left alone; its issuer is another ({old.Issuer}).");
+        // Otherwise a node could obtain a key for anyone whose certificate it has seen.
+        if (!CertificateNames.Names(old, node.Value) || book().RevocationOf(facts) is not null)
+        {
+            return new(node, RenewalOutcome.Failed,
+                $"{node}: its certificate '{old.Subject}' is revoked, or does not name it. "
+                + "Replace it with one from 'akkaha certificate issue'.");
+        }
+
+        // The end of the authority has a warning of its own.
+        return IfDueAt is { } now && (!facts.IsDueForRenewal(now) || facts.Expires >= authority.Expires())
+            ? new(node, RenewalOutcome.LeftAlone, $"{node}: not due.")
+            : null;
+    }
+}

@@ -1,0 +1,112 @@
+using AkkaHa.Cluster.Credentials;
+using AkkaHa.Cluster.Events;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State.Credentials;
+using AkkaHa.Devices.Linux.Security;
+using AkkaHa.Node.Settings;
+using AkkaHa.Protocol.Operator;
+
+namespace AkkaHa.Node.Credentials;
+
+/// <summary>A daemon's certificate, its copy of the revocations, and the authority's key if that is on its host.</summary>
+internal sealed class NodeCredentials : ICredentialHost
+{
+    /// <summary>Where <c>akkaha setup</c> puts the key, relative to the trusted <c>ca.pem</c>.</summary>
+    public const string AuthorityDirectory = "authority";
+
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan LongestRetryPause = TimeSpan.FromHours(1);
+
+    private readonly NodeName _self;
+    private readonly TlsSettings _tls;
+    private readonly NodeGateway _gateway;
+    private readonly TimeProvider _time;
+    private readonly OwnCertificate _own;
+    private readonly CredentialFile _file;
+    private readonly Lock _saving = new();
+
+    public NodeCredentials(Func<NodeSettings> settings, NodeGateway gateway, TimeProvider time, Action<string> warn)
+    {
+        (_self, _tls, _gateway, _time) = (settings().Node, settings().Tls!, gateway, time);
+        _own = new OwnCertificate(_tls.Files, time);
+        _file = new CredentialFile(settings().DataDirectory, warn);
+        List = new AccessList(
+            _self.Value, () => settings().Nodes.Values.Select(n => new ListedNode(n.Names, n.Host, n.Port)), time);
+        List.Take(_file.Read());
+    }
+
+    public AccessList List { get; }
+
+    public async Task SaveAsync()
+    {
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        lock (_saving)
+            _file.Write(List.Book);
+    }
+
+    public async Task<RecordCertificate?> ReadOwnAsync()
+    {
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        return _own.Facts() is { } facts ? new(_self, facts, HasAuthorityKey: Authority() is not null) : null;
+    }
+
+    public async Task<object> AnswerAsync(IHostRequest request) => request switch
+    {
+        PrepareRenewal when _own.Prepare() is var (current, signingRequest) =>
+            new SigningRequest([.. current], [.. signingRequest]),
+        InstallCertificate install => new RenewalReport([Install(install)]),
+        RenewCertificates renew when renew.Lifetime < CertificateRenewal.MinLifetime
+            || renew.Lifetime > CertificateRenewal.MaxLifetime =>
+            new CommandRefused("A certificate lasts from 1m to 36500d.") { IsInputWrong = true },
+        RenewCertificates renew when Authority() is { } authority =>
+            await new CertificateRenewal(authority, () => List.Book, AskAsync) { Lifetime = renew.Lifetime, By = renew.By }
+                .RunAsync(renew.Holders).ConfigureAwait(false),
+        RenewCertificates => new CommandRefused($"{_self} no longer has the authority's key. Use --folder."),
+        _ => throw new InvalidOperationException($"{request.GetType().Name} is not supported."),
+    };
+
+    /// <summary>While the authority's key is on this host, renews the certificates that are due.</summary>
+    public async Task RenewWhenDueAsync(CancellationToken stop)
+    {
+        var attempts = new Dictionary<CertificateFacts, (long At, TimeSpan Pause, string Text)>();
+        while (!stop.IsCancellationRequested)
+        {
+            await Task.Delay(CheckInterval, _time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var (now, book) = (_time.GetUtcNow(), List.Book);
+            var due = book.Nodes.Where(node => node.Value.Current is var used
+                && used.IsDueForRenewal(now) && book.RevocationOf(used) is null
+                && (!attempts.TryGetValue(used, out var last) || _time.GetElapsedTime(last.At) >= last.Pause)).ToList();
+            if (due.Count == 0 || stop.IsCancellationRequested || List.Standing != ListStanding.Current
+                || Authority() is not { } authority)
+                continue;
+            var report = await new CertificateRenewal(authority, () => List.Book, AskAsync) { IfDueAt = now }
+                .RunAsync(due.Select(node => node.Key)).ConfigureAwait(false);
+            foreach (var result in report.Nodes.Where(r => r.Outcome is RenewalOutcome.Failed or RenewalOutcome.LeftAlone))
+            {
+                var used = book.Nodes[result.Node].Current;
+                var before = attempts.GetValueOrDefault(used);
+                var pause = TimeSpan.FromTicks(Math.Clamp(before.Pause.Ticks * 2, CheckInterval.Ticks, LongestRetryPause.Ticks));
+                attempts[used] = (_time.GetTimestamp(), pause, result.Text);
+                if (result.Outcome == RenewalOutcome.Failed && result.Text != before.Text)
+                    _gateway.Record(new(EventKinds.CertificateEnds, result.Node.Value, $"renewal failed: {result.Text}"));
+            }
+        }
+    }
+
+    private NodeRenewal Install(InstallCertificate request)
+    {
+        var (old, now) = _own.Install(request.Certificate.AsSpan(), List.Book);
+        var text = $"{_self} has a new certificate until {now.Expires:u}, which replaces {old.Serial}";
+        _gateway.Record(new RecordEvent(EventKinds.CertificateRenewed, _self.Value, text) { By = request.By });
+        _gateway.Publish(new CertificateInstalled());
+        return new(_self, RenewalOutcome.Renewed, text);
+    }
+
+    private Task<object> AskAsync(IHostRequest request) =>
+        _gateway.AskAsync(request, request.Timeout, CancellationToken.None);
+
+    private CertificateAuthority? Authority() => Path.GetDirectoryName(_tls.Authority) is { } trusted
+        ? new[] { Path.Combine(trusted, AuthorityDirectory), trusted }
+            .Select(directory => new CertificateAuthority(directory, _time)).FirstOrDefault(found => found.Exists)
+        : null;
+}
