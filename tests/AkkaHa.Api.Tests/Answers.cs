@@ -4,6 +4,7 @@ using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Drills;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Credentials;
 using AkkaHa.Core.State.Drills;
 using AkkaHa.Protocol.Operator;
 
@@ -100,6 +101,14 @@ internal static class Answers
         RecoveryQuery => new RecoveryReply([new(Definition.Id, Definition.Name, Rehearsed, IsOutdated: true)]),
         ScreenshotRequest => new ScreenshotReply(Convert.FromBase64String(OnePixel)),
         RollingQuery => new RollingReply(null, ""),
+        CredentialsQuery => new CredentialsReply(
+            new CredentialBook
+            {
+                Nodes = CredentialBook.Empty.Nodes.Add(Node, new(new("pve1", "4A", Fault, Fault.AddDays(825)), true)),
+                Revocations = [new("alice", "", Fault)],
+                Tokens = [new("ci", "admin", "", Fault, Fault.AddDays(90))],
+            },
+            Fault),
         ShutdownQuery query => new ShutdownStatus(default, query.DryRun),
         OptionsQuery => new OptionsReply(
             ClusterOptions.Default with { AdmissionControl = true },

@@ -28,6 +28,7 @@ internal sealed record Described(string Method, string Path, JsonObject Operatio
         ["kind"] = "power-off",
         ["cron"] = "0 3 1 * *",
         ["why"] = "it is Friday",
+        ["role"] = "viewer",
     };
 
     public string Id => (string)Operation["operationId"]!;

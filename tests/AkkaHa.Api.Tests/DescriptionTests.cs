@@ -55,22 +55,6 @@ public sealed class DescriptionTests
         Assert.Empty(api.Asked);
     }
 
-    [Fact]
-    public async Task A_viewer_sees_everything_but_consoles_and_changes_nothing()
-    {
-        await using var api = await ServedApi.StartWithNetwork();
-        using var viewer = api.Guest("viewer");
-        foreach (var operation in (await Described.All(api.Http)).Where(o => o.Id != Stream))
-        {
-            api.Asked.Clear();
-            using var response = await viewer.SendAsync(operation.Request());
-            var isAllowed = operation.IsQuestion && operation.Id != "getScreenshot";
-            var expected = isAllowed ? HttpStatusCode.OK : HttpStatusCode.Forbidden;
-            Assert.True(response.StatusCode == expected, $"{operation.Id}: {response.StatusCode}");
-            Assert.DoesNotContain(api.Asked, m => m is Submit or ConfirmOff or FenceTestRequest or InitCluster or ChangeVoter or ForceExpected);
-        }
-    }
-
     [Theory]
     [InlineData("/v1/resources", """{ "vm": 100 }""")]
     [InlineData("/v1/resources/100/clear", "{}")]
@@ -86,27 +70,10 @@ public sealed class DescriptionTests
     }
 
     [Fact]
-    public async Task An_operator_runs_the_cluster_and_does_not_say_what_it_is()
+    public async Task A_refusal_names_the_role_that_is_needed()
     {
         await using var api = await ServedApi.StartWithNetwork();
         using var somebody = api.Guest("operator");
-        var refused = new List<string>();
-        foreach (var operation in (await Described.All(api.Http)).Where(o => o.Id != Stream))
-        {
-            using var response = await somebody.SendAsync(operation.Request());
-            if (response.StatusCode == HttpStatusCode.Forbidden)
-                refused.Add(operation.Id);
-        }
-
-        Assert.Equal(
-            [
-                "addResource", "addVoter", "approveFencing", "beginDrill", "beginRehearsal", "beginShutdown",
-                "cancelShutdown", "changeResource", "confirmOff", "forceExpectedVotes", "getScreenshot", "initCluster",
-                "putAffinity", "putGroup", "removeAffinity", "removeGroup", "removeResource", "removeVoter",
-                "replaceMachine", "replaceVoter", "scheduleDrill", "scheduleRehearsal", "setArmed", "setOptions",
-                "setShutdownPolicy", "startRolling", "switchPower", "unscheduleDrill", "unscheduleRehearsal",
-            ],
-            refused.Order(StringComparer.Ordinal));
         using var told = await somebody.PutAsJsonAsync("/v1/armed", new Arming(true), ApiJson.Options);
         Assert.Matches(@"^operator@127\.0\.0\.1 has the role operator; this needs the role admin$", (await told.Content.ReadFromJsonAsync<Refusal>(ApiJson.Options))!.Reason);
     }

@@ -8,6 +8,7 @@ using AkkaHa.Cluster.Events;
 using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Node.Settings;
 using AkkaHa.Protocol.Wire;
+using AkkaHa.TestSupport;
 
 namespace AkkaHa.Api.Tests;
 
@@ -35,6 +36,10 @@ internal sealed class ServedApi : IAsyncDisposable
     /// <summary>What the gateway answers.</summary>
     public Func<object, object> Answer { get; set; } = Answers.To;
 
+    public ManualTime ListTime { get; } = new();
+
+    public AccessList List => field ??= new("pve1", () => [], ListTime);
+
     public string Socket => Path.Combine(_folder.FullName, "api.sock");
 
     /// <summary>Speaks over the socket, as root or as who runs the tests.</summary>
@@ -52,7 +57,7 @@ internal sealed class ServedApi : IAsyncDisposable
     }
 
     /// <summary>The socket and the network, with a user of each role, who is called as the role and has the password <c>secret</c>.</summary>
-    public static async Task<ServedApi> StartWithNetwork()
+    public static async Task<ServedApi> StartWithNetwork(bool isListConfirmed = true, SiteCertificate? site = null)
     {
         var api = await Start();
         var authority = new CertificateAuthority(api.File("ca"), TimeProvider.System);
@@ -62,8 +67,18 @@ internal sealed class ServedApi : IAsyncDisposable
         api.Write("users", string.Join('\n', Enum.GetNames<Role>().Select(role => $"{role.ToLowerInvariant()} {role.ToLowerInvariant()} {_hash}")));
         api._network = await ApiServer.OnNetwork(
             new IPEndPoint(IPAddress.Loopback, 0), new TlsSettings(api.File("pve1.p12"), null, authority.CertificateFile), api.File("users"), Nodes,
-            new Gateway(api.Ask, api.Recorded.Add), TimeProvider.System, CancellationToken.None);
+            new Gateway(api.Ask, api.Recorded.Add) { AccessList = api.List }, TimeProvider.System, CancellationToken.None, site);
+        if (isListConfirmed)
+            api.List.Confirm(api.List.Timestamp());
         return api;
+    }
+
+    /// <summary>Returns its secret.</summary>
+    public string AddToken(string name, string role, TimeSpan? lifetime = null)
+    {
+        var (secret, now) = (TokenSecret.New(), DateTimeOffset.UtcNow);
+        List.Take(List.Book with { Tokens = List.Book.Tokens.Add(new(name, role, TokenSecret.Hash(secret), now, now + (lifetime ?? TimeSpan.FromDays(1)))) });
+        return secret;
     }
 
     public string File(string name) => Path.Combine(_folder.FullName, name);

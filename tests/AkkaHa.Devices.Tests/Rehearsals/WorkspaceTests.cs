@@ -87,6 +87,27 @@ public sealed class WorkspaceTests : IAsyncLifetime, IDisposable
         Assert.Equal(reads, received == "secret");
     }
 
+    [Fact]
+    public async Task A_revocation_ends_an_open_export()
+    {
+        using var server = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        server.Bind(new UnixDomainSocketEndPoint($"{_root}/nbd"));
+        server.Listen();
+        var list = new AccessList("pve1", () => [new(["pve2"], "127.0.0.1", 1)], Real.Time);
+        var port = new DiskTunnel(Tls("ours", "pve1", list), _workspace).Serve(IPAddress.Loopback, $"{_root}/nbd");
+        using var client = new TcpClient("127.0.0.1", port);
+        using var reader = new StreamReader(await Tls("ours", "pve2").ConnectAsync(client.GetStream(), "127.0.0.1", default));
+        using var disk = await server.AcceptAsync().WaitAsync(Limit);
+        disk.Send("secret\n"u8);
+        Assert.Equal("secret", await reader.ReadLineAsync().WaitAsync(Limit));
+
+        list.Take(list.Book.With([new("pve2", "", Real.Time.GetUtcNow())]));
+
+        var next = reader.ReadLineAsync();
+        await Task.WhenAny(next).WaitAsync(Limit);
+        Assert.True(next.IsFaulted || await next is null);
+    }
+
     [Theory]
     [Requires("qemu-system-x86_64")]
     [InlineData("pc", "disk.raw", "Passed")]
@@ -108,12 +129,12 @@ public sealed class WorkspaceTests : IAsyncLifetime, IDisposable
         Assert.True($"{outcome.Verdict}" == verdict, outcome.Detail);
     }
 
-    private MutualTls Tls(string issuer, string node)
+    private MutualTls Tls(string issuer, string node, AccessList? access = null)
     {
         var authority = new CertificateAuthority($"{_root}/{issuer}", Real.Time);
         if (!authority.Exists)
             authority.Create(issuer, TimeSpan.FromDays(2));
         authority.Issue(node, [], $"{_root}/{node}.p12", null, TimeSpan.FromDays(1));
-        return new(new($"{_root}/{node}.p12", null, $"{_root}/ours/ca.pem"), [], _ => { });
+        return new(new($"{_root}/{node}.p12", null, $"{_root}/ours/ca.pem"), [], _ => { }) { Access = access };
     }
 }

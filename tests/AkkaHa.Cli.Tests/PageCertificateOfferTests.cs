@@ -1,0 +1,40 @@
+using AkkaHa.Cli.Setup;
+using AkkaHa.Devices.Linux.Security;
+using AkkaHa.Node.Settings;
+
+namespace AkkaHa.Cli.Tests;
+
+public sealed class PageCertificateOfferTests : IDisposable
+{
+    private readonly Scratch _scratch = new();
+
+    public void Dispose() => _scratch.Dispose();
+
+    [Theory]
+    [InlineData("pve-ssl", "pve-ssl")]
+    [InlineData("pveproxy-ssl", "pve-ssl", "pveproxy-ssl")]
+    public void Setup_uses_the_certificate_that_pveproxy_uses(string expected, params string[] present)
+    {
+        foreach (var file in present.SelectMany(name => new[] { $"{name}.pem", $"{name}.key" }))
+            _scratch.File(file, "");
+        var offer = new PageCertificateOffer(_scratch.Folder);
+
+        var config = _scratch.File("node.conf", $$"""
+            akkaha { node = pve1, data-directory = /var/lib/akkaha, nodes.pve1.address = "127.0.0.1:4400" }
+            {{offer.Settings(isWanted: true)}}
+            """);
+
+        var path = Path.Combine(_scratch.Folder, expected);
+        Assert.Equal(new PemCertificate($"{path}.pem", $"{path}.key"), SettingsReader.ReadFile(config).Api.Certificate);
+        Assert.Empty(offer.Settings(isWanted: false));
+    }
+
+    [Fact]
+    public void Another_host_is_offered_nothing()
+    {
+        var offer = new PageCertificateOffer(_scratch.Folder);
+
+        Assert.Empty(offer.Settings(isWanted: null));
+        Assert.Throws<FormatException>(() => offer.Settings(isWanted: true));
+    }
+}
