@@ -37,7 +37,9 @@ public sealed class ApiService(NodeSettings settings, NodeGateway node, TimeProv
             return;
         try
         {
-            var site = api is { Certificate: { } files, Listen: not null } ? new SiteCertificate(files, _log.Warn) : null;
+            var site = api is { Certificate: { } files, Listen: not null }
+                ? new SiteCertificate(files, _log.Warn)
+                : null;
             _ = site?.FollowAsync(time, stoppingToken);
             await WaitForGuests(stoppingToken).ConfigureAwait(false);
             var gateway = new Gateway(node.AskAsync, node.Record) { Log = _log, AccessList = node.Access };

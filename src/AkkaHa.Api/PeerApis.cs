@@ -19,7 +19,8 @@ internal sealed class PeerApis(IReadOnlyCollection<PeerSettings> nodes)
     {
         var (host, port) = (request.Host.Host, request.Host.Port ?? 443);
         if (request.IsHttps && DomainOf(host) is { } domain)
-            return [.. nodes.Select(n => n.Name + domain).Where(n => !IsSameHost(n, host)).Select(n => Address(n, port))];
+            return [.. nodes.Select(n => n.Name + domain).Where(n => !IsSameHost(n, host))
+                .Select(n => Address(n, port))];
         var byName = nodes.Any(n => IsSameHost(n.Name.Value, host));
         var others = nodes.Where(n => !n.Names.Any(name => IsSameHost(name, host)));
         return !request.IsHttps ? [] : [.. others.Select(n => Address(byName ? n.Name.Value : n.Host, port))];

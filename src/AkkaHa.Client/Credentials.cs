@@ -28,7 +28,8 @@ public sealed record CreatedToken(string Token, long Index)
 /// <summary>The certificates that the cluster knows. It keeps no list of those of operators.</summary>
 /// <param name="Nodes">The certificate that each node last reported.</param>
 /// <param name="Revoked">The revocations.</param>
-public sealed record CertificateList(IReadOnlyList<NodeCertificateInfo> Nodes, IReadOnlyList<RevokedCertificate> Revoked);
+public sealed record CertificateList(
+    IReadOnlyList<NodeCertificateInfo> Nodes, IReadOnlyList<RevokedCertificate> Revoked);
 
 /// <summary>A node's certificate.</summary>
 /// <param name="Node">The node.</param>

@@ -133,7 +133,8 @@ internal sealed class LabCluster : IAsyncDisposable
             authority.Issue(node.Value, [plan.Address(node)], plan.Tls(node.Value).Certificate, null, CertificateValidity);
         authority.Issue("operator", [], plan.Tls("operator").Certificate, null, CertificateValidity);
         // Drills query nodes that are cut off, and those accept only a certificate that names a node.
-        authority.Issue("lab", [.. plan.Nodes.Select(plan.Address)], plan.Tls("lab").Certificate, null, CertificateValidity);
+        authority.Issue(
+            "lab", [.. plan.Nodes.Select(plan.Address)], plan.Tls("lab").Certificate, null, CertificateValidity);
         var password = RandomNumberGenerator.GetHexString(12, lowercase: true);
         var hash = PasswordHash.Of(password);
         SecretFile.Write(plan.PagePasswordFile, Encoding.UTF8.GetBytes(password));

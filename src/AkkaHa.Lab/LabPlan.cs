@@ -108,7 +108,8 @@ internal sealed record LabPlan(
         ? new LabNetwork(name, AddressPrefix[..AddressPrefix.LastIndexOf('.')], NodeCount + (HasArbiter ? 1 : 0), tools)
         : null;
 
-    public NodeEndpoint Endpoint(NodeName node) => new(Address(node), RemotingPort) { Tls = HasTls ? Tls("lab") : null };
+    public NodeEndpoint Endpoint(NodeName node) =>
+        new(Address(node), RemotingPort) { Tls = HasTls ? Tls("lab") : null };
 
     public string Page(NodeName node) => string.Create(CultureInfo.InvariantCulture, $"https://{Address(node)}:{PagePort}/");
 

@@ -109,7 +109,9 @@ public sealed class NodeDaemon
     {
         using var daemonLock = DaemonLock.Take(_settings.DataDirectory);
         _settings = new TlsMemory(_settings.DataDirectory).Keep(_settings, _log.Warn);
-        var credentials = _settings.Tls is null ? null : new NodeCredentials(() => _settings, Gateway, _time, _log.Warn);
+        var credentials = _settings.Tls is null
+            ? null
+            : new NodeCredentials(() => _settings, Gateway, _time, _log.Warn);
         Gateway.Access = credentials?.List;
         var names = new NameMonitor(_settings.Node, Path.Combine(_settings.DataDirectory, "addresses"));
         _ = names.RunAsync(() => _settings.Nodes.Values.Select(node => node.Host), _time, stop);
@@ -241,7 +243,8 @@ public sealed class NodeDaemon
                 Credentials = credentials,
                 AnswerHostRequest = request => request is DiagnosticsRequest diagnostics
                     ? report.AnswerAsync(diagnostics)
-                    : credentials?.AnswerAsync(request) ?? throw new InvalidOperationException("akkaha.tls is not set."),
+                    : credentials?.AnswerAsync(request)
+                        ?? throw new InvalidOperationException("akkaha.tls is not set."),
                 AwaitRelease = drivers.AwaitReleaseAsync,
                 MigratesLive = capabilities.LiveMigration,
                 HasManualTools = hypervisor is not QmpHypervisor && !AreGuestsInProcess,

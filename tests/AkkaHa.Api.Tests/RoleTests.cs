@@ -30,7 +30,8 @@ public sealed class RoleTests
             using var caller = role is null ? api.Guest() : SignIn(api, credential, $"{role}".ToLowerInvariant());
             foreach (var operation in operations)
             {
-                using var response = await caller.SendAsync(operation.Request(), HttpCompletionOption.ResponseHeadersRead);
+                using var response =
+                    await caller.SendAsync(operation.Request(), HttpCompletionOption.ResponseHeadersRead);
                 var expected = operation.Id == "getHealth" || role >= LowestRole(operation) ? HttpStatusCode.OK
                     : role is null ? HttpStatusCode.Unauthorized
                     : HttpStatusCode.Forbidden;
@@ -38,7 +39,8 @@ public sealed class RoleTests
                     wrong.Add($"{operation.Id} as '{role}': {response.StatusCode}, expected {expected}");
                 lock (api.Asked)
                 {
-                    if (expected != HttpStatusCode.OK && api.Asked.Exists(m => m is not IOperatorRequest { Needs: Access.View }))
+                    if (expected != HttpStatusCode.OK
+                        && api.Asked.Exists(m => m is not IOperatorRequest { Needs: Access.View }))
                         wrong.Add($"{operation.Id} as '{role}' was refused, and still reached the node");
                     api.Asked.Clear();
                 }

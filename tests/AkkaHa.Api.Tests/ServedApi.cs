@@ -67,7 +67,8 @@ internal sealed class ServedApi : IAsyncDisposable
         api.Write("users", string.Join('\n', Enum.GetNames<Role>().Select(role => $"{role.ToLowerInvariant()} {role.ToLowerInvariant()} {_hash}")));
         api._network = await ApiServer.OnNetwork(
             new IPEndPoint(IPAddress.Loopback, 0), new TlsSettings(api.File("pve1.p12"), null, authority.CertificateFile), api.File("users"), Nodes,
-            new Gateway(api.Ask, api.Recorded.Add) { AccessList = api.List }, TimeProvider.System, CancellationToken.None, site);
+            new Gateway(api.Ask, api.Recorded.Add) { AccessList = api.List }, TimeProvider.System,
+                CancellationToken.None, site);
         if (isListConfirmed)
             api.List.Confirm(api.List.Timestamp());
         return api;
@@ -77,7 +78,9 @@ internal sealed class ServedApi : IAsyncDisposable
     public string AddToken(string name, string role, TimeSpan? lifetime = null)
     {
         var (secret, now) = (TokenSecret.New(), DateTimeOffset.UtcNow);
-        List.Take(List.Book with { Tokens = List.Book.Tokens.Add(new(name, role, TokenSecret.Hash(secret), now, now + (lifetime ?? TimeSpan.FromDays(1)))) });
+        var end = now + (lifetime ?? TimeSpan.FromDays(1));
+        var tokens = List.Book.Tokens.Add(new(name, role, TokenSecret.Hash(secret), now, end));
+        List.Take(List.Book with { Tokens = tokens });
         return secret;
     }
 

@@ -75,10 +75,12 @@ public sealed class SiteCertificateTests : IDisposable
     public void One_file_works_with_a_byte_order_mark_CRLF_and_the_chain_in_any_order()
     {
         using var own = Create($"CN={Name}", _siteRoot);
-        var text = string.Join('\n', own.GetRSAPrivateKey()!.ExportRSAPrivateKeyPem(), _siteRoot.ExportCertificatePem(), own.ExportCertificatePem());
+        var text = string.Join('\n', own.GetRSAPrivateKey()!.ExportRSAPrivateKeyPem(), _siteRoot.ExportCertificatePem(),
+            own.ExportCertificatePem());
         File.WriteAllText(_files.CertificateFile, "\uFEFF" + text.ReplaceLineEndings("\r\n"));
 
-        Assert.Equal(own.Thumbprint, (_files with { KeyFile = _files.CertificateFile }).Load().TargetCertificate.Thumbprint);
+        Assert.Equal(
+            own.Thumbprint, (_files with { KeyFile = _files.CertificateFile }).Load().TargetCertificate.Thumbprint);
     }
 
     [Theory]
@@ -95,9 +97,12 @@ public sealed class SiteCertificateTests : IDisposable
         else if (fault == "der")
             File.WriteAllBytes(_files.CertificateFile, _siteRoot.RawData);
         else
-            File.WriteAllText(_files.KeyFile, fault == "no key" ? "" : _siteRoot.GetRSAPrivateKey()!.ExportEncryptedPkcs8PrivateKeyPem("a", encryption));
+            File.WriteAllText(_files.KeyFile, fault == "no key"
+                ? ""
+                : _siteRoot.GetRSAPrivateKey()!.ExportEncryptedPkcs8PrivateKeyPem("a", encryption));
 
-        Assert.Contains(message, Assert.Throws<InvalidOperationException>(_files.Load).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            message, Assert.Throws<InvalidOperationException>(_files.Load).Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -139,7 +144,8 @@ public sealed class SiteCertificateTests : IDisposable
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(isAuthority, false, 0, true));
         return issuer is null
             ? request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(90))
-            : request.Create(issuer, issuer.NotBefore, issuer.NotAfter, RandomNumberGenerator.GetBytes(8)).CopyWithPrivateKey(key);
+            : request.Create(issuer, issuer.NotBefore, issuer.NotAfter, RandomNumberGenerator.GetBytes(8))
+                .CopyWithPrivateKey(key);
     }
 
     /// <summary>Writes a new certificate as an ACME client does, and returns its thumbprint.</summary>
@@ -147,7 +153,8 @@ public sealed class SiteCertificateTests : IDisposable
     {
         using var intermediate = Create($"CN={Guid.NewGuid()}", _siteRoot, isAuthority: true);
         using var own = Create($"CN={Name}", intermediate);
-        File.WriteAllText(_files.CertificateFile, $"{own.ExportCertificatePem()}\n{intermediate.ExportCertificatePem()}\n");
+        File.WriteAllText(
+            _files.CertificateFile, $"{own.ExportCertificatePem()}\n{intermediate.ExportCertificatePem()}\n");
         File.WriteAllText(_files.KeyFile, own.GetRSAPrivateKey()!.ExportPkcs8PrivateKeyPem());
         return own.Thumbprint;
     }

@@ -22,7 +22,8 @@ public sealed class TokenTests
 
     [Fact]
     public void The_client_sends_no_token_in_clear_text() =>
-        Assert.Throws<ArgumentException>(() => AkkaHaClient.WithToken(new("http://127.0.0.1:1"), null, TokenSecret.New()));
+        Assert.Throws<ArgumentException>(
+            () => AkkaHaClient.WithToken(new("http://127.0.0.1:1"), null, TokenSecret.New()));
 
     [Fact]
     public async Task Only_the_hash_of_a_new_token_reaches_the_node()
@@ -33,7 +34,8 @@ public sealed class TokenTests
         var created = await client.CreateTokenAsync(new("ci", "viewer", 60));
 
         var command = Assert.IsType<Submit>(Assert.Single(api.Asked)).Command;
-        Assert.Equal(new CreateToken("ci", "viewer", TokenSecret.Hash(created.Token), TimeSpan.FromMinutes(1)), command);
+        Assert.Equal(
+            new CreateToken("ci", "viewer", TokenSecret.Hash(created.Token), TimeSpan.FromMinutes(1)), command);
         Assert.DoesNotContain(created.Token, $"{created} {command}", StringComparison.Ordinal);
     }
 
@@ -61,9 +63,11 @@ public sealed class TokenTests
         await client.GetStatusAsync();
 
         var (book, now) = (api.List.Book, DateTimeOffset.UtcNow);
-        api.List.Take(book.With([new("alice", "", now)]) with { Tokens = book.Tokens.ConvertAll(t => t with { RevokedAt = now }) });
+        var revoked = book.Tokens.ConvertAll(token => token with { RevokedAt = now });
+        api.List.Take(book.With([new("alice", "", now)]) with { Tokens = revoked });
 
-        await Assert.ThrowsAnyAsync<IOException>(() => events.MoveNextAsync().AsTask().WaitAsync(TimeSpan.FromSeconds(30)));
+        await Assert.ThrowsAnyAsync<IOException>(
+            () => events.MoveNextAsync().AsTask().WaitAsync(TimeSpan.FromSeconds(30)));
         await AssertRefused(HttpStatusCode.Unauthorized, "was revoked", client.GetStatusAsync());
     }
 
@@ -93,12 +97,15 @@ public sealed class TokenTests
         Assert.DoesNotContain(api.Asked, message => message is Submit);
     }
 
-    private static X509Certificate2 Authority(ServedApi api) => X509CertificateLoader.LoadCertificateFromFile(api.File("ca/ca.pem"));
+    private static X509Certificate2 Authority(ServedApi api) =>
+        X509CertificateLoader.LoadCertificateFromFile(api.File("ca/ca.pem"));
 
-    private static AkkaHaClient Client(ServedApi api, string token) => AkkaHaClient.WithToken(new(api.Address), Authority(api), token);
+    private static AkkaHaClient Client(ServedApi api, string token) =>
+        AkkaHaClient.WithToken(new(api.Address), Authority(api), token);
 
     private static AkkaHaClient Alice(ServedApi api) =>
-        AkkaHaClient.Remote(new(api.Address), Authority(api), X509CertificateLoader.LoadPkcs12FromFile(api.File("alice.p12"), null));
+        AkkaHaClient.Remote(
+            new(api.Address), Authority(api), X509CertificateLoader.LoadPkcs12FromFile(api.File("alice.p12"), null));
 
     private static async Task AssertRefused(HttpStatusCode status, string reason, Task call)
     {

@@ -25,14 +25,16 @@ public sealed class BugReportTests : IDisposable
         hook.Start();
         _ = RefuseAndQuote(hook);
         await using var lab = await TlsLab.Up(
-            _scratch.Folder, "--hypervisor", "qemu", "--vms", "1", "--settings", _scratch.File("shared.conf", SharedSettings(hook.Prefixes.Single())));
+            _scratch.Folder, "--hypervisor", "qemu", "--vms", "1", "--settings",
+                _scratch.File("shared.conf", SharedSettings(hook.Prefixes.Single())));
         await lab.Power("off", "pve2");
         await File.AppendAllTextAsync(lab.Lab.Config("pve2"), OwnSettings(lab));
         await lab.Power("on", "pve2");
         await lab.UntilComplete();
         await PlantInState(lab);
         // Without this, the test would pass for a report that removes nothing.
-        string[] leaked = ["console password", "alert argument", "BMC password", "libvirt console password", "argument of one node"];
+        string[] leaked =
+            ["console password", "alert argument", "BMC password", "libvirt console password", "argument of one node"];
         await TlsLab.Until("the tools to quote the secrets", async () =>
         {
             var raw = await lab.Run("pve1", "events") + string.Concat(TlsLab.Nodes.Select(lab.Lab.DaemonLog));
@@ -51,7 +53,8 @@ public sealed class BugReportTests : IDisposable
         var alone = await Report(lab, "pve2", "alone.txt", "pve2");
         Assert.Contains("no-quorum", alone, StringComparison.Ordinal);
         Assert.Contains("No answer from pve3", alone, StringComparison.Ordinal);
-        Assert.Contains("== pve1: settings ==", await Report(lab, "pve1", "daemon-down.txt", "pve2"), StringComparison.Ordinal);
+        Assert.Contains(
+            "== pve1: settings ==", await Report(lab, "pve1", "daemon-down.txt", "pve2"), StringComparison.Ordinal);
     }
 
     private static async Task RefuseAndQuote(HttpListener hook)
@@ -69,10 +72,11 @@ public sealed class BugReportTests : IDisposable
         await lab.Run(node, "doctor", "--report", name);
         var file = Path.Combine(_scratch.Folder, name);
         var text = await File.ReadAllTextAsync(file);
-        if (Environment.GetEnvironmentVariable("KEEP") is { } keep) File.Copy(file, Path.Combine(keep, name), true);
         Assert.Null(SecretFile.Problem(file));
-        Assert.Empty(_secrets.Where(secret => text.Contains(secret.Value, StringComparison.Ordinal)).Select(secret => secret.Key));
-        foreach (var part in answering.SelectMany(_ => new[] { "versions", "settings", "problems", "events", "log" }, (n, title) => $"== {n}: {title} =="))
+        Assert.Empty(_secrets.Where(secret => text.Contains(secret.Value, StringComparison.Ordinal))
+            .Select(secret => secret.Key));
+        foreach (var part in answering.SelectMany(
+            _ => new[] { "versions", "settings", "problems", "events", "log" }, (n, title) => $"== {n}: {title} =="))
             Assert.Contains(part, text, StringComparison.Ordinal);
         return text;
     }
@@ -105,7 +109,8 @@ public sealed class BugReportTests : IDisposable
               hypervisor.ocf.parameters.login = {{Secret("OCF parameter")}}
               quorum.lease.connection-string = "Host=db;Password={{Secret("database password")}}"
               fencing.devices {
-                bmc { type = ipmi, host = "127.0.0.1", port = {{Ports.Free()}}, user = fence, password-file = "{{bmc}}" }
+                bmc { type = ipmi, host = "127.0.0.1", port = {{Ports.Free()}} }
+                bmc { user = fence, password-file = "{{bmc}}" }
                 ssh { type = ssh, key-file = "{{SecretIn("SSH key")}}" }
                 pdu {
                   type = agent, agent = /bin/false
@@ -119,10 +124,10 @@ public sealed class BugReportTests : IDisposable
 
     private string OwnSettings(TlsLab lab)
     {
-        var certificate = lab.CertificateOf("pve2");
+        var (certificate, host) = (lab.CertificateOf("pve2"), lab.Api("pve2").Host);
         File.Delete(certificate);
         var password = SecretIn("PKCS#12 password");
-        lab.Authority.Issue("pve2", [lab.Api("pve1").Host[..^1] + "2"], certificate, _secrets["PKCS#12 password"], TimeSpan.FromDays(60));
+        lab.Authority.Issue("pve2", [host], certificate, _secrets["PKCS#12 password"], TimeSpan.FromDays(60));
         using var siteKey = ECDsa.Create();
         _secrets["site key"] = siteKey.ExportPkcs8PrivateKeyPem().Split('\n')[2];
         var site = SecretIn("site key", siteKey.ExportPkcs8PrivateKeyPem());
@@ -133,13 +138,17 @@ public sealed class BugReportTests : IDisposable
             akkaha {
               tls.password-file = "{{password}}"
               api.certificate = "{{site}}"
-              alerts.command = [/bin/sh, "{{_scratch.Folder}}/page.sh", {{_secrets["alert argument"]}}, {{Secret("argument of one node")}}]
+              alerts.command = [
+                /bin/sh, "{{_scratch.Folder}}/page.sh",
+                {{_secrets["alert argument"]}}, {{Secret("argument of one node")}}
+              ]
               alerts.events = [node-up]
               storage.san {
-                type = iscsi, portal = "127.0.0.1:{{Ports.Free()}}", target = "iqn.2026-01.org.example:vms", nodes = [pve3]
-                user = vm, password-file = "{{SecretIn("CHAP secret")}}"
+                type = iscsi, portal = "127.0.0.1:{{Ports.Free()}}", target = "iqn.2026-01.org.example:vms"
+                nodes = [pve3], user = vm, password-file = "{{SecretIn("CHAP secret")}}"
               }
-              storage.ceph { type = rbd, pool = vms, monitors = ["127.0.0.1:{{Ports.Free()}}"], keyring = "{{keyring}}", nodes = [pve3] }
+              storage.ceph { type = rbd, pool = vms, monitors = ["127.0.0.1:{{Ports.Free()}}"] }
+              storage.ceph { keyring = "{{keyring}}", nodes = [pve3] }
             }
             """;
     }
@@ -169,6 +178,7 @@ public sealed class BugReportTests : IDisposable
                 ],
             },
         });
-        await lab.Run("pve1", "set", "vm:100", "--health", $"http://user:{Secret("health URL password")}@127.0.0.1:{Ports.Free()}/?k={Secret("health URL query")}");
+        await lab.Run("pve1", "set", "vm:100", "--health",
+            $"http://user:{Secret("health URL password")}@127.0.0.1:{Ports.Free()}/?k={Secret("health URL query")}");
     }
 }

@@ -19,6 +19,10 @@ public sealed class CertificateEndTests : IDisposable
     public async Task The_end_of_the_nodes_certificates_is_told_before_it_comes_and_costs_no_guest_when_it_was_missed()
     {
         await using var lab = await RunningLab.Up(_scratch.Folder, "--hypervisor", "embedded", "--power", "controller", "--vms", "1", "--tls");
+        // With the authority's key, the nodes would renew their certificates.
+        var offline = Directory.CreateDirectory(Path.Combine(lab.Folder, "offline")).FullName;
+        File.Copy(Path.Combine(lab.Folder, "tls", "ca.pem"), Path.Combine(offline, "ca.pem"));
+        File.Move(Path.Combine(lab.Folder, "tls", "ca-key.pem"), Path.Combine(offline, "ca-key.pem"));
         var now = TimeProvider.System.GetUtcNow();
         await Replace(lab, "pve1", now.AddDays(20));
         await lab.Until("pve2", s => s.ToJsonString().Contains("in less than 30 days", StringComparison.Ordinal), "the warning of pve1");
@@ -40,7 +44,7 @@ public sealed class CertificateEndTests : IDisposable
 
     private static async Task Replace(RunningLab lab, string node, DateTimeOffset end)
     {
-        var certificate = await new Openssl(lab.Folder).Issue(node, end.AddYears(-1), end, "tls");
+        var certificate = await new Openssl(lab.Folder).Issue(node, end.AddYears(-1), end, "offline");
         File.Move(certificate, Path.Combine(lab.Folder, "tls", $"{node}.p12"), overwrite: true);
     }
 

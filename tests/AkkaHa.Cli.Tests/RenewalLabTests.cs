@@ -25,14 +25,16 @@ public sealed class RenewalLabTests(ITestOutputHelper output) : IDisposable
 
         await lab.Run("pve2", "certificate", "renew", "--for", "90s");
         File.Copy(lab.CertificateOf("pve2"), lab.CertificateOf("second"));
-        var seen = TlsLab.Nodes.ToDictionary(node => node, node => new HashSet<CertificateFacts> { Current(lab, node) });
+        var seen =
+            TlsLab.Nodes.ToDictionary(node => node, node => new HashSet<CertificateFacts> { Current(lab, node) });
         await TlsLab.Until("two automatic renewals", async () =>
         {
             foreach (var node in TlsLab.Nodes)
             {
                 // A new connection each time, which validates the node's certificate and its dates.
                 using var client = lab.WithCertificate(node, lab.CertificateOf("operator"));
-                Assert.True(await client.GetStatusAsync() is { Quorate: true, Stale: false }, $"{node} has lost quorum");
+                Assert.True(
+                    await client.GetStatusAsync() is { Quorate: true, Stale: false }, $"{node} has lost quorum");
                 seen[node].Add(Current(lab, node));
             }
 
@@ -40,7 +42,11 @@ public sealed class RenewalLabTests(ITestOutputHelper output) : IDisposable
             return seen.Values.All(certificates => certificates.Count >= 3);
         }, seconds: 240);
 
-        Assert.Contains("It is refused", await lab.Refusal("pve1", lab.CertificateOf("second")), StringComparison.Ordinal);
+        // All three nodes have the authority's key, and only one of them acts.
+        Assert.All(seen.Values, certificates => Assert.InRange(
+            (certificates.Max(c => c.IssuedAt) - certificates.Min(c => c.IssuedAt)).TotalSeconds, 115, 180));
+        Assert.Contains(
+            "It is refused", await lab.Refusal("pve1", lab.CertificateOf("second")), StringComparison.Ordinal);
         // The nodes' connections are older than the renewals, so this closes all of one node's.
         await lab.Run("pve1", "certificate", "revoke", "pve2", "--serial", first["pve2"].Serial);
         Assert.Contains("was revoked", await lab.Refusal("pve1", lab.CertificateOf("first")), StringComparison.Ordinal);
@@ -48,12 +54,14 @@ public sealed class RenewalLabTests(ITestOutputHelper output) : IDisposable
         Directory.CreateDirectory(key);
         File.Copy(lab.Authority.CertificateFile, Path.Combine(key, "ca.pem"));
         File.Move(Path.Combine(lab.Lab.Folder, "tls", "ca-key.pem"), Path.Combine(key, "ca-key.pem"));
-        await TlsLab.Until("the key to be missed", async () => (await lab.Try("pve1", "certificate", "renew")).Error.Contains("No reachable node has the key", StringComparison.Ordinal));
+        await TlsLab.Until("the key to be missed", async () => (await lab.Try("pve1", "certificate", "renew"))
+            .Error.Contains("No reachable node has the key", StringComparison.Ordinal));
         await lab.Run("pve2", "certificate", "renew", "--folder", key, "--for", "60d");
         Assert.All(TlsLab.Nodes, node => Assert.Equal(60, Current(lab, node).Lifetime.TotalDays, tolerance: 0.01));
 
         var events = await lab.Run("pve1", "events");
-        output.WriteLine(string.Join('\n', events.Split('\n').Where(line => line.Contains("certificate-renewed", StringComparison.Ordinal))));
+        output.WriteLine(string.Join(
+            '\n', events.Split('\n').Where(line => line.Contains("certificate-renewed", StringComparison.Ordinal))));
         Assert.DoesNotMatch("quorum-lost|node-lost|node-downed|crm-deposed|renewal failed", events);
         Assert.Equal(epoch, (string)(await lab.Lab.Status("pve2"))["epoch"]!);
         Assert.Equal(daemons, TlsLab.Nodes.Select(lab.Lab.DaemonPid));

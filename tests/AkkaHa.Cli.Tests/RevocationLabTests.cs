@@ -35,14 +35,17 @@ public sealed class RevocationLabTests(ITestOutputHelper output) : IDisposable
 
         await lab.Run("pve1", "certificate", "revoke", "alice");
         await AssertWithinPromise("the operator", TlsLab.Nodes, async node =>
-            await Record.ExceptionAsync(() => open.Ask(lab.ClusterPort(node, alice), StatusRequest.Instance, TimeSpan.FromSeconds(2))) is not null
+            await Record.ExceptionAsync(() =>
+                open.Ask(lab.ClusterPort(node, alice), StatusRequest.Instance, TimeSpan.FromSeconds(2))) is not null
             && await IsRefused(lab, node, alice));
         await lab.Run("pve3", "api", "token", "revoke", "ci");
         await AssertWithinPromise("the token", TlsLab.Nodes, node => IsTokenRefused(lab, node, token));
         string[] staying = ["pve1", "pve2"];
-        Assert.Contains("The certificate of pve3 is revoked", await lab.Run("pve1", "node", "remove", "pve3"), StringComparison.Ordinal);
+        Assert.Contains("The certificate of pve3 is revoked", await lab.Run("pve1", "node", "remove", "pve3"),
+            StringComparison.Ordinal);
         await AssertWithinPromise("the node", staying, node => IsRefused(lab, node, sold));
-        Assert.Contains("would lose quorum", (await lab.Try("pve1", "certificate", "revoke", "pve2", "--force")).Error, StringComparison.Ordinal);
+        Assert.Contains("would lose quorum", (await lab.Try("pve1", "certificate", "revoke", "pve2", "--force")).Error,
+            StringComparison.Ordinal);
 
         await lab.Power("off", TlsLab.Nodes);
         await lab.Power("on", staying);
@@ -53,7 +56,8 @@ public sealed class RevocationLabTests(ITestOutputHelper output) : IDisposable
             using var client = lab.WithCertificate(node, replacement);
             await TlsLab.Until($"the restart of {node}", async () => await TlsLab.StatusCode(client) == 200);
             Assert.Empty(await lab.Refusal(node, replacement));
-            Assert.True(await IsRefused(lab, node, alice) && await IsRefused(lab, node, sold) && await IsTokenRefused(lab, node, token));
+            Assert.True(await IsRefused(lab, node, alice) && await IsRefused(lab, node, sold)
+                && await IsTokenRefused(lab, node, token));
         }
     }
 
@@ -92,14 +96,16 @@ public sealed class RevocationLabTests(ITestOutputHelper output) : IDisposable
         var victim = (string)(await lab.Lab.Status("pve1"))["crmNode"]!;
         string[] others = [.. TlsLab.Nodes.Except([victim])];
         await lab.Try(others[0], "relocate", "vm:100", victim, "--wait");
-        Assert.Contains("would be cut off and fenced, with vm:100", (await lab.Try(others[0], "certificate", "revoke", victim)).Error, StringComparison.Ordinal);
+        Assert.Contains("would be cut off and fenced, with vm:100",
+            (await lab.Try(others[0], "certificate", "revoke", victim)).Error, StringComparison.Ordinal);
 
         await lab.Run(others[0], "certificate", "revoke", victim, "--force");
 
         await AssertWithinPromise(victim, others, node => IsRefused(lab, node, lab.CertificateOf(victim)));
         await lab.Lab.Until(
             others[0],
-            s => !(bool)s["stale"]! && (string?)s["resources"]![0]!["actual"] == "started" && (string?)s["resources"]![0]!["node"] != victim,
+            s => !(bool)s["stale"]! && (string?)s["resources"]![0]!["actual"] == "started"
+                && (string?)s["resources"]![0]!["node"] != victim,
             "the failover");
     }
 
@@ -120,7 +126,8 @@ public sealed class RevocationLabTests(ITestOutputHelper output) : IDisposable
 
         await lab.Run("pve1", "state", "restore", backup, "--all-newer-are-lost", "--disarm");
         await lab.Power("on", "pve1");
-        await TlsLab.Until("forced quorum", async () => (await lab.Try("pve1", "quorum", "expected", "1", "--dead", "pve2,pve3")).ExitCode == 0);
+        await TlsLab.Until("forced quorum", async () =>
+            (await lab.Try("pve1", "quorum", "expected", "1", "--dead", "pve2,pve3")).ExitCode == 0);
 
         using var restored = lab.WithToken("pve1", older);
         await TlsLab.Until("the older token", async () => await TlsLab.StatusCode(restored) == 200);
@@ -132,7 +139,8 @@ public sealed class RevocationLabTests(ITestOutputHelper output) : IDisposable
     private static async Task<bool> IsRefused(TlsLab lab, string node, string certificate)
     {
         using var client = lab.WithCertificate(node, certificate);
-        return await TlsLab.StatusCode(client) == 401 && (await lab.Refusal(node, certificate)).Contains("was revoked", StringComparison.Ordinal);
+        return await TlsLab.StatusCode(client) == 401
+            && (await lab.Refusal(node, certificate)).Contains("was revoked", StringComparison.Ordinal);
     }
 
     private static async Task<bool> IsTokenRefused(TlsLab lab, string node, string token)
@@ -144,7 +152,8 @@ public sealed class RevocationLabTests(ITestOutputHelper output) : IDisposable
     private async Task AssertWithinPromise(string what, string[] nodes, Func<string, Task<bool>> isRefused)
     {
         var began = Stopwatch.StartNew();
-        await Task.WhenAll(nodes.Select(node => TlsLab.Until($"{node} to refuse {what}", () => isRefused(node), PromisedSeconds)));
+        await Task.WhenAll(
+            nodes.Select(node => TlsLab.Until($"{node} to refuse {what}", () => isRefused(node), PromisedSeconds)));
         output.WriteLine($"{what}: refused everywhere after {began.Elapsed.TotalSeconds:0.0} s, including the checks");
     }
 }

@@ -55,7 +55,8 @@ internal sealed class TlsLab(RunningLab lab, string scratch) : IAsyncDisposable
 
     public Uri Api(string node) => new($"https://{SettingsReader.ReadFile(lab.Config(node)).Api.Listen}");
 
-    public AkkaHaClient Local(string node) => AkkaHaClient.Local(Path.Combine(lab.Folder, "machines", node, "api.sock"));
+    public AkkaHaClient Local(string node) =>
+        AkkaHaClient.Local(Path.Combine(lab.Folder, "machines", node, "api.sock"));
 
     public AkkaHaClient WithToken(string node, string token) => AkkaHaClient.WithToken(Api(node), Root(), token);
 

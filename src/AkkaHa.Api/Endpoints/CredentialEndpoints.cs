@@ -20,10 +20,12 @@ internal static class CredentialEndpoints
         group.MapDelete("/tokens/{name}", (HttpContext http, string name, CancellationToken stop) =>
                 client(http).RevokeTokenAsync(name, stop))
             .WithName("revokeToken").WithSummary("Revoke an API token on all nodes.");
-        group.MapGet("/certificates", (HttpContext http, CancellationToken stop) => client(http).GetCertificatesAsync(stop))
+        group.MapGet("/certificates", (HttpContext http, CancellationToken stop) =>
+                client(http).GetCertificatesAsync(stop))
             .WithName("listCertificates").WithSummary("List the certificates of the nodes, and the revocations.");
         group.MapPost("/certificates/revoke", (HttpContext http, NewRevocation revocation, CancellationToken stop) =>
                 client(http).RevokeCertificateAsync(revocation, stop))
-            .WithName("revokeCertificate").WithSummary("Revoke the certificates of a name, or one of them, on all nodes.");
+            .WithName("revokeCertificate")
+            .WithSummary("Revoke the certificates of a name, or one of them, on all nodes.");
     }
 }

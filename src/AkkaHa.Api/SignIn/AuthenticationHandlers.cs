@@ -104,6 +104,6 @@ internal sealed class PasswordHandler(IOptionsMonitor<AuthenticationSchemeOption
             && Encoding.UTF8.GetString(bytes, 0, length).Split(':', 2) is [var name, var password]
                 ? (name, password)
                 : throw Unauthorized(
-                    "invalid Authorization header; expected Basic with a user name and password, or Bearer with a token");
+                    "invalid Authorization header; expected Basic with a user name and password, or a Bearer token");
     }
 }

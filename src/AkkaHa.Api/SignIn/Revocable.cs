@@ -14,7 +14,8 @@ internal sealed class Revocable(AccessList? list, TimeProvider time)
 
     /// <summary>Repeats the check of the request's credential. Returns whether that may only read for now.</summary>
     /// <exception cref="RefusedException">It is no longer valid, or not enough.</exception>
-    public static bool CheckAgain(HttpContext http, Role needed) => http.Items[typeof(Check)] is Check check && check(needed);
+    public static bool CheckAgain(HttpContext http, Role needed) =>
+        http.Items[typeof(Check)] is Check check && check(needed);
 
     /// <exception cref="RefusedException">The certificate is revoked, or may be.</exception>
     public void Admit(HttpContext http, CertificateFacts certificate) => Admit(http, () =>

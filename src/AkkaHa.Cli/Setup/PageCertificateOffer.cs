@@ -19,18 +19,22 @@ internal sealed class PageCertificateOffer(string directory = "/etc/pve/local")
         Arity = ArgumentArity.ZeroOrOne,
     };
 
-    /// <summary>The lines for the node's configuration; empty if there is no certificate, or it is not wanted.</summary>
+    /// <summary>
+    /// The lines for the node's configuration; empty if there is no certificate, or it is not wanted.
+    /// </summary>
     /// <param name="isWanted">Null to ask, if there is a terminal.</param>
     /// <exception cref="FormatException">It is wanted, and this host has none.</exception>
     public string Settings(bool? isWanted)
     {
         var found = isWanted == false ? null : Names
-            .Select(name => new PemCertificate(Path.Combine(directory, $"{name}.pem"), Path.Combine(directory, $"{name}.key")))
+            .Select(name =>
+                new PemCertificate(Path.Combine(directory, $"{name}.pem"), Path.Combine(directory, $"{name}.key")))
             .FirstOrDefault(files => File.Exists(files.CertificateFile) && File.Exists(files.KeyFile));
         if (found is null)
         {
             return isWanted == true
-                ? throw new FormatException($"--proxmox-certificate: {directory} has no certificate. Leave the option out.")
+                ? throw new FormatException(
+                    $"--proxmox-certificate: {directory} has no certificate. Leave the option out.")
                 : "";
         }
 

@@ -308,7 +308,8 @@ internal static class SetupCommand
             [
                 files.Cluster, files.Authority,
                 .. Directory.GetFiles(files.Secrets)
-                    .Where(file => Path.GetExtension(file) is not (".p12" or ".new" or Node.Reload.ConfigFiles.BackupSuffix)),
+                    .Where(file =>
+                        Path.GetExtension(file) is not (".p12" or ".new" or Node.Reload.ConfigFiles.BackupSuffix)),
             ];
             var directory = Path.GetDirectoryName(files.Node)!;
             var all = shared.ToImmutableSortedDictionary(file => Path.GetRelativePath(directory, file), File.ReadAllBytes)

@@ -59,7 +59,8 @@ internal sealed class CredentialActor : TimedActor
     private void OnTick()
     {
         // Nothing is revoked during an election, and operators need access most while a node is failing.
-        var awaitsElection = _list.Standing == ListStanding.Current && ReachesMajority && Now - _answeredAt < LongestElection;
+        var awaitsElection = _list.Standing == ListStanding.Current && ReachesMajority
+            && Now - _answeredAt < LongestElection;
         if (IsBeforeUpgrade)
             _answeredAt = Now;
         if (IsBeforeUpgrade || awaitsElection)

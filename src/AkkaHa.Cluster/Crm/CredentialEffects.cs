@@ -30,10 +30,12 @@ internal sealed class CredentialEffects(CrmContext crm, CrmLog log, CrmObserver 
     /// <summary>Sends a change ahead of the reply to its operator, who may use a new token at once.</summary>
     public void OnCommitted(CommittedEntry committed)
     {
-        if (committed is not { IsApplied: true, Entry.Command: CredentialCommand } || committed.Entry.Epoch != log.Epoch)
+        if (committed is not { IsApplied: true, Entry.Command: CredentialCommand }
+            || committed.Entry.Epoch != log.Epoch)
             return;
         var (seen, book) = (observer.Observed, log.Committed.Credentials);
-        foreach (var node in seen.Members.Intersect(book.Nodes.Keys).Where(n => seen.HasLevel(n, FeatureLevel.Release04)))
+        var upgraded = seen.Members.Where(node => seen.HasLevel(node, FeatureLevel.Release04));
+        foreach (var node in upgraded.Where(book.Nodes.ContainsKey))
             crm.Tell(node, ActorNames.Credentials, Update(book, askedAt: null));
     }
 

@@ -61,7 +61,8 @@ internal sealed class RosterChanges(CrmContext crm, CrmLog log, CrmObserver obse
         // In case 'node remove' was interrupted.
         foreach (var node in state.Roster.Removed.Where(state.Credentials.Nodes.ContainsKey))
         {
-            if (log.HasAuthority && NodeRemoval.Next(state, node, observer.Current()).Command is RetireCertificate retire)
+            if (log.HasAuthority
+                && NodeRemoval.Next(state, node, observer.Current()).Command is RetireCertificate retire)
                 log.Offer([retire], ActorRefs.Nobody, by: "");
         }
     }

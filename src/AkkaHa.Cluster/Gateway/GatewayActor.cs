@@ -193,7 +193,8 @@ internal sealed class GatewayActor : ReceiveActor
     private void IfAllHaveCredentials(Action send)
     {
         if (_view.MembersBelow(FeatureLevel.Release04) is { IsEmpty: false } older)
-            Sender.Tell(new CommandRefused(FeatureLevels.Refusal(FeatureLevel.Release04, older)) { IsInputWrong = true });
+            Sender.Tell(
+                new CommandRefused(FeatureLevels.Refusal(FeatureLevel.Release04, older)) { IsInputWrong = true });
         else
             send();
     }
@@ -206,7 +207,8 @@ internal sealed class GatewayActor : ReceiveActor
             Sender.Tell(new CommandRefused($"{node} is not in akkaha.nodes.") { IsInputWrong = true });
         else if (_view.MembersBelow(FeatureLevel.Release04).Contains(node))
             Sender.Tell(new CommandRefused($"{node} needs AkkaHa {FeatureLevel.Release04.Version()} for this."));
-        else if (node != _node.Self && _node.HasLinkProbe && !_node.HasAnswered(node) && !_view.Reachable.Contains(node))
+        else if (node != _node.Self && _node.HasLinkProbe && !_node.HasAnswered(node)
+            && !_view.Reachable.Contains(node))
             Sender.Tell(unreachable);
         else
         {

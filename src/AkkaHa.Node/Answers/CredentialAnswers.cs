@@ -22,11 +22,15 @@ internal static class CredentialAnswers
                    node.Key.Value, used.Name, used.Serial, used.Expires, reply.Book.RevocationOf(used) is not null,
                    node.Value.HasAuthorityKey),
         ],
-        [.. reply.Book.Revocations.Select(r => new RevokedCertificate(r.Name, r.Serial is "" ? null : r.Serial, r.At))]);
+        [.. reply.Book.Revocations.Select(
+            r => new RevokedCertificate(r.Name, r.Serial is "" ? null : r.Serial, r.At))]);
 
-    // An empty serial number, as from an unset variable, must not revoke all certificates of the name.
-    public static RevokeCertificate ToCommand(NewRevocation revocation) =>
-        revocation.Serial is { } serial && CertificateFacts.NormalizeSerial(serial) is ""
-            ? throw new FormatException("The serial number is empty. Leave it out to revoke all certificates of the name.")
-            : new(revocation.Name, CertificateFacts.NormalizeSerial(revocation.Serial ?? "")) { IsForced = revocation.Force };
+    public static RevokeCertificate ToCommand(NewRevocation revocation)
+    {
+        var serial = CertificateFacts.NormalizeSerial(revocation.Serial ?? "");
+        // An empty serial number, as from an unset variable, must not revoke all certificates of the name.
+        if (revocation.Serial is not null && serial.Length == 0)
+            throw new FormatException("The serial number is empty. Leave it out to revoke all of the name.");
+        return new(revocation.Name, serial) { IsForced = revocation.Force };
+    }
 }

@@ -23,7 +23,8 @@ internal sealed class CertificateCheck(NodeSettings settings, TimeProvider time)
     }
 
     /// <summary>The certificates that expire soon or have expired.</summary>
-    public IReadOnlyList<string> Warnings() => [.. Inspect()?.Warnings ?? [], .. Migration().Warnings, .. Site().Warnings];
+    public IReadOnlyList<string> Warnings() =>
+        [.. Inspect()?.Warnings ?? [], .. Migration().Warnings, .. Site().Warnings];
 
     public IReadOnlyList<string> All() => [.. Problems().Union(Warnings())];
 

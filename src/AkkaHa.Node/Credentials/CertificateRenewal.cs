@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State.Credentials;
@@ -31,6 +30,7 @@ internal sealed class CertificateRenewal(
     public async Task<RenewalReport> RunAsync(IEnumerable<NodeName> nodes) =>
         new([.. await Task.WhenAll(nodes.Distinct().Select(RenewAsync)).ConfigureAwait(false)]);
 
+    // The outcome of a request is unknown only if its node has not answered.
     private static NodeRenewal Failure(NodeName node, object reply) => reply is CommandRefused refused
         ? new(node, refused.MayBeCommitted ? RenewalOutcome.Unreachable : RenewalOutcome.Failed, refused.Reason)
         : new(node, RenewalOutcome.Failed, $"{node} sent {reply.GetType().Name}, which this version does not support.");
@@ -45,18 +45,19 @@ internal sealed class CertificateRenewal(
             using var old = X509CertificateLoader.LoadCertificate(request.Current.AsSpan());
             if (Obstacle(node, old) is { } obstacle)
                 return obstacle;
-            // Whole minutes, so that the lifetime does not shrink by a fraction of a second with each renewal.
-            var lifetime = Lifetime ?? TimeSpan.FromMinutes(Math.Max(1, Math.Round(old.Facts().Lifetime.TotalMinutes)));
+            // Rounded up, because a certificate's end is cut to whole seconds.
+            var same = TimeSpan.FromSeconds(Math.Ceiling(old.Facts().Lifetime.TotalSeconds));
+            var lifetime = Lifetime ?? (same > MinLifetime ? same : MinLifetime);
             var issued = authority.Renew(old, [.. request.Request], lifetime);
             reply = await ask(new InstallCertificate(node, [.. issued]) { By = By }).ConfigureAwait(false);
             return reply is RenewalReport { Nodes: [var result] } ? result : Failure(node, reply);
         }
-        catch (TimeoutException)
+        catch (Exception e) when (e is TimeoutException or OperationCanceledException)
         {
             return new(node, RenewalOutcome.Unreachable, $"{node} does not answer.");
         }
-        catch (Exception e) when (e is InvalidOperationException or CryptographicException or IOException
-            or UnauthorizedAccessException)
+        // No failure may end the renewal of the other nodes, or the daemon's later attempts.
+        catch (Exception e) when (e is not OutOfMemoryException)
         {
             return new(node, RenewalOutcome.Failed, $"{node}: {e.Message}");
         }

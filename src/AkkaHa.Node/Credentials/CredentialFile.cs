@@ -16,10 +16,13 @@ internal sealed class CredentialFile(string dataDirectory, Action<string> warn)
     {
         try
         {
-            var stored = File.Exists(_path) ? (CredentialUpdate)WireFormat.Read(Manifest, File.ReadAllBytes(_path)) : null;
+            var stored = File.Exists(_path)
+                ? (CredentialUpdate)WireFormat.Read(Manifest, File.ReadAllBytes(_path))
+                : null;
             return stored?.Book ?? CredentialBook.Empty;
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or FormatException or ArgumentException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or FormatException
+            or ArgumentException)
         {
             warn($"{_path} cannot be read, so revocations apply only once this node has joined: {e.Message}");
             return CredentialBook.Empty;

@@ -8,14 +8,13 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Node.Credentials;
 
-/// <summary>A daemon's certificate, its copy of the revocations, and the authority's key if that is on its host.</summary>
+/// <summary>
+/// A daemon's certificate, its copy of the revocations, and the authority's key if that is on its host.
+/// </summary>
 internal sealed class NodeCredentials : ICredentialHost
 {
     /// <summary>Where <c>akkaha setup</c> puts the key, relative to the trusted <c>ca.pem</c>.</summary>
-    public const string AuthorityDirectory = "authority";
-
-    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan LongestRetryPause = TimeSpan.FromHours(1);
+    private const string AuthorityDirectory = "authority";
 
     private readonly NodeName _self;
     private readonly TlsSettings _tls;
@@ -59,7 +58,7 @@ internal sealed class NodeCredentials : ICredentialHost
             || renew.Lifetime > CertificateRenewal.MaxLifetime =>
             new CommandRefused("A certificate lasts from 1m to 36500d.") { IsInputWrong = true },
         RenewCertificates renew when Authority() is { } authority =>
-            await new CertificateRenewal(authority, () => List.Book, AskAsync) { Lifetime = renew.Lifetime, By = renew.By }
+            await new CertificateRenewal(authority, Book, AskAsync) { Lifetime = renew.Lifetime, By = renew.By }
                 .RunAsync(renew.Holders).ConfigureAwait(false),
         RenewCertificates => new CommandRefused($"{_self} no longer has the authority's key. Use --folder."),
         _ => throw new InvalidOperationException($"{request.GetType().Name} is not supported."),
@@ -68,27 +67,21 @@ internal sealed class NodeCredentials : ICredentialHost
     /// <summary>While the authority's key is on this host, renews the certificates that are due.</summary>
     public async Task RenewWhenDueAsync(CancellationToken stop)
     {
-        var attempts = new Dictionary<CertificateFacts, (long At, TimeSpan Pause, string Text)>();
+        var schedule = new RenewalSchedule(_self, _time);
         while (!stop.IsCancellationRequested)
         {
-            await Task.Delay(CheckInterval, _time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            var (now, book) = (_time.GetUtcNow(), List.Book);
-            var due = book.Nodes.Where(node => node.Value.Current is var used
-                && used.IsDueForRenewal(now) && book.RevocationOf(used) is null
-                && (!attempts.TryGetValue(used, out var last) || _time.GetElapsedTime(last.At) >= last.Pause)).ToList();
-            if (due.Count == 0 || stop.IsCancellationRequested || List.Standing != ListStanding.Current
-                || Authority() is not { } authority)
+            await Task.Delay(RenewalSchedule.Interval, _time, stop)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var book = List.Book;
+            if (stop.IsCancellationRequested || List.Standing != ListStanding.Current
+                || schedule.Due(book) is not [_, ..] due || Authority() is not { } authority)
                 continue;
-            var report = await new CertificateRenewal(authority, () => List.Book, AskAsync) { IfDueAt = now }
-                .RunAsync(due.Select(node => node.Key)).ConfigureAwait(false);
-            foreach (var result in report.Nodes.Where(r => r.Outcome is RenewalOutcome.Failed or RenewalOutcome.LeftAlone))
+            var renewal = new CertificateRenewal(authority, Book, AskAsync) { IfDueAt = _time.GetUtcNow() };
+            foreach (var result in (await renewal.RunAsync(due).ConfigureAwait(false)).Nodes)
             {
-                var used = book.Nodes[result.Node].Current;
-                var before = attempts.GetValueOrDefault(used);
-                var pause = TimeSpan.FromTicks(Math.Clamp(before.Pause.Ticks * 2, CheckInterval.Ticks, LongestRetryPause.Ticks));
-                attempts[used] = (_time.GetTimestamp(), pause, result.Text);
-                if (result.Outcome == RenewalOutcome.Failed && result.Text != before.Text)
-                    _gateway.Record(new(EventKinds.CertificateEnds, result.Node.Value, $"renewal failed: {result.Text}"));
+                if (schedule.IsNewFailure(book.Nodes[result.Node].Current, result))
+                    _gateway.Record(
+                        new(EventKinds.CertificateEnds, result.Node.Value, $"renewal failed: {result.Text}"));
             }
         }
     }
@@ -101,6 +94,8 @@ internal sealed class NodeCredentials : ICredentialHost
         _gateway.Publish(new CertificateInstalled());
         return new(_self, RenewalOutcome.Renewed, text);
     }
+
+    private CredentialBook Book() => List.Book;
 
     private Task<object> AskAsync(IHostRequest request) =>
         _gateway.AskAsync(request, request.Timeout, CancellationToken.None);

@@ -26,12 +26,13 @@ internal sealed class HostReport(NodeSettings settings, IToolRunner tools)
     {
         var programs = settings.OwnDrivers.Where(driver => driver.Setup.ProgramPurpose is not null)
             .Select(driver => driver.Program(settings.ForDrivers)!).Distinct();
-        ToolCommand[] commands =
-            [new("uname", ["-srvm"], ToolTimeout), .. programs.Select(p => new ToolCommand(p, ["--version"], ToolTimeout))];
+        var commands = programs.Select(program => new ToolCommand(program, ["--version"], ToolTimeout))
+            .Prepend(new("uname", ["-srvm"], ToolTimeout));
         var versions = await Task.WhenAll(commands.Select(async command =>
             $"{command.Program}: {(await OutputAsync(command).ConfigureAwait(false)).FirstOrDefault() ?? "unknown"}"))
             .ConfigureAwait(false);
-        Add("versions", [$"AkkaHa {Version}", RuntimeInformation.FrameworkDescription, RuntimeInformation.OSDescription, .. versions]);
+        var (runtime, system) = (RuntimeInformation.FrameworkDescription, RuntimeInformation.OSDescription);
+        Add("versions", [$"AkkaHa {Version}", runtime, system, .. versions]);
         Add("settings", ReportedSettings.Lines(settings));
     }
 

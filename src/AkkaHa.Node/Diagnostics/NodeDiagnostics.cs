@@ -28,7 +28,8 @@ internal sealed class NodeDiagnostics(
         report.Add("clock", [$"{time.GetUtcNow():O}"]);
         report.Add("status", Lines<ClusterStatus>(await status.ConfigureAwait(false), StatusLines));
         report.Add("problems", Lines<ClusterStatus>(await status.ConfigureAwait(false), ProblemLines));
-        report.Add("events", Lines<EventsReply>(await events.ConfigureAwait(false), reply => reply.Events.Select(Line)));
+        report.Add(
+            "events", Lines<EventsReply>(await events.ConfigureAwait(false), reply => reply.Events.Select(Line)));
         report.Add("log", await journal.ConfigureAwait(false) is [_, ..] lines ? lines : gateway.RecentLog.Lines);
         return new DiagnosticsReply(report.Finish());
     }
@@ -41,7 +42,8 @@ internal sealed class NodeDiagnostics(
         FormattableString.Invariant($"{status.Votes} of {status.ExpectedVotes} votes, entry {status.CommittedIndex}, ")
             + (status.IsStale ? $"stale: {status.WaitsFor}" : $"CRM on {status.CrmNode} in epoch {status.Epoch}"),
         $"hypervisor: {status.Hypervisor}",
-        .. status.Nodes.Select(n => $"{n.Name} {n.Condition}{(n.IsReachable ? "" : " unreachable")} {n.Fence} {n.Reason}"),
+        .. status.Nodes.Select(
+            n => $"{n.Name} {n.Condition}{(n.IsReachable ? "" : " unreachable")} {n.Fence} {n.Reason}"),
         .. status.Resources.Select(r => $"{r.Id} '{r.Name}' requested {r.Requested}, {r.Actual} {r.Node} {r.Reason}"),
         .. status.Incidents.Select(i => $"incident {i.Subject}: {i.Text}"),
     ];

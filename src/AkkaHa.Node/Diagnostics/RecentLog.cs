@@ -54,7 +54,8 @@ internal sealed class RecentLog
             LogLevel logLevel, EventId eventId, T state, Exception? exception, Func<T, Exception?, string> formatter)
         {
             host.Log(logLevel, eventId, state, exception, formatter);
-            log.Add($"{time.GetUtcNow().UtcDateTime:O} {logLevel}: {formatter(state, exception)} {exception}".TrimEnd());
+            log.Add(
+                $"{time.GetUtcNow().UtcDateTime:O} {logLevel}: {formatter(state, exception)} {exception}".TrimEnd());
         }
     }
 }

@@ -31,7 +31,8 @@ internal sealed partial class SecretFilter
         // A plugin or a command may be given a file with a secret under any name.
         var given = values.Where(Path.IsPathFullyQualified).SelectMany(file => LinesOf(file, onlyIfPrivate: true));
         List<string> all = [.. certain, .. values, .. given];
-        var uncertain = all.Concat(all.SelectMany(value => value.Split(Separators)).Where(IsUnusual))
+        var parts = all.Where(value => !Path.Exists(value)).SelectMany(value => value.Split(Separators));
+        var uncertain = all.Concat(parts.Where(IsUnusual))
             .Where(value => value.Length >= MinUncertainLength && !IPAddress.TryParse(value, out _));
         _secrets =
         [
@@ -57,7 +58,8 @@ internal sealed partial class SecretFilter
         : Regex.Replace(text, $"(?<![A-Za-z0-9<]){Regex.Escape(secret)}(?![A-Za-z0-9>])", Hidden);
 
     // A part of a URL or a command line that is no plain word or host name.
-    private static bool IsUnusual(string part) => part.Length >= 16 || !part.All(c => char.IsAsciiLetterLower(c) || c is '-' or '.');
+    private static bool IsUnusual(string part) =>
+        part.Length >= 16 || !part.All(c => char.IsAsciiLetterLower(c) || c is '-' or '.');
 
     private static IEnumerable<string> SecretFiles(NodeSettings settings)
     {
@@ -69,7 +71,8 @@ internal sealed partial class SecretFilter
             select path;
         // The directory also has the previous passwords, which older log lines may quote.
         var directory = Path.Combine(Path.GetDirectoryName(settings.File) ?? "", ConfigFiles.SecretPrefix);
-        return named.Union(settings.File is not null && Directory.Exists(directory) ? Directory.GetFiles(directory) : []);
+        return named.Union(
+            settings.File is not null && Directory.Exists(directory) ? Directory.GetFiles(directory) : []);
     }
 
     private static IEnumerable<string> LinesOf(string path, bool onlyIfPrivate = false)
@@ -107,7 +110,8 @@ internal sealed partial class SecretFilter
     private static partial Regex QemuOption();
 
     [GeneratedRegex(
-        @"((?:passw(?:or)?d|passphrase|secret|token|key|community|data|string)[""']?(?:=|"": ?))(?:'[^'\n]*'|""[^""\n]*""|(?:,,|[^\s,])+)",
+        @"((?:passw(?:or)?d|passphrase|secret|token|key|community|data|string)[""']?(?:=|"": ?))"
+        + @"(?:'[^'\n]*'|""[^""\n]*""|(?:,,|[^\s,])+)",
         RegexOptions.IgnoreCase)]
     private static partial Regex Assignment();
 }

@@ -143,7 +143,8 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
     {
         var secret = TokenSecret.New();
         var committed = await SubmitAsync(
-            () => new CreateToken(token.Name, token.Role, TokenSecret.Hash(secret), TimeSpan.FromSeconds(token.Seconds)),
+            () => new CreateToken(
+                token.Name, token.Role, TokenSecret.Hash(secret), TimeSpan.FromSeconds(token.Seconds)),
             stop).ConfigureAwait(false);
         return new(secret, committed.Index);
     }

@@ -75,9 +75,10 @@ internal sealed class NodeTransport : Transport, IPeerConnections
         {
             var files = new CertificateFiles(
                 certificate, OrNull(config.GetString("tls.password-file")), OrNull(config.GetString("tls.authority")));
-            _tls = new MutualTls(files, [.. config.GetStringList("tls.nodes")], text => _connections.Warn(text, "", text))
+            var access = system.Settings.Setup.Get<AccessListSetup>();
+            _tls = new(files, [.. config.GetStringList("tls.nodes")], text => _connections.Warn(text, "", text))
             {
-                Access = system.Settings.Setup.Get<AccessListSetup>() is { HasValue: true } setup ? setup.Value.List : null,
+                Access = access.HasValue ? access.Value.List : null,
             };
         }
     }

@@ -33,7 +33,7 @@ internal sealed class SettingsFile(string name, Config own, HoconObject defaults
     public static bool IsExplicit(HoconValue value) => value.Position is { IsNone: false, Source: not ReferenceName };
 
     public static bool HasDefault(IEnumerable<string> path) =>
-        path.Aggregate<string, HoconValue?>(Reference.Value, (at, key) => (at as HoconObject)?.Fields.GetValueOrDefault(key))
+        path.Aggregate((HoconValue?)Reference.Value, (at, key) => (at as HoconObject)?.Fields.GetValueOrDefault(key))
             is not (null or HoconObject);
 
     public static bool IsSection(string name) =>

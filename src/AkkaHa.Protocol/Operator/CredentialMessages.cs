@@ -11,7 +11,7 @@ internal sealed record CredentialsQuery : IOperatorRequest<CredentialsReply>;
 internal sealed record CredentialsReply(CredentialBook Book, DateTimeOffset Now);
 
 /// <summary>A node asks the CRM whether its copy of the book is current, and reports its certificate.</summary>
-/// <param name="KnownIndex">The <see cref="CredentialBook.ChangedIndex"/> of its copy; null to get the book anyway.</param>
+/// <param name="KnownIndex">The <see cref="CredentialBook.ChangedIndex"/> of its copy; null for none.</param>
 /// <param name="AskedAt">A timestamp of the node, which the answer repeats.</param>
 /// <param name="Own">Null while the node cannot read its certificate.</param>
 internal sealed record CredentialPoll(long? KnownIndex, long AskedAt, RecordCertificate? Own);

@@ -18,11 +18,13 @@ public sealed class CredentialTests
     private static readonly string Hash = new('A', 64);
 
     private ClusterState _state = ClusterState.Empty;
-    private Observations _seen = new() { Now = TimeSpan.Zero, LeadingSince = TimeSpan.Zero, Clock = Now, Members = [A, B, C] };
+    private Observations _seen =
+        new() { Now = TimeSpan.Zero, LeadingSince = TimeSpan.Zero, Clock = Now, Members = [A, B, C] };
 
     public CredentialTests()
     {
-        Commit(new Genesis(Guid.NewGuid(), _seen.Members.ToImmutableSortedDictionary(n => n, n => new Voter(n, Guid.NewGuid(), 1))));
+        Commit(new Genesis(
+            Guid.NewGuid(), _seen.Members.ToImmutableSortedDictionary(n => n, n => new Voter(n, Guid.NewGuid(), 1))));
         foreach (var node in _seen.Members)
         {
             _state = _state.With(new NodeRecord(node, node.Value, NodeCondition.Offline));
@@ -69,7 +71,8 @@ public sealed class CredentialTests
     {
         _seen = _seen with { Unreachable = [C] };
 
-        Assert.Contains("would lose quorum", Submit(new RevokeCertificate("b", serial) { IsForced = true }), StringComparison.Ordinal);
+        Assert.Contains("would lose quorum", Submit(new RevokeCertificate("b", serial) { IsForced = true }),
+            StringComparison.Ordinal);
         Assert.Null(Submit(new RevokeCertificate("c", "")));
     }
 
@@ -86,7 +89,8 @@ public sealed class CredentialTests
     {
         _state = _state with { Credentials = _state.Credentials with { Nodes = _state.Credentials.Nodes.Remove(B) } };
 
-        Assert.Contains("certificate of b is not known", Submit(new RevokeCertificate("alice", "")), StringComparison.Ordinal);
+        Assert.Contains(
+            "certificate of b is not known", Submit(new RevokeCertificate("alice", "")), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -95,7 +99,8 @@ public sealed class CredentialTests
         _seen = _seen with { Levels = _seen.Levels.Add(C, FeatureLevel.Release03) };
 
         Assert.Contains("0.4.0", Submit(new RevokeCertificate("alice", "")), StringComparison.Ordinal);
-        Assert.Contains("0.4.0", Submit(new CreateToken("ci", "admin", Hash, TimeSpan.FromDays(1))), StringComparison.Ordinal);
+        Assert.Contains(
+            "0.4.0", Submit(new CreateToken("ci", "admin", Hash, TimeSpan.FromDays(1))), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -187,7 +192,8 @@ public sealed class CredentialTests
         Assert.Empty(_state.Credentials.RevocationsLostSince(backup));
     }
 
-    private static CertificateFacts Certificate(string name, string serial) => new(name, serial, Now.AddDays(-1), Now.AddDays(9));
+    private static CertificateFacts Certificate(string name, string serial) =>
+        new(name, serial, Now.AddDays(-1), Now.AddDays(9));
 
     private bool IsRevoked(CertificateFacts certificate) => _state.Credentials.RevocationOf(certificate) is not null;
 
@@ -207,7 +213,8 @@ public sealed class CredentialTests
 
     private void Commit(LogCommand command)
     {
-        (_state, var refusal) = ClusterStateMachine.Apply(_state, new LogEntry(_state.AppliedIndex + 1, Epoch.None, command));
+        (_state, var refusal) =
+            ClusterStateMachine.Apply(_state, new LogEntry(_state.AppliedIndex + 1, Epoch.None, command));
         Assert.Null(refusal);
     }
 }

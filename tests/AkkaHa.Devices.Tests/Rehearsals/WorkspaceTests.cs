@@ -96,7 +96,8 @@ public sealed class WorkspaceTests : IAsyncLifetime, IDisposable
         var list = new AccessList("pve1", () => [new(["pve2"], "127.0.0.1", 1)], Real.Time);
         var port = new DiskTunnel(Tls("ours", "pve1", list), _workspace).Serve(IPAddress.Loopback, $"{_root}/nbd");
         using var client = new TcpClient("127.0.0.1", port);
-        using var reader = new StreamReader(await Tls("ours", "pve2").ConnectAsync(client.GetStream(), "127.0.0.1", default));
+        using var reader =
+            new StreamReader(await Tls("ours", "pve2").ConnectAsync(client.GetStream(), "127.0.0.1", default));
         using var disk = await server.AcceptAsync().WaitAsync(Limit);
         disk.Send("secret\n"u8);
         Assert.Equal("secret", await reader.ReadLineAsync().WaitAsync(Limit));

@@ -47,7 +47,7 @@ public sealed class AccessListTests : IDisposable
     [Theory]
     [InlineData(Pve2Port, true)]
     [InlineData(50_000, false)]
-    public async Task A_certificate_that_names_no_node_counts_as_one_if_a_configured_node_has_presented_it(int port, bool isNode)
+    public async Task A_nameless_certificate_counts_as_a_node_once_a_node_has_presented_it(int port, bool isNode)
     {
         var nameless = Holder("server", out _);
 
@@ -79,7 +79,8 @@ public sealed class AccessListTests : IDisposable
         Assert.Null(await Refusal(expired));
 
         Holder("pve2", out var renewed);
-        _list.Take(new() { Nodes = CredentialBook.Empty.Nodes.Add(new("pve2"), new(renewed, false) { Replaced = [old.Serial] }) });
+        var recorded = new NodeCertificate(renewed, false) { Replaced = [old.Serial] };
+        _list.Take(new() { Nodes = CredentialBook.Empty.Nodes.Add(new("pve2"), recorded) });
 
         Assert.Contains("It is refused", await Refusal(expired), StringComparison.Ordinal);
     }
@@ -111,7 +112,8 @@ public sealed class AccessListTests : IDisposable
         }
     }
 
-    private MutualTls Holder(string name, out CertificateFacts facts, TimeSpan? validity = null, AccessList? access = null)
+    private MutualTls Holder(
+        string name, out CertificateFacts facts, TimeSpan? validity = null, AccessList? access = null)
     {
         var file = $"{_root}/{Guid.NewGuid():N}.p12";
         facts = _authority.Issue(name, [], file, null, validity ?? TimeSpan.FromHours(1));

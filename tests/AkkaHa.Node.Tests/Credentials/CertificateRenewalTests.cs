@@ -94,7 +94,8 @@ public sealed class CertificateRenewalTests : IDisposable
         Assert.Equal(renews ? RenewalOutcome.Renewed : RenewalOutcome.LeftAlone, result.Outcome);
     }
 
-    private static async Task<NodeRenewal> Renew(CertificateRenewal renewal) => Assert.Single((await renewal.RunAsync([Pve1])).Nodes);
+    private static async Task<NodeRenewal> Renew(CertificateRenewal renewal) =>
+        Assert.Single((await renewal.RunAsync([Pve1])).Nodes);
 
     private async Task AssertUnchanged(RenewalOutcome expected, CertificateRenewal renewal)
     {

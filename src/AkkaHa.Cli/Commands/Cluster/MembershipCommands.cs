@@ -69,14 +69,23 @@ internal static class MembershipCommands
         Console.WriteLine($"{node} is removed. If it is still on, run there: systemctl disable --now akkaha");
         Console.WriteLine(await IsRevoked().ConfigureAwait(false)
             ? $"The certificate of {node} is revoked."
-            : $"If {node} has a certificate, that is still valid. See: akkaha certificate revoke --help");
+            : $"If {node} has a certificate, that may still be valid. Run: akkaha certificate revoke {node}");
         Console.WriteLine($"If {node} has /etc/akkaha/authority, move that to another node: new nodes need it to join.");
         return exitCode;
 
         // It is not during an upgrade, or if another node has a certificate with the same name.
-        async Task<bool> IsRevoked() =>
-            await client.Send(endpoint, new CredentialsQuery()).ConfigureAwait(false) is CredentialsReply { Book: var book }
-            && book.Revocations.Exists(revocation => revocation.IsFor(node.Value) && revocation.Serial.Length == 0);
+        async Task<bool> IsRevoked()
+        {
+            try
+            {
+                var book = (await client.Ask(endpoint, new CredentialsQuery()).ConfigureAwait(false)).Book;
+                return book.Revocations.Exists(revocation => revocation.IsFor(node.Value) && revocation.Serial == "");
+            }
+            catch (OperatorException)
+            {
+                return false;
+            }
+        }
 
         async Task<string> DeleteFromFiles()
         {

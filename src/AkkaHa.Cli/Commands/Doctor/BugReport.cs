@@ -9,7 +9,9 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cli.Commands.Doctor;
 
-/// <summary><c>akkaha doctor --report FILE</c>: collects the parts of all nodes that answer, with or without quorum.</summary>
+/// <summary>
+/// <c>akkaha doctor --report FILE</c>: collects the parts of all nodes that answer, with or without quorum.
+/// </summary>
 internal sealed class BugReport(NodeSettings settings)
 {
     // Even in UTF-8, that is below the largest request that the API accepts.
@@ -98,7 +100,11 @@ internal sealed class BugReport(NodeSettings settings)
         {
             var cleaned = new StringBuilder();
             foreach (var chunk in Chunks(text))
-                cleaned.Append(_missing.ContainsKey(node) ? chunk : await AskAsync(new(node, chunk)).ConfigureAwait(false) ?? chunk);
+            {
+                var answer = _missing.ContainsKey(node) ? null : await AskAsync(new(node, chunk)).ConfigureAwait(false);
+                cleaned.Append(answer ?? chunk);
+            }
+
             text = cleaned.ToString();
         }
 

@@ -23,8 +23,8 @@ internal static class DoctorCommand
             "Check networks, tools, fencing and spare capacity. Changes nothing; exit code 1 if there is a problem.";
         var report = new Option<FileInfo?>("--report")
         {
-            Description = "Write the findings to this new file for a bug report, with the versions, settings, problems, "
-                + "events and logs of all reachable nodes, and without secrets. Exit code 0 if it was written.",
+            Description = "Write the findings to this new file for a bug report, with the versions, settings, "
+                + "problems, events and logs of all reachable nodes, but no secrets. Exit code 0 if it was written.",
         };
         var doctor = new Command("doctor", Description) { config, report };
         doctor.SetAction((parsed, _) => CommandRunner.Run(() =>

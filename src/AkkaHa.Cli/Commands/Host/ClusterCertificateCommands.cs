@@ -30,10 +30,10 @@ internal static class ClusterCertificateCommands
 
     public static Command Revoke()
     {
-        var name = new Argument<string>("name") { Description = "The node, or the name that an operator's was issued to." };
+        var name = new Argument<string>("name") { Description = "A node, or the name in an operator's certificate." };
         var serial = new Option<string?>("--serial")
         {
-            Description = "Revoke only the certificate with this serial number. Default: all issued to the name so far.",
+            Description = "Revoke only the one with this serial number. Default: all issued to the name so far.",
         };
         var force = new Option<bool>("--force") { Description = "Also if that cuts off a node that runs guests." };
         const string Description =
@@ -57,7 +57,8 @@ internal static class ClusterCertificateCommands
         {
             Description = "How long the new certificates last, such as 365d. Default: as long as the old ones.",
         };
-        const string Description = "Give the nodes new keys and certificates, without a restart. No key leaves its host.";
+        const string Description =
+            "Give the nodes new keys and certificates, without a restart. No key leaves its host.";
         return OperatorCommand.Create("renew", Description, [nodes], [directory, lifetime], parsed =>
         {
             var named = (parsed.GetValue(nodes) ?? []).Select(Input.Node).ToList();
@@ -95,7 +96,7 @@ internal static class ClusterCertificateCommands
         if (failed.IsEmpty)
             return ExitCodes.Ok;
         throw new OperatorException(
-            $"Not renewed: {string.Join(", ", failed.Select(node => node.Node))}. Fix that, and run the command again.");
+            $"Not renewed: {string.Join(", ", failed.Select(node => node.Node))}. Fix that, and try again.");
 
         NodeName Signer() => nodes.Find(node =>
                 node.IsReachable && book.Nodes.GetValueOrDefault(node.Name) is { HasAuthorityKey: true })?.Name

@@ -18,13 +18,15 @@ internal static class TokenCommands
     {
         var name = new Argument<string>("name") { Description = "A name for lists and events." };
         var role = ApiCommand.RoleOption();
-        var lifetime = new Option<string>("--for") { Description = "How long it lasts.", DefaultValueFactory = _ => "90d" };
+        var lifetime =
+            new Option<string>("--for") { Description = "How long it lasts.", DefaultValueFactory = _ => "90d" };
         const string Description = "Create a token for all nodes, and print it. It cannot be shown again.";
         return OperatorCommand.Create("create", Description, [name], [role, lifetime], parsed =>
         {
             var secret = TokenSecret.New();
             var duration = Input.Duration(parsed.GetValue(lifetime)!, lifetime.Name);
-            var command = new CreateToken(parsed.GetValue(name)!, parsed.GetValue(role)!, TokenSecret.Hash(secret), duration);
+            var command =
+                new CreateToken(parsed.GetValue(name)!, parsed.GetValue(role)!, TokenSecret.Hash(secret), duration);
             if (command.InputError() is { } error)
                 throw new FormatException(error);
             return async (client, endpoint, _) =>
@@ -45,7 +47,8 @@ internal static class TokenCommands
         var json = JsonOption.Create();
         return OperatorCommand.Create("list", "List the tokens.", [], [json], parsed => async (client, endpoint, _) =>
         {
-            var tokens = CredentialAnswers.Tokens(await client.Ask(endpoint, new CredentialsQuery()).ConfigureAwait(false));
+            var tokens =
+                CredentialAnswers.Tokens(await client.Ask(endpoint, new CredentialsQuery()).ConfigureAwait(false));
             var table = CommandRunner.Table("token", "role", "state", "expires", "created by");
             foreach (var token in tokens)
                 table.AddText(token.Name, token.Role, token.State, $"{token.Expires:u}", token.CreatedBy);

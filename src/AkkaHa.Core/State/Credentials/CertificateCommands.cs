@@ -102,7 +102,9 @@ internal sealed record RetireCertificate(NodeName Node, DateTimeOffset At) : Cre
             && Revocations(book).Any());
 
     public override string? Refusal(ClusterState state) =>
-        state.Roster.Removed.Contains(Node) && IsDue(state.Credentials) ? null : $"{Node} has no certificate to revoke.";
+        state.Roster.Removed.Contains(Node) && IsDue(state.Credentials)
+            ? null
+            : $"{Node} has no certificate to revoke.";
 
     protected override CredentialBook Change(CredentialBook book) =>
         book.With(Revocations(book)) with { Nodes = book.Nodes.Remove(Node) };

@@ -21,7 +21,8 @@ internal sealed record CreateToken(string Name, string Role, string Hash, TimeSp
         Name.Length is 0 or > MaxNameLength || !char.IsAsciiLetterOrDigit(Name[0])
         || !Name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.')
             ? "Invalid token name: expected a letter or digit, then up to 63 letters, digits, '-', '_' or '.'."
-        : Role is not ("viewer" or "operator" or "admin") ? $"Invalid role '{Role}': expected viewer, operator or admin."
+        : Role is not ("viewer" or "operator" or "admin")
+            ? $"Invalid role '{Role}': expected viewer, operator or admin."
         : Lifetime <= TimeSpan.Zero || Lifetime > MaxLifetime ? "A token lasts longer than 0 s, and up to 3650 days."
         : Hash.Length != HashLength || !Hash.All(char.IsAsciiHexDigit) ? "The token's hash is not SHA-256."
         : null;
@@ -36,7 +37,8 @@ internal sealed record CreateToken(string Name, string Role, string Hash, TimeSp
     protected override CredentialBook Change(CredentialBook book)
     {
         var ended = book.Tokens.Where(token => !token.IsValid(At)).Reverse();
-        var listed = ended.Where(token => token.Name != Name && At - (token.RevokedAt ?? token.Expires) < ListedAfterEnd)
+        var listed = ended
+            .Where(token => token.Name != Name && At - (token.RevokedAt ?? token.Expires) < ListedAfterEnd)
             .Take(MaxTokens).ToHashSet();
         return book with
         {

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using AkkaHa.Core.State.Credentials;
 
@@ -62,7 +63,9 @@ internal sealed class AccessList(string self, Func<IEnumerable<ListedNode>> node
     public bool NamesNode(X509Certificate2 certificate) =>
         nodes().SelectMany(node => node.Names).Any(name => CertificateNames.Names(certificate, name));
 
-    /// <summary>Remembers what a configured node has presented as a server. A certificate need not name its node.</summary>
+    /// <summary>
+    /// Remembers what a configured node has presented as a server. A certificate need not name its node.
+    /// </summary>
     public void NoteServer(string host, int port, X509Certificate2 certificate)
     {
         if (nodes().Any(node => node.Port == port && node.Host.Trim('[', ']') == host.Trim('[', ']')))
@@ -89,7 +92,7 @@ internal sealed class AccessList(string self, Func<IEnumerable<ListedNode>> node
     }
 
     private static string Fingerprint(X509Certificate2 certificate) =>
-        certificate.GetCertHashString(System.Security.Cryptography.HashAlgorithmName.SHA256);
+        certificate.GetCertHashString(HashAlgorithmName.SHA256);
 
     private string? Refusal(X509Certificate2 certificate, CertificateFacts facts) =>
         Book.RevocationOf(facts) is { } revocation

@@ -73,8 +73,8 @@ internal sealed class CertificateAuthority(string directory, TimeProvider time)
         if (File.Exists(file))
             throw new InvalidOperationException($"{file} already exists; nothing was changed.");
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        using var issued = Sign(
-            CertificateNames.Subject(name, role), Names(hosts.Count > 0 ? hosts : [name]), new PublicKey(key), validity);
+        var subject = CertificateNames.Subject(name, role);
+        using var issued = Sign(subject, Names(hosts.Count > 0 ? hosts : [name]), new PublicKey(key), validity);
         using var own = issued.CopyWithPrivateKey(key);
         SecretFile.Write(file, own.Export(X509ContentType.Pkcs12, password));
         return issued.Facts();

@@ -43,11 +43,13 @@ internal sealed class MutualTls
     /// <summary>The revocations; null for a program that knows none, such as an operator's.</summary>
     public AccessList? Access { get; init; }
 
-    /// <summary>Calls <paramref name="close"/> if the peer's certificate is revoked before the result is disposed.</summary>
+    /// <summary>
+    /// Calls <paramref name="close"/> if the peer's certificate is revoked before the result is disposed.
+    /// </summary>
     public IDisposable? Watch(Stream stream, Action close) =>
         stream is SslStream { RemoteCertificate: X509Certificate2 peer } ? Access?.Watch(peer, close) : null;
 
-    /// <summary>Authenticates as the client.</summary>
+    /// <summary>Authenticates as the client. With the port, a configured node is recognized as one.</summary>
     /// <exception cref="AuthenticationException">One side refuses the other.</exception>
     /// <exception cref="IOException">The connection ended.</exception>
     public Task<SslStream> ConnectAsync(Stream plain, string host, CancellationToken cancellation, int port = 0)

@@ -6,7 +6,9 @@ using AkkaHa.Devices.Security;
 
 namespace AkkaHa.Devices.Linux.Security;
 
-/// <summary>A node's certificate file, and the new keys that await their certificates. No key leaves the host.</summary>
+/// <summary>
+/// A node's certificate file, and the new keys that await their certificates. No key leaves the host.
+/// </summary>
 internal sealed class OwnCertificate(CertificateFiles files, TimeProvider time)
 {
     // Several nodes with the authority's key, or an operator, may renew at the same moment.

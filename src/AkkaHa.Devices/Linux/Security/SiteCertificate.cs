@@ -39,7 +39,9 @@ internal sealed class SiteCertificate(PemCertificate files, Action<string> warn)
         // The two files do not match for a moment while they are replaced.
         catch (InvalidOperationException e)
         {
-            var instead = _current is null ? "The node's certificate is used instead." : "The previous one stays in use.";
+            var instead = _current is null
+                ? "The node's certificate is used instead."
+                : "The previous one stays in use.";
             if (e.Message != _warned)
                 warn($"akkaha.api.certificate: {_warned = e.Message} {instead}");
         }

@@ -20,6 +20,7 @@ internal static class TokenSecret
     public static ApiToken? Find(IEnumerable<ApiToken> tokens, string secret)
     {
         var hash = Encoding.ASCII.GetBytes(Hash(secret));
-        return tokens.LastOrDefault(t => CryptographicOperations.FixedTimeEquals(Encoding.ASCII.GetBytes(t.Hash), hash));
+        return tokens.LastOrDefault(
+            t => CryptographicOperations.FixedTimeEquals(Encoding.ASCII.GetBytes(t.Hash), hash));
     }
 }

@@ -101,7 +101,8 @@ internal static class CredentialCodecs
 
     private static RenewCertificatesPb Write(RenewCertificates m)
     {
-        var wire = new RenewCertificatesPb { Node = m.Node.Value, Holders = { m.Holders.Select(n => n.Value) }, By = m.By };
+        var wire = new RenewCertificatesPb { Node = m.Node.Value, By = m.By };
+        wire.Holders.AddRange(m.Holders.Select(node => node.Value));
         if (m.Lifetime is { } lifetime)
             wire.LifetimeTicks = lifetime.Ticks;
         return wire;

@@ -35,7 +35,8 @@ internal static class CredentialMapping
         RecordCertificate c => new() { RecordCertificate = WriteRecord(c) },
         RevokeCertificate c => new()
         {
-            RevokeCertificate = new() { Name = c.Name, Serial = c.Serial, AtTicks = c.At.UtcTicks, Forced = c.IsForced },
+            RevokeCertificate =
+                new() { Name = c.Name, Serial = c.Serial, AtTicks = c.At.UtcTicks, Forced = c.IsForced },
         },
         RetireCertificate c => new() { RetireCertificate = new() { Node = c.Node.Value, AtTicks = c.At.UtcTicks } },
         CreateToken c => new()
@@ -109,9 +110,10 @@ internal static class CredentialMapping
         return wire;
     }
 
-    private static ApiToken Read(ApiTokenPb w) => new(w.Name, w.Role, w.Hash, Time(w.CreatedTicks), Time(w.ExpiresTicks))
-    {
-        CreatedBy = w.CreatedBy,
-        RevokedAt = Time(w.HasRevokedTicks, w.RevokedTicks),
-    };
+    private static ApiToken Read(ApiTokenPb w) =>
+        new(w.Name, w.Role, w.Hash, Time(w.CreatedTicks), Time(w.ExpiresTicks))
+        {
+            CreatedBy = w.CreatedBy,
+            RevokedAt = Time(w.HasRevokedTicks, w.RevokedTicks),
+        };
 }
