@@ -30,7 +30,6 @@ using AkkaHa.Devices.Hypervisors.Volumes;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Linux.Processes;
-using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Devices.Network;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Storage;

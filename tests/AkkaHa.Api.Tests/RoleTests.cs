@@ -28,6 +28,8 @@ public sealed class RoleTests
         foreach (var role in (Role?[])[null, .. Enum.GetValues<Role>()])
         {
             using var caller = role is null ? api.Guest() : SignIn(api, credential, $"{role}".ToLowerInvariant());
+            // The stream answers with its first event.
+            caller.DefaultRequestHeaders.Add("Last-Event-ID", "0");
             foreach (var operation in operations)
             {
                 using var response =

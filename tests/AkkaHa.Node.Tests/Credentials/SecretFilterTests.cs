@@ -61,7 +61,7 @@ public sealed class SecretFilterTests : IDisposable
 
     [Theory]
     [InlineData("pve1 has seen session3 of akka.tcp://akkaha@127.0.0.1:4400/user/lrm")]
-    [InlineData("hooks.example.org answered with HTTP 500")]
+    [InlineData("/usr/bin/page failed: curl exited with code 7")]
     public void Other_text_is_kept(string text) => Assert.Equal(text, new SecretFilter(_settings).Apply(text));
 
     [Fact]
