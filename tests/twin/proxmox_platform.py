@@ -35,6 +35,8 @@ TEMPLATE = """set -e; cd "$(mktemp -d)"; mkdir -p bin sbin etc dev proc sys tmp 
 # What differs between two guests without AkkaHa, too.
 INCIDENTAL = re.compile(r"^(smbios1|vmgenid|meta|snaptime): .*|(?:[0-9A-F]{2}:){5}[0-9A-F]{2}", re.MULTILINE)
 GUARD = re.compile(r"^hookscript: local:snippets/akkaha-guard(?:\+(\w+)\+(.*))?\n", re.MULTILINE)
+# The firmware's messages share a VM's serial port.
+BOOT = re.compile(rb"(?<![A-Za-z0-9])B(?![A-Za-z0-9])")
 PENDING = re.compile(r"^\[(?:pve:)?pending\]\n((?:[^\[\n].*\n|\n)*)", re.MULTILINE | re.IGNORECASE)
 
 
@@ -225,7 +227,7 @@ class ProxmoxPair:
         config = re.sub(rf"(?<![0-9a-z]){guest}(?!\d)", "ID", INCIDENTAL.sub("", config))
         log = self._shared(f"{guest}.boots" if self.tool == "qm" else f"images/{guest}")
         logs = [log] if self.tool == "qm" else log.glob("*/boots")
-        boots = sum(each.read_bytes().count(b"B") for each in logs if each.exists())
+        boots = sum(len(BOOT.findall(each.read_bytes())) for each in logs if each.exists())
         return Observation(node, self._state(guest, node) if node in self.lab.inits else "off", config, boots)
 
     def _state(self, guest: int, node: str) -> str:

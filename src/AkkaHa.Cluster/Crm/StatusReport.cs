@@ -10,7 +10,6 @@ using AkkaHa.Core.Decisions.Moves;
 using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Decisions.Problems;
 using AkkaHa.Core.Decisions.Starts;
-using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;

@@ -4,7 +4,6 @@ using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Devices.Drivers.Rehearsals;
-using AkkaHa.Devices.Hypervisors;
 
 namespace AkkaHa.Devices.Tests.Proxmox;
 
