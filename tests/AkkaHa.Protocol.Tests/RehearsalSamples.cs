@@ -31,6 +31,7 @@ internal static class RehearsalSamples
         Name = "web",
         Fingerprint = "ab",
         Fencing = TimeSpan.FromSeconds(5),
+        HandOverDelay = TimeSpan.FromSeconds(8),
         Rto = TimeSpan.FromSeconds(6),
     };
 

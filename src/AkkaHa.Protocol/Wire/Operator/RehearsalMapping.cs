@@ -55,6 +55,7 @@ internal static class RehearsalMapping
         Name = m.Name,
         Fingerprint = m.Fingerprint,
         Fencing = Write(m.Fencing),
+        HandOverDelayTicks = m.HandOverDelay.Ticks,
         Rto = Write(m.Rto),
     };
 
@@ -65,6 +66,7 @@ internal static class RehearsalMapping
             Name = w.Name,
             Fingerprint = w.Fingerprint,
             Fencing = Read(w.Fencing),
+            HandOverDelay = TimeSpan.FromTicks(w.HandOverDelayTicks),
             Rto = Read(w.Rto),
         };
 
