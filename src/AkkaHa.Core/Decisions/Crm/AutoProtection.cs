@@ -76,10 +76,9 @@ internal sealed class AutoProtection
                 ? known with { Node = node, Guest = guest }
                 : new Entry(node, guest, now);
             var isDue = now - entry.Since >= state.Options.AutoProtectAfter && now >= entry.RetryAt;
-            if (WasRemoved(state, guest))
-                entry = Exempted(entry, "It was removed with 'akkaha remove'.", installingSince: null, now);
-            else if (guest.Exemption is { } exemption)
-                entry = Exempted(entry, exemption, guest.IsInstaller ? known?.InstallingSince ?? now : null, now);
+            var isInstalling = guest.IsInstaller && !WasRemoved(state, guest);
+            if (Exemption(state, guest) is { } exemption)
+                entry = Exempted(entry, exemption, isInstalling ? known?.InstallingSince ?? now : null, now);
             else if (isDue && Obstacle(guest, copies.Count()) is { } obstacle)
                 entry = entry with { Status = (SkipKind.Unsuitable, obstacle) };
             else if (isDue)
@@ -125,6 +124,9 @@ internal sealed class AutoProtection
                    entry.Guest.Definition with { Id = id }, RequestedState.Started) { Node = entry.Node },
         ];
     }
+
+    private static string? Exemption(ClusterState state, FoundGuest guest) =>
+        WasRemoved(state, guest) ? "It was removed with 'akkaha remove'." : guest.Exemption;
 
     // Earlier versions kept only a tombstone.
     private static bool WasRemoved(ClusterState state, FoundGuest guest) =>
