@@ -52,6 +52,9 @@ internal static class Constraints
                 return $"{rule.Name} keeps it apart from {other}";
         }
 
+        // Without admission control, a guest starts in place as it would without AkkaHa.
+        if (!state.Options.AdmissionControl && resource.LastNode == node && !resource.Definition.IsExpendable)
+            return null;
         var taken = state.Resources.Values.Where(r => r.Id != resource.Id && NodesOf(r).Contains(node)).Sum(r => r.Definition.MemoryMib);
         return taken + resource.Definition.MemoryMib > state.Nodes[node].MemoryMib ? "there is not memory enough" : null;
     }
