@@ -35,8 +35,8 @@ TEMPLATE = """set -e; cd "$(mktemp -d)"; mkdir -p bin sbin etc dev proc sys tmp 
 # What differs between two guests without AkkaHa, too.
 INCIDENTAL = re.compile(r"^(smbios1|vmgenid|meta|snaptime): .*|(?:[0-9A-F]{2}:){5}[0-9A-F]{2}", re.MULTILINE)
 GUARD = re.compile(r"^hookscript: local:snippets/akkaha-guard(?:\+(\w+)\+(.*))?\n", re.MULTILINE)
-# The firmware's messages share a VM's serial port.
-BOOT = re.compile(rb"(?<![A-Za-z0-9])B(?![A-Za-z0-9])")
+# The firmware shares a VM's serial port, and prints "SeaBIOS", "Ctrl-B" and "Booting".
+BOOT = re.compile(rb"(?<![A-Za-z0-9-])B(?![A-Za-z0-9])")
 PENDING = re.compile(r"^\[(?:pve:)?pending\]\n((?:[^\[\n].*\n|\n)*)", re.MULTILINE | re.IGNORECASE)
 
 
