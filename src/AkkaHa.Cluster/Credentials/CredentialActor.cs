@@ -1,7 +1,7 @@
 using Akka.Actor;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Cluster.Membership;
-using AkkaHa.Core.Membership;
+using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State.Credentials;
 using AkkaHa.Devices.Linux.Security;
@@ -21,7 +21,6 @@ internal sealed class CredentialActor : TimedActor
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan IntervalUntilCurrent = TimeSpan.FromMilliseconds(250);
-    private static readonly TimeSpan LongestElection = TimeSpan.FromSeconds(30);
 
     private readonly LocalNode _node;
     private readonly ICredentialHost _host;
@@ -48,8 +47,6 @@ internal sealed class CredentialActor : TimedActor
     // A cluster that has never had the feature has revoked nothing, and its CRM may not understand the poll.
     private bool IsBeforeUpgrade => _list.Book.ChangedIndex == 0 && !_view.MembersBelow(FeatureLevel.Release04).IsEmpty;
 
-    private bool ReachesMajority => _view.Reachable.Intersect(_node.Voters).Count >= Majorities.Of(_node.Voters.Count);
-
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe(Self, typeof(CertificateInstalled));
@@ -58,9 +55,8 @@ internal sealed class CredentialActor : TimedActor
 
     private void OnTick()
     {
-        // Nothing is revoked during an election, and operators need access most while a node is failing.
-        var awaitsElection = _list.Standing == ListStanding.Current && ReachesMajority
-            && Now - _answeredAt < LongestElection;
+        var awaitsElection = _list.Standing == ListStanding.Current
+            && AccessConfirmation.OutlastsElection(_view.Reachable, _node.Voters, Now - _answeredAt);
         if (IsBeforeUpgrade)
             _answeredAt = Now;
         if (IsBeforeUpgrade || awaitsElection)
