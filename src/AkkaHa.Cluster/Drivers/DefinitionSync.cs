@@ -25,6 +25,8 @@ internal sealed class DefinitionSync(DriverContext node, string driver, IDefinit
     private ImmutableList<ResourceDefinition> _removed = [];
     private Task _releasing = Task.CompletedTask;
     private long _releasedAt;
+    private string? _stamp;
+    private bool _isReleaseAwaited;
 
     // Guests may have been removed while the daemon was down.
     private bool _isReleaseDue = true;
@@ -32,19 +34,37 @@ internal sealed class DefinitionSync(DriverContext node, string driver, IDefinit
     public IEnumerable<Problem> Problems =>
         _syncs.Values.Select(sync => sync.Problem).OfType<Problem>().OrderBy(p => p.Subject, StringComparer.Ordinal);
 
+    private TimeSpan Now => node.Time.GetElapsedTime(0);
+
     /// <summary>Completes once this node has learned of the guest's removal, and has released it.</summary>
-    public Task AwaitReleaseAsync(ResourceId id) => _unreleased.GetValueOrDefault(id)?.Task ?? Task.CompletedTask;
+    public Task AwaitReleaseAsync(ResourceId id)
+    {
+        _isReleaseAwaited = true;
+        return _unreleased.GetValueOrDefault(id)?.Task ?? Task.CompletedTask;
+    }
 
     public async Task RunAsync(CancellationToken stop)
     {
         var wasFresh = false;
+        var pace = new SyncPace(Now);
         while (true)
         {
             await Task.Delay(_poll, node.Time, stop).ConfigureAwait(false);
+            if (HasLocalChanges() || !wasFresh || _isReleaseDue)
+                pace = pace with { ChangedAt = Now };
+            if (!pace.AsksCrm(Now))
+                continue;
 
             // Taken first, so that a guest's next step sees the update that its last step has committed.
             var busy = _syncs.Where(sync => sync.Value.IsBusy).Select(sync => sync.Key).ToHashSet();
+            var (known, hosts) = (_committed.All, _committed.Hosts);
             var isFresh = await _committed.RefreshAsync(stop).ConfigureAwait(false);
+            var isUnsettled = busy.Count > 0
+                || !ReferenceEquals(known, _committed.All) || !hosts.SequenceEqual(_committed.Hosts);
+            pace = pace with { AskedAt = Now, ChangedAt = isUnsettled ? Now : pace.ChangedAt };
+            if (isFresh && !pace.VisitsGuests(Now))
+                continue;
+            pace = pace with { VisitedAt = Now };
             if (isFresh)
                 Learn(wasFresh);
             wasFresh = isFresh;
@@ -61,6 +81,13 @@ internal sealed class DefinitionSync(DriverContext node, string driver, IDefinit
             if (isFresh && _isReleaseDue && _releasing.IsCompleted)
                 _releasing = ReleaseAsync(stop);
         }
+    }
+
+    private bool HasLocalChanges()
+    {
+        var (before, wasAwaited) = (_stamp, Interlocked.Exchange(ref _isReleaseAwaited, false));
+        _stamp = (store as IDefinitionStamp)?.Stamp();
+        return wasAwaited || _stamp is null || _stamp != before;
     }
 
     private void Learn(bool wasFresh)

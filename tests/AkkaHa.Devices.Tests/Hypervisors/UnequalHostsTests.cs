@@ -48,7 +48,7 @@ public sealed class UnequalHostsTests(LibvirtDaemons daemons) : IAsyncLifetime
             <domain type='qemu'><name>{Name}</name><uuid>{_uuid}</uuid><memory unit='MiB'>16</memory>
             <os><type machine='pc'>hvm</type></os></domain>
             """));
-        var added = (await ((DomainStore)_confined.Definitions).CaptureAsync(_uuid, default))!;
+        var added = (await ((DomainStore)_confined.Definitions).CaptureAsync(_uuid, Name, default))!;
         var guest = new VmDefinition(added.Id, _uuid, []) { Driver = added.Driver };
         var bundle = DomainBundle.Decode(added.Driver!);
         VmDefinition With(DomainBundle other) => guest with { Driver = guest.Driver! with { Content = other.Encode() } };

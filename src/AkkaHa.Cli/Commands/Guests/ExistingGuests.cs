@@ -30,6 +30,10 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
 
     private sealed record Candidate(FoundGuest Guest, AddResource Command, List<NodeName> AlsoOn);
 
+    // An adoption mostly waits for the hypervisor's tools.
+    private const int AdoptionsAtOnce = 4;
+    private const int ProgressStep = 10;
+
     private readonly HashSet<int> _taken = [];
     private readonly AddedGuests _summary = new();
 
@@ -46,12 +50,17 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
         var readiness = followed.Count == 0 ? null : await client.Ask(endpoint, new ReadinessRequest([.. followed]))
             .ConfigureAwait(false);
         var (added, code) = (new List<AddResource>(), ExitCodes.Ok);
-        foreach (var candidate in candidates)
+        ReadinessReport? ChecksOf(Candidate each) => IsFollowed(each.Command.Definition) ? readiness : null;
+        var submissions = new List<Task<(AddResource Command, CommandAccepted Entry)>?>();
+        foreach (var (index, candidate) in candidates.Index())
         {
+            foreach (var next in candidates.Take(submissions.Count..(index + AdoptionsAtOnce)))
+                submissions.Add(request.IsDryRun || (IsAll && IsStuck(next, ChecksOf(next))) ? null : SubmitAsync(next));
+            if (index > 0 && index % ProgressStep == 0 && !request.IsDryRun)
+                Console.Error.WriteLine($"{index} of {candidates.Count} guests done");
             try
             {
-                var checks = IsFollowed(candidate.Command.Definition) ? readiness : null;
-                if (await AddAsync(candidate, checks).ConfigureAwait(false) is { } command)
+                if (await AddAsync(candidate, ChecksOf(candidate), submissions[index]).ConfigureAwait(false) is { } command)
                     added.Add(command);
             }
             catch (OperatorException e) when (IsAll)
@@ -77,12 +86,17 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
                 + "To accept that, repeat the command with --replicated."
             : null;
 
-    private async Task<AddResource?> AddAsync(Candidate candidate, ReadinessReport? checks)
+    private static bool IsStuck(Candidate candidate, ReadinessReport? checks) =>
+        checks?.Nodes.FindAll(node => node.Node != candidate.Command.Node) is { IsEmpty: false } others
+        && others.TrueForAll(node => node.CannotRun.ContainsKey(candidate.Command.Definition.Id));
+
+    /// <summary>Reports one guest. It has no submission in a dry run, or if it is skipped.</summary>
+    private async Task<AddResource?> AddAsync(
+        Candidate candidate, ReadinessReport? checks, Task<(AddResource Command, CommandAccepted Entry)>? submission)
     {
         var (guest, command, _) = candidate;
         var id = command.Definition.Id;
-        var others = checks?.Nodes.FindAll(node => node.Node != command.Node) ?? [];
-        var isStuck = !others.IsEmpty && others.TrueForAll(node => node.CannotRun.ContainsKey(id));
+        var isStuck = IsStuck(candidate, checks);
         var subject = $"{guest.Name}, which {(guest.IsOff ? "is shut off" : "runs")} on {command.Node},";
         if (isStuck && IsAll)
         {
@@ -93,19 +107,19 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
 
         if (IsAll)
         {
-            command = request.IsDryRun ? command : (await SubmitAsync(candidate).ConfigureAwait(false)).Command;
+            command = submission is null ? command : (await submission.ConfigureAwait(false)).Command;
             _summary.Add(guest.Name, command, checks);
             _summary.Remark(guest.Name, Changes(candidate).Concat(Checks(checks, id, namesSuccess: false)));
             return request.IsDryRun ? null : command;
         }
 
-        if (request.IsDryRun)
+        if (submission is null)
         {
             Console.WriteLine($"{subject} would become {id}");
         }
         else
         {
-            (command, var entry) = await SubmitAsync(candidate).ConfigureAwait(false);
+            (command, var entry) = await submission.ConfigureAwait(false);
             var runsOn = !guest.IsOff && command.Requested != RequestedState.Stopped ? " and keeps running" : "";
             Console.WriteLine($"committed as entry {entry.Index}: {subject} is {command.Definition.Id} now{runsOn}");
         }
@@ -131,8 +145,11 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
                 var (guest, known) = (command.Definition, await client.Resources(endpoint, null).ConfigureAwait(false));
                 if (!known.Resources.Exists(other => other.Id == guest.Id && other.Definition.Uuid != guest.Uuid))
                     throw;
-                _taken.UnionWith(known.Resources.Select(resource => resource.Id.Number));
-                command = command with { Definition = guest with { Id = FoundGuest.TakeFreeId(_taken) } };
+                lock (_taken)
+                {
+                    _taken.UnionWith(known.Resources.Select(resource => resource.Id.Number));
+                    command = command with { Definition = guest with { Id = FoundGuest.TakeFreeId(_taken) } };
+                }
             }
         }
     }

@@ -1,3 +1,5 @@
+using AkkaHa.Devices.Linux.Processes;
+
 namespace AkkaHa.Devices.Drivers.Libvirt;
 
 /// <summary>
@@ -9,24 +11,41 @@ internal sealed class AutostartGuard(Virsh virsh, Func<Guid, bool> isReleased, T
     private static readonly TimeSpan _interval = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan _retry = TimeSpan.FromSeconds(10);
 
+    // Guests are added in bursts, and one check covers all that came meanwhile.
+    private static readonly TimeSpan _pause = TimeSpan.FromSeconds(2);
+
+    private readonly Wakeup _due = new();
     private volatile HashSet<Guid>? _guests;
+    private volatile bool _isStopped;
 
-    public void Watch(HashSet<Guid> guests) => _ = RunAsync(_guests = guests);
-
-    public void Stop() => _guests = null;
-
-    private async Task RunAsync(HashSet<Guid> guests)
+    public void Watch(HashSet<Guid> guests)
     {
-        while (ReferenceEquals(guests, _guests))
+        var before = Interlocked.Exchange(ref _guests, guests);
+        if (before is null)
+            _ = RunAsync();
+        else if (!guests.IsSubsetOf(before))
+            _due.Set();
+    }
+
+    public void Stop()
+    {
+        _isStopped = true;
+        _due.Set();
+    }
+
+    private async Task RunAsync()
+    {
+        while (!_isStopped)
         {
             var automatic = await VirshAsync("list", "--all", "--autostart", "--uuid").ConfigureAwait(false);
             foreach (var domain in automatic.Output.Split('\n', StringSplitOptions.TrimEntries))
             {
-                if (Guid.TryParse(domain, out var uuid) && guests.Contains(uuid) && !isReleased(uuid))
+                if (Guid.TryParse(domain, out var uuid) && _guests!.Contains(uuid) && !isReleased(uuid))
                     await VirshAsync("autostart", "--disable", domain).ConfigureAwait(false);
             }
 
-            await Task.Delay(automatic.Problem is null ? _interval : _retry, time).ConfigureAwait(false);
+            await Task.Delay(_pause, time).ConfigureAwait(false);
+            await _due.WaitAsync((automatic.Problem is null ? _interval : _retry) - _pause, time).ConfigureAwait(false);
         }
     }
 

@@ -18,7 +18,7 @@ internal sealed class DeviceThread(string name, int abandonedLimit = 4)
     public async Task<T> RunAsync<T>(Func<T> call, TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken = default)
     {
         var result = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
-        if (Start(call, result) is null)
+        if (!TryStart(call, result))
             throw new TimeoutException(
                 $"{name}: {abandonedLimit} earlier calls are still hung; new calls are refused until one returns.");
         if (!await result.Task.IsCompletedWithinAsync(timeout, time, cancellationToken).ConfigureAwait(false))
@@ -27,38 +27,39 @@ internal sealed class DeviceThread(string name, int abandonedLimit = 4)
     }
 
     /// <summary>Runs the call for a caller that cannot await, and returns whether it finished in time.</summary>
-    internal bool EndsWithin<T>(Func<T> call, TimeSpan timeout) =>
-        Start(call, new TaskCompletionSource<T>())?.Join(timeout) == true;
+    internal bool EndsWithin<T>(Func<T> call, TimeSpan timeout)
+    {
+        var result = new TaskCompletionSource<T>();
+        return TryStart(call, result) && ((IAsyncResult)result.Task).AsyncWaitHandle.WaitOne(timeout);
+    }
 
-    private Thread? Start<T>(Func<T> call, TaskCompletionSource<T> result)
+    private bool TryStart<T>(Func<T> call, TaskCompletionSource<T> result)
     {
         if (Interlocked.Increment(ref _busy) > abandonedLimit)
         {
             Interlocked.Decrement(ref _busy);
-            return null;
+            return false;
         }
-#pragma warning disable RS0030 // A call into a dead storage blocks its thread forever, so it must not use the pool.
-        var thread = new Thread(() => Call(call, result)) { IsBackground = true, Name = name };
-#pragma warning restore RS0030
-        thread.Start();
-        return thread;
+
+        BlockingThreads.Run(() => Call(call, result));
+        return true;
     }
 
+    // The call stops counting first, because the caller may begin the next one at once.
     private void Call<T>(Func<T> call, TaskCompletionSource<T> result)
     {
         try
         {
-            result.SetResult(call());
+            var value = call();
+            Interlocked.Decrement(ref _busy);
+            result.SetResult(value);
         }
 #pragma warning disable CA1031 // Every exception is passed to the caller through the task.
         catch (Exception e)
 #pragma warning restore CA1031
         {
-            result.SetException(e);
-        }
-        finally
-        {
             Interlocked.Decrement(ref _busy);
+            result.SetException(e);
         }
     }
 }

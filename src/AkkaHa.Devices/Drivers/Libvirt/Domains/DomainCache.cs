@@ -14,6 +14,13 @@ internal sealed class DomainCache(Guid uuid, DomainClient client, LibvirtFiles f
     /// <summary>The firmware state of the domain that was read last.</summary>
     public FirmwareState Firmware => _firmware ??= new FirmwareState(files, DomainElements.Parse(_domain!.Xml));
 
+    public IEnumerable<string> FirmwareFiles => _firmware?.Paths.Values ?? [];
+
+    /// <summary>
+    /// The domain's probable name. Without it, its files are unknown, and a first read must be repeated.
+    /// </summary>
+    public string? ExpectedName { get; set; }
+
     public void Clear() => (_domainStamp, _snapshotStamp) = (null, null);
 
     /// <summary>The domain; null if libvirt does not have it.</summary>
@@ -22,10 +29,10 @@ internal sealed class DomainCache(Guid uuid, DomainClient client, LibvirtFiles f
         // Reading takes several calls. It is repeated if the domain changes in between.
         for (var attempt = 0; attempt < Attempts; attempt++)
         {
-            var stamp = _domain?.Name is { } name
-                ? Stamp(files.Definition(name), files.Status(name), files.Autostart(name))
+            var stamp = (_domain?.Name ?? ExpectedName) is { } name
+                ? StampOf(name, files.Definition(name), files.Status(name), files.Autostart(name))
                 : null;
-            if (stamp is not null && stamp == _domainStamp)
+            if (_domain is not null && stamp == _domainStamp)
                 break;
             (_domain, _domainStamp, _firmware) = (await client.ReadAsync(uuid).ConfigureAwait(false), stamp, null);
             if (_domain is null || stamp is null)
@@ -39,17 +46,21 @@ internal sealed class DomainCache(Guid uuid, DomainClient client, LibvirtFiles f
     public async Task<IReadOnlyList<DomainSnapshot>> SnapshotsAsync()
     {
         var stamp = Stamp(files.Snapshots(_domain!.Name));
-        if (stamp != _snapshotStamp)
-            (_snapshots, _snapshotStamp) = (await client.SnapshotsAsync(uuid).ConfigureAwait(false), stamp);
+        if (stamp == _snapshotStamp)
+            return _snapshots;
+        _snapshots = stamp == LibvirtFiles.Missing ? [] : await client.SnapshotsAsync(uuid).ConfigureAwait(false);
+        _snapshotStamp = stamp;
         return _snapshots;
     }
 
     /// <summary>
     /// The stamp of files of the domain that was read last. If they are inaccessible, it changes every second.
     /// </summary>
-    public string Stamp(params string[] paths)
+    public string Stamp(params string[] paths) => StampOf(_domain!.Name, paths);
+
+    private string StampOf(string name, params string[] paths)
     {
-        var expected = _domain!.IsActive ? files.Status(_domain.Name) : files.Definition(_domain.Name);
+        var expected = _domain is { IsActive: true } ? files.Status(name) : files.Definition(name);
         return File.Exists(files.Local(expected)) ? files.Stamp(paths) : $"{time.GetUtcNow().ToUnixTimeSeconds()}";
     }
 }

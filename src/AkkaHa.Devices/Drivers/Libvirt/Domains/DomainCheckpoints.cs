@@ -43,7 +43,7 @@ internal sealed class DomainCheckpoints(
             return _all;
         Dictionary<string, (string Stamp, DomainCheckpoint Checkpoint)> read = [];
         List<DomainCheckpoint> all = [];
-        foreach (var name in await NamesAsync().ConfigureAwait(false))
+        foreach (var name in stamp == LibvirtFiles.Missing ? [] : await NamesAsync().ConfigureAwait(false))
         {
             var its = cache.Stamp($"{directory}/{name}.xml");
             if (!_read.TryGetValue(name, out var entry) || entry.Stamp != its)

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Xml.Linq;
 using AkkaHa.Core.Model;
 
@@ -44,6 +45,9 @@ internal sealed record LocalDomain(string Xml, DomainMarker? Marker, IReadOnlyLi
 /// <summary>Reads and writes definitions with <c>virsh</c>. A failure is an <see cref="IOException"/>.</summary>
 internal sealed class DomainClient(Virsh virsh, TimeSpan timeout)
 {
+    // Random, because a domain's XML can hold any text.
+    private static readonly string Separator = RandomNumberGenerator.GetHexString(32);
+
     /// <summary>Runs a command. Throws only if libvirt does not answer; a refusal is returned.</summary>
     public async Task<VirshAnswer> TryAsync(IReadOnlyList<string> command, string input = "")
     {
@@ -69,19 +73,18 @@ internal sealed class DomainClient(Virsh virsh, TimeSpan timeout)
     /// <summary>The domain; null if libvirt does not have it.</summary>
     public async Task<LocalDomain?> ReadAsync(Guid uuid)
     {
-        string[] dump = ["dumpxml", $"{uuid}", "--security-info"];
-        var persistent = await TryAsync([.. dump, "--inactive"]).ConfigureAwait(false);
-        if (persistent.Problem is { } problem)
+        // dominfo is last, so that a guest that has just crashed does not seem to run without its hot-plugged devices.
+        var dump = $"dumpxml {uuid} --security-info";
+        var (outputs, problem) = await BatchAsync($"{dump} --inactive", $"{dump} --migratable", $"dominfo {uuid}")
+            .ConfigureAwait(false);
+        if (outputs is not [var persistent, var live, var rows])
             return await IsUnknownAsync(uuid).ConfigureAwait(false) ? null : throw new IOException(problem);
-        var live = await RunAsync([.. dump, "--migratable"]).ConfigureAwait(false);
-
-        // Queried last, so that a guest that has just crashed does not seem to run without its hot-plugged devices.
-        var info = Info(await RunAsync(["dominfo", $"{uuid}"]).ConfigureAwait(false));
-        var domain = DomainElements.Parse(persistent.Output);
+        var info = Info(rows);
+        var domain = DomainElements.Parse(persistent);
         var running = info["Id"].Contains("-") ? null : DomainElements.Parse(live);
         var devices = running is null ? null : LiveChanges.Between(domain, running);
         var (isPersistent, isRunning) = (info["Persistent"].Contains("yes"), info["State"].Contains("running"));
-        return new LocalDomain(DomainMarker.Strip(persistent.Output), DomainMarker.Of(domain), devices)
+        return new LocalDomain(DomainMarker.Strip(persistent), DomainMarker.Of(domain), devices)
         {
             Name = domain.DomainName(),
             Cpu = running is null ? null : await RunningCpu.ReadAsync(domain, running, this).ConfigureAwait(false),
@@ -162,6 +165,23 @@ internal sealed class DomainClient(Virsh virsh, TimeSpan timeout)
 
     private static IEnumerable<string> Targets(XElement domain) =>
         domain.Devices("disk").Select(disk => disk.Get("target", "dev")).OfType<string>();
+
+    /// <summary>
+    /// The outputs of several queries, or none and the problem. They share one virsh, whose start costs more than they
+    /// do.
+    /// </summary>
+    private async Task<(string[] Outputs, string Problem)> BatchAsync(params string[] queries)
+    {
+        var answer = await TryAsync([string.Join($"; echo {Separator}; ", queries)]).ConfigureAwait(false);
+        var outputs = answer.Output.Split(Separator);
+        // virsh goes on after an error, and its exit code is that of the last query.
+        var failed = Array.FindIndex(outputs, string.IsNullOrWhiteSpace);
+        if (answer.Problem is null && failed < 0 && outputs.Length == queries.Length)
+            return ([.. outputs.Select(output => output.TrimStart('\n'))], "");
+        return ([], answer.Problem
+            ?? (await TryAsync(queries[Math.Max(0, failed)].Split(' ')).ConfigureAwait(false)).Problem
+            ?? "the domain changed while it was read");
+    }
 
     // A list of all domains would wait for each one that is in a slow hook.
     private async Task<bool> IsUnknownAsync(Guid uuid) =>

@@ -48,7 +48,7 @@ internal sealed class DomainFinder(DomainClient client, LibvirtFiles files, Doma
 
     private async Task<HandOverOutcome> HoldAsync(Guid uuid, LocalDomain local, CancellationToken cancellationToken)
     {
-        var guest = await store.CaptureAsync(uuid, cancellationToken).ConfigureAwait(false);
+        var guest = await store.CaptureAsync(uuid, local.Name, cancellationToken).ConfigureAwait(false);
         if ((SavedState(local) ?? guest?.Driver!.BoundBecause) is { } obstacle)
             return new HandOverOutcome(obstacle.TrimEnd('.'));
         if (local.HasAutostart)

@@ -9,7 +9,7 @@ namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 /// <summary>The managed domains of this host. Starts, migrations and replication are serialized per domain.</summary>
 internal sealed class DomainStore(
     LibvirtSettings settings, DomainClient client, LibvirtFiles files, SavedMemory saved, TimeProvider time)
-    : IDefinitionStore, IDefinitionReview
+    : IDefinitionStore, IDefinitionReview, IDefinitionStamp
 {
     private static readonly TimeSpan _commitTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan _commitPoll = TimeSpan.FromMilliseconds(50);
@@ -32,6 +32,18 @@ internal sealed class DomainStore(
         {
             if (_committed.GetValueOrDefault(uuid)?.Source != settings.Node)
                 saved.Forget(uuid);
+        }
+    }
+
+    public string? Stamp()
+    {
+        try
+        {
+            return files.StampOfAll(_domains.Values.SelectMany(entry => entry.Domain.FirmwareFiles));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return null;
         }
     }
 
@@ -81,8 +93,8 @@ internal sealed class DomainStore(
     }
 
     /// <inheritdoc cref="ManagedDomain.CaptureAsync" />
-    public Task<ResourceDefinition?> CaptureAsync(Guid uuid, CancellationToken cancellationToken) =>
-        WithAsync(uuid, domain => domain.CaptureAsync(), cancellationToken);
+    public Task<ResourceDefinition?> CaptureAsync(Guid uuid, string name, CancellationToken cancellationToken) =>
+        WithAsync(uuid, domain => domain.CaptureAsync(name), cancellationToken);
 
     /// <summary>Defines and creates the domain under one lock, so that nothing undefines it in between.</summary>
     public async Task<VirshAnswer> StartAsync(

@@ -11,6 +11,10 @@ namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 /// </summary>
 internal sealed class LibvirtFiles(LibvirtSettings settings)
 {
+    /// <summary>The <see cref="Stamp"/> of a file that does not exist.</summary>
+    public const string Missing = "0";
+
+    private const FileAttributes NoFile = (FileAttributes)(-1);
     private const int SolSocket = 1;
     private const int SoPeerCred = 17;
 
@@ -34,10 +38,9 @@ internal sealed class LibvirtFiles(LibvirtSettings settings)
 
     public string Autostart(string name) => $"{Definitions}/autostart/{name}.xml";
 
-    public string Status(string name) =>
-        _isSession
-            ? $"{Xdg("XDG_RUNTIME_DIR", ".cache")}/libvirt/qemu/run/{name}.xml"
-            : $"/run/libvirt/qemu/{name}.xml";
+    public string Statuses => _isSession ? $"{Xdg("XDG_RUNTIME_DIR", ".cache")}/libvirt/qemu/run" : "/run/libvirt/qemu";
+
+    public string Status(string name) => $"{Statuses}/{name}.xml";
 
     public string[] Logs(string name) => _isSession
         ? [$"{SessionLogs}/{name}.log", $"{SessionLogs}/{name}-swtpm.log"]
@@ -75,7 +78,22 @@ internal sealed class LibvirtFiles(LibvirtSettings settings)
     /// <summary>A value that changes whenever one of the files is written, created or removed.</summary>
     public string Stamp(params IEnumerable<string> paths) =>
         string.Join(' ', paths.Select(path => new FileInfo(Local(path)))
-            .Select(file => file.Exists || Directory.Exists(file.FullName) ? file.LastWriteTimeUtc.Ticks : 0));
+            .Select(file => file.Attributes != NoFile ? file.LastWriteTimeUtc.Ticks : 0));
+
+    /// <summary>
+    /// A value that changes with any domain's files, and with these others; null if libvirt's files are hidden. libvirt
+    /// replaces a file by renaming a new one, which changes the directory.
+    /// </summary>
+    public string? StampOfAll(IEnumerable<string> others)
+    {
+        IEnumerable<string> Below(string parent) => Directory.Exists(Local(parent))
+            ? Directory.EnumerateDirectories(Local(parent)).Select(each => $"{parent}/{Path.GetFileName(each)}")
+            : [];
+        var metadata = Below($"{Data}/snapshot").Concat(Below($"{Data}/checkpoint"));
+        return Directory.Exists(Local(Statuses))
+            ? Stamp([Definitions, $"{Definitions}/autostart", Statuses, .. metadata, .. others])
+            : null;
+    }
 
     /// <summary>Whether other nodes see the same file. Follows symbolic links, but never accesses a share.</summary>
     public bool IsShared(string path)

@@ -26,6 +26,9 @@ internal sealed class ManagedDomain(
     /// <summary>Whether it is migrating away, so that its snapshots must stay out of libvirt.</summary>
     public bool IsMigratingAway { get; set; }
 
+    /// <summary>The local files of its firmware state, as far as they were read.</summary>
+    public IEnumerable<string> FirmwareFiles => _cache.FirmwareFiles;
+
     private DomainCheckpoints Checkpoints => field ??= new(uuid, client, _cache, files, settings.StateDirectory);
 
     // While this file exists libvirt lacks committed snapshots, which must not be mistaken for their deletion.
@@ -52,7 +55,8 @@ internal sealed class ManagedDomain(
 
         if (local is not { IsActive: true })
         {
-            await UndefineAsync().ConfigureAwait(false);
+            if (local is not null)
+                await UndefineAsync().ConfigureAwait(false);
             new FirmwareState(files, domain).Write(bundle.State);
         }
 
@@ -62,6 +66,7 @@ internal sealed class ManagedDomain(
         HasShutDown = false;
         await client.DefineAsync(MarkerOf(id, committed).AddTo(domain).Text()).ConfigureAwait(false);
         _cache.Clear();
+        _cache.ExpectedName = domain.DomainName();
         return await _cache.DomainAsync().ConfigureAwait(false) ?? throw new IOException("the domain was undefined");
     }
 
@@ -113,8 +118,9 @@ internal sealed class ManagedDomain(
     }
 
     /// <summary>The whole domain, for adding it to the cluster; null if libvirt does not have it.</summary>
-    public async Task<ResourceDefinition?> CaptureAsync()
+    public async Task<ResourceDefinition?> CaptureAsync(string name)
     {
+        _cache.ExpectedName = name;
         if (await _cache.DomainAsync().ConfigureAwait(false) is not { } local)
             return null;
         var bundle = Bundle(local, await _cache.SnapshotsAsync().ConfigureAwait(false), committed: null, isOff: true);
