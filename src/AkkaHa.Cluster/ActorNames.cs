@@ -54,6 +54,9 @@ internal static class ActorNames
     /// <summary>Registers the storage clients of the node's guests.</summary>
     public const string StorageClients = "storage-clients";
 
+    /// <summary>Calls elections through this host's Ceph monitor.</summary>
+    internal const string CephMonitor = "ceph-monitor";
+
     /// <summary>Checks that the node's services still process messages.</summary>
     public const string Services = "services";
 

@@ -22,6 +22,7 @@ using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Network;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Storage;
+using AkkaHa.Devices.Storage.Ceph;
 using AkkaHa.Devices.Storage.Nfs;
 using AkkaHa.Protocol.Operator;
 
@@ -184,6 +185,14 @@ public sealed record NodeContext
 
     internal INfsLocks? NfsLocks { get; init; }
 
+    /// <inheritdoc cref="NodeReport.HostCpus" />
+    internal int HostCpus { get; init; }
+
+    internal ICephHost? Ceph { get; init; }
+
+    /// <inheritdoc cref="NodeReport.AwaitsCrashDump" />
+    internal Func<bool> AwaitsCrashDump { get; init; } = () => false;
+
     /// <inheritdoc cref="NodeReport.LastShutDownBoot" />
     internal string LastShutDownBoot { get; init; } = "";
 
@@ -256,7 +265,7 @@ public sealed record NodeContext
 }
 
 /// <summary>The actors' intervals and timeouts.</summary>
-/// <param name="CrmTick">How often the CRM reevaluates the state without a change.</param>
+/// <param name="CrmTick">How often the CRM checks its timeouts while the cluster is not idle.</param>
 /// <param name="ReportInterval">How often an LRM reports without a change.</param>
 /// <param name="OrderRetry">How long an order may stay unanswered before it is sent again.</param>
 /// <param name="AuthorityTtl">How long a CRM may act after its last majority round.</param>

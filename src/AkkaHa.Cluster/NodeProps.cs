@@ -57,7 +57,7 @@ internal sealed class NodeProps(NodeContext context)
     public Props Crm(IActorRef replica, IActorRef membership, IActorRef events)
     {
         var devices = new CrmDevices(
-            context.StorageFence, context.DiskCheck, context.Canaries, context.NfsLocks,
+            context.StorageFence, context.DiskCheck, context.Canaries, new(context.NfsLocks, context.Ceph),
             MeasuresLoad: context.LoadMeter is not null);
         return Props.Create(() => new CrmActor(
             _node, _settings, context.Log, _guard, _fencing, _storages, devices, Status, replica, membership, events));
@@ -115,6 +115,7 @@ internal sealed class NodeProps(NodeContext context)
         {
             SystemUuid = context.SystemUuid,
             Cpus = context.Cpus,
+            HostCpus = context.HostCpus,
             MigratesLive = context.MigratesLive,
             CannotRun = context.CannotRun(),
             CannotReceive = context.CannotReceive(),
@@ -127,6 +128,8 @@ internal sealed class NodeProps(NodeContext context)
             Concerns = problems.ConvertAll(problem => problem.Text),
             Problems = problems,
             NfsClients = context.NfsLocks?.OwnClients ?? [],
+            CephIdentities = context.Ceph?.OwnIdentities ?? [],
+            AwaitsCrashDump = context.AwaitsCrashDump(),
             LastShutDownBoot = context.LastShutDownBoot,
         };
     }

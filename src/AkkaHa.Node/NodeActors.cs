@@ -75,6 +75,8 @@ public static class NodeActors
         system.ActorOf(props.FenceRelay(), ActorNames.FenceRelay);
         if (node.StorageFence is { } storageFence)
             system.ActorOf(Props.Create(() => new StorageClientActor(storageFence, events)), ActorNames.StorageClients);
+        if (node.Ceph is { } ceph)
+            system.ActorOf(Props.Create(() => new CephMonitorActor(ceph)), ActorNames.CephMonitor);
         var gateway = system.ActorOf(
             props.Gateway(commands, replica, bootstrap, membership, events, fenceTest), ActorNames.Gateway);
         system.ActorOf(props.Quorum(commands, membership), ActorNames.Quorum);

@@ -214,6 +214,7 @@ public sealed class NodeDaemon
         alerts.Configure(_settings);
         var uplinks = new UplinkCheck(reports, new Uplinks(), _time);
         var nfs = new NfsLocks(storages, _time);
+        var ceph = new CephHost(storages, new CephScanner(), _time);
         var lastShutDownBoot = HintFile.Read(ShutdownFile);
         var concerns = new Concerns(_settings.Tls is null ? () => [] : new CertificateCheck(_settings, _time).All)
         {
@@ -270,6 +271,9 @@ public sealed class NodeDaemon
                 Alert = alerts,
                 Uplinks = uplinks,
                 NfsLocks = nfs,
+                Ceph = ceph,
+                HostCpus = Environment.ProcessorCount,
+                AwaitsCrashDump = () => _settings.WaitsForCrashDump && KernelPanic.IsCrashKernelLoaded,
                 LastShutDownBoot = lastShutDownBoot,
                 CannotRun = () => drivers.CannotRun,
                 CannotReceive = () => drivers.CannotReceive,

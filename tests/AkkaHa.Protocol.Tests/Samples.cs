@@ -9,6 +9,7 @@ using AkkaHa.Core.Leases;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Disks;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.Model.Starts;
@@ -155,6 +156,9 @@ internal static class Samples
         DeadUplinks = ImmutableSortedDictionary<ResourceId, string>.Empty.Add(ResourceId.Vm(100), "vmbr0"),
         HasCheckedUplinks = true,
         NfsClients = [new("vms", "10.0.0.9:2049", 2, "Linux NFSv4.2 pve1")],
+        CephIdentities = [new("ceph", CephRole.Osd, "3") { UpFrom = 17 }],
+        AwaitsCrashDump = true,
+        HostCpus = 48,
         LastShutDownBoot = "earlier",
         Machine = "pc-i440fx-7.2",
         Cpu = "x86-64-v2",
@@ -233,6 +237,8 @@ internal static class Samples
             Freeze = _freeze,
             HeartbeatSlot = 2,
             NfsClients = [new("vms", "10.0.0.9:2049", 2, "Linux NFSv4.2 pve1")],
+            CephIdentities = [new("ceph", CephRole.Client, "10.0.0.1:0/77")],
+            EventLogMark = new("bmc1", 5, "0500"),
             Session = _session,
             EarlierBoots = [new BootId("older")],
             MemoryMib = 1024,
@@ -337,6 +343,10 @@ internal static class Samples
         new EndPower(_pve1, 38, "pve1 is on"),
         new RearmBoot(_session, 41),
         new SetFreezeTerms(_session, _freeze),
+        new SetCephIdentities(_session, [new("ceph", CephRole.Osd, "3") { UpFrom = 17 }]),
+        new SetEventLogMark(_boot, new("bmc1", 5, "0500")),
+        new SetEventLogMark(_boot, new("bmc1", null, "")),
+        new SetEventLogMark(_boot, null),
         new SetNfsClients(_session, [new("vms", "10.0.0.9:2049", 2, "Linux NFSv4.2 pve1")]),
         new SetNfsFailure("vms", "no answer"),
         new ConfirmStorageFence(_vm, _boot, _token),
@@ -485,6 +495,7 @@ internal static class Samples
             HasEnded = true,
         },
         new LeaseAnswer(_voter, _boot, 79, LeaseRefusal.Denied, null, _epoch) { KnowsFreeze = true, DeniedAsOf = new(2, 9) },
+        new CallCephElection("pve1"),
         new RegisterStorageClients([new(_vm, _boot, _token, [new DiskDefinition("ceph", "rbd:vms/a")]) { NeedsGuard = true }]),
         new FreezePermit(_session, Guid.AllBitsSet, new(2, 8), _freeze, 2, [ResourceId.Vm(100)])
         {

@@ -47,6 +47,7 @@ internal sealed class CrmActor : TimedActor
     private readonly FenceOperations _fencing;
     private readonly FenceConfirmations _confirmations;
     private readonly PowerProbes _power;
+    private readonly PanicWatch _panics;
     private readonly VoterChanges _voters;
     private readonly RosterChanges _roster;
     private readonly CredentialEffects _credentials;
@@ -59,6 +60,7 @@ internal sealed class CrmActor : TimedActor
     private readonly BalanceEffects _balance;
     private readonly Recheck _recheck;
     private MembershipView _view = MembershipView.Empty;
+    private TimeSpan? _tickAt;
 
     public CrmActor(
         LocalNode node, Func<ManagerSettings> settings, LogSettings log, ILeaseGuard guard, FenceDevices fencing,
@@ -80,6 +82,7 @@ internal sealed class CrmActor : TimedActor
         _fencing = new FenceOperations(crm, _log, fencing, devices);
         _confirmations = new FenceConfirmations(crm, _log, _observer, fencing, this);
         _power = new PowerProbes(crm, _log, _observer, fencing);
+        _panics = new PanicWatch(crm, _log, _observer, fencing);
         _voters = new VoterChanges(crm, _log, _observer);
         _roster = new RosterChanges(crm, _log, _observer, _voters);
         _credentials = new CredentialEffects(crm, _log, _observer);
@@ -131,11 +134,14 @@ internal sealed class CrmActor : TimedActor
         Receive<LifeSignsChanged>(m => _observer.Update(Observed with { LifeSigns = m.Signs }));
         Receive<FenceProven>(m =>
         {
-            _fencing.Nfs?.Begin(m);
+            _fencing.Releases.Begin(m, Observed);
             _observer.Update(_observer.WithProvenOff(m.Proof.Boot.Node).WithProof(m.Proof));
         });
-        Receive<NfsReleaseEnded>(m => _fencing.Nfs!.OnEnded(m));
-        Receive<NfsReleaseEffects.CheckDue>(m => _fencing.Nfs!.OnCheckDue(m, Observed));
+        Receive<BatchReleased>(_fencing.Releases.OnReleased);
+        Receive<ReleaseEnded>(_fencing.Releases.OnEnded);
+        Receive<StorageReleaseEffects.CheckDue>(m => _fencing.Releases.OnCheckDue(m, Observed));
+        Receive<PanicWatch.Marked>(_panics.OnMarked);
+        Receive<PanicWatch.Searched>(_panics.OnSearched);
         Receive<FenceProgress>(_fencing.OnProgress);
         Receive<BoundProgress>(_fencing.OnProgress);
         Receive<StorageFenceOperations.ClientsFound>(m => _fencing.Storages!.OnClientsFound(m));
@@ -212,11 +218,23 @@ internal sealed class CrmActor : TimedActor
     {
         _membership.Tell(WatchMembership.Instance, Self);
         Context.System.EventStream.Subscribe(Self, typeof(SettingsReloaded));
-        Timers.StartPeriodicTimer("tick", new TickDue(), _node.Times.CrmTick);
+        ScheduleTick();
+    }
+
+    /// <summary>Sets the timer, unless it is set for an earlier time.</summary>
+    private void ScheduleTick()
+    {
+        var now = Now;
+        var deadline = _recheck.NextDeadline(_log.Leader, _node.Times.CrmTick, now);
+        if (deadline >= _tickAt)
+            return;
+        _tickAt = deadline;
+        Timers.StartSingleTimer("tick", new TickDue(), deadline - now);
     }
 
     private void OnTick()
     {
+        _tickAt = null;
         _observer.Observed = Observed.LookAgain(_settings(), Now);
         _log.OnTick(_view.Reachable);
         _voters.OnTick();
@@ -230,12 +248,14 @@ internal sealed class CrmActor : TimedActor
 
         _confirmations.OnTick();
         _power.ReadAwaitedNodes();
+        _panics.OnTick();
         _rolling.OnTick();
         _rehearsals.OnTick();
         _autoProtect.OnTick();
         _balance.OnTick();
         _problems.OnTick();
         Advance();
+        ScheduleTick();
     }
 
     private void OnReply(ReplicaReply reply)
@@ -271,6 +291,7 @@ internal sealed class CrmActor : TimedActor
         _balance.OnDeposed();
         _confirmations.OnDeposed();
         _fencing.OnDeposed();
+        ScheduleTick();
     }
 
     /// <summary>Proposes what is due, then carries out what is committed.</summary>
@@ -297,6 +318,7 @@ internal sealed class CrmActor : TimedActor
         if (_log.HasAuthority)
             CarryOut();
         _recheck.EndPass(Now);
+        ScheduleTick();
     }
 
     private void CarryOut()

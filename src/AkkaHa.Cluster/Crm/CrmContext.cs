@@ -4,13 +4,13 @@ using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Canary;
 using AkkaHa.Devices.Storage;
-using AkkaHa.Devices.Storage.Nfs;
 
 namespace AkkaHa.Cluster.Crm;
 
 /// <summary>The devices that only the CRM uses; each is null if this node has none.</summary>
 internal sealed record CrmDevices(
-    IStorageFence? StorageFence, IDiskCheck? DiskCheck, ICanaryReader? Canaries, INfsLocks? NfsLocks, bool MeasuresLoad);
+    IStorageFence? StorageFence, IDiskCheck? DiskCheck, ICanaryReader? Canaries, StorageReleasers Releasers,
+    bool MeasuresLoad);
 
 /// <summary>The context shared by the parts of the CRM, which all run inside its actor.</summary>
 internal sealed record CrmContext(

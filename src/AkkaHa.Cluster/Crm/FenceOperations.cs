@@ -21,7 +21,7 @@ internal sealed class FenceOperations(CrmContext crm, CrmLog log, FenceDevices f
     public StorageFenceOperations? Storages { get; } =
         devices.StorageFence is { } storage ? new(crm, log, storage) : null;
 
-    public NfsReleaseEffects? Nfs { get; } = devices.NfsLocks is { } locks ? new(crm, log, fencing, locks) : null;
+    public StorageReleaseEffects Releases { get; } = new(crm, log, fencing, devices.Releasers);
 
     public void OnProgress(FenceProgress progress) => _deviceProgress[progress.Node] = progress;
 
@@ -45,13 +45,13 @@ internal sealed class FenceOperations(CrmContext crm, CrmLog log, FenceDevices f
         _devices.Tell(new OpenFences(byDevice, leader.Epoch, until)
         {
             Power = PowerRequests.Open(committed)
-                .RemoveAll(task => task.Request.IsOn && Nfs?.IsReleasing(task.Node) == true),
+                .RemoveAll(task => task.Request.IsOn && Releases.IsReleasing(task.Node)),
             Distrusted = DistrustedDevices.Of(committed),
             LeadsSince = leader.NoOpIndex,
         });
         _bounds.Tell(new OpenBounds(Orders.OpenBounds(committed), committed.Configuration, leader.Epoch));
         Storages?.CarryOut(observed);
-        Nfs?.CarryOut(observed);
+        Releases.CarryOut(observed);
     }
 
     public void OnCommitted(CommittedEntry committed)

@@ -23,6 +23,8 @@ internal sealed class ResolverActor : TimedActor
 
     private sealed record CheckDue : INoSerializationVerificationNeeded;
 
+    private sealed record ReadingEnded(ResolverStep.ReadPower Reading) : INoSerializationVerificationNeeded;
+
     // Extra checks allowed between two ticks: one when a member misses a node, and one when it reads its power as off.
     private const int EarlyChecksPerNode = 2;
 
@@ -77,6 +79,7 @@ internal sealed class ResolverActor : TimedActor
             _proxies.Clear();
         });
         Receive<PowerLossFound>(OnPowerLoss);
+        Receive<ReadingEnded>(m => _resolver = _resolver.ReadingEnded(m.Reading, Now));
         Receive<SetProposal>(OnProposed);
         Receive<SetAnswer>(OnAnswered);
         Receive<ResolverStatusRequest>(_ => Sender.Tell(new ResolverStatus(_resolver.Verdict.Why)));
@@ -172,8 +175,9 @@ internal sealed class ResolverActor : TimedActor
                         ProxyOn(voter.Node).Tell(propose.Proposal);
                     break;
                 case ResolverStep.ReadPower reading:
-                    Context.ActorOf(Props.Create(() => new PowerLossActor(
+                    var reader = Context.ActorOf(Props.Create(() => new PowerLossActor(
                         _node, _fencing, reading, PowerWatch.RequiredReadings, PowerWatch.Pause, asksHost: false)));
+                    Context.WatchWith(reader, new ReadingEnded(reading));
                     break;
                 case ResolverStep.Down down:
                     Down(down);

@@ -44,6 +44,7 @@ public sealed partial record Observations
             Unreachable = unreachable,
             Absences = absences,
             WithoutPower = WithoutPower.Except(members),
+            Panicked = Panicked.Except(members.Except(unreachable)),
             Reports = Reports.RemoveRange(Reports.Keys.Where(n => !members.Contains(n))),
             // A node that has just joined gets the full time to answer.
             SoughtSince = members.IsSubsetOf(Members)
@@ -64,7 +65,7 @@ public sealed partial record Observations
         this with { LeadingSince = now, SilentBefore = SilentBefore.Clear(), ReachedSince = From(ReachedSince, now) };
 
     /// <summary>Drops the results of fence devices, which may be stale by the time this CRM leads again.</summary>
-    public Observations Deposed() => this with { Proofs = [], Switched = [], WithoutPower = [] };
+    public Observations Deposed() => this with { Proofs = [], Switched = [], WithoutPower = [], Panicked = [] };
 
     /// <summary>Records a node's report, unless a newer report or session is already known.</summary>
     /// <param name="report">The report.</param>

@@ -84,6 +84,9 @@ public sealed partial record Observations
     /// <summary>The non-members whose fence devices have read off since they dropped out.</summary>
     public ImmutableSortedSet<NodeName> WithoutPower { get; init; } = [];
 
+    /// <summary>The silent nodes whose BMCs have logged a kernel panic during their admitted boots.</summary>
+    internal ImmutableSortedSet<NodeName> Panicked { get; init; } = [];
+
     /// <summary>The signs of life of unreachable nodes.</summary>
     public ImmutableSortedDictionary<NodeName, LifeSigns> LifeSigns { get; init; } =
         ImmutableSortedDictionary<NodeName, LifeSigns>.Empty;

@@ -9,6 +9,9 @@ public sealed record PlacementSettings(double MemoryOvercommit, double CpuOverco
     /// <summary>The defaults.</summary>
     public static PlacementSettings Default { get; } = new(MemoryOvercommit: 1, CpuOvercommit: 8, StartsPerNode: 8);
 
+    /// <summary>Whether a node that reports its CPUs gets a limit of starts that follows from them.</summary>
+    internal bool SizesStartsByHost { get; init; }
+
     /// <summary>The settings of load balancing.</summary>
     public BalanceSettings Balance { get; init; } = BalanceSettings.Default;
 
@@ -17,4 +20,11 @@ public sealed record PlacementSettings(double MemoryOvercommit, double CpuOverco
 
     /// <summary>How long a node must be back before guests fail back to it, for each recent failure.</summary>
     public TimeSpan SettleTime { get; init; } = TimeSpan.FromSeconds(60);
+
+    /// <summary>
+    /// A start keeps about one CPU busy. More starts than CPUs all finish late, including the important ones. The upper
+    /// limit spares the storage.
+    /// </summary>
+    internal int StartLimit(int hostCpus) =>
+        SizesStartsByHost && hostCpus > 0 ? Math.Clamp(hostCpus, 2, 16) : StartsPerNode;
 }

@@ -51,6 +51,12 @@ public sealed class Leader
     /// <summary>When the newest round that a majority answered was sent; null while there is none.</summary>
     public TimeSpan? LastMajorityRoundAt => Replication?.Rounds.MajorityAt;
 
+    /// <summary>When the next round is due, if nothing else is: every voter has every entry. Otherwise null.</summary>
+    internal TimeSpan? IdleUntil =>
+        Phase == LeaderPhase.Leading && Voters.Values.All(voter => voter.Match == Log.LastIndex)
+            ? Replication!.Rounds.StartedAt + _role.Options.Settings.HeartbeatInterval
+            : null;
+
     /// <summary>The progress of each voter in the newest configuration, once the log is adopted.</summary>
     public ImmutableSortedDictionary<NodeName, VoterProgress> Voters =>
         Replication?.Voters ?? ImmutableSortedDictionary<NodeName, VoterProgress>.Empty;

@@ -14,8 +14,13 @@ internal sealed record PowerWatch
     /// <summary>How many members take readings: the first that can. A BMC supports only a few sessions.</summary>
     public const int Readers = 2;
 
-    /// <summary>When a reading other than off is repeated. Even a slow device has finished by then.</summary>
-    public static readonly TimeSpan RepeatInterval = TimeSpan.FromSeconds(6);
+    /// <summary>
+    /// How long after the end of a reading other than off it is repeated. A host may lose power late.
+    /// </summary>
+    public static readonly TimeSpan RepeatInterval = TimeSpan.FromSeconds(1);
+
+    // A reading that has not ended by then is abandoned.
+    private static readonly TimeSpan ReadingTimeout = TimeSpan.FromSeconds(6);
 
     /// <summary>How many consecutive readings must say off. Some BMCs briefly read off after their own reset.</summary>
     public const int RequiredReadings = 2;
@@ -33,7 +38,7 @@ internal sealed record PowerWatch
 
     private static readonly TimeSpan ValidFor = TimeSpan.FromSeconds(5);
 
-    private sealed record Reading(TimeSpan AskedAt, bool IsOff);
+    private sealed record Reading(TimeSpan AskedAt, TimeSpan RepeatAt, bool IsOff = false);
 
     private ImmutableSortedDictionary<Peer, Reading> Readings { get; init; } = ImmutableSortedDictionary<Peer, Reading>.Empty;
 
@@ -60,9 +65,9 @@ internal sealed record PowerWatch
         if (present.Votes(electorate) < electorate.Majority || !view.Hosts.Intersect(present).Take(Readers).Contains(self))
             return (this with { Readings = readings }, []);
         bool IsDue(Peer p) =>
-            !readings.TryGetValue(p, out var last) || (!last.IsOff && now - last.AskedAt >= RepeatInterval);
+            !readings.TryGetValue(p, out var last) || (!last.IsOff && now >= last.RepeatAt);
         ImmutableSortedSet<Peer> due = [.. view.Missing.Where(IsDue)];
-        var asked = due.Select(p => KeyValuePair.Create(p, new Reading(now, IsOff: false)));
+        var asked = due.Select(p => KeyValuePair.Create(p, new Reading(now, now + ReadingTimeout)));
         return (this with { Readings = readings.SetItems(asked) }, due);
     }
 
@@ -70,7 +75,13 @@ internal sealed record PowerWatch
     /// Records an off reading, unless it is stale: the member may have responded since it was requested.
     /// </summary>
     public PowerWatch FoundOff(Peer member, TimeSpan askedAt) =>
+        Change(member, askedAt, reading => reading with { IsOff = true });
+
+    public PowerWatch Ended(Peer member, TimeSpan askedAt, TimeSpan now) =>
+        Change(member, askedAt, reading => reading with { RepeatAt = now + RepeatInterval });
+
+    private PowerWatch Change(Peer member, TimeSpan askedAt, Func<Reading, Reading> change) =>
         Readings.TryGetValue(member, out var reading) && reading.AskedAt == askedAt
-            ? this with { Readings = Readings.SetItem(member, reading with { IsOff = true }) }
+            ? this with { Readings = Readings.SetItem(member, change(reading)) }
             : this;
 }

@@ -122,6 +122,10 @@ public sealed record VoteMajority(Peer Self, ResolverSettings Settings, TimeSpan
     public VoteMajority FoundOff(ResolverStep.ReadPower reading) =>
         this with { Power = Power.FoundOff(reading.Member, reading.AskedAt), Steady = null };
 
+    /// <summary>Records that a reading has ended, whatever it found.</summary>
+    internal VoteMajority ReadingEnded(ResolverStep.ReadPower reading, TimeSpan now) =>
+        this with { Power = Power.Ended(reading.Member, reading.AskedAt, now) };
+
     /// <summary>
     /// Relays reports only between members whose link is cut or stalled; all others get just this member's own report.
     /// More would fill the connections just when packet loss leaves little bandwidth, and delay the heartbeats.

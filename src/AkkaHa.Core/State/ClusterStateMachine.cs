@@ -105,6 +105,8 @@ internal static class ClusterStateMachine
             EndShutdown c => c.Apply(state),
             SetNfsClients c => c.Apply(state),
             SetNfsFailure c => c.Apply(state),
+            SetCephIdentities c => c.Apply(state),
+            SetEventLogMark c => c.Apply(state),
             Thaw c => MaintenanceTransitions.Apply(state, c),
             ForgetReturn c => MaintenanceTransitions.Apply(state, c),
             ReleaseNode c => MaintenanceTransitions.Apply(state, c),

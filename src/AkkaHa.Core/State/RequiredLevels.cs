@@ -22,7 +22,7 @@ internal static class RequiredLevels
         NoteCopy { AwaitsRun: true } or WithdrawStop or DismissRolling or LeaveStorage { AreWritesFailing: true } =>
             FeatureLevel.Release04,
 
-        CredentialCommand => FeatureLevel.Release04,
+        CredentialCommand or SetCephIdentities or SetEventLogMark => FeatureLevel.Release04,
 
         MuteProblems or SetOptions or BeginShutdown or EndShutdown or RehearsalCommand or SetNfsClients or SetNfsFailure
             or BeginDrill { CutsPower: true } => FeatureLevel.Release03,

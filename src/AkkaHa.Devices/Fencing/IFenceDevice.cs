@@ -80,6 +80,9 @@ public interface IFenceDevice
     /// <summary>Its failed logins; null if it uses no password.</summary>
     internal LoginBackoff? Logins => null;
 
+    /// <summary>The host's event log; null if the device cannot read it.</summary>
+    internal IEventLog? EventLog => null;
+
     /// <summary>Why the device would refuse to switch the node, as far as it reveals that; otherwise null.</summary>
     internal Task<string?> SwitchProblemAsync(NodeName node, CancellationToken cancellationToken) =>
         Task.FromResult<string?>(null);

@@ -36,6 +36,8 @@ internal sealed class IdentifiedDevice(IFenceDevice device, PowerOwners owners, 
 
     LoginBackoff? IFenceDevice.Logins => device.Logins;
 
+    IEventLog? IFenceDevice.EventLog => device.EventLog;
+
     /// <summary>Wraps every device in the levels. A device that serves several nodes gets one wrapper.</summary>
     public static ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<IFenceDevice>>> WrapAll(
         ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<IFenceDevice>>> levels,

@@ -58,6 +58,12 @@ public sealed record StorageDefinition(string Name, StorageType Type, string Pat
     /// <summary>How its Ceph pool is reached; null if it is configured by a path alone, or is not a pool.</summary>
     public CephAccess? Ceph { get; init; }
 
+    internal CephAccess? CephfsLogin { get; init; }
+
+    /// <summary>How its cluster's monitors are reached, with or without a pool; null if it is not Ceph's.</summary>
+    internal CephAccess? CephLogin =>
+        Type is StorageType.Rbd or StorageType.Cephfs ? Ceph ?? CephfsLogin ?? new CephAccess("") : null;
+
     /// <summary>How QEMU reaches its iSCSI target; null if the host logs in itself, or it is not a target.</summary>
     public IscsiAccess? Iscsi { get; init; }
 
@@ -67,7 +73,7 @@ public sealed record StorageDefinition(string Name, StorageType Type, string Pat
     /// <summary>Whether QEMU locks its images even where a dead node's locks delay a failover.</summary>
     public bool ForcesImageLocks { get; init; }
 
-    /// <summary>Whether the NFSv4 locks of a node that is powered off are released.</summary>
+    /// <summary>Whether its NFSv4 server or Ceph cluster is told when a node is powered off.</summary>
     public bool ReleasesLocks { get; init; } = true;
 
     /// <summary>Whether it can keep owner records, its own and those of other storages.</summary>

@@ -118,7 +118,10 @@ public sealed class LabCeph(string directory, string address, int osds = 1)
         osd_objectstore = memstore
         osd_pool_default_size = {Math.Min(osds, 3)}
         osd_crush_chooseleaf_type = 0
+        [mon]
+        admin_socket = "{directory}/ceph-$name.asok"
         [osd]
+        admin_socket = "{directory}/ceph-$name.asok"
         public_addr = {address}
         cluster_addr = {address}
 

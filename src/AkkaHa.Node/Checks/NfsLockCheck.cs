@@ -36,7 +36,7 @@ internal sealed record NfsLockCheck(string? LockingDriver, ImmutableList<NodeNam
             ProblemKinds.NfsLockDelay,
             storage.Name,
             $"{title}: a dead node's {(hasLocks ? "image locks" : "delegations")} can delay a failover by "
-            + $"{NfsReleases.LeaseTime}. {remedy}");
+            + $"{NfsClients.LeaseTime}. {remedy}");
         return mount switch
         {
             { Version: "4" or "4.0" } => Delay(remount),

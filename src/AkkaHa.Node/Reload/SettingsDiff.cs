@@ -28,6 +28,7 @@ internal static class SettingsDiff
         FenceLevels = next.FenceLevels,
         FenceStormLimit = next.FenceStormLimit,
         FencesIsolatedNodes = next.FencesIsolatedNodes,
+        WaitsForCrashDump = next.WaitsForCrashDump,
         SwitchedOnAgain = next.SwitchedOnAgain,
         Alerts = next.Alerts,
         Placement = next.Placement,

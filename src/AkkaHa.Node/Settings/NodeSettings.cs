@@ -238,6 +238,9 @@ public sealed record NodeSettings
     /// <summary>Whether a node that is alive outside the cluster is fenced, instead of only being reported.</summary>
     public bool FencesIsolatedNodes { get; init; } = true;
 
+    /// <summary>Whether this host keeps its grace period after a panic if it has loaded a crash kernel.</summary>
+    internal bool WaitsForCrashDump { get; init; } = true;
+
     /// <summary>How long a crashed daemon, or a node that is late after a loss of quorum, has to return.</summary>
     internal TimeSpan ReturnGrace => Timing.IsRejoinGraceExplicit ? Timing.RejoinGrace : Lease.RestartTtl;
 

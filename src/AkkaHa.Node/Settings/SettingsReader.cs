@@ -95,6 +95,7 @@ public static class SettingsReader
             SwitchedOnAgain = FenceSettingsReader.SwitchedOnAgain(root),
             FenceStormLimit = root.Child("fencing").Number("storm-limit", 0, 1000),
             FencesIsolatedNodes = root.Child("fencing").Choice("isolated-node", "fence", "alert") == "fence",
+            WaitsForCrashDump = root.Child("fencing").Flag("wait-for-crash-dump"),
             Lease = LeaseSettingsReader.Lease(root.Child("lease"), timing),
             Watchdog = LeaseSettingsReader.Watchdog(root.Child("watchdog"), timing),
             Network = NetworkSettingsReader.Network(root.Child("network"), timing),
@@ -276,12 +277,16 @@ public static class SettingsReader
 
     private static PlacementSettings Placement(Section section) => new(
         section.Factor("memory-overcommit", 0.01, 100), section.Factor("cpu-overcommit", 0.01, 1000),
-        section.Number("starts-per-node", 1, 10_000))
+        StartsPerNode(section) ?? PlacementSettings.Default.StartsPerNode)
     {
+        SizesStartsByHost = StartsPerNode(section) is null,
         Balance = Balance(section.Child("balance")),
         MigrationsPerNode = section.Number("migrations-per-node", 1, 10_000),
         SettleTime = section.Duration("settle-time", TimeSpan.Zero, TimeSpan.FromDays(1)),
     };
+
+    private static int? StartsPerNode(Section section) =>
+        section.Text("starts-per-node") == "auto" ? null : section.Number("starts-per-node", 1, 10_000);
 
     private static BalanceSettings Balance(Section section) => new(
         section.Flag("automatic"),

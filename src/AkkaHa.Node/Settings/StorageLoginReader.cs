@@ -14,10 +14,17 @@ internal static class StorageLoginReader
     {
         if (HasOnlyPath(section, "pool", "namespace", "monitors", "user", "keyring", "config-file"))
             return null;
-        var user = Optional(section, "user");
-        return new CephAccess(Word(section, "pool", @"/:@\", "vms"))
+        return CephLogin(section, Word(section, "pool", @"/:@\", "vms")) with
         {
             Namespace = section.Has("namespace") ? Word(section, "namespace", @"/:@\", "production") : "",
+        };
+    }
+
+    public static CephAccess CephLogin(Section section, string pool)
+    {
+        var user = Optional(section, "user");
+        return new CephAccess(pool)
+        {
             Monitors = section.Has("monitors") ? Monitors(section) : null,
             User = user?.StartsWith(UserPrefix, StringComparison.Ordinal) == true ? user[UserPrefix.Length..] : user,
             Keyring = OptionalFile(section, "keyring"),

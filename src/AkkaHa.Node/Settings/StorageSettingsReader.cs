@@ -81,7 +81,9 @@ internal static class StorageSettingsReader
                 definition = definition with { Fences = !section.Has("fence") || section.Flag("fence") };
             if (definition.HasFiles && section.Has("image-locks"))
                 definition = definition with { ForcesImageLocks = section.Choice("image-locks", ["auto", "always"]) == "always" };
-            if (definition.HasFiles && section.Has("release-locks"))
+            if (type == StorageType.Cephfs)
+                definition = definition with { CephfsLogin = StorageLoginReader.CephLogin(section, pool: "") };
+            if ((definition.HasFiles || type == StorageType.Rbd) && section.Has("release-locks"))
                 definition = definition with { ReleasesLocks = section.Flag("release-locks") };
             if (section.Has("mount-point"))
                 definition = definition with { MountPoint = section.Text("mount-point") };

@@ -66,6 +66,13 @@ internal sealed class PowerControl(Machine machine, Coroutines loop, string name
         return isReached ? uuid : null;
     });
 
+    public Task<T> Ask<T>(Machine user, Func<T> answer) => loop.Run(async () =>
+    {
+        var isReached = Answers && !user.IsFencePathCut;
+        await loop.Delay(isReached ? AnswerTime() : CallTimeout);
+        return isReached ? answer() : throw new IOException($"{name} does not answer");
+    });
+
     public Task<FenceOutcome> Switch(Machine user, PowerState wanted, CancellationToken stop) => loop.Run(async () =>
     {
         var isReached = Answers && !user.IsFencePathCut;

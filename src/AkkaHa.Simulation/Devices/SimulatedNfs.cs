@@ -47,7 +47,7 @@ internal sealed class SimulatedNfs(SimulatedWorld world)
         Releases++;
         foreach (var holder in world.Machines.Values.Where(machine => OwnerOf(machine) == owner))
         {
-            world.Oracles.LocksReleased(by, holder);
+            world.Oracles.Released(by, holder, "the NFS locks");
             if (!IgnoresReleases)
                 DropLocks(holder);
         }

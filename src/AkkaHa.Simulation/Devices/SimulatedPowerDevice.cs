@@ -15,6 +15,9 @@ internal sealed class SimulatedPowerDevice(Machine user, PowerControl control) :
 
     public bool ReadsMachine => control == control.Machine.Bmc;
 
+    IEventLog? IFenceDevice.EventLog =>
+        ReadsMachine && user.World.Settings.HasEventLogs ? control.Machine.EventLog.ReadBy(user) : null;
+
     public Task<PowerReading> StatusAsync(NodeName node, CancellationToken cancellationToken = default) => control.Status(user);
 
     public Task<SystemUuid?> IdentifyAsync(NodeName node, CancellationToken cancellationToken = default) =>

@@ -8,7 +8,9 @@ public enum FaultKind
     /// <summary>A machine loses mains power until the fault ends.</summary>
     PowerCut,
 
-    /// <summary>A machine is reset without warning.</summary>
+    /// <summary>
+    /// A machine is reset without warning. With event logs it panics, and resets when the fault ends.
+    /// </summary>
     Reset,
 
     /// <summary>A daemon is killed, and restarts when the fault ends. Its guests keep running.</summary>

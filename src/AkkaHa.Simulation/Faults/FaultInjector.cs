@@ -61,10 +61,17 @@ internal sealed class FaultInjector(SimulatedWorld world)
             machine.WritesFail = machine.IsUplinkDown = false;
             ResumeGuests(machine);
             machine.ResumeDaemon();
+            ResetAfterPanic(machine);
             machine.RestoreMains();
             machine.PowerOn();
             machine.StartDaemon();
         }
+    }
+
+    private static void ResetAfterPanic(Machine machine)
+    {
+        if (machine.HasPanicked)
+            machine.Reset("it reboots after its panic");
     }
 
     private static void PauseGuests(Machine machine, Standstill cause)
@@ -88,6 +95,9 @@ internal sealed class FaultInjector(SimulatedWorld world)
             case FaultKind.PowerCut:
                 machine.CutMains();
                 return machine.RestoreMains;
+            case FaultKind.Reset when world.Settings.HasEventLogs:
+                machine.Panic();
+                return () => ResetAfterPanic(machine);
             case FaultKind.Reset:
                 machine.Reset("its kernel panics");
                 return null;

@@ -123,12 +123,12 @@ internal sealed class OracleBoard
                 $"{machine.Name} clears the order {order} in its mailbox and runs {string.Join(", ", machine.Guests.Keys)}.");
     }
 
-    public void LocksReleased(Machine by, Machine holder)
+    public void Released(Machine by, Machine holder, string what)
     {
-        _world.Trace.Add(by.Name.Value, $"releases the NFS locks of {holder.Name}");
+        _world.Trace.Add(by.Name.Value, $"releases {what} of {holder.Name}");
         Checked();
         if (holder is { IsOn: true, IsBooting: false })
-            Violated("A2", $"{by.Name} has released the NFS locks of {holder.Name}, which is running.");
+            Violated("A2", $"{by.Name} has released {what} of {holder.Name}, which is running.");
     }
 
     public void Resumed(NodeName node) => _quorum.Resumed(node);

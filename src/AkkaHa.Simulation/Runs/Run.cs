@@ -73,6 +73,8 @@ public sealed class Run
                 SourcesEndEarly = plan.SourcesEndEarly,
                 HasSlowGuests = plan.HasSlowGuests,
                 HasNfs = plan.HasNfs,
+                HasCeph = plan.HasCeph,
+                HasEventLogs = plan.HasEventLogs,
                 HasUplinks = plan.Faults.Any(fault => fault.Kind == FaultKind.UplinkDown),
                 StartsByCommand = plan.StartsByCommand,
                 HasManualTools = plan.HasManualTools,

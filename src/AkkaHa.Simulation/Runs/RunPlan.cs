@@ -90,6 +90,12 @@ public sealed record RunPlan
     /// <summary>Whether guests lock their images on an NFSv4 server.</summary>
     public bool HasNfs { get; init; }
 
+    /// <summary>Whether each machine runs a Ceph monitor, an OSD and a client.</summary>
+    public bool HasCeph { get; init; }
+
+    /// <summary>Whether kernels log their panics in the BMCs' event logs.</summary>
+    public bool HasEventLogs { get; init; }
+
     /// <summary>Whether the guests differ in priority, and some are expendable.</summary>
     public bool HasPriorities { get; init; }
 

@@ -75,6 +75,8 @@ public static class Swarm
 
     private const double ShareWithSlowGuests = 0.2;
     private const double ShareWithNfs = 0.25;
+    private const double ShareWithCeph = 0.25;
+    private const double ShareWithEventLogs = 0.3;
 
     // Operators migrate or start guests with the hypervisor's own tools.
     private const double ShareWithManualMoves = 0.25;
@@ -150,6 +152,8 @@ public static class Swarm
             SourcesEndEarly = new Chance(seed, "sources that end early").Is(ShareWithEarlyExits),
             HasSlowGuests = new Chance(seed, "slow guests").Is(ShareWithSlowGuests),
             HasNfs = new Chance(seed, "nfs").Is(ShareWithNfs),
+            HasCeph = new Chance(seed, "ceph").Is(ShareWithCeph),
+            HasEventLogs = new Chance(seed, "event logs").Is(ShareWithEventLogs),
             StartsByCommand = new Chance(seed, "starts by command").Is(ShareWithCommands),
             RestoresDisarmed = new Chance(seed, "disarmed restores").Is(ShareWithDisarmedRestores),
             DriftPercent = chance.Is(0.5) ? 1 : 0,

@@ -207,6 +207,8 @@ internal sealed class Daemon
             Alert = new SimulatedAlert(world, settings.Alerts!.Events),
             Concerns = _concerns,
             NfsLocks = world.Nfs?.LocksOf(_machine, _devices),
+            Ceph = world.Ceph?.HostOf(_machine, _devices),
+            AwaitsCrashDump = () => _machine.HasCrashKernel,
             Uplinks = world.Settings.HasUplinks ? VmHost : null,
         };
         if (world.Settings.HasStorage)

@@ -32,7 +32,8 @@ internal sealed class Machine
         {
             Durable = e => world.Oracles.Durable(this, e),
         };
-        PowerState ReadPower() => ForeignBmcPower ?? ((BmcWiredTo ?? this).IsOn ? PowerState.On : PowerState.Off);
+        PowerState ReadPower() => ForeignBmcPower
+            ?? ((BmcWiredTo ?? this) is { IsOn: true } or { HasPanicked: true } ? PowerState.On : PowerState.Off);
         Bmc = new PowerControl(this, world.Loop, $"bmc-{name}", ReadPower, wanted =>
         {
             if (ForeignBmcPower is null)
@@ -93,6 +94,9 @@ internal sealed class Machine
 
     public bool IsOn { get; private set; }
 
+    /// <summary>It runs nothing and is not <see cref="IsOn"/>, but its BMC reads on.</summary>
+    public bool HasPanicked { get; private set; }
+
     /// <summary>Whether it has power, but has not mounted its storages yet.</summary>
     public bool IsBooting { get; private set; }
 
@@ -117,6 +121,11 @@ internal sealed class Machine
     public bool IsGoingDown => _onDaemonExited is not null;
 
     public Mailbox Mailbox => field ??= new Mailbox(this);
+
+    public SimulatedEventLog EventLog => field ??= new(this);
+
+    /// <summary>Whether a panic starts a crash kernel, which needs the grace period.</summary>
+    public bool HasCrashKernel { get; set; }
 
     public SimulatedHostJobs Jobs => field ??= new SimulatedHostJobs(this);
 
@@ -207,7 +216,7 @@ internal sealed class Machine
     {
         StaysOff = false;
         _outletsOff.Clear();
-        if (IsOn || MainsCut)
+        if (IsOn || HasPanicked || MainsCut)
             return;
         IsOn = IsBooting = true;
         _boots++;
@@ -218,6 +227,7 @@ internal sealed class Machine
         FreezeStore.Clear();
         OutgoingMigrations = OutgoingMigrations.Clear();
         IsRestarting = false;
+        EventLog.NoteBoot();
         World.Network.PowerOn(Name.Value);
         World.Oracles.TopologyChanged();
         var boot = _boots;
@@ -301,10 +311,20 @@ internal sealed class Machine
             PowerOn();
     }
 
+    /// <summary>The kernel logs a panic and halts.</summary>
+    public void Panic()
+    {
+        if (!IsOn)
+            return;
+        EventLog.NotePanic();
+        CutPower("its kernel panics");
+        HasPanicked = true;
+    }
+
     /// <summary>A hard reset, as by a watchdog or a kernel panic.</summary>
     public void Reset(string why)
     {
-        if (!IsOn)
+        if (!IsOn && !HasPanicked)
             return;
         CutPower(why);
         PowerOn();
@@ -543,6 +563,7 @@ internal sealed class Machine
 
     private void CutPower(string why)
     {
+        HasPanicked = false;
         if (!IsOn)
             return;
         IsOn = false;
@@ -555,6 +576,7 @@ internal sealed class Machine
         World.Network.PowerOff(Name.Value);
         _startCalls.Clear();
         World.Nfs?.OnPowerCut(this);
+        World.Ceph?.OnPowerCut();
         AttachedDisks.Clear();
         foreach (var guest in Guests.Values)
             World.Oracles.GuestExits(this, guest);

@@ -58,6 +58,9 @@ internal sealed class SimulatedWorld
     /// <summary>Null unless the disks are on NFS.</summary>
     public SimulatedNfs? Nfs => Settings.HasNfs ? field ??= new(this) : null;
 
+    /// <summary>Null unless the machines run Ceph.</summary>
+    public SimulatedCeph? Ceph => Settings.HasCeph ? field ??= new(this) : null;
+
     public ImmutableSortedDictionary<NodeName, Machine> Machines { get; }
 
     public TimeSpan Elapsed => EventLoop.Elapsed;

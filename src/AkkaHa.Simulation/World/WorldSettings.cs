@@ -90,6 +90,12 @@ internal sealed record WorldSettings
     /// <summary>Whether guests lock their images on an NFSv4 server.</summary>
     public bool HasNfs { get; init; }
 
+    /// <summary>Whether each machine runs a Ceph monitor, an OSD and a client.</summary>
+    public bool HasCeph { get; init; }
+
+    /// <summary>Whether kernels log their panics in the BMCs' event logs.</summary>
+    public bool HasEventLogs { get; init; }
+
     /// <summary>Whether the guests' NICs are on a bridge, whose uplink the nodes check.</summary>
     public bool HasUplinks { get; init; }
 

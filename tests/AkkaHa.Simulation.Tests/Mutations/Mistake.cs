@@ -25,7 +25,7 @@ internal sealed class Mistake : IDisposable
     private static IEnumerable<Type> Types =>
         new[]
         {
-            typeof(Mistakes), typeof(FreezeMistakes), typeof(NfsMistakes), typeof(CapacityMistakes),
+            typeof(Mistakes), typeof(FreezeMistakes), typeof(ReleaseMistakes), typeof(CapacityMistakes),
             typeof(QuietDayMistakes),
         }.SelectMany(type => type.GetNestedTypes());
 

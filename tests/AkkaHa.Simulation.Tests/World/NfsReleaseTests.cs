@@ -20,7 +20,7 @@ public sealed class NfsReleaseTests
         AwaitFailover(cluster, seconds: 10);
         cluster.World.RunFor(TimeSpan.FromSeconds(30));
         Assert.Equal(1, cluster.World.Nfs!.Releases);
-        Assert.Empty(NfsReleases.Problems(cluster.World.Oracles.State));
+        Assert.Empty(NfsClients.Problems(cluster.World.Oracles.State));
     }
 
     [SimulatedFact]
@@ -47,7 +47,7 @@ public sealed class NfsReleaseTests
         RestartSurvivors(cluster);
 
         AwaitFailover(cluster, seconds: 50);
-        Assert.Empty(NfsReleases.Problems(cluster.World.Oracles.State));
+        Assert.Empty(NfsClients.Problems(cluster.World.Oracles.State));
     }
 
     [SimulatedFact]
@@ -68,7 +68,7 @@ public sealed class NfsReleaseTests
         var cluster = WithTwin();
 
         Assert.Equal(0, cluster.World.Nfs!.Releases);
-        Assert.Equal(ProblemKinds.NfsClientClash, Assert.Single(NfsReleases.Problems(cluster.World.Oracles.State)).Kind);
+        Assert.Equal(ProblemKinds.NfsClientClash, Assert.Single(NfsClients.Problems(cluster.World.Oracles.State)).Kind);
     }
 
     [SimulatedFact]
@@ -81,8 +81,9 @@ public sealed class NfsReleaseTests
 
         Assert.Equal(
             [ProofKind.Device],
-            Enum.GetValues<ProofKind>().Where(k => !NfsReleases.Permitted(state, proof with { Kind = k }, settings).IsEmpty));
-        Assert.Empty(NfsReleases.Permitted(state, proof, settings with { FabricDevices = [.. proof.Devices] }));
+            Enum.GetValues<ProofKind>()
+                .Where(k => !StorageReleases.Permitted(state, proof with { Kind = k }, settings).IsEmpty));
+        Assert.Empty(StorageReleases.Permitted(state, proof, settings with { FabricDevices = [.. proof.Devices] }));
     }
 
     /// <summary>A host that runs has the same name as the one that loses power.</summary>

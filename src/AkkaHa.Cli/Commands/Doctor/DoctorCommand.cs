@@ -61,7 +61,8 @@ internal static class DoctorCommand
             .. spare,
             .. await ProblemCheck.Run(cluster).ConfigureAwait(false),
             .. await Drivers(settings, driver => driver.CheckPlatformAsync(host, cluster)).ConfigureAwait(false),
-            .. ToleranceCheck.Run(settings), .. StorageFailoverCheck.Run(settings),
+            .. ToleranceCheck.Run(settings), .. await PanicCheck.RunAsync(settings).ConfigureAwait(false),
+            .. StorageFailoverCheck.Run(settings),
         ];
         foreach (var finding in findings.Distinct())
         {

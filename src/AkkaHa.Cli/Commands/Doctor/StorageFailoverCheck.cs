@@ -2,6 +2,7 @@ using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage;
+using AkkaHa.Devices.Storage.Ceph;
 using AkkaHa.Node;
 using AkkaHa.Node.Checks;
 using AkkaHa.Node.Settings;
@@ -16,11 +17,12 @@ internal static class StorageFailoverCheck
     {
         var devices = new DeviceFactory(SystemClock.Instance, new ToolRunner(SystemClock.Instance));
         var locks = NfsLockCheck.Of(settings, devices.FenceLevels(settings));
-        return settings.OwnStorages.Where(storage => storage.IsShared)
-            .Select(storage => OfCeph(storage, settings.Drivers)
-                ?? Of(storage, NfsMount.Of(storage.Path), locks)
-                ?? OfShare(storage, Mounts.EntryOf(storage.Path)?[2]))
-            .OfType<Finding>();
+        var readsPower = !locks.Unreadable.Contains(settings.Node);
+        return settings.OwnStorages.Where(storage => storage.IsShared).SelectMany(Findings).OfType<Finding>();
+
+        Finding?[] Findings(StorageDefinition storage) => storage.CephLogin is not null
+            ? [OfCeph(storage, settings.Drivers), CephReleaseCheck.Of(storage, new CephScanner(), readsPower)]
+            : [Of(storage, NfsMount.Of(storage.Path), locks) ?? OfShare(storage, Mounts.EntryOf(storage.Path)?[2])];
     }
 
     /// <summary>Which of the node's guests Ceph can fence; null for a storage that fences none.</summary>
@@ -52,7 +54,7 @@ internal static class StorageFailoverCheck
     public static Finding? OfShare(StorageDefinition storage, string? fileSystem) => fileSystem switch
     {
         "fuse.glusterfs" => Delay(storage, "GlusterFS", "about 45 s, or 20 s with the volume option group 'virt'"),
-        "ceph" or "fuse.ceph-fuse" => Delay(storage, "CephFS", "about 60 s, the file system's session_timeout"),
+        "ceph" or "fuse.ceph-fuse" => Delay(storage, "CephFS", "about 60 s, unless its type is cephfs"),
         "cifs" or "smb3" => Delay(storage, "CIFS", "about 70 s on Samba"),
         _ => null,
     };

@@ -64,7 +64,10 @@ public static class Manager
         new("uplink repair", (state, seen, settings) => UplinkRepair.Decide(state, seen, settings.Placement)),
         new("rule repair", (state, seen, settings) => RuleRepair.Decide(state, seen, settings.Placement)),
         new("failback", (state, seen, settings) => Failback.Decide(state, seen, settings.Placement)),
-        new("nfs clients", (state, seen, _) => NfsReleases.Registrations(state, seen)),
+        new(
+            "boot facts",
+            (state, seen, _) => StorageReleases.Registrations(state, seen),
+            (state, seen, _) => PanicNotices.Withdrawals(state, seen)),
         new("stopped rolling", (state, _, _) => StoppedRolling.Decide(state)),
         new("drills", DrillSteps.Decide) { IsUnchecked = true },
     ];

@@ -1,3 +1,4 @@
+using AkkaHa.Core.Log;
 using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Crm;
@@ -35,6 +36,17 @@ internal sealed class Recheck(TimeSpan pause)
         _decidedAt = now;
         return true;
     }
+
+    /// <summary>
+    /// When the CRM must look at the time again. In an idle cluster that is the log's next round. Otherwise many
+    /// timeouts may be running, and all of them are polled.
+    /// </summary>
+    public TimeSpan NextDeadline(Leader? leader, TimeSpan poll, TimeSpan now) =>
+        leader?.IdleUntil is { } round && _last is { HasAuthority: true } last
+        && last.Committed is { Rolling: null or { IsActive: false }, Rehearsals.Open: null, Shutdown: null }
+        && (_isIdle ??= IdleCheck.IsIdle(last.Committed, last.Seen))
+            ? round > now ? round : now + poll
+            : now + poll;
 
     /// <summary>The pass that <see cref="IsDue"/> asked for has ended.</summary>
     public void EndPass(TimeSpan now) => _endedAt = now;

@@ -22,9 +22,7 @@ internal sealed record AwaitedPower
 
     /// <summary>The number and interval of the readings. A sudden failure is read quickly.</summary>
     internal static (int Times, TimeSpan Pause) Readings(NodeRecord node, Observations seen) =>
-        node is { IsOnline: true, Terms.IsRestarting: false } && seen.Absences.GetValueOrDefault(node.Name) is { Downed: true }
-            ? (PowerWatch.RequiredReadings, PowerWatch.Pause)
-            : (Times, Pause);
+        HasFailedSuddenly(node, seen) ? (PowerWatch.RequiredReadings, PowerWatch.Pause) : (Times, Pause);
 
     /// <summary>
     /// Records that a node's devices read off. For an offline node whose host may have been on, this is the missing
@@ -44,12 +42,17 @@ internal sealed record AwaitedPower
     public (AwaitedPower Next, ImmutableList<NodeName> Read) Poll(
         ClusterState committed, Observations seen, Func<NodeName, bool> answers, Func<NodeName, bool> isBeingRead, TimeSpan now)
     {
+        bool IsDue(NodeName node) => !ReadAt.TryGetValue(node, out var last)
+            || now - last >= (HasFailedSuddenly(committed.Nodes[node], seen) ? PowerWatch.RepeatInterval : Pause);
         ImmutableList<NodeName> due =
-            [.. LostNodes.Awaited(committed, seen).Where(
-                n => !(ReadAt.TryGetValue(n, out var last) && now - last < Pause) && !answers(n) && !isBeingRead(n))];
+            [.. LostNodes.Awaited(committed, seen).Where(node => IsDue(node) && !answers(node) && !isBeingRead(node))];
         var next = due.IsEmpty
             ? this
             : this with { ReadAt = ReadAt.SetItems(due.Select(n => KeyValuePair.Create(n, now))) };
         return (next, due);
     }
+
+    private static bool HasFailedSuddenly(NodeRecord node, Observations seen) =>
+        node is { IsOnline: true, Terms.IsRestarting: false }
+        && seen.Absences.GetValueOrDefault(node.Name) is { Downed: true };
 }

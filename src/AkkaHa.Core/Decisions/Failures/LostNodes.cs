@@ -111,6 +111,8 @@ internal static class LostNodes
 
         if (seen.WithoutPower.Contains(node.Name))
             return $"{node.Name} is not a member, and its fence devices report it as off";
+        if (seen.Panicked.Contains(node.Name))
+            return $"{node.Name} stopped answering, and its BMC has logged a kernel panic";
         // An operator keeps it off, so it gets no grace, but it still needs a proof. A node that has been a member
         // under this CRM is treated like any other.
         if (state.LeftOut.Contains(node.Name) && !(seen.Absences.GetValueOrDefault(node.Name)?.Since > seen.LeadingSince))

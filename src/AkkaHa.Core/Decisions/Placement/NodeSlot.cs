@@ -27,6 +27,8 @@ internal sealed class NodeSlot(int index, NodeRecord node, NodeReport? report, O
 
     public int Starting { get; private set; }
 
+    public bool TakesStarts => Starting < settings.StartLimit(report?.HostCpus ?? 0);
+
     public long FreeMemoryMib => _memoryLimit - _memory;
 
     public long FreeCpus => _cpuLimit - _cpus;

@@ -19,7 +19,6 @@ internal sealed partial class PlacementRound
     private readonly NodeSlot[] _slots;
     private readonly Dictionary<NodeName, NodeSlot> _byName;
     private readonly Dictionary<ResourceId, NodeSlot> _placed = [];
-    private readonly int _startsPerNode;
     private readonly Drill? _drill;
 
     /// <summary>
@@ -29,7 +28,6 @@ internal sealed partial class PlacementRound
     {
         _state = state;
         _seen = seen;
-        _startsPerNode = settings.StartsPerNode;
         _drill = state.OpenDrill;
         _slots = [.. state.Nodes.Values.Select((node, index) => NodeSlot.Of(index, node, seen, settings))];
         _byName = _slots.ToDictionary(s => s.Name);
@@ -59,7 +57,7 @@ internal sealed partial class PlacementRound
 
     private PlacementRound(PlacementRound origin, ClusterState state, NodeName? failed)
     {
-        (_state, _seen, _startsPerNode, _drill) = (state, origin._seen, origin._startsPerNode, origin._drill);
+        (_state, _seen, _drill) = (state, origin._seen, origin._drill);
         _slots = Array.ConvertAll(origin._slots, slot => slot.Copy(slot.Name == failed));
         _byName = _slots.ToDictionary(slot => slot.Name);
         _placed = origin._placed.ToDictionary(placed => placed.Key, placed => _slots[placed.Value.Index]);
@@ -75,7 +73,7 @@ internal sealed partial class PlacementRound
         {
             foreach (var slot in _slots)
             {
-                if (slot.Obstacle == Obstacle.None && slot.Starting < _startsPerNode)
+                if (slot.Obstacle == Obstacle.None && slot.TakesStarts)
                     return true;
             }
 

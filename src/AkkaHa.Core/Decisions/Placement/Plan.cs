@@ -18,7 +18,6 @@ public sealed class Plan
     private readonly PlacementRound _round;
     private readonly StartGate _gate;
     private readonly HashSet<ResourceId> _displaced = [];
-    private readonly int _startsPerNode;
     private readonly bool _isFull;
     private Dictionary<ResourceId, RoomClaim> _claims = [];
 
@@ -27,7 +26,6 @@ public sealed class Plan
         _check = check;
         _round = new PlacementRound(state, seen, settings);
         _gate = new StartGate(state, seen);
-        _startsPerNode = settings.StartsPerNode;
         _isFull = isFull;
     }
 
@@ -101,7 +99,7 @@ public sealed class Plan
         }
 
         var queued = _gate.WaitsFor(guest)
-            ?? (slot.Starting >= _startsPerNode ? new(BlockerKind.StartLimit, guest.Id, slot.Name) : null);
+            ?? (slot.TakesStarts ? null : new(BlockerKind.StartLimit, guest.Id, slot.Name));
         if (queued is not null)
         {
             _gate.Hold(guest);

@@ -26,7 +26,7 @@ internal static class ClusterProblems
         .. RtoViolations.Problems(state, seen?.Clock),
         .. RecoveryTimes.Problems(state),
         .. RuleProblems.Of(state),
-        .. NfsReleases.Problems(state),
+        .. NfsClients.Problems(state),
         .. seen is null ? [] : Observed(state, seen),
     ];
 

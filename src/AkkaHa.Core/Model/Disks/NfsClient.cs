@@ -5,4 +5,5 @@ namespace AkkaHa.Core.Model.Disks;
 /// <param name="Server">The server's IP address and port.</param>
 /// <param name="MinorVersion">1 or 2.</param>
 /// <param name="Owner">The client's owner string (RFC 8881, section 2.4).</param>
-internal sealed record NfsClient(string Storage, string Server, int MinorVersion, string Owner);
+internal sealed record NfsClient(string Storage, string Server, int MinorVersion, string Owner)
+    : StorageIdentity(Storage);

@@ -238,6 +238,9 @@ public sealed record NodeReport(
     /// <summary>The CPUs that the node offers to guests; 0 for no limit.</summary>
     public int Cpus { get; init; }
 
+    /// <summary>The CPUs that the host has; 0 if unknown.</summary>
+    internal int HostCpus { get; init; }
+
     /// <summary>The status of each of the node's storages; empty if it does not probe them.</summary>
     public ImmutableSortedDictionary<string, StorageSight> Storages { get; init; } =
         ImmutableSortedDictionary.Create<string, StorageSight>(StringComparer.Ordinal);
@@ -261,6 +264,7 @@ public sealed record NodeReport(
             Problems = other.Problems,
             DeadUplinks = other.DeadUplinks,
             NfsClients = other.NfsClients,
+            CephIdentities = other.CephIdentities,
             SecondCopies = other.SecondCopies,
             KilledUnjoined = other.KilledUnjoined,
             MovedByHand = other.MovedByHand,
@@ -271,7 +275,7 @@ public sealed record NodeReport(
         && KilledUnjoined.SequenceEqual(other.KilledUnjoined) && MovedByHand.SequenceEqual(other.MovedByHand)
         && SecondCopies.SequenceEqual(other.SecondCopies) && Concerns.SequenceEqual(other.Concerns)
         && Problems.SequenceEqual(other.Problems) && DeadUplinks.SequenceEqual(other.DeadUplinks)
-        && NfsClients.SequenceEqual(other.NfsClients)
+        && NfsClients.SequenceEqual(other.NfsClients) && CephIdentities.SequenceEqual(other.CephIdentities)
         && Storages.SequenceEqual(other.Storages) && Guests.Values.SequenceEqual(other.Guests.Values);
 
     /// <summary>The node's self-fence parameters.</summary>
@@ -314,6 +318,12 @@ public sealed record NodeReport(
 
     /// <summary>The node's NFS clients whose locks can be released once it is off.</summary>
     internal ImmutableList<NfsClient> NfsClients { get; init; } = [];
+
+    /// <summary>The node's Ceph clients and daemons, which can be reported as dead once it is off.</summary>
+    internal ImmutableList<CephIdentity> CephIdentities { get; init; } = [];
+
+    /// <summary>Whether a crash kernel needs the grace period to save a dump after a panic.</summary>
+    internal bool AwaitsCrashDump { get; init; }
 
     /// <summary>The id of the node's last boot that ended with an orderly shutdown; empty if there was none.</summary>
     internal string LastShutDownBoot { get; init; } = "";

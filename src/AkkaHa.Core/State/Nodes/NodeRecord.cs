@@ -175,6 +175,12 @@ public sealed record NodeRecord(NodeName Name, string Identity, NodeCondition Co
     /// <summary>The NFS clients that it last reported.</summary>
     internal ImmutableList<NfsClient> NfsClients { get; init; } = [];
 
+    /// <summary>The Ceph clients and daemons that its admitted boot last reported.</summary>
+    internal ImmutableList<CephIdentity> CephIdentities { get; init; } = [];
+
+    /// <summary>The end of its BMC's event log during its admitted boot; null if panics are not looked for.</summary>
+    internal EventLogMark? EventLogMark { get; init; }
+
     /// <summary>
     /// The disarming since which its admitted boot may run guests without a lease; null if it may not. After arming, it
     /// stays set until the boot confirms that it obeys its lease. Until then, time cannot prove the boot dead.

@@ -50,6 +50,8 @@ internal static class NodeTransitions
             Freeze = sameBoot ? known!.Freeze : null,
             HeartbeatSlot = known?.HeartbeatSlot ?? 0,
             NfsClients = known?.NfsClients ?? [],
+            CephIdentities = sameBoot ? known!.CephIdentities : [],
+            EventLogMark = sameBoot ? known!.EventLogMark : null,
             TermsIndex = sameBoot && known!.Terms == report.Terms ? known.TermsIndex : entry.Index,
             LeaseFreeSince = LeaseFree(state, entry, known, report),
             Proof = earlier,

@@ -43,6 +43,9 @@ internal sealed class IpmiDevice : IFenceDevice
 
     LoginBackoff IFenceDevice.Logins => _logins;
 
+    IEventLog IFenceDevice.EventLog =>
+        new IpmiEventLog((node, arguments) => AskAsync(node, "event log", arguments, CancellationToken.None));
+
     private string Address => HostText.WithPort(_settings.Host, _settings.Port);
 
     public Task<IReadOnlyList<string>> CheckAsync(
@@ -138,15 +141,16 @@ internal sealed class IpmiDevice : IFenceDevice
         {
             var login = _logins.Begin();
             var result = await CallAsync(arguments, cancellationToken).ConfigureAwait(false);
-            // A BMC that is busy with another node refuses at once.
-            if (!result.Succeeded && result.Elapsed >= TimeSpan.FromSeconds(_settings.PacketSeconds))
-                _restart.NoteSilence();
             var ended = IpmiLogin.Of(result);
-            var detail = result.Succeeded ? ""
+            var isAnswered = ended == LoginResult.Accepted;
+            // A BMC that is busy with another node refuses at once.
+            if (!isAnswered && result.Elapsed >= TimeSpan.FromSeconds(_settings.PacketSeconds))
+                _restart.NoteSilence();
+            var detail = isAnswered ? ""
                 : ended == LoginResult.Refused ? Refusal(node)
                 : Failure(node, action, result);
             _logins.Note(login, ended, detail);
-            return (result.Succeeded ? result : null, detail);
+            return (isAnswered ? result : null, detail);
         }
         catch (ToolMissingException e)
         {

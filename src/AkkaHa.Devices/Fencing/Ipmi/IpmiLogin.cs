@@ -16,7 +16,7 @@ internal static class IpmiLogin
     private const string Unanswered = "Activate Session command failed";
 
     public static LoginResult Of(ToolResult call) =>
-        call.Succeeded ? LoginResult.Accepted
+        call.Succeeded || IpmiEventLog.IsRefusal(call) ? LoginResult.Accepted
         : Refusals.Any(text => call.Error.Contains(text, StringComparison.Ordinal)) ? LoginResult.Refused
         : call.Error.Contains(Unanswered, StringComparison.Ordinal) ? LoginResult.Failed
         : LoginResult.NotReached;

@@ -25,7 +25,7 @@ internal sealed record SessionOptions(int? Cipher, bool WaitsLonger)
     public SessionOptions After(ToolResult call, IpmiSettings settings)
     {
         var wasSlow = call.Elapsed >= TimeSpan.FromSeconds(settings.PacketSeconds);
-        if (call.Succeeded)
+        if (call.Succeeded || IpmiEventLog.IsRefusal(call))
             return this with { WaitsLonger = WaitsLonger && wasSlow };
         if (settings.DetectsCipher && IsCipherRefused(call.Error))
             return this with { Cipher = Cipher == Sha1Suite ? Sha256Suite : Sha1Suite };

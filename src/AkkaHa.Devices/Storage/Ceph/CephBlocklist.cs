@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Runtime.InteropServices;
 
 namespace AkkaHa.Devices.Storage.Ceph;
 
@@ -29,13 +28,5 @@ internal sealed class CephBlocklist(CephAccess access, TimeProvider time)
         }
     }
 
-    private string List() => _pool.Use(ceph =>
-    {
-        var result = LibCeph.MonitorCommand(
-            ceph.Cluster, ["""{"prefix": "osd blocklist ls"}"""], 1, 0, 0, out var output, out var length, 0, 0);
-        var text = output == 0 ? "" : Marshal.PtrToStringUTF8(output, (int)length);
-        LibCeph.FreeBuffer(output);
-        ceph.Check(result, "read the blocklist");
-        return text;
-    });
+    private string List() => _pool.Use(ceph => new CephMonitors(ceph).Run(new() { ["prefix"] = "osd blocklist ls" }));
 }

@@ -74,7 +74,7 @@ internal sealed class CephPool
         }
         catch (Exception e) when (e is DllNotFoundException or EntryPointNotFoundException)
         {
-            throw new IOException("The libraries of Ceph 16 or later are missing: apt install librbd1", e);
+            throw new IOException(LibCeph.Missing, e);
         }
         finally
         {

@@ -16,6 +16,8 @@ internal static unsafe partial class LibCeph
     /// <summary>A failed comparison returns this minus the offset of the first difference.</summary>
     public const int Mismatch = -4095;
 
+    public const string Missing = "The libraries of Ceph 16 or later are missing: apt install librbd1";
+
     private const string Rados = "librados.so.2";
     private const string Rbd = "librbd.so.1";
     private const StringMarshalling Utf8 = StringMarshalling.Utf8;

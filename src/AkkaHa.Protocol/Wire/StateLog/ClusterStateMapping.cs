@@ -124,6 +124,8 @@ internal static class ClusterStateMapping
             Freeze = node.Freeze?.ToWire(),
             HeartbeatSlot = node.HeartbeatSlot,
             NfsClients = { node.NfsClients.Select(NfsMapping.Write) },
+            CephIdentities = { node.CephIdentities.Select(BootFactMapping.Write) },
+            EventLogMark = BootFactMapping.Write(node.EventLogMark),
             Fence = node.Fence is { } fence
                 ? new FenceAttemptPb { Boot = fence.Boot.ToWire(), StartedIndex = fence.StartedIndex, Open = fence.Open }
                 : null,
@@ -179,6 +181,8 @@ internal static class ClusterStateMapping
             Freeze = wire.Freeze?.FromWire(),
             HeartbeatSlot = wire.HeartbeatSlot,
             NfsClients = [.. wire.NfsClients.Select(NfsMapping.Read)],
+            CephIdentities = [.. wire.CephIdentities.Select(BootFactMapping.Read)],
+            EventLogMark = BootFactMapping.Read(wire.EventLogMark),
             LeaseFreeSince = wire.HasLeaseFreeSince ? wire.LeaseFreeSince : null,
             DenialIndex = wire.HasDenialIndex ? wire.DenialIndex : null,
             Fence = wire.Fence is { } fence ? new FenceAttempt(fence.Boot.FromWire(), fence.StartedIndex, fence.Open) : null,

@@ -8,7 +8,7 @@ public sealed class ManagerStageTests
     public void Nodes_come_before_guests_and_guests_that_are_down_before_misplaced_ones() => Assert.Equal(
         "hand-overs, feature level, exemptions, nodes, audit, lifecycle, starts, storage failures, "
         + "evacuation, uplink repair, rule repair, failback, "
-        + "nfs clients, stopped rolling, drills",
+        + "boot facts, stopped rolling, drills",
         string.Join(", ", Manager.Stages.Select(stage => stage.Name)));
 
     [Fact]

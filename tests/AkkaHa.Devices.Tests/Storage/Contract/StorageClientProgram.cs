@@ -78,9 +78,10 @@ internal sealed class StorageClientProgram
         "dir" => [new("vms", StorageType.Dir, Share, true)],
         "nfs3" or "nfs4" or "nfs4-ipv6" or "ganesha" => [new("vms", StorageType.Nfs, Share, true)],
         "gluster" or "gluster-virt" => [new("vms", StorageType.Glusterfs, Share, true)],
-        "cephfs" or "cephfs-kernel" => [new("vms", StorageType.Cephfs, Share, true)],
+        "cephfs" or "cephfs-kernel" =>
+            [new("vms", StorageType.Cephfs, Share, true) { CephfsLogin = Storages("rbd", lab)[0].Ceph! with { Pool = "" } }],
         "cifs" => [new("vms", StorageType.Cifs, Share, true)],
-        "rbd" =>
+        "rbd" or "rbd-kernel" =>
         [
             new("vms", StorageType.Rbd, "/dev/rbd/vms", true)
             {
@@ -120,6 +121,8 @@ internal sealed class StorageClientProgram
         ["locking", var kind] => Locking(Guest("101") with { IsCanary = kind == "canary" }),
         ["nfs-client"] => JsonSerializer.Serialize(new NfsLocks(_storages, Real.Time).OwnClients.Single()),
         ["release", var seconds, .. var client] => await ReleaseAsync(string.Join(' ', client), int.Parse(seconds)),
+        ["ceph-clients"] => string.Join(' ', (await Ceph.ScanAsync()).Select(client => client.Name)),
+        ["blocklist", .. var clients] => await BlocklistAsync(clients),
         ["shell", .. var script] =>
             await Real.Tools.RunAsync(new("sh", ["-c", string.Join(' ', script)], Real.Patience))
             is { Succeeded: false } failed ? failed.LastWords : "ok",
@@ -131,6 +134,15 @@ internal sealed class StorageClientProgram
         // A new probe, as after a start of the daemon, also checks the records.
         var result = await StorageProbe.For(Disks, _storages, _node, Real.Tools, Real.Time).ProbeAsync(Real.Patience);
         return result.Error ?? result.RecordProblem ?? "ok";
+    }
+
+    private CephHost Ceph => new(_storages, new CephScanner(), Real.Time);
+
+    private async Task<string> BlocklistAsync(string[] clients)
+    {
+        var identities = clients.Select(client => new CephIdentity("vms", CephRole.Client, client));
+        await Ceph.ReleaseAsync([.. identities], HostClock.BootTime() + Real.Patience);
+        return "ok";
     }
 
     private async Task<string> ReleaseAsync(string client, int seconds)

@@ -98,7 +98,7 @@ public abstract class StorageContract(string kind, StorageLab lab, ITestOutputHe
         await Do(2, "probe", "beat 1");
         await Do(3, "take 102 1", "write 102", "probe", "beat 1");
 
-        await lab.CutPowerAsync(3);
+        await CutPowerAsync(3);
 
         var cut = Real.Time.GetTimestamp();
         await Task.WhenAll(RecoverAsync(1, "take 102 2", "write 102"), RecoverAsync(2, "beat 2", "probe"));
@@ -118,6 +118,9 @@ public abstract class StorageContract(string kind, StorageLab lab, ITestOutputHe
             }
         }
     }
+
+    /// <summary>Cuts the power, and tells the storage whatever the CRM would.</summary>
+    protected virtual Task CutPowerAsync(int host) => lab.CutPowerAsync(host);
 
     protected virtual async Task FillAsync()
     {

@@ -38,7 +38,13 @@ public sealed class GlusterVirtContract(StorageLab lab, ITestOutputHelper output
 public abstract class CephFsContract(string kind, StorageLab lab, ITestOutputHelper output)
     : StorageContract(kind, lab, output)
 {
-    protected override bool WaitsForDeadClient => true;
+    protected override async Task CutPowerAsync(int host)
+    {
+        var client = await Lab.AskAsync(host, "ceph-clients");
+        Assert.Matches($@"^10\.91\.0\.{host}:0/[0-9]+$", client);
+        await base.CutPowerAsync(host);
+        await Do(1, $"blocklist {client}");
+    }
 
     protected override async Task FillAsync()
     {
