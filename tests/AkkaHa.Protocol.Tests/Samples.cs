@@ -495,7 +495,7 @@ internal static class Samples
             HasEnded = true,
         },
         new LeaseAnswer(_voter, _boot, 79, LeaseRefusal.Denied, null, _epoch) { KnowsFreeze = true, DeniedAsOf = new(2, 9) },
-        new CallCephElection("pve1"),
+        new CephMonitorLost(new("ceph", CephRole.Monitor, "pve1") { Endpoints = "10.0.0.1:3300" }, CallsElection: true),
         new RegisterStorageClients([new(_vm, _boot, _token, [new DiskDefinition("ceph", "rbd:vms/a")]) { NeedsGuard = true }]),
         new FreezePermit(_session, Guid.AllBitsSet, new(2, 8), _freeze, 2, [ResourceId.Vm(100)])
         {

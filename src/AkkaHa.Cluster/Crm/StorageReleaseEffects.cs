@@ -32,8 +32,8 @@ internal sealed class StorageReleaseEffects(CrmContext crm, CrmLog log, FenceDev
             || StorageReleases.Permitted(log.Committed, proof, settings) is not { IsEmpty: false } identities)
             return;
         (_handled[proof.Boot.Node], _running[proof]) = (proof, log.Committed);
-        foreach (var (caller, monitor) in StorageReleases.Elections(log.Committed, seen, identities))
-            crm.Tell(caller, ActorNames.CephMonitor, new CallCephElection(monitor));
+        foreach (var (node, monitor, callsElection) in StorageReleases.MonitorNotices(log.Committed, seen, identities))
+            crm.Tell(node, ActorNames.CephMonitor, new CephMonitorLost(monitor, callsElection));
         crm.Actor.ActorOf(
             Props.Create(() => new StorageReleaseActor(crm.Node, fencing, settings, storages, proven, identities)));
     }

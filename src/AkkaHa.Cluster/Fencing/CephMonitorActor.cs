@@ -5,16 +5,14 @@ using AkkaHa.Protocol.Fencing;
 
 namespace AkkaHa.Cluster.Fencing;
 
-/// <summary>
-/// Passes the CRM's request to this host's Ceph monitor, which no other host can reach without quorum.
-/// </summary>
+/// <summary>Does what only this host can do when a Ceph monitor elsewhere is off.</summary>
 internal sealed class CephMonitorActor : ReceiveActor
 {
     public CephMonitorActor(ICephHost ceph)
     {
         var log = Context.GetLogger();
-        Receive<CallCephElection>(m => ceph.CallElectionAsync(m.DeadMonitor).PipeTo(Self));
+        Receive<CephMonitorLost>(m => ceph.AbandonAsync(m.Monitor, m.CallsElection).PipeTo(Self));
         Receive<Status.Failure>(m => log.Warning(
-            "this host's Ceph monitor did not call an election: {0}", m.Cause.GetBaseException().Message));
+            "Ceph on this host was not told that a monitor is off: {0}", m.Cause.GetBaseException().Message));
     }
 }

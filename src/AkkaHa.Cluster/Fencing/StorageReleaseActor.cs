@@ -96,7 +96,7 @@ internal sealed class StorageReleaseActor : TimedActor
         foreach (var batch in _waiting)
         {
             _storages.ReleaseAsync(batch, deadline)
-                .PipeTo(Self, Self, () => new Answered(batch, null), e => new Answered(batch, e.GetBaseException()));
+                .PipeTo(Self, Self, () => new Answered(batch, null), e => new Answered(batch, e));
         }
 
         _waiting.Clear();

@@ -61,15 +61,16 @@ internal sealed class SimulatedCeph(SimulatedWorld world)
             {
                 await process.Delay(Poll);
                 if (machine.BootTime >= deadline)
-                    throw new TimeoutException("the monitors did not answer in time");
+                    throw new TimeoutException("the monitors did not answer in time", new IOException("timed out"));
             }
             while (!cluster.HasQuorum || machine.Storage != StorageState.Healthy);
             cluster.Release(machine, identities);
         });
 
-        public Task CallElectionAsync(string deadMonitor)
+        public Task AbandonAsync(CephIdentity dead, bool callsElection)
         {
-            cluster.CallElection();
+            if (callsElection)
+                cluster.CallElection();
             return Task.CompletedTask;
         }
     }

@@ -30,7 +30,7 @@ internal sealed class StalledStorage : IDisposable
 
         // A child that another test has just forked keeps the socket open until it executes its program.
         var port = ((IPEndPoint)listener.LocalEndPoint!).Port;
-        bool IsOrphaned() => OrphanConnection.All().Any(orphan => orphan.RemotePort == port);
+        bool IsOrphaned() => TcpConnection.Orphans().Any(orphan => orphan.RemotePort == port);
         Assert.True(SpinWait.SpinUntil(IsOrphaned, Real.Patience), $"The connection to port {port} was not orphaned.");
     }
 

@@ -1,3 +1,4 @@
+using System.Net;
 using AkkaHa.Core.Model.Disks;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Storage;
@@ -17,6 +18,7 @@ public sealed class CephReleaseTests(CephServer ceph) : IClassFixture<CephServer
         var host = HostOf(ceph.Storage);
         var own = await host.ScanAsync();
         Assert.Equal([(CephRole.Monitor, "a"), (CephRole.Osd, "0")], own.Select(each => (each.Role, each.Name)));
+        Assert.All(own[0].Endpoints.Split(' '), endpoint => Assert.NotEqual(0, IPEndPoint.Parse(endpoint).Port));
         const string Capability = "allow command \"osd down\"";
         var refusal = await Assert.ThrowsAsync<IOException>(() => host.ReleaseAsync(own, InTime));
         Assert.Contains(Capability, refusal.Message);
@@ -40,10 +42,11 @@ public sealed class CephReleaseTests(CephServer ceph) : IClassFixture<CephServer
         Task<long> EpochAsync() => Task.FromResult((long)monitor.Query("mon_status")!["election_epoch"]!);
         var before = await EpochAsync();
 
-        await HostOf(ceph.Storage).CallElectionAsync("unknown");
+        await HostOf(ceph.Storage).AbandonAsync(new("vms", CephRole.Monitor, "unknown"), callsElection: true);
+        await HostOf(ceph.Storage).AbandonAsync(new("vms", CephRole.Monitor, "a"), callsElection: false);
         Assert.Equal(before, await EpochAsync());
 
-        await HostOf(ceph.Storage).CallElectionAsync("a");
+        await HostOf(ceph.Storage).AbandonAsync(new("vms", CephRole.Monitor, "a"), callsElection: true);
         await Real.EventuallyAsync(EpochAsync, epoch => epoch > before, "an election");
     }
 

@@ -53,15 +53,18 @@ internal static class StorageReleases
         identity is CephIdentity && elapsed < CephRetryLimit;
 
     /// <summary>
-    /// For each dead monitor, a node whose own monitor can call the election. Ceph would wait up to 10 s for that.
+    /// The nodes that are told of each dead monitor. One that has a monitor of its own calls the election, for which
+    /// Ceph would wait up to 10 s.
     /// </summary>
-    public static IEnumerable<(NodeName Caller, string Monitor)> Elections(
-        ClusterState state, Observations seen, IEnumerable<StorageIdentity> released) =>
-        from dead in released.OfType<CephIdentity>().Where(IsMonitor)
-        let caller = state.Nodes.Values.FirstOrDefault(node =>
-            node.IsOnline && seen.Reached.Contains(node.Name) && node.CephIdentities.Exists(IsMonitor))
-        where caller is not null
-        select (caller.Name, dead.Name);
+    public static IEnumerable<(NodeName To, CephIdentity Monitor, bool CallsElection)> MonitorNotices(
+        ClusterState state, Observations seen, IEnumerable<StorageIdentity> released)
+    {
+        var survivors = state.Nodes.Values.Where(node => node.IsOnline && seen.Reached.Contains(node.Name)).ToList();
+        var caller = survivors.Find(node => node.CephIdentities.Exists(IsMonitor))?.Name;
+        return from dead in released.OfType<CephIdentity>().Where(IsMonitor)
+               from node in survivors
+               select (node.Name, dead, node.Name == caller);
+    }
 
     /// <summary>The proofs in the log whose release an earlier CRM may have missed, while guests need it.</summary>
     public static IEnumerable<Proof> Overdue(ClusterState state, Observations seen) =>

@@ -25,4 +25,7 @@ internal sealed record CephIdentity(string Storage, CephRole Role, string Name) 
 {
     /// <summary>The epoch in which an OSD came up, since it keeps its number through a restart.</summary>
     public long UpFrom { get; init; }
+
+    /// <summary>Where a monitor listens, as IP:PORT, separated by spaces.</summary>
+    public string Endpoints { get; init; } = "";
 }

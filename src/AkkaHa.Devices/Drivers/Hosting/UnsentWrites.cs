@@ -19,8 +19,8 @@ internal static partial class UnsentWrites
         var movedTo = guests.SelectMany(guest => guest.MovedToPorts).ToHashSet();
         bool LeadsToStorage(int port) =>
             movedTo.Contains(port) || IsOfStorage(port) || remote.Exists(disk => MayUse(disk, port));
-        List<OrphanConnection> Find() => [.. OrphanConnection.All().Where(orphan => LeadsToStorage(orphan.RemotePort))];
-        bool AreDropped(List<OrphanConnection> found)
+        List<TcpConnection> Find() => [.. TcpConnection.Orphans().Where(orphan => LeadsToStorage(orphan.RemotePort))];
+        bool AreDropped(List<TcpConnection> found)
         {
             found.ForEach(orphan => orphan.Drop());
             return found.Count == 0 || Find().Count == 0;

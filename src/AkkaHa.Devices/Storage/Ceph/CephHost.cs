@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
+using System.Net;
 using AkkaHa.Core.Model.Disks;
 using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Storage.Ceph;
@@ -57,11 +59,17 @@ internal sealed class CephHost(IEnumerable<StorageDefinition> storages, CephScan
         }
     }
 
-    public Task CallElectionAsync(string deadMonitor) => RunAsync(() =>
+    public Task AbandonAsync(CephIdentity dead, bool callsElection) => RunAsync(() =>
     {
-        foreach (var monitor in scanner.Sockets().Where(socket => socket.Type == "mon"))
+        foreach (var text in dead.Endpoints.Split(' '))
         {
-            if (IsInQuorum(monitor, deadMonitor) && monitor.Run("quorum enter") is null)
+            if (IPEndPoint.TryParse(text, out var endpoint))
+                TcpConnection.To(endpoint).ToList().ForEach(connection => connection.Drop());
+        }
+
+        foreach (var monitor in scanner.Sockets().Where(socket => callsElection && socket.Type == "mon"))
+        {
+            if (IsInQuorum(monitor, dead.Name) && monitor.Run("quorum enter") is null)
                 throw new IOException($"{monitor.Path} does not answer");
         }
 

@@ -27,21 +27,29 @@ internal sealed class CephScanner(string socketDirectory = AdminSocket.DefaultDi
     /// <exception cref="IOException">Ceph does not answer.</exception>
     public List<CephIdentity> Daemons(StorageDefinition storage)
     {
-        var sockets = Sockets().ToLookup(socket => socket.Type, socket => socket.Id);
+        var sockets = Sockets().ToLookup(socket => socket.Type);
         List<CephDaemon> Own(string type, Func<CephMonitors, List<CephDaemon>> list) => !sockets.Contains(type)
             ? []
             : CephPool.Of(storage.CephLogin!).Use(ceph => list(new CephMonitors(ceph)))
                 .FindAll(daemon => daemon.Host is { } host && LocalAddress.IsOwn(host));
         return
         [
-            .. sockets["mon"].Select(name => new CephIdentity(storage.Name, CephRole.Monitor, name)),
+            .. from socket in sockets["mon"]
+               select new CephIdentity(storage.Name, CephRole.Monitor, socket.Id) { Endpoints = EndpointsOf(socket) },
             .. from osd in Own("osd", monitors => monitors.Osds())
-               where sockets["osd"].Contains(osd.Name)
+               where sockets["osd"].Any(socket => socket.Id == osd.Name)
                select new CephIdentity(storage.Name, CephRole.Osd, osd.Name) { UpFrom = osd.UpFrom },
             .. from server in storage.Type == StorageType.Cephfs ? Own("mds", m => m.MetadataServers()) : []
                select new CephIdentity(storage.Name, CephRole.Mds, server.Name),
         ];
     }
+
+    private static string EndpointsOf(AdminSocket monitor) => string.Join(
+        ' ',
+        from each in monitor.Query("mon_status")?["monmap"]?["mons"]?.AsArray() ?? []
+        where (string?)each?["name"] == monitor.Id
+        from address in each!["public_addrs"]?["addrvec"]?.AsArray() ?? []
+        select (string?)address?["addr"]);
 
     // The nonce 0 would stand for every client and daemon of the host, including those of its next boot.
     private static bool HasNonce(string address) =>

@@ -16,6 +16,11 @@ internal interface ICephHost
     /// <exception cref="TimeoutException">Ceph did not answer in time.</exception>
     Task ReleaseAsync(ImmutableList<CephIdentity> identities, TimeSpan deadline);
 
-    /// <summary>Has this host's monitor call an election, if it still counts the dead one in its quorum.</summary>
-    Task CallElectionAsync(string deadMonitor);
+    /// <summary>
+    /// Resets this host's connections to a dead monitor. Its OSDs and clients would otherwise wait 30 s for it, and
+    /// the OSDs can take over nothing meanwhile.
+    /// </summary>
+    /// <param name="dead">The monitor.</param>
+    /// <param name="callsElection">Whether this host's monitor calls an election, if the dead one is in its quorum.</param>
+    Task AbandonAsync(CephIdentity dead, bool callsElection);
 }

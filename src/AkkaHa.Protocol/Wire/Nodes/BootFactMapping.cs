@@ -8,16 +8,17 @@ namespace AkkaHa.Protocol.Wire.Nodes;
 
 internal static class BootFactMapping
 {
-    public static Codec Election { get; } = Codec.Of<CallCephElection, CallCephElectionPb>(
-        "fence.ceph-election",
-        request => new() { DeadMonitor = request.DeadMonitor },
-        CallCephElectionPb.Parser,
-        wire => new(wire.DeadMonitor));
+    public static Codec MonitorLost { get; } = Codec.Of<CephMonitorLost, CephMonitorLostPb>(
+        "fence.ceph-monitor-lost",
+        notice => new() { Monitor = Write(notice.Monitor), CallsElection = notice.CallsElection },
+        CephMonitorLostPb.Parser,
+        wire => new(Read(wire.Monitor), wire.CallsElection));
 
     public static CephIdentityPb Write(CephIdentity m) =>
-        new() { Storage = m.Storage, Role = (int)m.Role, Name = m.Name, UpFrom = m.UpFrom };
+        new() { Storage = m.Storage, Role = (int)m.Role, Name = m.Name, UpFrom = m.UpFrom, Endpoints = m.Endpoints };
 
-    public static CephIdentity Read(CephIdentityPb w) => new(w.Storage, (CephRole)w.Role, w.Name) { UpFrom = w.UpFrom };
+    public static CephIdentity Read(CephIdentityPb w) =>
+        new(w.Storage, (CephRole)w.Role, w.Name) { UpFrom = w.UpFrom, Endpoints = w.Endpoints };
 
     public static SetCephIdentitiesPb Write(SetCephIdentities m) =>
         new() { Session = m.Session.ToWire(), Identities = { m.Identities.Select(Write) } };

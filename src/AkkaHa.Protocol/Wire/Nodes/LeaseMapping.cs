@@ -20,7 +20,7 @@ internal static class LeaseMapping
         Codec.Of<BoundAnswer, BoundAnswerPb>("bound.answer", ToWire, BoundAnswerPb.Parser, FromWire),
         FreezeMapping.Permit,
         StorageFenceMapping.Registration,
-        BootFactMapping.Election,
+        BootFactMapping.MonitorLost,
     ];
 
     public static LeaseTermsPb ToWire(this LeaseTerms terms)

@@ -1,14 +1,12 @@
 using System.Buffers.Binary;
+using System.Net;
 using System.Runtime.InteropServices;
 using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Linux.Network;
 
-/// <summary>
-/// A TCP connection that no process owns, but whose data the kernel still tries to deliver. That lasts minutes if the
-/// link is down.
-/// </summary>
-internal sealed class OrphanConnection
+/// <summary>A TCP connection of any process in the calling thread's network namespace.</summary>
+internal sealed class TcpConnection
 {
     private const int AddressFamilyInet = 2;
     private const int AddressFamilyInet6 = 10;
@@ -21,23 +19,25 @@ internal sealed class OrphanConnection
 
     private readonly TcpSocket _socket;
 
-    private OrphanConnection(TcpSocket socket) => _socket = socket;
+    private TcpConnection(TcpSocket socket) => _socket = socket;
 
     public int RemotePort => _socket.RemotePort;
 
-    /// <summary>All such connections in the calling thread's network namespace.</summary>
+    /// <summary>
+    /// Those that no process owns, but whose data the kernel still tries to deliver. That lasts minutes if the link is
+    /// down.
+    /// </summary>
     /// <exception cref="IOException">The kernel's tables cannot be read.</exception>
-    public static IEnumerable<OrphanConnection> All() =>
-        from name in TcpSocket.Tables
-        let table = "/proc/thread-self/net/" + name
-        where File.Exists(table)
-        from socket in TcpSocket.Read(File.ReadLines(table))
-        where socket is { IsClosing: true, Inode: 0, Unsent: > 1 }
-        select new OrphanConnection(socket);
+    public static IEnumerable<TcpConnection> Orphans() =>
+        Where(socket => socket is { IsClosing: true, Inode: 0, Unsent: > 1 });
+
+    /// <exception cref="IOException">The kernel's tables cannot be read.</exception>
+    public static IEnumerable<TcpConnection> To(IPEndPoint server) => Where(socket =>
+        socket.RemotePort == server.Port && new IPAddress(AddressOf(socket.Remote)).Equals(server.Address));
 
     /// <summary>
-    /// Asks the kernel to drop it with its data. That needs CAP_NET_ADMIN and CONFIG_INET_DIAG_DESTROY. Use
-    /// <see cref="All"/> to check the result.
+    /// Asks the kernel to drop it with its data. That needs CAP_NET_ADMIN and CONFIG_INET_DIAG_DESTROY. List the
+    /// connections again to check the result.
     /// </summary>
     public unsafe void Drop()
     {
@@ -52,8 +52,8 @@ internal sealed class OrphanConnection
         request[17] = Tcp;
         BinaryPrimitives.WriteUInt16BigEndian(request[24..], (ushort)_socket.LocalPort);
         BinaryPrimitives.WriteUInt16BigEndian(request[26..], (ushort)_socket.RemotePort);
-        WriteAddress(request[28..], _socket.Local);
-        WriteAddress(request[44..], _socket.Remote);
+        AddressOf(_socket.Local).CopyTo(request[28..]);
+        AddressOf(_socket.Remote).CopyTo(request[44..]);
         // INET_DIAG_NOCOOKIE: the addresses alone identify the socket.
         request[64..].Fill(0xFF);
 
@@ -66,9 +66,14 @@ internal sealed class OrphanConnection
         LibC.Close(kernel);
     }
 
-    private static void WriteAddress(Span<byte> to, string endpoint)
-    {
-        for (var word = 0; endpoint[8 * word] != ':'; word++)
-            MemoryMarshal.Write(to[(4 * word)..], TcpSocket.Number(endpoint.AsSpan(8 * word, 8)));
-    }
+    private static IEnumerable<TcpConnection> Where(Func<TcpSocket, bool> matches) =>
+        from name in TcpSocket.Tables
+        let table = "/proc/thread-self/net/" + name
+        where File.Exists(table)
+        from socket in TcpSocket.Read(File.ReadLines(table))
+        where matches(socket)
+        select new TcpConnection(socket);
+
+    private static byte[] AddressOf(string endpoint) =>
+        [.. endpoint.Split(':')[0].Chunk(8).SelectMany(word => BitConverter.GetBytes(TcpSocket.Number(word)))];
 }
