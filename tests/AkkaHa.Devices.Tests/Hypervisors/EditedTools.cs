@@ -10,11 +10,12 @@ internal sealed class EditedTools(Func<ToolCommand, ToolResult, Task<ToolResult>
     {
         const string Label = """
             <seclabel type='dynamic' model='apparmor' relabel='yes'>
-            <label>libvirt-1</label><imagelabel>libvirt-1</imagelabel></seclabel></domain>
+            <label>libvirt-1</label><imagelabel>libvirt-1</imagelabel></seclabel>
             """;
-        return Task.FromResult(command.Arguments.Contains("--migratable")
-            ? result with { Output = result.Output.Replace("</domain>", Label, StringComparison.Ordinal) }
-            : result);
+        // In a batch of queries, the running domain follows the persistent one.
+        var end = result.Output.LastIndexOf("</domain>", StringComparison.Ordinal);
+        var isLive = end >= 0 && command.Arguments.Any(each => each.Contains("--migratable", StringComparison.Ordinal));
+        return Task.FromResult(isLive ? result with { Output = result.Output.Insert(end, Label) } : result);
     });
 
     public async Task<ToolResult> RunAsync(ToolCommand command, CancellationToken cancellationToken = default) =>

@@ -21,6 +21,6 @@ internal interface ICephHost
     /// the OSDs can take over nothing meanwhile.
     /// </summary>
     /// <param name="dead">The monitor.</param>
-    /// <param name="callsElection">Whether this host's monitor calls an election, if the dead one is in its quorum.</param>
+    /// <param name="callsElection">Whether this host's monitor calls an election, if none has been held.</param>
     Task AbandonAsync(CephIdentity dead, bool callsElection);
 }

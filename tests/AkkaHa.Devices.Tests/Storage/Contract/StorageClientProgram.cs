@@ -79,7 +79,12 @@ internal sealed class StorageClientProgram
         "nfs3" or "nfs4" or "nfs4-ipv6" or "ganesha" => [new("vms", StorageType.Nfs, Share, true)],
         "gluster" or "gluster-virt" => [new("vms", StorageType.Glusterfs, Share, true)],
         "cephfs" or "cephfs-kernel" =>
-            [new("vms", StorageType.Cephfs, Share, true) { CephfsLogin = Storages("rbd", lab)[0].Ceph! with { Pool = "" } }],
+        [
+            new("vms", StorageType.Cephfs, Share, true)
+            {
+                CephfsLogin = Storages("rbd", lab)[0].Ceph! with { Pool = "" },
+            },
+        ],
         "cifs" => [new("vms", StorageType.Cifs, Share, true)],
         "rbd" or "rbd-kernel" =>
         [
