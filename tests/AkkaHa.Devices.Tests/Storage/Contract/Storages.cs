@@ -38,14 +38,6 @@ public sealed class GlusterVirtContract(StorageLab lab, ITestOutputHelper output
 public abstract class CephFsContract(string kind, StorageLab lab, ITestOutputHelper output)
     : StorageContract(kind, lab, output)
 {
-    protected override async Task CutPowerAsync(int host)
-    {
-        var client = await Lab.AskAsync(host, "ceph-clients");
-        Assert.Matches($@"^10\.91\.0\.{host}:0/[0-9]+$", client);
-        await base.CutPowerAsync(host);
-        await Do(1, $"blocklist {client}");
-    }
-
     protected override async Task FillAsync()
     {
         await Do(1, "shell setfattr -n ceph.quota.max_bytes -v 8192 /mnt/vm");
@@ -67,12 +59,25 @@ public abstract class CephFsContract(string kind, StorageLab lab, ITestOutputHel
 
 [Collection(SlowFirstOrderer.Slow + nameof(CephFuseContract))]
 [Requires("root", "ip", "qemu-io", "ceph-mon", "ceph-osd", "ceph-mds", "ceph-fuse", "setfattr", "/dev/fuse")]
-public sealed class CephFuseContract(StorageLab lab, ITestOutputHelper output) : CephFsContract("cephfs", lab, output);
+public sealed class CephFuseContract(StorageLab lab, ITestOutputHelper output) : CephFsContract("cephfs", lab, output)
+{
+    protected override async Task CutPowerAsync(int host)
+    {
+        var client = await Lab.AskAsync(host, "ceph-clients");
+        Assert.Matches($@"^10\.91\.0\.{host}:0/[0-9]+$", client);
+        await base.CutPowerAsync(host);
+        await Do(1, $"blocklist {client}");
+    }
+}
 
 [Trait("Tier", "Long")]
 [Requires("root", "ip", "qemu-io", "ceph-mon", "ceph-osd", "ceph-mds", "setfattr", "linux.uml", "modprobe")]
 public sealed class CephKernelContract(StorageLab lab, ITestOutputHelper output)
-    : CephFsContract("cephfs-kernel", lab, output);
+    : CephFsContract("cephfs-kernel", lab, output)
+{
+    // User-mode Linux has no debugfs, so the mount's client is unknown and cannot be blocklisted.
+    protected override bool WaitsForDeadClient => true;
+}
 
 [Trait("Tier", "Long")]
 [Requires("root", "ip", "qemu-io", "rpc.nfsd", "linux.uml", "modprobe")]
