@@ -11,6 +11,9 @@ internal sealed class WaitOption
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(300);
 
+    // The node that answers may not have applied the entry that added the guest.
+    private static readonly TimeSpan ApplyTimeout = TimeSpan.FromSeconds(10);
+
     private readonly Option<bool> _wait = new("--wait") { Description = "Wait until the change has taken effect." };
 
     private readonly Option<string> _timeout = new("--wait-timeout")
@@ -44,6 +47,12 @@ internal sealed class WaitOption
         {
             var status = await client.Ask(endpoint, StatusRequest.Instance).ConfigureAwait(false);
             var resource = status.Resources.FirstOrDefault(r => r.Id == id);
+            if (resource is null && printed == "" && clock.GetElapsedTime(began) < ApplyTimeout)
+            {
+                await Task.Delay(PollInterval, clock, stop).ConfigureAwait(false);
+                continue;
+            }
+
             var progress = resource is null ? $"{id} is no longer managed" : Progress(resource);
             if (progress != printed)
                 await Console.Out.WriteLineAsync(printed = progress).ConfigureAwait(false);
