@@ -196,6 +196,7 @@ internal sealed class OracleBoard
                 VotersChanged(configuration.Voters.Keys);
                 break;
             case PlaceStart placed:
+                _writers.Placed(placed.Id, placed.Session.Node);
                 _world.Trace.Add("log", $"{entry.Index}: {placed.Id} is placed on {placed.Session.Node}");
                 break;
             default:

@@ -8,7 +8,7 @@ namespace AkkaHa.Simulation.Oracles;
 /// <summary>
 /// S1: a guest has one writer, and a disk has one guest. A running guest counts as a writer even while its host is
 /// suspended. A migrated guest resumes only if its disks were not written after its memory was copied. S3: a boot that
-/// is proven dead is dead. S6: no machine runs more than fits.
+/// is proven dead is dead. S6: no machine runs more than fits, apart from starts in place.
 /// </summary>
 internal sealed class WriterOracle(OracleBoard board, SimulatedWorld world)
 {
@@ -17,8 +17,25 @@ internal sealed class WriterOracle(OracleBoard board, SimulatedWorld world)
     // Migration targets whose source resumed after they had arrived.
     private readonly HashSet<Guest> _outdated = [];
 
+    private readonly Dictionary<ResourceId, NodeName> _lastNodes = [];
+    private readonly HashSet<(ResourceId Id, NodeName Node)> _inPlaceWithoutRoom = [];
+
+    /// <summary>Without admission control, a guest starts on its last node even if that has no room.</summary>
+    public void Placed(ResourceId id, NodeName node)
+    {
+        _inPlaceWithoutRoom.RemoveWhere(start => start.Id == id);
+        var isInPlace = _lastNodes.TryGetValue(id, out var last) && last == node;
+        _lastNodes[id] = node;
+        var memory = board.State.Resources.Values
+            .Where(each => each.Id == id || each.Owner?.Node == node || world.Machine(node).Guests.ContainsKey(each.Id))
+            .Sum(each => each.Definition.MemoryMib);
+        if (isInPlace && !board.State.Options.AdmissionControl && memory > MemoryOf(node))
+            _inPlaceWithoutRoom.Add((id, node));
+    }
+
     public void Runs(Machine machine, Guest guest)
     {
+        _lastNodes[guest.Id] = machine.Name;
         board.Checked();
         foreach (var other in world.Machines.Values)
         {
@@ -42,8 +59,10 @@ internal sealed class WriterOracle(OracleBoard board, SimulatedWorld world)
         if (!board.Log.MayRunOn(guest.Id, machine.Name))
             board.Violated("S6", $"{guest.Id} runs on {machine.Name}, which is none of the nodes that it is restricted to.");
         // The kernel is already releasing the memory of a guest that was killed.
-        var memory = machine.Guests.Values.Where(g => !IsUndiscovered(g) && !g.IsExiting).Sum(g => g.Definition.MemoryMib);
-        var offered = world.Settings.MemoryOf.GetValueOrDefault(machine.Name, world.Settings.MemoryMib);
+        var memory = machine.Guests.Values
+            .Where(g => !IsUndiscovered(g) && !g.IsExiting && !_inPlaceWithoutRoom.Contains((g.Id, machine.Name)))
+            .Sum(g => g.Definition.MemoryMib);
+        var offered = MemoryOf(machine.Name);
         if (memory > offered && !IsUndiscovered(guest))
         {
             board.Violated("S6", FormattableString.Invariant(
@@ -88,4 +107,6 @@ internal sealed class WriterOracle(OracleBoard board, SimulatedWorld world)
     }
 
     private static HashSet<string> DisksOf(Guest guest) => [.. guest.Disks];
+
+    private long MemoryOf(NodeName node) => world.Settings.MemoryOf.GetValueOrDefault(node, world.Settings.MemoryMib);
 }
