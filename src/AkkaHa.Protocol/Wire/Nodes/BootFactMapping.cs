@@ -12,7 +12,7 @@ internal static class BootFactMapping
         "fence.ceph-monitor-lost",
         notice => new() { Monitor = Write(notice.Monitor), CallsElection = notice.CallsElection },
         CephMonitorLostPb.Parser,
-        wire => new(Read(wire.Monitor), wire.CallsElection));
+        wire => new(Read(wire.Monitor ?? throw ModelMapping.Missing("monitor")), wire.CallsElection));
 
     public static CephIdentityPb Write(CephIdentity m) =>
         new() { Storage = m.Storage, Role = (int)m.Role, Name = m.Name, UpFrom = m.UpFrom, Endpoints = m.Endpoints };
