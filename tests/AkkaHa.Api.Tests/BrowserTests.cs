@@ -66,7 +66,7 @@ public sealed class BrowserTests
     }
 
     [BrowserFact]
-    public async Task A_page_is_closed_to_those_whose_account_is_withdrawn()
+    public async Task The_page_closes_when_the_account_is_removed()
     {
         await using var api = await ServedApi.StartWithNetwork();
         await using var browser = await Browser.SignIn(api.Address, "viewer", "secret");
@@ -122,7 +122,7 @@ public sealed class BrowserTests
     }
 
     [BrowserFact]
-    public async Task A_drill_that_is_refused_says_why_and_one_that_is_forced_asks_for_the_name_of_its_node()
+    public async Task A_refused_drill_shows_the_reason_and_a_forced_one_asks_for_the_node_name()
     {
         await using var api = await ServedApi.StartWithNetwork();
         api.Answer = message => message is Submit { Command: BeginDrill { IsForced: false } } ? new CommandRefused("pve1: No other node has room for vm:100.") : Answers.To(message);
@@ -144,7 +144,7 @@ public sealed class BrowserTests
     }
 
     [BrowserFact]
-    public async Task The_history_draws_failovers_and_no_node_that_was_switched_on()
+    public async Task The_history_charts_failovers_and_omits_power_ons()
     {
         await using var api = await ServedApi.StartWithNetwork();
         EventRecord[] events =
@@ -172,7 +172,7 @@ public sealed class BrowserTests
     }
 
     [BrowserFact]
-    public async Task Every_page_fits_a_telephone_and_a_desk()
+    public async Task Every_page_fits_a_phone_and_a_desktop()
     {
         await using var api = await ServedApi.StartWithNetwork();
         await using var browser = await Browser.SignIn(api.Address, "admin", "secret");

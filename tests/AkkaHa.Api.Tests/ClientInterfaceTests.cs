@@ -111,7 +111,7 @@ public sealed class ClientInterfaceTests
     }
 
     [Fact]
-    public void Every_event_type_stands_for_a_kind_that_nodes_record() => Assert.Empty(
+    public void Every_event_type_matches_a_kind_that_nodes_record() => Assert.Empty(
         typeof(ClusterEvent).GetNestedTypes()
             .Except(EventKinds.All.Select(kind => ClusterEvent.From(new(1, _noon, "", kind, "", "", "")).GetType())));
 

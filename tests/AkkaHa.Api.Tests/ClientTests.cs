@@ -50,7 +50,7 @@ public sealed class ClientTests
     }
 
     [Fact]
-    public async Task Whoever_speaks_to_a_node_without_a_daemon_is_told_so()
+    public async Task A_call_to_a_node_without_a_daemon_says_that_none_is_running()
     {
         using var node = AkkaHaClient.Local("/no/such/api.sock");
         var problem = await Assert.ThrowsAsync<HttpRequestException>(() => node.GetStatusAsync());
@@ -58,7 +58,7 @@ public sealed class ClientTests
     }
 
     [Fact]
-    public async Task A_program_elsewhere_signs_in_with_certificate_or_password()
+    public async Task A_remote_client_signs_in_with_a_certificate_or_a_password()
     {
         await using var api = await ServedApi.StartWithNetwork();
         using var authority = X509CertificateLoader.LoadCertificateFromFile(api.File("ca/ca.pem"));
@@ -72,7 +72,7 @@ public sealed class ClientTests
     }
 
     [Fact]
-    public async Task All_that_is_asked_is_understood()
+    public async Task The_client_parses_the_reply_to_every_query()
     {
         await using var api = await ServedApi.Start();
         using var node = AkkaHaClient.Local(api.Socket);
@@ -92,6 +92,6 @@ public sealed class ClientTests
     }
 
     [Fact]
-    public void The_library_brings_no_other() =>
+    public void The_client_library_references_only_the_framework() =>
         Assert.All(typeof(AkkaHaClient).Assembly.GetReferencedAssemblies(), used => Assert.StartsWith("System.", used.Name, StringComparison.Ordinal));
 }

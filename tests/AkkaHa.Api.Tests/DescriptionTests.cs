@@ -13,7 +13,7 @@ public sealed class DescriptionTests
     private const string Stream = "followEvents";
 
     [Fact]
-    public async Task The_description_is_that_of_the_endpoints()
+    public async Task The_OpenAPI_description_matches_the_endpoints()
     {
         var file = typeof(DescriptionTests).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(m => m.Key == "Description").Value!;
         var now = await DescriptionWriter.Write();
@@ -23,7 +23,7 @@ public sealed class DescriptionTests
     }
 
     [Fact]
-    public async Task A_request_made_of_the_description_alone_is_carried_out()
+    public async Task A_request_built_from_the_description_alone_succeeds()
     {
         await using var api = await ServedApi.Start();
         foreach (var operation in (await Described.All(api.Http)).Where(o => o.Id != Stream))
@@ -38,7 +38,7 @@ public sealed class DescriptionTests
     }
 
     [Fact]
-    public async Task Nothing_is_told_or_changed_without_a_sign_in()
+    public async Task Every_operation_requires_authentication()
     {
         await using var api = await ServedApi.StartWithNetwork();
         using var stranger = api.Guest();
@@ -58,7 +58,7 @@ public sealed class DescriptionTests
     [Theory]
     [InlineData("/v1/resources", """{ "vm": 100 }""")]
     [InlineData("/v1/resources/100/clear", "{}")]
-    public async Task A_viewer_is_not_told_what_is_wrong_with_a_change(string path, string body)
+    public async Task A_viewer_gets_no_validation_errors_for_a_change(string path, string body)
     {
         await using var api = await ServedApi.StartWithNetwork();
         using var viewer = api.Guest("viewer");

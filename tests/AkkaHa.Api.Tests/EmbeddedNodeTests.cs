@@ -21,7 +21,7 @@ public sealed class EmbeddedNodeTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public async Task A_host_with_one_more_line_is_a_node_that_answers_on_its_socket_though_the_port_of_its_API_is_taken()
+    public async Task An_embedded_node_answers_on_its_socket_even_if_its_API_port_is_in_use()
     {
         using var other = new TcpListener(IPAddress.Loopback, 0);
         other.Start();

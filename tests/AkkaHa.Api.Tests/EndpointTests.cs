@@ -32,11 +32,11 @@ public sealed class EndpointTests
 
     [Theory]
     [MemberData(nameof(Words))]
-    public void A_word_means_the_same_at_both_ends(Type told, Type meant) =>
+    public void API_enums_have_the_same_values_as_the_internal_ones(Type told, Type meant) =>
         Assert.Equal(Values(meant), Values(told));
 
     [Fact]
-    public void A_guest_that_is_told_and_taken_again_is_the_same()
+    public void A_guest_survives_a_round_trip_through_the_API()
     {
         var text = JsonSerializer.Serialize(GuestAnswers.ToApi(Answers.Definition), ApiJson.Options);
         var taken = GuestAnswers.FromApi(Answers.Definition.Id, JsonSerializer.Deserialize<Guest>(text, ApiJson.Options)!);
@@ -46,7 +46,7 @@ public sealed class EndpointTests
     }
 
     [Fact]
-    public async Task The_status_has_the_fields_of_the_command()
+    public async Task The_status_has_the_same_fields_as_the_status_command()
     {
         await using var api = await ServedApi.Start();
         var status = JsonNode.Parse(await api.Http.GetStringAsync("/v1/status"))!.AsObject();
@@ -59,7 +59,7 @@ public sealed class EndpointTests
     }
 
     [Fact]
-    public async Task A_change_keeps_what_it_does_not_name_and_counts_only_for_what_was_seen()
+    public async Task A_patch_keeps_omitted_fields_and_carries_the_digest_that_was_read()
     {
         await using var api = await ServedApi.Start();
         using var response = await Patch(api, """{ "memoryMib": 4096, "health": { "resets": 1 }, "rtoSeconds": null }""");
@@ -86,7 +86,7 @@ public sealed class EndpointTests
     [InlineData("null", "the body is null; expected an object with the changes")]
     [InlineData("[]", "the body cannot be read: ")]
     [InlineData("{", "the body cannot be read: ")]
-    public async Task What_cannot_be_is_refused_with_the_reason_and_nothing_is_ordered(string change, string reason)
+    public async Task An_invalid_request_is_rejected_with_the_reason_and_submits_nothing(string change, string reason)
     {
         await using var api = await ServedApi.Start();
         using var response = await Patch(api, change);
@@ -113,7 +113,8 @@ public sealed class EndpointTests
     [InlineData(
         "POST", "/v1/nodes/pve1/confirm-off", """{ "boot": "b00t", "iKnowItIsOff": false }""",
         HttpStatusCode.BadRequest, "verify that pve1 is powered off")]
-    public async Task Whoever_asks_wrongly_is_told_what_was_expected(string method, string path, string? body, HttpStatusCode status, string reason)
+    public async Task A_malformed_request_gets_an_error_that_says_what_was_expected(
+        string method, string path, string? body, HttpStatusCode status, string reason)
     {
         await using var api = await ServedApi.Start();
         using var request = new HttpRequestMessage(new HttpMethod(method), path) { Content = body is null ? null : new StringContent(body, Encoding.UTF8, "application/json") };
@@ -126,7 +127,7 @@ public sealed class EndpointTests
     }
 
     [Fact]
-    public async Task A_drill_is_told_with_its_figures_and_with_the_one_before_it()
+    public async Task A_drill_is_returned_with_its_figures_and_the_previous_drill()
     {
         await using var api = await ServedApi.Start();
         var reports = JsonNode.Parse(await api.Http.GetStringAsync("/v1/drills"))!.AsArray();
@@ -139,7 +140,7 @@ public sealed class EndpointTests
     }
 
     [Fact]
-    public async Task A_drill_is_begun_as_it_was_ordered_and_one_of_no_kind_is_refused()
+    public async Task A_drill_starts_as_requested_and_an_unknown_kind_is_rejected()
     {
         await using var api = await ServedApi.Start();
         using var response = await api.Http.PostAsJsonAsync("/v1/drills", new { kind = "power-off", node = "pve2", rtoSeconds = 30, allGuests = true });
@@ -151,7 +152,7 @@ public sealed class EndpointTests
     }
 
     [Fact]
-    public async Task A_drill_is_done_again_and_again_until_that_is_ended()
+    public async Task A_drill_can_be_scheduled_and_unscheduled()
     {
         await using var api = await ServedApi.Start();
         var scheduled = JsonNode.Parse(await api.Http.GetStringAsync("/v1/drills/schedules"))!.AsArray().Single()!;
@@ -171,7 +172,7 @@ public sealed class EndpointTests
     }
 
     [Fact]
-    public async Task A_drill_that_nobody_remembers_is_said_to_be_none()
+    public async Task An_unknown_drill_is_not_found()
     {
         await using var api = await ServedApi.Start();
         Assert.Equal(6.25, (double)JsonNode.Parse(await api.Http.GetStringAsync("/v1/drills/9"))!["failoverSeconds"]!);
@@ -181,7 +182,7 @@ public sealed class EndpointTests
     }
 
     [Fact]
-    public async Task A_body_that_is_no_JSON_is_not_read()
+    public async Task A_body_that_is_not_JSON_is_rejected()
     {
         await using var api = await ServedApi.Start();
         using var response = await api.Http.PutAsync("/v1/armed", new StringContent("""{ "armed": false }""", Encoding.UTF8, "text/plain"));
@@ -192,7 +193,7 @@ public sealed class EndpointTests
     [Theory]
     [InlineData(true, HttpStatusCode.BadRequest)]
     [InlineData(false, HttpStatusCode.Conflict)]
-    public async Task What_the_cluster_refuses_is_told_in_its_words(bool isInputWrong, HttpStatusCode status)
+    public async Task A_refusal_by_the_cluster_is_returned_with_its_reason(bool isInputWrong, HttpStatusCode status)
     {
         await using var api = await ServedApi.Start();
         api.Answer = _ => new CommandRefused("vm:100: it is \"frozen\" <now>") { IsInputWrong = isInputWrong };
@@ -202,7 +203,7 @@ public sealed class EndpointTests
     }
 
     [Fact]
-    public async Task Who_changes_the_votes_is_recorded_once_that_is_committed()
+    public async Task A_change_of_votes_is_recorded_with_its_author_after_the_commit()
     {
         await using var api = await ServedApi.StartWithNetwork();
         using var admin = api.Guest("admin");
@@ -214,7 +215,7 @@ public sealed class EndpointTests
     }
 
     [Fact]
-    public async Task The_newest_events_or_those_after_one_are_told()
+    public async Task Events_are_listed_from_the_newest_or_after_a_sequence_number()
     {
         await using var api = await ServedApi.Start();
         Assert.Equal([2L, 3], await Sequences(api, "limit=2"));
@@ -224,7 +225,7 @@ public sealed class EndpointTests
     }
 
     [Fact]
-    public async Task Who_follows_the_events_gets_each_once_and_goes_on_where_the_connection_broke()
+    public async Task The_event_stream_delivers_each_event_once_and_resumes_after_a_disconnect()
     {
         await using var api = await ServedApi.Start();
         using var request = new HttpRequestMessage(HttpMethod.Get, "/v1/events/stream");
@@ -248,7 +249,7 @@ public sealed class EndpointTests
     }
 
     [Fact]
-    public async Task Names_of_people_stay_text_in_the_metrics()
+    public async Task Guest_names_are_escaped_in_the_metrics()
     {
         await using var api = await ServedApi.Start();
         var text = await api.Http.GetStringAsync("/metrics");
@@ -258,7 +259,7 @@ public sealed class EndpointTests
 
     [PromtoolFact]
     [Trait("Tier", "System")]
-    public async Task Prometheus_finds_nothing_wrong_with_the_metrics()
+    public async Task Promtool_accepts_the_metrics()
     {
         await using var api = await ServedApi.Start();
         using var promtool = Process.Start(new ProcessStartInfo("promtool", ["check", "metrics"]) { RedirectStandardInput = true, RedirectStandardError = true, RedirectStandardOutput = true })!;

@@ -11,7 +11,7 @@ namespace AkkaHa.Api.Tests;
 public sealed class GatewayEndpointTests
 {
     [Fact]
-    public async Task A_message_of_a_command_reaches_the_gateway_and_its_answer_comes_back()
+    public async Task A_CLI_message_reaches_the_gateway_and_its_reply_is_returned()
     {
         await using var api = await ServedApi.Start();
         api.Answer = _ => new CommandRefused("not today");
@@ -26,7 +26,7 @@ public sealed class GatewayEndpointTests
     [Theory]
     [InlineData("alice@desk", "alice@desk")]
     [InlineData("", null)]
-    public async Task A_command_of_this_host_is_recorded_with_the_name_that_it_carries_or_else_with_the_user_who_runs_it(string claimed, string? recorded)
+    public async Task A_local_command_is_attributed_to_the_name_it_carries_or_else_to_the_calling_user(string claimed, string? recorded)
     {
         await using var api = await ServedApi.Start();
         api.Answer = _ => new CommandAccepted(7);
@@ -36,7 +36,7 @@ public sealed class GatewayEndpointTests
     }
 
     [Fact]
-    public async Task A_message_between_nodes_is_not_taken()
+    public async Task A_message_between_nodes_is_rejected()
     {
         await using var api = await ServedApi.Start();
         using var response = await api.Send(VotersRequest.Instance);
@@ -50,7 +50,7 @@ public sealed class GatewayEndpointTests
     [InlineData("op.unheard-of", new byte[0])]
     [InlineData("op.explain?", new byte[] { 1, 2, 3 })]
     [InlineData("op.explain?", new byte[0])]
-    public async Task What_is_no_message_is_refused(string manifest, byte[] body)
+    public async Task A_body_that_is_not_a_message_is_rejected(string manifest, byte[] body)
     {
         await using var api = await ServedApi.Start();
         using var response = await api.Send(manifest, body);
@@ -59,7 +59,7 @@ public sealed class GatewayEndpointTests
     }
 
     [Fact]
-    public async Task A_node_that_does_not_answer_in_time_is_told_as_that()
+    public async Task An_unresponsive_node_causes_a_gateway_timeout()
     {
         await using var api = await ServedApi.Start();
         api.Answer = _ => throw new TimeoutException();

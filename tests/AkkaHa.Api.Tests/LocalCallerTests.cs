@@ -7,7 +7,7 @@ namespace AkkaHa.Api.Tests;
 public sealed class LocalCallerTests
 {
     [Fact]
-    public void Root_and_the_daemons_own_user_speak_for_others_and_nobody_else_does()
+    public void Only_root_and_the_daemon_user_may_act_on_behalf_of_others()
     {
         var root = Caller.Of(new PeerUser(0, "root"), Role.Operator);
         var alice = Caller.Of(new PeerUser(uint.MaxValue - 5, "alice"), Role.Operator);

@@ -7,7 +7,7 @@ namespace AkkaHa.Api.Tests;
 public sealed class PageTests
 {
     [Fact]
-    public async Task The_page_opens_before_the_sign_in_and_loads_nothing_from_elsewhere()
+    public async Task The_page_opens_before_sign_in_and_loads_no_external_resources()
     {
         await using var api = await ServedApi.StartWithNetwork();
         using var stranger = api.Guest();
@@ -24,7 +24,7 @@ public sealed class PageTests
     }
 
     [Fact]
-    public async Task A_session_tells_the_role_and_where_the_other_nodes_are()
+    public async Task A_session_reports_the_role_and_the_addresses_of_the_other_nodes()
     {
         await using var api = await ServedApi.StartWithNetwork();
         using var viewer = api.Guest("viewer");
@@ -36,7 +36,7 @@ public sealed class PageTests
     }
 
     [Fact]
-    public async Task The_page_of_another_node_may_ask_and_a_foreign_one_may_not()
+    public async Task Cross_origin_requests_are_allowed_only_from_the_pages_of_other_nodes()
     {
         await using var api = await ServedApi.StartWithNetwork();
         using var viewer = api.Guest("viewer");

@@ -20,7 +20,7 @@ public sealed class RoleTests
     [InlineData("token")]
     [InlineData("certificate")]
     [InlineData("password")]
-    public async Task Every_route_answers_its_role_and_those_above_and_nobody_else(string credential)
+    public async Task Every_route_requires_its_role_or_a_higher_one(string credential)
     {
         await using var api = await ServedApi.StartWithNetwork();
         var operations = await Described.All(api.Http);

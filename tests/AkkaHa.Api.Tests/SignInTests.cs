@@ -15,7 +15,7 @@ namespace AkkaHa.Api.Tests;
 public sealed class SignInTests
 {
     [Fact]
-    public async Task Who_shows_a_certificate_of_the_authority_may_do_everything_and_is_recorded_by_its_name()
+    public async Task A_certificate_from_the_authority_grants_full_access_and_is_recorded_by_name()
     {
         await using var api = await ServedApi.StartWithNetwork();
         using var alice = api.Guest(certificate: X509CertificateLoader.LoadPkcs12FromFile(api.File("alice.p12"), null));
@@ -25,7 +25,7 @@ public sealed class SignInTests
     }
 
     [Fact]
-    public async Task A_certificate_that_was_issued_for_a_role_gives_no_other()
+    public async Task A_certificate_issued_for_a_role_grants_only_that_role()
     {
         await using var api = await ServedApi.StartWithNetwork();
         new CertificateAuthority(api.File("ca"), TimeProvider.System).Issue("bob", [], api.File("bob.p12"), null, TimeSpan.FromDays(1), "viewer");
@@ -36,7 +36,7 @@ public sealed class SignInTests
     }
 
     [Fact]
-    public async Task A_certificate_of_another_authority_opens_nothing()
+    public async Task A_certificate_from_another_authority_is_rejected()
     {
         await using var api = await ServedApi.StartWithNetwork();
         var other = new CertificateAuthority(api.File("other"), TimeProvider.System);
@@ -54,7 +54,7 @@ public sealed class SignInTests
     [InlineData("viewer", "wrong")]
     [InlineData("nobody", "secret")]
     [InlineData("#", "secret")]
-    public async Task A_wrong_password_and_a_wrong_name_are_told_alike_and_slow_the_next_try(string name, string password)
+    public async Task A_wrong_password_and_a_wrong_name_get_the_same_reply_and_delay_the_next_attempt(string name, string password)
     {
         await using var api = await ServedApi.StartWithNetwork();
         using var guesser = api.Guest(name, password);
@@ -67,7 +67,7 @@ public sealed class SignInTests
     }
 
     [Fact]
-    public async Task Who_has_signed_in_before_is_not_held_up_by_who_guesses()
+    public async Task Password_guessing_does_not_delay_a_user_who_has_signed_in_before()
     {
         await using var api = await ServedApi.StartWithNetwork();
         using var viewer = api.Guest("viewer");
@@ -79,7 +79,7 @@ public sealed class SignInTests
     }
 
     [Fact]
-    public void Guesses_during_a_pause_cannot_find_a_password_that_was_accepted_before()
+    public void Guesses_during_the_delay_cannot_discover_a_previously_accepted_password()
     {
         var time = new ManualTime();
         var limit = new SignInRateLimit(time);
@@ -96,7 +96,7 @@ public sealed class SignInTests
     }
 
     [Fact]
-    public async Task Whoever_is_taken_out_of_the_file_is_out_at_once()
+    public async Task A_user_removed_from_the_file_loses_access_at_once()
     {
         await using var api = await ServedApi.StartWithNetwork();
         using var viewer = api.Guest("viewer");
@@ -107,7 +107,7 @@ public sealed class SignInTests
     }
 
     [Fact]
-    public async Task A_hash_that_another_program_made_is_taken()
+    public async Task A_hash_from_another_program_is_accepted()
     {
         await using var api = await ServedApi.StartWithNetwork();
         api.Write("users", "alice viewer pbkdf2-sha512:210000:GZNEf0H/u8VXj15y5IYl8A==:T+Ua2By/EwnQUSKROr+LscfzijErwUbMhqXd0A4Gbrh9yyP/V58BqMbpe39Cq9aJbxLPjdf3+IpPCUTAmOUXXA==");
@@ -117,7 +117,7 @@ public sealed class SignInTests
 
     [Fact]
     [UnsupportedOSPlatform("windows")]
-    public async Task A_file_of_users_that_others_can_read_opens_nothing_and_is_not_told_to_strangers()
+    public async Task A_users_file_that_others_can_read_is_rejected_without_details_for_the_caller()
     {
         await using var api = await ServedApi.StartWithNetwork();
         File.SetUnixFileMode(api.File("users"), UnixFileMode.UserRead | UnixFileMode.OtherRead);
@@ -128,7 +128,7 @@ public sealed class SignInTests
     }
 
     [Fact]
-    public async Task A_page_of_another_site_can_order_nothing_by_the_sign_in_of_who_looks_at_it()
+    public async Task A_cross_site_request_cannot_use_the_credentials_of_the_browser()
     {
         await using var api = await ServedApi.StartWithNetwork();
         using var admin = api.Guest("admin");
@@ -144,7 +144,7 @@ public sealed class SignInTests
     }
 
     [Fact]
-    public async Task A_sign_in_that_is_none_is_refused()
+    public async Task Malformed_credentials_are_rejected()
     {
         await using var api = await ServedApi.StartWithNetwork();
         using var stranger = api.Guest();

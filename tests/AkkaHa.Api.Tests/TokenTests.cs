@@ -10,7 +10,7 @@ namespace AkkaHa.Api.Tests;
 public sealed class TokenTests
 {
     [Fact]
-    public async Task The_client_takes_a_token_as_it_is_saved_in_a_file_and_events_name_it()
+    public async Task The_client_accepts_a_token_as_saved_in_a_file_and_events_name_it()
     {
         await using var api = await ServedApi.StartWithNetwork();
         using var client = Client(api, $"\uFEFF{api.AddToken("deploy", "operator")}\r\n");

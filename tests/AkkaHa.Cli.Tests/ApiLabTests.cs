@@ -12,7 +12,7 @@ public sealed class ApiLabTests : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [Fact]
-    public async Task What_one_node_is_told_another_knows_and_a_node_without_a_quorum_says_that_it_only_remembers()
+    public async Task All_nodes_serve_the_same_state_and_one_without_quorum_marks_it_as_stale()
     {
         await using var lab = await RunningLab.Up(_scratch.Folder, "--hypervisor", "embedded", "--power", "none", "--vms", "1");
         using var first = Node(lab, "pve1");

@@ -7,7 +7,7 @@ namespace AkkaHa.Cli.Tests;
 public sealed class ApiUserTests
 {
     [Fact]
-    public async Task A_line_for_the_file_of_users_holds_a_hash_of_the_password()
+    public async Task A_line_for_the_users_file_contains_a_password_hash()
     {
         var (code, output, _) = await Ask("secret\n", "alice", "--role", "operator");
         Assert.Equal(0, code);
@@ -18,7 +18,7 @@ public sealed class ApiUserTests
     }
 
     [Fact]
-    public async Task With_a_file_the_line_is_put_there_in_the_place_of_an_earlier_one()
+    public async Task With_a_file_the_new_line_replaces_the_previous_one()
     {
         using var scratch = new Scratch();
         var file = scratch.File("users", "# ours\nalice viewer old\nbob admin hash");
@@ -39,7 +39,7 @@ public sealed class ApiUserTests
     [Theory]
     [InlineData("secret\n", "al ice", "Invalid user name 'al ice'")]
     [InlineData("", "alice", "The password is empty")]
-    public async Task Who_could_not_sign_in_gets_no_line(string typed, string name, string reason)
+    public async Task Unusable_credentials_produce_no_line(string typed, string name, string reason)
     {
         var (code, output, error) = await Ask(typed, name);
         Assert.Equal((2, ""), (code, output));

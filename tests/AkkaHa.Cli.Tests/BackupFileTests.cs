@@ -13,14 +13,14 @@ public sealed class BackupFileTests : IDisposable
     [Theory]
     [InlineData("")]
     [InlineData("/")]
-    public void In_a_folder_each_backup_has_a_name_of_its_own(string end)
+    public void Each_backup_in_a_directory_gets_a_unique_name(string end)
     {
         Assert.Equal($"{_scratch.Folder}/akkaha-20261221-111700.db", StateCommand.BackupFile(_scratch.Folder + end, _night));
         Assert.Equal($"{_scratch.Folder}/akkaha-20261222-111700.db", StateCommand.BackupFile(_scratch.Folder + end, _night.AddDays(1)));
     }
 
     [Fact]
-    public void A_file_is_taken_by_its_name_and_a_folder_that_is_not_there_is_refused()
+    public void A_file_name_is_used_as_given_and_a_missing_directory_is_rejected()
     {
         Assert.Equal("akkaha.db", StateCommand.BackupFile("akkaha.db", _night));
         Assert.Throws<FormatException>(() => StateCommand.BackupFile(_scratch.Folder + "/unmounted/", _night));

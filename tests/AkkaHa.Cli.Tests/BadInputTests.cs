@@ -10,7 +10,7 @@ public sealed class BadInputTests : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [Fact]
-    public async Task A_file_that_is_no_HOCON_is_told_with_its_place_and_exit_code_2()
+    public async Task Invalid_HOCON_is_reported_with_its_position_and_exit_code_2()
     {
         var file = _scratch.File("node.conf", "akkaha {\n  node = pve1\n  nodes { pve1 { address = \"127.0.0.1:4400\" }\n");
 
@@ -23,7 +23,7 @@ public sealed class BadInputTests : IDisposable
     }
 
     [Fact]
-    public async Task A_setting_that_cannot_be_is_told_with_its_key_and_nothing_is_started()
+    public async Task An_invalid_setting_is_reported_with_its_key_and_nothing_starts()
     {
         var file = _scratch.File("node.conf", Configuration("pve7", 4400));
 
@@ -35,7 +35,7 @@ public sealed class BadInputTests : IDisposable
     }
 
     [Fact]
-    public async Task A_setting_of_Akka_NET_that_a_promise_rests_on_is_refused_alike_by_check_and_run()
+    public async Task Check_and_run_both_reject_an_Akka_NET_setting_that_a_guarantee_depends_on()
     {
         var file = _scratch.File("node.conf", $"{Configuration("pve1", 4400)}\nakka.cluster.seed-nodes = []");
 
@@ -53,7 +53,7 @@ public sealed class BadInputTests : IDisposable
     [InlineData(
         "akkaha add does not recognize '--memroy-mib'; did you mean --memory-mib?", "add", "vm:100", "--memroy-mib",
         "512")]
-    public async Task A_misspelt_command_is_told_in_two_lines_with_the_right_spelling(string expected, params string[] arguments)
+    public async Task A_misspelt_command_gets_a_two_line_error_with_the_correct_spelling(string expected, params string[] arguments)
     {
         var result = await Akkaha.Run(_scratch.Folder, arguments);
 
@@ -65,7 +65,7 @@ public sealed class BadInputTests : IDisposable
     }
 
     [Fact]
-    public async Task A_port_in_use_is_told_with_the_node_and_the_address()
+    public async Task A_port_in_use_is_reported_with_the_node_and_the_address()
     {
         using var taken = new TcpListener(IPAddress.Loopback, 0);
         taken.Start();
@@ -103,7 +103,7 @@ public sealed class BadInputTests : IDisposable
     [InlineData("set", "vm:100", "--on-shutdown", "off", "--node", "127.0.0.1:1")]
     [InlineData("plan", "--fail", "pve_1", "--node", "127.0.0.1:1")]
     [InlineData("lab", "up", "--nodes", "2", "--folder", "lab")]
-    public async Task A_wrong_word_is_told_with_what_was_expected_and_exit_code_2(params string[] arguments)
+    public async Task An_invalid_argument_is_reported_with_the_expected_values_and_exit_code_2(params string[] arguments)
     {
         var result = await Akkaha.Run(_scratch.Folder, arguments);
 
@@ -113,7 +113,7 @@ public sealed class BadInputTests : IDisposable
     }
 
     [Fact]
-    public async Task A_node_that_does_not_answer_is_told()
+    public async Task An_unresponsive_node_is_reported()
     {
         var result = await Akkaha.Run(_scratch.Folder, "status", "--node", "127.0.0.1:9");
 
@@ -122,7 +122,7 @@ public sealed class BadInputTests : IDisposable
     }
 
     [Fact]
-    public async Task A_lab_that_is_not_there_is_told()
+    public async Task A_missing_lab_is_reported()
     {
         var result = await Akkaha.Run(_scratch.Folder, "lab", "status", "--folder", Path.Combine(_scratch.Folder, "none"));
 

@@ -16,7 +16,7 @@ public sealed class CertificateEndTests : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [Fact]
-    public async Task The_end_of_the_nodes_certificates_is_told_before_it_comes_and_costs_no_guest_when_it_was_missed()
+    public async Task Expiry_of_node_certificates_is_announced_in_advance_and_stops_no_guest_if_it_is_missed()
     {
         await using var lab = await RunningLab.Up(_scratch.Folder, "--hypervisor", "embedded", "--power", "controller", "--vms", "1", "--tls");
         // With the authority's key, the nodes would renew their certificates.

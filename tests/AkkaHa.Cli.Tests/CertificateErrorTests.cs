@@ -58,7 +58,7 @@ public sealed class CertificateErrorTests : IDisposable
     }
 
     [Fact]
-    public async Task A_name_stays_text_and_the_certificate_identifies_the_key_of_its_authority()
+    public async Task A_name_is_taken_literally_and_the_certificate_identifies_the_key_of_its_authority()
     {
         Assert.Equal(0, (await Issue("ops, O=night", "--host", "ops")).ExitCode);
 

@@ -11,14 +11,15 @@ public sealed class DrillCheckTests
     private static readonly Drill _passed = new(7, DrillKind.PowerOff, new("pve2"), _now.AddDays(-20)) { Phase = DrillPhase.Ended };
 
     [Fact]
-    public void A_drill_that_passed_lately_is_named() => Assert.Equal(
+    public void A_recently_passed_drill_is_named() => Assert.Equal(
         (null, "Drill passed in the last three months: power-off of pve2 on 2026-05-12"), (Judge(_passed).Problem, Judge(_passed).Name));
 
     [Fact]
-    public void Where_none_was_done_one_that_stops_nothing_is_proposed() => Assert.StartsWith("akkaha drill run maintenance NODE", Judge().Remedy, StringComparison.Ordinal);
+    public void Without_any_drill_a_harmless_one_is_suggested() =>
+        Assert.StartsWith("akkaha drill run maintenance NODE", Judge().Remedy, StringComparison.Ordinal);
 
     [Fact]
-    public void One_that_failed_is_to_be_looked_at_and_done_again()
+    public void A_failed_drill_must_be_reviewed_and_repeated()
     {
         var point = Judge(_passed, _passed with { Index = 9, Issues = ["vm:100 did not run elsewhere"] });
 
@@ -27,14 +28,14 @@ public sealed class DrillCheckTests
     }
 
     [Fact]
-    public void One_that_is_under_way_says_nothing_yet() => Assert.Null(Judge(_passed, _passed with { Index = 9, Phase = DrillPhase.Struck }).Problem);
+    public void A_drill_in_progress_has_no_result_yet() => Assert.Null(Judge(_passed, _passed with { Index = 9, Phase = DrillPhase.Struck }).Problem);
 
     [Fact]
-    public void One_of_long_ago_is_overdue() =>
+    public void An_old_drill_is_overdue() =>
         Assert.Equal("the last drill was power-off of pve2 on 2026-02-01", Judge(_passed with { BegunAt = _now.AddDays(-120) }).Problem);
 
     [Fact]
-    public void One_that_was_scheduled_and_left_out_is_overdue_though_another_passed()
+    public void A_skipped_scheduled_drill_is_overdue_even_if_another_passed()
     {
         var missed = new DrillSchedule(DrillKind.Crm, new("pve1"), "0 3 1 * *") { Skipped = "The vote of pve3 is missing: it is not heard." };
 

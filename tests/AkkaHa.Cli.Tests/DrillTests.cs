@@ -85,7 +85,7 @@ public sealed class DrillTests : IDisposable
 
     [Fact]
     [Trait("Tier", "Long")]
-    public async Task The_CRMs_node_can_be_cut_while_it_recovers_what_another_node_ran() =>
+    public async Task The_CRMs_node_can_lose_power_while_it_recovers_the_guests_of_another_node() =>
         Assert.All((await Drill("recovery-cut", "--nodes", "5"))["vms"]!.AsArray(), vm => Assert.NotNull((string?)vm!["to"]));
 
     [Fact]
@@ -95,7 +95,7 @@ public sealed class DrillTests : IDisposable
 
     [Fact]
     [Trait("Tier", "Long")]
-    public async Task Random_commands_and_failures_lose_no_acknowledged_command_and_forget_no_VM()
+    public async Task Random_commands_and_failures_lose_no_acknowledged_command_and_no_VM()
     {
         var result = await Akkaha.Run(_scratch.Folder, "lab", "soak", "commands", "--minutes", "0.5", "--nodes", "5", "--seed", "1", "--json");
 
@@ -107,7 +107,7 @@ public sealed class DrillTests : IDisposable
     [Fact]
     [Requires("qemu-system-x86_64")]
     [Trait("Tier", "Long")]
-    public async Task Migrations_in_a_row_end_with_the_VM_running_also_when_the_source_or_the_destination_loses_its_power_in_their_middle()
+    public async Task Consecutive_migrations_leave_the_VM_running_even_if_either_node_loses_power_midway()
     {
         var result = await Akkaha.Run(_scratch.Folder, "lab", "soak", "migrate", "--rounds", "5", "--hypervisor", "qemu", "--vms", "1", "--migration-bandwidth", "262144", "--json");
 
@@ -120,7 +120,7 @@ public sealed class DrillTests : IDisposable
     [Fact]
     [Requires("qemu-system-x86_64")]
     [Trait("Tier", "Long")]
-    public async Task A_node_is_emptied_for_maintenance_while_its_VMs_go_on()
+    public async Task A_node_is_evacuated_for_maintenance_while_its_VMs_keep_running()
     {
         var report = await Drill("maintenance", "--hypervisor", "qemu", "--vms", "3");
 

@@ -12,7 +12,7 @@ public sealed class FencePowerTests : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [Fact]
-    public async Task An_operator_switches_a_node_off_its_guests_are_recovered_and_it_comes_back_when_it_is_switched_on()
+    public async Task Powering_a_node_off_recovers_its_guests_and_powering_it_on_brings_it_back()
     {
         await using var lab = await RunningLab.Up(_scratch.Folder, "--hypervisor", "embedded", "--power", "controller", "--vms", "3");
         Task<Akkaha.Result> Fence(params string[] words) => Akkaha.Run(_scratch.Folder, ["fence", .. words, "--config", lab.Config("pve1")]);
@@ -48,7 +48,7 @@ public sealed class FencePowerTests : IDisposable
     }
 
     [Fact]
-    public async Task An_operators_word_proves_a_node_off_that_no_device_can()
+    public async Task A_manual_confirmation_proves_a_node_off_when_no_device_can()
     {
         await using var lab = await RunningLab.Up(_scratch.Folder, "--hypervisor", "embedded", "--power", "none", "--vms", "3");
         const string Gap = "Nothing can prove pve1, pve2, pve3 off after a failure";
@@ -75,7 +75,7 @@ public sealed class FencePowerTests : IDisposable
     }
 
     [NamespacesFact]
-    public async Task An_operators_word_is_refused_while_the_host_answers_without_its_daemon()
+    public async Task A_manual_confirmation_is_refused_while_the_host_responds_without_its_daemon()
     {
         await using var lab = await RunningLab.Up(_scratch.Folder, "--hypervisor", "embedded", "--power", "none", "--vms", "3", "--namespaces");
         using (var daemon = Process.GetProcessById(lab.DaemonPid("pve3")))

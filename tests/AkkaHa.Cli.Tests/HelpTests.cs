@@ -32,14 +32,14 @@ public sealed class HelpTests
     [InlineData("node replace", "akkaha setup --join pve1")]
     [InlineData("group", "lowest is preferred")]
     [InlineData("api", "--file")]
-    public void Help_names(string command, string what) => Assert.Contains(what, Help(command), StringComparison.Ordinal);
+    public void Help_mentions_the_expected_text(string command, string what) => Assert.Contains(what, Help(command), StringComparison.Ordinal);
 
     [Theory]
     [MemberData(nameof(Lines))]
-    public void What_help_says_to_type_is_understood(string line) => Assert.Empty(_root.Parse(ProxmoxSyntax.Translate(line.Split(' ')[1..])).Errors);
+    public void Commands_shown_in_help_parse(string line) => Assert.Empty(_root.Parse(ProxmoxSyntax.Translate(line.Split(' ')[1..])).Errors);
 
     [Fact]
-    public void What_help_says_to_type_fits_a_terminal_of_80_columns()
+    public void Commands_shown_in_help_fit_80_columns()
     {
         foreach (var command in All(_root))
         {
@@ -62,7 +62,7 @@ public sealed class HelpTests
     [InlineData("node maintenance pve1", "akkaha maintenance pve1")]
     [InlineData("maintenance pve1 enable", "did you mean --enable?")]
     [InlineData("migrate vm:100", "akkaha migrate vm:100 pve2")]
-    public void A_word_of_other_programs_is_answered_with_what_to_type(string typed, string expected) =>
+    public void A_command_from_another_program_gets_a_suggestion(string typed, string expected) =>
         Assert.Contains(expected, UsageError.Of(_root.Parse(typed)), StringComparison.Ordinal);
 
     private static string Help(string command)

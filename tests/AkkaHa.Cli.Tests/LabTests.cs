@@ -11,7 +11,7 @@ public sealed class LabTests : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [Fact]
-    public async Task A_lab_goes_up_answers_on_every_node_takes_commands_and_goes_down_without_a_trace()
+    public async Task A_lab_starts_answers_on_every_node_accepts_commands_and_cleans_up()
     {
         string folder;
         await using (var lab = await RunningLab.Up(_scratch.Folder, "--hypervisor", "embedded", "--power", "controller", "--vms", "2"))

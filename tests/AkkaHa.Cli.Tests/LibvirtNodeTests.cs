@@ -64,7 +64,7 @@ public sealed class LibvirtNodeTests : IDisposable
     }
 
     [Fact]
-    public async Task A_guest_that_libvirt_runs_already_is_taken_over_as_it_runs_and_libvirt_starts_it_no_more()
+    public async Task A_running_libvirt_guest_is_adopted_without_a_restart_and_its_autostart_is_disabled()
     {
         SwitchOn();
         StartLibvirt();

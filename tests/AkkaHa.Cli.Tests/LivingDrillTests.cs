@@ -12,7 +12,7 @@ public sealed class LivingDrillTests : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [Fact]
-    public async Task A_living_cluster_is_drilled_and_its_reports_say_what_its_events_say()
+    public async Task Drill_reports_of_a_live_cluster_match_its_events()
     {
         await using var lab = await RunningLab.Up(_scratch.Folder, "--hypervisor", "embedded", "--power", "controller", "--vms", "3");
         var config = lab.Config("pve1");

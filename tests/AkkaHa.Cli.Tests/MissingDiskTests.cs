@@ -14,7 +14,7 @@ public sealed class MissingDiskTests : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [Fact]
-    public void A_file_that_is_not_there_is_told_with_the_one_that_was_meant_and_what_to_type()
+    public void A_missing_file_is_reported_with_a_likely_match_and_a_remedy()
     {
         var there = _scratch.File("web-100.raw", "");
         var guest = Guest($"nfs:{there}", $"nfs:{_scratch.Folder}/wbe-100.raw");
@@ -35,21 +35,22 @@ public sealed class MissingDiskTests : IDisposable
     [InlineData("/dev/disk/by-id/wwn-0x6001405", false)]
     [InlineData("/dev/sdata/vm-100", false)]
     [InlineData("/dev/rbd/pool/vm-100", false)]
-    public void A_device_that_each_host_numbers_by_itself_is_warned_of(string path, bool isWarned) => Assert.Equal(isWarned, UnstableDeviceNames.Warnings(Guest($"san:{path}")).Any());
+    public void A_device_name_that_differs_between_hosts_raises_a_warning(string path, bool isWarned) =>
+        Assert.Equal(isWarned, UnstableDeviceNames.Warnings(Guest($"san:{path}")).Any());
 
     [Theory]
     [InlineData("nbd://10.0.0.1/disk")]
     [InlineData("rbd:pool/image")]
     [InlineData("/dev/null")]
     [InlineData("100.raw")]
-    public void What_is_no_file_of_this_host_is_not_missed(string path) => Assert.Empty(MissingDisks.Of(Guest($"any:{path}")));
+    public void A_disk_that_is_not_a_local_file_is_not_reported_as_missing(string path) => Assert.Empty(MissingDisks.Of(Guest($"any:{path}")));
 
     [Theory]
     [InlineData("nfs", true, true)]
     [InlineData("nfs", false, false)]
     [InlineData("nfs", null, false)]
     [InlineData("lvm", true, false)]
-    public void Nothing_is_said_where_the_storage_is_not_reached_or_has_no_files(string type, bool? isAvailable, bool isTold)
+    public void Nothing_is_reported_for_an_unreachable_storage_or_one_without_files(string type, bool? isAvailable, bool isTold)
     {
         var report = new StorageStatusReport(new("pve1"), [new(new("pve1"), "vms", type, true) { IsAvailable = isAvailable }, new(new("pve2"), "vms", type, true) { IsAvailable = true }], []);
 

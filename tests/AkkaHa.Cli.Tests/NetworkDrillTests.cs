@@ -13,7 +13,7 @@ public sealed class NetworkDrillTests : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [NamespacesFact]
-    public async Task Two_of_five_nodes_that_are_cut_off_the_cluster_but_not_off_their_disks_are_fenced_before_their_VMs_run_elsewhere()
+    public async Task Two_of_five_nodes_that_are_partitioned_but_reach_their_disks_are_fenced_before_their_VMs_fail_over()
     {
         var report = await Drill("cluster-cut");
 
@@ -23,7 +23,7 @@ public sealed class NetworkDrillTests : IDisposable
 
     [NamespacesFact]
     [Trait("Tier", "Long")]
-    public async Task A_node_that_hears_the_others_but_is_not_heard_is_fenced_alone_by_its_BMC()
+    public async Task A_node_that_receives_but_cannot_send_is_the_only_one_fenced_by_its_BMC()
     {
         var report = await Drill("one-way", power: "ipmi");
 
@@ -32,16 +32,16 @@ public sealed class NetworkDrillTests : IDisposable
 
     [NamespacesFact]
     [Trait("Tier", "Long")]
-    public async Task A_storage_network_that_is_away_for_a_while_fences_nobody_and_the_VMs_go_on_afterwards() =>
+    public async Task A_brief_storage_network_outage_fences_no_node_and_the_VMs_continue() =>
         Assert.Empty(Events(await Drill("storage-cut"), "node-lost"));
 
     [NamespacesFact]
     [Trait("Tier", "Long")]
-    public async Task Thirty_percent_packet_loss_for_a_minute_fence_nobody() => Assert.Empty(Events(await Drill("loss"), "node-lost"));
+    public async Task Thirty_percent_packet_loss_for_a_minute_fences_no_node() => Assert.Empty(Events(await Drill("loss"), "node-lost"));
 
     [NamespacesFact]
     [Trait("Tier", "Long")]
-    public async Task The_loss_of_the_switch_of_the_first_cluster_link_fences_nobody() =>
+    public async Task Losing_the_switch_of_the_first_cluster_link_fences_no_node() =>
         Assert.Empty(Events(await Drill("switch-off"), "node-unreachable"));
 
     [NamespacesFact]

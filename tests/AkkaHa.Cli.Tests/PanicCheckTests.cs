@@ -12,7 +12,7 @@ public sealed class PanicCheckTests
     [InlineData(true, false, true, 0, "waits 15 s.*ipmitool sel clear", true)]
     [InlineData(true, true, true, 100, "waits 15 s.*wait-for-crash-dump", false)]
     [InlineData(true, true, false, 100, "waits 15 s.*crash_kexec_post_notifiers=1", true)]
-    public void Doctor_names_what_keeps_the_grace_period_after_a_panic(
+    public void Doctor_names_what_prevents_a_shorter_grace_period_after_a_panic(
         bool isLogged, bool hasCrashKernel, bool waitsForDump, int? freeRecords, string expected, bool isOpen)
     {
         var kernel = new KernelPanic(isLogged, hasCrashKernel, LogsBeforeCrashKernel: false);

@@ -12,7 +12,7 @@ public sealed class PlannedStopTests : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [Fact]
-    public async Task A_daemon_that_is_stopped_disarms_the_watchdog_of_an_empty_node_and_leaves_that_of_others_fed_until_it_is_back()
+    public async Task A_stopped_daemon_disarms_the_watchdog_of_an_empty_node_and_otherwise_keeps_it_fed_until_the_restart()
     {
         // Leases that outlast a restart on a busy machine.
         var settings = _scratch.File("patient.conf", "akkaha { lease.node-ttl = 60s, timing.rejoin-grace = 60s }");

@@ -5,7 +5,7 @@ namespace AkkaHa.Cli.Tests;
 public sealed class PrecompiledCodeTests
 {
     [Fact]
-    public async Task The_image_spares_a_daemon_half_of_its_first_compilations() =>
+    public async Task The_precompiled_image_halves_the_JIT_compilations_at_startup() =>
         Assert.InRange(await CompiledMethods(without: "nothing"), 1, await CompiledMethods("AkkaHa.Precompiled") / 2);
 
     private static async Task<int> CompiledMethods(string without)

@@ -9,7 +9,7 @@ public sealed class PreferTests : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [Fact]
-    public async Task One_command_has_a_guest_prefer_a_node_and_go_there()
+    public async Task One_command_sets_the_preferred_node_and_moves_the_guest_there()
     {
         await using var lab = await RunningLab.Up(_scratch.Folder, "--hypervisor", "embedded", "--power", "controller", "--vms", "1");
         async Task<Akkaha.Result> Give(params string[] command) => await Akkaha.Run(_scratch.Folder, [.. command, "--config", lab.Config("pve1")]);

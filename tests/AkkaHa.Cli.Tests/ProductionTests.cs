@@ -6,7 +6,7 @@ namespace AkkaHa.Cli.Tests;
 public sealed class ProductionTests
 {
     [Fact]
-    public void What_runs_on_a_node_holds_no_lab()
+    public void Node_assemblies_do_not_include_the_lab()
     {
         var akkaha = typeof(CompanionProgram).Assembly;
         var names = new HashSet<string>();

@@ -81,7 +81,7 @@ public sealed class ProxmoxGuestTests
         """;
 
     [Fact]
-    public void A_guest_is_taken_over_as_it_is_now_and_what_is_not_is_told()
+    public void A_guest_is_imported_in_its_current_state_with_notes_on_what_is_omitted()
     {
         var guest = Read(Guest);
 
@@ -109,7 +109,7 @@ public sealed class ProxmoxGuestTests
         "nfs-vm:100/vm-100-disk-0.qcow2", "/dev/sdb", "its disk virtio0 ('/dev/sdb') is not on shared storage")]
     [InlineData("cores: 2", "onboot: 1", "starts when its host boots (onboot: 1)")]
     [InlineData("memory: 2048", "memory: much", "memory is 'much' in that file; expected a whole number above 0")]
-    public void What_cannot_be_highly_available_is_refused_with_the_reason(string right, string wrong, string message) =>
+    public void A_guest_that_cannot_be_highly_available_is_refused_with_the_reason(string right, string wrong, string message) =>
         Assert.Contains(message, Assert.Throws<FormatException>(() => Read(Guest.Replace(right, wrong, StringComparison.Ordinal))).Message, StringComparison.Ordinal);
 
     [Theory]
@@ -121,7 +121,7 @@ public sealed class ProxmoxGuestTests
     [InlineData("usb1: host=1234:5678", "a host device", "--without usb1")]
     [InlineData("serial1: /dev/ttyS0", "a host device", "--without serial1")]
     [InlineData("virtiofs0: shared", "a host directory", "--without virtiofs0")]
-    public void What_only_its_host_has_or_does_is_refused_with_the_way_out(string line, string reason, string wayOut)
+    public void A_host_specific_feature_is_refused_with_a_remedy(string line, string reason, string wayOut)
     {
         var message = Assert.Throws<FormatException>(() => Read($"{Guest.Split('[')[0]}{line}\n")).Message;
         Assert.Contains(reason, message, StringComparison.Ordinal);
@@ -129,7 +129,7 @@ public sealed class ProxmoxGuestTests
     }
 
     [Fact]
-    public void An_operator_can_leave_out_a_device_but_not_the_mark_of_a_template()
+    public void An_operator_can_skip_a_device_but_not_the_template_flag()
     {
         Assert.NotEmpty(Read("scsi0: ceph:vm-100-disk-0\nusb0: host=1234:5678", without: "usb0").Definition.Disks);
         Assert.Contains("is a template", Assert.Throws<FormatException>(() => Read("scsi0: ceph:vm-100-disk-0\ntemplate: 1", without: "template")).Message, StringComparison.Ordinal);
@@ -163,7 +163,7 @@ public sealed class ProxmoxGuestTests
     [InlineData("scsi0: ceph:a,discard=on", "discard=on,detect-zeroes=unmap,bootindex=100")]
     [InlineData("scsi0: ceph:a,mbps_rd=1.5,iops_wr_max=300,iothread=1,backup=0", "throttling.iops-write-max=300,throttling.bps-read=1572864,bootindex=100")]
     [InlineData("scsi0: ceph:a,wwn=0x5000c50015ea71aa,vendor=ACME", "vendor=ACME,wwn=0x5000c50015ea71aa,bootindex=100")]
-    public void What_is_said_of_a_disk_is_kept_in_the_words_of_QEMU(string line, string options)
+    public void Disk_options_are_translated_to_QEMU_options(string line, string options)
     {
         var disk = Assert.Single(Read(line).Definition.Disks);
         Assert.Equal(options, disk.Options);
@@ -175,7 +175,7 @@ public sealed class ProxmoxGuestTests
     [InlineData("boot: order=net0;scsi0", "a b", "bootindex=101 ")]
     [InlineData("boot: dcn\nbootdisk: scsi1", "b a", "bootindex=100,scsi-id=0,lun=1 scsi-id=0,lun=0")]
     [InlineData("name: web", "a b", "bootindex=100 ")]
-    public void The_boot_order_is_kept_and_a_CD_in_front_of_it_is_no_disk(string boot, string disks, string options)
+    public void The_boot_order_is_kept_and_a_CD_ROM_that_comes_first_is_not_a_disk(string boot, string disks, string options)
     {
         var definition = Read($"{boot}\nscsi0: ceph:a\nscsi1: ceph:b\nscsihw: virtio-scsi-pci\nnet0: virtio=BC:24:11:00:00:01,bridge=vmbr0").Definition;
         Assert.Equal(disks, string.Join(' ', definition.Disks.Select(d => d.Path["rbd:vms/".Length..])));
@@ -186,7 +186,7 @@ public sealed class ProxmoxGuestTests
     [InlineData("", "lsi")]
     [InlineData("scsihw: virtio-scsi-single", "virtio-scsi-pci")]
     [InlineData("scsihw: megasas", "megasas")]
-    public void A_guest_keeps_the_SCSI_controller_that_it_has_the_one_that_no_word_means_too(string line, string controller) =>
+    public void A_guest_keeps_its_SCSI_controller_including_the_implicit_default(string line, string controller) =>
         Assert.Equal(controller, Read($"scsi0: ceph:a\n{line}").Definition.Hardware.ScsiController);
 
     [Theory]
@@ -194,7 +194,7 @@ public sealed class ProxmoxGuestTests
     [InlineData("i82551=BC:24:11:00:00:01,bridge=vmbr0", "i82551", "vmbr0")]
     [InlineData("model=virtio,macaddr=BC:24:11:00:00:01,bridge=vmbr0", "virtio-net-pci", "vmbr0")]
     [InlineData("pcnet=BC:24:11:00:00:01", "pcnet", "user")]
-    public void A_card_keeps_its_model_its_address_and_its_place(string card, string model, string bridge)
+    public void A_NIC_keeps_its_model_address_and_slot(string card, string model, string bridge)
     {
         var nic = Assert.Single(Read($"scsi0: ceph:a\nnet1: {card}").Definition.Hardware.Nics);
         Assert.Equal((model, "BC:24:11:00:00:01", bridge, "bus=pci.0,addr=0x13,bootindex=101", false), (nic.Model, nic.Mac, nic.Bridge, nic.Options, nic.IsUnplugged));
@@ -202,7 +202,7 @@ public sealed class ProxmoxGuestTests
     }
 
     [Fact]
-    public void A_card_that_is_unplugged_on_purpose_stays_so() =>
+    public void A_disconnected_NIC_stays_disconnected() =>
         Assert.True(Assert.Single(Read("scsi0: ceph:a\nnet0: virtio=BC:24:11:00:00:01,bridge=vmbr0,link_down=1").Definition.Hardware.Nics).IsUnplugged);
 
     [Fact]
@@ -233,28 +233,28 @@ public sealed class ProxmoxGuestTests
     [InlineData("machine: pc-q35-8.1+pve0\ncpu: host,flags=+aes;-pcid,hidden=1", "pc-q35-8.1", "host,+aes,-pcid,kvm=off", false)]
     [InlineData("ostype: win11\nmachine: q35\ncpu: x86-64-v2-AES", "pc-q35-5.1", "x86-64-v2,+aes", true)]
     [InlineData("ostype: win11\nmeta: creation-qemu=9.2.0,ctime=1\nlocaltime: 0", "pc-i440fx-9.2", "kvm64,+lahf_lm,+sep", false)]
-    public void Machine_processor_and_clock_are_those_that_the_guest_had(string lines, string machine, string cpu, bool localTime)
+    public void Machine_type_CPU_and_clock_are_preserved(string lines, string machine, string cpu, bool localTime)
     {
         var hardware = Read($"scsi0: ceph:a\n{lines}").Definition.Hardware;
         Assert.Equal((machine, cpu, localTime), (hardware.Machine, hardware.Cpu, hardware.HasLocalTime));
     }
 
     [Fact]
-    public void Processors_that_could_be_plugged_in_later_are_none_yet()
+    public void Hot_pluggable_CPUs_are_not_counted()
     {
         var definition = Read("scsi0: ceph:a\nsockets: 2\ncores: 4\nvcpus: 2").Definition;
         Assert.Equal((2, 2), (definition.Cpus, definition.Hardware.Sockets));
     }
 
     [Fact]
-    public void Changes_that_wait_for_the_next_start_have_come_with_it()
+    public void Pending_changes_are_applied()
     {
         var definition = Read("memory: 1024\nscsi0: ceph:a\nnet0: virtio,bridge=vmbr0\n[PENDING]\nmemory: 2048\ndelete: !net0\n[old]\nmemory: 1").Definition;
         Assert.Equal((2048, 0), (definition.MemoryMib, definition.Hardware.Nics.Count));
     }
 
     [Fact]
-    public void A_password_is_in_no_note()
+    public void No_note_contains_a_password()
     {
         var notes = Read("scsi0: ceph:a\nciuser: admin\ncipassword: $5$secret\nipconfig0: ip=dhcp").Notes;
         Assert.Contains("ciuser", Assert.Single(notes), StringComparison.Ordinal);

@@ -39,7 +39,7 @@ public sealed class ProxmoxHaTests
         """);
 
     [Fact]
-    public void A_guest_that_Proxmox_still_manages_is_refused_until_its_HA_leaves_it_alone()
+    public void A_guest_is_refused_while_Proxmox_HA_manages_it()
     {
         Assert.Contains("ha-manager set vm:101 --state ignored", _eight.Obstacle(ResourceId.Vm(101)), StringComparison.Ordinal);
         Assert.Null(_eight.Obstacle(ResourceId.Vm(100)));
@@ -55,7 +55,7 @@ public sealed class ProxmoxHaTests
     }
 
     [Fact]
-    public void Rules_of_Proxmox_9_become_a_group_and_affinity_but_those_that_are_off()
+    public void Enabled_Proxmox_9_rules_become_groups_and_affinity_rules()
     {
         var settings = _nine.Of(ResourceId.Vm(100));
         Assert.Equal(("prefer-one", "pve1=0 pve2=1 failback"), (settings.Group!.Name.Value, settings.Group.Describe()));
@@ -63,7 +63,7 @@ public sealed class ProxmoxHaTests
     }
 
     [Fact]
-    public void A_guest_that_no_setting_names_gets_none() => Assert.Equal(HaSettings.None with { }, _nine.Of(ResourceId.Vm(200)));
+    public void A_guest_without_HA_settings_gets_none() => Assert.Equal(HaSettings.None with { }, _nine.Of(ResourceId.Vm(200)));
 
     private static ProxmoxHa Ha(string resources = "", string groups = "", string rules = "") =>
         new(ProxmoxFile.Sections(resources.Split('\n')), ProxmoxFile.Sections(groups.Split('\n')), ProxmoxFile.Sections(rules.Split('\n')));

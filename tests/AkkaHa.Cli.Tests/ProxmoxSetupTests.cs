@@ -87,7 +87,7 @@ public sealed class ProxmoxSetupTests : IDisposable
     [Theory]
     [InlineData(false, "groupadd fast --nodes pve1:1,pve2:2 --restricted 1 --nofailback 0")]
     [InlineData(true, "rules add node-affinity fast --resources vm:100 --nodes pve1:1,pve2:2 --strict 1")]
-    public void A_group_keeps_its_order_on_the_way_over_and_back(bool hasRules, string expected)
+    public void A_group_keeps_its_node_order_through_import_and_export(bool hasRules, string expected)
     {
         var ha = new ProxmoxHa([], ProxmoxFile.Sections(["group: fast", "\tnodes pve1,pve2:9", "\trestricted 1"]), []);
         var group = ha.Groups.Single();

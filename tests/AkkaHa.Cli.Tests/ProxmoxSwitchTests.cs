@@ -39,7 +39,7 @@ public sealed class ProxmoxSwitchTests : IDisposable
     [InlineData("rules.cfg", "resource-affinity: apart\n\tstrict 0", "setting 'strict 0'")]
     [InlineData("rules.cfg", "node-affinity: near\n\taffinity weak", "setting 'affinity weak'")]
     [InlineData("rules.cfg", "start-order: first", "type 'start-order'")]
-    public void What_is_not_understood_is_refused(string file, string text, string named)
+    public void Unrecognized_input_is_refused(string file, string text, string named)
     {
         Write(file, text);
 

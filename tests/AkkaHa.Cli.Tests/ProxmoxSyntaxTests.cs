@@ -25,7 +25,7 @@ public sealed class ProxmoxSyntaxTests
     [InlineData("help fence test", "fence test --help")]
     [InlineData("status --json", "status --json")]
     [InlineData("add vm:100 --disk nfs:/a.raw --group none", "add vm:100 --disk nfs:/a.raw --group none")]
-    public void A_command_of_Proxmox_is_understood_as_typed(string typed, string meant) =>
+    public void A_Proxmox_command_is_accepted_as_typed(string typed, string meant) =>
         Assert.Equal(meant, string.Join(' ', ProxmoxSyntax.Translate(typed.Split(' '))));
 
     [Theory]
@@ -33,6 +33,6 @@ public sealed class ProxmoxSyntaxTests
     [InlineData("ha-manager rules add node-affinity", "akkaha group add")]
     [InlineData("pvecm add 10.0.0.1", "akkaha voter")]
     [InlineData("groupadd g --nodes pve1:high", "expected a whole number")]
-    public void One_without_a_counterpart_names_the_way_that_there_is(string typed, string hint) =>
+    public void A_command_without_an_equivalent_suggests_the_alternative(string typed, string hint) =>
         Assert.Contains(hint, Assert.Throws<FormatException>(() => ProxmoxSyntax.Translate(typed.Split(' '))).Message, StringComparison.Ordinal);
 }

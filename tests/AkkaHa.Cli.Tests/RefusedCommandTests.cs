@@ -12,7 +12,7 @@ public sealed partial class RefusedCommandTests : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [Fact]
-    public async Task What_does_not_fit_the_cluster_is_refused_with_what_was_expected_and_changes_nothing()
+    public async Task A_command_that_is_invalid_for_the_cluster_is_refused_with_the_expected_values_and_changes_nothing()
     {
         await using var lab = await RunningLab.Up(_scratch.Folder, "--hypervisor", "embedded", "--power", "controller", "--vms", "1");
         async Task<Akkaha.Result> Give(params string[] command) => await Akkaha.Run(_scratch.Folder, [.. command, "--config", lab.Config("pve2")]);

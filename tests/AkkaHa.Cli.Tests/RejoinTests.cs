@@ -20,7 +20,7 @@ public sealed class RejoinTests : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [Fact]
-    public async Task A_daemon_that_was_frozen_until_its_lease_was_over_keeps_its_guests_and_joins_again_as_a_new_incarnation()
+    public async Task A_daemon_frozen_past_its_lease_keeps_its_guests_and_rejoins_as_a_new_incarnation()
     {
         // Nothing can prove the node dead meanwhile, so all depends on what it does itself.
         var settings = Path.Combine(_scratch.Folder, "patient.conf");

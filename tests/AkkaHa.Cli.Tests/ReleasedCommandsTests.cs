@@ -20,7 +20,7 @@ public sealed class ReleasedCommandsTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Lines))]
-    public void A_command_line_of_48c1a5b_is_read_as_it_was(string line)
+    public void A_command_line_of_48c1a5b_parses_as_before(string line)
     {
         var words = line.Split(' ');
         var parsed = _root.Parse(ProxmoxSyntax.Translate(words));
@@ -61,7 +61,7 @@ public sealed class ReleasedCommandsTests : IDisposable
     }
 
     [Fact]
-    public async Task Those_that_need_no_cluster_run_and_end_as_they_did()
+    public async Task Commands_that_need_no_cluster_exit_as_before()
     {
         var node = $$"""
             akkaha {

@@ -24,7 +24,7 @@ public sealed class ResourceTextTests
     };
 
     [Fact]
-    public void All_that_was_kept_of_a_guests_hardware_is_shown()
+    public void Every_stored_hardware_property_is_shown()
     {
         IsShown(_hardware, GuestHardware.None, hardware => Text(_disk, hardware));
         IsShown(_hardware.Nics[0], new NicDefinition("", ""), nic => Text(_disk, _hardware with { Nics = [nic] }));

@@ -11,7 +11,7 @@ public sealed class SetupTests : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [Fact]
-    public async Task Three_nodes_are_set_up_by_one_command_each_and_agree()
+    public async Task Three_nodes_are_set_up_with_one_command_each_and_their_settings_match()
     {
         var (first, second) = (Path.Combine(_scratch.Folder, "pve1"), Path.Combine(_scratch.Folder, "pve2"));
         var password = _scratch.File("password", "it's \"secret\"");
@@ -91,7 +91,7 @@ public sealed class SetupTests : IDisposable
     }
 
     [Fact]
-    public async Task A_configuration_that_is_there_is_not_written_over()
+    public async Task An_existing_configuration_is_not_overwritten()
     {
         _scratch.File("node.conf", "mine");
 
@@ -105,7 +105,7 @@ public sealed class SetupTests : IDisposable
     [InlineData("pve1:10.0.0.1", "expected NAME=VALUE")]
     [InlineData("pve1=10.0.0.1,PVE1=10.0.0.2", "named twice")]
     [InlineData("pve2=10.0.0.2", "node name with --name")]
-    public async Task What_cannot_be_read_is_told_and_nothing_is_written(string nodes, string expected)
+    public async Task Invalid_input_is_reported_and_nothing_is_written(string nodes, string expected)
     {
         var result = await Akkaha.Run(_scratch.Folder, "setup", "--folder", Path.Combine(_scratch.Folder, "new"), "--nodes", nodes, "--name", "pve1");
 
@@ -118,5 +118,5 @@ public sealed class SetupTests : IDisposable
     [InlineData("")]
     [InlineData("{}")]
     [InlineData("""{"invitation":1,"node":"pve2","address":"x","files":{"../../root/.ssh/authorized_keys":""}}""")]
-    public void Only_an_invitation_is_taken_for_one(string text) => Assert.Throws<FormatException>(() => Invitation.Read(text));
+    public void An_invalid_invitation_is_rejected(string text) => Assert.Throws<FormatException>(() => Invitation.Read(text));
 }

@@ -10,7 +10,7 @@ public sealed class ShellTests : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [Fact]
-    public async Task At_the_prompt_each_command_goes_without_the_programs_name_also_one_that_bash_has_itself()
+    public async Task The_shell_runs_commands_without_the_program_name_even_if_they_shadow_a_bash_builtin()
     {
         var script = ShellCommand.Script(CommandLine.Root((_, _) => Task.FromResult(0)), Akkaha.Program, ["--node", "it's nowhere"]);
         var file = _scratch.File("rc", script + """

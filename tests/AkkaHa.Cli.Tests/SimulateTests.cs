@@ -36,7 +36,7 @@ public sealed class SimulateTests : IDisposable
     }
 
     [Fact]
-    public async Task The_summary_of_seeds_is_one_JSON_object_if_it_is_wanted()
+    public async Task The_seed_summary_is_one_JSON_object_on_request()
     {
         var result = await Akkaha.Run(_scratch.Folder, "simulate", "--seeds", "1..2", "--nodes", "3", "--minutes", "3", "--faults", "daemon-crash", "--json");
         Assert.Equal(0, result.ExitCode);
@@ -74,7 +74,7 @@ public sealed class SimulateTests : IDisposable
     }
 
     [Fact]
-    public async Task Seeds_that_are_no_range_are_bad_input()
+    public async Task An_invalid_seed_range_is_bad_input()
     {
         var result = await Akkaha.Run(_scratch.Folder, "simulate", "--seeds", "five");
         Assert.Equal(2, result.ExitCode);

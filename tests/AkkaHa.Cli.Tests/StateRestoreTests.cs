@@ -26,7 +26,7 @@ public sealed class StateRestoreTests : IDisposable
     }
 
     [Fact]
-    public async Task A_node_without_a_journal_is_not_restored_under_settings_that_lack_the_voters_of_its_last_lease()
+    public async Task A_node_without_a_journal_is_not_restored_if_its_settings_lack_the_voters_of_its_last_lease()
     {
         var grantor = new LeaseGrantor(Guid.NewGuid(), [new NodeName("pve1"), new NodeName("pve2"), new NodeName("pve3")]);
         new LeaseFile(Path.Combine(_scratch.Folder, "run")).Write(HostFacts.ReadBootId(HostFacts.KernelBootIdFile), TimeSpan.FromSeconds(1), grantor: grantor);

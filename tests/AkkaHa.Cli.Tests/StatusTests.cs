@@ -29,7 +29,7 @@ public sealed class StatusTests
     };
 
     [Fact]
-    public void It_fits_a_terminal_of_80_columns_whatever_the_reasons_are()
+    public void Output_fits_80_columns_whatever_the_reasons_are()
     {
         var lines = Text(_ill).Split('\n');
 
@@ -38,14 +38,14 @@ public sealed class StatusTests
     }
 
     [Fact]
-    public void A_node_that_hears_a_majority_and_is_kept_out_says_so() =>
+    public void A_node_that_reaches_a_majority_but_is_not_admitted_says_so() =>
         Assert.StartsWith("NO QUORUM (3 of 3 votes answer, but pve1 is in no cluster with them)", Text(_well with { IsQuorate = false }), StringComparison.Ordinal);
 
     [Fact]
-    public void It_tells_the_names_of_guests() => Assert.Matches("vm:100 +web +started +started +pve1", Text(_well));
+    public void Guest_names_are_shown() => Assert.Matches("vm:100 +web +started +started +pve1", Text(_well));
 
     [Fact]
-    public void Of_what_a_hypervisor_says_at_length_it_shows_the_beginning_and_the_end_and_names_where_all_of_it_stands()
+    public void A_long_hypervisor_message_is_shortened_and_points_to_the_full_text()
     {
         var reason = $"its start failed on pve2; QEMU said: {new string('x', 60)} {string.Concat(Enumerable.Repeat("-device virtio-blk-pci ", 40))}: No such file or directory";
         var text = Text(_ill with { Resources = [_ill.Resources[0] with { Reason = reason }] });
@@ -58,7 +58,7 @@ public sealed class StatusTests
     }
 
     [Fact]
-    public void Of_a_dead_node_it_says_how_new_hardware_takes_its_place()
+    public void A_dead_node_is_shown_with_how_to_replace_its_hardware()
     {
         var dead = _well with
         {
@@ -71,7 +71,7 @@ public sealed class StatusTests
     }
 
     [Fact]
-    public void The_check_does_not_say_of_a_guest_in_error_that_it_is_off_while_a_node_holds_it()
+    public void The_check_does_not_call_a_guest_in_error_off_while_a_node_holds_it()
     {
         var split = _well.Resources[0] with { Actual = "error" };
 
@@ -80,7 +80,7 @@ public sealed class StatusTests
     }
 
     [Fact]
-    public void Of_a_voter_that_was_left_out_it_says_when_it_may_be_switched_on()
+    public void An_excluded_voter_is_shown_with_when_it_may_be_powered_on()
     {
         var dead = _well with
         {
@@ -98,7 +98,7 @@ public sealed class StatusTests
     }
 
     [Fact]
-    public void Of_a_node_that_is_replaced_it_says_that_the_new_machine_is_waited_for()
+    public void A_node_being_replaced_is_shown_as_waiting_for_the_new_machine()
     {
         var text = Text(_well with
         {
@@ -114,11 +114,11 @@ public sealed class StatusTests
     [Theory]
     [InlineData("pve1", "pve1 is running 1 guest. Drain it first: akkaha maintenance pve1 --enable --wait")]
     [InlineData("pve2", null)]
-    public void Where_guests_run_on_a_machine_that_is_to_be_replaced_they_are_to_be_moved_first(string node, string? expected) =>
+    public void Guests_must_be_moved_before_their_machine_is_replaced(string node, string? expected) =>
         Assert.StartsWith(expected ?? "", MaintenanceCommands.RunningGuestsRefusal(_well, new NodeName(node)) ?? "", StringComparison.Ordinal);
 
     [Fact]
-    public void A_command_to_type_next_stays_on_one_line()
+    public void A_suggested_command_stays_on_one_line()
     {
         var lost = Node("pve2", "lost") with { Facts = NodeFacts.NeedsConfirmation };
 
@@ -126,7 +126,7 @@ public sealed class StatusTests
     }
 
     [Fact]
-    public void It_ends_with_what_to_type_next_where_something_is_wrong()
+    public void Output_ends_with_a_suggested_command_if_there_is_a_problem()
     {
         Assert.Contains("akkaha fence test pve2", Text(_ill), StringComparison.Ordinal);
         Assert.Contains("akkaha clear vm:100", Text(_ill), StringComparison.Ordinal);
@@ -134,7 +134,7 @@ public sealed class StatusTests
     }
 
     [Fact]
-    public void Monitoring_is_told_by_an_exit_code_whether_guests_are_down()
+    public void The_exit_code_shows_whether_guests_are_down()
     {
         Assert.Equal((0, "OK: 1 guests, 2 nodes"), Check(_well));
         Assert.Equal(1, Check(_well with { Nodes = _ill.Nodes }).Code);
@@ -144,7 +144,7 @@ public sealed class StatusTests
     }
 
     [Fact]
-    public void A_paused_guest_is_critical_until_it_is_muted_and_is_never_called_well()
+    public void A_paused_guest_is_critical_until_muted_and_is_never_shown_as_healthy()
     {
         var paused = _well.WithFindings([new(ProblemKinds.GuestPaused, "vm:100", "it is paused")]);
         var muted = paused with { Mutes = [new("guest-paused", "vm:100", DateTimeOffset.UnixEpoch)] };

@@ -11,7 +11,7 @@ public sealed class TlsTests : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [Fact]
-    public async Task A_cluster_with_certificates_forms_and_answers_only_who_holds_one_of_its_authority()
+    public async Task A_cluster_with_TLS_forms_and_answers_only_certificates_from_its_authority()
     {
         var lab = Path.Combine(_scratch.Folder, "lab");
         var up = await Akkaha.Run(_scratch.Folder, "lab", "up", "--folder", lab, "--hypervisor", "embedded", "--power", "controller", "--vms", "1", "--tls");

@@ -8,7 +8,7 @@ namespace AkkaHa.Cli.Tests;
 public sealed class WordsTests
 {
     [Fact]
-    public void A_guest_that_was_just_added_is_not_told_as_recovered()
+    public void A_newly_added_guest_is_not_shown_as_recovering()
     {
         var added = new ResourceStatus(ResourceId.Vm(100), "", "started", "recovery", null, "pve1 is asked whether it runs there already");
 
@@ -18,7 +18,7 @@ public sealed class WordsTests
     [Theory]
     [InlineData("yes", true)]
     [InlineData("0", false)]
-    public void What_is_on_or_off_may_be_said_as_elsewhere(string text, bool isOn) => Assert.Equal(isOn, Input.OnOff(text, "--failback"));
+    public void Booleans_accept_the_usual_spellings(string text, bool isOn) => Assert.Equal(isOn, Input.OnOff(text, "--failback"));
 
     [Theory]
     [InlineData("pve1", 1)]
@@ -31,7 +31,7 @@ public sealed class WordsTests
     [InlineData("pve1=")]
     [InlineData("pve1/2")]
     [InlineData("=")]
-    public void One_that_cannot_be_read_is_told_with_the_forms_that_can(string text)
+    public void An_invalid_value_is_reported_with_the_accepted_forms(string text)
     {
         var error = Assert.Throws<FormatException>(() => Input.Member(text)).Message;
 

@@ -5,7 +5,7 @@ namespace AkkaHa.Cluster.Tests;
 public class ReloadTests
 {
     [Fact]
-    public void The_parts_that_actors_keep_follow_a_reload()
+    public void Components_held_by_actors_follow_a_reload()
     {
         var current = TestNode.Context();
         var context = current with { Reloaded = () => current };

@@ -35,7 +35,7 @@ public sealed class LayerTests
     }
 
     [Fact]
-    public void Every_folder_is_a_layer()
+    public void Every_directory_is_a_layer()
     {
         using var module = ModuleDefinition.ReadModule(typeof(NodeName).Assembly.Location);
         var folders = module.Types.Where(IsOfCore).Select(Layer).Distinct();

@@ -22,19 +22,19 @@ public sealed class LeaseModelTests
     public Task Voters_may_leave_while_a_boot_is_denied() => Model.EndsAsExpected("lease-whose-voters-leave");
 
     [SpinFact]
-    public Task The_model_does_prove() => Model.EndsAsExpected("lease-reaches-a-proof");
+    public Task A_proof_is_reachable() => Model.EndsAsExpected("lease-reaches-a-proof");
 
     [SpinFact]
-    public Task The_model_does_admit_a_proven_boot_again() => Model.EndsAsExpected("lease-reaches-a-return");
+    public Task Readmission_of_a_proven_boot_is_reachable() => Model.EndsAsExpected("lease-reaches-a-return");
 
     [SpinFact]
-    public Task The_model_does_lift_a_denial_of_a_boot_that_lives() => Model.EndsAsExpected("lease-reaches-a-lifted-denial");
+    public Task Lifting_the_denial_of_a_live_boot_is_reachable() => Model.EndsAsExpected("lease-reaches-a-lifted-denial");
 
     [SpinFact]
-    public Task The_model_does_start_guests_in_a_second_session() => Model.EndsAsExpected("lease-reaches-a-second-session");
+    public Task A_start_in_a_second_session_is_reachable() => Model.EndsAsExpected("lease-reaches-a-second-session");
 
     [SpinFact]
-    public Task The_model_does_prove_with_the_last_voter() => Model.EndsAsExpected("lease-reaches-a-single-voter");
+    public Task A_proof_by_the_last_voter_is_reachable() => Model.EndsAsExpected("lease-reaches-a-single-voter");
 
     [SpinFact]
     public Task A_denial_counts_from_its_append_not_from_its_commit() => Model.EndsAsExpected("denied-from-commit");
@@ -73,13 +73,13 @@ public sealed class LeaseModelTests
     public Task Grants_of_two_rounds_make_no_majority() => Model.EndsAsExpected("grants-of-two-rounds-pooled");
 
     [SpinFact]
-    public Task A_voter_tells_of_the_bound_only_to_the_CRM_whose_epoch_it_promised() => Model.EndsAsExpected("bound-told-without-epoch");
+    public Task A_voter_reports_the_bound_only_to_the_CRM_whose_epoch_it_promised() => Model.EndsAsExpected("bound-told-without-epoch");
 
     [SpinFact]
     public Task A_proof_names_its_denial() => Model.EndsAsExpected("proof-of-an-older-denial");
 
     [SpinFact]
-    public Task A_denial_is_of_the_boot_not_of_the_daemon() => Model.EndsAsExpected("denial-per-daemon-start");
+    public Task A_denial_applies_to_the_boot_and_not_to_the_daemon() => Model.EndsAsExpected("denial-per-daemon-start");
 
     [SpinFact]
     public Task A_boot_that_was_given_up_needs_a_new_session() => Model.EndsAsExpected("readmitted-in-the-same-session");

@@ -13,7 +13,7 @@ public sealed class LogModelTests
     public Task Two_voters_keep_what_was_committed() => Model.EndsAsExpected("log-of-two-voters");
 
     [SpinFact]
-    public Task Answers_that_are_lost_lose_nothing() => Model.EndsAsExpected("log-with-lost-answers");
+    public Task Lost_answers_lose_no_entry() => Model.EndsAsExpected("log-with-lost-answers");
 
     [SpinFact]
     public Task Voters_may_leave_one_at_a_time() => Model.EndsAsExpected("log-whose-voters-leave");
@@ -22,10 +22,10 @@ public sealed class LogModelTests
     public Task A_replica_may_be_replaced() => Model.EndsAsExpected("log-with-a-replaced-replica");
 
     [SpinFact]
-    public Task The_model_does_commit() => Model.EndsAsExpected("log-reaches-commits");
+    public Task A_commit_is_reachable() => Model.EndsAsExpected("log-reaches-commits");
 
     [SpinFact]
-    public Task The_model_does_replace() => Model.EndsAsExpected("log-reaches-a-replacement");
+    public Task A_replacement_is_reachable() => Model.EndsAsExpected("log-reaches-a-replacement");
 
     [SpinFact]
     public Task An_old_epoch_is_not_committed_by_counting() => Model.EndsAsExpected("old-epoch-counted");

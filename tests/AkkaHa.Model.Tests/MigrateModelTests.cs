@@ -23,32 +23,32 @@ public sealed class MigrateModelTests
     public Task One_copy_runs_when_both_happen_in_a_direct_hand_over() => Model.EndsAsExpected("direct-hand-over-with-both");
 
     [SpinFact]
-    public Task The_model_does_arrive() => Model.EndsAsExpected("migration-reaches-an-arrival");
+    public Task An_arrival_is_reachable() => Model.EndsAsExpected("migration-reaches-an-arrival");
 
     [SpinFact]
-    public Task The_model_does_run_on_at_the_source_after_an_abort() => Model.EndsAsExpected("migration-reaches-an-abort");
+    public Task Resuming_the_source_after_an_abort_is_reachable() => Model.EndsAsExpected("migration-reaches-an-abort");
 
     [SpinFact]
-    public Task The_model_does_arrive_from_a_source_that_is_proven_dead() => Model.EndsAsExpected("migration-reaches-a-dead-source");
+    public Task An_arrival_from_a_source_proven_dead_is_reachable() => Model.EndsAsExpected("migration-reaches-a-dead-source");
 
     [SpinFact]
-    public Task The_model_does_recover_on_the_destination() => Model.EndsAsExpected("migration-reaches-a-recovery");
+    public Task Recovery_on_the_destination_is_reachable() => Model.EndsAsExpected("migration-reaches-a-recovery");
 
     [SpinFact]
-    public Task The_model_does_resume_on_the_sources_own_word() => Model.EndsAsExpected("migration-reaches-a-direct-word");
+    public Task Resuming_on_the_report_of_the_source_is_reachable() => Model.EndsAsExpected("migration-reaches-a-direct-word");
 
     [SpinFact]
     public Task A_source_that_may_still_run_on_must_not_release_the_destination() =>
         Model.EndsAsExpected("told-before-it-is-confirmed");
 
     [SpinFact]
-    public Task A_destination_is_let_go_only_after_the_sources_answer() => Model.EndsAsExpected("continued-before-the-answer");
+    public Task A_destination_is_resumed_only_after_the_source_answers() => Model.EndsAsExpected("continued-before-the-answer");
 
     [SpinFact]
     public Task A_lost_source_may_run_on_until_it_is_proven_dead() => Model.EndsAsExpected("lost-source-taken-for-gone");
 
     [SpinFact]
-    public Task A_dead_source_may_have_run_on_after_all_had_arrived() => Model.EndsAsExpected("dead-source-taken-for-gone");
+    public Task A_dead_source_may_have_resumed_after_the_copy_completed() => Model.EndsAsExpected("dead-source-taken-for-gone");
 
     [SpinFact]
     public Task An_order_of_an_earlier_phase_is_refused() => Model.EndsAsExpected("token-in-a-migration-ignored");

@@ -16,7 +16,7 @@ public sealed partial class RunnerTests
     }
 
     [SpinFact]
-    public async Task A_run_that_nobody_knows_is_refused()
+    public async Task An_unknown_run_is_refused()
     {
         var (code, output) = await Model.Run("no-such-run");
 

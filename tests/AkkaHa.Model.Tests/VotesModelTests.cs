@@ -7,13 +7,13 @@ public sealed class VotesModelTests
     public Task Two_majorities_never_count_at_once_though_votes_come_and_go() => Model.EndsAsExpected("votes-that-come-and-go");
 
     [SpinFact]
-    public Task Voters_that_were_left_out_return() => Model.EndsAsExpected("votes-reach-a-return");
+    public Task Excluded_voters_return() => Model.EndsAsExpected("votes-reach-a-return");
 
     [SpinFact]
     public Task A_generation_follows_another() => Model.EndsAsExpected("votes-reach-a-second-generation");
 
     [SpinFact]
-    public Task A_node_must_keep_on_disk_who_has_the_votes_now() => Model.EndsAsExpected("new-voters-forgotten");
+    public Task A_node_must_persist_the_current_voters() => Model.EndsAsExpected("new-voters-forgotten");
 
     [SpinFact]
     public Task A_node_must_know_who_has_the_votes_before_it_joins() => Model.EndsAsExpected("new-voters-heard-too-late");

@@ -26,7 +26,7 @@ public sealed class AkkaSettingsTests
     public static TheoryData<string> ReservedPaths => [.. ReservedSettings.Paths];
 
     [Fact]
-    public void What_a_file_says_under_akka_is_used_beside_what_AkkaHa_sets()
+    public void Akka_settings_in_the_file_are_merged_with_those_of_AkkaHa()
     {
         var config = Of("""
             akka {
@@ -50,7 +50,7 @@ public sealed class AkkaSettingsTests
 
     [Theory]
     [MemberData(nameof(ReservedPaths))]
-    public void What_would_break_a_promise_is_refused_with_its_line_and_the_reason(string reserved)
+    public void A_setting_that_would_break_a_guarantee_is_refused_with_its_line_and_the_reason(string reserved)
     {
         var path = reserved.Replace("split-brain-resolver.*", "split-brain-resolver.keep-oldest", StringComparison.Ordinal).Replace("*", "default-dispatcher", StringComparison.Ordinal);
 
@@ -74,7 +74,7 @@ public sealed class AkkaSettingsTests
     [InlineData("akka.cluster = null")]
     [InlineData("akka = null")]
     [InlineData("akka.cluster = null, akka.cluster { log-info = off }")]
-    public void Null_takes_nothing_away_of_what_AkkaHa_sets(string text) =>
+    public void Null_does_not_remove_a_setting_of_AkkaHa(string text) =>
         Assert.Equal(["voter", "crm", "log-2", "large-guests", "level-4"], Of(text).GetStringList("akka.cluster.roles"));
 
     [Theory]
@@ -97,7 +97,7 @@ public sealed class AkkaSettingsTests
     [InlineData(
         "akka.own-extension { a = 1, b = 2 }",
         "node.conf:2:20: akka.own-extension is not a built-in Akka.NET setting")]
-    public void What_Akka_NET_does_not_know_is_told_and_passed_on(string text, string warning)
+    public void A_key_unknown_to_Akka_NET_raises_a_warning_and_is_passed_on(string text, string warning)
     {
         var settings = SettingsReader.Read(Node + text, "node.conf");
 

@@ -20,7 +20,7 @@ public sealed class DoubtTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public void A_file_that_says_what_it_means_raises_none() => Assert.Empty(Read(Good));
+    public void An_unambiguous_file_raises_no_warning() => Assert.Empty(Read(Good));
 
     [Theory]
     [InlineData(
@@ -40,22 +40,23 @@ public sealed class DoubtTests : IDisposable
     [InlineData(
         "fencing { storm-limit = 2 }",
         "node.conf:9:9: fencing is outside the akkaha section and is ignored; did you mean akkaha.fencing?")]
-    public void What_hardly_anybody_means_is_told_and_used_all_the_same(string line, string doubt) => Assert.Contains(Read(Good + line), d => d.Contains(doubt, StringComparison.Ordinal));
+    public void An_unlikely_value_raises_a_warning_and_is_still_used(string line, string doubt) =>
+        Assert.Contains(Read(Good + line), d => d.Contains(doubt, StringComparison.Ordinal));
 
     [Fact]
-    public void Two_nodes_of_one_name_are_told() =>
+    public void A_duplicate_node_name_raises_a_warning() =>
         Assert.Contains(
             "node.conf:6:22: akkaha.nodes.pve1.address is '10.0.0.2:4400' here and '10.0.0.1:4400' in line 5: "
             + "is the name pve1 used twice?",
             Assert.Single(Read(Good.Replace("pve2", "pve1", StringComparison.Ordinal))), StringComparison.Ordinal);
 
     [Fact]
-    public void They_are_told_where_one_of_them_is_missed() =>
+    public void A_duplicate_node_name_is_suggested_when_a_node_is_missing() =>
         Assert.Contains("is the name pve1 used twice?", Assert.Throws<SettingsException>(
             () => Read($"{Good.Replace("pve2", "pve1", StringComparison.Ordinal)}akkaha.fencing.nodes.pve2 = []")).Message, StringComparison.Ordinal);
 
     [Fact]
-    public void A_file_may_say_more_of_a_node_later_and_change_what_it_includes()
+    public void A_file_may_extend_a_node_later_and_override_its_includes()
     {
         File.WriteAllText(Path.Combine(_folder, "site.conf"), Good);
 
@@ -66,7 +67,7 @@ public sealed class DoubtTests : IDisposable
     }
 
     [Fact]
-    public void No_duration_needs_no_unit() => Assert.Empty(Read($"{Good}akkaha.network.cluster.stable-for = 0"));
+    public void A_zero_duration_needs_no_unit() => Assert.Empty(Read($"{Good}akkaha.network.cluster.stable-for = 0"));
 
     private IEnumerable<string> Read(string text)
     {

@@ -39,7 +39,7 @@ public sealed class GuestReaderTests : IDisposable
     }
 
     [Fact]
-    public void What_a_file_does_not_name_stays_as_it_is()
+    public void Properties_missing_from_the_file_are_unchanged()
     {
         var known = Empty with { Name = "web", MemoryMib = 64, Disks = [new DiskDefinition("a", "/b")] };
 
@@ -55,7 +55,7 @@ public sealed class GuestReaderTests : IDisposable
     [InlineData("uuid = 7", "uuid is not a UUID")]
     [InlineData("cpus = 0", "cpus is 0; expected a whole number from 1 to 4096")]
     [InlineData("memory {", "cannot be read")]
-    public void What_cannot_be_is_told_with_the_file_and_the_key(string text, string message)
+    public void An_invalid_value_is_reported_with_the_file_and_the_key(string text, string message)
     {
         var error = Assert.Throws<SettingsException>(() => Read(text));
 

@@ -23,7 +23,7 @@ public sealed class HostShutdownTests
     [Theory]
     [InlineData(LeaveKind.Reboot)]
     [InlineData(LeaveKind.Shutdown)]
-    public async Task The_cluster_empties_the_node_first_and_what_it_leaves_alone_is_shut_down_after_that(LeaveKind kind)
+    public async Task The_node_is_evacuated_first_and_its_remaining_guests_are_then_shut_down(LeaveKind kind)
     {
         var shutdown = Begin(kind, isArmed: true, question => question is Submit ? new CommandAccepted(7) : Status());
         Assert.False(shutdown.IsCompleted);
@@ -38,7 +38,7 @@ public sealed class HostShutdownTests
     }
 
     [Fact]
-    public async Task A_guest_that_the_cluster_cannot_get_rid_of_holds_the_host_up_for_a_limited_time()
+    public async Task A_guest_that_cannot_be_evacuated_delays_the_host_for_a_limited_time()
     {
         var shutdown = Begin(LeaveKind.Reboot, isArmed: true, question => question is Submit ? new CommandAccepted(7) : Status());
         _time.Advance(HostShutdown.Limit - _stopWithin - TimeSpan.FromSeconds(2));

@@ -14,7 +14,7 @@ public sealed class LeaseClassTests : IDisposable
     [Theory]
     [InlineData("shared-disk")]
     [InlineData("Akka.Coordination.Stores.Disk.SharedDiskLease, Akka.Coordination")]
-    public async Task The_lease_of_lease_majority_goes_by_its_short_name_and_by_that_of_its_first_class(string name)
+    public async Task The_lease_for_lease_majority_is_found_by_its_short_name_and_its_original_class_name(string name)
     {
         File.WriteAllText(Path.Combine(_folder, "akkaha-leases"), "");
         var file = Path.Combine(_folder, "node.conf");

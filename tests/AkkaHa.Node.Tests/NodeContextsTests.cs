@@ -31,7 +31,7 @@ public sealed class NodeContextsTests : IDisposable
     }
 
     [Fact]
-    public void A_node_whose_only_device_asks_a_person_is_fenced_but_cannot_be_switched()
+    public void A_node_with_only_a_manual_device_is_fenced_but_cannot_be_switched()
     {
         File.WriteAllText(_file, """akkaha { node = pve1, data-directory = /var/lib/akkaha, nodes.pve1.address = "10.0.0.1:4400" }""");
         var settings = SettingsReader.ReadFile(_file);

@@ -14,7 +14,7 @@ public sealed class NodeGatewayTests
     }
 
     [Fact]
-    public async Task Whoever_asks_between_two_actor_systems_is_answered_by_the_next_one()
+    public async Task A_request_during_a_restart_of_the_actor_system_is_answered_by_the_next_one()
     {
         var gateway = new NodeGateway();
         var early = gateway.AskAsync(StatusRequest.Instance, Patience, CancellationToken.None);
@@ -31,7 +31,7 @@ public sealed class NodeGatewayTests
     }
 
     [Fact]
-    public async Task A_node_that_does_not_answer_is_told_as_that()
+    public async Task A_request_to_an_unresponsive_node_times_out_with_an_error()
     {
         var gateway = new NodeGateway();
         await Assert.ThrowsAsync<TimeoutException>(() => gateway.AskAsync(StatusRequest.Instance, TimeSpan.FromMilliseconds(1), CancellationToken.None));

@@ -99,7 +99,7 @@ public sealed class SettingsReaderTests : IDisposable
         "type = agent, agent = fence_ipmilan, parameters { port_as_ip = 1 }, plugs { pve2 = \"10.0.1.1\", "
         + "pve3 = \"10.0.1.3\" }",
         "have the same fence address")]
-    public void Outlets_and_forwarded_ports_share_an_address_rightly(string device, string? problem)
+    public void Outlets_and_forwarded_ports_may_share_an_address(string device, string? problem)
     {
         var file = $$"""
             {{Good}}
@@ -128,7 +128,7 @@ public sealed class SettingsReaderTests : IDisposable
     }
 
     [Fact]
-    public void The_API_has_a_socket_unless_it_is_taken_from_it()
+    public void The_API_has_a_socket_unless_it_is_disabled()
     {
         Assert.Equal("/run/akkaha/api.sock", Read(Good).Api.Socket);
         Assert.Null(Read(Good + "\nakkaha.api.socket = \"\"").Api.Socket);
@@ -139,7 +139,7 @@ public sealed class SettingsReaderTests : IDisposable
     }
 
     [Fact]
-    public void Alerts_name_kinds_of_events_that_there_are()
+    public void Alerts_must_name_existing_event_kinds()
     {
         Assert.Contains("split-brain", Read(Good).Alerts!.Events);
         var wrong = Assert.Throws<SettingsException>(() => Read($"{Good}\nakkaha.alerts.events = [split-brian]"));
@@ -150,7 +150,7 @@ public sealed class SettingsReaderTests : IDisposable
     }
 
     [Fact]
-    public void The_resolver_is_vote_majority_and_what_is_to_be_known_of_another_one_is_told()
+    public void The_default_resolver_is_vote_majority_and_any_other_raises_a_warning()
     {
         Assert.Equal(QuorumSettings.VoteMajority, Read(Good).Quorum.Resolver);
         Assert.Null(Read(Good).Quorum.Warning);
@@ -162,11 +162,11 @@ public sealed class SettingsReaderTests : IDisposable
     }
 
     [Fact]
-    public void The_run_directory_is_the_same_for_all_who_look_for_guests_there_however_it_is_written() =>
+    public void The_run_directory_is_normalized_for_all_its_users() =>
         Assert.Equal("/run/akkaha", Read(Good + "\nakkaha.hypervisor.run-directory = \"/run//akkaha/\"").Hypervisor.RunDirectory);
 
     [Fact]
-    public void An_arbiter_votes_and_is_told_apart()
+    public void An_arbiter_votes_and_is_marked_as_an_arbiter()
     {
         var settings = Read(Good.Replace("votes = 0", "role = arbiter", StringComparison.Ordinal));
 
@@ -194,7 +194,7 @@ public sealed class SettingsReaderTests : IDisposable
     }
 
     [Fact]
-    public void The_example_configuration_is_right()
+    public void The_example_configuration_is_valid()
     {
         var settings = SettingsReader.ReadFile(Path.Combine(Root(), "config", "node.conf"));
 
@@ -204,7 +204,7 @@ public sealed class SettingsReaderTests : IDisposable
     [Theory]
     [InlineData("fast.conf", 2.5, 7)]
     [InlineData("patient.conf", 11, 20)]
-    public void A_set_of_times_that_comes_with_it_fits_a_node_that_includes_it(string file, double decidedSeconds, double leaseSeconds)
+    public void A_bundled_timing_profile_is_valid_when_included(string file, double decidedSeconds, double leaseSeconds)
     {
         File.Copy(Path.Combine(Root(), "config", file), Path.Combine(_folder, file));
 
@@ -252,7 +252,7 @@ public sealed class SettingsReaderTests : IDisposable
         "timeout = 7s",
         "timeout = soon",
         "akkaha.fencing.devices.bmc1.timeout is invalid; expected a duration such as 500ms or 2s")]
-    public void What_is_wrong_is_told_with_the_file_the_key_and_what_was_expected(string right, string wrong, string message)
+    public void An_error_names_the_file_the_key_and_the_expected_value(string right, string wrong, string message)
     {
         var error = Assert.Throws<SettingsException>(() => Read(Good.Replace(right, wrong, StringComparison.Ordinal)));
 
@@ -290,10 +290,11 @@ public sealed class SettingsReaderTests : IDisposable
     [Theory]
     [InlineData("", null)]
     [InlineData("akkaha.hypervisor.qemu.cpu = EPYC", "EPYC")]
-    public void The_processor_of_new_guests_is_left_to_the_nodes_or_named(string line, string? model) => Assert.Equal(model, Read($"{Good}\n{line}").Hypervisor.Cpu);
+    public void The_CPU_of_new_guests_is_automatic_or_named(string line, string? model) =>
+        Assert.Equal(model, Read($"{Good}\n{line}").Hypervisor.Cpu);
 
     [Fact]
-    public void Whether_a_fenced_node_is_switched_on_again_is_said_for_all_and_for_one()
+    public void Power_on_after_fencing_is_set_globally_or_per_node()
     {
         Assert.Empty(Read(Good).SwitchedOnAgain);
         var settings = Read(Good + "\nakkaha { fencing { after-fence = on, devices.bmc1 { delay = 1s, random-delay = 3s } }, nodes.pve1.after-fence = off }");
@@ -304,7 +305,7 @@ public sealed class SettingsReaderTests : IDisposable
     }
 
     [Fact]
-    public void Guests_of_libvirt_move_while_they_run_once_it_is_said_how_other_nodes_reach_it()
+    public void Libvirt_guests_migrate_live_once_the_migration_URI_is_set()
     {
         const string Section = "\nakkaha.hypervisor.libvirt.migration-uri = ";
         Assert.Null(Read(Good).Hypervisor.LibvirtMigrationUri);
@@ -345,7 +346,7 @@ public sealed class SettingsReaderTests : IDisposable
         Assert.Contains(message, Assert.Throws<SettingsException>(() => Read($"{Good}\nakkaha.fencing.devices {{ {device} }}")).Message, StringComparison.Ordinal);
 
     [Fact]
-    public void A_file_that_is_no_HOCON_is_told_with_line_and_column()
+    public void Invalid_HOCON_is_reported_with_line_and_column()
     {
         var error = Assert.Throws<SettingsException>(() => Read("akkaha {\n  node = pve1\n  nodes = [1, 2\n"));
 
@@ -354,7 +355,7 @@ public sealed class SettingsReaderTests : IDisposable
     }
 
     [Fact]
-    public void A_file_that_is_not_there_is_told_by_its_name()
+    public void A_missing_file_is_reported_by_name()
     {
         var error = Assert.Throws<SettingsException>(() => SettingsReader.ReadFile("/nowhere/node.conf"));
 
@@ -376,7 +377,7 @@ public sealed class SettingsReaderTests : IDisposable
         "watchdog { device = /dev/watchdog, timeout = 2s }",
         "akkaha.watchdog.timeout is 2 s and it is fed every 0.4 s; expected at least timing.freeze-tolerance = 2 s "
         + "after each keepalive")]
-    public void Times_that_do_not_fit_together_are_refused_with_the_keys_and_both_values(string setting, string message) =>
+    public void Conflicting_times_are_refused_with_the_keys_and_both_values(string setting, string message) =>
         Assert.Contains(message, Assert.Throws<SettingsException>(() => Read($"{Good}\nakkaha.{setting}")).Message, StringComparison.Ordinal);
 
     [Theory]
@@ -385,7 +386,7 @@ public sealed class SettingsReaderTests : IDisposable
     [InlineData("timing { freeze-tolerance = 4s, stable-after = 4s }", 7, 5)]
     [InlineData("lease.renew = 3s", 10, 3)]
     [InlineData("lease.node-ttl = 10s, watchdog.timeout = 5s", 10, 5)]
-    public void Times_that_a_file_leaves_out_fit_those_that_it_has(string settings, double nodeTtl, double watchdog)
+    public void Default_times_adapt_to_the_configured_ones(string settings, double nodeTtl, double watchdog)
     {
         var read = Read($"{Good}\nakkaha {{ {settings} }}");
 
@@ -403,7 +404,7 @@ public sealed class SettingsReaderTests : IDisposable
     }
 
     [Fact]
-    public void Fence_devices_that_are_exchanged_on_one_node_are_told_and_keep_nobody_out()
+    public void Fence_devices_swapped_on_one_node_are_reported_and_block_no_join()
     {
         const string Devices = "akkaha.fencing { devices { a { type = ipmi, host = 10.0.1.1, user = u, password-file = p }, b { type = ipmi, host = \"10.0.1.2:623\", user = u, password-file = p } }";
         var own = SharedSettings.Of(Read($"{Good}\n{Devices}, nodes {{ pve1 = [[a]], pve2 = [[b]] }} }}"));
@@ -417,7 +418,7 @@ public sealed class SettingsReaderTests : IDisposable
     }
 
     [Fact]
-    public void What_all_nodes_must_have_alike_is_told_with_both_values()
+    public void A_mismatch_in_shared_settings_is_reported_with_both_values()
     {
         var own = SharedSettings.Of(Read(Good));
         var other = SharedSettings.Of(Read($"{Good}\nakkaha {{ lease.node-ttl = 12s, watchdog {{ device = /dev/watchdog, timeout = 9s }}, nodes.pve3.votes = 1 }}"));
@@ -429,7 +430,7 @@ public sealed class SettingsReaderTests : IDisposable
     }
 
     [Fact]
-    public void Storages_are_shared_as_their_type_says_or_as_is_said_and_may_be_those_of_some_nodes()
+    public void Storages_are_shared_by_type_or_by_setting_and_may_be_limited_to_some_nodes()
     {
         var settings = Read(Good + """
 
@@ -476,7 +477,7 @@ public sealed class SettingsReaderTests : IDisposable
     [InlineData("s { type = dir, path = disks }", "expected an absolute path")]
     [InlineData(
         "s { type = dir, path = /a, nodes = [pve9] }", "names pve9, which is not in akkaha.nodes (pve1, pve2, pve3)")]
-    public void A_storage_that_cannot_be_is_refused(string storage, string reason) =>
+    public void An_invalid_storage_is_refused(string storage, string reason) =>
         Assert.Contains(reason, Assert.Throws<SettingsException>(() => Read($"{Good}\nakkaha.storage {{ {storage} }}")).Message, StringComparison.Ordinal);
 
     [Fact]
@@ -497,7 +498,7 @@ public sealed class SettingsReaderTests : IDisposable
     }
 
     [Fact]
-    public void A_program_can_give_its_settings_as_text_or_parsed_and_over_others()
+    public void A_program_can_pass_settings_as_text_or_parsed_and_layer_them()
     {
         var shorter = HoconConfigurationFactory.ParseString("akkaha.timing.rejoin-grace = 9s").WithFallback(HoconConfigurationFactory.ParseString(Good));
 
@@ -507,7 +508,7 @@ public sealed class SettingsReaderTests : IDisposable
     }
 
     [Fact]
-    public void What_is_null_is_not_there()
+    public void A_null_value_counts_as_unset()
     {
         var settings = Read($"{Good}\nakkaha {{ nodes.pve3 = null, fencing.nodes.pve1 = null }}");
 

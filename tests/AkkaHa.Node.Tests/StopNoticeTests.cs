@@ -8,7 +8,7 @@ public sealed class StopNoticeTests
     private static readonly RunningGuest[] _guests = [new("vm-100", Guid.Empty, 1, RunState.Running), new("web", Guid.Empty, 2, RunState.Running)];
 
     [Fact]
-    public void Whoever_stops_a_daemon_while_guests_live_is_told_what_follows_and_how_to_avoid_it()
+    public void Stopping_a_daemon_with_live_guests_prints_the_consequence_and_how_to_avoid_it()
     {
         var text = Notice(_guests);
         Assert.Contains(
@@ -21,14 +21,14 @@ public sealed class StopNoticeTests
     }
 
     [Fact]
-    public void Without_guests_nothing_is_told() => Assert.Null(Notice([]));
+    public void No_notice_is_printed_without_guests() => Assert.Null(Notice([]));
 
     [Fact]
     public void In_a_disarmed_cluster_a_watchdog_still_resets_the_node() =>
         Assert.Contains("within 15 s, its watchdog resets the node, though the cluster is disarmed", Notice(_guests, isDisarmed: true), StringComparison.Ordinal);
 
     [Fact]
-    public void In_a_disarmed_cluster_without_watchdogs_nothing_follows()
+    public void In_a_disarmed_cluster_without_watchdogs_a_stop_has_no_consequence()
     {
         var text = StopNotice.Text(_pve1, _guests, isDisarmed: true, TimeSpan.FromSeconds(10), resetAfter: null);
         Assert.DoesNotContain("fenced", text, StringComparison.Ordinal);
@@ -36,13 +36,13 @@ public sealed class StopNoticeTests
     }
 
     [Fact]
-    public void Where_it_cannot_be_told_whether_a_guest_runs_the_notice_says_why_and_what_follows() => Assert.StartsWith(
+    public void If_a_guest_state_is_unknown_the_notice_gives_the_reason_and_the_consequence() => Assert.StartsWith(
         "pve1: its daemon is stopping, and cannot determine whether guests are running here: "
         + "'guest status vm-100' ended with 1. If it is not back within 10 s, the node is fenced.",
         StopNotice.OfUnknownGuests(_pve1, "'guest status vm-100' ended with 1.", TimeSpan.FromSeconds(10)), StringComparison.Ordinal);
 
     [Fact]
-    public void Who_stops_the_last_vote_of_a_majority_is_told_whose_guests_end_with_it()
+    public void Stopping_the_last_vote_of_a_majority_names_the_nodes_that_lose_their_guests()
     {
         Assert.Null(StopNotice.OfOthers(_pve1, [], TimeSpan.FromSeconds(10)));
         Assert.Contains(

@@ -37,22 +37,22 @@ public sealed class UnknownKeyTests
     [InlineData(
         "quorum { resolver = lease-majority, lease-class = sql, lease { conection-string = a } }",
         "akkaha.quorum.lease.conection-string is not a setting of the lease sql")]
-    public void A_key_that_nobody_reads_is_refused_with_its_line_and_what_was_meant(string setting, string message) =>
+    public void An_unknown_key_is_refused_with_its_line_and_a_suggestion(string setting, string message) =>
         Assert.Contains(message, Refusal($"{Good}{setting}\n}}"), StringComparison.Ordinal);
 
     [Fact]
-    public void All_of_them_are_named_at_once() =>
+    public void All_unknown_keys_are_named_at_once() =>
         Assert.Equal(2, Refusal($"{Good}fencng {{}}\nwachdog {{}}\n}}").Split('\n').Length);
 
     [Theory]
     [InlineData("akkha { fencing.storm-limit = 2 }")]
     [InlineData("AkkaHa { fencing.storm-limit = 2 }")]
-    public void So_is_the_name_of_the_whole(string section) =>
+    public void A_misspelt_root_section_is_refused(string section) =>
         Assert.Contains(
             "is not a setting; did you mean akkaha?", Refusal($"{Good}}}\n{section}"), StringComparison.Ordinal);
 
     [Fact]
-    public void What_a_file_refers_to_is_its_own()
+    public void Custom_keys_are_allowed_if_the_file_refers_to_them()
     {
         var settings = SettingsReader.Read("""
             site { net = "10.0.0" }
@@ -76,7 +76,7 @@ public sealed class UnknownKeyTests
     }
 
     [Fact]
-    public void A_misspelt_section_is_not_excused_by_what_it_refers_to_itself() =>
+    public void A_misspelt_section_is_not_excused_by_its_own_references() =>
         Assert.Contains("did you mean akkaha.fencing?", Refusal($$"""
             {{Good}}
               fencng { bmc { type = ipmi }, devices { bmc1 = ${akkaha.fencng.bmc} { host = "10.0.1.1" } } }
@@ -84,7 +84,7 @@ public sealed class UnknownKeyTests
             """), StringComparison.Ordinal);
 
     [Fact]
-    public void What_is_of_no_use_to_the_chosen_hypervisor_may_stay() =>
+    public void Keys_of_another_hypervisor_are_allowed() =>
         Assert.Equal("qemu", SettingsReader.Read($$"""
             {{Good}}
               hypervisor { exec.command = [a], ocf { agent = /a, parameters { any = thing } }, libvirt.uri = "qemu:///system" }

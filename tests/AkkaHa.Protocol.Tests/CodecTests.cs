@@ -9,7 +9,7 @@ namespace AkkaHa.Protocol.Tests;
 public class CodecTests
 {
     [Fact]
-    public void Every_message_comes_back_from_the_wire_as_it_went_in()
+    public void Every_message_survives_a_round_trip()
     {
         foreach (var message in Samples.All)
         {
@@ -43,7 +43,7 @@ public class CodecTests
     }
 
     [Fact]
-    public void Every_property_is_sampled_with_more_than_its_default_so_that_one_which_is_left_out_is_found()
+    public void Every_property_has_a_non_default_sample_so_that_omissions_are_detected()
     {
         var sampled = new Dictionary<string, bool>(StringComparer.Ordinal);
         foreach (var message in Samples.All)
@@ -57,7 +57,7 @@ public class CodecTests
     public void Manifests_are_unique() => Assert.Equal(Codecs.All.Count, Codecs.All.Select(c => c.Manifest).Distinct().Count());
 
     [Fact]
-    public void What_is_cut_short_or_changed_is_an_error_and_never_another_kind_of_failure()
+    public void Truncated_or_corrupted_input_fails_only_with_a_decoding_error()
     {
         var chance = new Random(1);
         foreach (var message in Samples.All)

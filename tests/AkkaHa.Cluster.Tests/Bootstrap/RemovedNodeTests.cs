@@ -31,7 +31,7 @@ public sealed class RemovedNodeTests : ActorTests
     }
 
     [Fact]
-    public async Task It_ends_its_actor_system_at_once_when_a_member_refuses_it()
+    public async Task A_node_terminates_its_actor_system_at_once_when_a_member_refuses_it()
     {
         Member(Start());
 
@@ -41,7 +41,7 @@ public sealed class RemovedNodeTests : ActorTests
     }
 
     [Fact]
-    public async Task It_stays_when_somebody_else_does()
+    public async Task A_refusal_by_a_non_member_is_ignored()
     {
         var bootstrap = Start();
         Member(bootstrap, without: TestNode.Pve2);

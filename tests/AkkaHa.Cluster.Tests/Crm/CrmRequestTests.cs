@@ -12,7 +12,7 @@ public sealed class CrmRequestTests() : ActorTests("""
     private static readonly CommandRefused Late = new("pve1: no CRM answered");
 
     [Fact]
-    public void The_first_answer_goes_to_who_asked_and_ends_the_errand()
+    public void The_first_reply_goes_to_the_sender_and_ends_the_request()
     {
         var (crm, asker) = (CreateTestProbe(), CreateTestProbe());
         var errand = Errand(crm.Ref, TimeSpan.FromMinutes(1), asker.Ref);
@@ -24,7 +24,7 @@ public sealed class CrmRequestTests() : ActorTests("""
     }
 
     [Fact]
-    public void Who_asked_is_told_when_no_answer_comes()
+    public void The_sender_is_notified_when_no_reply_arrives()
     {
         var asker = CreateTestProbe();
         var errand = Watch(Errand(CreateTestProbe().Ref, TimeSpan.FromMilliseconds(20), asker.Ref));
@@ -33,7 +33,7 @@ public sealed class CrmRequestTests() : ActorTests("""
     }
 
     [Fact]
-    public void An_answer_to_an_earlier_errand_under_the_same_name_reaches_no_later_one()
+    public void A_reply_to_an_earlier_request_with_the_same_name_does_not_reach_a_later_one()
     {
         var (crm, asker) = (CreateTestProbe(), CreateTestProbe());
         var earlier = Errand(crm.Ref, TimeSpan.FromMinutes(1), CreateTestProbe().Ref, "errand");

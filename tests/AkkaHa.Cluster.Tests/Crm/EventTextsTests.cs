@@ -11,7 +11,7 @@ public sealed class EventTextsTests
     private static readonly Session Target = new(new Boot(TestNode.Pve2, new BootId("boot-1")), 1000);
 
     [Fact]
-    public void A_lost_node_ends_the_migrations_that_it_had_part_in_and_each_is_told()
+    public void Each_migration_that_a_lost_node_aborts_is_reported()
     {
         var lost = new LogEntry(7, TestNode.Token(7).Epoch, new LoseNode(Target.Boot, "it is not heard"));
 
@@ -24,7 +24,7 @@ public sealed class EventTextsTests
     [Theory]
     [InlineData(50, "vm:100 was down for 50 s in its last recovery; its RTO is 30 s")]
     [InlineData(20, null)]
-    public void A_recovery_that_takes_longer_than_promised_is_told(int seconds, string? text)
+    public void A_recovery_that_exceeds_its_RTO_is_reported(int seconds, string? text)
     {
         var lostAt = DateTimeOffset.UnixEpoch.AddDays(1);
         var away = new ResourceRecord(TestNode.Vm(100) with { Rto = TimeSpan.FromSeconds(30) }, RequestedState.Started, ActualState.Starting)

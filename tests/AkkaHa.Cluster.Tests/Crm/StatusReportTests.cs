@@ -10,7 +10,7 @@ namespace AkkaHa.Cluster.Tests.Crm;
 public sealed class StatusReportTests
 {
     [Fact]
-    public void A_guest_that_was_just_added_waits_for_answers_and_nothing_sounds_like_a_failure()
+    public void A_newly_added_guest_is_shown_as_waiting_and_not_as_failed()
     {
         Boot[] boots = [new(new("pve1"), new("a")), new(new("pve2"), new("b"))];
         var added = new ResourceRecord(new ResourceDefinition(ResourceId.Vm(100), Guid.NewGuid(), "", 512, 1, []), RequestedState.Started, ActualState.Recovery)

@@ -21,7 +21,7 @@ public sealed class SharedPlatformTests
     private AkkaHa.Cluster.Drivers.DriverContext Context => new(_self, [], Accept, _events.Add, _clock);
 
     [Fact]
-    public async Task Two_nodes_that_both_claim_a_stopped_guest_repeat_that_only_after_a_pause()
+    public async Task Two_nodes_that_both_claim_a_stopped_guest_retry_only_after_a_delay()
     {
         var (sync, guest) = (new GuestSync(Context, _platform), StoppedOn(_other));
 
@@ -54,7 +54,7 @@ public sealed class SharedPlatformTests
     [Theory]
     [InlineData(null)]
     [InlineData("Its usb0 is a device of one host.")]
-    public async Task A_survivor_frees_a_guest_that_nothing_binds_to_its_dead_node_any_more(string? stillBound)
+    public async Task A_surviving_node_frees_a_guest_that_is_no_longer_bound_to_its_dead_node(string? stillBound)
     {
         var guest = StoppedOn(_other);
         var bound = guest.Definition.Driver! with { BoundBecause = "Its disk is on an unknown storage." };

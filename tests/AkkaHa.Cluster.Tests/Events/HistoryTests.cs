@@ -7,7 +7,7 @@ namespace AkkaHa.Cluster.Tests.Events;
 public sealed class HistoryTests
 {
     [Fact]
-    public void The_nodes_tell_one_history_in_which_each_thing_happened_once()
+    public void The_merged_history_has_each_event_once()
     {
         EventRecord[] recorded =
         [
@@ -22,7 +22,7 @@ public sealed class HistoryTests
     }
 
     [Fact]
-    public void What_one_node_records_twice_happened_twice() =>
+    public void Repeated_events_of_one_node_are_kept() =>
         Assert.Equal(2, History.Of([Event("pve1", 1, 1, "vm:100 runs on pve1"), Event("pve1", 2, 4, "vm:100 runs on pve1")], 10).Count);
 
     private static EventRecord Event(string node, long sequence, double second, string text) =>

@@ -16,15 +16,15 @@ public sealed class ConfirmationCheckActorTests : ActorTests
     private readonly FakeHostProbe _host = new();
 
     [Fact]
-    public void A_device_that_reads_the_node_as_on_objects_to_an_operators_word() =>
+    public void A_device_that_reads_on_contradicts_a_manual_confirmation() =>
         Assert.Equal("bmc reads On", Ask(Device("pdu", PowerState.Unknown), Device("bmc", PowerState.On)).Objection);
 
     [Fact]
-    public void Devices_that_read_off_or_do_not_work_leave_the_word_to_the_operator() =>
+    public void Devices_that_read_off_or_fail_do_not_contradict_a_manual_confirmation() =>
         Assert.Null(Ask(Device("pdu", PowerState.Unknown), Device("bmc", PowerState.Off)).Objection);
 
     [Fact]
-    public void A_host_that_answers_objects_though_its_device_reads_off()
+    public void A_responding_host_contradicts_a_confirmation_even_if_its_device_reads_off()
     {
         _host.Answers = true;
 

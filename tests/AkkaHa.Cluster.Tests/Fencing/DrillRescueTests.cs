@@ -20,7 +20,7 @@ public sealed class DrillRescueTests : ActorTests
     private ManualScheduler Time => (ManualScheduler)Sys.Scheduler;
 
     [Fact]
-    public void The_node_is_switched_on_again_when_the_fault_has_lasted_its_time()
+    public void The_node_is_powered_on_again_after_the_fault_duration()
     {
         var drill = Drill();
         var rescue = Start(drill);
@@ -35,14 +35,14 @@ public sealed class DrillRescueTests : ActorTests
     [InlineData(DrillPhase.Preparing)]
     [InlineData(DrillPhase.Returning)]
     [InlineData(DrillPhase.Ended)]
-    public void A_drill_that_has_not_struck_or_is_over_leaves_the_node_alone(DrillPhase phase) => AssertLeftAlone(Drill() with { Phase = phase });
+    public void A_drill_before_its_fault_or_after_its_end_leaves_the_node_alone(DrillPhase phase) => AssertLeftAlone(Drill() with { Phase = phase });
 
     [Fact]
-    public void What_is_off_for_longer_than_an_hour_may_be_off_on_purpose() =>
+    public void A_node_that_has_been_off_for_over_an_hour_stays_off() =>
         AssertLeftAlone(Drill() with { StruckAt = Time.Now - TimeSpan.FromHours(2) });
 
     [Fact]
-    public void A_voter_that_was_left_out_of_a_new_generation_stays_off() => AssertLeftAlone(Drill(), leftOut: TestNode.Pve2);
+    public void A_voter_excluded_from_a_new_generation_stays_off() => AssertLeftAlone(Drill(), leftOut: TestNode.Pve2);
 
     private void AssertLeftAlone(Drill drill, params NodeName[] leftOut)
     {

@@ -27,7 +27,7 @@ public sealed class FenceTestActorTests : ActorTests
     }
 
     [Fact]
-    public async Task A_device_that_cannot_read_a_power_it_is_to_prove_does_not_work()
+    public async Task A_proving_device_that_cannot_read_the_power_state_fails_the_test()
     {
         var report = await Ask(new FenceTestRequest(TestNode.Pve2, "dead"),
             [new FakeFenceDevice("dead", _calls) { ReadAgain = PowerState.Unknown }], [new FakeFenceDevice("pdu", _calls)]);
@@ -45,7 +45,7 @@ public sealed class FenceTestActorTests : ActorTests
     }
 
     [Fact]
-    public void A_device_that_fails_is_told_at_the_start_before_it_is_needed()
+    public void A_failing_device_is_reported_at_startup()
     {
         Start([new FakeFenceDevice("good", _calls)], [new FakeFenceDevice("dead", _calls) { ReadAgain = PowerState.Unknown }]);
 
@@ -55,7 +55,7 @@ public sealed class FenceTestActorTests : ActorTests
     }
 
     [Fact]
-    public async Task The_last_test_can_be_looked_at_without_asking_a_device_again()
+    public async Task The_last_result_is_available_without_querying_the_device()
     {
         var actor = Start([new FakeFenceDevice("dead", _calls) { ReadAgain = PowerState.Unknown }]);
         _events.ExpectMsg<RecordEvent>();
@@ -69,7 +69,7 @@ public sealed class FenceTestActorTests : ActorTests
     }
 
     [Fact]
-    public void A_device_that_works_again_is_told_once()
+    public void A_recovered_device_is_reported_once()
     {
         var device = new FakeFenceDevice("bmc", _calls) { ReadAgain = PowerState.Unknown };
         Start(TimeSpan.FromMilliseconds(20), [device]);
@@ -83,7 +83,7 @@ public sealed class FenceTestActorTests : ActorTests
     }
 
     [Fact]
-    public async Task A_device_that_fails_its_tests_stands_in_the_status_until_a_person_has_seen_it_work()
+    public async Task A_failing_device_stays_in_the_status_until_an_operator_test_passes()
     {
         var concerns = new Concerns(() => []);
         var device = new FakeFenceDevice("bmc", _calls) { ReadAgain = PowerState.Unknown };
@@ -100,7 +100,7 @@ public sealed class FenceTestActorTests : ActorTests
     }
 
     [Fact]
-    public async Task A_device_is_held_against_the_uuid_in_the_log_while_its_node_is_away()
+    public async Task A_device_is_checked_against_the_logged_uuid_while_its_node_is_offline()
     {
         var (logged, told) = (SystemUuid.Parse("4c4c4544-0042-3510-8053-b4c04f465133")!, SystemUuid.Parse("4c4c4544-0042-3510-8053-b4c04f465139")!);
         var (context, events) = (TestNode.Context(null, [new FakeFenceDevice("bmc", _calls) { Uuid = told }]), _events.Ref);
@@ -113,7 +113,7 @@ public sealed class FenceTestActorTests : ActorTests
     }
 
     [Fact]
-    public async Task A_device_that_names_the_machine_of_another_node_does_not_work()
+    public async Task A_device_that_identifies_the_machine_of_another_node_fails_the_test()
     {
         var (own, others) = (SystemUuid.Parse("4c4c4544-0042-3510-8053-b4c04f465132")!, SystemUuid.Parse("4c4c4544-0042-3510-8053-b4c04f465133")!);
         var context = TestNode.Context(null, [new FakeFenceDevice("bmc", _calls) { Uuid = own }]) with { SystemUuid = own };
@@ -128,7 +128,7 @@ public sealed class FenceTestActorTests : ActorTests
     }
 
     [Fact]
-    public async Task A_device_that_tells_no_uuid_is_used_again_though_another_one_at_its_address_has_named_a_wrong_machine()
+    public async Task A_device_without_a_uuid_is_used_again_after_another_at_its_address_identified_the_wrong_machine()
     {
         var (own, device) = (SystemUuid.Parse("4c4c4544-0042-3510-8053-b4c04f465132")!, new FakeFenceDevice("bmc", _calls) { ReadAgain = PowerState.On });
         var (context, events) = (TestNode.Context(null, [device]) with { SystemUuid = own }, _events.Ref);
@@ -142,7 +142,7 @@ public sealed class FenceTestActorTests : ActorTests
     }
 
     [Fact]
-    public async Task A_device_that_reads_an_answering_node_as_off_does_not_work()
+    public async Task A_device_that_reads_a_responding_node_as_off_fails_the_test()
     {
         var context = TestNode.Context();
         var node = context with { FenceLevels = context.FenceLevels.Add(TestNode.Pve1, [[new FakeFenceDevice("bmc", _calls)]]) };
@@ -154,7 +154,7 @@ public sealed class FenceTestActorTests : ActorTests
     }
 
     [Fact]
-    public void Such_a_device_is_not_believed_any_more_and_the_log_remembers_it()
+    public void A_device_that_reads_a_responding_node_as_off_is_distrusted_in_the_log()
     {
         var gateway = Gateway();
 
@@ -166,7 +166,7 @@ public sealed class FenceTestActorTests : ActorTests
     }
 
     [Fact]
-    public void One_that_reads_off_once_is_still_believed()
+    public void A_device_that_reads_off_once_stays_trusted()
     {
         var gateway = Gateway();
 
@@ -176,7 +176,7 @@ public sealed class FenceTestActorTests : ActorTests
     }
 
     [Fact]
-    public async Task It_is_believed_again_once_a_person_has_tested_it()
+    public async Task A_device_is_trusted_again_after_an_operator_test()
     {
         var gateway = Gateway();
         var context = TestNode.Context();
@@ -195,7 +195,7 @@ public sealed class FenceTestActorTests : ActorTests
     }
 
     [Fact]
-    public async Task It_is_not_believed_again_while_it_names_another_machine()
+    public async Task A_device_stays_distrusted_while_it_identifies_another_machine()
     {
         var gateway = Gateway();
         var (own, others) = (SystemUuid.Parse("4c4c4544-0042-3510-8053-b4c04f465132")!, SystemUuid.Parse("4c4c4544-0042-3510-8053-b4c04f465133")!);

@@ -29,7 +29,7 @@ public sealed class FencingSupervisorTests : ActorTests
     }
 
     [Fact]
-    public void An_outlet_is_read_once_more_when_its_machine_has_run_down()
+    public void An_outlet_is_read_again_after_the_run_down_time()
     {
         Pursue([[new FakeFenceDevice("pdu", _calls) { MayBeOutlet = true }]]);
 
@@ -52,7 +52,7 @@ public sealed class FencingSupervisorTests : ActorTests
     [InlineData(FenceVerdict.Verified, PowerState.On, true)]
     [InlineData(FenceVerdict.Verified, PowerState.Unknown, true)]
     [InlineData(FenceVerdict.Verified, PowerState.Off, false)]
-    public void What_is_no_proof_falls_through_to_the_next_level(FenceVerdict verdict, PowerState again, bool provesOff)
+    public void A_result_without_proof_falls_through_to_the_next_level(FenceVerdict verdict, PowerState again, bool provesOff)
     {
         Pursue(
         [
@@ -64,7 +64,7 @@ public sealed class FencingSupervisorTests : ActorTests
     }
 
     [Fact]
-    public void When_every_level_failed_it_is_tried_again_and_what_an_operator_can_do_is_told()
+    public void When_every_level_fails_fencing_is_retried_and_a_remedy_is_reported()
     {
         Pursue([[new FakeFenceDevice("dead", _calls) { Verdict = FenceVerdict.Failed }]]);
 
@@ -73,7 +73,7 @@ public sealed class FencingSupervisorTests : ActorTests
     }
 
     [Fact]
-    public void Without_the_CRMs_authority_no_device_is_asked_again()
+    public void No_device_is_queried_again_without_the_CRMs_authority()
     {
         var supervisor = Supervisor([[new FakeFenceDevice("dead", _calls) { Verdict = FenceVerdict.Failed }]]);
         supervisor.Tell(new OpenFences([_order], default, TimeSpan.MaxValue));
@@ -85,7 +85,7 @@ public sealed class FencingSupervisorTests : ActorTests
     }
 
     [Fact]
-    public void An_attempt_that_is_no_longer_open_is_given_up()
+    public void A_closed_attempt_is_abandoned()
     {
         var supervisor = Pursue([[new FakeFenceDevice("dead", _calls) { Verdict = FenceVerdict.Failed }]]);
         Await(() => !_calls.IsEmpty);

@@ -15,7 +15,7 @@ public sealed class PowerActorTests : ActorTests
     public PowerActorTests() => _crm = CreateTestProbe();
 
     [Fact]
-    public void A_node_comes_on_by_all_its_devices_outlets_before_the_controller_behind_them()
+    public void Power_on_uses_all_devices_and_switches_outlets_before_the_BMC()
     {
         var result = Switch(on: true, [[Device("bmc")], [Device("pdu-a"), Device("pdu-b")]]);
 
@@ -24,7 +24,7 @@ public sealed class PowerActorTests : ActorTests
     }
 
     [Fact]
-    public void A_node_goes_off_by_the_first_level_that_reads_off()
+    public void Power_off_stops_at_the_first_level_that_reads_off()
     {
         var result = Switch(on: false, [[Device("bmc", FenceVerdict.Failed)], [Device("pdu-a"), Device("pdu-b")], [Device("sbd")]]);
 
@@ -33,7 +33,7 @@ public sealed class PowerActorTests : ActorTests
     }
 
     [Fact]
-    public void After_some_rounds_it_is_given_up_and_a_person_is_asked()
+    public void After_several_rounds_the_request_is_abandoned_and_an_operator_is_asked()
     {
         var result = Switch(on: true, [[Device("bmc", FenceVerdict.Failed)], [new FakeFenceDevice("ssh", _calls) { ProvesOff = false }]]);
 

@@ -26,7 +26,7 @@ public sealed class PowerLossTests : ActorTests
     public PowerLossTests() => _resolver = CreateTestProbe();
 
     [Fact]
-    public void A_member_that_reads_off_while_all_others_answer_has_no_power()
+    public void A_member_that_reads_off_while_all_others_respond_has_lost_power()
     {
         Read([[new FakeFenceDevice("bmc2", _calls)]], silent: []);
         Assert.Equal(_reading, _resolver.ExpectMsg<PowerLossFound>(Patience).Reading);
@@ -34,7 +34,7 @@ public sealed class PowerLossTests : ActorTests
     }
 
     [Fact]
-    public void A_host_that_answers_has_power_whatever_its_devices_read()
+    public void A_responding_host_has_power_whatever_its_devices_read()
     {
         _host.Answers = true;
 
@@ -42,39 +42,39 @@ public sealed class PowerLossTests : ActorTests
     }
 
     [Fact]
-    public void A_controller_that_reads_off_once_only_is_no_power_loss() =>
+    public void A_single_off_reading_from_a_BMC_is_not_a_power_loss() =>
         AssertNotFound([[new FakeFenceDevice("bmc2", _calls) { ReadNext = PowerState.Off, ReadAgain = PowerState.On }]], silent: []);
 
     [Theory]
     [InlineData(PowerState.On)]
     [InlineData(PowerState.Unknown)]
-    public void What_does_not_read_off_is_no_power_loss(PowerState state) =>
+    public void A_reading_other_than_off_is_not_a_power_loss(PowerState state) =>
         AssertNotFound([[new FakeFenceDevice("bmc2", _calls) { ReadAgain = state }]], silent: []);
 
     [Fact]
-    public void One_of_two_power_supplies_that_is_off_is_no_power_loss() =>
+    public void Losing_one_of_two_power_supplies_is_not_a_power_loss() =>
         AssertNotFound([[new FakeFenceDevice("outlet1", _calls), new FakeFenceDevice("outlet2", _calls) { ReadAgain = PowerState.On }]], silent: []);
 
     [Fact]
-    public void A_device_that_proves_nothing_is_not_asked()
+    public void A_device_that_proves_nothing_is_not_queried()
     {
         AssertNotFound([[new FakeFenceDevice("shell", _calls) { ProvesOff = false }]], silent: []);
         Assert.Empty(_calls);
     }
 
     [Fact]
-    public void A_device_that_is_not_believed_is_not_asked()
+    public void A_distrusted_device_is_not_queried()
     {
         AssertNotFound([[new FakeFenceDevice("bmc2", _calls)]], silent: [], doubted: "bmc2");
         Assert.Empty(_calls);
     }
 
     [Fact]
-    public void With_another_node_silent_what_reads_off_may_be_that_one() =>
+    public void An_off_reading_is_ambiguous_while_another_node_is_silent() =>
         AssertNotFound([[new FakeFenceDevice("bmc2", _calls)]], silent: [_pve3]);
 
     [Fact]
-    public void A_device_that_names_this_very_machine_is_believed_though_another_node_is_silent()
+    public void A_device_that_identifies_the_machine_is_trusted_even_if_another_node_is_silent()
     {
         var uuid = SystemUuid.Parse("4c4c4544-0042-3510-8053-b4c04f465132")!;
         _owners.Know(TestNode.Pve2, uuid);

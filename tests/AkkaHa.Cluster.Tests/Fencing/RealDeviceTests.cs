@@ -82,7 +82,7 @@ public sealed class RealDeviceTests : ActorTests, IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_SBD_message_that_was_taken_is_no_proof_either()
+    public async Task A_delivered_SBD_message_is_not_a_proof()
     {
         var path = _lab.Folder.Write("disk", new string('\0', 1024 * 1024));
         var sbd = new SbdDisk(path, TimeSpan.FromSeconds(1), Real.Time);

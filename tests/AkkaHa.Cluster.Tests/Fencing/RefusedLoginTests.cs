@@ -51,7 +51,7 @@ public sealed class RefusedLoginTests : ActorTests, IAsyncLifetime
     [Theory]
     [InlineData("ipmi")]
     [InlineData("redfish")]
-    public async Task It_is_tried_once_and_reported_and_a_new_secret_is_tried_at_the_next_test(string type)
+    public async Task A_refused_login_is_tried_once_and_reported_and_a_new_secret_is_tried_at_the_next_test(string type)
     {
         await StartAsync(type);
         for (var minute = 0; minute < 3; minute++)
@@ -69,7 +69,7 @@ public sealed class RefusedLoginTests : ActorTests, IAsyncLifetime
     [Theory]
     [InlineData("ipmi")]
     [InlineData("redfish")]
-    public async Task An_operators_test_and_a_fence_always_try(string type)
+    public async Task An_operator_test_and_a_fence_always_attempt_the_login(string type)
     {
         await StartAsync(type);
 
@@ -82,7 +82,7 @@ public sealed class RefusedLoginTests : ActorTests, IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_account_that_an_operator_finds_repaired_is_retested_by_the_other_nodes()
+    public async Task Other_nodes_retest_an_account_after_an_operator_test_passes()
     {
         var otherTester = CreateTestProbe();
         Sys.ActorOf(Props.Create(() => new Relay(otherTester.Ref)), ActorNames.FenceTest);
@@ -107,7 +107,7 @@ public sealed class RefusedLoginTests : ActorTests, IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_reading_of_a_silent_member_does_not_try()
+    public async Task Reading_the_power_of_a_silent_member_does_not_attempt_the_login()
     {
         await StartAsync("ipmi");
         var node = TestNode.Context(null, [_device]);

@@ -47,7 +47,7 @@ public sealed class RollCallTests : ActorTests
     }
 
     [Fact]
-    public void Of_two_nodes_whose_devices_both_read_off_neither_can_be_on_whatever_is_crossed()
+    public void Two_nodes_whose_devices_both_read_off_are_proven_off_even_if_the_devices_are_crossed()
     {
         Pursue(new FakeFenceDevice("bmc2", _calls), new FakeFenceDevice("bmc3", _calls));
         Assert.Equal("bmc2", AwaitProof());
@@ -56,7 +56,7 @@ public sealed class RollCallTests : ActorTests
     }
 
     [Fact]
-    public void What_reads_off_may_be_another_node_that_is_lost_as_well()
+    public void An_off_reading_may_belong_to_another_lost_node()
     {
         var bmc3 = new FakeFenceDevice("bmc3", _calls) { ReadAgain = PowerState.On };
         Pursue(new FakeFenceDevice("bmc2", _calls), bmc3, _order with { Observers = [TestNode.Pve1], Lost = [_pve3] });
@@ -67,7 +67,7 @@ public sealed class RollCallTests : ActorTests
     }
 
     [Fact]
-    public void What_reads_off_may_be_another_node_that_only_devices_of_another_kind_read_off()
+    public void An_off_reading_may_belong_to_a_node_that_only_another_kind_of_device_reads_off()
     {
         var (bmc3, plug3) = (new FakeFenceDevice("bmc3", _calls) { ReadAgain = PowerState.On }, new FakeFenceDevice("plug3", _calls));
         Pursue(new FakeFenceDevice("bmc2", _calls), [[bmc3], [plug3]], _order with { Observers = [TestNode.Pve1], Offline = [_pve3] });
@@ -75,7 +75,7 @@ public sealed class RollCallTests : ActorTests
     }
 
     [Fact]
-    public void What_reads_off_may_be_a_node_that_is_offline_unless_the_device_has_read_on_while_that_one_was_off()
+    public void An_off_reading_may_belong_to_an_offline_node_unless_the_device_read_on_while_that_node_was_off()
     {
         var (bmc2, bmc3) = (new FakeFenceDevice("bmc2", _calls), new FakeFenceDevice("bmc3", _calls) { ReadAgain = PowerState.On });
         Pursue(bmc2, bmc3, _order with { Observers = [TestNode.Pve1], Offline = [_pve3] });
@@ -90,14 +90,14 @@ public sealed class RollCallTests : ActorTests
     }
 
     [Fact]
-    public void What_reads_off_may_be_a_node_that_was_never_admitted()
+    public void An_off_reading_may_belong_to_a_node_that_was_never_admitted()
     {
         Pursue(new FakeFenceDevice("bmc2", _calls), new FakeFenceDevice("bmc3", _calls) { ReadAgain = PowerState.On }, _order with { Observers = [TestNode.Pve1] });
         _crm.FishForMessage<FenceProgress>(p => p.Text.Contains("but pve3 is also unreachable", StringComparison.Ordinal), Patience);
     }
 
     [Fact]
-    public void A_controller_and_a_plug_that_read_off_may_be_of_one_machine_though_both_are_used_by_agents()
+    public void A_BMC_and_an_outlet_that_read_off_may_share_a_machine_even_if_both_use_agents()
     {
         var plug3 = new FakeFenceDevice("plug3", _calls) { Means = "agent fence_apc_snmp" };
         Pursue(new FakeFenceDevice("bmc2", _calls) { Means = "agent fence_idrac" }, plug3, _order with { Observers = [TestNode.Pve1], Lost = [_pve3] });
@@ -105,7 +105,7 @@ public sealed class RollCallTests : ActorTests
     }
 
     [Fact]
-    public void Devices_may_have_been_exchanged_with_those_of_an_offline_node_since_they_were_tested()
+    public void Devices_may_have_been_swapped_with_those_of_an_offline_node_since_their_test()
     {
         // bmc3 read off then, as pve3 is. Now it looks at pve2, which is on.
         var (bmc2, bmc3) = (new FakeFenceDevice("bmc2", _calls), new FakeFenceDevice("bmc3", _calls) { ReadAgain = PowerState.On });
@@ -118,7 +118,7 @@ public sealed class RollCallTests : ActorTests
         new(ImmutableSortedDictionary<NodeName, ImmutableSortedDictionary<string, PowerState>>.Empty.Add(_pve3, ImmutableSortedDictionary<string, PowerState>.Empty.Add("bmc3", bmc3)));
 
     [Fact]
-    public void A_device_that_is_not_believed_switches_nothing_and_tells_nothing_of_others()
+    public void A_distrusted_device_switches_nothing_and_gives_no_evidence_about_other_nodes()
     {
         Pursue(new FakeFenceDevice("bmc2", _calls), new FakeFenceDevice("bmc3", _calls), _order, (TestNode.Pve2, "bmc2"));
         _crm.FishForMessage<FenceProgress>(p => p.Text.Contains("'bmc2' reported pve2 as off while it was running", StringComparison.Ordinal), Patience);
@@ -126,7 +126,7 @@ public sealed class RollCallTests : ActorTests
     }
 
     [Fact]
-    public void A_device_that_names_this_very_machine_is_believed_though_another_node_is_silent()
+    public void A_device_that_identifies_the_machine_is_trusted_even_if_another_node_is_silent()
     {
         var uuid = SystemUuid.Parse("4c4c4544-0042-3510-8053-b4c04f465132")!;
         _owners.Know(TestNode.Pve2, uuid);
@@ -148,7 +148,7 @@ public sealed class RollCallTests : ActorTests
     }
 
     [Fact]
-    public void Another_member_switches_the_node_off_where_the_devices_of_the_CRM_do_not_answer()
+    public void Another_member_powers_the_node_off_if_the_CRM_cannot_reach_the_devices()
     {
         Answer();
         Relay();
@@ -158,7 +158,7 @@ public sealed class RollCallTests : ActorTests
     }
 
     [Fact]
-    public void An_order_to_another_member_that_was_long_on_its_way_switches_nothing()
+    public void A_delayed_order_to_another_member_switches_nothing()
     {
         var relay = Relay();
         relay.Tell(new FenceRelay(1, TestNode.Pve2, ["bmc2"], IsReading: false, Permit: 5), TestActor);
@@ -171,7 +171,7 @@ public sealed class RollCallTests : ActorTests
     }
 
     [Fact]
-    public void A_controller_that_took_the_order_and_reads_on_is_read_again_with_the_plug_that_another_member_reads_off()
+    public void A_BMC_that_accepts_the_order_but_reads_on_is_read_again_with_the_outlet_that_another_member_reads_off()
     {
         Answer();
         var relay = CreateTestProbe();

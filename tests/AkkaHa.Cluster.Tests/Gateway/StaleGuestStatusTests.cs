@@ -11,13 +11,14 @@ public sealed class StaleGuestStatusTests
     private static readonly ResourceStatus _here = new(ResourceId.Vm(100), "web", "started", "started", TestNode.Pve1, "");
 
     [Fact]
-    public void A_guest_that_runs_here_is_known_to_run() => Assert.Equal(_here, Told(_here, GuestState.Running));
+    public void A_local_guest_is_shown_as_running() => Assert.Equal(_here, Told(_here, GuestState.Running));
 
     [Fact]
-    public void One_that_has_come_here_since_is_known_to_be_here() => Assert.Equal(TestNode.Pve1, Told(_here with { Node = TestNode.Pve2 }, GuestState.Running).Node);
+    public void A_guest_that_has_since_moved_here_is_shown_here() =>
+        Assert.Equal(TestNode.Pve1, Told(_here with { Node = TestNode.Pve2 }, GuestState.Running).Node);
 
     [Fact]
-    public void One_that_the_node_has_ended_is_not_said_to_run()
+    public void A_guest_that_the_node_has_stopped_is_not_shown_as_running()
     {
         var told = Told(_here, GuestState.Failed, "the lease ended");
 
@@ -26,7 +27,7 @@ public sealed class StaleGuestStatusTests
     }
 
     [Fact]
-    public void One_on_another_node_is_told_as_it_was_and_said_to_be_old()
+    public void A_guest_on_another_node_is_shown_with_its_last_state_and_marked_stale()
     {
         var told = Told(_here with { Node = TestNode.Pve2 }, null);
 
@@ -34,7 +35,7 @@ public sealed class StaleGuestStatusTests
     }
 
     [Fact]
-    public void Where_the_manager_does_not_answer_all_of_it_is_old() =>
+    public void Everything_is_stale_if_the_local_manager_does_not_answer() =>
         Assert.Contains("last state known to", StaleGuestStatus.Update(_here, TestNode.Pve1, null).Reason, StringComparison.Ordinal);
 
     private static ResourceStatus Told(ResourceStatus remembered, GuestState? state, string? reason = null)

@@ -40,7 +40,7 @@ public sealed class GuestHealthTests : ActorTests
     }
 
     [Fact]
-    public void A_guest_that_hangs_is_reset_as_often_as_it_may_be_and_then_ended_for_another_node()
+    public void A_hung_guest_is_reset_up_to_the_limit_and_then_killed_for_a_failover()
     {
         var lrm = LrmAtWork();
         lrm.Tell(new Order.Start(TestNode.Session, Vm, TestNode.Token(5)));
@@ -53,7 +53,7 @@ public sealed class GuestHealthTests : ActorTests
     }
 
     [Fact]
-    public void A_guest_that_cannot_be_reset_is_ended_for_another_node_at_once()
+    public void A_guest_that_cannot_be_reset_is_killed_for_a_failover_at_once()
     {
         _host.ResetFails = true;
         var lrm = LrmAtWork();
@@ -64,7 +64,7 @@ public sealed class GuestHealthTests : ActorTests
     }
 
     [Fact]
-    public void A_check_that_cannot_be_made_leaves_the_guest_alone_and_holds_up_nobody()
+    public void A_check_that_cannot_run_leaves_the_guest_alone_and_blocks_no_other()
     {
         _checker.Answer = CheckVerdict.Impossible;
         var lrm = LrmAtWork();
@@ -77,7 +77,7 @@ public sealed class GuestHealthTests : ActorTests
     }
 
     [Fact]
-    public void A_guest_that_somebody_has_paused_is_not_reset_for_failing_its_check()
+    public void A_manually_paused_guest_is_not_reset_for_failing_its_check()
     {
         _host.Put(Vm, RunState.Paused, standstill: Standstill.Paused);
         var lrm = LrmAtWork();
@@ -89,7 +89,7 @@ public sealed class GuestHealthTests : ActorTests
     }
 
     [Fact]
-    public void A_guest_that_ran_before_the_daemon_is_looked_after_as_the_CRM_says_and_no_more_when_it_says_so()
+    public void A_guest_from_before_the_daemon_is_monitored_until_the_CRM_says_otherwise()
     {
         _host.Put(Vm, RunState.Running);
         _checker.Answer = CheckVerdict.Passed;
@@ -110,7 +110,7 @@ public sealed class GuestHealthTests : ActorTests
     }
 
     [Fact]
-    public void What_another_session_is_told_to_look_after_is_not_this_ones()
+    public void A_monitoring_order_for_another_session_is_ignored()
     {
         _host.Put(Vm, RunState.Running);
         var lrm = LrmAtWork();

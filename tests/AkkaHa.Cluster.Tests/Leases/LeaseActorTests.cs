@@ -25,7 +25,7 @@ public sealed class LeaseActorTests : ActorTests
     }
 
     [Fact]
-    public void It_asks_every_voter_at_once_and_puts_the_lease_of_a_majority_into_force()
+    public void All_voters_are_asked_at_once_and_a_majority_activates_the_lease()
     {
         var lease = Lease(TimeSpan.FromHours(1));
         var request = _voters.ExpectMsg<LeaseRequest>();
@@ -39,7 +39,7 @@ public sealed class LeaseActorTests : ActorTests
     }
 
     [Fact]
-    public void It_renews_with_another_number()
+    public void Each_renewal_has_a_new_number()
     {
         Lease(TimeSpan.FromMilliseconds(50));
         var first = _voters.ExpectMsg<LeaseRequest>();
@@ -80,7 +80,7 @@ public sealed class LeaseActorTests : ActorTests
     }
 
     [Fact]
-    public void Who_waits_for_a_lease_that_no_majority_gives_is_told_why()
+    public void A_waiter_gets_the_reason_when_no_majority_grants_a_lease()
     {
         Voters((lease, request) =>
         {
@@ -93,7 +93,7 @@ public sealed class LeaseActorTests : ActorTests
     }
 
     [Fact]
-    public void What_keeps_the_gate_closed_is_told()
+    public void The_reason_for_a_closed_gate_is_reported()
     {
         _guard.Problem = "the gate stays closed";
         Voters((lease, request) => Grant(lease, request));
@@ -103,7 +103,7 @@ public sealed class LeaseActorTests : ActorTests
     }
 
     [Fact]
-    public void A_lease_for_a_restart_is_asked_for_until_the_voters_know_of_its_terms()
+    public void A_restart_lease_is_requested_until_the_voters_know_its_terms()
     {
         var asked = 0;
         Voters((lease, request) =>
@@ -119,7 +119,7 @@ public sealed class LeaseActorTests : ActorTests
     }
 
     [Fact]
-    public void A_grant_actor_answers_whoever_asks_and_grants_nothing_before_it_knows_the_log()
+    public void A_grant_actor_answers_every_request_and_grants_nothing_before_it_knows_the_log()
     {
         var node = Node(TimeSpan.FromHours(1));
         var grants = Sys.ActorOf(new NodeProps(node).Grants());

@@ -16,7 +16,7 @@ public sealed class RestartLeaseActorTests() : ActorTests("""
     private TimeSpan _now = TimeSpan.FromSeconds(1000);
 
     [Fact]
-    public void Without_a_longer_lease_guests_are_looked_after_at_once()
+    public void Without_a_restart_lease_guests_are_managed_at_once()
     {
         _guard.HoldAsync(_now + LeaseSettings.Default.NodeTtl - TimeSpan.FromSeconds(1));
         Begin().ExpectMsg("started");
@@ -24,7 +24,7 @@ public sealed class RestartLeaseActorTests() : ActorTests("""
     }
 
     [Fact]
-    public void A_longer_lease_is_kept_until_the_node_is_in_a_cluster()
+    public void A_restart_lease_is_kept_until_the_node_joins_a_cluster()
     {
         _guard.HoldAsync(_now + TimeSpan.FromSeconds(50));
         var started = Begin();
@@ -38,7 +38,7 @@ public sealed class RestartLeaseActorTests() : ActorTests("""
     }
 
     [Fact]
-    public void It_is_kept_no_longer_than_it_is_longer()
+    public void A_restart_lease_is_kept_only_while_it_outlasts_a_normal_lease()
     {
         _guard.HoldAsync(_now + TimeSpan.FromSeconds(50));
         var started = Begin();
@@ -47,7 +47,7 @@ public sealed class RestartLeaseActorTests() : ActorTests("""
     }
 
     [Fact]
-    public void Nothing_is_told_of_the_node_before_it_is_cut()
+    public void The_node_does_not_start_until_the_restart_lease_is_shortened()
     {
         _guard.Problem = "the watchdog does not let go of it";
         var started = Begin();

@@ -27,11 +27,11 @@ public sealed class FoundGuestsTests
     [Theory]
     [InlineData("/srv/1.raw", "is on storage own, which is not shared")]
     [InlineData("/mnt/vm2/1.raw", "is not on a storage configured on this node (nfs, fast, own)")]
-    public void One_whose_disk_no_other_node_reaches_is_not(string path, string reason) =>
+    public void A_guest_whose_disk_no_other_node_reaches_cannot_be_taken_over(string path, string reason) =>
         Assert.Contains(reason, FoundGuests.Assess(Found(path), _storages).Obstacle, StringComparison.Ordinal);
 
     [Fact]
-    public void Of_one_that_is_known_in_part_it_is_said_what_to_type() => Assert.Contains(
+    public void A_partly_known_guest_is_listed_with_the_command_that_adds_it() => Assert.Contains(
         "akkaha add vm:100 --disk nfs:/mnt/vm/1.raw --memory-mib 64 --cpus 1", FoundGuests.Assess(Found("/mnt/vm/1.raw") with { IsPartial = true, HasId = true }, _storages).Obstacle, StringComparison.Ordinal);
 
     [Theory]
@@ -40,7 +40,7 @@ public sealed class FoundGuestsTests
     [InlineData("nfs", "/else/a.raw", "/else/a.raw")]
     [InlineData("nfs", "nbd:store:10809", "nbd:store:10809")]
     [InlineData("elsewhere", "a.raw", "a.raw")]
-    public void A_disk_without_a_folder_lies_in_that_of_its_storage(string storage, string named, string path)
+    public void A_relative_disk_path_is_resolved_in_its_storage(string storage, string named, string path)
     {
         var given = new AddResource(TestNode.Vm(100) with { Disks = [new DiskDefinition(storage, named)] }, RequestedState.Started);
 

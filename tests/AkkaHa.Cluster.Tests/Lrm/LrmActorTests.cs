@@ -28,7 +28,7 @@ public sealed class LrmActorTests : ActorTests
     public LrmActorTests() => _crm = CreateTestProbe();
 
     [Fact]
-    public void It_starts_what_it_is_ordered_and_reports_that_it_runs_with_the_orders_token()
+    public void An_ordered_guest_is_started_and_reported_with_the_token_of_the_order()
     {
         var lrm = LrmAtWork();
 
@@ -39,7 +39,7 @@ public sealed class LrmActorTests : ActorTests
     }
 
     [Fact]
-    public void A_question_is_answered_by_what_runs_whoever_started_it()
+    public void A_query_reports_all_running_guests_whoever_started_them()
     {
         var lrm = LrmAtWork();
         _host.Put(_vm, RunState.Running);
@@ -56,7 +56,7 @@ public sealed class LrmActorTests : ActorTests
     [Theory]
     [InlineData(RunState.Incoming)]
     [InlineData(RunState.Prelaunch)]
-    public void A_copy_that_somebody_prepares_by_hand_is_told_of_and_let_be_until_it_runs_or_is_gone(RunState waiting)
+    public void A_manually_prepared_copy_is_reported_and_left_alone_until_it_runs_or_exits(RunState waiting)
     {
         var lrm = LrmAtWork();
         _host.Put(_vm, waiting, isByHand: true);
@@ -71,7 +71,7 @@ public sealed class LrmActorTests : ActorTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_copy_that_waits_is_said_to_wait_and_looked_at_until_it_runs_though_the_CRM_has_asked_about_it(bool waitedBefore)
+    public void A_waiting_copy_is_reported_as_waiting_and_polled_until_it_runs_even_after_a_CRM_query(bool waitedBefore)
     {
         if (waitedBefore)
             _host.Put(_vm, RunState.Incoming, isByHand: true);
@@ -90,7 +90,7 @@ public sealed class LrmActorTests : ActorTests
     }
 
     [Fact]
-    public void A_guest_that_it_is_to_look_for_is_found_and_adopted_or_said_not_to_run()
+    public void A_searched_guest_is_adopted_or_reported_as_not_running()
     {
         _host.Hide(_vm);
         var lrm = LrmAtWork();
@@ -108,7 +108,7 @@ public sealed class LrmActorTests : ActorTests
     }
 
     [Fact]
-    public void A_copy_that_a_start_left_paused_after_it_had_failed_is_ended_when_it_is_found()
+    public void A_paused_copy_left_by_a_failed_start_is_killed_when_found()
     {
         var lrm = LrmAtWork();
         _host.Refuse = _ => new StartOutcome(StartVerdict.Failed, "it did not answer in time");
@@ -125,7 +125,7 @@ public sealed class LrmActorTests : ActorTests
     [Theory]
     [InlineData(true, GuestState.Failed, 1)]
     [InlineData(false, GuestState.Running, 2)]
-    public void A_disk_that_another_guest_was_started_with_is_free_only_by_the_word_of_the_crm(bool mayRun, GuestState ends, int starts)
+    public void Only_the_CRM_can_free_a_disk_that_another_guest_was_started_with(bool mayRun, GuestState ends, int starts)
     {
         var holder = new OwnershipRecord(TestNode.Token(3), new Boot(TestNode.Pve2, new BootId("boot-7")), DateTimeOffset.UnixEpoch) { Guest = ResourceId.Vm(101), Disk = "/vm/link" };
         _host.Refuse = _ => _ownership.Forgotten.Contains(holder) ? null : new StartOutcome(StartVerdict.NotOwned, "its disk belongs to vm:101") { HeldBy = holder };
@@ -141,7 +141,7 @@ public sealed class LrmActorTests : ActorTests
     }
 
     [Fact]
-    public void A_stop_that_overtakes_a_start_is_carried_out_when_the_start_has_ended()
+    public void A_stop_during_a_start_runs_after_the_start_completes()
     {
         _host.StartGate = new TaskCompletionSource();
         _host.StartGate.SetResult();
@@ -159,7 +159,7 @@ public sealed class LrmActorTests : ActorTests
     }
 
     [Fact]
-    public void A_guest_waits_for_a_hypervisor_that_is_not_up_yet_and_has_not_failed_for_that()
+    public void A_guest_waits_for_its_hypervisor_to_come_up_without_failing()
     {
         var refusals = 2;
         _host.Refuse = _ => refusals-- > 0 ? new StartOutcome(StartVerdict.Unreachable, "libvirt does not answer") : null;
@@ -173,7 +173,7 @@ public sealed class LrmActorTests : ActorTests
     }
 
     [Fact]
-    public async Task A_start_waits_for_its_hypervisor_no_more_once_the_cluster_is_disarmed()
+    public async Task A_start_stops_waiting_for_its_hypervisor_when_the_cluster_is_disarmed()
     {
         _host.Refuse = _ => new StartOutcome(StartVerdict.Unreachable, "libvirt does not answer");
         var lrm = LrmAtWork();
@@ -198,7 +198,7 @@ public sealed class LrmActorTests : ActorTests
     }
 
     [Fact]
-    public void A_start_that_breaks_off_is_cleaned_up_and_answered()
+    public void An_interrupted_start_is_cleaned_up_and_answered()
     {
         _host.Refuse = _ => throw new IOException("the process table cannot be read");
         var lrm = LrmAtWork();
@@ -210,7 +210,7 @@ public sealed class LrmActorTests : ActorTests
     }
 
     [Fact]
-    public void One_that_took_the_place_of_another_opens_a_session_of_its_own()
+    public void A_restarted_actor_opens_a_new_session()
     {
         var sessions = 0;
         _host.ListFailures = 1;
@@ -237,7 +237,7 @@ public sealed class LrmActorTests : ActorTests
     }
 
     [Fact]
-    public void A_guest_that_an_earlier_daemon_never_let_go_is_killed_and_not_reported()
+    public void A_guest_that_an_earlier_daemon_never_resumed_is_killed_and_not_reported()
     {
         _host.Put(_vm, RunState.Prelaunch);
 
@@ -248,7 +248,7 @@ public sealed class LrmActorTests : ActorTests
     }
 
     [Fact]
-    public void One_whose_kill_hangs_does_not_keep_the_node_silent_and_is_reported_as_a_copy_that_waits()
+    public void A_guest_whose_kill_hangs_is_reported_as_waiting_and_does_not_block_reports()
     {
         _host.Put(_vm, RunState.Prelaunch);
         _host.KillHangs = true;
@@ -271,7 +271,7 @@ public sealed class LrmActorTests : ActorTests
     }
 
     [Fact]
-    public void A_start_without_a_lease_is_told_as_failed_so_that_another_node_is_tried()
+    public void A_start_without_a_lease_is_reported_as_failed_so_that_another_node_is_tried()
     {
         _round = r => new FreshLease(r.Id, r.Token, Epoch.None, "pve1 gets no lease.");
         var lrm = LrmAtWork();
@@ -284,7 +284,7 @@ public sealed class LrmActorTests : ActorTests
     }
 
     [Fact]
-    public void It_leaves_cleanly_when_nothing_runs_refuses_every_order_from_then_on_and_waits_for_the_commit()
+    public void An_idle_node_leaves_cleanly_refuses_further_orders_and_waits_for_the_commit()
     {
         var lrm = LrmAtWork();
         lrm.Tell(LeaveRequest.Instance, TestActor);
@@ -300,7 +300,7 @@ public sealed class LrmActorTests : ActorTests
     }
 
     [Fact]
-    public void It_does_not_leave_cleanly_while_a_guest_runs()
+    public void A_node_does_not_leave_cleanly_while_a_guest_runs()
     {
         _host.Put(_vm, RunState.Running);
         var lrm = Lrm();
@@ -313,7 +313,7 @@ public sealed class LrmActorTests : ActorTests
     }
 
     [Fact]
-    public void It_does_not_leave_cleanly_while_a_guest_runs_that_only_its_command_knows_of_and_reports_it()
+    public void A_guest_known_only_to_its_command_prevents_a_clean_leave_and_is_reported()
     {
         _host.Strangers = Task.FromResult<IReadOnlyList<RunningGuest>>([new RunningGuest("vm-100", _vm.Uuid, 0, RunState.Running)]);
         var lrm = LrmAtWork();
@@ -326,7 +326,7 @@ public sealed class LrmActorTests : ActorTests
     }
 
     [Fact]
-    public void It_does_not_leave_cleanly_where_a_command_cannot_tell_and_says_why()
+    public void An_unknown_command_status_prevents_a_clean_leave_and_is_reported()
     {
         _host.Strangers = Task.FromException<IReadOnlyList<RunningGuest>>(new IOException("vm-101 may run."));
         var lrm = LrmAtWork();
@@ -338,7 +338,7 @@ public sealed class LrmActorTests : ActorTests
     }
 
     [Fact]
-    public void On_a_node_without_a_vote_where_the_log_is_not_it_asks_the_CRM_what_guests_there_are()
+    public void A_non_voter_without_a_log_asks_the_CRM_for_the_list_of_guests()
     {
         var withoutLog = new ReplicaStatus(Epoch.None, null, null, ClusterState.Empty);
         var committed = ClusterState.Empty with { Resources = ClusterState.Empty.Resources.Add(_vm.Id, new ResourceRecord(_vm, RequestedState.Started, ActualState.Started) { ChangedIndex = 7 }) };
@@ -354,7 +354,7 @@ public sealed class LrmActorTests : ActorTests
     }
 
     [Fact]
-    public void It_forgets_a_guest_that_its_own_log_lacks_only_when_the_CRM_says_so()
+    public void A_guest_missing_from_the_local_log_is_forgotten_only_when_the_CRM_confirms_it()
     {
         var host = new RecallingVmHost(_vm.Id);
         var node = TestNode.Context(host) with { LeaseGuard = _guard, DiskOwnership = _ownership };

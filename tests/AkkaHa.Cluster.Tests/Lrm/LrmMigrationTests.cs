@@ -15,7 +15,7 @@ public sealed class LrmMigrationTests : ActorTests
     public LrmMigrationTests() => _crm = CreateTestProbe();
 
     [Fact]
-    public void A_source_copies_to_the_switch_over_and_hands_over_only_when_it_is_told_to()
+    public void A_source_copies_until_switchover_and_hands_over_only_on_order()
     {
         _host.Next.Enqueue(MigrationStage.AtSwitchOver);
         _host.Next.Enqueue(MigrationStage.Completed);
@@ -33,7 +33,7 @@ public sealed class LrmMigrationTests : ActorTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_source_that_the_hypervisor_ends_at_the_switch_over_has_departed_only_when_it_is_told_to_hand_over(bool isToldBeforeTheCopyEnds)
+    public void A_source_that_the_hypervisor_stops_at_switchover_departs_only_on_the_hand_over_order(bool isToldBeforeTheCopyEnds)
     {
         _host.Next.Enqueue(MigrationStage.AtSwitchOver);
         _host.Next.Enqueue(MigrationStage.Completed);
@@ -54,7 +54,7 @@ public sealed class LrmMigrationTests : ActorTests
     }
 
     [Fact]
-    public void A_guest_that_left_for_a_destination_which_lost_it_is_started_anew()
+    public void A_guest_that_its_destination_has_lost_is_restarted()
     {
         _host.Next.Enqueue(MigrationStage.AtSwitchOver);
         _host.CopyGate = new TaskCompletionSource();
@@ -72,7 +72,7 @@ public sealed class LrmMigrationTests : ActorTests
     }
 
     [Fact]
-    public void A_source_tells_how_much_of_the_memory_it_has_sent()
+    public void A_source_reports_its_migration_progress()
     {
         _host.CopyGate = new TaskCompletionSource();
         _host.Progress.Enqueue(new MigrationProgress(TransferredBytes: 70, RemainingBytes: 60, TotalBytes: 100));
@@ -95,7 +95,7 @@ public sealed class LrmMigrationTests : ActorTests
     }
 
     [Fact]
-    public void A_source_that_runs_on_by_itself_at_the_hand_over_answers_that_it_runs()
+    public void A_source_that_resumes_by_itself_at_the_hand_over_reports_that_it_runs()
     {
         _host.Next.Enqueue(MigrationStage.AtSwitchOver);
         _host.Next.Enqueue(MigrationStage.Failed);
@@ -110,7 +110,7 @@ public sealed class LrmMigrationTests : ActorTests
     }
 
     [Fact]
-    public void A_hand_over_of_which_nothing_is_known_is_asked_about_again_and_not_answered()
+    public void A_hand_over_with_an_unknown_result_is_polled_again_and_not_answered()
     {
         _host.Next.Enqueue(MigrationStage.AtSwitchOver);
         _host.Next.Enqueue(MigrationStage.Unknown);
@@ -127,7 +127,7 @@ public sealed class LrmMigrationTests : ActorTests
     }
 
     [Fact]
-    public void A_migration_that_is_given_up_while_it_copies_lets_the_guest_run_on()
+    public void Aborting_a_migration_during_the_copy_keeps_the_guest_running()
     {
         _host.CopyGate = new TaskCompletionSource();
         var lrm = Running();
@@ -140,7 +140,7 @@ public sealed class LrmMigrationTests : ActorTests
     }
 
     [Fact]
-    public void A_guest_at_the_switch_over_runs_on_when_it_is_told_to()
+    public void A_guest_at_switchover_resumes_on_order()
     {
         _host.Next.Enqueue(MigrationStage.AtSwitchOver);
         var lrm = Running();
@@ -154,7 +154,7 @@ public sealed class LrmMigrationTests : ActorTests
     }
 
     [Fact]
-    public void A_destination_waits_with_an_address_and_runs_nothing_before_it_is_told_to()
+    public void A_destination_listens_at_an_address_and_runs_nothing_without_an_order()
     {
         var lrm = LrmAtWork();
 
@@ -170,7 +170,7 @@ public sealed class LrmMigrationTests : ActorTests
     }
 
     [Fact]
-    public void A_destination_that_is_told_to_stop_ends_its_copy_at_once()
+    public void A_stop_order_kills_the_copy_at_the_destination_at_once()
     {
         var lrm = LrmAtWork();
         lrm.Tell(new Order.Receive(TestNode.Session, _vm, TestNode.Token(7)));
@@ -194,7 +194,7 @@ public sealed class LrmMigrationTests : ActorTests
     }
 
     [Fact]
-    public void A_guest_that_an_earlier_daemon_left_at_the_switch_over_is_found_so()
+    public void A_guest_that_an_earlier_daemon_left_at_switchover_is_found_in_that_state()
     {
         _host.Put(_vm, RunState.Paused);
         _host.Stage = MigrationStage.AtSwitchOver;
@@ -205,7 +205,7 @@ public sealed class LrmMigrationTests : ActorTests
     }
 
     [Fact]
-    public void A_guest_that_had_arrived_before_the_daemon_started_anew_still_waits_and_runs_when_it_is_told_to()
+    public void A_guest_that_arrived_before_a_daemon_restart_waits_and_runs_on_order()
     {
         _host.Put(_vm, RunState.Arrived);
         _host.Stage = MigrationStage.Completed;
@@ -219,7 +219,7 @@ public sealed class LrmMigrationTests : ActorTests
     }
 
     [Fact]
-    public void A_hand_over_that_completes_while_a_new_daemon_gives_the_copying_up_has_taken_the_guest_away()
+    public void A_hand_over_that_completes_while_a_new_daemon_aborts_the_copy_counts_as_a_departure()
     {
         _host.Put(_vm, RunState.Paused);
         _host.Stage = MigrationStage.Copying;
@@ -232,7 +232,7 @@ public sealed class LrmMigrationTests : ActorTests
     }
 
     [Fact]
-    public void A_shell_that_an_earlier_daemon_left_after_a_hand_over_is_ended_and_reported_as_departed()
+    public void An_empty_source_that_an_earlier_daemon_left_after_a_hand_over_is_killed_and_reported_as_departed()
     {
         _host.Put(_vm, RunState.Stopped);
         _host.Stage = MigrationStage.Completed;
@@ -244,7 +244,7 @@ public sealed class LrmMigrationTests : ActorTests
     }
 
     [Fact]
-    public void A_guest_that_was_moved_away_by_hand_stays_departed_though_its_shell_hangs_and_ends_much_later()
+    public void A_manually_migrated_guest_stays_departed_even_if_its_source_hangs_and_exits_much_later()
     {
         var lrm = Running();
 
@@ -259,7 +259,7 @@ public sealed class LrmMigrationTests : ActorTests
     }
 
     [Fact]
-    public void A_guest_that_an_earlier_daemon_was_copying_goes_on_here()
+    public void A_guest_that_an_earlier_daemon_was_copying_keeps_running_here()
     {
         _host.Put(_vm, RunState.Running);
         _host.Stage = MigrationStage.Copying;
@@ -271,7 +271,7 @@ public sealed class LrmMigrationTests : ActorTests
     }
 
     [Fact]
-    public void A_guest_that_had_arrived_but_waited_when_its_daemon_was_restarted_runs_when_it_is_told_to()
+    public void An_arrived_guest_that_was_waiting_during_a_daemon_restart_runs_on_order()
     {
         _host.Put(_vm, RunState.Paused);
         _host.Stage = MigrationStage.Completed;

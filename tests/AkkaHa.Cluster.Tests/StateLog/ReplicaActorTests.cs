@@ -35,7 +35,7 @@ public sealed class ReplicaActorTests() : ActorTests("""
     }
 
     [Fact]
-    public void Its_status_tells_the_state_that_its_committed_entries_make()
+    public void The_status_reports_the_state_built_from_committed_entries()
     {
         var replica = Replica();
         replica.Tell(Prepare(_first), TestActor);
@@ -54,7 +54,7 @@ public sealed class ReplicaActorTests() : ActorTests("""
     }
 
     [Fact]
-    public void A_snapshot_stands_for_the_journal_and_the_replica_comes_back_as_it_was()
+    public void A_replica_recovers_its_state_from_a_snapshot()
     {
         var node = TestNode.Context() with { Log = LogSettings.Default with { SnapshotEvery = 20 } };
         var replica = Replica(node);
@@ -93,7 +93,7 @@ public sealed class ReplicaActorTests() : ActorTests("""
     }
 
     [Fact]
-    public void A_replica_that_may_vote_is_not_reset_on_anybodys_word()
+    public void A_replica_that_may_vote_refuses_a_reset()
     {
         var replica = Replica();
         replica.Tell(Prepare(_first), TestActor);

@@ -21,7 +21,7 @@ public sealed class StorageActorTests : ActorTests
     }
 
     [Fact]
-    public void A_storage_that_fails_is_down_at_once_for_new_guests_and_failed_after_a_while_for_those_that_run()
+    public void A_failing_storage_is_down_for_new_guests_at_once_and_failed_for_running_ones_after_a_delay()
     {
         Start();
         Seen("nfs", s => s is { IsUp: true, IsShared: true });
@@ -39,7 +39,7 @@ public sealed class StorageActorTests : ActorTests
     }
 
     [Fact]
-    public void A_storage_that_the_node_cannot_probe_gets_no_new_guests_and_is_not_given_up()
+    public void A_storage_that_cannot_be_probed_gets_no_new_guests_and_is_not_marked_failed()
     {
         var actor = Start();
         Seen("nfs", s => s.IsUp);
@@ -58,7 +58,7 @@ public sealed class StorageActorTests : ActorTests
     }
 
     [Fact]
-    public void A_storage_that_hangs_holds_up_no_other_one()
+    public void A_hung_storage_blocks_no_other()
     {
         _nfs.Hangs = true;
         Start();
@@ -70,7 +70,7 @@ public sealed class StorageActorTests : ActorTests
     }
 
     [Fact]
-    public async Task Operators_are_told_latency_use_and_the_last_error_also_when_it_works_again()
+    public async Task The_status_shows_latency_usage_and_the_last_error_even_after_recovery()
     {
         _nfs.Fails = true;
         var actor = Start();

@@ -11,7 +11,7 @@ public sealed class AlertTests : ActorTests
     private static readonly NodeName _pve1 = new("pve1");
 
     [Fact]
-    public void Events_that_need_a_person_are_told_one_after_the_other_and_others_are_not()
+    public void Only_events_that_need_an_operator_are_sent_as_alerts_and_in_order()
     {
         var alert = new RecordingAlert(TestActor);
         var events = Sys.ActorOf(Props.Create(() => new EventLog(_pve1, null, alert)));

@@ -34,7 +34,7 @@ public sealed class ServiceWatchTests : ActorTests
     }
 
     [Fact]
-    public void A_service_that_hangs_is_named_in_an_event_and_told_to_the_owner_of_the_system_once()
+    public void A_hung_service_raises_an_event_and_is_reported_to_the_system_owner_once()
     {
         _lrm.Tell("hang");
         Pass(_limit * 2);
@@ -46,7 +46,7 @@ public sealed class ServiceWatchTests : ActorTests
     }
 
     [Fact]
-    public void For_an_actor_that_serves_one_guest_alone_nothing_is_started_anew()
+    public void A_hung_actor_of_a_single_guest_restarts_nothing()
     {
         _guest.Tell("hang");
         Pass(_limit * 2, _lrm);
@@ -56,7 +56,7 @@ public sealed class ServiceWatchTests : ActorTests
     }
 
     [Fact]
-    public void A_service_that_ended_does_not_hang()
+    public void A_stopped_service_is_not_hung()
     {
         Watch(_lrm);
         Sys.Stop(_lrm);

@@ -12,7 +12,7 @@ public class AbsenceTests
         Assert.Equal(new Absence(_now, Downed: true) { MissedSince = TimeSpan.FromSeconds(97) }, Absence.OfDowned(_now, _silent, before: null));
 
     [Fact]
-    public void One_whose_node_answers_has_its_grace_to_come_back_unless_its_power_is_off()
+    public void A_member_whose_node_responds_gets_its_grace_period_unless_it_is_powered_off()
     {
         var answers = _silent with { Answers = true };
 
@@ -22,11 +22,11 @@ public class AbsenceTests
     }
 
     [Fact]
-    public void A_member_that_leaves_by_itself_was_not_downed() =>
+    public void A_member_that_leaves_voluntarily_is_not_downed() =>
         Assert.False(Absence.OfRemoved(_now, _silent, wasDown: false, before: null).Downed);
 
     [Fact]
-    public void That_its_power_is_off_may_be_heard_after_it_was_downed()
+    public void A_power_off_reading_may_arrive_after_the_downing()
     {
         var downed = new Absence(TimeSpan.FromSeconds(99), Downed: false);
 

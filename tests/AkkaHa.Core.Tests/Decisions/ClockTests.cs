@@ -29,7 +29,7 @@ public sealed class ClockTests
     }
 
     [Fact]
-    public void A_delayed_message_is_no_skew_and_does_not_set_the_inherited_clock_back()
+    public void A_delayed_message_is_not_a_skew_and_does_not_set_the_inherited_clock_back()
     {
         var readings = new ClockReadings()
             .With(new(Crm, Noon, Noon), Noon, Seconds(0))

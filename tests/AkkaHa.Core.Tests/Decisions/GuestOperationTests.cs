@@ -149,7 +149,7 @@ public sealed class GuestOperationTests
     }
 
     [Fact]
-    public void A_guest_goes_on_in_the_process_that_succeeds_its_own()
+    public void A_guest_continues_in_a_successor_process()
     {
         static GuestExit Exit(int process) => new("vm-1", Guid.Empty, process, GuestExitReason.Crashed, "");
         var guest = new GuestDriver(_vm, Cluster.Node(1)) { AuthorityTtl = TimeSpan.Zero }

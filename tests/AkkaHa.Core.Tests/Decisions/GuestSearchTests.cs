@@ -21,7 +21,7 @@ public class GuestSearchTests
     }
 
     [Fact]
-    public void A_guest_that_a_new_session_does_not_name_is_looked_for_before_the_session_is_opened()
+    public void A_guest_missing_from_a_new_session_is_searched_for_before_the_session_opens()
     {
         var seen = Seen();
         Assert.Empty(Admissions.Decide(_cluster.State, seen, _cluster.Manager));
@@ -33,7 +33,7 @@ public class GuestSearchTests
     [Theory]
     [InlineData(GuestState.Running, ActualState.Started)]
     [InlineData(GuestState.Stopped, ActualState.Recovery)]
-    public void What_the_search_has_found_is_what_the_log_goes_by(GuestState found, ActualState actual)
+    public void The_log_follows_the_search_result(GuestState found, ActualState actual)
     {
         var seen = Seen(new GuestReport(Cluster.Vm(1), Guid.Empty, found, Token.None));
         Assert.Empty(GuestSearch.Open(_cluster.State, seen));
@@ -43,7 +43,7 @@ public class GuestSearchTests
     }
 
     [Fact]
-    public void A_node_of_an_earlier_version_speaks_by_what_it_leaves_out()
+    public void For_an_older_node_an_unlisted_guest_counts_as_absent()
     {
         var seen = Seen(searches: false);
         Assert.Empty(GuestSearch.Open(_cluster.State, seen));
@@ -51,7 +51,7 @@ public class GuestSearchTests
     }
 
     [Fact]
-    public void Where_a_guest_that_was_started_by_hand_is_seen_only_by_who_asks_for_it_silence_is_no_answer()
+    public void A_node_that_finds_manual_starts_only_by_search_must_answer_the_search()
     {
         _cluster.Add(3);
         var seen = Asked(_cluster.Seen(), guest: null);
@@ -64,7 +64,7 @@ public class GuestSearchTests
     }
 
     [Fact]
-    public void A_node_that_leaves_answers_first_whether_somebody_has_started_a_guest_there()
+    public void A_leaving_node_first_reports_any_manually_started_guest()
     {
         _cluster.Add(3);
         var stopped = new GuestReport(Cluster.Vm(3), Guid.Empty, GuestState.Stopped, Token.None) { SearchedAsOf = _cluster.State.AppliedIndex };

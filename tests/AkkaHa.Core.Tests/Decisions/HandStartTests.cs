@@ -16,7 +16,7 @@ public sealed class HandStartTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void While_the_cluster_was_disarmed(bool isRebooted)
+    public void No_second_copy_after_a_manual_start_while_the_cluster_was_disarmed(bool isRebooted)
     {
         _cluster.Give(new SetArmed(false, "a switch is replaced"));
         if (isRebooted)
@@ -34,7 +34,7 @@ public sealed class HandStartTests
     }
 
     [Fact]
-    public void After_a_power_cut_of_all_nodes_while_the_storage_was_away()
+    public void No_second_copy_after_a_total_power_cut_with_the_storage_down()
     {
         for (var node = 1; node <= 5; node++)
         {
@@ -55,7 +55,7 @@ public sealed class HandStartTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void While_it_was_in_error_and_HA_would_have_tried_again(bool isLost)
+    public void No_second_copy_of_a_guest_in_error_that_HA_would_retry(bool isLost)
     {
         _cluster.Fails = (_, _) => FailureCause.Dependency;
         _cluster.Die(1, node: 1);
@@ -75,7 +75,7 @@ public sealed class HandStartTests
     }
 
     [Fact]
-    public void While_HA_tried_in_vain_to_start_it()
+    public void No_second_copy_of_a_guest_that_HA_failed_to_start()
     {
         _cluster.Fails = (_, node) =>
         {
@@ -97,7 +97,7 @@ public sealed class HandStartTests
     [Theory]
     [InlineData(60)]
     [InlineData(-60)]
-    public void While_its_node_was_lost_for_an_hour_or_the_clock_was_set_back_by_one(int minutes)
+    public void No_second_copy_after_its_node_was_lost_for_an_hour_or_the_clock_was_set_back(int minutes)
     {
         _cluster.Leave(3);
         Lose(1);
@@ -110,7 +110,7 @@ public sealed class HandStartTests
     }
 
     [Fact]
-    public void But_a_late_proof_by_time_is_enough_for_the_guests_of_that_node()
+    public void A_late_proof_by_time_suffices_for_the_guests_of_that_node()
     {
         Lose(1);
         _cluster.CutOff(1);
@@ -123,7 +123,7 @@ public sealed class HandStartTests
     }
 
     [Fact]
-    public void While_its_node_was_lost_and_that_comes_back_without_a_fence()
+    public void No_second_copy_when_its_lost_node_returns_unfenced()
     {
         _cluster.Leave(3);
         Lose(1);
@@ -138,7 +138,7 @@ public sealed class HandStartTests
     }
 
     [Fact]
-    public void After_it_was_stopped_and_it_is_given_more_memory_when_it_is_wanted_again()
+    public void No_second_copy_of_a_stopped_guest_that_is_started_with_more_memory()
     {
         _cluster.Give(new SetRequested(Cluster.Vm(1), RequestedState.Stopped));
         _cluster.Run().RunByHand(1, node: 3);
@@ -150,7 +150,7 @@ public sealed class HandStartTests
     }
 
     [Fact]
-    public void While_it_waited_for_the_only_node_that_may_run_it()
+    public void No_second_copy_of_a_guest_that_waited_for_its_only_allowed_node()
     {
         _cluster.Leave(3);
         foreach (var other in (int[])[2, 4, 5])
@@ -167,7 +167,7 @@ public sealed class HandStartTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void On_a_host_that_is_on_again_without_its_daemon(bool isFenced)
+    public void No_second_copy_while_a_host_is_on_again_without_its_daemon(bool isFenced)
     {
         _cluster.Give(new SetRequested(Cluster.Vm(1), RequestedState.Stopped));
         _cluster.Run();
@@ -193,7 +193,7 @@ public sealed class HandStartTests
     }
 
     [Fact]
-    public void While_all_other_nodes_were_without_power()
+    public void No_second_copy_after_all_other_nodes_were_without_power()
     {
         _cluster.Leave(3);
         _cluster.RunByHand(1, node: 3);
@@ -205,7 +205,7 @@ public sealed class HandStartTests
     }
 
     [Fact]
-    public void While_the_node_that_an_operator_wanted_off_was_not_proven_to_be_so()
+    public void No_second_copy_while_a_requested_power_off_was_unproven()
     {
         _cluster.Leave(3);
         _cluster.Submit(new SwitchPower(Cluster.Node(1), On: false, "it smokes"));
@@ -218,7 +218,7 @@ public sealed class HandStartTests
     }
 
     [Fact]
-    public void While_it_was_frozen_with_a_node_that_was_rebooted()
+    public void No_second_copy_of_a_guest_frozen_with_a_rebooted_node()
     {
         _cluster.Give(new SetShutdownPolicy(ShutdownPolicy.Freeze));
         _cluster.Give(new BeginLeave(_pve3, LeaveKind.Reboot));
@@ -234,7 +234,7 @@ public sealed class HandStartTests
     }
 
     [Fact]
-    public void While_it_was_frozen_with_that_host_for_seconds_and_an_operator_thaws_it()
+    public void No_second_copy_when_an_operator_thaws_a_briefly_frozen_guest()
     {
         _cluster.Give(new SetShutdownPolicy(ShutdownPolicy.Freeze));
         _cluster.Give(new BeginLeave(Cluster.Node(1), LeaveKind.Reboot));
@@ -247,7 +247,7 @@ public sealed class HandStartTests
     }
 
     [Fact]
-    public void And_no_other_machine_takes_the_place_of_that_host_before_a_person_has_said_that_it_is_off()
+    public void The_host_cannot_be_replaced_until_an_operator_confirms_that_it_is_off()
     {
         _cluster.Leave(3);
         var node = _cluster.State.Nodes[_pve3];

@@ -14,7 +14,7 @@ public sealed class NewsTests
         .WithMembers([_pve1, _pve2], [], ImmutableSortedDictionary<NodeName, Absence>.Empty, Second(1));
 
     [Fact]
-    public void What_a_node_has_said_before_is_not_believed_after_what_it_said_last()
+    public void An_older_report_does_not_replace_a_newer_one()
     {
         var seen = _start.WithReport(Report(_pve1, session: 2, sequence: 5), Second(2), isAwaited: false);
 
@@ -24,7 +24,7 @@ public sealed class NewsTests
     }
 
     [Fact]
-    public void A_report_that_says_the_same_is_a_sign_of_life_and_no_news()
+    public void An_unchanged_report_is_only_a_sign_of_life()
     {
         var first = _start.WithReport(Report(_pve1, session: 1, sequence: 1), Second(2), isAwaited: false);
 
@@ -36,7 +36,7 @@ public sealed class NewsTests
     }
 
     [Fact]
-    public void A_node_is_silent_from_its_last_sign_on_unless_the_CRMs_own_node_stood_still()
+    public void Silence_counts_from_the_last_sign_of_life_unless_the_CRMs_node_stalled()
     {
         var seen = _start.WithReport(Report(_pve1, session: 1, sequence: 1), Second(9), isAwaited: false) with { Now = Second(12) };
 
@@ -53,7 +53,7 @@ public sealed class NewsTests
     }
 
     [Fact]
-    public void A_node_reads_off_only_if_it_does_not_answer_and_was_no_member_since_the_reading_began()
+    public void An_off_reading_counts_only_if_the_node_has_neither_responded_nor_joined_since_it_began()
     {
         var seen = _start.WithMembers([_pve1], [], _start.Absences.Add(_pve2, new Absence(Second(5), false)), Second(5));
 
@@ -64,7 +64,7 @@ public sealed class NewsTests
     }
 
     [Fact]
-    public void A_node_that_is_gone_is_missed_since_its_last_report_or_since_it_was_not_heard()
+    public void An_absent_node_is_missed_from_its_last_report_or_its_last_heartbeat()
     {
         var absences = _start.Absences.Add(_pve1, new Absence(Second(15), true) { MissedSince = Second(12) }).Add(_pve2, new Absence(Second(15), true) { MissedSince = Second(12) });
         var seen = _start.WithReport(Report(_pve1, session: 1, sequence: 1), Second(9), isAwaited: false).WithMembers([], [], absences, Second(15)) with
@@ -78,7 +78,7 @@ public sealed class NewsTests
     }
 
     [Fact]
-    public void A_node_is_reached_from_its_return_on_and_nobody_from_before_this_CRM_led_or_stood_still()
+    public void Reachability_counts_from_a_return_and_restarts_with_a_new_or_stalled_CRM()
     {
         var gone = _start.WithMembers([_pve1, _pve2], [_pve2], _start.Absences, Second(2));
         var back = gone.WithMembers([_pve1, _pve2], [], _start.Absences, Second(60));
@@ -90,7 +90,7 @@ public sealed class NewsTests
     }
 
     [Fact]
-    public void A_node_that_joins_again_and_again_without_a_report_is_silent_after_as_long_as_one_that_stays()
+    public void Rejoining_without_a_report_does_not_reset_the_silence_timer()
     {
         var seen = _start;
         for (var joined = 1; joined < 40; joined += 10)
@@ -101,7 +101,7 @@ public sealed class NewsTests
     }
 
     [Fact]
-    public void A_node_that_has_reported_has_its_whole_time_when_it_joins_again()
+    public void A_node_that_has_reported_gets_its_full_timeout_when_it_rejoins()
     {
         var seen = _start.WithMembers([_pve1], [], _start.Absences, Second(25)).WithMembers([_pve1, _pve2], [], _start.Absences, Second(26))
             .WithReport(Report(_pve2, session: 1, sequence: 1), Second(27), isAwaited: false)
@@ -111,7 +111,7 @@ public sealed class NewsTests
     }
 
     [Fact]
-    public void That_a_node_read_off_is_forgotten_when_the_cluster_is_armed_and_when_this_CRM_is_deposed()
+    public void An_off_reading_is_discarded_on_arming_and_when_the_CRM_is_deposed()
     {
         var seen = _start.WithMembers([_pve1], [], _start.Absences, Second(2)).WithoutPowerOf(_pve2, Second(3), answers: false);
 
@@ -121,7 +121,7 @@ public sealed class NewsTests
     }
 
     [Fact]
-    public void What_a_node_said_goes_with_its_membership()
+    public void A_report_is_discarded_when_its_node_leaves()
     {
         var seen = _start.WithReport(Report(_pve1, session: 1, sequence: 1), Second(2), isAwaited: false);
 
@@ -132,7 +132,7 @@ public sealed class NewsTests
     }
 
     [Fact]
-    public void A_guest_that_two_nodes_report_runs_twice_only_when_both_have_said_so_two_times_more_with_a_second_between()
+    public void A_split_brain_needs_two_more_reports_from_both_nodes_a_second_apart()
     {
         var auditor = new Auditor();
         var seen = Both(_start, 1) with { Now = Second(5) };
@@ -150,7 +150,7 @@ public sealed class NewsTests
     }
 
     [Fact]
-    public void What_nodes_have_said_of_two_copies_while_the_cluster_was_disarmed_is_asked_anew_when_it_is_armed()
+    public void Copies_reported_while_disarmed_are_queried_again_after_arming()
     {
         var (auditor, armed, disarmed) = (new Auditor(), Running(), Running() with { DisarmedSince = 9 });
         auditor.Audit(disarmed, Both(_start, 1) with { Now = Second(5) });
@@ -163,7 +163,7 @@ public sealed class NewsTests
     }
 
     [Fact]
-    public void A_node_that_reports_its_copy_from_memory_is_asked_until_it_has_looked()
+    public void A_node_that_reports_a_cached_copy_is_queried_until_it_has_scanned()
     {
         var auditor = new Auditor();
         auditor.Audit(Running(), Both(_start, 1, -1, -1) with { Now = Second(5) });
@@ -178,7 +178,7 @@ public sealed class NewsTests
     }
 
     [Fact]
-    public void A_node_that_cannot_look_hides_a_second_copy_for_ten_seconds_only()
+    public void A_node_that_cannot_scan_hides_a_second_copy_for_at_most_ten_seconds()
     {
         var auditor = new Auditor();
         for (var second = 5; second <= 15; second++)

@@ -31,7 +31,7 @@ public sealed class BoundWaitTests
     }
 
     [Fact]
-    public void What_was_told_to_an_earlier_epoch_of_the_CRM_counts_for_nothing()
+    public void Answers_to_an_earlier_epoch_of_the_CRM_are_ignored()
     {
         Pursue(1, _pve3);
         Answer(1, left: 0);

@@ -46,7 +46,7 @@ public class CleanLeaveTests
     }
 
     [Fact]
-    public void It_does_not_leave_cleanly_while_a_guest_runs_nor_in_another_session()
+    public void A_clean_leave_is_refused_with_a_running_guest_or_from_another_session()
     {
         var guests = ImmutableSortedDictionary<ResourceId, GuestReport>.Empty.Add(_vm, new GuestReport(_vm, Guid.NewGuid(), GuestState.Running, Token.None));
         Assert.Contains("only when nothing runs", Do(new LeaveNode(Report() with { IsLeaving = true, Guests = guests })), StringComparison.Ordinal);
@@ -56,7 +56,7 @@ public class CleanLeaveTests
     }
 
     [Fact]
-    public void It_comes_back_with_a_new_session()
+    public void A_node_returns_with_a_new_session()
     {
         Do(new LeaveNode(Report() with { IsLeaving = true }));
         Assert.NotNull(Do(new AdmitBoot(Report())));
@@ -65,7 +65,7 @@ public class CleanLeaveTests
     }
 
     [Fact]
-    public void A_change_of_its_self_fence_is_a_new_admission()
+    public void A_change_of_self_fencing_requires_a_new_admission()
     {
         var armed = new LeaseTerms(TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(5), IsArmed: true);
         var report = Report() with { Session = _session with { StartedAtNanos = 11 }, Terms = armed };
@@ -95,7 +95,7 @@ public class CleanLeaveTests
     }
 
     [Fact]
-    public void Another_machine_takes_the_place_of_a_node_only_once_that_is_off_and_an_operator_says_so()
+    public void A_machine_replaces_a_node_only_once_the_node_is_off_and_an_operator_agrees()
     {
         var other = Report() with { Identity = "machine-9", Session = new Session(new Boot(_pve1, new BootId("b2")), 1), AsOf = 99 };
         Assert.Contains("not proven off", Do(new ReplaceMachine(_pve1)), StringComparison.Ordinal);
@@ -110,7 +110,7 @@ public class CleanLeaveTests
     }
 
     [Fact]
-    public void A_member_whose_LRM_is_silent_too_long_is_lost_fenced_and_welcome_again_when_it_speaks()
+    public void A_member_whose_LRM_is_silent_too_long_is_lost_and_fenced_and_readmitted_when_it_reports()
     {
         // What it said last still lies there, and is no sign of life.
         var silent = Seen(Report()) with

@@ -18,7 +18,7 @@ public class ConfirmationTests
     private readonly Confirmation _word = new(new BoundCase(_boot, 9, LeaseTerms.None), "root@pve1", _configuration, _epoch);
 
     [Fact]
-    public void A_majority_without_a_lease_in_force_lets_the_word_count()
+    public void A_confirmation_counts_once_a_majority_has_no_active_lease()
     {
         var heard = _word.WithAnswer(From(1, TimeSpan.Zero));
         Assert.False(heard.IsAccepted);
@@ -28,7 +28,7 @@ public class ConfirmationTests
     }
 
     [Fact]
-    public void One_voter_that_may_have_granted_a_lease_contradicts_it()
+    public void One_voter_that_may_have_granted_a_lease_contradicts_a_confirmation()
     {
         var heard = _word.WithAnswer(From(1, TimeSpan.Zero)).WithAnswer(From(2, TimeSpan.Zero)).WithAnswer(From(3, Seconds(3.2)));
         Assert.False(heard.IsAccepted);
@@ -38,7 +38,7 @@ public class ConfirmationTests
     }
 
     [Fact]
-    public void Voters_that_cannot_tell_and_answers_to_another_question_do_not_count()
+    public void Undecided_voters_and_answers_to_another_query_do_not_count()
     {
         var other = new BoundAnswer(Voter(2), _word.Question with { DenialIndex = 8 }, null, null) { LeaseLeft = TimeSpan.Zero };
         var heard = _word.WithAnswer(From(1, TimeSpan.Zero)).WithAnswer(other).WithAnswer(From(2, null)).WithAnswer(From(3, null));
@@ -48,7 +48,7 @@ public class ConfirmationTests
     }
 
     [Fact]
-    public void The_word_counts_for_the_boot_that_was_seen_as_lost_alone()
+    public void A_confirmation_applies_only_to_the_boot_that_was_seen_as_lost()
     {
         var cluster = new Cluster(3);
         var seen = cluster.State.Nodes[Cluster.Node(3)].Admitted!.Value.Id;

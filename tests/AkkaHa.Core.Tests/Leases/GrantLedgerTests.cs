@@ -19,7 +19,7 @@ public class GrantLedgerTests
     private static readonly TimeSpan _bound = Seconds(23);
 
     [Fact]
-    public void It_grants_nothing_before_its_log_is_recovered_nor_while_it_has_no_vote()
+    public void Nothing_is_granted_before_log_recovery_or_without_a_vote()
     {
         var ledger = new GrantLedger(_self, Seconds(100));
         Assert.Equal(LeaseRefusal.NoVote, Ask(ledger, 1, 101).Answer.Refusal);
@@ -27,7 +27,7 @@ public class GrantLedgerTests
     }
 
     [Fact]
-    public void It_grants_to_the_admitted_boot_alone_and_tells_the_promised_epoch_and_the_configuration()
+    public void Only_the_admitted_boot_gets_a_grant_with_the_promised_epoch_and_the_configuration()
     {
         var ledger = new GrantLedger(_self, Seconds(100)).Follow(Roll(), Seconds(100));
         var (_, answer) = Ask(ledger, 7, 101);
@@ -39,7 +39,7 @@ public class GrantLedgerTests
     }
 
     [Fact]
-    public void It_refuses_from_the_denial_on_and_grants_again_when_a_truncation_lifts_it()
+    public void A_denial_stops_grants_until_a_truncation_lifts_it()
     {
         var ledger = new GrantLedger(_self, Seconds(100)).Follow(Roll(denial: 9), Seconds(100));
         Assert.Equal(LeaseRefusal.Denied, Ask(ledger, 7, 101).Answer.Refusal);
@@ -47,7 +47,7 @@ public class GrantLedgerTests
     }
 
     [Fact]
-    public void A_late_request_is_refused_and_makes_no_bound_longer()
+    public void A_late_request_is_refused_and_does_not_extend_the_bound()
     {
         var (ledger, _) = Ask(new GrantLedger(_self, Seconds(0)).Follow(Roll(), Seconds(0)), 8, 200);
         (ledger, var late) = Ask(ledger, 7, 300);
@@ -60,7 +60,7 @@ public class GrantLedgerTests
     [InlineData("start")]
     [InlineData("configuration")]
     [InlineData("terms")]
-    public void The_bound_counts_from_the_latest_of_its_last_grant_its_start_and_its_append_of_the_newest_configuration_and_terms(string latest)
+    public void The_bound_counts_from_the_latest_of_the_last_grant_the_start_and_the_newest_configuration_or_terms(string latest)
     {
         var ledger = new GrantLedger(_self, Seconds(latest == "start" ? 500 : 0)).Follow(Roll(), Seconds(0));
         ledger = Ask(ledger, 3, latest == "grant" ? 500 : 1).Next;
@@ -75,7 +75,7 @@ public class GrantLedgerTests
     }
 
     [Fact]
-    public void It_tells_nothing_of_a_denial_it_does_not_hold_under_another_configuration_or_of_a_boot_without_a_watchdog()
+    public void No_bound_is_reported_for_an_unknown_denial_another_configuration_or_a_boot_without_a_watchdog()
     {
         var ledger = new GrantLedger(_self, Seconds(0)).Follow(Roll(denial: 9), Seconds(0));
         Assert.Null(Bound(ledger, 8, 1000));
@@ -86,7 +86,7 @@ public class GrantLedgerTests
     }
 
     [Fact]
-    public void It_tells_the_bound_only_to_the_CRM_whose_epoch_it_has_promised_since_another_could_still_lift_the_denial()
+    public void The_bound_is_reported_only_to_the_promised_epoch_because_another_CRM_could_lift_the_denial()
     {
         var ledger = new GrantLedger(_self, Seconds(0)).Follow(Roll(denial: 9), Seconds(0));
         Assert.Equal(TimeSpan.Zero, Bound(ledger, 9, 1000));
@@ -95,7 +95,7 @@ public class GrantLedgerTests
     }
 
     [Fact]
-    public void It_tells_nothing_of_a_denial_that_it_does_not_know_as_committed_since_it_may_be_another_one()
+    public void No_bound_is_reported_for_a_denial_that_is_not_known_to_be_committed()
     {
         var ledger = new GrantLedger(_self, Seconds(0)).Follow(Roll(denial: 9, commit: 8), Seconds(0));
         Assert.Null(Bound(ledger, 9, 1000));
@@ -105,7 +105,7 @@ public class GrantLedgerTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void It_tells_how_long_a_lease_that_it_may_have_granted_lasts_also_of_a_boot_without_a_watchdog(bool armed)
+    public void The_remaining_lease_time_is_reported_even_for_a_boot_without_a_watchdog(bool armed)
     {
         var (ledger, _) = Ask(new GrantLedger(_self, Seconds(0)).Follow(Roll(armed: armed), Seconds(0)), 8, 200);
         ledger = ledger.Follow(Roll(denial: 9, armed: armed), Seconds(201));

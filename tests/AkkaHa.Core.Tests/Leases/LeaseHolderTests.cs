@@ -12,7 +12,7 @@ public class LeaseHolderTests
     private static readonly LeaseHolder _holder = new(_boot, TimeSpan.FromSeconds(10));
 
     [Fact]
-    public void A_lease_counts_from_the_sending_of_the_round_that_a_majority_granted_not_from_the_answers()
+    public void A_lease_counts_from_the_request_and_not_from_the_answers()
     {
         var (holder, request) = _holder.Begin(At(100));
         (holder, var first) = holder.OnAnswer(Grant(request, "pve1"));
@@ -25,7 +25,7 @@ public class LeaseHolderTests
     }
 
     [Fact]
-    public void Voters_that_the_settings_do_not_name_are_asked_once_an_answer_tells_of_them()
+    public void Voters_missing_from_the_settings_are_asked_once_an_answer_names_them()
     {
         ImmutableSortedSet<NodeName> configured = [new("pve1")];
         var (holder, request) = _holder.Begin(At(100));
@@ -49,7 +49,7 @@ public class LeaseHolderTests
     }
 
     [Fact]
-    public void A_later_daemon_of_the_boot_never_uses_a_number_again()
+    public void A_later_daemon_of_the_same_boot_never_reuses_a_request_number()
     {
         var (first, one) = _holder.Begin(At(100));
         var (_, two) = first.Begin(At(100));
@@ -58,7 +58,7 @@ public class LeaseHolderTests
     }
 
     [Fact]
-    public void The_newest_configuration_that_any_answer_names_is_the_one_to_count_under()
+    public void Grants_are_counted_under_the_newest_configuration_in_any_answer()
     {
         var five = Configuration(7, "pve1", "pve2", "pve3", "pve4", "pve5");
         var (holder, request) = _holder.Begin(At(100));
@@ -71,7 +71,7 @@ public class LeaseHolderTests
     }
 
     [Fact]
-    public void Voters_whose_newest_configuration_was_never_committed_are_no_majority_without_one_of_what_they_know_as_committed()
+    public void An_uncommitted_configuration_also_needs_a_majority_of_the_committed_one()
     {
         // pve4 led, added pve5 and was cut off with it. The others have removed pve4 since, and deny this boot; pve3 has not heard of that yet.
         var four = Configuration(0, "pve1", "pve2", "pve3", "pve4");
@@ -86,7 +86,7 @@ public class LeaseHolderTests
     }
 
     [Fact]
-    public void One_who_lags_behind_a_change_of_the_voters_takes_no_lease_from_those_who_have_it()
+    public void A_lagging_voter_does_not_block_a_lease_from_the_new_configuration()
     {
         var five = Configuration(7, "pve2", "pve3", "pve4", "pve5", "pve6");
         var (holder, request) = _holder.Begin(At(100));
@@ -98,7 +98,7 @@ public class LeaseHolderTests
     }
 
     [Fact]
-    public void A_lease_lasts_no_longer_than_the_boot_was_admitted_with_whatever_its_daemon_is_set_to_now()
+    public void A_lease_never_exceeds_the_admitted_duration_whatever_the_current_settings_are()
     {
         var (holder, request) = new LeaseHolder(_boot, TimeSpan.FromSeconds(20)).Begin(At(100));
         (holder, _) = holder.OnAnswer(Grant(request, "pve1"));
@@ -107,7 +107,7 @@ public class LeaseHolderTests
     }
 
     [Fact]
-    public void A_replica_that_the_configuration_does_not_name_does_not_count_nor_does_a_refusal()
+    public void Refusals_and_replicas_outside_the_configuration_do_not_count()
     {
         var (holder, request) = _holder.Begin(At(100));
         (holder, _) = holder.OnAnswer(Grant(request, "pve1"));
@@ -120,7 +120,7 @@ public class LeaseHolderTests
     }
 
     [Fact]
-    public void The_highest_promised_epoch_of_all_who_answered_is_told()
+    public void The_highest_promised_epoch_among_the_answers_is_reported()
     {
         var (holder, request) = _holder.Begin(At(100));
         (holder, _) = holder.OnAnswer(Grant(request, "pve3") with { Refusal = LeaseRefusal.NotAdmitted, Promised = new Epoch(9, new NodeName("pve2"), 1) });
@@ -130,7 +130,7 @@ public class LeaseHolderTests
     }
 
     [Fact]
-    public void What_one_promised_who_lost_its_vote_without_knowing_binds_nobody()
+    public void The_promise_of_a_node_that_has_unknowingly_lost_its_vote_is_ignored()
     {
         var one = Configuration(35, "pve1");
         var (holder, request) = _holder.Begin(At(100));
@@ -140,7 +140,7 @@ public class LeaseHolderTests
     }
 
     [Fact]
-    public void It_does_where_the_change_that_took_its_vote_may_never_be_committed()
+    public void A_promise_counts_while_the_removal_of_its_voter_is_uncommitted()
     {
         var two = Configuration(35, "pve1", "pve3");
         var (holder, request) = _holder.Begin(At(100));
@@ -151,7 +151,7 @@ public class LeaseHolderTests
     }
 
     [Fact]
-    public void What_one_promised_who_alone_knows_of_its_vote_binds_nobody()
+    public void The_promise_of_a_node_that_alone_knows_of_its_vote_is_ignored()
     {
         var one = Configuration(35, "pve1");
         var added = Configuration(40, "pve1", "pve2");

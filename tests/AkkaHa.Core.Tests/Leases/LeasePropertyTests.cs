@@ -3,7 +3,7 @@ namespace AkkaHa.Core.Tests.Leases;
 public class LeasePropertyTests
 {
     [Fact]
-    public void No_boot_is_proven_dead_by_the_bound_before_its_watchdog_has_fired_nor_gets_a_lease_after_that_or_after_an_operators_word()
+    public void No_boot_is_proven_dead_before_its_watchdog_fires_or_gets_a_lease_after_a_proof_or_confirmation()
     {
         var (proofs, leases, words) = (0, 0, 0);
         for (var seed = 0UL; seed < 40; seed++)
@@ -20,7 +20,7 @@ public class LeasePropertyTests
     }
 
     [Fact]
-    public void Nor_where_the_network_falls_into_parts_while_the_voters_change()
+    public void The_bound_holds_across_partitions_while_voters_change()
     {
         var (proofs, leases) = (0, 0);
         for (var seed = 2000UL; seed < 2030; seed++)
@@ -36,7 +36,7 @@ public class LeasePropertyTests
     }
 
     [Fact]
-    public void Nor_where_daemons_are_restarted_with_leases_that_last_for_it()
+    public void The_bound_holds_with_restart_leases()
     {
         var (proofs, leases, words) = (0, 0, 0);
         for (var seed = 3000UL; seed < 3060; seed++)
@@ -53,7 +53,7 @@ public class LeasePropertyTests
     }
 
     [Fact]
-    public void No_boot_is_proven_dead_by_the_bound_while_it_lives_without_a_lease_since_the_cluster_was_disarmed()
+    public void No_boot_is_proven_dead_by_the_bound_while_it_runs_lease_free_after_a_disarming()
     {
         var (proofs, free, rearmed) = (0, 0, 0);
         for (var seed = 1000UL; seed < 1040; seed++)

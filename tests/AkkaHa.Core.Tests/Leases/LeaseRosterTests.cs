@@ -18,11 +18,11 @@ public class LeaseRosterTests
     [Theory]
     [InlineData(1, 10, null)]
     [InlineData(2, 60, 7)]
-    public void A_lease_for_a_restart_is_granted_once_its_terms_cannot_be_cut_any_more(long commitIndex, int seconds, int? restart) =>
+    public void A_restart_lease_is_granted_once_its_terms_cannot_be_truncated(long commitIndex, int seconds, int? restart) =>
         Assert.Equal((TimeSpan.FromSeconds(seconds), restart), Granted(commitIndex, _terms, _restart));
 
     [Fact]
-    public void A_shorter_lease_counts_from_the_append_of_its_terms_on() =>
+    public void A_shorter_lease_applies_as_soon_as_its_terms_are_appended() =>
         Assert.Equal((_terms.NodeTtl, null), Granted(commitIndex: 1, _restart, _terms));
 
     [Fact]

@@ -10,7 +10,7 @@ public sealed class LeaseRoundsTests
     private static readonly LeaseRounds<string> _asked = new LeaseRounds<string>(_patience).Begin(1).Ask("vm:100", _now).Next;
 
     [Fact]
-    public void A_round_that_was_sent_before_somebody_asked_is_not_fresh()
+    public void A_round_sent_before_a_request_is_not_fresh()
     {
         var (granted, begins) = _asked.Grant(1);
 
@@ -20,7 +20,7 @@ public sealed class LeaseRoundsTests
     }
 
     [Fact]
-    public void Whoever_asks_between_two_rounds_begins_one_and_whoever_asks_again_does_not()
+    public void A_request_between_rounds_starts_one_and_a_repeated_request_does_not()
     {
         var (asked, begins) = new LeaseRounds<string>(_patience).Ask("vm:100", _now);
 
@@ -29,7 +29,7 @@ public sealed class LeaseRoundsTests
     }
 
     [Fact]
-    public void After_a_grant_the_next_round_waits_for_its_time_if_nobody_waits_for_it() =>
+    public void After_a_grant_the_next_round_keeps_its_schedule_unless_one_is_requested() =>
         Assert.False(new LeaseRounds<string>(_patience).Begin(1).Grant(1).Begins);
 
     [Fact]
@@ -41,7 +41,7 @@ public sealed class LeaseRoundsTests
     }
 
     [Fact]
-    public void Who_has_waited_for_too_long_is_told_so()
+    public void A_waiter_is_notified_of_its_timeout()
     {
         Assert.Empty(_asked.End(1, _now).GivenUp);
         Assert.Equal(["vm:100"], _asked.End(1, _now + _patience).GivenUp);

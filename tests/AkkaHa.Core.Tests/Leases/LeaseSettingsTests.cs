@@ -16,7 +16,7 @@ public class LeaseSettingsTests
     public void A_start_outlasts_a_round_whose_answers_are_lost() => Assert.True(LeaseSettings.Default.StartPatience >= 2 * LeaseSettings.Default.RoundTimeout);
 
     [Fact]
-    public void A_lease_for_a_restart_is_kept_until_a_cluster_is_there_that_grants_the_next()
+    public void A_restart_lease_is_kept_until_a_cluster_can_grant_the_next_lease()
     {
         var (lease, minute) = (LeaseSettings.Default, TimeSpan.FromMinutes(1));
 

@@ -23,7 +23,7 @@ public class LeaderTests
     private LogNode Leader => _world["pve1"];
 
     [Fact]
-    public void It_takes_in_no_more_than_its_bound_until_some_are_committed()
+    public void Uncommitted_proposals_are_bounded()
     {
         Propose(4);
         Propose(1);
@@ -35,7 +35,7 @@ public class LeaderTests
     }
 
     [Fact]
-    public void It_names_the_voters_whose_replicas_have_answered_nothing_for_too_long()
+    public void Voters_whose_replicas_have_been_silent_too_long_are_named()
     {
         var (leader, limit) = (Leader.Leader!, TimeSpan.FromSeconds(5));
         var heard = leader.Voters.Values.Max(v => v.HeardAt!.Value);
@@ -48,7 +48,7 @@ public class LeaderTests
     }
 
     [Fact]
-    public void A_node_gets_a_vote_once_its_replica_was_told_to_begin_anew_and_has_said_again_who_it_is()
+    public void A_node_gets_a_vote_once_its_replica_has_been_reset_and_has_identified_itself_again()
     {
         var voter = new Voter(new NodeName("pve4"), Guid.NewGuid(), 1);
         var (next, first) = new NewVoter(TimeSpan.Zero).Identified(Leader.Leader!, voter);
@@ -80,14 +80,14 @@ public class LeaderTests
     }
 
     [Fact]
-    public void Genesis_and_no_op_are_not_for_callers()
+    public void Callers_cannot_propose_genesis_or_a_no_op()
     {
         _world.Input(Leader, new Propose([new NoOp()]));
         Assert.Contains("pve1 refuses the proposal: genesis and no-op entries are written by the log itself", _said);
     }
 
     [Fact]
-    public void A_silent_voter_is_asked_with_growing_pauses_up_to_the_bound()
+    public void A_silent_voter_is_retried_with_bounded_backoff()
     {
         _world.Crash(_world["pve3"], 0);
         Propose(1);
@@ -110,7 +110,7 @@ public class LeaderTests
     }
 
     [Fact]
-    public void What_was_never_written_is_never_acknowledged()
+    public void An_unwritten_entry_is_never_acknowledged()
     {
         var replica = _world["pve2"].Replica!;
         var header = new ReplyHeader(replica.Node, replica.Id, replica.StartCounter, Leader.Leader!.Epoch);
@@ -119,7 +119,7 @@ public class LeaderTests
     }
 
     [Fact]
-    public void A_step_leaves_the_leader_before_it_as_it_was()
+    public void A_step_does_not_mutate_the_previous_leader_state()
     {
         var before = Leader.Leader!;
         var (last, round) = (before.Log.LastIndex, before.Round);

@@ -11,7 +11,7 @@ public class ReplicaTests
     private static readonly Epoch First = new(1, Node, 1);
 
     [Fact]
-    public void It_answers_nothing_before_its_start_is_counted()
+    public void A_replica_answers_nothing_before_its_start_is_counted()
     {
         var recovered = Replica.Recover(Node, LogSettings.Default, []);
 
@@ -19,7 +19,7 @@ public class ReplicaTests
     }
 
     [Fact]
-    public void Its_journal_gives_back_what_it_was()
+    public void A_replica_recovers_its_state_from_the_journal()
     {
         var world = new LogWorld(LogSettings.Default, "pve1", "pve2");
         foreach (var node in world.Nodes.Values)
@@ -43,7 +43,7 @@ public class ReplicaTests
     }
 
     [Fact]
-    public void One_that_was_copied_from_another_node_may_begin_anew_and_the_original_may_not()
+    public void A_replica_copied_from_another_node_may_be_reset_and_the_original_may_not()
     {
         var original = Replica.Recover(Node, LogSettings.Default, []).Start(LogWorld.ReplicaId(1)).Next;
         var voters = new Configuration(1, 0, new[] { new Voter(Node, original.Id, 1), new Voter(new NodeName("pve2"), LogWorld.ReplicaId(2), 1) }.ToImmutableSortedDictionary(v => v.Node, v => v));
@@ -65,7 +65,7 @@ public class ReplicaTests
     }
 
     [Fact]
-    public void A_replica_that_has_forgotten_something_votes_for_nobody_before_it_begins_anew()
+    public void A_replica_that_has_lost_entries_does_not_vote_until_it_is_reset()
     {
         var replica = Replica.Recover(Node, LogSettings.Default, []);
         Assert.Equal((false, Guid.Empty), (replica.IsSound, replica.Candidate));
@@ -76,7 +76,7 @@ public class ReplicaTests
     }
 
     [Fact]
-    public void A_gap_in_the_journal_is_a_fault_of_the_disk_and_not_passed_over()
+    public void A_gap_in_the_journal_is_a_disk_fault_and_is_not_skipped()
     {
         JournalEvent[] events =
         [
@@ -99,7 +99,7 @@ public class ReplicaTests
     }
 
     [Fact]
-    public void A_replica_started_fewer_times_than_its_configuration_says_is_not_the_voter()
+    public void A_replica_whose_start_counter_is_below_the_configured_one_is_not_a_voter()
     {
         var replica = Replica.Recover(Node, LogSettings.Default, []).Start(LogWorld.ReplicaId(1)).Next;
         var named = new Voter(Node, replica.Id, 5);

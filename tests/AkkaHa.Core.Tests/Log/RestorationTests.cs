@@ -8,7 +8,7 @@ namespace AkkaHa.Core.Tests.Log;
 public sealed class RestorationTests
 {
     [Fact]
-    public void The_backup_of_another_node_keeps_its_entries_and_votes_only_once_an_operator_goes_on_with_it()
+    public void The_backup_of_another_node_keeps_its_entries_and_votes_only_after_an_operator_accepts_it()
     {
         var voters = Enumerable.Range(1, 3).Select(n => new Voter(new NodeName(FormattableString.Invariant($"pve{n}")), new Guid(n, 0, 0, new byte[8]), n)).ToList();
         var epoch = new Epoch(1, voters[0].Node, 1);
@@ -74,7 +74,7 @@ public sealed class RestorationTests
     }
 
     [Fact]
-    public void The_only_voter_keeps_its_vote_by_a_backup_that_says_so_and_uses_no_epoch_again()
+    public void The_only_voter_keeps_its_vote_if_the_backup_has_it_and_reuses_no_epoch()
     {
         var world = new LogWorld(LogSettings.Default, ["pve1"]);
         var pve1 = world.Nodes[new NodeName("pve1")];
@@ -109,7 +109,7 @@ public sealed class RestorationTests
     [Theory]
     [InlineData(true, LearnerReason.RolledBack)]
     [InlineData(false, null)]
-    public void The_only_voter_whose_journal_is_lost_keeps_its_vote_only_where_no_other_node_can_have_got_one(bool mayOthersVote, LearnerReason? learns)
+    public void The_only_voter_keeps_its_vote_after_journal_loss_only_if_no_other_node_can_have_one(bool mayOthersVote, LearnerReason? learns)
     {
         var world = new LogWorld(LogSettings.Default, ["pve1"]);
         var pve1 = world.Nodes[new NodeName("pve1")];
@@ -128,7 +128,8 @@ public sealed class RestorationTests
     [InlineData(0, true, null)]
     [InlineData(1, false, null)]
     [InlineData(1, true, LearnerReason.RolledBack)]
-    public void A_voter_of_another_cluster_loses_its_vote_for_good_when_it_was_off_and_hears_of_a_newer_generation(int newer, bool wasOff, LearnerReason? learns)
+    public void A_voter_of_another_cluster_permanently_loses_its_vote_when_it_learns_of_a_newer_generation_after_downtime(
+        int newer, bool wasOff, LearnerReason? learns)
     {
         var world = new LogWorld(LogSettings.Default, ["pve1"]);
         var pve1 = world.Nodes[new NodeName("pve1")];

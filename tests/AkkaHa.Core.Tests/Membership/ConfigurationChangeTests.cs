@@ -10,7 +10,7 @@ public class ConfigurationChangeTests
     [InlineData("pve4", true, false, "pve4 is not in akkaha.nodes on pve1; add it on every node first")]
     [InlineData("pve3", false, false, "pve3 is not in akkaha.nodes on pve1; add it on every node first")]
     [InlineData("pve3", false, true, null)]
-    public void A_node_that_the_settings_do_not_name_can_lose_its_vote_and_nothing_else(string node, bool isAdded, bool isRemoved, string? refusal) => Assert.Equal(
+    public void A_node_missing_from_the_settings_can_only_lose_its_vote(string node, bool isAdded, bool isRemoved, string? refusal) => Assert.Equal(
         refusal, ConfigurationChange.RefuseFor(Voters.Configuration("pve1", "pve2", "pve3"), new(node), isAdded, isRemoved, new("pve1"), [new("pve1"), new("pve2")]));
 
     private static readonly Configuration Three = Voters.Configuration("pve1", "pve2", "pve3");
@@ -32,11 +32,11 @@ public class ConfigurationChangeTests
     }
 
     [Fact]
-    public void No_change_is_refused() =>
+    public void An_empty_change_is_refused() =>
         Assert.Equal("the voters would stay the same", ConfigurationChange.Refuse(Three, Three.Voters));
 
     [Fact]
-    public void The_last_voter_stays_and_an_eighth_does_not_come()
+    public void The_last_voter_cannot_be_removed_and_an_eighth_cannot_be_added()
     {
         var one = Voters.Configuration("pve1");
         var seven = Voters.Configuration("n1", "n2", "n3", "n4", "n5", "n6", "n7");
@@ -54,7 +54,7 @@ public class ConfigurationChangeTests
     }
 
     [Fact]
-    public void A_start_counter_does_not_fall()
+    public void A_start_counter_cannot_decrease()
     {
         var five = new Configuration(1, 0, Voters.Set(Voters.Of("pve1", 1, startCounter: 5), Voters.Of("pve2")));
         var lowered = ConfigurationChange.With(five, Voters.Of("pve1", 1, startCounter: 4));

@@ -16,7 +16,7 @@ public class ConfigurationTests
     }
 
     [Fact]
-    public void A_voter_is_known_by_its_replica_and_not_from_before_the_configuration()
+    public void A_voter_is_identified_by_its_replica_and_a_start_counter_no_older_than_the_configuration()
     {
         var configuration = new Configuration(1, 5, Voters.Set(Voters.Of("pve1", 7, startCounter: 3)));
         var pve1 = new NodeName("pve1");
@@ -38,7 +38,7 @@ public class ConfigurationTests
     }
 
     [Fact]
-    public void Configurations_are_equal_by_what_they_say()
+    public void Configurations_have_value_equality()
     {
         Assert.Equal(Voters.Configuration("pve1", "pve2"), Voters.Configuration("pve2", "pve1"));
         Assert.NotEqual(Voters.Configuration("pve1", "pve2"), Voters.Configuration("pve1", "pve3"));
@@ -47,6 +47,6 @@ public class ConfigurationTests
     }
 
     [Fact]
-    public void It_is_described_in_one_line() =>
+    public void A_configuration_is_described_in_one_line() =>
         Assert.Equal("g1/0 {pve1 pve2 pve3} majority 2", Voters.Configuration("pve3", "pve1", "pve2").Describe());
 }

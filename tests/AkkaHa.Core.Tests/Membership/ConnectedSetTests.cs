@@ -8,7 +8,7 @@ namespace AkkaHa.Core.Tests.Membership;
 public class ConnectedSetTests
 {
     [Fact]
-    public void It_is_the_one_that_trying_all_sets_finds()
+    public void The_result_matches_an_exhaustive_search()
     {
         for (ulong seed = 0; seed < 3000; seed++)
         {
@@ -35,7 +35,7 @@ public class ConnectedSetTests
     }
 
     [Fact]
-    public void A_hundred_members_with_cut_links_in_no_order_are_still_decided_on_at_once()
+    public void A_hundred_members_with_random_cut_links_are_decided_quickly()
     {
         var chance = new Chance(7);
         var members = Enumerable.Range(1, ConnectedSet.MaxMembers).Select(i => new Peer(new NodeName($"n{i}"), i)).ToImmutableSortedSet();

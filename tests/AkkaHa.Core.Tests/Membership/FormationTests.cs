@@ -13,7 +13,7 @@ public class FormationTests
     private static readonly TimeSpan _now = TimeSpan.FromMinutes(5);
 
     [Fact]
-    public void A_node_that_hears_nobody_only_asks_and_says_what_it_waits_for()
+    public void An_isolated_node_only_polls_and_reports_what_it_waits_for()
     {
         var (formation, steps) = Node(_pve1).Tick(_now);
 
@@ -22,7 +22,7 @@ public class FormationTests
     }
 
     [Fact]
-    public void Until_voters_are_committed_the_newest_ones_tell_which_cluster_it_is()
+    public void The_newest_configuration_identifies_the_cluster_until_one_is_committed()
     {
         var (committed, newest) = (Guid.NewGuid(), Guid.NewGuid());
         Configuration Of(Guid cluster) => new(1, 0, ImmutableSortedDictionary<NodeName, Voter>.Empty) { ClusterId = cluster };
@@ -53,7 +53,7 @@ public class FormationTests
     }
 
     [Fact]
-    public void The_next_name_forms_the_cluster_where_the_lowest_does_not_for_a_while()
+    public void The_next_name_forms_the_cluster_if_the_lowest_does_not_in_time()
     {
         var (waiting, none) = Node(_pve2).Heard(Outside(_pve1), _now).Heard(Outside(_pve3), _now).Tick(_now);
         var later = _now + FormationSettings.Default.QuorumTimeout;
@@ -88,7 +88,7 @@ public class FormationTests
     }
 
     [Fact]
-    public void A_candidate_that_promised_a_lower_name_forms_nothing_with_the_promises_it_had_asked_for()
+    public void A_candidate_that_promised_a_lower_name_does_not_use_the_promises_it_had_requested()
     {
         var (candidate, steps) = Node(_pve2).Heard(Outside(_pve3), _now).Tick(_now);
         var round = steps.OfType<FormationStep.RequestPromises>().Single().Round;
@@ -109,7 +109,7 @@ public class FormationTests
     }
 
     [Fact]
-    public void A_node_that_has_just_started_forms_no_cluster_before_all_have_had_the_time_to_answer()
+    public void A_newly_started_node_waits_for_answers_before_it_forms_a_cluster()
     {
         var started = Node(_pve1) with { StartedAt = _now };
         var heard = started.Heard(Outside(_pve2), _now);
@@ -121,7 +121,7 @@ public class FormationTests
     }
 
     [Fact]
-    public void A_cluster_is_joined_only_once_it_is_on_disk_who_votes_there()
+    public void A_cluster_is_joined_only_once_its_voters_are_persisted()
     {
         var voters = Committed(2, 56, _pve1);
         var quorate = new FormationAnswer(_pve1, 1, FormationStanding.Quorate, 2) { Committed = voters };
@@ -135,7 +135,7 @@ public class FormationTests
     }
 
     [Fact]
-    public void A_node_whose_journal_is_out_of_order_joins_all_the_same_after_a_while()
+    public void A_node_with_a_failed_journal_joins_after_a_timeout()
     {
         var later = _now + FormationSettings.Default.QuorumTimeout;
         var quorate = new FormationAnswer(_pve1, 1, FormationStanding.Quorate, 1) { Committed = Committed(1, 56, _pve1) };
@@ -146,7 +146,7 @@ public class FormationTests
     }
 
     [Fact]
-    public void But_not_a_cluster_that_has_left_votes_out_since_one_of_them_may_come_back_to_life_with_the_journal()
+    public void A_node_with_a_failed_journal_does_not_join_a_cluster_that_has_excluded_voters()
     {
         var later = _now + FormationSettings.Default.QuorumTimeout;
         var quorate = new FormationAnswer(_pve1, 1, FormationStanding.Quorate, 2) { Committed = Committed(2, 56, _pve1) };
@@ -158,7 +158,7 @@ public class FormationTests
     }
 
     [Fact]
-    public void Of_a_released_node_in_a_quorate_cluster_the_generation_is_remembered_and_nothing_of_one_in_none()
+    public void The_generation_of_an_older_release_is_persisted_only_if_its_node_is_quorate()
     {
         var answer = new FormationAnswer(_pve1, 1, FormationStanding.Quorate, 2) { Electorate = new Electorate(new ConfigurationVersion(2, 70), [_pve1]) };
 
@@ -169,7 +169,7 @@ public class FormationTests
     }
 
     [Fact]
-    public void A_node_whose_replica_has_no_vote_is_waited_for_by_nobody_and_forms_no_cluster()
+    public void A_node_whose_replica_has_no_vote_is_not_awaited_and_forms_no_cluster()
     {
         var (_, steps) = Node(_pve2).Heard(Outside(_pve1) with { HasNoVote = true }, _now).Heard(Outside(_pve3), _now).Tick(_now);
         var (alone, none) = Node(_pve2).Heard(Outside(_pve1) with { HasNoVote = true }, _now).Tick(_now);
@@ -180,7 +180,7 @@ public class FormationTests
     }
 
     [Fact]
-    public void A_vote_that_was_given_back_counts_though_only_the_other_node_knows_of_it()
+    public void A_restored_vote_counts_even_if_only_the_other_node_knows_of_it()
     {
         var replica = Guid.NewGuid();
         var alone = new Electorate(new ConfigurationVersion(2, 50), [_pve3]);
@@ -198,7 +198,7 @@ public class FormationTests
     }
 
     [Fact]
-    public void A_node_stands_in_a_quorate_cluster_only_as_its_member()
+    public void A_node_reports_a_quorate_cluster_only_as_its_member()
     {
         var outside = Node(_pve1);
         Assert.Equal(FormationStanding.Outside, outside.Standing([], []));
@@ -210,7 +210,7 @@ public class FormationTests
     }
 
     [Fact]
-    public void A_member_gives_way_to_members_that_exchange_nothing_with_it_and_others_look_on()
+    public void A_member_yields_only_to_another_member_and_a_joining_node_records_any_quarantine()
     {
         var joined = Node(_pve1).Heard(new FormationAnswer(_pve2, 1, FormationStanding.Quorate, 0), _now).Tick(_now).Next;
         Assert.True(joined.GivesWayTo(_pve2, [_pve1, _pve2]));
@@ -221,7 +221,7 @@ public class FormationTests
     }
 
     [Fact]
-    public void A_node_that_answers_while_its_daemon_is_not_heard_is_behind_a_stalled_connection()
+    public void A_responding_node_with_a_silent_daemon_has_a_stalled_connection()
     {
         var node = Node(_pve1).Heard(Outside(_pve2), _now);
         Assert.Equal([_pve3], node.Stalled(_three, _ => true, _now));
@@ -229,7 +229,7 @@ public class FormationTests
     }
 
     [Fact]
-    public void Committed_voters_are_remembered_once_and_older_ones_never()
+    public void Committed_voters_are_persisted_once_and_older_ones_never()
     {
         var node = Node(_pve1).Remembering(Committed(2, 5, _pve1).Version);
         Assert.True(node.MustRemember(Committed(2, 6, _pve1)));
@@ -249,7 +249,7 @@ public class FormationTests
     }
 
     [Fact]
-    public void Voters_that_another_node_knows_count_while_its_answer_does_and_older_ones_get_no_promise()
+    public void Voters_known_to_another_node_count_while_its_answer_is_valid_and_older_ones_get_no_promise()
     {
         var two = new Electorate(new ConfigurationVersion(1, 9), [_pve1, _pve2]);
         var one = new Electorate(new ConfigurationVersion(2, 12), [_pve1]);
@@ -267,7 +267,7 @@ public class FormationTests
     }
 
     [Fact]
-    public void A_forming_cluster_is_joined_only_by_those_who_promised_it()
+    public void A_forming_cluster_is_joined_only_by_nodes_that_promised_it()
     {
         var forming = new FormationAnswer(_pve1, 1, FormationStanding.Forming, 0);
         var (promised, _) = Node(_pve2).Requested(_pve1, _now);
@@ -277,7 +277,7 @@ public class FormationTests
     }
 
     [Fact]
-    public void A_node_with_other_settings_joins_nobody_and_says_which_unless_it_may_differ()
+    public void A_node_with_different_settings_does_not_join_and_names_them_unless_they_may_differ()
     {
         var longer = new Agreement(Agreement.None.Values.Add("akkaha.lease.node-ttl", "12 s"));
         var shorter = new Agreement(Agreement.None.Values.Add("akkaha.lease.node-ttl", "10 s"));
@@ -302,7 +302,7 @@ public class FormationTests
     }
 
     [Fact]
-    public void Votes_in_the_settings_are_compared_only_before_the_log_says_who_votes()
+    public void Configured_votes_are_compared_only_until_the_log_has_voters()
     {
         var two = new Agreement(Agreement.None.Values.Add(Agreement.VotesKey, "pve1 pve2"));
         var three = new Agreement(Agreement.None.Values.Add(Agreement.VotesKey, "pve1 pve2 pve3"));

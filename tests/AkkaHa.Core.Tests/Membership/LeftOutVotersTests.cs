@@ -11,7 +11,7 @@ public sealed class LeftOutVotersTests
     private static readonly LevelReading _on = new(On: "the PDU delivers power", Uncertainty: "the PDU delivers power");
 
     [Fact]
-    public void A_host_that_answers_has_power_whatever_devices_and_operator_say_and_its_silence_proves_nothing()
+    public void A_responding_host_has_power_whatever_devices_and_operator_say_and_silence_proves_nothing()
     {
         Assert.Equal([_pve2], Asked(1, _off).AskHosts().Silent);
         Assert.StartsWith("pve2 has power (it answers)", Asked(1, _off).AskHosts().WithHostProbe(_pve2, "it answers").Refusal(isConfirmed: true), StringComparison.Ordinal);
@@ -20,7 +20,7 @@ public sealed class LeftOutVotersTests
     }
 
     [Fact]
-    public void A_node_that_the_log_does_not_know_must_be_off_unless_its_host_answers()
+    public void A_node_unknown_to_the_log_must_be_off_unless_its_host_responds()
     {
         static LeftOutVoters Unknown(LevelReading reading) => Asked(1, reading).AskHosts() with { Unknown = [_pve2] };
 
@@ -38,7 +38,7 @@ public sealed class LeftOutVotersTests
     }
 
     [Fact]
-    public void Where_no_device_can_tell_the_word_of_the_operator_counts()
+    public void A_manual_confirmation_counts_if_no_device_can_read_the_power()
     {
         Assert.Contains("pve2 is not proven off (the BMC does not answer)", Asked(1, _mute).Refusal(isConfirmed: false), StringComparison.Ordinal);
         Assert.Null(Asked(1, _mute).Refusal(isConfirmed: true));
@@ -46,14 +46,14 @@ public sealed class LeftOutVotersTests
     }
 
     [Fact]
-    public void A_device_that_reads_power_counts_more_than_any_word_and_any_other_level()
+    public void An_on_reading_outranks_any_confirmation_and_any_other_level()
     {
         Assert.Contains("pve2 has power (the PDU delivers power)", Asked(2, _on, _off).Refusal(isConfirmed: true), StringComparison.Ordinal);
         Assert.NotNull(Asked(2, _off, _on).Refusal(isConfirmed: true));
     }
 
     [Fact]
-    public void Only_an_operator_who_has_seen_that_they_are_off_and_insists_goes_on_without_the_devices()
+    public void Only_a_forced_manual_confirmation_skips_the_devices()
     {
         Assert.False(LeftOutVoters.AreRead(isConfirmed: true, isForced: true));
         Assert.True(LeftOutVoters.AreRead(isConfirmed: true, isForced: false));
@@ -61,14 +61,14 @@ public sealed class LeftOutVotersTests
     }
 
     [Fact]
-    public void After_the_word_of_the_operator_a_silent_device_is_waited_for_no_longer_than_one_that_works_needs()
+    public void After_a_manual_confirmation_a_silent_device_is_awaited_only_for_its_normal_response_time()
     {
         Assert.Equal(TimeSpan.FromSeconds(3), LeftOutVoters.Timeout(isConfirmed: true));
         Assert.Null(LeftOutVoters.Timeout(isConfirmed: false));
     }
 
     [Fact]
-    public void Who_is_silent_is_named() => Assert.Equal([_pve2], Asked(2, _off).Silent);
+    public void Silent_voters_are_named() => Assert.Equal([_pve2], Asked(2, _off).Silent);
 
     private static LeftOutVoters Asked(int levels, params LevelReading[] readings) =>
         readings.Aggregate(LeftOutVoters.Of(new Dictionary<NodeName, int> { [_pve2] = levels }), (voters, reading) => voters.WithReading(_pve2, reading));

@@ -17,7 +17,7 @@ public class MajoritiesTests
     public void A_majority_is_more_than_half_of_the_expected_votes(int votes, int majority) => Assert.Equal(majority, Majorities.Of(votes));
 
     [Fact]
-    public void No_votes_have_no_majority() => Assert.Throws<ArgumentOutOfRangeException>(() => Majorities.Of(0));
+    public void Zero_votes_have_no_majority() => Assert.Throws<ArgumentOutOfRangeException>(() => Majorities.Of(0));
 
     [Theory]
     [InlineData(new long[] { 3, 7, 5 }, 5)]
@@ -26,10 +26,10 @@ public class MajoritiesTests
     [InlineData(new long[] { 9, 8, 4, -1 }, 4)]
     [InlineData(new long[] { -1, -1, 9, 9, 9 }, 9)]
     [InlineData(new long[] { -1, -1, -1, 9, 9 }, -1)]
-    public void What_a_majority_has_reached_is_reached_by_that_many(long[] values, long reached) => Assert.Equal(reached, Majorities.ReachedBy(values));
+    public void The_majority_value_is_reached_by_a_majority(long[] values, long reached) => Assert.Equal(reached, Majorities.ReachedBy(values));
 
     [Fact]
-    public void Whatever_the_values_a_majority_has_reached_the_answer_and_none_has_reached_more() =>
+    public void The_majority_value_is_the_highest_that_any_majority_has_reached() =>
         Prop.ForAll<NonEmptyArray<int>>(values =>
         {
             var all = values.Get.Take(9).Select(v => (long)v).ToArray();

@@ -30,14 +30,14 @@ public class NewGenerationTests
     }
 
     [Fact]
-    public void No_votes_are_forced_where_a_majority_is_here()
+    public void Votes_cannot_be_forced_while_a_majority_is_present()
     {
         Assert.NotNull(NewGeneration.Refuse(FormationStanding.Quorate));
         Assert.Null(NewGeneration.Refuse(FormationStanding.Forming));
     }
 
     [Fact]
-    public void A_replica_that_has_forgotten_something_votes_only_where_it_is_all_that_is_left()
+    public void A_replica_that_has_lost_entries_votes_only_if_no_other_is_left()
     {
         var alone = ForcedGeneration.Of(_cluster.State.Configuration!, [.. _off, Cluster.Node(4)], DateTimeOffset.UnixEpoch);
         Assert.True(alone.Pardons(Cluster.Node(5), LearnerReason.RolledBack));
@@ -46,7 +46,7 @@ public class NewGenerationTests
     }
 
     [Fact]
-    public void What_was_started_by_a_commit_that_is_lost_is_found_before_it_is_started_again()
+    public void A_guest_started_by_a_lost_commit_is_found_before_it_is_started_again()
     {
         _cluster.Add(1, on: 1).Run();
         // Moved from pve1 to pve5 by entries that pve4 and pve5 never got.
@@ -66,7 +66,7 @@ public class NewGenerationTests
     }
 
     [Fact]
-    public void Voters_that_were_left_out_are_told_as_unaware_until_each_has_been_here()
+    public void Excluded_voters_are_reported_as_unaware_until_each_has_rejoined()
     {
         Begin();
         Assert.Equal(_off, _cluster.State.LeftOut);
@@ -77,7 +77,7 @@ public class NewGenerationTests
     }
 
     [Fact]
-    public void No_time_proves_a_node_dead_that_may_have_been_told_of_a_disarming_which_is_lost()
+    public void Time_does_not_prove_a_node_dead_that_may_have_seen_a_lost_disarming()
     {
         Begin();
         Assert.All([4, 5], node => Assert.NotNull(Node(node).LeaseFreeSince));
@@ -88,7 +88,7 @@ public class NewGenerationTests
     }
 
     [Fact]
-    public void A_node_that_was_offline_may_have_come_back_by_a_commit_that_is_lost_so_it_is_proven_to_be_off_once_more()
+    public void An_offline_node_is_proven_off_again_because_a_lost_commit_may_have_readmitted_it()
     {
         _cluster.Add(1, on: 1).Run();
         _cluster.Kill(5);
@@ -107,7 +107,7 @@ public class NewGenerationTests
     }
 
     [Fact]
-    public void Its_first_epoch_is_above_those_that_only_the_others_have_promised()
+    public void The_first_epoch_exceeds_those_that_only_other_voters_have_promised()
     {
         var known = new Epoch(7, Cluster.Node(4), 1);
         Assert.True(new Epoch(NewGeneration.FirstEpoch(known, generation: 1), Cluster.Node(4), 2) > new Epoch(7 + 100_000, Cluster.Node(5), 9));
@@ -124,7 +124,7 @@ public class NewGenerationTests
     }
 
     [Fact]
-    public void The_only_voter_goes_on_with_a_restored_log_once_all_other_nodes_are_named_as_dead()
+    public void The_only_voter_continues_with_a_restored_log_once_all_other_nodes_are_declared_dead()
     {
         var (self, three) = (Cluster.Node(1), _cluster.State.Configuration!);
         var alone = three with { Voters = three.Voters.RemoveRange(three.Voters.Keys.Where(n => n != self)) };
@@ -138,7 +138,7 @@ public class NewGenerationTests
     }
 
     [Fact]
-    public void A_node_that_was_named_as_dead_is_lost_at_once_and_its_guests_wait_for_the_proof_alone()
+    public void A_node_declared_dead_is_lost_at_once_and_its_guests_wait_only_for_the_proof()
     {
         _cluster.Add(1, on: 1).Run();
         Begin([Cluster.Node(1)]);
@@ -155,7 +155,7 @@ public class NewGenerationTests
     }
 
     [Fact]
-    public void A_node_that_was_named_as_dead_and_has_been_a_member_since_has_its_time_to_come_back()
+    public void A_node_declared_dead_that_has_since_rejoined_gets_its_grace_period()
     {
         Begin([Cluster.Node(1)]);
         _cluster.CutOff(1);
@@ -164,7 +164,7 @@ public class NewGenerationTests
     }
 
     [Fact]
-    public void A_change_of_the_voters_within_a_generation_puts_nothing_into_doubt()
+    public void A_change_of_voters_within_a_generation_puts_no_guest_in_doubt()
     {
         _cluster.Add(1, on: 1).Run();
         var before = _cluster[1];

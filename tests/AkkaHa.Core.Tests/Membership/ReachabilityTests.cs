@@ -8,7 +8,7 @@ public sealed class ReachabilityTests
     private static readonly TimeSpan Start = TimeSpan.FromMinutes(5);
 
     [Fact]
-    public void A_member_whose_heartbeats_stay_out_is_heard_while_its_node_answers_on_the_network()
+    public void A_member_without_heartbeats_is_reachable_while_its_node_answers_probes()
     {
         var hearing = default(Reachability).Next(hasHeartbeats: true, answers: false, Start).Next(hasHeartbeats: false, answers: true, Start);
         Assert.True(hearing.IsReachable);
@@ -16,7 +16,7 @@ public sealed class ReachabilityTests
     }
 
     [Fact]
-    public void The_excuse_of_a_held_up_stream_ends_and_is_not_renewed_by_a_moment_of_silence()
+    public void The_grace_of_a_stalled_stream_expires_and_brief_silence_does_not_renew_it()
     {
         var hearing = default(Reachability).Next(hasHeartbeats: false, answers: true, Start);
         hearing = hearing.Next(hasHeartbeats: false, answers: false, Start + (Reachability.StallLimit / 2));
@@ -29,7 +29,7 @@ public sealed class ReachabilityTests
     [InlineData(true, false, true)]
     [InlineData(true, true, false)]
     [InlineData(false, false, false)]
-    public void A_node_answers_only_while_none_of_its_answers_stays_out(bool hasAnswered, bool isMissing, bool isAnswering) =>
+    public void A_node_counts_as_responding_only_while_no_probe_is_missed(bool hasAnswered, bool isMissing, bool isAnswering) =>
         Assert.Equal(isAnswering, Reachability.IsAnswering(hasAnswered, isMissing));
 
     [Fact]
@@ -40,7 +40,7 @@ public sealed class ReachabilityTests
     }
 
     [Fact]
-    public void Heartbeats_that_come_again_begin_everything_anew()
+    public void New_heartbeats_reset_the_state()
     {
         var hearing = default(Reachability).Next(hasHeartbeats: false, answers: true, Start).Next(hasHeartbeats: true, answers: true, Start + Reachability.StallLimit);
         Assert.True(hearing.Next(hasHeartbeats: false, answers: true, Start + Reachability.StallLimit).IsReachable);

@@ -7,7 +7,7 @@ public sealed class SurroundingsTests
     private static readonly Electorate _voters = new(ConfigurationVersion.None, [new("pve1"), new("pve2")]);
 
     [Fact]
-    public void Members_count_by_how_far_they_have_come_and_the_oldest_that_may_hosts_the_CRM()
+    public void Members_are_classified_by_stage_and_the_oldest_eligible_one_hosts_the_CRM()
     {
         var seen = Surroundings.Of(
             Peer(1),
@@ -30,7 +30,7 @@ public sealed class SurroundingsTests
     }
 
     [Fact]
-    public void Who_joins_or_whose_replica_is_not_sound_has_no_vote_to_give_and_counts_itself_all_the_same()
+    public void A_joining_or_unsound_member_has_no_vote_but_counts_itself()
     {
         var seen = Surroundings.Of(Peer(1), [Sight(1, MemberStage.Joining)], _voters, isSound: false);
         Assert.Equal([Peer(1)], seen.Settled);

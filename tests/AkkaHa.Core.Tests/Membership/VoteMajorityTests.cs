@@ -91,7 +91,8 @@ public class VoteMajorityTests
     [Theory]
     [InlineData(false, 4.3, 4.9)]
     [InlineData(true, 1, 1.5)]
-    public void A_dead_node_is_downed_stable_after_its_silence_or_as_soon_as_its_fence_devices_read_off(bool hasDevices, double earliest, double latest)
+    public void A_dead_node_is_downed_after_the_stable_period_or_as_soon_as_its_fence_devices_read_off(
+        bool hasDevices, double earliest, double latest)
     {
         var world = new ResolverWorld(3);
         world.ReadsOff = hasDevices ? peer => !world.HasPower(peer) : null;
@@ -107,7 +108,7 @@ public class VoteMajorityTests
     }
 
     [Fact]
-    public void A_frozen_node_that_reads_on_has_as_long_as_without_a_fence_device()
+    public void A_frozen_node_that_reads_on_gets_the_same_time_as_one_without_a_fence_device()
     {
         var world = new ResolverWorld(3) { ReadsOff = _ => false };
         world.Run(Calm);
@@ -121,7 +122,7 @@ public class VoteMajorityTests
     }
 
     [Fact]
-    public void Two_members_at_most_read_the_power_of_another()
+    public void At_most_two_members_read_the_power_of_another()
     {
         var world = new ResolverWorld(7);
         world.Run(Calm);
@@ -133,7 +134,7 @@ public class VoteMajorityTests
     }
 
     [Fact]
-    public void A_device_that_reads_a_node_off_while_it_answers_costs_nobody()
+    public void An_off_reading_of_a_responding_node_downs_no_node()
     {
         var world = new ResolverWorld(3) { ReadsOff = _ => true };
         world.Run(Long);
@@ -143,7 +144,7 @@ public class VoteMajorityTests
     }
 
     [Fact]
-    public void A_reading_counts_only_if_nobody_else_has_had_an_answer_lately()
+    public void A_reading_counts_only_if_no_other_member_has_had_a_recent_answer()
     {
         var world = new ResolverWorld(3) { ReadsOff = _ => true };
         world.Run(Calm);
@@ -157,7 +158,7 @@ public class VoteMajorityTests
     }
 
     [Fact]
-    public void A_member_whose_datagrams_alone_are_blocked_is_well_whatever_its_devices_read()
+    public void A_member_with_only_its_datagrams_blocked_is_healthy_whatever_its_devices_read()
     {
         var world = new ResolverWorld(3) { ReadsOff = _ => true };
         world.Run(Calm);
@@ -169,7 +170,7 @@ public class VoteMajorityTests
     }
 
     [Fact]
-    public void A_reading_made_before_a_member_answered_again_counts_no_more()
+    public void A_reading_is_discarded_once_the_member_answers_again()
     {
         Peer one = new(new NodeName("n1"), 1), two = new(new NodeName("n2"), 2), three = new(new NodeName("n3"), 3);
         var electorate = new Electorate(new ConfigurationVersion(1, 0), [one.Node, two.Node, three.Node]);
@@ -205,7 +206,7 @@ public class VoteMajorityTests
     }
 
     [Fact]
-    public void A_silence_shorter_than_stable_after_costs_nobody()
+    public void A_silence_shorter_than_the_stable_period_downs_no_node()
     {
         var world = new ResolverWorld(3);
         world.Run(Calm);
@@ -220,7 +221,7 @@ public class VoteMajorityTests
     }
 
     [Fact]
-    public void A_single_link_that_stands_still_for_seconds_costs_nobody_while_others_hear_both_its_ends()
+    public void A_link_that_stalls_for_seconds_downs_no_node_while_others_hear_both_ends()
     {
         var world = new ResolverWorld(5);
         world.Run(Calm);
@@ -248,7 +249,7 @@ public class VoteMajorityTests
     }
 
     [Fact]
-    public void A_link_that_flaps_does_not_hold_up_the_end_of_a_dead_node_for_longer_than_it_takes_to_count_as_cut()
+    public void A_flapping_link_delays_the_downing_of_a_dead_node_only_until_it_counts_as_cut()
     {
         var world = new ResolverWorld(5) { Silence = TimeSpan.FromSeconds(0.5) };
         world.Run(Calm);
@@ -290,7 +291,7 @@ public class VoteMajorityTests
     }
 
     [Fact]
-    public void A_learner_has_no_vote_to_give_and_nobody_goes_on_its_word()
+    public void A_learner_has_no_vote_and_its_confirmation_does_not_count()
     {
         var world = new ResolverWorld(3);
         world.SetSound(world.Peer(2), false);
@@ -334,7 +335,7 @@ public class VoteMajorityTests
     }
 
     [Fact]
-    public void Confirmations_that_come_after_half_of_the_time_that_they_bind_for_are_worth_nothing()
+    public void Confirmations_that_arrive_after_half_of_their_validity_are_ignored()
     {
         var (one, two, three) = (Peer(1), Peer(2), Peer(3));
         foreach (var (late, acts) in new[] { (false, true), (true, false) })
@@ -365,7 +366,7 @@ public class VoteMajorityTests
     }
 
     [Fact]
-    public void What_a_member_says_is_relayed_to_one_that_hears_it_only_by_the_answers_of_its_node()
+    public void A_members_report_is_relayed_to_a_member_that_hears_it_only_through_probes()
     {
         var (one, two, three) = (Peer(1), Peer(2), Peer(3));
         var now = TimeSpan.FromSeconds(1);

@@ -9,30 +9,30 @@ public class VoteProblemsTests
     private static readonly ImmutableSortedSet<NodeName> _three = Nodes("pve1", "pve2", "pve3");
 
     [Fact]
-    public void The_only_vote_of_three_nodes_is_told_with_the_next_command() =>
+    public void A_single_vote_among_three_nodes_is_reported_with_the_next_command() =>
         Assert.Equal("1 of 1 votes: if pve1 fails, the cluster loses quorum; pve2 has no vote: akkaha voter add pve2",
             Assert.Single(VoteProblems.Of(Nodes("pve1"), _three, _three).Texts()));
 
     [Fact]
-    public void Two_votes_need_each_other_until_the_third_is_there() =>
+    public void Two_votes_depend_on_each_other_until_a_third_is_added() =>
         Assert.Equal(
             "2 of 2 votes: if pve1 or pve2 fails, the cluster loses quorum; pve3 has no vote: akkaha voter add pve3",
             Assert.Single(VoteProblems.Of(Nodes("pve1", "pve2"), _three, _three).Texts()));
 
     [Fact]
-    public void A_majority_without_a_vote_to_spare_is_told_though_nobody_can_be_given_one() =>
+    public void A_majority_without_a_spare_vote_is_reported_even_if_no_node_can_get_one() =>
         Assert.Equal("2 of 3 votes: if pve1 or pve3 fails, the cluster loses quorum",
             Assert.Single(VoteProblems.Of(_three, _three, Nodes("pve1", "pve3")).Texts()));
 
     [Fact]
-    public void A_voter_that_the_settings_do_not_name_any_more_is_told_with_the_way_out() =>
+    public void A_voter_missing_from_the_settings_is_reported_with_a_remedy() =>
         Assert.Equal(
             "pve3 has a vote but is not configured as a voter here. A node without a vote in its own settings never becomes CRM. "
                 + "Add it to akkaha.nodes with votes = 1 on every node and restart the daemons, or remove its vote: akkaha voter remove pve3",
             VoteProblems.Of(_three, Nodes("pve1", "pve2"), Nodes("pve1", "pve2")).Texts().First());
 
     [Fact]
-    public void Who_is_left_out_has_to_stay_off_until_it_knows()
+    public void An_excluded_voter_must_stay_off_until_it_learns_of_its_exclusion()
     {
         Assert.Empty(VoteProblems.Unaware([]));
         Assert.StartsWith("pve2 and pve3 do not know yet that their votes are gone: keep them off or unplugged", Assert.Single(VoteProblems.Unaware(Nodes("pve2", "pve3"))), StringComparison.Ordinal);
@@ -50,14 +50,14 @@ public class VoteProblemsTests
             VoteProblems.WayOut(new NodeName("pve1"), isRolledBack: true, Nodes("pve1"), [], Nodes("pve1"), _three), StringComparison.Ordinal);
 
     [Fact]
-    public void Nothing_is_told_where_any_node_may_fail_or_there_is_but_one()
+    public void Nothing_is_reported_if_any_node_may_fail_or_there_is_only_one()
     {
         Assert.Empty(VoteProblems.Of(_three, _three, _three));
         Assert.Empty(VoteProblems.Of(Nodes("pve1"), Nodes("pve1"), Nodes("pve1")));
     }
 
     [Fact]
-    public void Without_a_majority_the_others_are_to_come_back_and_only_who_has_a_vote_may_go_on_without_them()
+    public void Without_quorum_the_advice_is_to_restore_the_others_and_only_a_voter_may_continue_alone()
     {
         Assert.Equal(
             "bring pve2 or pve3 back; only if they are off and stay off (add --disarm if they ran without this node): akkaha quorum expected 1 --dead pve2,pve3",

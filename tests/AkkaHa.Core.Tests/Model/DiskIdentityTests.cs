@@ -53,10 +53,10 @@ public sealed class DiskIdentityTests
     [InlineData("/dev/vg/a", "/dev/mapper/vg-b")]
     [InlineData("/vm/100.raw", "/vm/100.RAW")]
     [InlineData("/vm/100.raw", "vm/100.raw")]
-    public void Two_disks_are_two(string one, string other) => Assert.False(Clash(one, other));
+    public void Different_disks_have_different_identities(string one, string other) => Assert.False(Clash(one, other));
 
     [Fact]
-    public void What_guests_only_read_they_can_share()
+    public void Guests_can_share_read_only_disks()
     {
         Assert.False(Clash(Overlay("a"), Overlay("b")));
         Assert.False(Clash("rbd:rbd/base@clean", "rbd:rbd/base@clean"));
@@ -74,7 +74,7 @@ public sealed class DiskIdentityTests
     [InlineData("-set", "drive.disk0.file=/vm/1,2.raw")]
     [InlineData("-enable-kvm", "/vm/1,2.raw")]
     [InlineData("/vm/1,2.raw", "-usb")]
-    public void A_disk_that_further_arguments_give_to_a_guest_is_its_disk(string argument, string value)
+    public void A_disk_in_extra_arguments_belongs_to_the_guest(string argument, string value)
     {
         var definition = Decisions.Placement.Cluster.Definition(1) with { Hardware = GuestHardware.None with { ExtraArguments = ["-cpu", "host", argument, value] } };
 

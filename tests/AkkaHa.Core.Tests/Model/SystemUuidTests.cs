@@ -12,11 +12,11 @@ public class SystemUuidTests
     [InlineData("3251464f-c0b4-5380-1035-420044454c4c")]
     [InlineData("3251464fc0b45380351000424c4c4544")]
     [InlineData("  4c4c4544004235108053b4c04f465132\n")]
-    public void A_machine_is_known_again_in_every_order_of_bytes_that_kernel_and_BMC_use(string told) =>
+    public void A_machine_is_recognized_in_every_byte_order_of_kernel_and_BMC(string told) =>
         Assert.True(SystemUuid.Parse(Kernel)!.IsSameMachine(SystemUuid.Parse(told)!) && SystemUuid.Parse(told)!.IsSameMachine(SystemUuid.Parse(Kernel)!));
 
     [Fact]
-    public void The_next_machine_of_the_series_is_another_one() =>
+    public void A_consecutive_uuid_is_another_machine() =>
         Assert.False(SystemUuid.Parse(Kernel)!.IsSameMachine(SystemUuid.Parse("4c4c4544-0042-3510-8053-b4c04f465133")!));
 
     [Theory]
@@ -25,5 +25,5 @@ public class SystemUuidTests
     [InlineData("00000000-0000-0000-0000-000000000000")]
     [InlineData("FFFFFFFF-FFFF-FFFF-FFFF-FFFFFFFFFFFF")]
     [InlineData("03000200-0400-0500-0006-000700080009")]
-    public void What_whole_series_have_alike_is_no_machines_own(string text) => Assert.Null(SystemUuid.Parse(text));
+    public void A_placeholder_uuid_identifies_no_machine(string text) => Assert.Null(SystemUuid.Parse(text));
 }

@@ -22,7 +22,7 @@ public class DepartureTests
     private ImmutableSortedSet<NodeName> _members = [.. _nodes];
 
     [Fact]
-    public void One_of_three_may_go()
+    public void One_of_three_daemons_may_stop()
     {
         Restart(1, at: 10);
         Assert.Equal(Departure.Free, Of(1));
@@ -44,7 +44,7 @@ public class DepartureTests
     }
 
     [Fact]
-    public void Where_all_are_stopped_nobody_waits_once_all_have_asked_for_their_longer_leases()
+    public void When_all_daemons_stop_none_waits_once_all_have_requested_restart_leases()
     {
         Restart(1, at: 10);
         Restart(2, at: 11);
@@ -54,7 +54,7 @@ public class DepartureTests
     }
 
     [Fact]
-    public void A_daemon_that_counts_on_an_arbiter_looks_for_a_round_whether_that_stays()
+    public void A_daemon_that_depends_on_an_arbiter_waits_one_round_to_see_whether_it_stays()
     {
         _state = _state with { Nodes = _state.Nodes.Remove(_nodes[2]) };
         Restart(1, at: 10);
@@ -75,7 +75,7 @@ public class DepartureTests
     }
 
     [Fact]
-    public void Nobody_waits_for_a_node_without_guests_or_without_a_lease()
+    public void No_daemon_waits_for_a_node_without_guests_or_without_a_lease()
     {
         Restart(1, at: 10);
         Restart(2, at: 11);
@@ -89,7 +89,7 @@ public class DepartureTests
     }
 
     [Fact]
-    public void In_a_disarmed_cluster_a_daemon_stays_until_a_node_with_a_watchdog_could_get_its_longer_lease()
+    public void In_a_disarmed_cluster_a_daemon_stays_until_a_node_with_a_watchdog_can_get_its_restart_lease()
     {
         var guarded = _state.Nodes[_nodes[2]] with { LeaseFreeSince = 3, Terms = _terms with { WatchdogTimeout = TimeSpan.FromSeconds(3) } };
         _state = _state.With(guarded) with { DisarmedSince = 3 };
@@ -109,7 +109,7 @@ public class DepartureTests
     }
 
     [Fact]
-    public void A_vote_that_makes_no_majority_keeps_nobody_alive()
+    public void A_vote_that_completes_no_majority_does_not_delay_a_stop()
     {
         _members = [_nodes[1]];
         Restart(2, at: 11);
@@ -117,7 +117,7 @@ public class DepartureTests
     }
 
     [Fact]
-    public void A_daemon_stays_for_those_that_need_its_vote_and_no_longer_than_it_can()
+    public void A_daemon_stays_for_nodes_that_need_its_vote_but_only_until_its_deadline()
     {
         Restart(1, at: 10);
         Restart(2, at: 11);
@@ -131,7 +131,7 @@ public class DepartureTests
     }
 
     [Fact]
-    public void A_daemon_stays_until_the_log_tells_that_it_goes()
+    public void A_daemon_stays_until_its_departure_is_in_the_log()
     {
         var stopped = Stop(1);
         Assert.False(stopped.Check(_state, _members, _round, Second(1)).MayGo);
@@ -141,7 +141,7 @@ public class DepartureTests
     }
 
     [Fact]
-    public void Where_others_are_stopped_as_well_they_have_a_round_to_get_their_longer_leases()
+    public void Other_stopping_daemons_get_one_round_to_obtain_their_restart_leases()
     {
         foreach (var number in new[] { 1, 2, 3 })
             Restart(number, at: 9 + number);

@@ -20,7 +20,7 @@ public sealed class GuestHealthTests
             Steps((10, false), (50, false), (55, true), (60, true)));
 
     [Fact]
-    public void A_guest_that_was_well_and_fails_as_often_as_is_said_is_reset() =>
+    public void A_healthy_guest_is_reset_after_the_configured_number_of_failures() =>
         Assert.Equal(
             [HealthStep.Ready, HealthStep.Failing, HealthStep.Recovered, HealthStep.Failing, HealthStep.StillFailing, HealthStep.Reset],
             Steps((1, true), (2, false), (3, true), (4, false), (5, false), (6, false)));
@@ -32,7 +32,7 @@ public sealed class GuestHealthTests
             Steps((59, false), (60, false), (61, false), (62, false), (63, false)));
 
     [Fact]
-    public void A_guest_that_was_reset_as_often_as_it_may_be_is_given_up()
+    public void A_guest_is_given_up_at_the_reset_limit()
     {
         Assert.Equal(
             [HealthStep.Reset, HealthStep.Reset, HealthStep.GiveUp],
@@ -40,7 +40,7 @@ public sealed class GuestHealthTests
     }
 
     [Fact]
-    public void Resets_that_are_long_ago_count_no_more() =>
+    public void Old_resets_no_longer_count() =>
         Assert.Equal(
             [HealthStep.Reset, HealthStep.Reset, HealthStep.Reset],
             Steps([.. Hung(100), .. Hung(500), .. Hung(703)]).Where(s => s is HealthStep.Reset or HealthStep.GiveUp));
@@ -67,7 +67,7 @@ public sealed class GuestHealthTests
     [InlineData(true, 5, HealthStep.Booting)]
     [InlineData(true, 60, HealthStep.Reset)]
     [InlineData(false, 5, HealthStep.Reset)]
-    public void A_guest_that_was_well_and_reboots_has_its_grace_again(bool wasWell, int secondsAgo, HealthStep step)
+    public void A_healthy_guest_that_reboots_gets_its_grace_period_again(bool wasWell, int secondsAgo, HealthStep step)
     {
         var rebooted = new RunningGuest("vm-101", Guid.Empty, 77, RunState.Running) { SinceReboot = TimeSpan.FromSeconds(secondsAgo) };
 
@@ -75,7 +75,7 @@ public sealed class GuestHealthTests
     }
 
     [Fact]
-    public void After_a_pause_failures_count_anew_and_not_that_of_a_check_which_may_have_begun_in_it()
+    public void A_pause_resets_the_failure_count_and_voids_a_check_that_overlaps_it()
     {
         var resumed = (new GuestHealth(TimeSpan.Zero) { HasPassed = true, Failures = 2 }).Paused(TimeSpan.FromSeconds(100)).Next;
 
@@ -95,7 +95,7 @@ public sealed class GuestHealthTests
     }
 
     [Fact]
-    public void That_a_guest_cannot_be_asked_is_news_once_and_again_after_an_answer()
+    public void An_unavailable_check_is_reported_once_and_again_after_a_success()
     {
         var (excused, step) = new GuestHealth(TimeSpan.Zero).Skipped(isTransient: true);
 
@@ -111,7 +111,7 @@ public sealed class GuestHealthTests
     [InlineData(HealthKind.Http, "10.0.0.5/health", "not an http or https URL")]
     [InlineData(HealthKind.Command, "", "needs the name of a command")]
     [InlineData(HealthKind.GuestAgent, "x", "takes no target")]
-    public void A_check_that_cannot_be_is_refused(HealthKind kind, string target, string problem) =>
+    public void An_invalid_check_is_refused(HealthKind kind, string target, string problem) =>
         Assert.Contains(problem, new HealthCheck(kind, target).Problem, StringComparison.Ordinal);
 
     [Theory]
@@ -119,7 +119,7 @@ public sealed class GuestHealthTests
     [InlineData(HealthKind.Http, "https://10.0.0.5/health")]
     [InlineData(HealthKind.Command, "web")]
     [InlineData(HealthKind.GuestAgent, "")]
-    public void A_check_that_can_be_is_taken(HealthKind kind, string target) => Assert.Null(new HealthCheck(kind, target).Problem);
+    public void A_valid_check_is_accepted(HealthKind kind, string target) => Assert.Null(new HealthCheck(kind, target).Problem);
 
     // Passes once, then fails three times, at one second each.
     private static (int, bool)[] Hung(int from) => [(from, true), (from + 1, false), (from + 2, false), (from + 3, false)];

@@ -14,7 +14,7 @@ public sealed class LocalManagerTests
     private readonly LocalManager _manager = new LocalManager(_session).Begin([]).Next;
 
     [Fact]
-    public void A_node_leaves_once_no_guest_was_found_there_and_its_lease_has_ended_for_good()
+    public void A_node_leaves_once_no_guest_is_found_and_its_lease_is_retired()
     {
         Assert.True(_manager.Accepts(_session));
         Assert.False(_manager.Accepts(_session with { StartedAtNanos = 1 }));
@@ -44,7 +44,7 @@ public sealed class LocalManagerTests
     }
 
     [Fact]
-    public void A_node_on_which_a_guest_lives_after_all_or_may_live_goes_on_as_before()
+    public void A_node_does_not_leave_if_a_guest_is_or_may_be_alive()
     {
         var (asked, asks) = _manager.Leave();
         var search = (LocalEffect.FindUnmanaged)asks[0];
@@ -64,7 +64,7 @@ public sealed class LocalManagerTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_second_copy_beside_a_guest_is_reported_once_and_ended_unless_the_cluster_is_disarmed(bool isArmed)
+    public void A_second_copy_is_reported_once_and_killed_unless_the_cluster_is_disarmed(bool isArmed)
     {
         var guest = new RunningGuest("vm-101", Guid.Empty, 7, RunState.Running) { SecondCopy = 8 };
         var running = new LocalManager(_session).Begin([new Survivor(guest)]).Next;
@@ -83,7 +83,7 @@ public sealed class LocalManagerTests
     [InlineData(GuestState.StopFailed, RunState.Unknown, Standstill.None)]
     [InlineData(GuestState.Sending, RunState.Running, Standstill.None)]
     [InlineData(GuestState.Incoming, RunState.Incoming, Standstill.Unsaid)]
-    public void A_second_copy_is_also_ended_beside_a_guest_that_is_suspended_or_under_an_order(GuestState ordered, RunState state, Standstill standstill)
+    public void A_second_copy_is_also_killed_beside_a_suspended_guest_or_one_under_an_order(GuestState ordered, RunState state, Standstill standstill)
     {
         var guest = new RunningGuest("vm-101", Guid.Empty, 7, state) { Standstill = standstill, SecondCopy = 8 };
         var manager = _manager.Change(new GuestReport(guest.Id!.Value, Guid.Empty, ordered, Token.None)).Next;
@@ -92,7 +92,7 @@ public sealed class LocalManagerTests
     }
 
     [Fact]
-    public void No_copy_is_ended_for_one_that_waits_and_that_nobody_has_ordered()
+    public void No_second_copy_is_killed_beside_an_unordered_waiting_copy()
     {
         var waiting = new RunningGuest("vm-101", Guid.Empty, 7, RunState.Incoming) { SecondCopy = 8 };
 
@@ -100,7 +100,7 @@ public sealed class LocalManagerTests
     }
 
     [Fact]
-    public void Before_it_is_known_what_lives_there_a_node_does_not_leave_and_waits_longer_for_the_list_of_guests()
+    public void A_node_does_not_leave_before_its_first_scan_and_waits_longer_for_the_guest_list()
     {
         var starting = new LocalManager(_session);
         Assert.Equal([new LocalEffect.EndLeave(IsCommitted: false)], starting.Leave().Effects);
@@ -108,7 +108,7 @@ public sealed class LocalManagerTests
     }
 
     [Fact]
-    public void Only_guests_that_live_here_are_looked_after_and_only_on_the_word_to_this_session()
+    public void Only_local_guests_are_monitored_and_only_on_an_order_for_this_session()
     {
         var (lives, gone) = (ResourceId.Vm(100), ResourceId.Vm(101));
         var manager = _manager.Change(new GuestReport(lives, Guid.Empty, GuestState.Running, Token.None)).Next.Change(new GuestReport(gone, Guid.Empty, GuestState.Stopped, Token.None)).Next;
@@ -133,7 +133,7 @@ public sealed class LocalManagerTests
     [InlineData(RunState.Incoming, GuestState.Incoming)]
     [InlineData(RunState.Arrived, GuestState.Incoming)]
     [InlineData(RunState.Running, GuestState.Running)]
-    public void A_copy_counts_as_running_while_its_hypervisor_is_silent_and_as_what_it_is_afterwards(RunState said, GuestState stand)
+    public void A_copy_counts_as_running_while_its_hypervisor_is_unresponsive(RunState said, GuestState stand)
     {
         var copy = new RunningGuest("vm-101", Guid.Empty, 7, RunState.Unknown);
         var waiting = new LocalManager(_session).Begin([new Survivor(copy with { State = RunState.Incoming })]).Next;
@@ -146,7 +146,7 @@ public sealed class LocalManagerTests
     }
 
     [Fact]
-    public void A_question_of_the_auditor_is_answered_only_by_a_look_that_has_begun_after_it()
+    public void An_audit_query_is_answered_only_by_a_scan_that_began_after_it()
     {
         var asked = _manager.Scan(isUnasked: true).Next.ScanStarted().Answer(asOf: -1, auditRound: 5).Next;
 
@@ -163,7 +163,7 @@ public sealed class LocalManagerTests
     [InlineData(RunState.Running, true)]
     [InlineData(RunState.Unknown, true)]
     [InlineData(RunState.Arrived, false)]
-    public void A_stop_that_knows_of_no_copy_counts_as_one_once_a_look_finds_one_that_may_have_run(RunState found, bool isAlive)
+    public void A_stop_without_a_known_copy_counts_as_a_copy_once_a_scan_finds_one_that_may_have_run(RunState found, bool isAlive)
     {
         var copy = new RunningGuest("vm-101", Guid.Empty, 7, found);
         var stopping = _manager.Change(new GuestReport(copy.Id!.Value, Guid.Empty, GuestState.Stopping, Token.None) { KnowsNoCopy = true }).Next;
@@ -173,7 +173,7 @@ public sealed class LocalManagerTests
     }
 
     [Fact]
-    public void A_guest_that_seems_gone_is_no_second_copy_also_when_its_stop_fails_until_a_look_finds_it_again()
+    public void A_guest_that_seems_gone_is_not_a_second_copy_until_a_scan_finds_it_even_if_its_stop_fails()
     {
         var guest = new RunningGuest("vm-101", Guid.Empty, 0, RunState.Running);
         var id = guest.Id!.Value;
@@ -185,7 +185,7 @@ public sealed class LocalManagerTests
     }
 
     [Fact]
-    public void A_guest_is_reported_with_a_moved_disk_for_as_long_as_the_looks_find_one()
+    public void A_moved_disk_is_reported_as_long_as_scans_find_it()
     {
         var guest = new RunningGuest("vm-101", Guid.Empty, 7, RunState.Running);
         var moved = new LocalManager(_session).Begin([new Survivor(guest)]).Next.ScanStarted().Scanned([guest with { HasMovedDisk = true }]).Next;
@@ -195,7 +195,7 @@ public sealed class LocalManagerTests
     }
 
     [Fact]
-    public void A_node_is_struck_once_in_a_drill_but_its_storages_can_be_told_to_come_back()
+    public void A_drill_fault_is_injected_once_but_storages_can_be_restored()
     {
         var (struck, isStruck) = _manager.InjectFault(Blow(DrillKind.Partition, drill: 7));
         Assert.True(isStruck);
@@ -206,7 +206,7 @@ public sealed class LocalManagerTests
     }
 
     [Fact]
-    public void A_voter_goes_by_its_own_log_and_others_by_what_the_CRM_has_told_them()
+    public void A_voter_uses_its_own_log_and_other_nodes_use_the_data_from_the_CRM()
     {
         var (pve1, voters) = (_session.Node, Voters.Configuration("pve1", "pve2"));
         Assert.Equal((true, false), LocalManager.ListOfGuests(pve1, voters, isLearner: false, isLogged: true, hasReceivedList: true));

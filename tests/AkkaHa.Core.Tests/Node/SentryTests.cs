@@ -8,7 +8,7 @@ public class SentryTests
     [InlineData(SbdCommand.Reset)]
     [InlineData(SbdCommand.Off)]
     [InlineData(SbdCommand.CrashDump)]
-    public void A_deadly_order_is_obeyed_and_never_cleared_while_guests_of_this_boot_live(SbdCommand command)
+    public void A_fatal_order_is_obeyed_and_never_cleared_while_guests_of_this_boot_are_alive(SbdCommand command)
     {
         Assert.Equal(SentryAct.Obey, Sentry.Judge(command, isFirstLook: true, guestsLive: true));
         Assert.Equal(SentryAct.Obey, Sentry.Judge(command, isFirstLook: false, guestsLive: true));
@@ -20,7 +20,7 @@ public class SentryTests
     [InlineData(SbdCommand.Test)]
     [InlineData(SbdCommand.Exit)]
     [InlineData((SbdCommand)77)]
-    public void Another_order_ends_nothing_and_is_cleared(SbdCommand command)
+    public void A_non_fatal_order_stops_nothing_and_is_cleared(SbdCommand command)
     {
         Assert.Equal(SentryAct.Mention, Sentry.Judge(command, isFirstLook: false, guestsLive: true));
         Assert.Equal(SentryAct.Forget, Sentry.Judge(command, isFirstLook: true, guestsLive: true));
@@ -35,7 +35,7 @@ public class SentryTests
     public void A_message_needs_a_strict_majority_of_the_disks(int disks, int majority) => Assert.Equal(majority, Sentry.Majority(disks));
 
     [Fact]
-    public void Disks_that_can_all_be_read_are_news_only_after_one_that_could_not()
+    public void Readable_disks_are_reported_only_after_a_failure()
     {
         Assert.False(Sentry.IsNews(wasSound: true, isSound: true));
         Assert.True(Sentry.IsNews(wasSound: false, isSound: true));

@@ -9,7 +9,7 @@ public sealed class ServiceSilenceTests
     private ServiceSilence<string> _silence = new(Seconds(0), ServiceSilence.LimitOf(Seconds(2)));
 
     [Fact]
-    public void For_a_service_that_all_guests_need_the_services_are_started_anew()
+    public void A_hung_shared_service_restarts_all_services()
     {
         Answer("manager", WatchedService.Lrm, 0);
         Answer("replica", WatchedService.Replica, 0);
@@ -23,7 +23,7 @@ public sealed class ServiceSilenceTests
     }
 
     [Fact]
-    public void Of_one_that_serves_a_single_guest_or_node_people_are_only_told_once()
+    public void A_hung_service_of_a_single_guest_or_node_is_only_reported_once()
     {
         Answer("vm-100", WatchedService.Resource, 0);
         Answer("pve2-7", WatchedService.Fencing, 2);
@@ -33,7 +33,7 @@ public sealed class ServiceSilenceTests
     }
 
     [Fact]
-    public void One_that_hangs_again_after_an_answer_is_told_again()
+    public void A_service_that_hangs_again_after_an_answer_is_reported_again()
     {
         Answer("acting", WatchedService.Crm, 0);
         Assert.Single(LookUntil(20));
@@ -44,14 +44,14 @@ public sealed class ServiceSilenceTests
     }
 
     [Fact]
-    public void Who_stood_still_himself_could_hear_nobody_meanwhile()
+    public void A_stall_of_the_watcher_itself_is_not_a_hang()
     {
         Answer("acting", WatchedService.Crm, 0);
         Assert.Empty(_silence.Look(Seconds(60)).Hung);
     }
 
     [Fact]
-    public void What_has_ended_does_not_hang()
+    public void A_stopped_service_is_not_hung()
     {
         Answer("acting", WatchedService.Crm, 0);
         _silence = _silence.Forget("acting");
@@ -62,7 +62,7 @@ public sealed class ServiceSilenceTests
     [InlineData(2, 20, 30)]
     [InlineData(6, 20, 30)]
     [InlineData(20, 60, 90)]
-    public void Services_of_a_host_that_may_stand_still_for_long_may_be_silent_for_longer(int tolerance, int limit, int lostAfter) =>
+    public void A_host_that_may_stall_for_long_gets_a_longer_silence_limit(int tolerance, int limit, int lostAfter) =>
         Assert.Equal((Seconds(limit), Seconds(lostAfter)), (ServiceSilence.LimitOf(Seconds(tolerance)), ServiceSilence.LostAfter(Seconds(tolerance))));
 
     private void Answer(string service, WatchedService kind, int second) => _silence = _silence.Answer(service, kind, Seconds(second)).Next;

@@ -10,7 +10,7 @@ public sealed class TakeOverTests
     private readonly TakeOver _begun = new(new NodeName("pve1"));
 
     [Fact]
-    public void The_log_gets_a_guest_once_its_hypervisor_has_let_go_of_it_which_then_forgets_it()
+    public void A_guest_is_committed_after_its_hypervisor_releases_it_and_is_then_forgotten_there()
     {
         var held = _begun.Held(_held);
         Assert.Equal([new TakeOverEffect.Add()], held.Effects);
@@ -42,7 +42,7 @@ public sealed class TakeOverTests
     }
 
     [Fact]
-    public void A_hypervisor_that_lets_go_too_late_gets_the_guest_back()
+    public void A_hypervisor_that_releases_too_late_gets_the_guest_back()
     {
         var late = _begun.Late();
         Assert.Equal([new TakeOverEffect.Refuse("pve1 did not answer in time. Nothing was changed"), new TakeOverEffect.Wait()], late.Effects);

@@ -11,7 +11,7 @@ namespace AkkaHa.Core.Tests.State;
 public sealed class AdmissionTests
 {
     [Fact]
-    public void A_boot_that_says_that_its_guests_live_without_leases_is_believed_though_the_log_knows_of_no_disarming()
+    public void A_boot_that_reports_lease_free_guests_is_trusted_even_if_the_log_has_no_disarming()
     {
         // A log that was restored from a backup of before.
         var cluster = new Cluster(3);
@@ -40,7 +40,7 @@ public sealed class AdmissionTests
     }
 
     [Fact]
-    public void A_node_whose_disks_start_in_another_machine_is_admitted_once_the_one_before_is_proven_off()
+    public void A_node_whose_disks_boot_in_another_machine_is_admitted_once_the_old_machine_is_proven_off()
     {
         var (cluster, pve2) = (new Cluster(3).Add(1, on: 2).Run(), Cluster.Node(2));
         cluster.Change(state => state.With(state.Nodes[pve2] with { SystemUuid = SystemUuid.Parse("4c4c4544-0001-4710-8052-b4c04f563233") }));
@@ -62,7 +62,7 @@ public sealed class AdmissionTests
     }
 
     [Fact]
-    public void A_guest_that_is_new_to_HA_may_run_on_a_node_that_only_time_has_proven_off_until_a_person_says_otherwise()
+    public void A_new_guest_may_be_running_on_a_node_proven_off_only_by_time_until_an_operator_confirms()
     {
         var (cluster, pve2) = (new Cluster(3).Add(1, on: 2).Run(), Cluster.Node(2));
         var boot = cluster.State.Nodes[pve2].Admitted!.Value;
@@ -81,7 +81,7 @@ public sealed class AdmissionTests
     [Theory]
     [InlineData(true, "pve3")]
     [InlineData(false, "pve1")]
-    public void A_guest_of_a_node_that_a_person_has_confirmed_as_off_waits_for_one_whose_daemon_is_stopped(bool isStartedThereByHand, string home)
+    public void A_guest_of_a_node_confirmed_as_off_waits_for_a_host_whose_daemon_is_stopped(bool isStartedThereByHand, string home)
     {
         var (cluster, pve2) = (new Cluster(3).Add(1, on: 2).Run(), Cluster.Node(2));
         var starts = cluster.Starts.Count;
@@ -97,7 +97,7 @@ public sealed class AdmissionTests
     [Theory]
     [InlineData(true, "pve3")]
     [InlineData(false, "pve1")]
-    public void A_guest_that_waits_for_a_start_waits_for_a_host_too_whose_daemon_is_stopped_then(bool isStartedThereByHand, string home)
+    public void A_pending_start_also_waits_for_a_host_whose_daemon_stops_meanwhile(bool isStartedThereByHand, string home)
     {
         var (cluster, pve2) = (new Cluster(3).Add(1, on: 2).Run(), Cluster.Node(2));
         var starts = cluster.Starts.Count;
@@ -116,7 +116,7 @@ public sealed class AdmissionTests
     [Theory]
     [InlineData(29, false)]
     [InlineData(31, true)]
-    public void A_late_start_has_hosts_that_answer_nobody_asked_first(int seconds, bool isAsked)
+    public void A_late_start_first_queries_silent_hosts(int seconds, bool isAsked)
     {
         var (cluster, pve2) = (new Cluster(5).Add(1, on: 2).Run(), Cluster.Node(2));
         cluster.Leave(3);
@@ -130,7 +130,7 @@ public sealed class AdmissionTests
     }
 
     [Fact]
-    public void A_guest_that_is_wanted_again_waits_for_a_node_whose_daemon_is_stopped_until_that_says_that_it_is_not_there()
+    public void A_guest_that_is_requested_again_waits_until_a_node_with_a_stopped_daemon_reports_it_absent()
     {
         var cluster = new Cluster(3).Add(1, on: 1).Run();
         cluster.Leave(3);
@@ -146,7 +146,7 @@ public sealed class AdmissionTests
     }
 
     [Fact]
-    public void A_log_of_an_earlier_version_in_which_nobody_waited_for_an_offline_host_gives_the_state_that_it_gave_then()
+    public void An_older_log_without_waits_for_offline_hosts_replays_to_the_same_state()
     {
         var cluster = new Cluster(3);
         cluster.Give(new LeaveNode(cluster.Seen().Reports[Cluster.Node(3)] with { IsLeaving = true }));

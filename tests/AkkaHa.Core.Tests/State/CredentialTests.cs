@@ -33,7 +33,7 @@ public sealed class CredentialTests
     }
 
     [Fact]
-    public void A_name_is_revoked_for_what_was_issued_so_far_and_for_no_other_name()
+    public void Revoking_a_name_affects_only_its_certificates_issued_so_far()
     {
         Assert.Null(Submit(new RevokeCertificate("Alice", "")));
 

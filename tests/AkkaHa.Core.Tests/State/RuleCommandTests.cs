@@ -8,7 +8,7 @@ namespace AkkaHa.Core.Tests.State;
 public class RuleCommandTests
 {
     [Fact]
-    public void Commands_that_cannot_be_are_refused_with_what_was_expected_and_change_nothing()
+    public void Invalid_commands_are_refused_with_the_expected_values_and_change_nothing()
     {
         var cluster = new Cluster(3).Add(1).Add(2).Run();
         cluster.Give(new PutGroup(Cluster.Group("web", (1, 1))));
@@ -71,7 +71,7 @@ public class RuleCommandTests
     }
 
     [Fact]
-    public void More_resources_apart_than_nodes_and_groups_leave_are_refused()
+    public void An_anti_affinity_rule_with_more_resources_than_eligible_nodes_is_refused()
     {
         var cluster = new Cluster(3).Add(1).Add(2).Add(3).Add(4).Run();
         Refused(cluster, new PutAffinity(Cluster.Rule("four", AffinityKind.Apart, true, 1, 2, 3, 4)), "too few nodes");
@@ -98,7 +98,7 @@ public class RuleCommandTests
     }
 
     [Fact]
-    public void A_resource_that_rules_name_is_removed_only_with_purge_and_then_the_rules_are_rid_of_it()
+    public void A_resource_in_a_rule_is_removed_only_with_purge_which_also_removes_it_from_the_rule()
     {
         var cluster = new Cluster(3).Add(1).Add(2).Add(3, Cluster.Definition(3) with { After = [Cluster.Vm(1)] }).Run();
         cluster.Give(new PutAffinity(Cluster.Rule("pair", AffinityKind.Apart, true, 1, 2)));
@@ -111,7 +111,7 @@ public class RuleCommandTests
     }
 
     [Fact]
-    public void A_change_on_top_of_another_operators_is_refused_by_its_digest()
+    public void A_change_based_on_an_outdated_digest_is_refused()
     {
         var cluster = new Cluster(3).Add(1).Run();
         var digest = cluster[1].ChangedIndex;

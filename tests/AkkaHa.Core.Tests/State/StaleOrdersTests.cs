@@ -12,7 +12,7 @@ public sealed class StaleOrdersTests
     [InlineData(false, true)]
     [InlineData(true, false)]
     [InlineData(true, true)]
-    public void Only_an_entry_that_says_so_calls_a_fence_off_and_gives_a_guest_a_new_token(bool isNewGeneration, bool voidsOrders)
+    public void Only_an_entry_that_voids_orders_cancels_a_fence_and_renews_the_token_of_a_guest(bool isNewGeneration, bool voidsOrders)
     {
         var cluster = new Cluster(3).Add(1, on: 1).Run();
         cluster.Lose(3);

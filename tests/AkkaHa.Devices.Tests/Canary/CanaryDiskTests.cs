@@ -66,7 +66,7 @@ public sealed class CanaryDiskTests
     }
 
     [Fact]
-    public void The_ring_tells_the_writers_in_their_order_as_far_back_as_it_goes()
+    public void The_ring_lists_the_most_recent_writers_in_order()
     {
         using var folder = new TempFolder();
         CanaryDisk.Create(folder["d.raw"]);

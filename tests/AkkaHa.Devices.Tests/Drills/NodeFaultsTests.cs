@@ -20,7 +20,7 @@ public sealed class NodeFaultsTests
         """;
 
     [NamespacesFact]
-    public async Task The_kernel_cuts_the_other_nodes_off_and_lets_them_in_again_by_itself()
+    public async Task The_kernel_partitions_the_node_and_heals_the_partition_by_itself()
     {
         using var folder = new TempFolder();
         File.WriteAllText(folder["rules"], NodeFaults.Rules([IPAddress.Parse("10.9.8.7"), IPAddress.Parse("fd00::7")], TimeSpan.FromSeconds(2)));
@@ -31,14 +31,14 @@ public sealed class NodeFaultsTests
     }
 
     [Fact]
-    public async Task No_node_is_cut_off_that_shares_its_host_with_the_others() =>
+    public async Task A_node_that_shares_its_host_with_others_is_not_partitioned() =>
         Assert.Contains(
             "they cannot be partitioned",
             await new NodeFaults(["127.0.0.1"], Real.Tools).PartitionAsync(TimeSpan.FromSeconds(1)),
             StringComparison.Ordinal);
 
     [Fact]
-    public async Task A_process_stands_still_and_goes_on_by_itself()
+    public async Task A_process_is_frozen_and_resumes_by_itself()
     {
         using var process = Process.Start("sleep", "60");
         try

@@ -19,7 +19,7 @@ public sealed class FailedWritesTests
     [InlineData("reads that work again", "50 0 3; 50 0 9; 50 0 9 1", "None Persistent None")]
     [InlineData("some reads fail", "50 0 3 20; 50 0 9 30", "None None")]
     [InlineData("a CD that cannot be read", "0 0 3; 0 0 9", "None None")]
-    public void The_counters_after_an_announced_error_show(string what, string polls, string expected)
+    public void Counters_classify_an_announced_error(string what, string polls, string expected)
     {
         var writes = new FailedWrites();
         writes.OnError();

@@ -35,7 +35,7 @@ public sealed class AlertChannelsTests : IDisposable
     [Theory]
     [InlineData("204 No Content", null)]
     [InlineData("403 Forbidden", "127.0.0.1 answered with HTTP 403")]
-    public async Task A_web_hook_gets_the_event_as_JSON_and_its_refusal_is_told_without_the_address(string answer, string? problem)
+    public async Task A_web_hook_gets_the_event_as_JSON_and_a_refusal_is_reported_without_the_address(string answer, string? problem)
     {
         using var receiver = new TcpListener(IPAddress.Loopback, 0);
         receiver.Start();
@@ -79,7 +79,7 @@ public sealed class AlertChannelsTests : IDisposable
     }
 
     [Fact]
-    public async Task A_way_that_fails_keeps_no_other_from_telling()
+    public async Task A_failing_channel_blocks_no_other()
     {
         var told = _folder["told"];
         var ways = new AlertChannels(

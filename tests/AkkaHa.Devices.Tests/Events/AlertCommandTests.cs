@@ -10,7 +10,7 @@ public sealed class AlertCommandTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public async Task The_command_gets_the_event_whole()
+    public async Task The_command_gets_the_complete_event()
     {
         var file = Path.Combine(_folder, "told");
         var alert = Command("/bin/sh", "-c", $"echo \"$1 $2 $AKKAHA_NODE $AKKAHA_TIME $(cat)\" > {file}", "page");
@@ -20,7 +20,7 @@ public sealed class AlertCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task What_keeps_a_command_from_telling_is_said()
+    public async Task A_failing_command_is_reported_with_the_cause()
     {
         Assert.Contains("no line", await Command("/bin/sh", "-c", "echo no line >&2; exit 3").RaiseAsync(Real.Pve1, Split), StringComparison.Ordinal);
         Assert.Contains("no-such-pager", await Command("/no-such-pager").RaiseAsync(Real.Pve1, Split), StringComparison.Ordinal);

@@ -14,7 +14,7 @@ public sealed class SqliteEventStoreTests : IDisposable
     }
 
     [Fact]
-    public async Task What_was_kept_is_there_for_the_next_daemon()
+    public async Task Stored_events_survive_a_daemon_restart()
     {
         var kept = Event(1) with { Epoch = new Epoch(3, new NodeName("pve1"), long.MaxValue), By = "root@pve1" };
         await Store(100).AppendAsync([kept, Event(2)]);

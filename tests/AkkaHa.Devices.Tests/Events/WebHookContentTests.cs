@@ -17,7 +17,7 @@ public sealed class WebHookContentTests
     [InlineData("https://push.example.org/message?token=a", "message", Alert)]
     [InlineData("https://a.logic.azure.com/workflows/a", "attachments/0/content/body/0/inlines/0/text", Text)]
     [InlineData("https://ntfy.sh/a?tpl=1&m={{.text}}", "text", Text)]
-    public async Task A_service_gets_the_text_where_it_reads_it_and_the_usual_keys(string url, string path, string text)
+    public async Task Each_service_gets_the_text_in_its_own_field_and_the_usual_keys(string url, string path, string text)
     {
         var body = JsonNode.Parse(await BodyFor(url))!;
 

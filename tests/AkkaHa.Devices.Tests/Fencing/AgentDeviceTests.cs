@@ -71,7 +71,7 @@ public sealed class AgentDeviceTests
     }
 
     [Fact]
-    public async Task A_wrong_password_fails_with_the_agents_own_words_and_without_the_secret()
+    public async Task A_wrong_password_fails_with_the_agents_message_and_without_the_secret()
     {
         await using var lab = await LabPower.StartAsync();
         var wrong = lab.Folder.Write("wrong", "wr0ng-word\n");
@@ -105,7 +105,7 @@ public sealed class AgentDeviceTests
     [InlineData("exit 2", PowerState.Off)]
     [InlineData("echo 'ERROR: cannot open file /etc/key' >&2; exit 2", PowerState.Unknown)]
     [InlineData("echo 'usage: fence_own [-h] --ip IP'; exit 2", PowerState.Unknown)]
-    public async Task An_exit_code_of_2_is_off_only_where_the_agent_does_not_complain(string script, PowerState state)
+    public async Task Exit_code_2_means_off_only_if_the_agent_reports_no_error(string script, PowerState state)
     {
         using var folder = new TempFolder();
         var agent = new AgentDevice(new AgentSettings("own", folder.Script("fence_own", script), new Dictionary<string, string>()), Real.Tools, Real.Time);
@@ -126,7 +126,7 @@ public sealed class AgentDeviceTests
     }
 
     [Fact]
-    public async Task What_reads_off_before_anything_was_switched_is_switched_if_it_reads_on_after_all()
+    public async Task A_node_that_first_reads_off_is_still_switched_if_it_then_reads_on()
     {
         // As the agents of ClusterLabs do: they look first, and a controller that has just started over reads off for some seconds.
         using var folder = new TempFolder();
@@ -155,7 +155,7 @@ public sealed class AgentDeviceTests
     [InlineData("/usr/sbin/fence_compute")]
     [InlineData("fence_evacuate.py")]
     [InlineData("fence_ifmib")]
-    public void Agents_that_cut_conclude_or_delegate_prove_nothing(string agent) =>
+    public void Agents_that_isolate_infer_or_delegate_prove_nothing(string agent) =>
         Assert.False(new AgentDevice(new AgentSettings("d", agent, new Dictionary<string, string>()), Real.Tools, Real.Time).ProvesOff);
 
     [Theory]
@@ -173,11 +173,11 @@ public sealed class AgentDeviceTests
     [Theory]
     [InlineData("missing_as_off")]
     [InlineData("missing-as-off")]
-    public void An_agent_that_takes_a_missing_plug_for_off_proves_nothing(string parameter) =>
+    public void An_agent_that_reports_a_missing_outlet_as_off_proves_nothing(string parameter) =>
         Assert.False(new AgentDevice(new AgentSettings("d", "fence_hpblade", new Dictionary<string, string> { [parameter] = "1" }), Real.Tools, Real.Time).ProvesOff);
 
     [Fact]
-    public async Task An_unknown_agent_that_says_itself_that_it_is_for_a_fabric_proves_nothing()
+    public async Task An_unknown_agent_that_declares_fabric_fencing_proves_nothing()
     {
         using var folder = new TempFolder();
         var script = folder.Script("fence_my_switch", """
@@ -191,7 +191,7 @@ public sealed class AgentDeviceTests
     }
 
     [Fact]
-    public async Task A_password_without_a_community_is_told_of_an_SNMP_agent()
+    public async Task An_SNMP_agent_with_a_password_but_no_community_is_reported()
     {
         using var folder = new TempFolder();
         var secret = folder.Write("secret", "hush\n");
@@ -206,7 +206,7 @@ public sealed class AgentDeviceTests
     }
 
     [Fact]
-    public void Agents_that_do_not_read_power_prove_nothing_unless_told_so()
+    public void Agents_that_do_not_read_power_prove_nothing_unless_configured_to()
     {
         AgentDevice Of(string agent, bool? proves = null) =>
             new(new AgentSettings("d", agent, new Dictionary<string, string>()) { ProvesOff = proves }, Real.Tools, Real.Time);

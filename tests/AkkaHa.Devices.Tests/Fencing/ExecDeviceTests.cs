@@ -24,7 +24,7 @@ public sealed class ExecDeviceTests : IDisposable
     [InlineData("sh /opt/bmc.sh", "sh /opt/pdu.sh", false)]
     [InlineData("/usr/bin/sudo -n python3 /opt/bmc.py", "/usr/bin/sudo -n python3 /opt/pdu.py", false)]
     [InlineData("/usr/bin/python3 /opt/pdu.py --plug 9", "/usr/bin/python3 /opt/pdu.py --plug 10", true)]
-    public void Two_devices_are_of_one_type_by_their_script_and_not_by_what_runs_it(string one, string other, bool areAlike)
+    public void The_device_type_depends_on_the_script_and_not_on_its_interpreter(string one, string other, bool areAlike)
     {
         static string MeansOf(string command) => new ExecDevice(new ExecSettings("own", [.. command.Split(' ')]), Real.Tools, Real.Time).Means;
 
@@ -32,7 +32,7 @@ public sealed class ExecDeviceTests : IDisposable
     }
 
     [Fact]
-    public async Task The_command_gets_action_and_node_and_its_state_is_believed()
+    public async Task The_command_gets_action_and_node_and_its_state_is_trusted()
     {
         var device = Device($"""
             echo "$1 $2" >> {_folder["calls"]}
@@ -50,7 +50,7 @@ public sealed class ExecDeviceTests : IDisposable
     [InlineData("grep -q off /nowhere/state; exit $?")]
     [InlineData("echo 'Error: Unable to establish IPMI v2 / RMCP+ session' >&2; exit 2")]
     [InlineData("echo 'usage: power on|off' >&2; exit 2")]
-    public async Task A_status_that_fails_with_the_exit_code_for_off_is_not_believed(string script) =>
+    public async Task A_status_that_fails_with_the_exit_code_for_off_is_not_trusted(string script) =>
         Assert.Equal(PowerState.Unknown, (await Device(script).StatusAsync(Real.Pve1)).State);
 
     [Fact]
@@ -58,7 +58,7 @@ public sealed class ExecDeviceTests : IDisposable
         Assert.Equal(PowerState.Off, (await Device("echo 'asked the outlet twice' >&2; exit 2").StatusAsync(Real.Pve1)).State);
 
     [Fact]
-    public async Task It_proves_off_only_where_configured() =>
+    public async Task The_device_proves_off_only_if_configured_to() =>
         Assert.True(await Device("[ $1 = status ] && exit 2; exit 0", provesOff: false).OffAsync(Real.Pve1) is { IsVerified: true, IsProof: false });
 
     [Fact]
@@ -70,7 +70,7 @@ public sealed class ExecDeviceTests : IDisposable
     }
 
     [Fact]
-    public async Task A_command_that_fails_is_told_with_its_last_words()
+    public async Task A_failed_command_is_reported_with_its_last_output()
     {
         var off = await Device("[ $1 = status ] && exit 0; echo the plug is stuck >&2; exit 5").OffAsync(Real.Pve1);
         Assert.Equal(FenceVerdict.Failed, off.Verdict);
@@ -87,7 +87,7 @@ public sealed class ExecDeviceTests : IDisposable
     }
 
     [Fact]
-    public async Task An_order_whose_answer_failed_but_whose_state_reads_off_has_worked() =>
+    public async Task A_failed_order_counts_as_done_if_the_state_reads_off() =>
         Assert.True((await Device("[ $1 = status ] && exit 2; exit 1").OffAsync(Real.Pve1)).IsProof);
 
     [Fact]

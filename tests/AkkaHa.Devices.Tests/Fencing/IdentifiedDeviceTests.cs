@@ -23,7 +23,7 @@ public sealed class IdentifiedDeviceTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_BMC_of_the_node_switches_it_off_and_proves_that()
+    public async Task The_nodes_own_BMC_powers_it_off_and_proves_it()
     {
         var device = Tested(SystemUuid.Parse(_lab.Bmc.SystemUuid)!);
 
@@ -42,7 +42,7 @@ public sealed class IdentifiedDeviceTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_off_of_another_machine_is_no_reading_of_the_node()
+    public async Task An_off_reading_of_another_machine_does_not_count_for_the_node()
     {
         await _lab.Machine.PowerOffAsync();
 
@@ -50,7 +50,7 @@ public sealed class IdentifiedDeviceTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_BMC_of_another_machine_proves_nothing_when_it_was_too_slow_to_tell_that_at_first()
+    public async Task The_BMC_of_another_machine_proves_nothing_even_if_it_was_identified_late()
     {
         _folder.Script("ipmitool", $"""
             case "$*" in *guid) [ -e "{_folder["ordered"]}" ] || exec sleep 1000;; *"power off") touch "{_folder["ordered"]}";; esac
@@ -64,7 +64,7 @@ public sealed class IdentifiedDeviceTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_BMC_that_lacks_the_command_for_its_uuid_is_believed_and_not_asked_again_and_again()
+    public async Task A_BMC_without_the_uuid_command_is_trusted_and_not_queried_repeatedly()
     {
         _folder.Script("ipmitool", $"""
             case "$*" in *guid) echo >>"{_folder["asked"]}"; echo "IPMI command failed: Invalid command" >&2; exit 1;; esac

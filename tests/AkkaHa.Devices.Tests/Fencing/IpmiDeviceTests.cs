@@ -53,7 +53,7 @@ public sealed class IpmiDeviceTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_BMC_tells_whose_power_it_switches()
+    public async Task A_BMC_identifies_its_machine()
     {
         var told = await Device().IdentifyAsync(Real.Pve1);
         Assert.True(told?.IsSameMachine(SystemUuid.Parse(_lab.Bmc.SystemUuid)!), $"{told} is not {_lab.Bmc.SystemUuid}");
@@ -67,7 +67,7 @@ public sealed class IpmiDeviceTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_BMC_that_was_silent_and_reads_off_at_first_is_watched_and_switches_the_node_after_all()
+    public async Task A_BMC_that_was_silent_and_first_reads_off_is_polled_and_then_switches_the_node()
     {
         using var folder = new TempFolder();
         folder.Write("silent", "");
@@ -111,7 +111,7 @@ public sealed class IpmiDeviceTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_BMC_that_bears_one_session_at_a_time_is_asked_one_question_after_the_other_and_again_if_another_node_was_first()
+    public async Task A_single_session_BMC_is_queried_sequentially_and_retried_if_another_node_holds_the_session()
     {
         using var folder = new TempFolder();
         folder.Write("other-node-asks", "");
@@ -170,7 +170,7 @@ public sealed class IpmiDeviceTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_wrong_password_fails_and_no_secret_is_told()
+    public async Task A_wrong_password_fails_without_revealing_a_secret()
     {
         var file = _lab.Folder.Write("wrong", "wr0ng-word\n");
         var off = await Device(settings => Hasty(settings) with { PasswordFile = file }).OffAsync(Real.Pve1);
@@ -230,7 +230,7 @@ public sealed class IpmiDeviceTests : IAsyncLifetime
     [Theory]
     [InlineData("home", true)]
     [InlineData("missing/home", false)]
-    public async Task It_works_with_a_minimal_vendor_registry_and_without(string directory, bool isUsed)
+    public async Task The_device_works_with_and_without_a_minimal_vendor_registry(string directory, bool isUsed)
     {
         var home = new IpmitoolHome(_lab.Folder[directory]);
         var settings = new IpmiSettings("ipmi1", "127.0.0.1", "admin", _lab.Bmc.PasswordFile) { Port = _lab.Bmc.Port };

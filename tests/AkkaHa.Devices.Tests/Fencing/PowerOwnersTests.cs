@@ -19,7 +19,7 @@ public sealed class PowerOwnersTests
     }
 
     [Fact]
-    public void It_is_not_used_where_another_BMC_names_its_node_until_it_names_its_own()
+    public void A_mismatched_BMC_is_not_used_while_another_identifies_its_node_until_its_own_uuid_matches()
     {
         _owners.Note(_pve2, Bmc("bmc2"), Uuid(9));
         _owners.Note(Real.Pve1, Bmc("bmc1"), Uuid(1));
@@ -31,7 +31,7 @@ public sealed class PowerOwnersTests
     }
 
     [Fact]
-    public void It_fails_the_test_and_is_used_where_no_BMC_names_its_node()
+    public void A_mismatched_BMC_fails_the_test_but_is_used_if_no_BMC_identifies_its_node()
     {
         _owners.Note(Real.Pve1, Bmc("bmc1"), Uuid(8));
 
@@ -42,7 +42,7 @@ public sealed class PowerOwnersTests
     [Theory]
     [InlineData(9, true)]
     [InlineData(7, false)]
-    public void With_a_uuid_in_its_settings_it_is_used_only_if_it_tells_that_one(int set, bool isUsed)
+    public void A_BMC_with_a_configured_uuid_is_used_only_if_it_reports_that_uuid(int set, bool isUsed)
     {
         var bmc = Bmc("bmc2", Uuid(set));
 
@@ -52,7 +52,7 @@ public sealed class PowerOwnersTests
     }
 
     [Fact]
-    public void One_that_names_another_node_is_not_used_though_its_own_node_has_never_told_its_uuid()
+    public void A_BMC_that_identifies_another_node_is_not_used_even_if_its_own_node_never_reported_a_uuid()
     {
         _owners.Note(new NodeName("pve3"), Bmc("bmc3"), Uuid(2));
 
@@ -99,7 +99,7 @@ public sealed class PowerOwnersTests
     [Theory]
     [InlineData(NodeCondition.Offline, false)]
     [InlineData(NodeCondition.Online, true)]
-    public void A_uuid_that_a_node_shares_only_with_a_retired_one_is_held_against_its_BMC(NodeCondition other, bool isUsed)
+    public void A_uuid_shared_only_with_a_retired_node_is_checked_against_the_BMC(NodeCondition other, bool isUsed)
     {
         _owners.Note(Real.Pve1, Bmc("bmc1"), Uuid(1));
         _owners.Follow(AdmittedOn(Uuid(4)).With(new NodeRecord(new NodeName("pve4"), "machine-4", other) { SystemUuid = Uuid(4) }));

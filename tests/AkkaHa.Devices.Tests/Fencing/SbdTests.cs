@@ -181,7 +181,7 @@ public sealed class SbdTests : IAsyncLifetime
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task An_order_of_before_is_cleared_at_the_start_unless_guests_live(bool guestsLive)
+    public async Task An_old_order_is_cleared_at_startup_unless_guests_are_alive(bool guestsLive)
     {
         var disk = await FileDiskAsync("a");
         var slot = await Disk(disk).AllocateAsync("pve1");
@@ -205,7 +205,7 @@ public sealed class SbdTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_hanging_disk_does_not_delay_an_order_on_another_and_its_loss_is_told()
+    public async Task A_hung_disk_does_not_delay_an_order_on_another_and_its_loss_is_reported()
     {
         await using var faulty = await FaultyDisk.StartAsync(_folder, "faulty");
         await Disk(faulty.Path).CreateAsync(Header());
@@ -222,7 +222,7 @@ public sealed class SbdTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_check_names_disks_that_differ_or_are_none()
+    public async Task The_check_names_disks_that_differ_or_are_not_SBD_disks()
     {
         var a = await FileDiskAsync("a");
         var b = await FileDiskAsync("b");

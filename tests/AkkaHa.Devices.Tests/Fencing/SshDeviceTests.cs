@@ -59,7 +59,7 @@ public sealed class SshDeviceTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_node_that_is_told_to_switch_itself_off_is_only_claimed_off()
+    public async Task A_node_ordered_to_power_itself_off_is_only_claimed_off()
     {
         Assert.Empty(await Device().CheckAsync([Real.Pve1]));
         var off = await Device().OffAsync(Real.Pve1);
@@ -72,7 +72,7 @@ public sealed class SshDeviceTests : IAsyncLifetime
     [InlineData(true, true, true)]
     [InlineData(false, true, false)]
     [InlineData(false, false, true)]
-    public async Task A_fence_spares_a_node_that_has_started_anew(bool isSameBoot, bool hasKernelBootIds, bool isTold)
+    public async Task A_fence_spares_a_node_that_has_rebooted(bool isSameBoot, bool hasKernelBootIds, bool isTold)
     {
         var boot = new Boot(Real.Pve1, isSameBoot ? HostFacts.ReadBootId(HostFacts.KernelBootIdFile) : new BootId("8f0c7f0e-52c1-4d5e-9a67-3b1f4c2d9e10"));
 

@@ -63,7 +63,7 @@ public sealed class LibvirtHookTests : IDisposable
     [Theory]
     [InlineData("started")]
     [InlineData("release")]
-    public async Task A_start_counts_as_a_live_guest_from_before_its_permit_until(string operation)
+    public async Task A_start_counts_as_a_live_guest_from_before_its_permit_until_it_completes_or_is_released(string operation)
     {
         await using var host = new VmHost(new RecordingHypervisor(), Real.Time) { PendingStarts = _pending };
         using var daemon = new GuardSocket(_files.Socket, _ => Task.FromResult(_pending.List() is [_] ? null : "no"));

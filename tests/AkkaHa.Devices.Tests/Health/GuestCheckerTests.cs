@@ -39,7 +39,7 @@ public sealed class GuestCheckerTests : IDisposable
     }
 
     [Fact]
-    public async Task A_port_that_takes_connections_is_well_and_one_that_does_not_says_why()
+    public async Task An_open_port_is_healthy_and_a_closed_one_reports_the_reason()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
@@ -57,7 +57,7 @@ public sealed class GuestCheckerTests : IDisposable
     [InlineData("200 OK", CheckVerdict.Passed)]
     [InlineData("302 Found\r\nLocation: http://192.0.2.1/", CheckVerdict.Passed)]
     [InlineData("503 Service Unavailable", CheckVerdict.Failed)]
-    public async Task A_page_below_400_is_well(string status, CheckVerdict expected)
+    public async Task An_HTTP_status_below_400_is_healthy(string status, CheckVerdict expected)
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
@@ -70,7 +70,7 @@ public sealed class GuestCheckerTests : IDisposable
     }
 
     [Fact]
-    public async Task A_guest_whose_certificate_is_not_trusted_does_not_hang()
+    public async Task An_untrusted_certificate_does_not_mark_a_guest_as_hung()
     {
         using var key = ECDsa.Create();
         using var certificate = new CertificateRequest("CN=web01", key, HashAlgorithmName.SHA256).CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(100));
@@ -90,7 +90,7 @@ public sealed class GuestCheckerTests : IDisposable
     [Theory]
     [InlineData(HealthKind.Tcp, "web01.invalid:22")]
     [InlineData(HealthKind.Http, "http://web01.invalid/health")]
-    public async Task A_name_that_cannot_be_looked_up_says_nothing_of_the_guest(HealthKind kind, string target)
+    public async Task An_unresolvable_name_is_inconclusive(HealthKind kind, string target)
     {
         var outcome = await _checker.CheckAsync(Id, new HealthCheck(kind, target) { Timeout = TimeSpan.FromSeconds(1) });
 
@@ -99,7 +99,7 @@ public sealed class GuestCheckerTests : IDisposable
     }
 
     [Fact]
-    public async Task A_server_that_accepts_and_says_nothing_fails_in_time()
+    public async Task A_server_that_accepts_but_never_replies_times_out()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
@@ -111,7 +111,7 @@ public sealed class GuestCheckerTests : IDisposable
     }
 
     [Fact]
-    public async Task Guests_that_fall_silent_together_are_no_reason_to_reset_them()
+    public async Task Guests_that_fall_silent_together_are_not_reset()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
@@ -125,7 +125,7 @@ public sealed class GuestCheckerTests : IDisposable
     }
 
     [Fact]
-    public async Task A_command_says_by_its_exit_code_and_one_that_is_not_there_says_nothing_of_the_guest()
+    public async Task The_exit_code_of_a_command_decides_and_a_missing_command_is_inconclusive()
     {
         Assert.Equal(CheckVerdict.Passed, (await AskAsync(HealthKind.Command, "good")).Verdict);
         var bad = await AskAsync(HealthKind.Command, "bad");
@@ -138,7 +138,7 @@ public sealed class GuestCheckerTests : IDisposable
 
     [Fact]
     [Requires("qemu-ga")]
-    public async Task A_real_guest_agent_answers_and_its_silence_or_absence_is_told_apart()
+    public async Task A_real_guest_agent_answers_and_silence_is_distinguished_from_absence()
     {
         var socket = _folder["vm-101.qga"];
         Assert.Equal(AgentAnswer.NoChannel, await PingAsync(socket, Real.Patience));

@@ -10,7 +10,7 @@ public sealed class GuestGroupTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task A_command_is_in_its_group_before_it_does_anything_and_gets_its_arguments_as_they_are()
+    public async Task A_command_joins_its_cgroup_before_it_runs_and_gets_its_arguments_unchanged()
     {
         _folder.Write("own group", "");
         var command = new ToolCommand("sh", ["-c", "cat \"$1\"; echo $$ \"$2\"", "x", _folder["own group"], "a  'b'"], Real.Patience);
@@ -23,6 +23,6 @@ public sealed class GuestGroupTests : IDisposable
     }
 
     [Fact]
-    public void A_program_that_is_missing_is_told_as_ever() =>
+    public void A_missing_program_is_reported_as_usual() =>
         Assert.Throws<ToolMissingException>(() => GuestGroup.Within(new ToolCommand("no-such-program", [], Real.Patience), [_folder["group"]]));
 }

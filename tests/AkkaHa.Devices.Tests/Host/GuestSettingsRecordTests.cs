@@ -15,7 +15,7 @@ public sealed class GuestSettingsRecordTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void A_daemon_that_would_not_find_the_guests_of_the_one_before_it_does_not_start()
+    public void A_daemon_does_not_start_if_it_would_miss_the_guests_of_its_predecessor()
     {
         _place.Record(Boot, "exec", _folder["run"]);
         Directory.CreateDirectory(_folder["run"]);
@@ -41,7 +41,7 @@ public sealed class GuestSettingsRecordTests : IDisposable
     }
 
     [Fact]
-    public void With_a_new_data_directory_the_run_directory_tells_which_hypervisor_its_guests_have()
+    public void With_a_new_data_directory_the_run_directory_identifies_the_hypervisor()
     {
         _place.Record(Boot, "ocf", _folder["run"]);
         File.WriteAllText(_folder["run/vm-101.guest.json"], "{}");
@@ -52,7 +52,7 @@ public sealed class GuestSettingsRecordTests : IDisposable
     }
 
     [Fact]
-    public async Task With_both_directories_new_what_a_command_has_started_tells_where_guests_live()
+    public async Task With_both_directories_new_guests_are_located_by_the_processes_of_their_command()
     {
         var node = new NodeName("pve3");
         _place.Record(Boot, "exec", _folder["run"], node);
@@ -71,7 +71,7 @@ public sealed class GuestSettingsRecordTests : IDisposable
     }
 
     [Fact]
-    public async Task With_a_new_data_directory_the_processes_tell_where_guests_live()
+    public async Task With_a_new_data_directory_guests_are_located_by_their_processes()
     {
         var node = new NodeName($"n{Environment.ProcessId}");
         var guest = ChildProcess.Start(new ChildOptions(
@@ -90,7 +90,7 @@ public sealed class GuestSettingsRecordTests : IDisposable
     }
 
     [Fact]
-    public void What_a_boot_leaves_for_a_later_daemon_goes_with_the_boot()
+    public void Files_left_for_a_later_daemon_are_removed_at_the_next_boot()
     {
         var first = BootDirectory.Create(_folder.Path, Boot);
         File.WriteAllText(Path.Combine(first, "lease"), "");
@@ -102,7 +102,7 @@ public sealed class GuestSettingsRecordTests : IDisposable
     }
 
     [Fact]
-    public void What_is_configured_may_change_while_nothing_lives_and_with_a_new_boot()
+    public void Settings_may_change_while_no_guest_runs_and_after_a_reboot()
     {
         _place.Record(Boot, "exec", _folder["run"]);
         _place.Record(Boot, "qemu", _folder["other"]);

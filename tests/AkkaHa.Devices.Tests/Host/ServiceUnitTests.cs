@@ -13,7 +13,7 @@ public sealed class ServiceUnitTests
     [InlineData("0::/system.slice/akkaha.service/daemon\n", "akkaha.service")]
     [InlineData("4:memory:/x.service\n1:name=systemd:/system.slice/system-akkaha.slice/akkaha@pve1.service\n0::/\n", "akkaha@pve1.service")]
     [InlineData("0::/user.slice/user-0.slice/session-3.scope\n", null)]
-    public void The_control_group_tells_the_unit(string cgroups, string? unit) => Assert.Equal(unit, ServiceUnit.NameIn(cgroups));
+    public void The_unit_is_derived_from_the_control_group(string cgroups, string? unit) => Assert.Equal(unit, ServiceUnit.NameIn(cgroups));
 
     [Theory]
     [InlineData(" 812 reboot.target               start waiting\n 840 akkaha.service stop running\n", LeaveKind.Reboot)]
@@ -22,7 +22,7 @@ public sealed class ServiceUnitTests
     [InlineData("840 akkaha.service restart running\n", null)]
     [InlineData("840 my-reboot.target.service stop running\n", null)]
     [InlineData("", null)]
-    public async Task A_host_that_goes_down_is_told_from_a_daemon_that_is_restarted(string says, LeaveKind? kind) =>
+    public async Task A_host_shutdown_is_distinguished_from_a_daemon_restart(string says, LeaveKind? kind) =>
         Assert.Equal(kind, await ServiceUnit.HostShutdownKindAsync(new Systemctl(says)));
 
     [Theory]
@@ -31,7 +31,7 @@ public sealed class ServiceUnitTests
     [InlineData("Delegate=yes", "Delegate=no", "Set Delegate=yes")]
     [InlineData("Preserve=yes", "Preserve=no", "Set RuntimeDirectoryPreserve=yes")]
     [InlineData("Preserve=yes", "Preserve=restart", "Set RuntimeDirectoryPreserve=yes")]
-    public void What_costs_guests_is_told_with_what_to_set(string good, string bad, string told)
+    public void A_setting_that_would_kill_guests_is_reported_with_the_fix(string good, string bad, string told)
     {
         Assert.Empty(ServiceUnit.Problems("akkaha.service", Good, "/run/akkaha"));
         var problems = ServiceUnit.Problems("akkaha.service", Good.Replace(good, bad, StringComparison.Ordinal), "/run/akkaha/");
@@ -48,7 +48,7 @@ public sealed class ServiceUnitTests
         Assert.Equal(problems, ServiceUnit.Problems("akkaha.service", Good + order, "/run/akkaha", usesLibvirt: true).Count);
 
     [Fact]
-    public void A_run_directory_that_systemd_does_not_manage_is_none_of_its_concern() =>
+    public void A_run_directory_that_systemd_does_not_manage_is_not_checked() =>
         Assert.Empty(ServiceUnit.Problems("akkaha.service", Good.Replace("Preserve=yes", "Preserve=no", StringComparison.Ordinal), "/run/akkaha-guests"));
 
     private sealed class Systemctl(string says) : IToolRunner

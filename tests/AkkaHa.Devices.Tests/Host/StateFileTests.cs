@@ -14,7 +14,7 @@ public sealed class StateFileTests : IDisposable
         Assert.Null(StateFile.EnableWriteAheadLog(Path.Combine(_folder.Path, "journal.db")));
 
     [Fact]
-    public void It_is_told_why_a_damaged_journal_gets_no_write_ahead_log()
+    public void A_damaged_journal_reports_why_it_gets_no_write_ahead_log()
     {
         var file = Path.Combine(_folder.Path, "journal.db");
         File.WriteAllText(file, string.Concat(Enumerable.Repeat("This is no database. ", 100)));

@@ -14,7 +14,7 @@ public sealed class BlockDevicesTests
     [InlineData("/vm/a.raw", "nbd+unix://?socket=/run/nbd", true)]
     [InlineData("nbd://store/a", "nbd://store:10809/a", false)]
     [InlineData("nbd://store/a", "/vm/over.qcow2", true)]
-    public void A_disk_is_another_one_only_where_that_is_sure(string startedWith, string written, bool isOther)
+    public void A_disk_counts_as_changed_only_if_that_is_certain(string startedWith, string written, bool isOther)
     {
         var devices = new JsonArray(new JsonObject { ["device"] = "disk0", ["inserted"] = new JsonObject { ["ro"] = false, ["file"] = written } });
 

@@ -12,7 +12,7 @@ public sealed partial class CommandHypervisorTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_start_that_outlives_its_daemon_is_found_and_ended_and_lets_no_guest_run_later(bool hasOtherSettings)
+    public async Task A_start_that_outlives_its_daemon_is_found_and_killed_and_starts_no_guest_later(bool hasOtherSettings)
     {
         _folder.Write("slow", "");
         var interrupted = StartAsync();
@@ -33,7 +33,7 @@ public sealed partial class CommandHypervisorTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_script_that_a_start_has_left_ends_with_a_guest_that_crashes_unless_a_server_runs_it(bool isServed)
+    public async Task A_leftover_script_is_killed_when_its_guest_crashes_unless_a_server_runs_it(bool isServed)
     {
         const string Server = "perl -MIO::Socket::UNIX -e '$socket = IO::Socket::UNIX->new(Local => shift, Listen => 1) or die; system @ARGV' \"$here/socket\"";
         _folder.Write("launcher", $"""setsid {(isServed ? Server : "")} sh -c 'echo $$ >"$0.new"; mv "$0.new" "$0"; while sleep 1; do :; done' "$here/loop.pid" </dev/null >/dev/null 2>&1 &""");
@@ -50,7 +50,7 @@ public sealed partial class CommandHypervisorTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task What_a_start_has_left_to_others_ends_with_it_and_lets_no_guest_run_later(bool isEndedByLaterDaemon)
+    public async Task Processes_that_a_start_delegated_to_are_killed_with_it_and_start_no_guest_later(bool isEndedByLaterDaemon)
     {
         _folder.Write("served", "");
         await _hypervisor.SpawnPausedAsync(Definition, Real.Token(5));
@@ -70,7 +70,8 @@ public sealed partial class CommandHypervisorTests
     [InlineData("sleep 100", false)]
     [InlineData("sleep 100", true)]
     [InlineData("exec env -i /bin/sleep 100", true)]
-    public async Task A_launcher_that_has_lost_every_mark_as_by_su_ends_with_a_start_that_fails_or_is_broken_off(string then, bool? isEndedByLaterDaemon)
+    public async Task A_launcher_that_lost_every_mark_through_su_is_killed_when_the_start_fails_or_is_cancelled(
+        string then, bool? isEndedByLaterDaemon)
     {
         _folder.Write("orphan", then);
         var starting = StartAsync();
@@ -87,7 +88,7 @@ public sealed partial class CommandHypervisorTests
     [InlineData("/nowhere/other.raw", "/nowhere/other.raw", true)]
     [InlineData("/nowhere/d.raw2", "/nowhere/d.raw2", true)]
     [InlineData("/nowhere/nobodys.raw", "/nowhere/other.raw", false)]
-    public async Task A_start_that_is_called_back_spares_the_server_that_it_has_brought_up_only_for_another_guest_that_runs_there(string served, string diskOfOther, bool isSpared)
+    public async Task A_cancelled_start_spares_its_server_only_if_another_guest_runs_there(string served, string diskOfOther, bool isSpared)
     {
         await PrepareServerAsync(served, diskOfOther, then: "sleep 100");
         await _hypervisor.SpawnPausedAsync(Definition, Real.Token(5));
@@ -102,7 +103,7 @@ public sealed partial class CommandHypervisorTests
     }
 
     [Fact]
-    public async Task A_kill_that_takes_long_spares_another_guest_in_the_server_that_the_start_has_brought_up()
+    public async Task A_slow_kill_spares_another_guest_in_the_server_that_the_start_launched()
     {
         await PrepareServerAsync("/nowhere/other.raw", "/nowhere/other.raw", then: "true");
         await StartAsync();
@@ -149,7 +150,7 @@ public sealed partial class CommandHypervisorTests
     }
 
     [Fact]
-    public async Task A_look_for_guests_that_were_started_by_hand_does_not_end_a_start_before_its_command_is_called()
+    public async Task A_scan_for_manual_starts_does_not_cancel_a_start_before_its_command_runs()
     {
         await _hypervisor.SpawnPausedAsync(Definition, Real.Token(5));
 

@@ -26,7 +26,7 @@ public sealed partial class CommandHypervisorTests
     }
 
     [Fact]
-    public async Task A_guest_is_asked_for_and_ended_by_the_command_that_started_it_whatever_is_configured_since()
+    public async Task A_guest_is_queried_and_stopped_by_its_original_command_even_after_a_settings_change()
     {
         await StartAsync();
         await _hypervisor.DisposeAsync();
@@ -44,7 +44,7 @@ public sealed partial class CommandHypervisorTests
     }
 
     [Fact]
-    public async Task What_ended_while_no_daemon_looked_leaves_no_record_that_would_stand_for_a_living_guest()
+    public async Task A_guest_that_exited_while_no_daemon_ran_leaves_no_stale_record()
     {
         await StartAsync();
         await _hypervisor.DisposeAsync();
@@ -56,7 +56,7 @@ public sealed partial class CommandHypervisorTests
     }
 
     [Fact]
-    public async Task A_guest_of_which_only_the_record_is_left_is_not_told_as_killed_at_the_end_of_the_lease()
+    public async Task A_guest_with_only_a_record_left_is_not_reported_as_killed_at_lease_expiry()
     {
         await StartAsync();
         await _hypervisor.DisposeAsync();
@@ -85,7 +85,7 @@ public sealed partial class CommandHypervisorTests
     }
 
     [Fact]
-    public async Task While_the_data_directory_hangs_guests_are_told_and_killed_and_none_is_started_and_afterwards_it_catches_up()
+    public async Task While_the_data_directory_hangs_guests_are_reported_and_killed_but_not_started_until_it_recovers()
     {
         await using var disk = await HangingFolder.StartAsync(_folder);
         await _hypervisor.DisposeAsync();
@@ -122,7 +122,7 @@ public sealed partial class CommandHypervisorTests
     }
 
     [Fact]
-    public async Task A_guest_that_nothing_tells_of_is_found_by_who_asks_for_it()
+    public async Task A_guest_without_any_record_is_found_by_a_search()
     {
         await StartAsync();
         await _hypervisor.DisposeAsync();
@@ -139,7 +139,7 @@ public sealed partial class CommandHypervisorTests
     }
 
     [Fact]
-    public async Task A_guest_that_was_started_by_hand_is_found_by_who_asks_for_it_and_a_node_without_the_command_runs_none()
+    public async Task A_search_finds_a_manually_started_guest_and_a_node_without_the_command_runs_none()
     {
         Assert.Null(await _hypervisor.SearchAsync(Definition, isPlaced: false));
         await Real.RunAsync(_folder["guest"], "start", "vm-101");
@@ -155,7 +155,7 @@ public sealed partial class CommandHypervisorTests
     }
 
     [Fact]
-    public async Task A_guest_that_was_found_is_asked_for_by_the_command_that_found_it_whatever_is_configured_since()
+    public async Task A_found_guest_is_queried_by_the_command_that_found_it_even_after_a_settings_change()
     {
         await Real.RunAsync(_folder["guest"], "start", "vm-101");
         Assert.NotNull(await _hypervisor.SearchAsync(Definition, isPlaced: false));
@@ -169,7 +169,7 @@ public sealed partial class CommandHypervisorTests
     }
 
     [Fact]
-    public async Task A_guest_that_was_found_is_told_though_no_disk_takes_its_record()
+    public async Task A_found_guest_is_reported_even_if_its_record_cannot_be_written()
     {
         // No folder can be made where a file is.
         foreach (var folder in new[] { "run", "boot" })
@@ -185,7 +185,7 @@ public sealed partial class CommandHypervisorTests
     }
 
     [Fact]
-    public async Task A_host_asks_for_every_guest_of_HA_when_it_must_know_whether_any_runs()
+    public async Task A_host_queries_every_HA_guest_when_it_must_know_whether_any_runs()
     {
         await using var host = new VmHost(_hypervisor, Real.Time);
         // Other tests run guests of the same name.

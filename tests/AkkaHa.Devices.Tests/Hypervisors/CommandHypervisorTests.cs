@@ -55,7 +55,7 @@ public sealed partial class CommandHypervisorTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_guest_is_started_told_stopped_and_gone()
+    public async Task A_guest_is_started_reported_and_stopped()
     {
         var started = await StartAsync();
         Assert.True(started.Verdict == StartVerdict.Started, started.Detail);
@@ -70,7 +70,7 @@ public sealed partial class CommandHypervisorTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task One_wrong_answer_ends_no_guest()
+    public async Task One_wrong_status_does_not_end_a_guest()
     {
         await StartAsync();
         _folder.Write("wrong", "");
@@ -83,7 +83,7 @@ public sealed partial class CommandHypervisorTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_guest_that_ends_by_itself_is_told()
+    public async Task A_guest_that_exits_by_itself_is_reported()
     {
         await StartAsync();
         await Real.RunAsync("kill", "-9", File.ReadAllText(_folder["vm-101.pid"]).Trim());
@@ -93,7 +93,7 @@ public sealed partial class CommandHypervisorTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_start_that_fails_tells_the_commands_own_words_and_leaves_nothing()
+    public async Task A_failed_start_reports_the_command_output_and_leaves_nothing()
     {
         _folder.Write("broken", "");
         var started = await StartAsync();
@@ -133,7 +133,7 @@ public sealed partial class CommandHypervisorTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_guest_whose_command_cannot_tell_must_be_taken_for_running()
+    public async Task A_guest_with_an_unknown_status_counts_as_running()
     {
         await StartAsync();
         _folder.Write("mute", "");
@@ -146,7 +146,7 @@ public sealed partial class CommandHypervisorTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_guest_that_was_never_started_here_binds_nothing_when_its_command_cannot_tell()
+    public async Task An_unknown_status_does_not_bind_a_guest_that_never_started_here()
     {
         _folder.Write("mute", "");
 
@@ -158,7 +158,7 @@ public sealed partial class CommandHypervisorTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task People_are_told_of_a_guest_for_as_long_as_its_command_cannot_tell()
+    public async Task A_guest_is_reported_as_long_as_its_status_is_unknown()
     {
         await StartAsync();
         _folder.Write("mute", "");
@@ -172,7 +172,7 @@ public sealed partial class CommandHypervisorTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_closing_gate_breaks_off_a_start_that_takes_long()
+    public async Task A_closing_gate_cancels_a_slow_start()
     {
         _folder.Write("slow", "");
         await using var host = new VmHost(_hypervisor, Real.Time);

@@ -14,7 +14,8 @@ public sealed partial class CopiesByHandTests
     [InlineData("web02", "off", StartVerdict.Failed)]
     [InlineData("vm-4712", "off", StartVerdict.Failed)]
     [InlineData("vm-4711", "on", StartVerdict.Started)]
-    public async Task A_guest_that_its_command_starts_with_the_disk_of_another_is_ended_unless_it_only_reads_that(string name, string isReadOnly, StartVerdict expected)
+    public async Task A_guest_that_its_command_starts_with_the_disk_of_another_is_killed_unless_it_only_reads_it(
+        string name, string isReadOnly, StartVerdict expected)
     {
         await using var host = CommandHost($"-name {name} -drive format=raw,if=virtio,readonly={isReadOnly},file={_folder["other.raw"]}");
 

@@ -7,7 +7,7 @@ namespace AkkaHa.Devices.Tests.Hypervisors;
 public sealed partial class CopiesByHandTests
 {
     [Fact]
-    public async Task One_that_waits_for_a_migration_is_known_by_the_disk_that_it_is_to_write_and_stands_still()
+    public async Task An_incoming_copy_is_identified_by_its_disk_and_is_paused()
     {
         await using var host = Host();
         Start("-uuid", Guid.NewGuid().ToString(), "-incoming", "defer", "-drive", "format=raw,if=ide,file={disk}");
@@ -18,7 +18,7 @@ public sealed partial class CopiesByHandTests
     }
 
     [Fact]
-    public async Task One_that_waits_for_a_migration_stands_still_before_it_has_opened_its_disk()
+    public async Task An_incoming_copy_is_paused_before_it_opens_its_disk()
     {
         await using var host = Host();
         Start("-uuid", Uuid.ToString(), "-incoming", "defer", "-chardev", "socket,id=console,path={folder}/console,server=on,wait=on", "-drive", "format=raw,if=ide,file={disk}");
@@ -32,7 +32,7 @@ public sealed partial class CopiesByHandTests
     [InlineData("-mem-path", "{folder}")]
     [InlineData("-object", "memory-backend-file,id=m,size=16M,mem-path={folder}/memory,share=on", "-machine", "memory-backend=m")]
     [InlineData("-object", """{"qom-type":"memory-backend-file","id":"m","size":16777216,"mem-path":"{folder}/memory"}""", "-machine", "memory-backend=m")]
-    public async Task One_that_has_sent_its_guest_away_stands_still_and_one_that_writes_a_snapshot_runs(params string[] memory)
+    public async Task A_migrated_source_is_paused_and_a_copy_that_writes_a_snapshot_is_running(params string[] memory)
     {
         await using var host = Host();
         Start([.. memory, "-drive", "id=d,format=raw,if=ide,file={disk}", "-monitor", $"unix:{_folder["monitor"]},server=on,wait=off"]);
@@ -51,7 +51,7 @@ public sealed partial class CopiesByHandTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task One_that_is_killed_has_left_only_if_it_had_sent_its_guest_away(bool isSent)
+    public async Task A_killed_copy_has_departed_only_if_it_had_migrated_its_guest(bool isSent)
     {
         await using var host = Host();
         Start("-drive", "format=raw,if=ide,file={disk}", "-monitor", $"unix:{_folder["monitor"]},server=on,wait=off");

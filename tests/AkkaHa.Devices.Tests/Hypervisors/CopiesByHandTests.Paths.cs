@@ -32,7 +32,7 @@ public sealed partial class CopiesByHandTests
     [InlineData("hard link")]
     [InlineData("name that was gone")]
     [InlineData("overlay")]
-    public async Task A_second_copy_is_told_though_the_guest_writes_its_disk_by_another_path(string way)
+    public async Task A_second_copy_is_reported_even_if_the_guest_writes_its_disk_through_another_path(string way)
     {
         await using var host = Host();
         await Real.RunAsync("ln", _folder["d.raw"], _folder["hard.raw"]);
@@ -72,7 +72,7 @@ public sealed partial class CopiesByHandTests
     [Theory]
     [InlineData("vm-4711")]
     [InlineData("web02")]
-    public async Task A_guest_that_its_command_starts_with_a_hard_link_to_the_disk_of_another_is_ended(string name)
+    public async Task A_guest_that_its_command_starts_with_a_hard_link_to_the_disk_of_another_is_killed(string name)
     {
         await using var host = CommandHost($"-name {name} -drive format=raw,if=virtio,file={_folder["hard.raw"]}");
         await Real.RunAsync("ln", _folder["other.raw"], _folder["hard.raw"]);

@@ -16,7 +16,7 @@ public sealed partial class CopiesByHandTests
     [Theory]
     [InlineData("exec ./link")]
     [InlineData("exec -a web01 qemu-system-i386")]
-    public async Task One_is_found_whatever_its_program_was_called(string call)
+    public async Task A_copy_is_found_whatever_its_program_is_called(string call)
     {
         await using var host = Host();
         File.CreateSymbolicLink(_folder["link"], ToolPath.Require("qemu-system-i386"));
@@ -27,7 +27,7 @@ public sealed partial class CopiesByHandTests
     }
 
     [Fact]
-    public async Task One_is_found_whose_process_was_a_script_at_the_last_look()
+    public async Task A_copy_is_found_even_if_its_process_was_a_script_at_the_last_scan()
     {
         await using var host = Host();
         await Real.RunAsync("mkfifo", _folder["go"]);
@@ -67,7 +67,7 @@ public sealed partial class CopiesByHandTests
     [Theory]
     [InlineData("exec sleep 1000 <d.raw")]
     [InlineData("cp /bin/bash smbd; mkfifo never; exec ./smbd -c 'exec 3<>d.raw; read <>never'")]
-    public async Task A_program_that_only_reads_the_disk_or_serves_it_to_other_nodes_holds_no_start_up(string script)
+    public async Task A_program_that_only_reads_or_exports_the_disk_blocks_no_start(string script)
     {
         await using var host = Host();
         await OpensAsync(StartShell(script), _folder["d.raw"]);
@@ -76,7 +76,7 @@ public sealed partial class CopiesByHandTests
     }
 
     [Fact]
-    public async Task A_command_that_cannot_tell_hides_no_writer()
+    public async Task An_unknown_command_status_hides_no_writer()
     {
         await using var host = new VmHost(new CommandHypervisor(new ExecCommands(["false"]), new CommandSettings(_folder["run"]), Real.Tools, Real.Time), Real.Time);
         await Assert.ThrowsAsync<IOException>(() => host.SearchAsync(Definition(Id, Uuid), isPlaced: false));
@@ -90,7 +90,7 @@ public sealed partial class CopiesByHandTests
     [InlineData(true, false, true)]
     [InlineData(true, true, false)]
     [InlineData(false, false, false)]
-    public async Task One_that_something_else_has_started_counts_as_alive_after_its_death_only_if_it_has_lived_when_a_lease_ended(bool hadLease, bool hasLease, bool countsAsAlive)
+    public async Task A_killed_external_copy_still_counts_as_alive_only_if_it_ran_at_a_lease_expiry(bool hadLease, bool hasLease, bool countsAsAlive)
     {
         var file = new TraitFile(_folder["run"]);
         var feeder = new KnownCopies(file);
@@ -136,7 +136,8 @@ public sealed partial class CopiesByHandTests
     [InlineData("web01", "d.raw", "other.raw", 4711)]
     [InlineData("web01", "other.raw", "d.raw", 4712)]
     [InlineData("vm-4712", "d.raw", "other.raw", 4712)]
-    public async Task One_that_writes_the_disks_of_two_guests_is_the_one_whose_name_it_bears_or_else_whose_disk_comes_first(string name, string first, string second, int guest)
+    public async Task A_copy_that_writes_the_disks_of_two_guests_is_matched_by_name_and_then_by_its_first_disk(
+        string name, string first, string second, int guest)
     {
         await using var host = Host();
         host.Know([new GuestTraits(Id, Uuid, [_folder["d.raw"]]), new GuestTraits(ResourceId.Vm(4712), Guid.NewGuid(), [_folder.Write("other.raw", new string(' ', 4096))])]);

@@ -10,7 +10,7 @@ public sealed partial class CopiesByHandTests
     private const string UnlockedDisk = "format=raw,if=ide,file.locking=off,file={disk}";
 
     [Fact]
-    public async Task One_that_runs_speaks_for_the_guest_though_an_older_one_waits_for_a_migration()
+    public async Task A_running_copy_represents_the_guest_even_if_an_older_one_awaits_a_migration()
     {
         await using var host = Host();
         Start("-name", "vm-4711", "-incoming", "defer", "-drive", UnlockedDisk);
@@ -24,7 +24,7 @@ public sealed partial class CopiesByHandTests
     }
 
     [Fact]
-    public async Task One_that_writes_another_file_than_the_guest_was_started_with_stands_still_once_it_has_sent_its_guest_away()
+    public async Task A_copy_that_writes_a_different_file_is_paused_once_it_has_migrated_its_guest()
     {
         await using var host = Host();
         Start("-name", "vm-4711", "-drive", $"format=raw,if=ide,file={_folder.Write("pivoted.raw", new string(' ', 4096))}", "-monitor", $"unix:{_folder["monitor"]},server=on,wait=off");
@@ -38,7 +38,7 @@ public sealed partial class CopiesByHandTests
     }
 
     [Fact]
-    public async Task Two_that_write_another_file_than_the_guest_was_started_with_are_two_copies()
+    public async Task Two_processes_that_write_a_different_file_are_two_copies()
     {
         await using var host = Host();
         var pivoted = $"format=raw,if=ide,file.locking=off,file={_folder.Write("pivoted.raw", new string(' ', 4096))}";
@@ -54,7 +54,7 @@ public sealed partial class CopiesByHandTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task One_that_boots_beside_the_destination_of_a_migration_or_before_it_is_a_second_copy(bool isOlder)
+    public async Task A_copy_that_boots_beside_or_before_a_migration_destination_is_a_second_copy(bool isOlder)
     {
         await using var host = Host();
         Assert.True(host.OpenGate(TimeSpan.MaxValue));

@@ -43,7 +43,7 @@ public sealed partial class CopiesByHandTests : IDisposable
     [InlineData("-name", "web01", "-uuid", "6a3ff6a5-6f0a-4e4c-b9c1-0d1c3d6e4711")]
     [InlineData("-name", "guest=vm-4711,debug-threads=on")]
     [InlineData("-name", "web01", "-drive", "format=raw,if=ide,file={disk}")]
-    public async Task One_is_found_by_its_UUID_its_name_or_its_disk_and_ended_with_the_lease(params string[] arguments)
+    public async Task A_copy_is_found_by_UUID_name_or_disk_and_killed_at_lease_expiry(params string[] arguments)
     {
         await using var host = Host();
         Start(arguments);
@@ -58,7 +58,7 @@ public sealed partial class CopiesByHandTests : IDisposable
     }
 
     [Fact]
-    public async Task One_is_found_by_what_the_question_says_of_it_before_this_node_has_heard_of_the_resource()
+    public async Task A_copy_is_found_from_the_query_alone_before_the_node_knows_the_resource()
     {
         await using var host = Host();
         host.Know([]);
@@ -72,7 +72,7 @@ public sealed partial class CopiesByHandTests : IDisposable
     }
 
     [Fact]
-    public async Task A_guest_that_only_reads_the_disk_is_no_copy()
+    public async Task A_guest_that_only_reads_the_disk_is_not_a_copy()
     {
         await using var host = Host();
         Start("-drive", "format=raw,if=virtio,readonly=on,file={disk}");
@@ -84,7 +84,7 @@ public sealed partial class CopiesByHandTests : IDisposable
     [Theory]
     [InlineData("readonly=on")]
     [InlineData("snapshot=on")]
-    public async Task One_that_writes_a_disk_which_the_guest_only_reads_is_no_copy(string options)
+    public async Task A_process_that_writes_a_read_only_disk_of_the_guest_is_not_a_copy(string options)
     {
         await using var host = Host();
         host.Know([GuestTraits.Of(new VmDefinition(Id, Uuid, [new VmDisk(_folder["own.raw"]), new VmDisk(_folder["d.raw"]) { Options = options }]))]);
@@ -95,7 +95,7 @@ public sealed partial class CopiesByHandTests : IDisposable
     }
 
     [Fact]
-    public async Task One_that_writes_an_overlay_on_the_disk_is_no_copy_and_is_named_before_a_start()
+    public async Task A_process_that_writes_an_overlay_on_the_disk_is_not_a_copy_and_is_named_before_a_start()
     {
         await using var host = Host();
         await Real.RunAsync("qemu-img", "create", "-f", "qcow2", "-F", "raw", "-b", _folder["d.raw"], _folder["overlay.qcow2"]);
@@ -111,7 +111,7 @@ public sealed partial class CopiesByHandTests : IDisposable
     }
 
     [Fact]
-    public async Task One_on_a_logical_volume_is_found_by_the_device_that_the_volume_has_now()
+    public async Task A_copy_on_a_logical_volume_is_found_by_the_current_device_of_the_volume()
     {
         Directory.CreateDirectory(Devices);
         var (volume, before, now) = ($"{Devices}/vm-4711", $"{Devices}/dm-1", $"{Devices}/dm-2");
@@ -132,7 +132,7 @@ public sealed partial class CopiesByHandTests : IDisposable
     }
 
     [Fact]
-    public async Task What_the_driver_itself_has_started_is_listed_once()
+    public async Task A_guest_that_the_driver_started_is_listed_once()
     {
         await using var host = Host();
         var started = await StartAsync(host, Id, Uuid);
@@ -146,7 +146,7 @@ public sealed partial class CopiesByHandTests : IDisposable
     [InlineData("link")]
     [InlineData("hard link")]
     [InlineData("two slashes")]
-    public async Task One_is_found_by_its_disk_under_another_path(string way)
+    public async Task A_copy_is_found_by_its_disk_under_another_path(string way)
     {
         await using var host = Host();
         Directory.CreateSymbolicLink(_folder["images"], _folder.Path);
@@ -163,7 +163,7 @@ public sealed partial class CopiesByHandTests : IDisposable
     }
 
     [Fact]
-    public async Task One_that_was_adopted_keeps_its_node_from_becoming_an_arbiter()
+    public async Task An_adopted_copy_keeps_its_node_from_becoming_an_arbiter()
     {
         CanaryDisk.Create(_folder["d.raw"]);
         var (place, boot) = (new GuestSettingsRecord(_folder["data"]), new BootId("b1"));
@@ -180,7 +180,7 @@ public sealed partial class CopiesByHandTests : IDisposable
     }
 
     [Fact]
-    public async Task One_that_writes_a_disk_by_its_real_path_is_found_unasked_and_by_the_watchdog_too()
+    public async Task A_copy_that_writes_the_real_path_of_a_disk_is_found_without_a_query_and_by_the_watchdog()
     {
         CanaryDisk.Create(_folder["d.raw"]);
         File.CreateSymbolicLink(_folder["link.raw"], _folder["d.raw"]);
@@ -199,7 +199,7 @@ public sealed partial class CopiesByHandTests : IDisposable
     }
 
     [Fact]
-    public async Task One_that_was_found_stays_the_guest_for_the_next_daemon_and_the_watchdog_though_it_writes_another_file_by_then()
+    public async Task A_found_copy_stays_known_to_the_next_daemon_and_the_watchdog_after_it_changes_its_file()
     {
         CanaryDisk.Create(_folder["d.raw"]);
         var file = new TraitFile(_folder["run"]);
@@ -224,7 +224,7 @@ public sealed partial class CopiesByHandTests : IDisposable
     }
 
     [Fact]
-    public async Task One_that_was_removed_from_HA_lives_by_the_lease_until_its_process_ends_and_a_new_one_on_its_disk_does_not()
+    public async Task A_copy_removed_from_HA_is_bound_by_the_lease_until_it_exits_and_a_new_one_on_its_disk_is_not()
     {
         CanaryDisk.Create(_folder["d.raw"]);
         var file = new TraitFile(_folder["run"]);
@@ -272,7 +272,7 @@ public sealed partial class CopiesByHandTests : IDisposable
     [InlineData(false, "nbd://store/vm-4711", "-cdrom", "nbd://store/vm-4711")]
     [InlineData(false, "nbd://store/vm-4711", "-drive", "file=nbd://store/vm-47110,format=raw")]
     [InlineData(false, "nbd://store/vm-4711", "-blockdev", "{not JSON")]
-    public void One_is_found_by_a_disk_on_the_network_that_it_writes_however_that_is_spelt(bool isCopy, string disk, params string[] arguments) =>
+    public void A_copy_is_found_by_its_network_disk_in_any_spelling(bool isCopy, string disk, params string[] arguments) =>
         Assert.Equal(isCopy, new GuestMatcher([new GuestTraits(Id, Uuid, [disk])]).Of(new HostProcess(ProcessStat.Read(Environment.ProcessId)!) { CommandLine = new(["qemu-system-x86_64", "-name", "web01", .. arguments]) }) is not null);
 
     [Theory]
@@ -280,11 +280,11 @@ public sealed partial class CopiesByHandTests : IDisposable
     [InlineData("file:/vm/a.raw", "/vm/a.raw")]
     [InlineData("host_device:/dev/vg/a", "/dev/vg/a")]
     [InlineData("nbd://store/a", "nbd://store/a")]
-    public void A_file_that_is_named_with_its_driver_is_looked_for_by_its_path(string disk, string sought) =>
+    public void A_file_with_a_driver_prefix_is_matched_by_its_path(string disk, string sought) =>
         Assert.Equal([sought], GuestTraits.Of(new VmDefinition(Id, Uuid, [new VmDisk(disk)])).Disks);
 
     [Fact]
-    public async Task A_guest_of_the_driver_that_is_no_resource_any_more_is_the_one_whose_disk_it_writes()
+    public async Task A_driver_guest_that_is_no_longer_a_resource_is_matched_by_the_disk_that_it_writes()
     {
         await using var host = Host();
         var former = await StartAsync(host, ResourceId.Vm(4712), Guid.NewGuid());
@@ -313,7 +313,7 @@ public sealed partial class CopiesByHandTests : IDisposable
     [InlineData("-drive", "format=raw,if=ide,file={folder}/rescue.raw")]
     [InlineData("-drive", "format=raw,if=ide,file={folder}/link/rescue.raw")]
     [InlineData("-cdrom", "{folder}/rescue.raw")]
-    public async Task A_guest_outside_of_HA_that_has_the_disk_attached_is_named_as_long_as_it_writes_it_and_is_no_copy(string option, string own)
+    public async Task An_unmanaged_guest_with_the_disk_attached_is_named_while_it_writes_and_is_not_a_copy(string option, string own)
     {
         await using var host = Host();
         CanaryDisk.Create(_folder["rescue.raw"]);
@@ -333,7 +333,7 @@ public sealed partial class CopiesByHandTests : IDisposable
     }
 
     [Fact]
-    public async Task One_is_found_by_a_disk_that_only_the_further_arguments_of_the_guest_name()
+    public async Task A_copy_is_found_by_a_disk_that_only_the_extra_arguments_name()
     {
         await using var host = Host(_folder["other.raw"]);
         Start("-name", "web01", "-drive", "format=raw,if=ide,file={disk}");
@@ -344,7 +344,7 @@ public sealed partial class CopiesByHandTests : IDisposable
     }
 
     [Fact]
-    public async Task A_question_with_another_disk_than_this_node_knows_finds_who_writes_that()
+    public async Task A_query_with_a_different_disk_finds_the_writer_of_that_disk()
     {
         await using var host = Host(_folder["old.raw"]);
         Start("-name", "web01", "-drive", "format=raw,if=ide,file={disk}");
@@ -354,7 +354,7 @@ public sealed partial class CopiesByHandTests : IDisposable
     }
 
     [Fact]
-    public async Task A_second_copy_beside_the_guest_is_told_and_ended_and_one_that_waits_for_a_migration_is_not()
+    public async Task A_second_copy_is_reported_and_killed_unless_it_awaits_a_migration()
     {
         await using var host = Host();
         var guest = await StartAsync(host, Id, Uuid);
@@ -372,7 +372,7 @@ public sealed partial class CopiesByHandTests : IDisposable
     }
 
     [Fact]
-    public async Task The_migration_of_one_fails_at_once_and_says_what_to_type()
+    public async Task Migrating_an_unmanaged_copy_fails_at_once_with_a_remedy()
     {
         await using var host = Host();
         Start("-name", "guest=vm-4711");
@@ -409,7 +409,7 @@ public sealed partial class CopiesByHandTests : IDisposable
         () => Real.FilesWrittenBy(process.Process.Id).Contains(disk), isWritten => isWritten, "the disk that it writes");
 
     [Fact]
-    public async Task The_next_daemon_and_its_watchdog_know_one_though_the_run_directory_was_emptied_and_the_log_is_behind()
+    public async Task The_next_daemon_and_its_watchdog_know_a_copy_despite_an_emptied_run_directory_and_a_lagging_log()
     {
         Directory.CreateDirectory(_folder["boot"]);
         Start("-name", "web01", "-uuid", Uuid.ToString());
@@ -428,7 +428,7 @@ public sealed partial class CopiesByHandTests : IDisposable
     }
 
     [Network.NamespacesFact]
-    public async Task The_watchdog_takes_one_for_alive_while_the_run_directory_has_no_room_for_the_list()
+    public async Task The_watchdog_assumes_a_live_copy_while_the_run_directory_has_no_room_for_the_list()
     {
         Directory.CreateDirectory(_folder["run"]);
         await Real.RunAsync("mount", "-t", "tmpfs", "-o", "size=8k", "run", _folder["run"]);

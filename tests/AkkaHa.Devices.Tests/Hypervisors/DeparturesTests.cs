@@ -15,7 +15,7 @@ public sealed class DeparturesTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void A_later_daemon_knows_that_somebody_has_migrated_a_guest_away_until_it_is_forgotten()
+    public void A_manual_migration_is_remembered_across_daemon_restarts_until_it_is_forgotten()
     {
         Open().Note(Migrated);
         Assert.Equal([Id], Open().ByHand);
@@ -25,7 +25,7 @@ public sealed class DeparturesTests : IDisposable
     }
 
     [Fact]
-    public void A_migration_of_HA_is_none_by_hand_though_its_daemon_has_ended_meanwhile()
+    public void An_HA_migration_does_not_count_as_manual_after_a_daemon_restart()
     {
         Open().Sending(Id);
         var later = Open();
@@ -39,7 +39,7 @@ public sealed class DeparturesTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void After_a_migration_of_HA_has_failed_or_the_guest_has_come_back_the_next_one_is_by_hand(bool hasLeft)
+    public void After_an_HA_migration_fails_or_the_guest_returns_the_next_one_counts_as_manual(bool hasLeft)
     {
         var departures = Open();
         departures.Sending(Id);
@@ -55,7 +55,7 @@ public sealed class DeparturesTests : IDisposable
     }
 
     [Fact]
-    public void Only_a_look_that_began_after_it_had_left_finds_it_back()
+    public void Only_a_scan_that_began_after_the_departure_shows_that_the_guest_has_returned()
     {
         var departures = Open();
         var earlier = departures.Look();

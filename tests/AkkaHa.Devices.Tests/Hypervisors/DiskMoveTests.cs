@@ -30,11 +30,11 @@ public sealed class DiskMoveTests
         DiskMove.None.Update(Closed, ["/other/d"], [Call(1), Call(2)]).Update(Closed, ["/other/d", "/new/d"], [Call(2)]).WrittenBy(Guest));
 
     [Fact]
-    public void Every_new_file_counts_where_nothing_tells_what_the_disk_was_moved_to() =>
+    public void Every_new_file_counts_if_the_target_of_a_move_is_unknown() =>
         Assert.Equal(["/new/d"], DiskMove.None.Update(Closed, [], []).Update(Closed, ["/new/d"], []).WrittenBy(Guest));
 
     [Fact]
-    public void A_port_counts_on_after_its_connection_is_closed() =>
+    public void A_port_still_counts_after_its_connection_closes() =>
         Assert.Equal([4711, 4712], DiskMove.None.Update(Closed, [], [Call(1, 4711)]).Update(Closed, [], [Call(2, 4712)]).Ports);
 
     private static TcpSocket Call(long inode, int port = 10809) => new("0100007F:C000", FormattableString.Invariant($"0100007F:{port:X4}"), State: 1, Unsent: 0, inode);

@@ -70,7 +70,7 @@ public sealed class HeldProcessTests : IAsyncLifetime
     [InlineData("postgres", "d.raw", false)]
     [InlineData("qemu-system-x86_64", "d.raw", true)]
     [InlineData("qemu-system-x86_64", "vm-4711.pid", true)]
-    public async Task One_whose_memory_cannot_be_read_is_judged_by_its_name_and_its_files_and_holds_nobody_up(string name, string file, bool isGuest)
+    public async Task A_process_with_unreadable_memory_is_identified_by_name_and_files_without_blocking(string name, string file, bool isGuest)
     {
         var path = Path.Combine(_storage.Path, file);
         Start(name, "/usr/bin/python3", Path.Combine(AppContext.BaseDirectory, "Assets/heldmemory.py"), path, _folder["hanging.hang"]);
@@ -86,7 +86,7 @@ public sealed class HeldProcessTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_guest_of_somebody_else_whose_storage_hangs_holds_up_no_look_at_the_others()
+    public async Task A_foreign_guest_with_hung_storage_does_not_block_a_scan()
     {
         _host.Know([new GuestTraits(Id, Uuid, ["/elsewhere/d.raw"])]);
         Start("kvm", "qemu-system-i386", "-S", "-accel", "tcg,tb-size=8", "-m", "16", "-nodefaults", "-display", "none", "-drive", "format=raw,file=" + Disk);

@@ -167,7 +167,7 @@ public abstract class HypervisorContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_start_by_a_daemon_that_has_not_looked_yet_finds_the_live_guest()
+    public async Task A_start_before_the_first_scan_finds_the_live_guest()
     {
         var guest = await StartAsync();
         await _hypervisor.DisposeAsync();
@@ -228,7 +228,7 @@ public abstract class HypervisorContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_closing_gate_kills_everything_also_what_is_being_started()
+    public async Task A_closing_gate_kills_all_guests_including_starting_ones()
     {
         await using var host = new VmHost(_hypervisor, Real.Time);
         Assert.Equal(StartVerdict.GateClosed, (await host.StartAsync(Definition, Real.Token(1))).Verdict);

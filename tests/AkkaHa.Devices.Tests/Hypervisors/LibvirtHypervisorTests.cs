@@ -24,7 +24,7 @@ public sealed class LibvirtHypervisorTests(LibvirtDaemons daemons) : HypervisorC
     }
 
     [Fact]
-    public async Task It_tells_the_versioned_machine_type_and_the_processor_that_guests_get()
+    public async Task The_driver_reports_the_versioned_machine_type_and_the_guest_CPU()
     {
         using var folder = new TempFolder();
         await using var hypervisor = Make(folder["run"], "pve1");
@@ -87,7 +87,7 @@ public sealed class LibvirtHypervisorTests(LibvirtDaemons daemons) : HypervisorC
     }
 
     [Fact]
-    public async Task A_domain_of_the_administrators_own_that_only_bears_the_name_of_a_guest_is_let_be()
+    public async Task An_unrelated_domain_with_the_name_of_a_guest_is_left_alone()
     {
         using var folder = new TempFolder();
         await using var hypervisor = Make(folder["run"], "pve1");
@@ -156,7 +156,7 @@ public sealed class LibvirtHypervisorTests(LibvirtDaemons daemons) : HypervisorC
     }
 
     [Fact]
-    public async Task A_copy_that_libvirt_makes_after_its_start_was_given_up_waits_while_libvirt_is_silent_and_is_ended_on_QEMUs_word()
+    public async Task A_late_copy_of_an_abandoned_start_waits_while_libvirt_is_silent_and_is_killed_on_QEMUs_status()
     {
         await using var late = await LateCopy.MakeAsync(daemons);
 
@@ -165,7 +165,7 @@ public sealed class LibvirtHypervisorTests(LibvirtDaemons daemons) : HypervisorC
     }
 
     [Fact]
-    public async Task A_late_copy_that_somebody_has_resumed_lives_on_and_is_taken_for_running_once_it_was_seen_to()
+    public async Task A_manually_resumed_late_copy_survives_and_counts_as_running_once_observed()
     {
         await using var late = await LateCopy.MakeAsync(daemons);
         await Real.RunAsync("virsh", "-c", daemons.UriOf("pve1"), "resume", "vm-102");
@@ -176,7 +176,7 @@ public sealed class LibvirtHypervisorTests(LibvirtDaemons daemons) : HypervisorC
     }
 
     [Fact]
-    public async Task A_late_copy_is_let_run_by_the_next_start()
+    public async Task The_next_start_resumes_a_late_copy()
     {
         await using var late = await LateCopy.MakeAsync(daemons);
         await late.StateAsync(isSilent: true);
@@ -188,7 +188,7 @@ public sealed class LibvirtHypervisorTests(LibvirtDaemons daemons) : HypervisorC
     }
 
     [Fact]
-    public async Task A_copy_that_a_later_daemon_had_to_take_for_running_is_ended_when_QEMU_says_that_it_never_ran()
+    public async Task A_copy_that_a_later_daemon_assumed_to_be_running_is_killed_when_QEMU_reports_that_it_never_ran()
     {
         await using var late = await LateCopy.MakeAsync(daemons);
         await late.RestartDaemonAsync();
@@ -198,7 +198,7 @@ public sealed class LibvirtHypervisorTests(LibvirtDaemons daemons) : HypervisorC
     }
 
     [Fact]
-    public async Task A_guest_that_somebody_has_migrated_with_virsh_is_found_where_it_went()
+    public async Task A_guest_migrated_with_virsh_is_found_at_its_destination()
     {
         using var folder = new TempFolder();
         await using var source = Make(folder["one"], "pve1");
@@ -217,7 +217,7 @@ public sealed class LibvirtHypervisorTests(LibvirtDaemons daemons) : HypervisorC
     }
 
     [Fact]
-    public async Task A_guest_that_somebody_has_suspended_is_told_as_paused()
+    public async Task A_manually_suspended_guest_is_reported_as_paused()
     {
         using var folder = new TempFolder();
         await using var hypervisor = Make(folder["run"], "pve1");
@@ -231,7 +231,7 @@ public sealed class LibvirtHypervisorTests(LibvirtDaemons daemons) : HypervisorC
     }
 
     [Fact]
-    public async Task A_libvirt_that_is_not_up_yet_is_no_fault_of_the_guests()
+    public async Task A_libvirt_that_is_not_up_yet_does_not_count_as_a_guest_failure()
     {
         using var folder = new TempFolder();
         await using var hypervisor = new LibvirtHypervisor(new LibvirtSettings(Real.Pve1, $"qemu+unix:///system?socket={folder["no-such-socket"]}", folder["run"]), Real.Tools, Real.Time);
@@ -242,7 +242,7 @@ public sealed class LibvirtHypervisorTests(LibvirtDaemons daemons) : HypervisorC
     }
 
     [Fact]
-    public async Task A_guest_keeps_what_was_said_of_its_hardware()
+    public async Task A_guest_keeps_its_configured_hardware()
     {
         using var folder = new TempFolder();
         await using var hypervisor = Make(folder["run"], "pve1");

@@ -56,7 +56,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task It_stands_still_where_it_has_arrived_until_it_is_let_go()
+    public async Task An_arrived_guest_stays_paused_until_it_is_resumed()
     {
         await RunsAsync();
         var exits = new List<GuestExitReason>();
@@ -83,7 +83,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_target_can_resume_it_as_soon_as_the_source_tells_that_it_has_left()
+    public async Task The_target_can_resume_a_guest_as_soon_as_the_source_reports_its_departure()
     {
         await RunsAsync();
         var source = Assert.Single(await _source.ListAsync()).ProcessId;
@@ -119,7 +119,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task It_runs_on_where_it_was_when_its_destination_dies_or_the_move_is_given_up()
+    public async Task A_guest_keeps_running_at_the_source_if_the_destination_dies_or_the_move_is_aborted()
     {
         await RunsAsync(LargeMib);
         var first = _source.CopyToSwitchOverAsync(Id, await AwaitedAsync(5), Slow, _ => { });
@@ -145,7 +145,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_an_earlier_daemon_was_sending_is_found_and_goes_on_here()
+    public async Task A_guest_that_an_earlier_daemon_was_sending_is_found_and_keeps_running_here()
     {
         await RunsAsync(LargeMib);
         var sending = _source.CopyToSwitchOverAsync(Id, await AwaitedAsync(5), Slow, _ => { });
@@ -211,7 +211,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task One_that_somebody_migrates_by_hand_is_told_as_migrated()
+    public async Task A_manually_migrated_guest_is_reported_as_migrated()
     {
         await RunsAsync();
         var exit = new TaskCompletionSource<GuestExit>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -227,7 +227,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
 
     [Fact]
     [Trait("Tier", "Long")]
-    public async Task A_domain_that_is_known_by_its_disk_alone_is_told_as_migrated_too()
+    public async Task A_domain_known_only_by_its_disk_is_also_reported_as_migrated()
     {
         await RunsAsync();
         var other = ResourceId.Vm(104);
@@ -248,7 +248,8 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     [InlineData(true, GuestExitReason.Crashed)]
     [InlineData(false, GuestExitReason.MigratedAway)]
     [Trait("Tier", "Long")]
-    public async Task A_domain_that_is_known_by_its_disk_and_ends_with_a_full_log_may_have_left_unless_libvirt_is_frozen(bool isFrozen, GuestExitReason reason)
+    public async Task A_domain_known_by_its_disk_that_exits_with_a_full_log_may_have_migrated_unless_libvirt_is_frozen(
+        bool isFrozen, GuestExitReason reason)
     {
         await RunsAsync();
         await using var host = new VmHost(new NoHypervisor(new NodeName("pve1")), Real.Time);
@@ -274,7 +275,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
 
     [Fact]
     [Trait("Tier", "Long")]
-    public async Task Libvirts_files_tell_of_the_migration_of_a_guest_that_a_command_runs()
+    public async Task Libvirts_files_reveal_the_migration_of_a_guest_that_a_command_runs()
     {
         await RunsAsync(LargeMib);
         var definition = _guest with { Id = ResourceId.Vm(104) };
@@ -300,7 +301,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
 
     [Fact]
     [Trait("Tier", "Long")]
-    public async Task One_that_somebody_migrates_while_its_shutdown_is_awaited_was_leaving_though_the_folder_of_the_logs_was_made_anew()
+    public async Task A_manual_migration_during_a_shutdown_is_detected_even_if_the_log_directory_was_recreated()
     {
         await RunsAsync();
         await Real.RunAsync("sh", "-c", $"cd /proc/{_daemons.ProcessOf("pve1")}/root/var/log/libvirt && rm -r qemu && mkdir qemu");
@@ -341,7 +342,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
 
     [Fact]
     [Trait("Tier", "Long")]
-    public async Task The_mark_of_a_migration_that_has_ended_unseen_goes_when_the_guest_is_found_running()
+    public async Task The_mark_of_an_unobserved_migration_is_cleared_when_the_guest_is_found_running()
     {
         await RunsAsync();
         await File.WriteAllTextAsync(_folder["pve1/vm-103.sending"], Elsewhere());
@@ -353,7 +354,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task One_that_somebody_is_migrating_by_hand_is_not_sent_and_that_migration_goes_on()
+    public async Task A_guest_in_a_manual_migration_is_not_sent_and_that_migration_continues()
     {
         await RunsAsync(LargeMib);
         using var byHand = MigrateByHand();
@@ -368,7 +369,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_source_that_a_migration_by_hand_has_left_paused_is_neither_resumed_nor_taken_for_a_copy_that_waits()
+    public async Task The_paused_source_of_a_manual_migration_is_neither_resumed_nor_treated_as_a_waiting_copy()
     {
         await RunsAsync(LargeMib);
         await LeavePausedAsync();
@@ -387,7 +388,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
 
     [Fact]
     [Trait("Tier", "Long")]
-    public async Task A_source_that_was_left_paused_since_the_last_look_is_not_reset_and_its_kill_says_that_it_was_leaving()
+    public async Task A_source_paused_since_the_last_scan_is_not_reset_and_its_kill_reports_a_departure()
     {
         await RunsAsync(LargeMib);
         await LeavePausedAsync();
@@ -398,7 +399,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
 
     [Fact]
     [Trait("Tier", "Long")]
-    public async Task A_source_that_was_left_paused_is_known_as_one_and_as_resumed_though_its_libvirt_is_away()
+    public async Task A_paused_source_and_its_resumption_are_recognized_while_libvirt_is_down()
     {
         await RunsAsync(LargeMib);
         await LeavePausedAsync();
@@ -428,7 +429,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     [InlineData(false)]
     [InlineData(true)]
     [Trait("Tier", "Long")]
-    public async Task The_paused_source_of_a_migration_that_HA_gives_up_is_ended_and_not_resumed_if_the_guest_has_run_at_its_destination(bool hasEndedThere)
+    public async Task The_paused_source_of_an_aborted_migration_is_killed_if_the_guest_has_run_at_the_destination(bool hasEndedThere)
     {
         await RunsAsync(LargeMib);
         await LeavePausedAsync();
@@ -447,7 +448,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
 
     [Fact]
     [Trait("Tier", "Long")]
-    public async Task A_source_that_was_suspended_before_its_migration_is_known_as_a_source_all_the_same()
+    public async Task A_guest_suspended_before_its_migration_is_still_recognized_as_a_source()
     {
         await RunsAsync(LargeMib);
         await VirshAsync("suspend", "vm-103");
@@ -461,7 +462,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
 
     [Fact]
     [Trait("Tier", "Long")]
-    public async Task One_that_comes_back_is_not_taken_for_the_one_that_an_earlier_daemon_was_sending()
+    public async Task A_returning_guest_is_not_mistaken_for_the_one_that_an_earlier_daemon_was_sending()
     {
         await RunsAsync();
         await File.WriteAllTextAsync(_folder["pve2/vm-103.sending"], "");
@@ -478,12 +479,13 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     [InlineData("2026-01-01 10:00:00.000+0000: initiating migration\n2026-01-01 10:00:01.000+0000: shutting down, reason=crashed\n", "crashed")]
     [InlineData("2025-12-31 10:00:00.000+0000: shutting down, reason=destroyed\n", null)]
     [InlineData("", null)]
-    public void Only_the_newest_run_in_the_log_of_a_domain_tells_how_it_ended(string log, string? reason) => Assert.Equal(reason, DomainLog.ExitReason(log, startedAt: "2026-01-01 09:00:00.000"));
+    public void Only_the_newest_run_in_a_domain_log_determines_the_exit_reason(string log, string? reason) =>
+        Assert.Equal(reason, DomainLog.ExitReason(log, startedAt: "2026-01-01 09:00:00.000"));
 
     [Theory]
     [InlineData(12)]
     [InlineData(13)]
-    public void The_source_of_a_post_copy_migration_stands_still_as_that_of_any_other(int reason) =>
+    public void The_source_of_a_post_copy_migration_is_paused_like_any_other(int reason) =>
         Assert.Equal(RunState.Incoming, DomainStates.Of(FormattableString.Invariant($"Domain: 'vm-103'\n  state.state=3\n  state.reason={reason}\n"))["vm-103"]);
 
     private string Log => $"/proc/{_daemons.ProcessOf("pve1")}/root/var/log/libvirt/qemu/vm-103.log";

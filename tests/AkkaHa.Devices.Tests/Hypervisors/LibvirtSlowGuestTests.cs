@@ -80,7 +80,7 @@ public sealed class LibvirtSlowGuestTests : IAsyncLifetime, IDisposable
     [InlineData("<memoryBacking><hugepages><page size='1048576'/></hugepages></memoryBacking>", "4096 free pages of 1048576 KiB")]
     [InlineData("<memoryBacking><hugepages/></memoryBacking>", "<hugepages> needs")]
     [InlineData("<vcpu>4000</vcpu>", "<vcpu> exceeds")]
-    public async Task What_the_host_lacks_is_named(string elements, string? expected)
+    public async Task Missing_host_features_are_named(string elements, string? expected)
     {
         var found = await _hypervisor.CheckAsync([Followed(elements)]);
 
@@ -117,7 +117,7 @@ public sealed class LibvirtSlowGuestTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task The_events_tell_a_shutdown_from_a_crash_where_the_log_cannot()
+    public async Task Events_distinguish_a_shutdown_from_a_crash_when_the_log_cannot()
     {
         Assert.True((await _hypervisor.SpawnPausedAsync(WithDisk(_quick), Real.Token(1))).Runs);
         Assert.True((await _hypervisor.ContinueAsync(_quick.Id)).Runs);

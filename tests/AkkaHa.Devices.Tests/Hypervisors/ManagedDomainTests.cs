@@ -36,7 +36,7 @@ public sealed class ManagedDomainTests(LibvirtDaemons daemons) : IAsyncLifetime
     [InlineData("shutdown", GuestExitReason.GuestShutdown)]
     [InlineData("destroy", GuestExitReason.Crashed)]
     [InlineData("SIGTERM", GuestExitReason.Crashed)]
-    public async Task It_starts_elsewhere_and_a_shutdown_is_told_from_a_kill(string how, GuestExitReason reason)
+    public async Task A_domain_starts_elsewhere_and_a_shutdown_is_distinguished_from_a_kill(string how, GuestExitReason reason)
     {
         var guest = ForDriver(await AddAsync());
         var exit = new TaskCompletionSource<GuestExit>(TaskCreationOptions.RunContinuationsAsynchronously);

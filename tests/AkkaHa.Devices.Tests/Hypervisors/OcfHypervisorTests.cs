@@ -43,7 +43,7 @@ public sealed class OcfHypervisorTests : IDisposable
     }
 
     [Fact]
-    public async Task A_guest_of_an_OCF_agent_that_has_failed_is_stopped_told_and_can_be_started_again()
+    public async Task A_failed_OCF_guest_is_stopped_reported_and_can_be_restarted()
     {
         // As heartbeat/anything does it: a pidfile without its process is a failure, until a stop removes it.
         await using var hypervisor = Make(new OcfCommands(Agent(), new Dictionary<string, string>()));
@@ -60,7 +60,7 @@ public sealed class OcfHypervisorTests : IDisposable
     }
 
     [Fact]
-    public async Task A_guest_that_HA_is_to_leave_alone_is_stopped_for_a_failure_only_once_HA_watches_it_again()
+    public async Task A_failed_ignored_guest_is_stopped_only_once_HA_manages_it_again()
     {
         await using var hypervisor = Make(new OcfCommands(Agent(), new Dictionary<string, string>()));
         hypervisor.Watch(e => _exits.Writer.TryWrite(e));
@@ -80,7 +80,7 @@ public sealed class OcfHypervisorTests : IDisposable
     }
 
     [Fact]
-    public async Task A_guest_that_its_OCF_agent_calls_gone_and_cannot_stop_must_be_taken_for_running()
+    public async Task A_guest_that_its_agent_reports_as_gone_but_cannot_stop_counts_as_running()
     {
         await using var hypervisor = Make(new OcfCommands(Agent(), new Dictionary<string, string>()));
         hypervisor.Watch(e => _exits.Writer.TryWrite(e));
@@ -99,7 +99,7 @@ public sealed class OcfHypervisorTests : IDisposable
     }
 
     [Fact]
-    public async Task A_guest_that_was_started_by_hand_and_has_failed_is_stopped_before_the_node_says_that_it_is_not_there()
+    public async Task A_failed_manually_started_guest_is_stopped_before_the_node_reports_it_absent()
     {
         await using var hypervisor = Make(new OcfCommands(Agent(), new Dictionary<string, string>()));
         var guest = await StartSickByHandAsync();
@@ -137,11 +137,11 @@ public sealed class OcfHypervisorTests : IDisposable
     [InlineData(8, GuestStatus.Running)]
     [InlineData(9, GuestStatus.Failed)]
     [InlineData(190, GuestStatus.Running)]
-    public void Every_answer_of_an_OCF_agents_monitor_has_its_meaning(int code, GuestStatus status) =>
+    public void Every_exit_code_of_an_OCF_monitor_is_interpreted(int code, GuestStatus status) =>
         Assert.Equal(status, new OcfCommands("/agent", new Dictionary<string, string>()).StatusOf(new ToolResult(new ProcessExit(code, null), false, "", "", TimeSpan.Zero)));
 
     [Fact]
-    public void A_guest_that_runs_is_monitored_and_no_mere_probe()
+    public void A_running_guest_gets_a_monitor_call_and_not_a_probe()
     {
         var commands = new OcfCommands("/agent", new Dictionary<string, string>()) { MonitorInterval = TimeSpan.FromSeconds(3) };
         string? Interval(GuestRecord record) => commands.Call(GuestAction.Status, record, Real.Patience).Environment["OCF_RESKEY_CRM_meta_interval"];

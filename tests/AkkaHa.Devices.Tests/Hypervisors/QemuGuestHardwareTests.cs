@@ -19,7 +19,7 @@ public sealed class QemuGuestHardwareTests : IDisposable
     [InlineData("lsi")]
     [InlineData("megasas")]
     [InlineData("pvscsi")]
-    public async Task A_disk_is_on_the_controller_that_its_guest_knows(string? controller)
+    public async Task A_disk_is_attached_to_the_configured_controller(string? controller)
     {
         var tree = await AskAsync("info qtree", new VmDefinition(_id, Uuid, [Disk("a", DiskBus.Scsi, "serial=DATA01,readonly=on,bootindex=100")]) { ScsiController = controller });
         Assert.Contains($"dev: {(controller == "lsi" ? "lsi53c895a" : controller ?? "virtio-scsi-pci")}", tree, StringComparison.Ordinal);
@@ -27,7 +27,7 @@ public sealed class QemuGuestHardwareTests : IDisposable
     }
 
     [Fact]
-    public async Task Disks_of_every_bus_keep_what_is_said_of_them()
+    public async Task Disks_on_every_bus_keep_their_options()
     {
         var blocks = await AskAsync("info block", new VmDefinition(_id, Uuid,
             [Disk("a", DiskBus.Ide, "serial=A"), Disk("b", DiskBus.Virtio, "readonly=on,discard=on,throttling.iops-total=300"), Disk("c", DiskBus.Sata, ""), Disk("d", DiskBus.Sata, "snapshot=on")]));
@@ -41,7 +41,7 @@ public sealed class QemuGuestHardwareTests : IDisposable
     [InlineData(null, 4)]
     [InlineData(1, 1)]
     [InlineData(2, 2)]
-    public async Task Processors_are_in_as_many_sockets_as_was_said(int? said, int sockets)
+    public async Task CPUs_are_spread_over_the_configured_sockets(int? said, int sockets)
     {
         // What QEMU itself decides depends on the machine type.
         var cpus = await AskAsync("info hotpluggable-cpus", new VmDefinition(_id, Uuid, [Disk("a", DiskBus.Ide, "")]) { Machine = "pc-i440fx-5.1", Cpus = 4, Sockets = said });
@@ -49,7 +49,7 @@ public sealed class QemuGuestHardwareTests : IDisposable
     }
 
     [Fact]
-    public async Task A_card_that_is_unplugged_has_no_link_and_each_card_its_slot()
+    public async Task An_unplugged_NIC_has_no_link_and_each_NIC_keeps_its_slot()
     {
         var definition = new VmDefinition(_id, Uuid, [Disk("a", DiskBus.Ide, "")])
         {
@@ -93,7 +93,7 @@ public sealed class QemuGuestHardwareTests : IDisposable
     [InlineData("# allow br0\ninclude more", null)]
     [InlineData("allow br1", "does not allow the bridge br0")]
     [InlineData("allow all\ndeny br0", "denies the bridge br0")]
-    public void The_rules_of_the_bridge_helper_are_known_before_a_guest_fails_on_them(string rules, string? problem)
+    public void The_rules_of_the_bridge_helper_are_checked_before_a_start(string rules, string? problem)
     {
         Directory.CreateDirectory(_folder["net/br0"]);
         File.WriteAllText(_folder["more"], "allow br0");
@@ -106,7 +106,7 @@ public sealed class QemuGuestHardwareTests : IDisposable
     }
 
     [Fact]
-    public async Task It_tells_the_versioned_machine_type_and_the_processor_that_guests_get()
+    public async Task The_driver_reports_the_versioned_machine_type_and_the_guest_CPU()
     {
         await using var hypervisor = Make();
         var capabilities = await hypervisor.CapabilitiesAsync();

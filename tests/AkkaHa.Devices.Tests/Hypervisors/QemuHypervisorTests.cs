@@ -19,7 +19,7 @@ public sealed class QemuHypervisorTests : HypervisorContract
     };
 
     [Fact]
-    public void What_a_guest_writes_to_its_console_does_not_fill_the_run_directory()
+    public void Console_output_does_not_fill_the_run_directory()
     {
         using var folder = new TempFolder();
         var files = new GuestFiles(folder.Path, "vm-101");
@@ -32,7 +32,7 @@ public sealed class QemuHypervisorTests : HypervisorContract
     }
 
     [Fact]
-    public async Task It_tells_its_version_and_acceleration()
+    public async Task The_driver_reports_its_version_and_accelerator()
     {
         using var folder = new TempFolder();
         await using var hypervisor = Make(folder["run"], "pve1");
@@ -75,7 +75,7 @@ public sealed class QemuHypervisorTests : HypervisorContract
     }
 
     [Fact]
-    public async Task Memory_and_processor_time_of_a_guest_are_bound_by_a_control_group_where_the_host_has_them()
+    public async Task A_control_group_limits_the_memory_and_CPU_time_of_a_guest_if_the_host_has_one()
     {
         using var folder = new TempFolder();
         var group = string.Create(System.Globalization.CultureInfo.InvariantCulture, $"akdev{Environment.ProcessId}");
@@ -109,7 +109,7 @@ public sealed class QemuHypervisorTests : HypervisorContract
     }
 
     [Fact]
-    public async Task Firmware_cards_and_disks_of_every_kind_are_what_QEMU_itself_says_it_has()
+    public async Task QEMU_reports_the_configured_firmware_NICs_and_disks()
     {
         using var folder = new TempFolder();
         var id = ResourceId.Vm(101);

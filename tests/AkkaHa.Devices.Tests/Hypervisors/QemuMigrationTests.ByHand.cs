@@ -13,7 +13,7 @@ public sealed partial class QemuMigrationTests
     [Theory]
     [InlineData("true")]
     [InlineData("false")]
-    public async Task A_guest_that_somebody_migrates_and_whose_source_is_quit_at_once_is_told_as_migrated(string hasEvents)
+    public async Task A_manually_migrated_guest_whose_source_quits_at_once_is_reported_as_migrated(string hasEvents)
     {
         var source = Node("pve1");
         await StartAsync(source);
@@ -32,7 +32,7 @@ public sealed partial class QemuMigrationTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_source_that_the_end_of_a_lease_kills_is_remembered_as_migrated_by_hand(bool isDaemonAway)
+    public async Task A_source_killed_at_lease_expiry_is_remembered_as_manually_migrated(bool isDaemonAway)
     {
         var source = Node("pve1");
         await StartAsync(source);
@@ -49,7 +49,7 @@ public sealed partial class QemuMigrationTests
     }
 
     [Fact]
-    public async Task A_guest_that_stood_paused_before_its_daemon_began_is_told_as_migrated_too()
+    public async Task A_guest_that_was_paused_before_its_daemon_started_is_also_reported_as_migrated()
     {
         var earlier = Node("pve1");
         await StartAsync(earlier);
@@ -69,7 +69,7 @@ public sealed partial class QemuMigrationTests
     }
 
     [Fact]
-    public async Task A_migration_by_hand_is_neither_cancelled_nor_taken_for_one_of_HA()
+    public async Task A_manual_migration_is_neither_cancelled_nor_mistaken_for_an_HA_migration()
     {
         var source = Node("pve1");
         await StartAsync(source);
@@ -89,7 +89,7 @@ public sealed partial class QemuMigrationTests
     [Theory]
     [InlineData(true, "pre-switchover")]
     [InlineData(false, "completed")]
-    public async Task A_migration_by_hand_that_has_come_far_does_not_pass_for_the_one_that_HA_orders(bool pauses, string status)
+    public async Task An_advanced_manual_migration_is_not_mistaken_for_the_ordered_one(bool pauses, string status)
     {
         var source = Node("pve1");
         await StartAsync(source);
@@ -102,7 +102,7 @@ public sealed partial class QemuMigrationTests
     }
 
     [Fact]
-    public async Task A_source_that_somebody_has_let_pass_the_switch_over_has_left_though_its_destination_does_not_answer()
+    public async Task A_source_manually_continued_past_switchover_has_departed_even_if_its_destination_is_silent()
     {
         var source = Node("pve1");
         await StartAsync(source);
@@ -125,7 +125,7 @@ public sealed partial class QemuMigrationTests
     }
 
     [Fact]
-    public async Task A_guest_that_somebody_moves_by_post_copy_does_not_go_on_at_the_source()
+    public async Task A_guest_manually_moved_by_post_copy_does_not_resume_at_the_source()
     {
         var (source, target) = (Node("pve1"), Node("pve2"));
         await StartAsync(source);
@@ -182,7 +182,7 @@ public sealed partial class QemuMigrationTests
     }
 
     [Fact]
-    public async Task A_guest_that_goes_over_to_another_file_while_it_is_copied_runs_on_at_the_source()
+    public async Task A_guest_that_switches_files_during_the_copy_keeps_running_at_the_source()
     {
         var (source, target) = (Node("pve1"), Node("pve2"));
         await StartAsync(source);

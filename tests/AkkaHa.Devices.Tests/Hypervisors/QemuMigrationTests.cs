@@ -105,7 +105,7 @@ public sealed partial class QemuMigrationTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_source_whose_guest_moved_away_says_so_when_its_shell_ends()
+    public async Task A_source_reports_the_departure_when_its_process_exits()
     {
         var (source, target) = (Node("pve1"), Node("pve2"));
         await StartAsync(source);
@@ -188,7 +188,7 @@ public sealed partial class QemuMigrationTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_destination_that_nobody_listens_at_is_told()
+    public async Task An_unreachable_destination_is_reported()
     {
         var source = Node("pve1");
         await StartAsync(source);
@@ -239,7 +239,7 @@ public sealed partial class QemuMigrationTests : IAsyncLifetime
     }
 
     [NamespacesFact]
-    public async Task A_guest_that_stands_at_the_switch_over_runs_on_though_the_run_directory_was_removed()
+    public async Task A_guest_at_switchover_resumes_even_if_the_run_directory_was_removed()
     {
         var (before, target) = (Node("pve1"), Node("pve2"));
         await StartAsync(before);
@@ -289,7 +289,7 @@ public sealed partial class QemuMigrationTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_guest_without_a_monitor_is_not_sent_and_runs_on()
+    public async Task A_guest_without_a_monitor_is_not_sent_and_keeps_running()
     {
         var source = Node("pve1");
         await StartAsync(source);
@@ -307,7 +307,7 @@ public sealed partial class QemuMigrationTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_gate_that_closes_lets_no_guest_arrive()
+    public async Task A_closing_gate_blocks_an_incoming_guest()
     {
         var (source, target) = (Node("pve1"), Node("pve2"));
         await StartAsync(source);
@@ -322,7 +322,7 @@ public sealed partial class QemuMigrationTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Whoever_is_killed_at_whatever_moment_of_a_migration_the_guest_runs_on_one_node_at_the_end()
+    public async Task The_guest_ends_up_on_one_node_whichever_side_is_killed_at_any_point_of_a_migration()
     {
         var rounds = int.Parse(Environment.GetEnvironmentVariable("AKKAHA_MIGRATION_ROUNDS") ?? "12");
         var chance = new Random(20260102);

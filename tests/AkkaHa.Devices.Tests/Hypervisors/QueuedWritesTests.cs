@@ -36,7 +36,7 @@ public sealed class QueuedWritesTests : IAsyncLifetime
     }
 
     [NamespacesFact]
-    public async Task The_node_says_that_the_disk_is_written_until_the_write_has_landed()
+    public async Task A_disk_is_reported_as_written_until_the_queued_write_completes()
     {
         var device = await StallAsync();
         File.CreateSymbolicLink(_folder["link"], device);
@@ -62,7 +62,7 @@ public sealed class QueuedWritesTests : IAsyncLifetime
     }
 
     [NamespacesFact]
-    public async Task What_lies_in_the_cache_of_the_host_is_on_the_disk_before_the_node_says_that_the_guest_is_gone()
+    public async Task The_host_cache_is_flushed_before_the_node_reports_the_guest_as_gone()
     {
         var device = await DeviceAsync();
         await using var host = Host();

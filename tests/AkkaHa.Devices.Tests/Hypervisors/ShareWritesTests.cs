@@ -66,7 +66,7 @@ public sealed class ShareWritesTests : IAsyncLifetime
     }
 
     [NamespacesFact]
-    public async Task A_share_that_hangs_holds_up_no_guest_that_has_not_lived_here()
+    public async Task A_hung_share_does_not_delay_a_guest_that_never_ran_here()
     {
         await MountAsync();
         await using var host = Host();
@@ -76,7 +76,7 @@ public sealed class ShareWritesTests : IAsyncLifetime
     }
 
     [NamespacesFact]
-    public async Task Writes_that_wait_for_one_share_keep_the_gate_closed_for_nobody_once_the_lease_is_back()
+    public async Task Writes_pending_on_one_share_do_not_keep_the_gate_closed_once_the_lease_returns()
     {
         await MountAsync();
         await using var host = Host();
@@ -89,7 +89,7 @@ public sealed class ShareWritesTests : IAsyncLifetime
     }
 
     [NamespacesFact]
-    public async Task The_next_daemon_and_the_watchdog_wait_as_well_also_when_the_share_was_detached()
+    public async Task The_next_daemon_and_the_watchdog_also_wait_even_if_the_share_was_detached()
     {
         await MountAsync();
         await using var host = Host();
@@ -103,7 +103,7 @@ public sealed class ShareWritesTests : IAsyncLifetime
     }
 
     [NamespacesFact]
-    public async Task The_files_of_a_guest_that_is_ended_are_written_out_without_another_look()
+    public async Task The_files_of_a_killed_guest_are_flushed_without_another_scan()
     {
         await MountAsync();
         await using var host = Host();
@@ -119,7 +119,7 @@ public sealed class ShareWritesTests : IAsyncLifetime
     }
 
     [NamespacesFact]
-    public async Task Another_guest_that_is_given_the_disk_of_a_removed_one_waits_as_well_also_after_a_restart()
+    public async Task A_guest_given_the_disk_of_a_removed_one_also_waits_even_after_a_restart()
     {
         await MountAsync();
         await using var host = Host();
@@ -138,7 +138,7 @@ public sealed class ShareWritesTests : IAsyncLifetime
     }
 
     [NamespacesFact]
-    public async Task The_last_write_of_a_restore_that_was_killed_is_waited_for_though_nobody_had_asked_for_the_guest()
+    public async Task The_last_write_of_a_killed_restore_is_awaited_even_without_a_query_for_the_guest()
     {
         await using var share = await ServeAsync();
         await using var host = Host();
@@ -186,7 +186,7 @@ public sealed class ShareWritesTests : IAsyncLifetime
     }
 
     [NamespacesFact]
-    public async Task The_target_of_a_backup_is_no_disk_that_was_moved_and_is_not_waited_for()
+    public async Task A_backup_target_is_not_a_moved_disk_and_is_not_awaited()
     {
         await using var share = await ServeAsync();
         await using var host = Host();
@@ -200,7 +200,7 @@ public sealed class ShareWritesTests : IAsyncLifetime
     }
 
     [NamespacesFact]
-    public async Task A_mount_from_another_address_does_not_answer_for_the_writes_of_the_one_before()
+    public async Task A_mount_from_another_address_does_not_confirm_the_writes_of_the_previous_mount()
     {
         await MountAsync();
         await using var host = Host();
@@ -215,7 +215,7 @@ public sealed class ShareWritesTests : IAsyncLifetime
     }
 
     [NamespacesFact]
-    public async Task A_share_that_hangs_holds_up_no_guest_that_was_only_awaited_here()
+    public async Task A_hung_share_does_not_delay_a_guest_that_was_only_expected_here()
     {
         await using var share = await ServeAsync();
         await using var host = Host();

@@ -37,7 +37,7 @@ public sealed class StandstillTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task One_that_somebody_has_paused()
+    public async Task A_manual_pause_is_reported()
     {
         CanaryDisk.Create(_folder["d.raw"]);
         await RunAsync(new VmDisk(_folder["d.raw"]) { Bus = DiskBus.Ide });
@@ -53,7 +53,7 @@ public sealed class StandstillTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task One_that_has_suspended_itself_to_RAM()
+    public async Task A_suspend_to_RAM_is_reported()
     {
         await RunAsync(Boots(SuspendsItself));
 
@@ -62,7 +62,7 @@ public sealed class StandstillTests : IAsyncLifetime
 
     [Fact]
     [Requires("root")]
-    public async Task One_whose_storage_is_full_resumes_only_with_a_lease()
+    public async Task A_guest_paused_by_a_full_storage_resumes_only_with_a_lease()
     {
         CanaryDisk.Create(_folder["d.raw"]);
         await using var disk = await FullDisk.CreateAsync(_folder["d.raw"]);
@@ -80,7 +80,7 @@ public sealed class StandstillTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task One_whose_disk_fails()
+    public async Task A_disk_error_is_reported()
     {
         CanaryDisk.Create(_folder["d.raw"]);
         var port = Ports.Free();
@@ -95,7 +95,7 @@ public sealed class StandstillTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task One_that_panics_is_ended_and_the_panic_is_named()
+    public async Task A_guest_that_panics_is_killed_and_the_panic_is_reported()
     {
         var ended = new TaskCompletionSource<GuestExit>();
         using var watch = _hypervisor.Watch(ended.SetResult);

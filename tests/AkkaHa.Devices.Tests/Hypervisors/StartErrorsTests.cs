@@ -25,5 +25,6 @@ public sealed class StartErrorsTests
     [InlineData("qemu-system-x86_64: -accel kvm: failed to initialize kvm: No such file or directory", StartVerdict.HostLacks)]
     [InlineData("qemu-system-x86_64: cannot set up guest memory 'pc.ram': Cannot allocate memory", StartVerdict.HostLacks)]
     [InlineData("qemu-system-x86_64: -netdev bridge,id=n,br=vmbr9: bridge helper failed", StartVerdict.HostLacks)]
-    public void A_disk_that_cannot_be_opened_or_a_host_that_lacks_something_is_no_fault_of_the_guest(string words, StartVerdict expected) => Assert.Equal(expected, StartErrors.Classify(words));
+    public void An_unopenable_disk_or_a_missing_host_feature_is_not_a_guest_failure(string words, StartVerdict expected) =>
+        Assert.Equal(expected, StartErrors.Classify(words));
 }

@@ -23,7 +23,7 @@ public sealed class UnsentWritesTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [NamespacesFact]
-    public async Task It_never_arrives_once_the_node_has_said_that_the_guest_is_not_there()
+    public async Task An_unsent_write_is_dropped_before_the_node_reports_the_guest_as_gone()
     {
         foreach (var address in Socket.OSSupportsIPv6 ? [IPAddress.Loopback, IPAddress.IPv6Loopback] : new[] { IPAddress.Loopback })
         {
@@ -37,7 +37,7 @@ public sealed class UnsentWritesTests : IDisposable
     }
 
     [NamespacesFact]
-    public async Task It_never_arrives_once_the_lease_has_ended()
+    public async Task An_unsent_write_is_dropped_at_lease_expiry()
     {
         using var storage = new StalledStorage(IPAddress.Loopback);
         await using var host = Host();
@@ -49,7 +49,7 @@ public sealed class UnsentWritesTests : IDisposable
     }
 
     [NamespacesFact]
-    public async Task It_never_arrives_at_a_port_that_the_disk_was_moved_to_while_the_guest_ran()
+    public async Task An_unsent_write_to_the_port_of_a_moved_disk_is_dropped()
     {
         using var listener = StalledStorage.Listen(IPAddress.Loopback);
         await using var host = Host();
@@ -68,7 +68,7 @@ public sealed class UnsentWritesTests : IDisposable
     }
 
     [NamespacesFact]
-    public async Task It_never_arrives_from_a_network_namespace_that_the_guest_was_started_in()
+    public async Task An_unsent_write_in_the_network_namespace_of_the_guest_is_dropped()
     {
         var name = $"akkaha-unsent-{Environment.ProcessId}";
         await Real.RunAsync("ip", "netns", "add", name);
@@ -91,7 +91,7 @@ public sealed class UnsentWritesTests : IDisposable
     }
 
     [Fact]
-    public async Task What_another_program_has_sent_to_another_port_still_arrives()
+    public async Task Data_from_another_program_to_another_port_still_arrives()
     {
         using var other = new StalledStorage(IPAddress.Loopback);
 

@@ -22,7 +22,7 @@ public sealed class VirtualDomainTests(LibvirtDaemons daemons) : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task A_start_that_was_broken_off_may_still_run_the_guest_until_libvirt_has_answered_it()
+    public async Task A_cancelled_start_may_still_run_the_guest_until_libvirt_answers()
     {
         await HoldStartsUpAsync();
         try
@@ -49,7 +49,7 @@ public sealed class VirtualDomainTests(LibvirtDaemons daemons) : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_guest_whose_virsh_was_killed_must_be_taken_for_running_until_libvirt_has_started_it(bool isLogLost)
+    public async Task A_guest_whose_virsh_was_killed_counts_as_running_until_libvirt_has_started_it(bool isLogLost)
     {
         await HoldStartsUpAsync();
         try
@@ -115,11 +115,11 @@ public sealed class VirtualDomainTests(LibvirtDaemons daemons) : IDisposable
     [InlineData(new[] { 10 }, false)]
     [InlineData(new[] { 9, 11 }, false)]
     [InlineData(new int[0], false)]
-    public void Libvirt_counts_as_restarted_only_where_its_daemons_are_seen_and_all_are_younger_than_the_call(int[] ages, bool isRestarted) =>
+    public void Libvirt_counts_as_restarted_only_if_its_daemons_are_visible_and_all_newer_than_the_call(int[] ages, bool isRestarted) =>
         Assert.Equal(isRestarted, CommandHypervisor.IsLibvirtRestarted([.. ages.Select(age => TimeSpan.FromSeconds(age))], sinceCall: TimeSpan.FromSeconds(10)));
 
     [Fact]
-    public async Task No_start_is_made_without_room_for_its_calls_to_libvirt()
+    public async Task A_start_is_refused_if_its_libvirt_calls_cannot_be_recorded()
     {
         Directory.CreateDirectory(_folder["run"]);
         await Real.RunAsync("mount", "-t", "tmpfs", "-o", "size=64k", "tmpfs", _folder["run"]);
@@ -141,7 +141,7 @@ public sealed class VirtualDomainTests(LibvirtDaemons daemons) : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_guest_whose_agent_has_lost_its_configuration_must_be_taken_for_running(bool isLostDuringStart)
+    public async Task A_guest_whose_agent_has_lost_its_configuration_counts_as_running(bool isLostDuringStart)
     {
         await daemons.ReadyAsync("pve1");
         var config = _folder.Write("vm-107.xml", """
@@ -186,7 +186,7 @@ public sealed class VirtualDomainTests(LibvirtDaemons daemons) : IDisposable
     }
 
     [Fact]
-    public async Task A_guest_that_somebody_has_suspended_is_excused_from_its_health_check()
+    public async Task A_manually_suspended_guest_is_exempt_from_its_health_check()
     {
         await HoldStartsUpAsync();
         File.Delete(_folder["slow"]);

@@ -54,7 +54,7 @@ public sealed class VmHostOwnershipTests : IDisposable
     }
 
     [Fact]
-    public async Task A_guest_that_arrives_takes_the_record_before_it_runs_and_one_that_cannot_is_killed()
+    public async Task An_incoming_guest_takes_the_record_before_it_runs_or_is_killed()
     {
         var (pve1, pve2) = (Node("pve1"), Node("pve2"));
         Assert.True((await pve1.Host.StartAsync(Definition, Real.Token(5))).Runs);
@@ -70,7 +70,7 @@ public sealed class VmHostOwnershipTests : IDisposable
     }
 
     [Fact]
-    public async Task A_guest_that_arrives_runs_on_though_its_record_cannot_be_written()
+    public async Task An_incoming_guest_keeps_running_even_if_its_record_cannot_be_written()
     {
         var node = Node("pve1", _folder["none"]);
         node.Hypervisor.Put(Definition, RunState.Paused);
@@ -130,7 +130,7 @@ public sealed class VmHostOwnershipTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_guest_does_not_arrive_where_a_link_leads_to_the_file_of_another_as_long_as_that_one_has_it(bool hasIt)
+    public async Task An_incoming_guest_is_refused_while_its_link_points_to_a_file_that_another_guest_holds(bool hasIt)
     {
         var disk = _folder.Write("d.raw", new string(' ', 4096));
         var (first, second) = (With(101, disk), With(102, File.CreateSymbolicLink(_folder["current"], disk).FullName) with { MemoryMib = 16 });
@@ -186,7 +186,7 @@ public sealed class VmHostOwnershipTests : IDisposable
     }
 
     [Fact]
-    public async Task What_an_earlier_boot_of_the_node_held_is_free()
+    public async Task Records_of_an_earlier_boot_of_the_node_are_free()
     {
         Assert.True((await Node("pve1").Host.StartAsync(With(101, "nbd://store/a"), Real.Token(5))).Runs);
 
@@ -194,7 +194,7 @@ public sealed class VmHostOwnershipTests : IDisposable
     }
 
     [Fact]
-    public async Task A_copy_that_the_hypervisor_has_made_after_the_try_before_was_given_up_is_let_run()
+    public async Task A_late_copy_from_an_abandoned_attempt_is_resumed()
     {
         var pve1 = Node("pve1");
         pve1.Hypervisor.Put(Definition, RunState.Prelaunch);

@@ -35,7 +35,7 @@ public sealed class HostProbeTests : IAsyncLifetime
     }
 
     [NamespacesFact]
-    public async Task An_address_of_this_host_tells_nothing_of_another_node()
+    public async Task A_local_address_gives_no_evidence_about_another_node()
     {
         await _network.CreateAsync();
 
@@ -45,7 +45,7 @@ public sealed class HostProbeTests : IAsyncLifetime
     [Theory]
     [InlineData("127.0.0.1")]
     [InlineData("localhost")]
-    public async Task Nor_does_the_loopback(string host)
+    public async Task The_loopback_address_gives_no_evidence_about_another_node(string host)
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();

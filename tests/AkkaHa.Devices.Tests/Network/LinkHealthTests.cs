@@ -22,7 +22,7 @@ public sealed class LinkHealthTests
     }
 
     [Fact]
-    public void Before_the_first_answer_can_have_come_nothing_is_led_anywhere()
+    public void No_route_changes_before_the_first_answer_is_due()
     {
         var health = new LinkHealth(At(0), LinkChoice.First).WithAnswer(false, At(0.1), Settings.LinkTimeout);
 
@@ -31,7 +31,7 @@ public sealed class LinkHealthTests
     }
 
     [Fact]
-    public void The_first_link_is_gone_back_to_when_it_has_answered_without_a_break_or_the_second_is_silent()
+    public void Traffic_returns_to_the_first_link_once_it_is_stable_or_the_second_is_silent()
     {
         var health = new LinkHealth(At(0), LinkChoice.Second);
         for (var t = 1.0; t < 3; t += 0.5)

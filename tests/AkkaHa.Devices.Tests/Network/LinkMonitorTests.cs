@@ -28,7 +28,7 @@ public sealed class LinkMonitorTests : IAsyncLifetime, IDisposable
     public void Dispose() => _folder.Dispose();
 
     [NamespacesFact]
-    public async Task A_connection_lives_on_over_the_second_link_when_the_first_is_cut_and_goes_back_when_it_is_mended()
+    public async Task A_connection_moves_to_the_second_link_when_the_first_is_cut_and_returns_after_the_repair()
     {
         await StartAsync();
 
@@ -46,7 +46,7 @@ public sealed class LinkMonitorTests : IAsyncLifetime, IDisposable
     }
 
     [NamespacesFact]
-    public async Task A_connection_lives_on_when_one_node_loses_its_cable_of_the_first_link_or_only_one_direction_is_lost()
+    public async Task A_connection_survives_a_pulled_cable_or_a_one_way_loss_on_the_first_link()
     {
         await StartAsync();
 
@@ -67,7 +67,7 @@ public sealed class LinkMonitorTests : IAsyncLifetime, IDisposable
     }
 
     [NamespacesFact]
-    public async Task A_connection_over_IPv6_lives_on_without_the_cable_or_the_interface_of_the_first_link()
+    public async Task An_IPv6_connection_survives_the_loss_of_the_cable_or_interface_of_the_first_link()
     {
         _isIPv6 = true;
         await StartAsync();
@@ -111,7 +111,7 @@ public sealed class LinkMonitorTests : IAsyncLifetime, IDisposable
     }
 
     [NamespacesFact]
-    public async Task What_a_daemon_that_died_left_in_the_table_of_routes_is_taken_back_and_so_is_its_own_at_the_end()
+    public async Task Routes_of_a_dead_daemon_are_removed_at_startup_and_own_routes_at_exit()
     {
         await StartAsync();
         await _network.ApplyAsync([new LinkFault(LabLink.Cluster, [1, 2], [1, 2])]);
@@ -136,7 +136,7 @@ public sealed class LinkMonitorTests : IAsyncLifetime, IDisposable
     }
 
     [NamespacesFact]
-    public async Task A_route_over_the_second_link_that_somebody_has_removed_is_put_back()
+    public async Task A_manually_removed_route_over_the_second_link_is_restored()
     {
         await StartAsync();
         await _network.ApplyAsync([new LinkFault(LabLink.Cluster, [1, 2], [1, 2])]);

@@ -14,7 +14,7 @@ public sealed class LocalSocketTests : IDisposable
 
     [Fact]
     [UnsupportedOSPlatform("windows")]
-    public void Only_owner_and_group_can_connect_and_the_kernel_tells_who_did()
+    public void Only_owner_and_group_can_connect_and_the_kernel_identifies_the_caller()
     {
         using var socket = LocalSocket.Create(_folder["api.sock"], group: null);
         Assert.Equal(OwnerAndGroup, File.GetUnixFileMode(_folder["api.sock"]));

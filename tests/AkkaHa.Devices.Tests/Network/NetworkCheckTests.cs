@@ -27,7 +27,7 @@ public sealed class NetworkCheckTests
     }
 
     [Fact]
-    public void Networks_apart_are_no_problem_and_a_single_link_and_a_missing_address_are_told()
+    public void Separate_networks_pass_and_a_single_link_or_a_missing_address_is_reported()
     {
         (string, string?, string)[] apart = [("cluster", "eth0", "10.0.0.1"), ("second link", "eth1", "10.0.1.1"), ("migration", "eth2", "10.0.2.1"), ("storage /vm", "eth2", "10.0.2.9")];
         Assert.DoesNotContain(NetworkCheck.Evaluate(apart, Below(), hasSecondLink: true), f => f.IsProblem);

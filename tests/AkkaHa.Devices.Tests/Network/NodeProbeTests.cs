@@ -23,7 +23,7 @@ public sealed class NodeProbeTests
     }
 
     [Fact]
-    public async Task An_answer_that_does_not_know_what_was_asked_is_no_answer()
+    public async Task An_answer_that_does_not_match_the_request_is_ignored()
     {
         using var stranger = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
         var own = Ports.Free();

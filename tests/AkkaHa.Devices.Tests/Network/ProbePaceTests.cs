@@ -17,11 +17,11 @@ public sealed class ProbePaceTests
     public void A_node_that_never_answered_is_probed_often() => Assert.Equal(Often, _pace.Next(SilentAfter, [SilentAfter, null]));
 
     [Fact]
-    public void Whoever_falls_silent_is_probed_often_before_it_is_taken_for_silent() =>
+    public void A_node_that_stops_answering_is_probed_often_before_it_counts_as_silent() =>
         Assert.InRange(ProbesWithin(SilentAfter, from: TimeSpan.Zero, answersUntil: TimeSpan.Zero), 5, 10);
 
     [Fact]
-    public void After_an_answer_stayed_out_nodes_are_probed_often_for_ten_seconds()
+    public void After_a_missed_answer_nodes_are_probed_often_for_ten_seconds()
     {
         _pace.Next(SilentAfter, [TimeSpan.Zero]);
 

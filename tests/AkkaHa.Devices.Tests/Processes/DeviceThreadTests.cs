@@ -5,7 +5,7 @@ namespace AkkaHa.Devices.Tests.Processes;
 public sealed class DeviceThreadTests
 {
     [Fact]
-    public async Task A_call_that_hangs_is_left_behind_and_their_number_is_bounded()
+    public async Task Hung_calls_are_abandoned_and_their_number_is_bounded()
     {
         using var release = new ManualResetEventSlim();
         var device = new DeviceThread("disk sda", abandonedLimit: 2);
@@ -19,6 +19,6 @@ public sealed class DeviceThreadTests
     }
 
     [Fact]
-    public async Task What_a_call_throws_reaches_its_caller() =>
+    public async Task An_exception_reaches_the_caller() =>
         await Assert.ThrowsAsync<IOException>(() => new DeviceThread("disk").RunAsync<int>(() => throw new IOException("EIO"), Real.Patience, Real.Time));
 }

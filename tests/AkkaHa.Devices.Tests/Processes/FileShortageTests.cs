@@ -10,7 +10,7 @@ namespace AkkaHa.Devices.Tests.Processes;
 public sealed class FileShortageTests
 {
     [Fact]
-    public async Task A_daemon_that_may_open_no_further_files_takes_no_process_for_gone_and_no_guest_for_hung()
+    public async Task A_shortage_of_file_descriptors_marks_no_process_as_gone_and_no_guest_as_hung()
     {
         var look = await Real.Tools.RunAsync(new ToolCommand("sh", ["-c", "ulimit -n 256; exec \"$@\"", "sh", .. Program.Command("look-without-files")], Real.Patience));
 

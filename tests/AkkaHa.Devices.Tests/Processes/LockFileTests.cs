@@ -13,7 +13,7 @@ public sealed class LockFileTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void One_holds_the_lock_at_a_time()
+    public void The_lock_is_exclusive()
     {
         using var first = LockFile.TryTake(_folder["a.lock"]);
         using var second = LockFile.TryTake(_folder["a.lock"]);

@@ -6,7 +6,7 @@ namespace AkkaHa.Devices.Tests.Processes;
 public sealed class WatchedProcessTests
 {
     [Fact]
-    public async Task The_end_of_a_child_is_told_with_its_code_or_signal()
+    public async Task The_exit_of_a_child_is_reported_with_its_code_or_signal()
     {
         using var exits = ChildProcess.Start(new ChildOptions("sh", ["-c", "exit 7"]));
         Assert.Equal(new ProcessExit(7, null), await exits.Process.Exited.WaitAsync(Real.Patience));
@@ -52,5 +52,5 @@ public sealed class WatchedProcessTests
         Assert.Equal(new ProcessStat(42, 'S', 1, 41, 12345) { Name = "a) b (c)" }, ProcessStat.Parse(line));
 
     [Fact]
-    public void There_is_nothing_to_watch_where_no_process_is() => Assert.Null(WatchedProcess.Open(int.MaxValue));
+    public void A_missing_process_cannot_be_watched() => Assert.Null(WatchedProcess.Open(int.MaxValue));
 }

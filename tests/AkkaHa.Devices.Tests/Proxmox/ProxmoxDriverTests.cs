@@ -127,7 +127,7 @@ public sealed class ProxmoxDriverTests : StandInCluster
     }
 
     [Fact]
-    public async Task The_guard_calls_the_users_hookscript_and_a_removed_guest_runs_on_without_it()
+    public async Task The_guard_calls_the_users_hookscript_and_a_removed_guest_keeps_running_without_it()
     {
         await _a.Qm("set 100 --hookscript local:snippets/own");
         var held = await _a.Driver.HandOverAsync(StandInNode.Vm.Uuid, HandOverStep.Hold);

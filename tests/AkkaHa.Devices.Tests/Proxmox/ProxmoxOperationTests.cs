@@ -75,7 +75,7 @@ public sealed class ProxmoxOperationTests : IDisposable
     [InlineData("pct pull", "pull_file", FileShare.None, null)]
     [InlineData("pct push", "push_file", FileShare.None, null)]
     [InlineData("vzdump of a container", "vzdump", null, "backup")]
-    public async Task A_start_waits_for(string operation, string? task, FileShare? fileLock, string? configLock)
+    public async Task A_start_waits_for_a_conflicting_operation(string operation, string? task, FileShare? fileLock, string? configLock)
     {
         var guest = operation.Contains("pct", StringComparison.Ordinal)
             || operation.EndsWith("container", StringComparison.Ordinal)
@@ -102,7 +102,7 @@ public sealed class ProxmoxOperationTests : IDisposable
     [InlineData("a replication, which reads a snapshot", null, null)]
     [InlineData("a backup job that works on another guest", "vzdump", null)]
     [InlineData("a hibernated guest", null, "suspended")]
-    public async Task A_start_does_not_wait_for(string operation, string? task, string? configLock)
+    public async Task A_start_does_not_wait_for_a_harmless_operation(string operation, string? task, string? configLock)
     {
         Arrange(StandInNode.Vm.Id, task, configLock);
         await using var node = new StandInNode(_folder.Path, "a");
@@ -120,7 +120,8 @@ public sealed class ProxmoxOperationTests : IDisposable
     [InlineData(false, "Member", null, "Take")]
     [InlineData(false, "Member", "backup", "AwaitProof")]
     [InlineData(false, "Unproven", null, "AwaitProof")]
-    public void The_route_of_a_configuration(bool isInCorosync, string proven, string? configLock, string route) =>
+    public void The_route_of_a_configuration_depends_on_corosync_the_proof_and_the_lock(
+        bool isInCorosync, string proven, string? configLock, string route) =>
         Assert.Equal(route, Route("nfs:disk", isInCorosync, Enum.Parse<HostState>(proven), configLock, []).ToString());
 
     [Theory]

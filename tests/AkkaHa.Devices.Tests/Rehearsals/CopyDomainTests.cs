@@ -36,7 +36,7 @@ public sealed class CopyDomainTests
     }
 
     [Fact]
-    public void It_shares_no_identity_firmware_or_raw_drive_and_keeps_what_the_guest_sees()
+    public void A_copy_shares_no_identity_firmware_or_raw_drive_and_keeps_the_guest_visible_hardware()
     {
         var copy = CopyOf("""
             <metadata>REAL</metadata><os><nvram type='file'><source file='REAL'/></nvram></os>

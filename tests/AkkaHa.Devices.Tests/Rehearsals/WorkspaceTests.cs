@@ -47,7 +47,7 @@ public sealed class WorkspaceTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task A_daemon_that_hangs_is_cleaned_up_after()
+    public async Task The_workspace_of_a_hung_daemon_is_cleaned_up()
     {
         using var hung = new Workspace(Node, new(_root), $"{_root}/own", Real.Tools, new ManualTime());
 

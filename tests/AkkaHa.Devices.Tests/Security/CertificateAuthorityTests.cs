@@ -18,7 +18,7 @@ public sealed class CertificateAuthorityTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public void What_it_issues_chains_to_it_names_its_holder_and_serves_both_sides_of_a_connection()
+    public void An_issued_certificate_chains_to_the_authority_names_its_holder_and_works_for_client_and_server()
     {
         Authority.Create("test", Year);
         Authority.Issue("pve1", ["10.0.0.1", "pve1.example.org"], Certificate, "secret", Year);
@@ -50,7 +50,7 @@ public sealed class CertificateAuthorityTests : IDisposable
     }
 
     [Fact]
-    public void Nothing_that_is_there_is_written_over()
+    public void Existing_files_are_not_overwritten()
     {
         Authority.Create("test", Year);
         Authority.Issue("pve1", [], Certificate, null, Year);
@@ -62,7 +62,7 @@ public sealed class CertificateAuthorityTests : IDisposable
     }
 
     [Fact]
-    public void Nothing_outlives_the_authority()
+    public void No_certificate_outlives_the_authority()
     {
         Authority.Create("test", Year);
         Authority.Issue("pve1", [], Certificate, null, 3 * Year);

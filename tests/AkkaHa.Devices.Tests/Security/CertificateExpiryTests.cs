@@ -15,7 +15,7 @@ public sealed class CertificateExpiryTests
     [InlineData(-0.1, "0 days ago")]
     [InlineData(-3.5, "3 days ago")]
     [InlineData(400, "is not valid before 2026-03-01 12:00 UTC.")]
-    public void The_end_of_a_certificate_is_told_30_days_7_days_and_1_day_before_and_every_day_afterwards(double daysBefore, string? told)
+    public void Expiry_is_reported_30_days_7_days_and_1_day_ahead_and_daily_afterwards(double daysBefore, string? told)
     {
         var warning = CertificateExpiry.Warning("It", _end.AddYears(-1), _end, _end.AddDays(-daysBefore), "Replace it.");
 

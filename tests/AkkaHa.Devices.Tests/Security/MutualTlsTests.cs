@@ -17,7 +17,7 @@ public sealed class MutualTlsTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public async Task Who_holds_a_certificate_of_the_authority_is_believed_whatever_its_address()
+    public async Task A_certificate_from_the_authority_is_trusted_from_any_address()
     {
         var (dialled, dialling) = await Meet(Holder("pve1"), Holder("pve2"));
 
@@ -27,7 +27,7 @@ public sealed class MutualTlsTests : IDisposable
     [Theory]
     [InlineData("other", 60)]
     [InlineData("ours", -30)]
-    public async Task A_certificate_of_another_authority_or_one_that_is_over_is_refused_by_both_sides(string authority, int minutes)
+    public async Task An_expired_or_foreign_certificate_is_refused_by_both_sides(string authority, int minutes)
     {
         var pve1 = Holder("pve1");
         var stranger = Holder("stranger", authority, TimeSpan.FromMinutes(minutes));
@@ -39,7 +39,7 @@ public sealed class MutualTlsTests : IDisposable
     }
 
     [Fact]
-    public async Task The_certificate_of_a_person_who_may_only_look_opens_no_port_of_a_node()
+    public async Task A_viewer_certificate_is_refused_on_node_ports()
     {
         var pve1 = Holder("pve1");
         new CertificateAuthority(Path.Combine(_folder, "ours"), TimeProvider.System).Issue("alice", [], CertificateOf("alice"), null, Year, "viewer");
@@ -53,7 +53,7 @@ public sealed class MutualTlsTests : IDisposable
     [Theory]
     [InlineData("pve1")]
     [InlineData("pve2.example.org")]
-    public async Task The_date_of_a_nodes_certificate_costs_no_connection_and_is_told(string node)
+    public async Task An_expired_node_certificate_still_connects_and_is_reported(string node)
     {
         var other = Holder("pve1-other");
         var ended = Holder(node, validity: TimeSpan.FromMinutes(-30));
@@ -65,7 +65,7 @@ public sealed class MutualTlsTests : IDisposable
     }
 
     [Fact]
-    public async Task While_an_authority_is_replaced_nodes_believe_certificates_of_both()
+    public async Task Both_authorities_are_trusted_during_a_replacement()
     {
         Holder("pve1");
         Holder("pve2", "next");
@@ -78,7 +78,7 @@ public sealed class MutualTlsTests : IDisposable
     }
 
     [Fact]
-    public async Task A_nodes_name_is_worth_nothing_without_the_authority()
+    public async Task A_node_name_without_the_authority_is_refused()
     {
         var pve1 = Holder("pve1");
         var stranger = Holder("pve2", "other", TimeSpan.FromMinutes(-30));
@@ -88,7 +88,7 @@ public sealed class MutualTlsTests : IDisposable
     }
 
     [Fact]
-    public async Task Who_shows_no_certificate_is_refused()
+    public async Task A_peer_without_a_certificate_is_refused()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
@@ -104,7 +104,7 @@ public sealed class MutualTlsTests : IDisposable
     }
 
     [Fact]
-    public async Task A_certificate_that_is_replaced_is_shown_from_the_next_connection_on()
+    public async Task A_replaced_certificate_is_used_from_the_next_connection()
     {
         var pve1 = Holder("pve1");
         var pve2 = Holder("pve2");
@@ -120,7 +120,7 @@ public sealed class MutualTlsTests : IDisposable
     }
 
     [Fact]
-    public void Files_that_cannot_be_used_are_told_with_their_name()
+    public void Unusable_files_are_reported_by_name()
     {
         Holder("pve1");
         var authority = Path.Combine(_folder, "ours", "ca.pem");

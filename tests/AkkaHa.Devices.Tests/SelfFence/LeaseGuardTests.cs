@@ -25,7 +25,7 @@ public sealed class LeaseGuardTests : IDisposable
     private TimeSpan Now => At(1000) + _time.GetElapsedTime(_start);
 
     [Fact]
-    public async Task A_lease_is_told_to_the_watchdog_before_the_gate_opens_and_written_down()
+    public async Task A_lease_is_passed_to_the_watchdog_before_the_gate_opens_and_is_persisted()
     {
         using var guard = Guard();
         Assert.Null(await guard.HoldAsync(At(1010)));
@@ -46,7 +46,7 @@ public sealed class LeaseGuardTests : IDisposable
     }
 
     [Fact]
-    public async Task At_the_end_of_the_lease_everything_is_killed_again_and_again_until_it_is_dead_and_a_new_lease_opens_the_gate()
+    public async Task At_lease_expiry_guests_are_killed_until_dead_and_a_new_lease_opens_the_gate()
     {
         using var guard = Guard();
         await guard.HoldAsync(At(1010));
@@ -64,7 +64,7 @@ public sealed class LeaseGuardTests : IDisposable
     }
 
     [Fact]
-    public async Task Writes_that_outlive_the_guests_do_not_keep_the_guard_closing_the_gate()
+    public async Task Writes_that_outlive_the_guests_do_not_make_the_guard_close_the_gate_repeatedly()
     {
         using var guard = Guard();
         await guard.HoldAsync(At(1010));
@@ -97,7 +97,7 @@ public sealed class LeaseGuardTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task What_a_daemon_kills_before_its_first_lease_is_told_once_and_what_ends_with_a_lease_is_not(bool hadEarlierDaemon)
+    public async Task Kills_before_the_first_lease_are_reported_once_and_kills_at_lease_expiry_are_not(bool hadEarlierDaemon)
     {
         if (hadEarlierDaemon)
             await new LeaseFile(_folder.Path).WriteAllAsync(_boot.Id, At(900), null);
@@ -161,7 +161,7 @@ public sealed class LeaseGuardTests : IDisposable
     }
 
     [Fact]
-    public void A_daemon_that_finds_no_lease_lets_nothing_live()
+    public void A_daemon_that_finds_no_lease_kills_all_guests()
     {
         using var guard = Guard();
         LetTimePassUntil(1000);
@@ -169,7 +169,7 @@ public sealed class LeaseGuardTests : IDisposable
     }
 
     [Fact]
-    public async Task A_lease_longer_than_its_own_terms_is_cut_for_every_later_daemon_and_the_watchdog_before_the_terms_are_told()
+    public async Task A_lease_longer_than_its_terms_is_shortened_for_later_daemons_and_the_watchdog_before_the_terms_are_reported()
     {
         new LeaseFile(_folder.Path).Write(_boot.Id, At(1500));
         using var guard = Guard();
@@ -186,7 +186,7 @@ public sealed class LeaseGuardTests : IDisposable
     }
 
     [Fact]
-    public async Task A_longer_lease_that_the_watchdog_does_not_let_go_of_is_not_taken_for_cut_however_often_it_is_tried()
+    public async Task A_lease_does_not_count_as_shortened_while_the_watchdog_refuses_the_change()
     {
         new LeaseFile(_folder.Path).Write(_boot.Id, At(1500));
         using var guard = Guard();
@@ -196,7 +196,7 @@ public sealed class LeaseGuardTests : IDisposable
     }
 
     [Fact]
-    public async Task Before_a_restart_its_terms_tell_of_the_longer_lease_and_the_watchdog_allows_it()
+    public async Task Before_a_restart_the_terms_include_the_restart_lease_and_the_watchdog_allows_it()
     {
         using var guard = Guard();
         Assert.Null(await guard.PrepareRestartAsync(TimeSpan.FromSeconds(60)));
@@ -224,7 +224,7 @@ public sealed class LeaseGuardTests : IDisposable
     }
 
     [Fact]
-    public async Task It_does_not_retire_while_a_guest_lives()
+    public async Task The_guard_does_not_retire_while_a_guest_is_alive()
     {
         _host.Guests = [new RunningGuest("vm-100", Guid.Empty, 1, RunState.Running)];
         new LeaseFile(_folder.Path).Write(_boot.Id, At(1009));
@@ -236,7 +236,7 @@ public sealed class LeaseGuardTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task What_somebody_starts_here_by_hand_after_the_end_of_the_lease_ends_until_there_is_a_lease_again(bool isListed)
+    public async Task Guests_started_manually_after_lease_expiry_are_killed_until_there_is_a_new_lease(bool isListed)
     {
         using var guard = Guard();
         LetTimePassUntil(1001);
@@ -287,7 +287,7 @@ public sealed class LeaseGuardTests : IDisposable
     }
 
     [Fact]
-    public async Task Once_armed_its_guests_end_with_the_last_lease_that_it_gave_itself_and_no_earlier_disarming_is_followed()
+    public async Task After_arming_guests_expire_with_the_last_self_granted_lease_and_earlier_disarmings_are_ignored()
     {
         using var guard = Guard();
         await guard.GoLeaseFreeAsync(7);
@@ -301,7 +301,7 @@ public sealed class LeaseGuardTests : IDisposable
     }
 
     [Fact]
-    public async Task An_arming_from_before_the_newest_disarming_is_not_followed()
+    public async Task An_arming_older_than_the_newest_disarming_is_ignored()
     {
         using var guard = Guard();
         await guard.GoLeaseFreeAsync(12);
@@ -310,7 +310,7 @@ public sealed class LeaseGuardTests : IDisposable
     }
 
     [Fact]
-    public async Task While_disarmed_what_the_watchdog_does_not_take_ends_the_guests_as_ever()
+    public async Task While_disarmed_guests_are_killed_as_usual_if_the_watchdog_refuses_the_lease()
     {
         using var guard = Guard();
         await guard.GoLeaseFreeAsync(7);
@@ -321,7 +321,7 @@ public sealed class LeaseGuardTests : IDisposable
     }
 
     [Fact]
-    public async Task A_lease_of_another_cluster_counts_only_when_the_guests_have_ended_with_that_of_the_cluster_before()
+    public async Task A_lease_from_another_cluster_counts_only_after_the_guests_of_the_previous_lease_are_killed()
     {
         using (var before = Guard())
             await before.HoldAsync(At(1010), Cluster(1, "pve1", "pve2", "pve3"));
@@ -344,7 +344,7 @@ public sealed class LeaseGuardTests : IDisposable
     [InlineData("pve1 pve2 pve3", 1, "pve1")]
     [InlineData("pve1 pve2 pve3", 2, "pve1 pve2 pve3")]
     [InlineData("pve1", 2, "pve2 pve3")]
-    public async Task Guests_live_on_under_other_voters_where_none_is_left_to_run_the_cluster_before(string voters, int cluster, string next)
+    public async Task Guests_survive_a_change_of_voters_if_the_previous_cluster_cannot_continue(string voters, int cluster, string next)
     {
         using var guard = Guard();
         await guard.HoldAsync(At(1010), Cluster(1, voters.Split(' ')));
@@ -353,7 +353,7 @@ public sealed class LeaseGuardTests : IDisposable
     }
 
     [Fact]
-    public async Task A_later_daemon_follows_no_disarming_before_a_grant_has_shown_that_it_is_in_the_same_cluster()
+    public async Task A_later_daemon_ignores_a_disarming_until_a_grant_shows_that_the_cluster_is_the_same()
     {
         using (var before = Guard())
             await before.HoldAsync(At(1010), Cluster(1, "pve1", "pve2", "pve3"));

@@ -63,7 +63,7 @@ public sealed class SelfFenceTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Only_a_feeder_that_has_had_no_lease_takes_the_longer_one_that_a_daemon_has_left_for_its_restart()
+    public async Task Only_a_feeder_without_a_previous_lease_accepts_the_restart_lease_of_a_daemon()
     {
         var until = HostClock.BootTime() + TimeSpan.FromMinutes(5);
 
@@ -75,7 +75,7 @@ public sealed class SelfFenceTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_guest_that_its_storage_holds_in_the_kernel_is_dead_only_when_the_watchdog_has_fired()
+    public async Task A_guest_blocked_in_the_kernel_by_its_storage_is_dead_only_when_the_watchdog_fires()
     {
         using var guard = Guard();
         var (guest, end) = await RunAsync(guard);

@@ -18,7 +18,7 @@ public sealed class DiskLeaseStoreTests : IDisposable
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
     [Fact]
-    public void What_one_contender_writes_another_reads()
+    public void One_contender_reads_what_another_writes()
     {
         var (a, b) = (Store(), Store());
 
@@ -30,7 +30,7 @@ public sealed class DiskLeaseStoreTests : IDisposable
     }
 
     [Fact]
-    public void A_lease_that_nobody_renews_is_taken_over_after_it_was_seen_unchanged_for_longer_than_it_lasts()
+    public void An_unrenewed_lease_is_taken_over_after_it_is_seen_unchanged_for_its_full_duration()
     {
         var (a, b) = (Store(), Store());
         a.TryAcquire("a", 1, _duration);
@@ -43,7 +43,7 @@ public sealed class DiskLeaseStoreTests : IDisposable
     }
 
     [Fact]
-    public void A_renewal_begins_the_wait_anew()
+    public void A_renewal_restarts_the_wait()
     {
         var (a, b) = (Store(), Store());
         a.TryAcquire("a", 1, _duration);
@@ -56,7 +56,7 @@ public sealed class DiskLeaseStoreTests : IDisposable
     }
 
     [Fact]
-    public void Whoever_sees_a_lease_for_the_first_time_cannot_know_how_old_it_is()
+    public void A_lease_seen_for_the_first_time_has_an_unknown_age()
     {
         Store().TryAcquire("a", 1, _duration);
         _time.Advance(TimeSpan.FromDays(1));
@@ -65,7 +65,7 @@ public sealed class DiskLeaseStoreTests : IDisposable
     }
 
     [Fact]
-    public void The_same_owner_gets_it_back_at_once_and_its_earlier_acquisition_counts_no_more()
+    public void The_same_owner_reacquires_at_once_and_its_earlier_acquisition_is_void()
     {
         Store().TryAcquire("a", 1, _duration);
 
@@ -75,7 +75,7 @@ public sealed class DiskLeaseStoreTests : IDisposable
     }
 
     [Fact]
-    public void A_damaged_file_gives_the_lease_to_nobody()
+    public void A_damaged_file_grants_no_lease()
     {
         Store().TryAcquire("a", 1, _duration);
         var file = Assert.Single(Directory.GetFiles(_directory, "*.lease"));
@@ -99,7 +99,7 @@ public sealed class DiskLeaseStoreTests : IDisposable
     }
 
     [Fact]
-    public async Task Of_many_contenders_at_once_exactly_one_gets_it()
+    public async Task Exactly_one_of_many_concurrent_contenders_acquires_the_lease()
     {
         for (var round = 0; round < 20; round++)
         {

@@ -11,7 +11,7 @@ public abstract class SqlLeaseStoreTests
     private static readonly TimeSpan _long = TimeSpan.FromMinutes(10);
 
     [Fact]
-    public void What_one_contender_writes_another_reads()
+    public void One_contender_reads_what_another_writes()
     {
         var (a, b) = (Store(), Store());
 
@@ -26,7 +26,7 @@ public abstract class SqlLeaseStoreTests
     }
 
     [Fact]
-    public void A_lease_whose_time_is_over_goes_to_the_next_and_cannot_be_renewed()
+    public void An_expired_lease_goes_to_the_next_contender_and_cannot_be_renewed()
     {
         Store().TryAcquire("a", 1, _long);
         LetItsTimePass();
@@ -36,7 +36,7 @@ public abstract class SqlLeaseStoreTests
     }
 
     [Fact]
-    public void The_same_owner_gets_it_back_at_once_and_its_earlier_acquisition_counts_no_more()
+    public void The_same_owner_reacquires_at_once_and_its_earlier_acquisition_is_void()
     {
         Store().TryAcquire("a", 1, _long);
 
@@ -45,7 +45,7 @@ public abstract class SqlLeaseStoreTests
     }
 
     [Fact]
-    public async Task Of_many_contenders_at_once_exactly_one_gets_it()
+    public async Task Exactly_one_of_many_concurrent_contenders_acquires_the_lease()
     {
         var start = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var contenders = Enumerable.Range(0, 6).Select(i => Task.Run(async () =>

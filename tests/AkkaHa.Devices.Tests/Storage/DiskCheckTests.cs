@@ -14,7 +14,7 @@ public sealed class DiskCheckTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public async Task A_sound_image_a_damaged_one_and_a_raw_one_are_told_apart()
+    public async Task Sound_damaged_and_raw_images_are_distinguished()
     {
         var (sound, damaged) = (Path.Combine(_folder, "sound"), Path.Combine(_folder, "damaged"));
         foreach (var image in new[] { sound, damaged })
@@ -43,7 +43,7 @@ public sealed class DiskCheckTests : IDisposable
     }
 
     [Fact]
-    public async Task Beside_a_guest_that_writes_there_is_no_verdict()
+    public async Task An_image_that_a_guest_is_writing_gets_no_verdict()
     {
         var image = Path.Combine(_folder, "live");
         await Real.RunAsync("qemu-img", "create", "-q", "-f", "qcow2", image, "8M");

@@ -63,7 +63,7 @@ public sealed class DiskSightTests : IDisposable
     }
 
     [Fact]
-    public void A_device_is_not_known_by_links_that_its_clones_and_neighbours_claim_too()
+    public void A_device_is_not_identified_by_links_that_clones_or_neighbours_also_claim()
     {
         string[] links =
         [
@@ -82,7 +82,7 @@ public sealed class DiskSightTests : IDisposable
     }
 
     [Fact]
-    public async Task A_disk_that_another_one_is_based_on_cannot_be_written()
+    public async Task A_backing_file_cannot_be_written()
     {
         var (one, other) = (Overlay("one.qcow2", "vm-100.raw"), Overlay("other.qcow2", "one.qcow2"));
 
@@ -97,7 +97,7 @@ public sealed class DiskSightTests : IDisposable
     [InlineData("web.vmdk", "web-s001.vmdk", "-f", "vmdk", "-o", "subformat=twoGbMaxExtentSparse")]
     [InlineData("web.qcow2", "data.raw", "-f", "qcow2", "-o", "data_file={folder}/data.raw")]
     [InlineData("web.vmdk", "base.vmdk", "-f", "vmdk", "-F", "vmdk", "-b", "base.vmdk")]
-    public async Task A_file_that_an_image_keeps_its_data_in_cannot_be_written(string image, string file, params string[] options)
+    public async Task The_data_file_of_an_image_cannot_be_written(string image, string file, params string[] options)
     {
         await Real.RunAsync("qemu-img", "create", "-f", "vmdk", _folder["base.vmdk"], "1M");
         await Real.RunAsync("qemu-img", ["create", .. options.Select(option => option.Replace("{folder}", _folder.Path, StringComparison.Ordinal)), _folder[image], "1M"]);
@@ -107,7 +107,7 @@ public sealed class DiskSightTests : IDisposable
     }
 
     [Fact]
-    public async Task Images_whose_extents_have_one_name_in_two_folders_are_two_disks()
+    public async Task Images_with_equally_named_extents_in_different_directories_are_different_disks()
     {
         foreach (var guest in new[] { "a", "b" })
         {
@@ -119,7 +119,7 @@ public sealed class DiskSightTests : IDisposable
     }
 
     [Fact]
-    public async Task No_damage_to_an_image_makes_the_look_at_it_fail()
+    public async Task Inspecting_a_damaged_image_never_throws()
     {
         await Real.RunAsync("qemu-img", "create", "-f", "qcow2", "-o", "data_file=" + _folder["data.raw"], _folder["web.qcow2"], "1M");
         var head = File.ReadAllBytes(_folder["web.qcow2"])[..512];

@@ -34,7 +34,7 @@ public sealed class OwnershipTests : IDisposable
     }
 
     [Fact]
-    public async Task Of_many_at_once_the_newest_stays_whatever_the_order()
+    public async Task The_newest_of_many_concurrent_records_wins_in_any_order()
     {
         var outcomes = await Task.WhenAll(Enumerable.Range(1, 20).Reverse().Select(index => Records().TakeAsync(Id, Record(index, $"pve{index}"))));
         Assert.DoesNotContain(outcomes, outcome => outcome.Verdict == OwnershipVerdict.Unreachable);
@@ -124,5 +124,5 @@ public sealed class OwnershipTests : IDisposable
     [InlineData("{}")]
     [InlineData("{\"version\":2}")]
     [InlineData("[1]")]
-    public void What_is_no_record_is_not_read_as_one(string text) => Assert.Throws<FormatException>(() => OwnershipRecord.Parse(text));
+    public void An_invalid_record_is_rejected(string text) => Assert.Throws<FormatException>(() => OwnershipRecord.Parse(text));
 }

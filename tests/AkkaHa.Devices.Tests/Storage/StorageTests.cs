@@ -69,19 +69,19 @@ public sealed class StorageTests : IAsyncLifetime
     [InlineData(StorageType.Dir, null, false)]
     [InlineData(StorageType.Dir, true, true)]
     [InlineData(StorageType.Lvm, true, true)]
-    public void Whether_a_storage_is_shared_follows_from_its_type_or_is_said_where_the_type_leaves_it_open(StorageType type, bool? said, bool shared) =>
+    public void Sharing_follows_from_the_storage_type_or_is_configured_if_the_type_allows_both(StorageType type, bool? said, bool shared) =>
         Assert.Equal(shared, StorageDefinition.Create("s", type, "/mnt/s", said).IsShared);
 
     [Theory]
     [InlineData(StorageType.Local, true)]
     [InlineData(StorageType.Nfs, false)]
-    public void A_type_that_is_what_it_is_cannot_be_overridden(StorageType type, bool said) =>
+    public void A_type_with_fixed_sharing_cannot_be_overridden(StorageType type, bool said) =>
         Assert.Contains("'s' is of type", Assert.Throws<ArgumentException>(() => StorageDefinition.Create("s", type, "/mnt/s", said)).Message);
 
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_probe_writes_reads_and_tells_latency_and_space(bool inProcess)
+    public async Task A_probe_writes_reads_and_reports_latency_and_space(bool inProcess)
     {
         Directory.CreateDirectory(_folder["s"]);
         var probe = Probe(_folder["s"], inProcess: inProcess);
@@ -96,7 +96,7 @@ public sealed class StorageTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_storage_that_is_missing_or_full_fails_with_the_systems_own_words()
+    public async Task A_missing_or_full_storage_fails_with_the_system_error_message()
     {
         var refused = await Probe("/proc", inProcess: true).ProbeAsync(Real.Patience);
         Assert.False(refused.Succeeded);
@@ -110,7 +110,7 @@ public sealed class StorageTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_probe_whose_process_fails_says_nothing_of_the_storage()
+    public async Task A_failed_probe_process_is_inconclusive()
     {
         var probe =
             Probe(new StorageDefinition("nfs", StorageType.Dir, _folder.Path, true), true, new Says("out of memory"));
@@ -168,7 +168,7 @@ public sealed class StorageTests : IAsyncLifetime
     }
 
     [Network.NamespacesFact]
-    public async Task A_folder_of_block_devices_is_lost_only_when_none_of_them_can_be_read()
+    public async Task A_directory_of_block_devices_is_lost_only_when_none_is_readable()
     {
         Directory.CreateDirectory(_folder["san"]);
         var probe = new StorageProbe(new StorageDefinition("san", StorageType.Iscsi, _folder["san"], true), Real.Pve1, Real.Tools, Real.Time);
@@ -192,7 +192,7 @@ public sealed class StorageTests : IAsyncLifetime
     [InlineData(0, true)]
     [InlineData(110, false)]
     [InlineData(13, true)]
-    public async Task A_pool_of_ceph_is_asked_by_the_tool_and_one_that_cannot_log_in_says_nothing_of_the_pool(int code, bool isUp)
+    public async Task A_Ceph_pool_is_probed_with_its_tool_and_a_failed_login_is_inconclusive(int code, bool isUp)
     {
         Directory.CreateDirectory(_folder["bin"]);
         Directory.CreateDirectory(_folder["ssd"]);
@@ -217,7 +217,7 @@ public sealed class StorageTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_storage_that_is_full_keeps_no_guest_from_the_disks_that_it_had()
+    public async Task A_full_storage_still_allows_existing_owner_records_to_be_taken()
     {
         var path = await MountTmpfsAsync("full");
         var records = new OwnershipFile(new StorageDefinition("nfs", StorageType.Dir, path, true), Real.Patience, Real.Time);

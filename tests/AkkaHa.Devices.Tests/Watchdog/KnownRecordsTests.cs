@@ -21,10 +21,10 @@ public sealed class KnownRecordsTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void A_record_that_is_gone_from_a_folder_that_stands_is_a_guest_that_has_ended() => Assert.False(_records.MayAnyBeAlive());
+    public void A_record_missing_from_an_intact_directory_means_that_the_guest_has_exited() => Assert.False(_records.MayAnyBeAlive());
 
     [Fact]
-    public void A_folder_that_a_new_daemon_has_made_anew_says_nothing_until_it_is_known_to_be_complete()
+    public void A_recreated_directory_is_inconclusive_until_it_is_marked_complete()
     {
         Directory.Delete(_folder["boot"], recursive: true);
         Directory.CreateDirectory(_folder["boot"]);

@@ -6,7 +6,7 @@ namespace AkkaHa.Devices.Tests.Watchdog;
 public sealed class LinuxWatchdogTests
 {
     [Fact]
-    public async Task It_takes_its_timeout_is_fed_and_disarmed()
+    public async Task The_watchdog_accepts_its_timeout_and_is_fed_and_disarmed()
     {
         await using var fuse = await FuseWatchdog.StartAsync();
         using (var watchdog = LinuxWatchdog.Open(fuse.Device, TimeSpan.FromSeconds(20)))
@@ -33,7 +33,7 @@ public sealed class LinuxWatchdogTests
     }
 
     [Fact]
-    public async Task Where_the_driver_does_not_take_the_timeout_it_gets_the_next_longer_one()
+    public async Task An_unsupported_timeout_is_rounded_up()
     {
         await using var fuse = await FuseWatchdog.StartAsync();
         using var watchdog = LinuxWatchdog.Open(fuse.Device, TimeSpan.FromSeconds(7));
@@ -67,6 +67,6 @@ public sealed class LinuxWatchdogTests
     [InlineData(10, 11, false, true, "lease")]
     [InlineData(10, 10, true, true, "no-guests")]
     [InlineData(10, 10, false, false, "lease-ended")]
-    public void It_is_fed_by_a_lease_or_without_guests(long now, long deadline, bool noGuests, bool isFed, string reason) =>
+    public void The_watchdog_is_fed_with_a_lease_or_without_guests(long now, long deadline, bool noGuests, bool isFed, string reason) =>
         Assert.Equal(new FeedDecision(isFed, reason), FeedDecision.Of(now, deadline, () => noGuests));
 }

@@ -24,7 +24,7 @@ public sealed class WatchdogActionTests
     [Theory]
     [InlineData(1, 0)]
     [InlineData(0, 1)]
-    public void What_softdog_logged_when_it_last_loaded_outranks_its_files(int logged, int configured)
+    public void The_last_softdog_log_message_outranks_its_files(int logged, int configured)
     {
         var log = $"<6>[2.1] softdog: initialized. soft_noboot={configured} soft_margin=60 sec\n"
             + $"<6>[9.7] softdog: initialized. soft_noboot={logged} soft_margin=60 sec\n";

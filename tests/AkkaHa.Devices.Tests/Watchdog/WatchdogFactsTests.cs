@@ -27,7 +27,7 @@ public sealed class WatchdogFactsTests : IDisposable
     }
 
     [Fact]
-    public void Who_says_so_has_softdog_count()
+    public void Softdog_counts_if_the_operator_trusts_it()
     {
         Tell("watchdog1", "Software Watchdog", "0", "0x8180");
         Assert.Null(WatchdogFacts.Read("/dev/watchdog1", null, _kernel.Path)!.Warning(trustsSoftware: true));
@@ -39,7 +39,7 @@ public sealed class WatchdogFactsTests : IDisposable
     [InlineData("flags\t\t: fpu vme lahf_lm", false)]
     [InlineData("Features\t: fp asimd evtstrm aes\nCPU implementer\t: 0x41", true)]
     [InlineData("", true)]
-    public void A_host_that_cannot_tell_counts_as_virtual(string processors, bool isVirtual) =>
+    public void A_host_of_unknown_type_counts_as_virtual(string processors, bool isVirtual) =>
         Assert.Equal(isVirtual, HostFacts.MayBeVirtual(_kernel.Write("cpuinfo", processors)));
 
     private void Tell(string name, string identity, string noWayOut, string? options)

@@ -76,7 +76,7 @@ public sealed class WatchdogFeederTests : IAsyncLifetime
         Real.EventuallyAsync(async () => (await _client.TryStatusAsync())!, status => status is not null && isGood(status), what);
 
     [Fact]
-    public async Task It_feeds_while_no_guest_lives_also_without_a_lease()
+    public async Task The_feeder_feeds_without_a_lease_while_no_guest_is_alive()
     {
         _client = Client(timeoutSeconds: 3);
         await _client.EnsureRunningAsync();
@@ -89,7 +89,7 @@ public sealed class WatchdogFeederTests : IAsyncLifetime
     }
 
     [NamespacesFact]
-    public async Task Without_a_lease_it_feeds_only_once_the_unsent_writes_of_ended_guests_are_dropped()
+    public async Task Without_a_lease_feeding_starts_only_after_unsent_writes_of_dead_guests_are_dropped()
     {
         using var storage = new StalledStorage(IPAddress.Loopback);
         new TraitFile(_fuse.Folder["run"]).Write([new GuestTraits(ResourceId.Vm(4713), Guid.NewGuid(), [storage.Disk])]);
@@ -103,7 +103,7 @@ public sealed class WatchdogFeederTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_daemon_that_is_configured_with_another_timeout_goes_on_with_the_one_of_the_watchdog()
+    public async Task A_daemon_with_a_different_configured_timeout_uses_that_of_the_watchdog()
     {
         await Client(timeoutSeconds: 20).EnsureRunningAsync();
         var later = Client(timeoutSeconds: 30);
@@ -135,7 +135,7 @@ public sealed class WatchdogFeederTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_guest_that_a_command_runs_counts_as_one_though_it_is_no_process_of_the_run_directory()
+    public async Task A_guest_run_by_a_command_counts_even_without_a_process_in_the_run_directory()
     {
         // A daemon makes it before it starts the feeder.
         Directory.CreateDirectory(_fuse.Folder["boot"]);
@@ -149,7 +149,7 @@ public sealed class WatchdogFeederTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_copy_that_somebody_has_started_under_another_name_starves_the_watchdog_also_when_nobody_is_left_to_tell_of_it()
+    public async Task A_copy_started_under_another_name_starves_the_watchdog_even_without_a_daemon()
     {
         _client = Client(timeoutSeconds: 20);
         await _client.EnsureRunningAsync();
@@ -185,7 +185,7 @@ public sealed class WatchdogFeederTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Whatever_lives_in_a_guests_control_group_or_below_is_a_guest()
+    public async Task Any_process_in_or_below_the_control_group_of_a_guest_is_a_guest()
     {
         _guest = ChildProcess.Start(new ChildOptions("sleep", ["1000"]));
         foreach (var group in new[] { "akkaha/vm-101/emulator", "akkaha/feeder" })
@@ -203,7 +203,7 @@ public sealed class WatchdogFeederTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_emptied_run_directory_is_no_sign_that_no_guest_lives_and_a_later_daemon_finds_the_feeder_there()
+    public async Task An_emptied_run_directory_hides_no_guest_and_a_later_daemon_still_finds_the_feeder()
     {
         // All until the last line has to happen before the watchdog fires.
         _client = Client(timeoutSeconds: 15);
@@ -238,7 +238,7 @@ public sealed class WatchdogFeederTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task It_is_not_disarmed_while_a_guest_lives_and_is_when_none_does()
+    public async Task The_watchdog_is_disarmed_only_when_no_guest_is_alive()
     {
         await _client.EnsureRunningAsync();
         await _client.SendDeadlineAsync(In(30));
@@ -274,7 +274,7 @@ public sealed class WatchdogFeederTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_feeder_that_cannot_have_its_watchdog_says_why()
+    public async Task A_feeder_that_cannot_open_its_watchdog_reports_the_reason()
     {
         var settings = new FeederSettings("/dev/watchdog-none", TimeSpan.FromSeconds(5), _fuse.Folder["other"], _fuse.Folder["run"]);
         var error = await Assert.ThrowsAsync<InvalidOperationException>(() => new FeederClient(settings, Program.Command("watchdog-feeder"), Real.Time).EnsureRunningAsync());

@@ -19,7 +19,7 @@ public sealed class BmcSimulatorTests
     }
 
     [Fact]
-    public async Task A_simulator_that_runs_is_taken_over_through_its_folder()
+    public async Task A_running_simulator_is_taken_over_through_its_directory()
     {
         await using var lab = await LabPower.StartAsync();
         var same = BmcSimulator.Create(

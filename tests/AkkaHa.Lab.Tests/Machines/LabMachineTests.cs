@@ -100,7 +100,7 @@ public sealed class LabMachineTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_machine_that_is_switched_on_from_several_sides_comes_up_once()
+    public async Task Concurrent_power_ons_start_a_machine_once()
     {
         var plug = new LabPlug(["env"], "echo plugged >> plugs", "");
         var settings = new LabMachineSettings(Real.Pve1, _folder["wanted"], ["sleep", "100000"], MachineIsolation.PidNamespace) { Plug = plug };
@@ -126,7 +126,7 @@ public sealed class LabMachineTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_frozen_machine_is_on_and_goes_on_later()
+    public async Task A_frozen_machine_is_on_and_resumes_later()
     {
         var machine = Machine(MachineIsolation.PidNamespace);
         await machine.PowerOnAsync();

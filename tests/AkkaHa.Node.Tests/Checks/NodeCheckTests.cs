@@ -20,7 +20,7 @@ public sealed class NodeCheckTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public async Task A_sound_node_has_no_problem_and_the_look_leaves_nothing_behind()
+    public async Task A_healthy_node_has_no_problem_and_the_check_leaves_nothing_behind()
     {
         Assert.Empty(await Problems());
         Assert.Equal(["node.conf"], Directory.GetFileSystemEntries(_folder).Select(Path.GetFileName));
@@ -71,7 +71,7 @@ public sealed class NodeCheckTests : IDisposable
     [InlineData(
         "fencing.devices.staff { type = ssh, key-file = /dev/null }",
         "Nothing can prove pve1, pve2 off after a failure")]
-    public async Task What_a_start_would_refuse_or_take_otherwise_than_meant_is_told(string setting, string problem) =>
+    public async Task Settings_that_a_start_would_refuse_or_misread_are_reported(string setting, string problem) =>
         Assert.Contains(await Problems(setting), p => p.Contains(problem, StringComparison.Ordinal));
 
     [Fact]
@@ -90,7 +90,7 @@ public sealed class NodeCheckTests : IDisposable
     [Theory]
     [InlineData("pve1", false)]
     [InlineData("pve2", true)]
-    public async Task A_node_that_was_renamed_is_told_by_its_journal(string name, bool isTold)
+    public async Task A_renamed_node_is_detected_by_its_journal(string name, bool isTold)
     {
         var data = Directory.CreateDirectory(Path.Combine(_folder, "data")).FullName;
         File.Copy(Path.Combine(AppContext.BaseDirectory, "released", "48c1a5b", "pve1", "journal.db"), Path.Combine(data, "journal.db"));
@@ -99,7 +99,7 @@ public sealed class NodeCheckTests : IDisposable
     }
 
     [Fact]
-    public async Task A_port_that_another_program_has_is_told()
+    public async Task A_port_in_use_is_reported()
     {
         using var other = new TcpListener(IPAddress.Loopback, 0);
         other.Start();
@@ -110,7 +110,7 @@ public sealed class NodeCheckTests : IDisposable
     }
 
     [Fact]
-    public async Task A_watchdog_that_another_program_has_is_told()
+    public async Task A_watchdog_in_use_is_reported()
     {
         var device = Path.Combine(_folder, "watchdog");
         await using var holder = File.Create(device);
@@ -123,7 +123,7 @@ public sealed class NodeCheckTests : IDisposable
     }
 
     [Fact]
-    public async Task A_place_where_the_API_cannot_be_served_is_told()
+    public async Task An_unusable_API_address_is_reported()
     {
         using var port = new TcpListener(IPAddress.Loopback, 0);
         port.Start();
@@ -147,10 +147,11 @@ public sealed class NodeCheckTests : IDisposable
     }
 
     [Fact]
-    public async Task A_certificate_that_the_other_nodes_believe_is_no_problem() => Assert.Empty(await Problems(Tls(await _openssl.Issue("pve1", _now - _year, _now + _year))));
+    public async Task A_certificate_that_other_nodes_trust_is_not_a_problem() =>
+        Assert.Empty(await Problems(Tls(await _openssl.Issue("pve1", _now - _year, _now + _year))));
 
     [Fact]
-    public async Task A_certificate_that_they_refuse_or_that_cannot_be_opened_is_told()
+    public async Task A_refused_or_unreadable_certificate_is_reported()
     {
         var good = await _openssl.Issue("pve1", _now - _year, _now + _year);
         await _openssl.Issue("pve1", _now - _year, _now + _year, "theirs");
@@ -179,7 +180,7 @@ public sealed class NodeCheckTests : IDisposable
     }
 
     [Fact]
-    public async Task One_that_ends_soon_is_told_and_no_problem_yet()
+    public async Task A_certificate_that_expires_soon_is_reported_but_is_not_yet_a_problem()
     {
         var check = Check(Tls(await _openssl.Issue("pve1", _now - _year, _now + TimeSpan.FromDays(20))));
 

@@ -24,7 +24,7 @@ public sealed class ConcatenationTests
     }
 
     [Fact]
-    public void Substitutions_join_with_what_stands_beside_them()
+    public void Substitutions_join_with_adjacent_values()
     {
         var config = Read("""
             base { a = 1, b = 1 }
@@ -42,7 +42,7 @@ public sealed class ConcatenationTests
     }
 
     [Fact]
-    public void What_is_missing_adds_nothing_and_null_adds_its_word()
+    public void A_missing_value_adds_nothing_and_null_adds_its_name()
     {
         var config = Read("none = null, a = x${none}y, b = x${?missing}y, c = ${?missing} [1], d = ${?missing} { e = 1 }");
         Assert.Equal("xnully", config.Text("a"));
@@ -52,10 +52,10 @@ public sealed class ConcatenationTests
     }
 
     [Fact]
-    public void What_is_left_alone_is_null_if_it_says_so() => Assert.False(Read("a = null${?missing}").Has("a"));
+    public void Null_joined_only_with_missing_values_stays_null() => Assert.False(Read("a = null${?missing}").Has("a"));
 
     [Fact]
-    public void A_text_of_nothing_but_missing_substitutions_is_no_text() =>
+    public void A_string_of_only_missing_substitutions_is_undefined() =>
         Assert.Equal(1, Read("a = 1, a = ${?missing} ${?absent}").Number("a"));
 
     [Fact]

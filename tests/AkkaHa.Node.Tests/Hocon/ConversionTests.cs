@@ -29,7 +29,7 @@ public sealed class ConversionTests
     [InlineData("1e300d")]
     [InlineData("99999999999d")]
     [InlineData("")]
-    public void What_is_no_duration_is_refused(string text) => Assert.False(Conversions.TryDuration(text, out _));
+    public void An_invalid_duration_is_refused(string text) => Assert.False(Conversions.TryDuration(text, out _));
 
     [Theory]
     [InlineData("512", 512)]
@@ -51,7 +51,7 @@ public sealed class ConversionTests
     [InlineData("-1")]
     [InlineData("1 furlong")]
     [InlineData("100E")]
-    public void What_is_no_size_is_refused(string text) => Assert.False(Conversions.TryByteSize(text, out _));
+    public void An_invalid_size_is_refused(string text) => Assert.False(Conversions.TryByteSize(text, out _));
 
     [Theory]
     [InlineData("1e3", 1000)]
@@ -61,7 +61,7 @@ public sealed class ConversionTests
     [InlineData("2147483648", null)]
     [InlineData("1.5", null)]
     [InlineData("five", null)]
-    public void A_whole_number_may_be_written_in_any_way_that_names_one(string text, int? number) =>
+    public void An_integer_may_use_any_equivalent_notation(string text, int? number) =>
         Assert.Equal(number, Conversions.TryInt(text, out var value) ? value : null);
 
     [Theory]
@@ -71,5 +71,6 @@ public sealed class ConversionTests
     [InlineData("off", false)]
     [InlineData("True", null)]
     [InlineData("1", null)]
-    public void A_switch_has_six_words(string text, bool? isOn) => Assert.Equal(isOn, Conversions.TryBoolean(text, out var value) ? value : null);
+    public void A_boolean_has_six_spellings(string text, bool? isOn) =>
+        Assert.Equal(isOn, Conversions.TryBoolean(text, out var value) ? value : null);
 }

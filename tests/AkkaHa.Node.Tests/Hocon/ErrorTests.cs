@@ -21,7 +21,7 @@ public sealed class ErrorTests
     [InlineData("{ a = 1 }\n{ b = 2 }", "2:1", "expected the end of the text")]
     [InlineData("[1]", "1:1", "expected a key")]
     [InlineData("a = 1 ]", "1:7", "found ']'")]
-    public void What_comes_after_the_end_is_never_dropped(string text, string place, string message) => AssertError(text, place, message);
+    public void Trailing_content_is_never_dropped(string text, string place, string message) => AssertError(text, place, message);
 
     [Theory]
     [InlineData("a", "1:2", "expected ':', '=', '+=' or '{' after the key a, found the end of the text")]
@@ -44,7 +44,7 @@ public sealed class ErrorTests
     [InlineData("a = \"x\\q\"", "1:7", "'\\q' is not a valid escape sequence")]
     [InlineData("a = \"\\u12\"", "1:6", "four hexadecimal digits")]
     [InlineData("a = \"x\u0001\"", "1:7", "\\u0001")]
-    public void What_does_not_belong_is_reported_with_what_is_expected(string text, string place, string message) => AssertError(text, place, message);
+    public void An_unexpected_token_is_reported_with_the_expected_one(string text, string place, string message) => AssertError(text, place, message);
 
     [Theory]
     [InlineData("include", "1:8", "after include")]
@@ -61,7 +61,7 @@ public sealed class ErrorTests
     public void A_wrong_include_is_an_error(string text, string place, string message) => AssertError(text, place, message);
 
     [Fact]
-    public void Brackets_nested_without_end_are_an_error_and_no_crash()
+    public void Excessive_nesting_is_an_error_and_not_a_crash()
     {
         Assert.Contains("nested too deeply", ErrorOf("a = " + new string('[', 10_000)));
         Assert.Contains("nested too deeply", ErrorOf(string.Concat(Enumerable.Repeat("a {", 10_000))));
@@ -71,7 +71,7 @@ public sealed class ErrorTests
     }
 
     [Fact]
-    public void Lines_that_stand_for_more_than_a_machine_holds_are_refused()
+    public void A_document_that_expands_beyond_the_size_limit_is_refused()
     {
         static string Doubling(string first, string next) => string.Join('\n', Enumerable.Range(1, 60).Select(i => $"a{i} = {next.Replace("x", $"${{a{i - 1}}}", StringComparison.Ordinal)}").Prepend($"a0 = {first}"));
 
@@ -82,7 +82,7 @@ public sealed class ErrorTests
     }
 
     [Fact]
-    public void A_device_or_a_disk_is_no_configuration() =>
+    public void A_device_or_a_disk_is_rejected_as_a_configuration() =>
         Assert.Contains(
             "/dev/zero cannot be read: it exceeds the size limit of 16 MiB",
             Assert.Throws<HoconParserException>(

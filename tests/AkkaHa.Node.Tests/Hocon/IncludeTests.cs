@@ -84,7 +84,7 @@ public sealed class IncludeTests : IDisposable
     }
 
     [Fact]
-    public void Files_that_include_each_other_are_an_error_that_shows_the_circle()
+    public void Circular_includes_are_an_error_that_shows_the_cycle()
     {
         Write("a.conf", "include \"b.conf\"");
         Write("b.conf", "\n include \"a.conf\"");
@@ -126,7 +126,7 @@ public sealed class IncludeTests : IDisposable
     }
 
     [Fact]
-    public void An_old_encoding_is_told_with_the_line_that_it_shows_in()
+    public void A_legacy_encoding_is_reported_with_its_line()
     {
         File.WriteAllBytes(Path.Combine(_directory, "old.conf"), Encoding.Latin1.GetBytes("# one\nx = 1\n# Büro\n"));
         Assert.Contains(
@@ -140,7 +140,7 @@ public sealed class IncludeTests : IDisposable
     [InlineData("utf-16", false)]
     [InlineData("utf-16BE", false)]
     [InlineData("utf-8", true)]
-    public void What_Windows_saves_is_read_with_and_without_its_mark(string name, bool isMarked)
+    public void Windows_files_are_read_with_and_without_a_byte_order_mark(string name, bool isMarked)
     {
         var encoding = Encoding.GetEncoding(name);
         File.WriteAllBytes(Path.Combine(_directory, "main.conf"), [.. isMarked ? encoding.GetPreamble() : [], .. encoding.GetBytes("# Büro\r\nx = 1\r\n")]);

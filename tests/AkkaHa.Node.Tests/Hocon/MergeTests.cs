@@ -13,7 +13,7 @@ public sealed class MergeTests
     }
 
     [Fact]
-    public void Null_clears_an_object_so_that_it_can_be_set_anew()
+    public void Null_clears_an_object_so_that_it_can_be_redefined()
     {
         var config = Read("o { x = 1 }, o = null, o { y = 2 }");
         Assert.False(config.Has("o.x"));
@@ -30,7 +30,7 @@ public sealed class MergeTests
     }
 
     [Fact]
-    public void A_list_that_an_object_hides_need_not_have_values() =>
+    public void A_list_overridden_by_an_object_is_not_resolved() =>
         Assert.Equal(1, Read("a = [${missing}], a { b = 1 }").Number("a.b"));
 
     [Fact]

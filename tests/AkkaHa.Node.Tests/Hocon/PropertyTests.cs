@@ -27,13 +27,13 @@ public sealed class PropertyTests
         a => Same(a.Over(a), a) && Same(a.Over(Read("").Value), a) && Same(Read("").Value.Over(a), a)).Check(Check);
 
     [Fact]
-    public void Merging_is_what_a_text_with_both_parts_says() => Prop.ForAll(
+    public void Merging_equals_parsing_both_parts_together() => Prop.ForAll(
         Generated.Root,
         Generated.Root,
         (upper, lower) => Same(upper.Over(lower), Read($"{Generated.Fields(lower)}\n{Generated.Fields(upper)}").Value)).Check(Check);
 
     [Fact]
-    public void Any_text_is_read_or_refused_with_a_place() => Prop.ForAll(
+    public void Any_text_is_parsed_or_refused_with_a_position() => Prop.ForAll(
         Gen.Elements("a", "b = ", "{", "}", "[", "]", ",", "\n", "=", "+=", "\"", "\"\"\"", "${", "${a}", "${?b.c}", "include ", ".", " ", "#", "//", "1", "\\", "null", ":", "é", "$")
             .ListOf().Select(string.Concat).ToArbitrary(),
         text =>

@@ -30,7 +30,7 @@ public sealed class SubstitutionTests
     }
 
     [Fact]
-    public void A_reference_into_the_field_being_set_sees_what_was_there_before()
+    public void A_reference_into_the_field_being_set_sees_its_previous_value()
     {
         var config = Read("foo : { a : { c : 1 } }\nfoo : ${foo.a}\nfoo : { a : 2 }");
         Assert.Equal((2, 1), (config.Number("foo.a"), config.Number("foo.c")));
@@ -45,7 +45,7 @@ public sealed class SubstitutionTests
     }
 
     [Fact]
-    public void Fields_that_look_back_at_each_other_agree()
+    public void Mutually_self_referential_fields_agree()
     {
         var config = Read("a : 1\nb : 2\na : ${b}\nb : ${a}");
         Assert.Equal(config.Number("a"), config.Number("b"));
@@ -62,7 +62,7 @@ public sealed class SubstitutionTests
     }
 
     [Fact]
-    public void What_one_field_saw_on_its_way_is_not_what_another_one_gets()
+    public void An_intermediate_value_of_one_field_is_not_visible_to_another()
     {
         var config = Read("a = [${?b}], b = ${?a}");
         Assert.Empty(config.At("a")!.GetArray());
@@ -112,7 +112,7 @@ public sealed class SubstitutionTests
     }
 
     [Fact]
-    public void A_substitution_is_no_substitution_inside_quotes() => Assert.Equal("${a}", Read("b = \"${a}\"").Text("b"));
+    public void A_substitution_inside_quotes_is_literal() => Assert.Equal("${a}", Read("b = \"${a}\"").Text("b"));
 
     [Fact]
     public void A_path_in_a_substitution_may_have_quotes() => Assert.Equal(1, Read("a.\"b.c\" = 1, d = ${a.\"b.c\"}").Number("d"));
@@ -126,7 +126,7 @@ public sealed class SubstitutionTests
     [InlineData("a = ${b..c}", "1:5", "two dots")]
     [InlineData("a = ${b=c}", "1:5", "must be a path")]
     [InlineData("a = 1\nb { c = ${b} }", "2:3", "a cycle")]
-    public void A_substitution_that_cannot_be_resolved_says_where_it_stands(string text, string place, string message)
+    public void An_unresolved_substitution_reports_its_position(string text, string place, string message)
     {
         var error = ErrorOf(text);
         Assert.StartsWith(place + " ", error);

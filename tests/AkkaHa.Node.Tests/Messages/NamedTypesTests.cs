@@ -45,7 +45,7 @@ public sealed class NamedTypesTests : IAsyncLifetime
     public Task DisposeAsync() => Task.WhenAll(_node.Terminate(), _stranger.Terminate());
 
     [Fact]
-    public async Task Nothing_is_made_of_messages_that_name_a_type()
+    public async Task Messages_that_name_a_type_are_not_deserialized()
     {
         var selection = _stranger.ActorSelection(new RootActorPath(Address) / "user" / "door");
         var door = await selection.ResolveOne(_patience);
@@ -66,7 +66,7 @@ public sealed class NamedTypesTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task No_actor_is_deployed_from_afar()
+    public async Task No_actor_is_deployed_remotely()
     {
         var deployed = _stranger.ActorOf(Props.Create<Trap.Actor>().WithDeploy(new Deploy(new RemoteScope(Address))), "deployed");
 
@@ -78,7 +78,7 @@ public sealed class NamedTypesTests : IAsyncLifetime
     }
 
     [Fact]
-    public void No_serializer_takes_a_type_for_a_manifest()
+    public void No_serializer_accepts_a_type_name_as_a_manifest()
     {
         var name = $"{typeof(Trap).FullName}, {typeof(Trap).Assembly.GetName().Name}";
 
@@ -90,7 +90,7 @@ public sealed class NamedTypesTests : IAsyncLifetime
     }
 
     [Fact]
-    public void What_has_no_place_on_the_wire_is_not_sent_either() =>
+    public void A_message_without_a_wire_format_is_not_sent() =>
         Assert.Throws<System.Runtime.Serialization.SerializationException>(() => _node.Serialization.FindSerializerFor(new Trap()).ToBinary(new Trap()));
 
     private sealed class Trap

@@ -63,7 +63,7 @@ public sealed class NodeMessagesTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_is_published_and_what_a_client_asks_arrives()
+    public async Task Published_messages_and_client_requests_arrive()
     {
         var echo = _b.ActorOf(Props.Create<Echo>(), "echo");
         var mediator = DistributedPubSub.Get(_b).Mediator;
@@ -81,7 +81,7 @@ public sealed class NodeMessagesTests : IAsyncLifetime
     }
 
     [Fact]
-    public void What_persistence_wraps_comes_back()
+    public void Persistence_envelopes_round_trip()
     {
         Persistence.Instance.Apply(_a);
         var persistent = new Persistent(StatusRequest.Instance, 1, "id");

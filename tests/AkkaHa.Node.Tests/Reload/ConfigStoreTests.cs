@@ -112,7 +112,7 @@ public sealed class ConfigStoreTests : IDisposable
     }
 
     [Fact]
-    public void A_node_is_deleted_with_what_only_it_has()
+    public void Deleting_a_node_also_deletes_the_settings_that_only_it_uses()
     {
         var change = new ChangeConfig { Without = new NodeName("b") };
         var state = ClusterState.Empty.With(new NodeRecord(new("b"), "machine", NodeCondition.Online));

@@ -46,7 +46,7 @@ public sealed class ConnectionKeeperTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_peer_that_comes_back_while_it_is_dialled_is_not_put_in_quarantine_for_what_it_was_before()
+    public async Task A_peer_that_restarts_during_a_dial_is_not_quarantined_for_its_old_incarnation()
     {
         Repeat(_node.ActorSelection($"{_peer.Address}/user/echo"), "hello");
         using var late = await _peer.Accept().WaitAsync(_patience);
@@ -72,7 +72,7 @@ public sealed class ConnectionKeeperTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Connections_through_which_a_member_is_not_heard_are_closed_while_its_node_answers()
+    public async Task Connections_to_a_silent_member_are_closed_while_its_node_answers_probes()
     {
         using var deaf = await _peer.Dial(Node, uid: 1);
 
@@ -82,7 +82,7 @@ public sealed class ConnectionKeeperTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_node_that_ends_says_so_on_every_connection()
+    public async Task A_terminating_node_announces_it_on_every_connection()
     {
         // Akka.Remote says it on some of them by itself.
         var peers = Enumerable.Range(0, 20).Select(_ => new StagedPeer()).ToList();

@@ -41,7 +41,7 @@ public sealed class NodeTransportTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task It_speaks_as_the_transport_of_Akka_does()
+    public async Task The_transport_is_wire_compatible_with_that_of_Akka()
     {
         var here = Start("pve1", isEncrypted: false);
         var there = Start("pve2", isEncrypted: false, """akka.remote.dot-netty.tcp.transport-class = "Akka.Remote.Transport.DotNetty.TcpTransport, Akka.Remote" """);
@@ -51,7 +51,7 @@ public sealed class NodeTransportTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_peer_that_breaks_off_before_both_sides_know_each_other_costs_a_node_nothing_else()
+    public async Task A_peer_that_disconnects_during_the_handshake_affects_no_other_connection()
     {
         var here = Start("pve1", isEncrypted: true);
         using var dying = new TcpListener(IPAddress.Loopback, 0);
@@ -66,7 +66,7 @@ public sealed class NodeTransportTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Who_comes_without_a_certificate_is_not_answered()
+    public async Task A_peer_without_a_certificate_gets_no_answer()
     {
         var node = Start("pve1", isEncrypted: true);
         var stranger = Start("stranger", isEncrypted: false);
@@ -78,7 +78,7 @@ public sealed class NodeTransportTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Nodes_whose_certificates_have_ended_still_hear_each_other()
+    public async Task Nodes_with_expired_certificates_still_communicate()
     {
         var here = Start("pve1", isEncrypted: true, isOver: true);
         var there = Start("pve2", isEncrypted: true, isOver: true);
@@ -91,7 +91,7 @@ public sealed class NodeTransportTests : IAsyncLifetime
     [InlineData("alice", true, true, "The certificate 'CN=alice' is valid from")]
     [InlineData("alice", false, true, "akkaha.tls is not set on the connecting side")]
     [InlineData("alice", true, false, "The peer did not present a certificate. Is akkaha.tls set there?")]
-    public async Task Who_is_refused_learns_the_reason_from_the_other_side(string name, bool hasCertificate, bool isAsked, string reason)
+    public async Task A_refused_peer_receives_the_reason(string name, bool hasCertificate, bool isAsked, string reason)
     {
         var node = Start("pve1", isEncrypted: isAsked);
         var refused = Start(name, isEncrypted: hasCertificate, isOver: true);
@@ -103,7 +103,7 @@ public sealed class NodeTransportTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_peer_that_stays_away_is_told_once_and_without_a_stack_trace()
+    public async Task An_absent_peer_is_logged_once_without_a_stack_trace()
     {
         var here = Start("pve1", isEncrypted: false, "akka { loglevel = INFO, log-dead-letters = off }");
         var gone = Start("pve2", isEncrypted: false);
@@ -128,7 +128,7 @@ public sealed class NodeTransportTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_node_that_comes_back_is_spoken_to_again()
+    public async Task A_returning_node_is_reconnected()
     {
         var here = Start("pve1", isEncrypted: true);
         var before = Start("pve2", isEncrypted: true);

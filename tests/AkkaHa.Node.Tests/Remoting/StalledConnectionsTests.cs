@@ -8,19 +8,19 @@ public sealed class StalledConnectionsTests
     private static readonly TimeSpan _pause = TimeSpan.FromMilliseconds(200);
 
     [Fact]
-    public void Connections_that_carry_messages_which_nobody_hears_are_lost_after_a_second() =>
+    public void Connections_whose_messages_are_not_received_are_dropped_after_a_second() =>
         Assert.Equal(StalledConnections.FlowingLimit, LostAfter(_ => true));
 
     [Fact]
-    public void Streams_that_stand_still_get_the_time_to_recover_from_lost_packets() =>
+    public void Stalled_streams_get_time_to_recover_from_packet_loss() =>
         Assert.Equal(StalledConnections.BlockedLimit, LostAfter(_ => false));
 
     [Fact]
-    public void A_stream_that_moves_only_now_and_then_counts_as_held_up() =>
+    public void An_intermittent_stream_counts_as_stalled() =>
         Assert.Equal(StalledConnections.BlockedLimit, LostAfter(look => look % 5 != 0));
 
     [Fact]
-    public void Everything_begins_anew_once_the_peer_was_heard()
+    public void Hearing_from_the_peer_resets_the_state()
     {
         var before = StalledConnections.Next(null, areFlowing: true, _start);
         Assert.False(StalledConnections.Next(before, areFlowing: true, _start + StalledConnections.BlockedLimit).NeedReconnect);

@@ -24,7 +24,7 @@ public sealed class SleepingSchedulerTests : IDisposable
     public void Dispose() => _scheduler.Dispose();
 
     [Fact]
-    public void A_task_is_done_once_when_it_is_due_and_not_before()
+    public void A_task_runs_once_when_it_is_due_and_not_before()
     {
         Actions.ScheduleOnce(Second, Note("a"));
 
@@ -37,7 +37,7 @@ public sealed class SleepingSchedulerTests : IDisposable
     }
 
     [Fact]
-    public void Tasks_are_done_in_the_order_in_which_they_are_due_and_then_in_which_they_were_given()
+    public void Tasks_run_in_order_of_due_time_and_then_of_submission()
     {
         Actions.ScheduleOnce(Second * 2, Note("late"));
         Actions.ScheduleOnce(Second, Note("first"));
@@ -50,7 +50,7 @@ public sealed class SleepingSchedulerTests : IDisposable
     }
 
     [Fact]
-    public void A_repeated_task_keeps_its_beat()
+    public void A_repeated_task_keeps_its_interval()
     {
         Actions.ScheduleRepeatedly(TimeSpan.Zero, Second, Note("beat"));
 
@@ -60,7 +60,7 @@ public sealed class SleepingSchedulerTests : IDisposable
     }
 
     [Fact]
-    public void Repeated_tasks_that_began_at_different_times_are_done_together_from_their_second_turn_on()
+    public void Repeated_tasks_that_began_at_different_times_run_together_from_their_second_run()
     {
         var turns = new HashSet<TimeSpan>();
         foreach (var interval in new[] { 200, 500, 1000, 4000 })
@@ -83,11 +83,11 @@ public sealed class SleepingSchedulerTests : IDisposable
     [InlineData(500, 1037, 1500)]
     [InlineData(4000, 5037, 6000)]
     [InlineData(1500, 1537, 1537)]
-    public void The_next_turn_is_on_the_beat_of_the_interval(int interval, int earliest, int next) =>
+    public void The_next_run_is_aligned_to_the_interval(int interval, int earliest, int next) =>
         Assert.Equal(TimeSpan.FromMilliseconds(next), SleepingScheduler.NextBeat(TimeSpan.FromMilliseconds(earliest), TimeSpan.FromMilliseconds(interval)));
 
     [Fact]
-    public void After_a_standstill_a_repeated_task_is_done_once_and_not_for_each_turn_that_it_missed()
+    public void After_a_stall_a_repeated_task_runs_once_and_not_once_per_missed_interval()
     {
         var time = new StandingTime(_time);
         using var scheduler = new SleepingScheduler(Configuration, NoLogger.Instance, time);
@@ -101,7 +101,7 @@ public sealed class SleepingSchedulerTests : IDisposable
     }
 
     [Fact]
-    public void A_cancelled_task_is_not_done_and_one_that_repeats_ends()
+    public void A_cancelled_task_does_not_run_or_repeat()
     {
         var once = Actions.ScheduleOnceCancelable(Second, Note("once"));
         var repeated = Actions.ScheduleRepeatedlyCancelable(Second, Second, Note("repeated"));
@@ -127,7 +127,7 @@ public sealed class SleepingSchedulerTests : IDisposable
     }
 
     [Fact]
-    public void A_task_that_fails_costs_no_other_and_is_not_repeated()
+    public void A_failing_task_affects_no_other_and_is_not_repeated()
     {
         Actions.ScheduleRepeatedly(Second, Second, () =>
         {
@@ -142,7 +142,7 @@ public sealed class SleepingSchedulerTests : IDisposable
     }
 
     [Fact]
-    public void A_task_may_give_further_ones()
+    public void A_task_may_schedule_other_tasks()
     {
         Actions.ScheduleOnce(Second, () => Actions.ScheduleOnce(Second, Note("second")));
 
@@ -153,7 +153,7 @@ public sealed class SleepingSchedulerTests : IDisposable
     }
 
     [Fact]
-    public void At_the_end_what_waits_is_done_at_once_and_nothing_more_is_taken()
+    public void At_shutdown_pending_tasks_run_at_once_and_new_ones_are_rejected()
     {
         Actions.ScheduleOnce(Second, Note("waiting"));
         Actions.ScheduleOnceCancelable(Second, Note("cancelled")).Cancel();
@@ -179,7 +179,7 @@ public sealed class SleepingSchedulerTests : IDisposable
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public void Any_mix_of_tasks_is_done_as_a_plain_list_of_them_says(int seed)
+    public void Any_mix_of_tasks_runs_like_a_reference_list(int seed)
     {
         var chance = new Random(seed);
         var model = new List<(string Name, TimeSpan Due, TimeSpan? Interval, ICancelable Cancelable)>();

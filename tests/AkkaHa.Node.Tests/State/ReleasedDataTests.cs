@@ -82,7 +82,7 @@ public sealed class ReleasedDataTests : IDisposable
     }
 
     [Fact]
-    public async Task What_was_on_disk_when_the_power_went_is_the_beginning_of_what_the_others_have()
+    public async Task The_journal_at_a_power_cut_is_a_prefix_of_the_other_journals()
     {
         var torn = await StateStore.Verify(Journal("pve3"), new NodeName("pve3"));
         var whole = await StateStore.Verify(Journal("pve1"), new NodeName("pve1"));
@@ -99,7 +99,7 @@ public sealed class ReleasedDataTests : IDisposable
     [InlineData("pve1", Second)]
     [InlineData("pve1", Third)]
     [InlineData("pve1", Fourth)]
-    public async Task A_journal_that_is_written_further_holds_the_old_and_the_new(string node, string release)
+    public async Task An_extended_journal_holds_old_and_new_entries(string node, string release)
     {
         var self = new NodeName(node);
         var before = await Follow(node, release);
@@ -225,7 +225,7 @@ public sealed class ReleasedDataTests : IDisposable
     }
 
     [Fact]
-    public async Task Events_are_still_told()
+    public async Task Old_events_are_still_readable()
     {
         var said = _said.Lines("akkaha events");
 

@@ -25,7 +25,7 @@ public sealed class StateJournalTests : IDisposable
     }
 
     [Fact]
-    public async Task What_was_kept_is_read_in_its_order_by_the_next_process()
+    public async Task The_next_process_reads_stored_events_in_order()
     {
         await WithKeeper(keeper => keeper.Ask(new Keep(1, 2, 3), _patience));
 
@@ -49,7 +49,7 @@ public sealed class StateJournalTests : IDisposable
     }
 
     [Fact]
-    public async Task A_snapshot_stands_for_what_came_before_it()
+    public async Task A_snapshot_replaces_earlier_events()
     {
         await WithKeeper(async keeper =>
         {
@@ -62,7 +62,7 @@ public sealed class StateJournalTests : IDisposable
     }
 
     [Fact]
-    public async Task Events_that_are_kept_together_are_kept_all_or_not_at_all()
+    public async Task A_batch_of_events_is_stored_atomically()
     {
         await WithKeeper(keeper => keeper.Ask(new Keep(1), _patience));
         Execute("CREATE TRIGGER full BEFORE INSERT ON journal WHEN NEW.sequence_number = 3 BEGIN SELECT RAISE(ABORT, 'no space left'); END");

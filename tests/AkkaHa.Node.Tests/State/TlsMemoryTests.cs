@@ -12,7 +12,7 @@ public sealed class TlsMemoryTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public void A_node_whose_file_has_lost_its_certificate_goes_on_with_it_and_says_so()
+    public void A_node_whose_file_has_lost_its_certificate_keeps_using_it_and_reports_that()
     {
         var certificate = Certificate();
         Assert.Equal(certificate, Start($"certificate = \"{certificate}\""));
@@ -24,7 +24,7 @@ public sealed class TlsMemoryTests : IDisposable
     }
 
     [Fact]
-    public void One_that_is_to_have_none_forgets_it()
+    public void A_node_configured_without_a_certificate_forgets_it()
     {
         Start($"certificate = \"{Certificate()}\"");
 
@@ -34,7 +34,7 @@ public sealed class TlsMemoryTests : IDisposable
     }
 
     [Fact]
-    public void A_certificate_that_is_gone_is_not_gone_on_with()
+    public void A_deleted_certificate_is_no_longer_used()
     {
         var certificate = Certificate();
         Start($"certificate = \"{certificate}\"");

@@ -74,7 +74,7 @@ public sealed class TornJournalTests : IDisposable
     }
 
     [Fact]
-    public async Task A_restored_replica_has_no_vote_where_others_could_have_newer_entries_and_knows_of_newer_voters_than_the_backup()
+    public async Task A_restored_replica_has_no_vote_if_others_may_be_ahead_and_remembers_newer_voters()
     {
         var (file, header) = await Write(entries: 5);
         var data = Directory.CreateDirectory(Path.Combine(_folder, "data")).FullName;
@@ -96,7 +96,7 @@ public sealed class TornJournalTests : IDisposable
     }
 
     [Fact]
-    public async Task What_is_no_journal_or_is_damaged_is_told()
+    public async Task An_invalid_or_damaged_journal_is_reported()
     {
         var nothing = Path.Combine(_folder, "nothing.db");
         Assert.Contains(

@@ -42,7 +42,7 @@ public sealed class SimulateCommandTests
     }
 
     [SimulatedFact]
-    public void The_progress_bar_tells_how_many_seeds_are_done_and_what_they_found()
+    public void The_progress_bar_shows_finished_seeds_and_their_findings()
     {
         var summary = new SwarmSummary();
         summary.Add(Run.Of(_hopeless with { Vms = 0, SafetySeconds = 30 }));

@@ -24,7 +24,7 @@ public sealed class PlannedDrillTests
         """;
 
     [SimulatedFact]
-    public void A_copy_of_a_cluster_tells_what_the_loss_of_a_node_would_do()
+    public void A_copy_of_a_cluster_predicts_the_effect_of_losing_a_node()
     {
         var file = Path.GetTempFileName();
         File.WriteAllText(file, Configuration);

@@ -11,7 +11,7 @@ public sealed class PowerOffDrillTests
     [SimulatedTheory]
     [InlineData(true)]
     [InlineData(false)]
-    public void It_passes_only_if_a_device_has_powered_the_node_off(bool isBmcWorking)
+    public void A_drill_passes_only_if_a_device_has_powered_the_node_off(bool isBmcWorking)
     {
         // The simulation cannot read a canary's disk, which would fail the drill.
         var guest = OperatorClient.Definition(OneGuestCluster.Vm, 512) with { IsCanary = false };

@@ -105,7 +105,7 @@ public sealed class RehearsalTests
     [InlineData("daemon restart")]
     [InlineData("migration")]
     [InlineData("stop")]
-    public void It_yields_and_does_not_blame_the_guest(string disturbance)
+    public void A_rehearsal_yields_without_blaming_the_guest(string disturbance)
     {
         Lab.Commit(new BeginRehearsal(Boot));
         Lab.Await(() => Jobs.Count == 2, 10);

@@ -8,7 +8,7 @@ namespace AkkaHa.Simulation.Tests.Membership;
 public sealed class MembershipObserverTests
 {
     [SimulatedFact]
-    public void Who_subscribed_is_told_also_after_the_observer_failed_and_what_it_knew_of_nodes_that_went_is_kept()
+    public void Subscriptions_and_departed_nodes_survive_an_observer_failure()
     {
         var views = new List<MembershipView>();
         IActorRef? observer = null;
@@ -37,7 +37,7 @@ public sealed class MembershipObserverTests
     }
 
     [SimulatedFact]
-    public void A_member_that_only_another_one_does_not_hear_is_reachable_from_here()
+    public void A_member_that_only_another_member_cannot_hear_is_reachable_from_here()
     {
         var views = new SortedDictionary<string, MembershipView>();
         using var nodes = new SimulatedNodes(3)

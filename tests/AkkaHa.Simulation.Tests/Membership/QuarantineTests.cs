@@ -10,7 +10,7 @@ public sealed class QuarantineTests : IDisposable
     private readonly SimulatedNodes _nodes = new(3);
 
     [SimulatedFact]
-    public void A_node_that_looks_for_a_cluster_and_is_in_quarantine_at_another_one_starts_over()
+    public void A_joining_node_restarts_its_actor_system_when_another_node_quarantines_it()
     {
         Quarantine("n2");
 
@@ -18,7 +18,7 @@ public sealed class QuarantineTests : IDisposable
     }
 
     [SimulatedFact]
-    public void It_does_not_for_somebody_who_is_no_node()
+    public void A_quarantine_by_a_non_node_is_ignored()
     {
         Quarantine("stranger");
         _nodes.Pass(5);

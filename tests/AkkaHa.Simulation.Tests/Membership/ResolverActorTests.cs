@@ -36,7 +36,7 @@ public sealed class ResolverActorTests
     }
 
     [SimulatedFact]
-    public void Of_two_and_three_the_three_stay_and_the_two_go_by_themselves()
+    public void In_a_split_of_two_and_three_the_three_stay_and_the_two_down_themselves()
     {
         using var nodes = Formed(5);
         nodes.Partition([1, 2], [3, 4, 5]);
@@ -81,7 +81,7 @@ public sealed class ResolverActorTests
     }
 
     [SimulatedFact]
-    public void A_node_that_stands_still_for_two_seconds_costs_nothing()
+    public void A_two_second_stall_downs_no_node()
     {
         using var nodes = Formed(3);
         foreach (var number in new[] { 1, 2, 3 })
@@ -97,7 +97,7 @@ public sealed class ResolverActorTests
     }
 
     [SimulatedFact]
-    public void Of_two_nodes_and_an_arbiter_either_may_be_cut_off_or_the_arbiter_and_the_other_two_stay()
+    public void With_two_nodes_and_an_arbiter_any_one_may_be_cut_off_and_the_other_two_stay()
     {
         foreach (var lost in new[] { 1, 2, 3 })
         {
@@ -119,7 +119,7 @@ public sealed class ResolverActorTests
     [InlineData(5, "1|2 3 4 5", "2 3 4 5")]
     [InlineData(5, "1|2|3 4 5", "3 4 5")]
     [InlineData(5, "1 2|3 4|5", "")]
-    public void In_every_partition_the_majority_stays_and_where_there_is_none_nobody_does(int count, string parts, string stays)
+    public void In_every_partition_only_a_majority_stays(int count, string parts, string stays)
     {
         using var nodes = Formed(count);
         int[][] groups = [.. parts.Split('|').Select(g => g.Split(' ').Select(int.Parse).ToArray())];
@@ -140,7 +140,7 @@ public sealed class ResolverActorTests
     }
 
     [SimulatedFact]
-    public void Where_no_majority_is_left_anywhere_nobody_forms_a_cluster_until_one_comes_back()
+    public void Without_a_majority_no_cluster_forms_until_one_returns()
     {
         using var nodes = Formed(4);
         nodes.Partition([1, 2], [3, 4]);

@@ -22,7 +22,7 @@ public sealed class QuietDayMutationTests
     [InlineData(nameof(QuietDayMistakes.StopsAreNotWithdrawn), "stopped", "has killed")]
     [InlineData(nameof(QuietDayMistakes.NoOutageIsShared), null, "storage-failed is false")]
     [InlineData(nameof(QuietDayMistakes.CrmUsesItsHostClock), "drill", "")]
-    public void The_quiet_day_oracle_finds(string mistake, string? verb, string text)
+    public void The_quiet_day_oracle_finds_each_mistake(string mistake, string? verb, string text)
     {
         var days = Enumerable.Range(1, 200).Select(seed => QuietDays.Draw(seed)).Where(day => verb is null
             ? day.Faults.Any(fault => fault.Kind == Faults.FaultKind.StorageHangs)

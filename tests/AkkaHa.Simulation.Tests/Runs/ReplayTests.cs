@@ -13,7 +13,7 @@ public sealed class ReplayTests(ITestOutputHelper output)
 
     [SimulatedTheory]
     [MemberData(nameof(Names))]
-    public void What_was_mended_stays_mended(string name)
+    public void A_fixed_bug_stays_fixed(string name)
     {
         var result = Run.Of(RunPlan.FromJson(File.ReadAllText(Path.Combine(Folder(), name + ".json"))));
         foreach (var line in result.Tail)

@@ -9,7 +9,7 @@ namespace AkkaHa.Simulation.Tests.Runs;
 public sealed class ShrinkerTests
 {
     [SimulatedFact]
-    public void A_failing_run_becomes_smaller_and_what_is_left_replays_from_its_file()
+    public void A_failing_run_is_shrunk_and_replays_from_its_file()
     {
         // What matters stands among things that do not.
         var plan = MutationPlans.Draw(nameof(Mistakes.NoFencing), 1);

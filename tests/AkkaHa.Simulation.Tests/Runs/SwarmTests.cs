@@ -41,7 +41,7 @@ public sealed class SwarmTests(ITestOutputHelper output)
     }
 
     [SimulatedFact]
-    public void A_node_that_joins_while_another_one_is_read_off_sets_off_no_storm_of_reports()
+    public void A_node_that_joins_while_another_reads_off_causes_no_storm_of_reports()
     {
         var result = Run.Of(Swarm.Draw(8792, new SwarmOptions { SafetySeconds = 60 }));
 
@@ -49,7 +49,7 @@ public sealed class SwarmTests(ITestOutputHelper output)
     }
 
     [SimulatedFact]
-    public void A_recovery_leaves_room_for_a_guest_that_somebody_is_migrating_to_the_same_node() =>
+    public void A_recovery_leaves_room_for_a_guest_that_is_being_migrated_manually_to_the_same_node() =>
         Assert.Null(Run.Of(Swarm.Draw(8399, new SwarmOptions { SafetySeconds = 60 })).Violation);
 
     [SimulatedFact]
@@ -63,7 +63,7 @@ public sealed class SwarmTests(ITestOutputHelper output)
     }
 
     [SimulatedFact]
-    public void A_run_that_is_ended_from_outside_tells_what_came_of_it_and_breaks_no_rule()
+    public void An_interrupted_run_reports_its_result_and_breaks_no_rule()
     {
         using var stop = new CancellationTokenSource();
         var plan = new RunPlan { Seed = 1, Nodes = 3, Vms = 1, SafetySeconds = 1e6, Faults = [new(FaultKind.DaemonCrash, 20, 1, ["n1"])] };

@@ -50,7 +50,7 @@ public sealed class ScenarioTests(ITestOutputHelper output)
     [InlineData("nodes = [{ name = node1 }], steps = [[\"powr node1 on\"]], expect {}", "step 1 has the command 'powr node1 on'")]
     [InlineData("nodes = [{ name = node1 }], steps = [[\"power node2 on\"]], expect {}", "there is no node node2")]
     [InlineData("nodes = [{ name = node1 }], resources = [{ id = \"vm:1\", node = node1, state = running }], expect {}", "'state' is 'running'; expected started")]
-    public void What_is_no_scenario_is_refused_with_the_reason(string text, string reason)
+    public void An_invalid_scenario_is_refused_with_the_reason(string text, string reason)
     {
         var refusal = Assert.Throws<FormatException>(() => ScenarioRun.Check(text, "a.conf"));
 

@@ -10,7 +10,7 @@ public sealed class AbortedMigrationTests
     [SimulatedTheory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Where_processes_hang_there_it_ends_when_the_copy_has_ended(bool isLibvirt)
+    public void An_abort_waits_until_a_hung_copy_at_the_destination_has_exited(bool isLibvirt)
     {
         var cluster = new OneGuestCluster(hasBmcs: true, shape: settings => settings with { SourcesEndEarly = isLibvirt });
         var target = cluster.World.Machine(cluster.Other);

@@ -9,7 +9,7 @@ public sealed class ArmingTests
     [SimulatedTheory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Its_guest_is_ended_only_if_the_node_does_not_join_in_time(bool isReconnected)
+    public void The_guest_of_a_partitioned_node_is_killed_only_if_the_node_does_not_join_in_time(bool isReconnected)
     {
         var cluster = new OneGuestCluster(hasBmcs: true);
         cluster.Client.Submit(cluster.Other, new SetArmed(false, "work on the network"));

@@ -10,7 +10,7 @@ public sealed class BusyGuestTests
     [SimulatedTheory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Maintenance_migrates_it_at_the_first_attempt_and_shows_the_progress(bool isLibvirt)
+    public void Maintenance_migrates_a_busy_guest_at_the_first_attempt_and_shows_the_progress(bool isLibvirt)
     {
         var cluster = new OneGuestCluster(hasBmcs: true, shape: world => world with { SourcesEndEarly = isLibvirt });
         cluster.Guest.NeededDowntime = TimeSpan.FromSeconds(2);

@@ -49,7 +49,7 @@ public sealed class DaemonRestartTests(ITestOutputHelper output)
     }
 
     [SimulatedFact]
-    public void No_guest_ends_when_the_arbiter_is_restarted_just_before_the_log_tells_that_another_daemon_goes()
+    public void No_guest_is_killed_when_the_arbiter_restarts_just_before_another_departure_is_committed()
     {
         for (var milliseconds = 600; milliseconds <= 900; milliseconds += 100)
         {

@@ -26,7 +26,7 @@ public sealed class DepartureTests
     }
 
     [SimulatedFact]
-    public void A_source_that_the_end_of_a_lease_kills_is_not_taken_for_the_guest()
+    public void A_source_killed_at_lease_expiry_is_not_mistaken_for_the_guest()
     {
         var cluster = new OneGuestCluster(hasBmcs: false, shape: OneGuestCluster.WithoutFreeze);
         cluster.CutOff(cluster.Home.Name);
@@ -41,7 +41,7 @@ public sealed class DepartureTests
     }
 
     [SimulatedFact]
-    public void A_guest_that_was_cleared_and_runs_there_again_is_started_anew_when_the_end_of_a_lease_has_killed_it()
+    public void A_cleared_guest_that_runs_there_again_is_restarted_after_a_lease_expiry_kills_it()
     {
         var cluster = new OneGuestCluster(hasBmcs: false, shape: OneGuestCluster.WithoutFreeze);
         cluster.Home.ExitGuest(cluster.Guest, GuestExitReason.MigratedAway, "somebody has migrated it");
@@ -61,7 +61,7 @@ public sealed class DepartureTests
     [SimulatedTheory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_guest_that_was_started_by_hand_while_HA_left_it_alone_and_migrated_away_is_started_only_on_an_operators_word(bool isDisarmed)
+    public void An_ignored_guest_that_was_started_and_migrated_manually_needs_operator_confirmation_to_start(bool isDisarmed)
     {
         var cluster = new OneGuestCluster(hasBmcs: false);
         var host = cluster.World.Machine(cluster.Other);

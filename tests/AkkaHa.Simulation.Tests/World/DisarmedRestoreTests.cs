@@ -42,7 +42,7 @@ public sealed class DisarmedRestoreTests
     [SimulatedTheory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_node_that_missed_the_removal_and_goes_on_alone_starts_the_guest_unless_it_is_told_to_disarm(bool disarms)
+    public void A_node_that_missed_the_removal_and_continues_alone_starts_the_guest_unless_it_is_disarmed(bool disarms)
     {
         var (world, client, home, stale) = (Cluster.World, Cluster.Client, Cluster.Home, Cluster.Other);
         var known = world.Oracles.State.AppliedIndex;

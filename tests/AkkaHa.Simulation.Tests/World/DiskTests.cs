@@ -11,7 +11,7 @@ public sealed class DiskTests
     private readonly SimulatedDisk _disk = new("n1", new Chance(1, "disk"), new Trace(() => TimeSpan.Zero, null));
 
     [Fact]
-    public void A_write_of_an_ended_system_that_comes_late_does_not_lie_beside_the_next_ones()
+    public void A_late_write_of_a_terminated_system_fails_and_leaves_the_newer_entry()
     {
         var late = _disk.Begin([Event(1, "old")]);
         _disk.Finish(_disk.Begin([Event(1, "new")]));
@@ -22,7 +22,7 @@ public sealed class DiskTests
     }
 
     [Fact]
-    public void Nor_does_one_that_is_broken_off()
+    public void An_interrupted_write_does_not_mix_with_the_writes_of_the_next_system()
     {
         for (var time = 0; time < 20; time++)
             _disk.Begin([Event(1, "old")]);

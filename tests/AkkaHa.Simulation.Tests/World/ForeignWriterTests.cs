@@ -17,7 +17,7 @@ public sealed class ForeignWriterTests
     [InlineData("n1")]
     [InlineData("n2")]
     [InlineData("n3")]
-    public void A_guest_that_waits_for_the_writer_goes_on_waiting_when_time_has_proven_that_node_dead(string node) => StartsOnlyAfterReturnOf(node, (world, host, add) =>
+    public void A_guest_keeps_waiting_for_the_writer_after_time_proves_that_node_dead(string node) => StartsOnlyAfterReturnOf(node, (world, host, add) =>
     {
         add();
         world.RunFor(TimeSpan.FromSeconds(3));
@@ -25,7 +25,7 @@ public sealed class ForeignWriterTests
     });
 
     [SimulatedFact]
-    public void It_goes_on_waiting_when_that_node_has_left_cleanly() => StartsOnlyAfterReturnOf("n3", (world, host, add) =>
+    public void A_guest_keeps_waiting_for_the_writer_after_that_node_leaves_cleanly() => StartsOnlyAfterReturnOf("n3", (world, host, add) =>
     {
         add();
         world.RunFor(TimeSpan.FromSeconds(3));
@@ -68,7 +68,7 @@ public sealed class ForeignWriterTests
     }
 
     [SimulatedFact]
-    public void A_guest_goes_on_waiting_while_the_writer_is_moved_from_node_to_node()
+    public void A_guest_keeps_waiting_while_the_writer_moves_between_nodes()
     {
         var cluster = new OneGuestCluster(hasBmcs: true);
         var (machines, disk) = (cluster.World.Machines.Values.ToList(), cluster.Guest.Definition.Disks[0].Path);
@@ -92,7 +92,7 @@ public sealed class ForeignWriterTests
     }
 
     [SimulatedFact]
-    public void A_guest_that_has_crashed_goes_on_waiting_because_the_log_knows_of_the_writer()
+    public void A_crashed_guest_keeps_waiting_because_the_log_knows_of_the_writer()
     {
         var cluster = new OneGuestCluster(hasBmcs: false, hasWatchdogs: true);
         var host = cluster.World.Machine(cluster.Other);

@@ -106,7 +106,7 @@ public sealed class FreezeTests
     [InlineData(Fencing.Watchdogs, "power", 14, 27)]
     [InlineData(Fencing.Watchdogs, "daemon", 60, 80)]
     [InlineData(Fencing.None, "cut", 14, 23)]
-    public void Failover_is_fast_when_certain_and_patient_when_not(Fencing fencing, string fault, int from, int to)
+    public void Failover_is_fast_with_certain_evidence_and_waits_without_it(Fencing fencing, string fault, int from, int to)
     {
         var cluster = new FreezeCluster(fencing);
         Action strike = fault switch

@@ -24,7 +24,7 @@ public sealed class HandStartTests
     });
 
     [SimulatedFact]
-    public void One_whose_node_is_cut_off_as_soon_as_it_is_wanted_is_started_elsewhere_only_when_that_node_is_proven_off() => ForEachSeed((world, client, other) =>
+    public void A_guest_whose_node_is_cut_off_right_after_the_start_request_fails_over_only_after_the_proof() => ForEachSeed((world, client, other) =>
     {
         Want(client);
         Assert.True(world.RunUntil(() => world.Oracles.Log.Requested[_vm] == RequestedState.Started, TimeSpan.FromSeconds(10)));
@@ -39,7 +39,7 @@ public sealed class HandStartTests
     });
 
     [SimulatedFact]
-    public void One_whose_daemon_is_being_restarted_when_it_is_wanted_is_adopted_when_that_is_back() => ForEachSeed((world, client, other) =>
+    public void A_guest_requested_during_a_daemon_restart_is_adopted_when_the_daemon_returns() => ForEachSeed((world, client, other) =>
     {
         other.Daemon!.Stop(restartAfter: TimeSpan.FromSeconds(2));
         Assert.True(world.RunUntil(() => other.Daemon is null, TimeSpan.FromSeconds(30)));
@@ -49,7 +49,7 @@ public sealed class HandStartTests
     });
 
     [SimulatedFact]
-    public void One_that_only_its_command_knows_of_keeps_a_daemon_that_is_stopped_from_saying_that_nothing_runs_there() => ForEachSeed((world, client, other) =>
+    public void A_guest_known_only_to_its_command_keeps_a_stopping_daemon_from_reporting_an_empty_node() => ForEachSeed((world, client, other) =>
     {
         other.HoldDaemon();
         Assert.True(world.RunUntil(() => other.Daemon is null, TimeSpan.FromSeconds(30)));
@@ -59,7 +59,7 @@ public sealed class HandStartTests
     }, isHidden: true);
 
     [SimulatedFact]
-    public void One_that_is_thawed_waits_for_the_host_that_it_was_frozen_with_while_that_is_on_without_its_daemon() => ThawAfterHandStart((world, home, other) =>
+    public void A_thawed_guest_waits_for_its_former_host_while_that_is_on_without_a_daemon() => ThawAfterHandStart((world, home, other) =>
     {
         home.HoldDaemon();
         Assert.True(world.RunUntil(() => home.Daemon is null, TimeSpan.FromSeconds(30)));
@@ -67,7 +67,7 @@ public sealed class HandStartTests
     });
 
     [SimulatedFact]
-    public void One_that_is_thawed_waits_for_a_member_whose_hypervisor_does_not_answer() => ThawAfterHandStart((world, home, other) =>
+    public void A_thawed_guest_waits_for_a_member_whose_hypervisor_is_unresponsive() => ThawAfterHandStart((world, home, other) =>
     {
         home.Shutdown(isReboot: false);
         world.RunFor(TimeSpan.FromSeconds(20));
@@ -109,7 +109,7 @@ public sealed class HandStartTests
     [SimulatedTheory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_start_that_waits_for_its_hypervisor_is_called_back_when_somebody_starts_the_guest_elsewhere(bool isHidden) => ForEachSeed((world, client, other) =>
+    public void A_start_that_waits_for_its_hypervisor_is_cancelled_when_the_guest_is_started_manually_elsewhere(bool isHidden) => ForEachSeed((world, client, other) =>
     {
         world.RunFor(TimeSpan.FromSeconds(18));
         foreach (var machine in world.Machines.Values)
@@ -129,7 +129,7 @@ public sealed class HandStartTests
     });
 
     [SimulatedFact]
-    public void A_guest_that_was_migrated_to_a_host_that_is_no_node_is_started_only_on_an_operators_word()
+    public void A_guest_migrated_outside_the_cluster_needs_operator_confirmation_to_start()
     {
         var world = new SimulatedWorld(new WorldSettings { Seed = 1, Nodes = [.. _nodes] });
         var client = new OperatorClient(world);
@@ -151,7 +151,7 @@ public sealed class HandStartTests
     }
 
     [SimulatedFact]
-    public void Such_a_migration_in_a_disarmed_cluster_is_not_forgotten_when_the_daemon_that_saw_it_is_restarted()
+    public void A_migration_outside_a_disarmed_cluster_is_remembered_across_a_daemon_restart()
     {
         var world = new SimulatedWorld(new WorldSettings { Seed = 1, Nodes = [.. _nodes] });
         var client = new OperatorClient(world);
@@ -174,7 +174,7 @@ public sealed class HandStartTests
     }
 
     [SimulatedFact]
-    public void A_guest_that_was_moved_to_a_host_without_daemon_is_waited_for_also_when_the_node_that_it_left_is_shut_down()
+    public void A_guest_moved_to_a_host_without_a_daemon_is_awaited_even_after_its_old_node_shuts_down()
     {
         var world = new SimulatedWorld(new WorldSettings { Seed = 1, Nodes = [.. _nodes, new("n4"), new("n5")] });
         var (client, asked, dark) = (new OperatorClient(world), _nodes[2], world.Machine(new NodeName("n5")));

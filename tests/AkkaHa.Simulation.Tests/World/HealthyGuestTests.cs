@@ -12,7 +12,7 @@ public sealed class HealthyGuestTests
     [InlineData(6, true)]
     [InlineData(60, true)]
     [InlineData(240, false)]
-    public void A_storage_that_was_away_from_all_has_time_to_come_back_to_the_node_of_a_guest(int lateSeconds, bool stays)
+    public void After_an_outage_on_all_nodes_a_storage_gets_time_to_return_to_the_node_of_a_guest(int lateSeconds, bool stays)
     {
         var cluster = new OneGuestCluster(hasBmcs: true, shape: settings => settings with { HasStorage = true });
         foreach (var machine in cluster.World.Machines.Values)
@@ -29,7 +29,7 @@ public sealed class HealthyGuestTests
     }
 
     [SimulatedFact]
-    public void One_that_is_set_to_ignored_while_libvirt_sends_it_is_sent_to_the_end_since_its_source_may_be_gone_already()
+    public void A_libvirt_migration_completes_even_if_the_guest_is_set_to_ignored_meanwhile()
     {
         var cluster = new OneGuestCluster(hasBmcs: true, shape: settings => settings with { SourcesEndEarly = true });
         var isIgnored = false;

@@ -25,7 +25,7 @@ public sealed class HealthyNodeTests
     }
 
     [SimulatedFact]
-    public void A_node_that_stands_still_while_its_power_device_reads_off_for_a_moment_is_not_fenced()
+    public void A_node_that_stalls_while_its_power_device_briefly_reads_off_is_not_fenced()
     {
         foreach (var seed in _seeds)
         {
@@ -50,7 +50,7 @@ public sealed class HealthyNodeTests
     }
 
     [SimulatedFact]
-    public void A_node_that_stands_still_for_two_seconds_is_not_fenced()
+    public void A_node_that_stalls_for_two_seconds_is_not_fenced()
     {
         var count = FalseAlarms.Count("", new Disturbance(FaultKind.Freeze, 2, Loss: 0), _seeds);
 

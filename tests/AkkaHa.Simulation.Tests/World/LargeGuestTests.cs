@@ -43,7 +43,7 @@ public sealed class LargeGuestTests
     }
 
     [SimulatedFact]
-    public void A_slow_start_is_called_back_when_its_node_loses_the_storage()
+    public void A_slow_start_is_cancelled_when_its_node_loses_the_storage()
     {
         var cluster = Large(settings => settings with { HasStorage = true, SlowStartMax = TimeSpan.FromMinutes(30) });
 

@@ -25,7 +25,7 @@ public sealed class NeedlessKillTests
     [InlineData("stop, then ignore")]
     [InlineData("host shutdown")]
     [InlineData("evacuation")]
-    public void A_guest_that_ignores_the_power_button_survives_a_withdrawn(string order)
+    public void A_guest_that_ignores_the_power_button_survives_a_withdrawn_order(string order)
     {
         // It cannot migrate live, so an evacuation restarts it.
         var id = order == "evacuation" ? new ResourceId(ResourceKind.Ct, 2) : Id;

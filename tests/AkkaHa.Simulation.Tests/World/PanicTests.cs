@@ -23,7 +23,7 @@ public sealed class PanicTests
     [InlineData("crash kernel")]
     [InlineData("full log")]
     [InlineData("cleared log")]
-    public void A_panic_gets_the_usual_grace_with(string obstacle)
+    public void A_panic_that_cannot_be_detected_gets_the_usual_grace(string obstacle)
     {
         var cluster = Start();
         cluster.Home.HasCrashKernel = obstacle == "crash kernel";

@@ -11,7 +11,7 @@ public sealed class ParallelAddTests
     [SimulatedTheory]
     [InlineData("/links/vm-200", 1)]
     [InlineData("/links/vm-202", 2)]
-    public void One_disk_under_two_names_goes_to_one_of_them(string otherDisk, int accepted)
+    public void A_disk_added_under_two_names_goes_to_only_one_guest(string otherDisk, int accepted)
     {
         var cluster = new OneGuestCluster(hasBmcs: true);
         List<string?> refusals = [];

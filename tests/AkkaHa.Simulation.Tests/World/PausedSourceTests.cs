@@ -14,7 +14,7 @@ public sealed class PausedSourceTests
     [InlineData(false, false)]
     [InlineData(true, false)]
     [InlineData(false, true)]
-    public void When_its_node_dies_the_guest_is_started_only_on_an_operators_word(bool isHypervisorSilent, bool isDisarmed)
+    public void When_the_paused_source_dies_the_guest_needs_operator_confirmation_to_start(bool isHypervisorSilent, bool isDisarmed)
     {
         var cluster = LeavePaused(isDisarmed);
         cluster.Home.IsHypervisorSilent = isHypervisorSilent;
@@ -34,7 +34,7 @@ public sealed class PausedSourceTests
     [InlineData(8)]
     [InlineData(12)]
     [InlineData(40)]
-    public void However_long_its_daemon_is_away_the_guest_is_not_started_anew(int seconds)
+    public void The_guest_is_not_restarted_however_long_its_daemon_is_down(int seconds)
     {
         var cluster = LeavePaused(isDisarmed: false, hasBmcs: false);
 
@@ -46,7 +46,7 @@ public sealed class PausedSourceTests
     [SimulatedTheory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Neither_a_migration_that_is_refused_nor_a_new_daemon_whose_hypervisor_is_silent_says_that_it_runs_again(bool isRestarted)
+    public void Neither_a_refused_migration_nor_a_new_daemon_with_a_silent_hypervisor_marks_the_source_as_running(bool isRestarted)
     {
         var cluster = LeavePaused(isDisarmed: false);
 
@@ -60,7 +60,7 @@ public sealed class PausedSourceTests
     }
 
     [SimulatedFact]
-    public void Once_it_is_resumed_it_fails_over_as_any_other()
+    public void A_resumed_source_fails_over_as_usual()
     {
         var cluster = LeavePaused(isDisarmed: false);
         cluster.Home.Continue(cluster.Guest);

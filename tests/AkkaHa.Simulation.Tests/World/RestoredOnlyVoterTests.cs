@@ -140,7 +140,7 @@ public sealed class RestoredOnlyVoterTests(ITestOutputHelper output)
     }
 
     [SimulatedFact]
-    public void A_drill_that_was_begun_in_the_backup_breaks_nothing()
+    public void A_drill_that_was_open_in_the_backup_injects_no_fault()
     {
         var (world, client, _) = Start(hasBmcs: true);
         client.Submit(_n1, new BeginDrill(DrillKind.PowerOff, _n3) { IsForced = true });
@@ -161,7 +161,7 @@ public sealed class RestoredOnlyVoterTests(ITestOutputHelper output)
     [SimulatedTheory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_migration_that_the_backup_lacks_is_given_up_and_its_guest_runs_on(bool isOnItsWayBack)
+    public void A_migration_missing_from_the_backup_is_aborted_and_its_guest_keeps_running(bool isOnItsWayBack)
     {
         var (world, client, backup) = Start();
         var id = world.Machine(_n2).Guests.Keys.Single();

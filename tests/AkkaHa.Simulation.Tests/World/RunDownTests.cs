@@ -18,7 +18,8 @@ public sealed class RunDownTests
     public void A_guest_starts_elsewhere_only_when_its_machine_has_run_down(int exchangedCords) => AssertRecovers(exchangedCords, hasBmcs: false);
 
     [SimulatedFact]
-    public void Outlets_prove_nothing_of_a_machine_that_runs_on_its_other_supply_and_whose_BMC_says_so() => AssertRecovers(exchangedCords: 1, hasBmcs: true);
+    public void Outlets_prove_nothing_if_the_BMC_shows_that_the_machine_runs_on_its_other_supply() =>
+        AssertRecovers(exchangedCords: 1, hasBmcs: true);
 
     private static void AssertRecovers(int exchangedCords, bool hasBmcs)
     {

@@ -10,7 +10,7 @@ namespace AkkaHa.Simulation.Tests.World;
 public sealed class SecondCopyTests
 {
     [SimulatedFact]
-    public void It_is_ended_as_a_split_brain_and_the_guest_runs_on()
+    public void A_second_copy_is_killed_as_a_split_brain_and_the_guest_keeps_running()
     {
         var cluster = new OneGuestCluster(hasBmcs: true);
 
@@ -22,7 +22,7 @@ public sealed class SecondCopyTests
     }
 
     [SimulatedFact]
-    public void One_whose_kill_fails_is_named_in_the_status_and_killed_again_until_it_is_gone()
+    public void A_copy_whose_kill_fails_is_shown_in_the_status_and_killed_again_until_it_is_gone()
     {
         var cluster = new OneGuestCluster(hasBmcs: true);
         cluster.World.Misbehave(OneGuestCluster.Vm, new GuestBehaviour { StopFails = true });
@@ -39,7 +39,7 @@ public sealed class SecondCopyTests
     }
 
     [SimulatedFact]
-    public void It_is_ended_also_while_a_migration_waits_for_the_proof_that_its_destination_is_off()
+    public void A_second_copy_is_also_killed_while_a_migration_waits_for_the_proof_that_its_destination_is_off()
     {
         var cluster = new OneGuestCluster(hasBmcs: false);
         cluster.Client.Submit(cluster.Home.Name, new MoveResource(OneGuestCluster.Vm, cluster.Third, MoveKind.Migrate, "an operator asked"));
@@ -56,7 +56,7 @@ public sealed class SecondCopyTests
     }
 
     [SimulatedFact]
-    public void One_that_a_migration_meets_at_its_destination_is_killed_at_once_and_told_of()
+    public void A_copy_at_a_migration_destination_is_killed_at_once_and_reported()
     {
         var cluster = new OneGuestCluster(hasBmcs: true);
         var other = cluster.World.Machine(cluster.Other);
@@ -96,7 +96,7 @@ public sealed class SecondCopyTests
     }
 
     [SimulatedFact]
-    public void A_further_one_is_ended_though_the_first_cannot_be_and_the_error_was_cleared()
+    public void A_third_copy_is_killed_even_if_the_second_cannot_be_and_the_error_was_cleared()
     {
         var cluster = new OneGuestCluster(hasBmcs: false);
         cluster.World.Misbehave(OneGuestCluster.Vm, new GuestBehaviour { StopFails = true, OnlyOn = cluster.Other });

@@ -18,7 +18,7 @@ public sealed class SelfFenceOracleTests(ITestOutputHelper output)
     private static readonly NodeName _n3 = new("n3");
 
     [SimulatedFact]
-    public void A_node_that_is_alone_and_holds_its_lease_for_too_long_is_found()
+    public void The_oracle_finds_an_isolated_node_that_holds_its_lease_too_long()
     {
         var (world, alone) = WithLonelyNode();
         alone.LeaseUntil = alone.BootTime + TimeSpan.FromHours(1);
@@ -31,7 +31,7 @@ public sealed class SelfFenceOracleTests(ITestOutputHelper output)
     }
 
     [SimulatedFact]
-    public void One_that_ends_its_guests_is_not()
+    public void The_oracle_accepts_an_isolated_node_that_kills_its_guests()
     {
         var (world, alone) = WithLonelyNode();
 

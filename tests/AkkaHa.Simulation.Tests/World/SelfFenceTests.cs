@@ -31,7 +31,7 @@ public sealed class SelfFenceTests
     }
 
     [SimulatedFact]
-    public void Without_watchdogs_nothing_proves_it_before_it_is_back()
+    public void Without_watchdogs_a_lost_node_is_not_proven_dead_until_it_returns()
     {
         var result = Run.Of(new RunPlan
         {

@@ -17,7 +17,7 @@ public sealed class SlowArrivalTests
     [InlineData(true, true, false)]
     [InlineData(false, false, true)]
     [InlineData(true, true, true)]
-    public void It_never_goes_on_beside_a_copy_that_somebody_starts_meanwhile(bool isLibvirt, bool startsOnSource, bool isDisarmed)
+    public void An_arrived_guest_never_resumes_beside_a_manually_started_copy(bool isLibvirt, bool startsOnSource, bool isDisarmed)
     {
         var cluster = Arriving(isLibvirt);
         var byHand = startsOnSource ? cluster.Home : cluster.World.Machine(cluster.Third);
@@ -40,7 +40,7 @@ public sealed class SlowArrivalTests
     [SimulatedTheory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Without_a_copy_it_goes_on_when_the_storage_answers(bool isLibvirt)
+    public void Without_another_copy_an_arrived_guest_resumes_when_the_storage_responds(bool isLibvirt)
     {
         var cluster = Arriving(isLibvirt);
         var target = cluster.World.Machine(cluster.Other);

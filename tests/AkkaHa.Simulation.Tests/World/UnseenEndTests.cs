@@ -12,7 +12,7 @@ public sealed class UnseenEndTests
     [SimulatedTheory]
     [InlineData(MoveKind.Migrate)]
     [InlineData(MoveKind.Relocate)]
-    public void After_a_power_cut_of_both_nodes_of_its_move_it_waits_for_that_host(MoveKind kind)
+    public void A_guest_waits_for_the_silent_host_after_both_nodes_of_its_move_lose_power(MoveKind kind)
     {
         var (cluster, host) = Moving(kind, nodes: 3);
         var (source, target) = (cluster.Home, cluster.World.Machine(cluster.Other));
@@ -27,7 +27,7 @@ public sealed class UnseenEndTests
     }
 
     [SimulatedFact]
-    public void Where_the_source_of_its_migration_is_proven_off_late_it_waits_for_that_host()
+    public void A_guest_waits_for_the_silent_host_if_its_migration_source_is_proven_off_late()
     {
         var (cluster, host) = Moving(MoveKind.Migrate, nodes: 5);
         cluster.Home.CutMains();
@@ -41,7 +41,7 @@ public sealed class UnseenEndTests
     [SimulatedTheory]
     [InlineData(MoveKind.Migrate)]
     [InlineData(MoveKind.Relocate)]
-    public void Where_only_the_daemons_were_away_during_its_move_it_waits_for_that_host(MoveKind kind)
+    public void A_guest_waits_for_the_silent_host_if_only_the_daemons_were_down_during_its_move(MoveKind kind)
     {
         var (cluster, host) = Moving(kind, nodes: 3);
         cluster.Home.CrashDaemon(restartAfter: TimeSpan.FromSeconds(70));
@@ -54,7 +54,7 @@ public sealed class UnseenEndTests
     }
 
     [SimulatedFact]
-    public void Where_its_node_has_died_with_the_majority_and_stays_dead_it_waits_for_that_host()
+    public void A_guest_waits_for_the_silent_host_if_its_node_died_with_the_majority_and_stays_dead()
     {
         var (cluster, host) = WithSilentHost(nodes: 5);
         var others = cluster.World.Machines.Values.Where(machine => machine != cluster.Home && machine != host).ToList();
@@ -70,7 +70,7 @@ public sealed class UnseenEndTests
     }
 
     [SimulatedFact]
-    public void Where_somebody_has_ended_it_in_error_it_waits_for_a_host_that_was_off_and_is_on_again()
+    public void A_guest_killed_manually_while_in_error_waits_for_a_host_that_is_on_again()
     {
         var cluster = new OneGuestCluster(hasBmcs: true);
         var host = cluster.World.Machine(cluster.Third);
@@ -91,7 +91,7 @@ public sealed class UnseenEndTests
     }
 
     [SimulatedFact]
-    public void Where_its_stop_has_failed_and_its_node_goes_it_waits_for_that_host_after_the_error_is_cleared()
+    public void A_guest_with_a_failed_stop_and_a_lost_node_waits_for_the_silent_host_after_the_error_is_cleared()
     {
         var (cluster, host) = WithSilentHost(nodes: 5);
         FailToStop(cluster);

@@ -28,7 +28,7 @@ public sealed class VotesTests(ITestOutputHelper output)
     }
 
     [SimulatedFact]
-    public void A_cluster_that_never_was_waits_for_all_its_voters_until_an_operator_begins_it()
+    public void A_new_cluster_waits_for_all_its_voters_until_an_operator_initializes_it()
     {
         var world = World();
         world.Machine(_n1).PowerOn();
@@ -50,7 +50,7 @@ public sealed class VotesTests(ITestOutputHelper output)
     }
 
     [SimulatedFact]
-    public void Votes_are_taken_and_given_one_at_a_time()
+    public void Votes_are_removed_and_added_one_at_a_time()
     {
         var world = Formed();
         var other = Crm(world) == _n3 ? _n2 : _n3;
@@ -66,7 +66,7 @@ public sealed class VotesTests(ITestOutputHelper output)
     }
 
     [SimulatedFact]
-    public void Where_no_majority_is_left_an_operator_begins_a_new_generation_and_nodes_of_the_old_one_join_it()
+    public void Without_a_majority_an_operator_begins_a_new_generation_and_nodes_of_the_old_one_join_it()
     {
         var world = Formed();
         var refusedWhileQuorate = Assert.IsType<CommandRefused>(Call(world, _n1, new ForceExpected(2, [_n3], true)));
@@ -121,7 +121,7 @@ public sealed class VotesTests(ITestOutputHelper output)
     }
 
     [SimulatedFact]
-    public void The_word_that_voters_are_off_does_not_count_while_a_fence_device_reads_one_as_on()
+    public void A_confirmation_that_voters_are_off_is_refused_while_a_fence_device_reads_one_as_on()
     {
         var world = Formed(hasBmcs: true);
         world.Machine(_n2).Daemon!.Kill();
@@ -133,7 +133,7 @@ public sealed class VotesTests(ITestOutputHelper output)
     }
 
     [SimulatedFact]
-    public void Voters_that_a_new_generation_left_out_are_no_quorum_when_they_have_returned_and_its_node_is_cut_off()
+    public void Excluded_voters_are_not_a_quorum_when_they_return_while_the_new_generation_is_cut_off()
     {
         var world = Formed();
         world.Machine(_n2).CutMains();

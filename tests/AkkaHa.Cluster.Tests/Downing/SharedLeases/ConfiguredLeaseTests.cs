@@ -35,7 +35,7 @@ public sealed class ConfiguredLeaseTests(PostgreSqlCluster server) : IAsyncLifet
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public async Task Of_two_nodes_one_gets_it_and_the_other_when_it_is_given_back(string kind)
+    public async Task One_of_two_nodes_acquires_the_lease_and_the_other_after_its_release(string kind)
     {
         var configuration = Configuration(kind);
         var (a, b) = (LeaseOf("a", configuration), LeaseOf("b", configuration));
@@ -50,7 +50,7 @@ public sealed class ConfiguredLeaseTests(PostgreSqlCluster server) : IAsyncLifet
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public async Task A_node_that_ends_without_a_word_is_followed_when_its_time_is_over(string kind)
+    public async Task The_lease_of_a_crashed_node_is_taken_over_after_it_expires(string kind)
     {
         var configuration = Configuration(kind, "heartbeat-timeout = 1s, heartbeat-interval = 300ms");
         var (a, b) = (LeaseOf("a", configuration), LeaseOf("b", configuration));
@@ -62,7 +62,7 @@ public sealed class ConfiguredLeaseTests(PostgreSqlCluster server) : IAsyncLifet
     }
 
     [Fact]
-    public async Task A_holder_whose_database_crashes_is_told_and_gets_it_again_when_the_database_is_back()
+    public async Task A_holder_is_notified_when_its_database_crashes_and_reacquires_the_lease_afterwards()
     {
         var lost = new TaskCompletionSource<Exception?>();
         var a = LeaseOf("a", Configuration("postgresql", "heartbeat-timeout = 2s, heartbeat-interval = 200ms"));
@@ -85,7 +85,7 @@ public sealed class ConfiguredLeaseTests(PostgreSqlCluster server) : IAsyncLifet
     }
 
     [Fact]
-    public async Task A_holder_whose_shared_directory_is_gone_is_told_why()
+    public async Task A_holder_whose_shared_directory_disappears_is_given_the_reason()
     {
         var lost = new TaskCompletionSource<Exception?>();
         var a = LeaseOf("a", Configuration("shared-disk", "heartbeat-timeout = 2s, heartbeat-interval = 200ms"));

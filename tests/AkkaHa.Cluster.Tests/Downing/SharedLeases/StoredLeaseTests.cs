@@ -19,7 +19,7 @@ public class StoredLeaseTests
     }
 
     [Fact]
-    public async Task Of_two_contenders_one_gets_it_and_the_other_when_it_is_given_back()
+    public async Task One_of_two_contenders_acquires_the_lease_and_the_other_after_its_release()
     {
         Assert.True(await _a.Acquire());
         Assert.False(await _b.Acquire());
@@ -32,7 +32,7 @@ public class StoredLeaseTests
     }
 
     [Fact]
-    public async Task A_holder_that_renews_keeps_it_for_as_long_as_it_likes()
+    public async Task A_holder_keeps_the_lease_as_long_as_it_renews()
     {
         await _a.Acquire(_lost.Add);
 
@@ -47,7 +47,7 @@ public class StoredLeaseTests
     }
 
     [Fact]
-    public async Task A_holder_that_cannot_renew_is_told_before_another_one_can_get_it()
+    public async Task A_holder_that_cannot_renew_is_notified_before_another_can_acquire_the_lease()
     {
         await _a.Acquire(_lost.Add);
         _a.HangStore();
@@ -62,7 +62,7 @@ public class StoredLeaseTests
     }
 
     [Fact]
-    public async Task A_store_that_fails_for_a_short_time_costs_nobody_the_lease()
+    public async Task A_brief_store_failure_does_not_revoke_the_lease()
     {
         await _a.Acquire(_lost.Add);
         _store.IsBroken = true;
@@ -75,7 +75,7 @@ public class StoredLeaseTests
     }
 
     [Fact]
-    public async Task A_holder_whose_lease_was_taken_is_told_once()
+    public async Task A_holder_whose_lease_was_taken_is_notified_once()
     {
         await _a.Acquire(_lost.Add);
         _store.Take("an operator");
@@ -87,7 +87,7 @@ public class StoredLeaseTests
     }
 
     [Fact]
-    public async Task Who_gave_it_back_is_not_told_that_it_is_lost()
+    public async Task A_release_is_not_reported_as_a_loss()
     {
         await _a.Acquire(_lost.Add);
         await _a.Release();
@@ -98,7 +98,7 @@ public class StoredLeaseTests
     }
 
     [Fact]
-    public async Task An_operation_that_does_not_begin_in_time_fails_and_is_never_done()
+    public async Task An_operation_that_does_not_begin_in_time_fails_and_never_runs()
     {
         _a.HangStore();
         var acquired = _a.Acquire();
@@ -112,7 +112,7 @@ public class StoredLeaseTests
     }
 
     [Fact]
-    public async Task A_failure_says_which_lease_whose_and_why()
+    public async Task A_failure_names_the_lease_the_owner_and_the_cause()
     {
         _store.IsBroken = true;
 

@@ -12,7 +12,7 @@ public class AuditTests
     private static readonly ResourceId _vm = ResourceId.Vm(100);
 
     [Fact]
-    public void A_second_copy_is_stopped_and_the_ordered_one_goes_on_with_the_resource_in_error()
+    public void A_second_copy_is_stopped_and_the_ordered_one_keeps_running_with_the_resource_in_error()
     {
         var (world, owner, other) = Running();
         world.ByHand.Add(_vm);
@@ -32,7 +32,7 @@ public class AuditTests
     [Theory]
     [InlineData(Standstill.None, typeof(RecordIncident))]
     [InlineData(Standstill.Unsaid, null)]
-    public void A_copy_that_runs_where_a_migration_awaits_the_guest_is_a_split_brain_unless_the_source_stands_still(Standstill source, Type? expected)
+    public void A_running_copy_at_a_migration_destination_is_a_split_brain_unless_the_source_is_paused(Standstill source, Type? expected)
     {
         var (world, _, other) = Running();
         world.Give(new MoveResource(_vm, other, MoveKind.Migrate, "an operator asked"));
@@ -50,7 +50,7 @@ public class AuditTests
     }
 
     [Fact]
-    public void Where_HA_ordered_neither_copy_all_are_stopped()
+    public void All_copies_are_stopped_if_HA_ordered_none_of_them()
     {
         var (world, _, other) = Running();
         world.Give(new SetRequested(_vm, RequestedState.Disabled));
@@ -84,7 +84,7 @@ public class AuditTests
     }
 
     [Fact]
-    public void A_disarmed_cluster_tells_of_a_second_copy_and_ends_neither()
+    public void A_disarmed_cluster_reports_a_second_copy_and_stops_neither()
     {
         var (world, owner, other) = Running();
         world.Give(new SetArmed(false, "somebody works on the network"));
@@ -98,7 +98,7 @@ public class AuditTests
     }
 
     [Fact]
-    public void A_second_copy_on_the_same_two_nodes_is_told_again_when_the_cluster_is_disarmed_again()
+    public void A_second_copy_on_the_same_nodes_is_reported_again_after_the_next_disarming()
     {
         var (world, _, other) = Running();
         world.ByHand.Add(_vm);

@@ -17,7 +17,7 @@ public sealed class PausedCopyTests
     [InlineData(Standstill.DiskError, true)]
     [InlineData(Standstill.Unsaid, false)]
     [InlineData(Standstill.MovedAway, false)]
-    public void It_lives_twice_unless_it_stands_still_for_a_migration(Standstill standstill, bool isTwice)
+    public void A_paused_guest_counts_as_a_second_copy_unless_a_migration_paused_it(Standstill standstill, bool isTwice)
     {
         _cluster.RunByHand(1, node: 2);
 
@@ -25,7 +25,7 @@ public sealed class PausedCopyTests
     }
 
     [Fact]
-    public void The_source_of_a_migration_by_hand_is_a_problem_that_names_the_node_where_the_guest_runs()
+    public void The_source_of_a_manual_migration_is_a_problem_that_names_the_node_where_the_guest_runs()
     {
         IEnumerable<string> Problems(Standstill standstill) =>
             ManualMigrations.Problems(_cluster.State,
@@ -39,7 +39,7 @@ public sealed class PausedCopyTests
     }
 
     [Fact]
-    public void It_is_not_migrated_while_a_third_node_runs_it()
+    public void A_guest_is_not_migrated_while_a_third_node_runs_it()
     {
         Migrate(to: 3);
         _cluster.RunByHand(1, node: 2);

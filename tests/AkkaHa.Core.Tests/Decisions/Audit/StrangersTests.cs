@@ -21,7 +21,7 @@ public sealed class StrangersTests
     }
 
     [Fact]
-    public void A_former_voter_that_nobody_has_named_as_dead_must_answer_in_a_new_generation()
+    public void A_former_voter_that_was_not_declared_dead_must_answer_in_a_new_generation()
     {
         var cluster = new Cluster(3).Add(1, on: 1).Run();
         var (named, former) = (Cluster.Node(2), Cluster.Node(3));

@@ -27,7 +27,7 @@ public class StrayCopyTests
     }
 
     [Fact]
-    public void A_second_copy_is_stopped_though_the_daemon_of_the_first_one_has_started_anew()
+    public void A_second_copy_is_stopped_even_if_the_daemon_of_the_first_has_restarted()
     {
         _cluster.Add(1, on: 1).Run();
         _cluster.RunByHand(1, node: 2);
@@ -42,7 +42,7 @@ public class StrayCopyTests
     }
 
     [Fact]
-    public void A_copy_that_was_there_when_a_daemon_started_and_has_ended_since_binds_the_resource_to_no_node()
+    public void A_copy_found_at_daemon_start_that_has_since_exited_binds_the_resource_to_no_node()
     {
         _cluster.Add(1, on: 1).Run();
         _cluster.RestartDaemon(1);
@@ -60,7 +60,7 @@ public class StrayCopyTests
     }
 
     [Fact]
-    public void The_disks_of_a_guest_that_ran_twice_are_due_when_the_second_copy_has_ended_and_not_before()
+    public void The_disk_check_after_a_split_brain_is_due_only_when_the_second_copy_has_exited()
     {
         _cluster.Add(1, on: 1).Run();
         _cluster.RunByHand(1, node: 2);

@@ -10,7 +10,8 @@ public class CampaignsTests
 
     [Theory]
     [MemberData(nameof(Files))]
-    public void The_CRM_leads_and_makes_room_as_the_transcript_says(string file) => TranscriptFile.Check(Path.Combine(Folder, file), new CampaignTranscript().Run);
+    public void The_CRM_leads_and_steps_down_as_the_transcript_says(string file) =>
+        TranscriptFile.Check(Path.Combine(Folder, file), new CampaignTranscript().Run);
 
     private static string ThisFile([CallerFilePath] string path = "") => path;
 }

@@ -10,7 +10,7 @@ public sealed class HealthDecisionTests
     private static readonly HealthCheck Check = new(HealthKind.Tcp, "10.0.0.5:22");
 
     [Fact]
-    public void A_node_looks_after_what_HA_runs_there_and_after_nothing_that_it_is_to_leave_alone()
+    public void A_node_monitors_its_HA_guests_and_no_ignored_ones()
     {
         var cluster = new Cluster(2);
         cluster.Add(1, With(1), on: 1).Add(2, on: 1).Add(3, With(3), on: 2).Add(4, With(4), RequestedState.Stopped).Run();
@@ -24,7 +24,7 @@ public sealed class HealthDecisionTests
     }
 
     [Fact]
-    public void A_node_is_told_when_that_changes_and_now_and_then_in_case_it_was_lost()
+    public void A_node_gets_its_health_checks_on_each_change_and_periodically()
     {
         var (cluster, sent) = (new Cluster(2), new SentChecks());
         cluster.Add(1, With(1), on: 1).Run();
@@ -62,7 +62,7 @@ public sealed class HealthDecisionTests
     }
 
     [Fact]
-    public void A_guest_that_hung_for_good_is_started_on_another_node_at_once()
+    public void A_permanently_hung_guest_fails_over_at_once()
     {
         var cluster = new Cluster(2);
         cluster.Add(1, With(1) with { MaxRestart = 5 }, on: 1).Run();
@@ -74,7 +74,7 @@ public sealed class HealthDecisionTests
     }
 
     [Fact]
-    public void A_guest_that_hung_and_has_no_other_node_is_tried_again_after_a_pause()
+    public void A_hung_guest_without_another_node_is_retried_after_a_delay()
     {
         var cluster = new Cluster(1);
         cluster.Add(1, With(1) with { MaxRelocate = 0 }, on: 1).Run();
@@ -88,7 +88,7 @@ public sealed class HealthDecisionTests
     }
 
     [Fact]
-    public void A_health_check_that_cannot_be_is_refused() =>
+    public void An_invalid_health_check_is_refused() =>
         Assert.Contains("'nowhere' is not HOST:PORT", new Cluster(1).TryGive(
             new AddResource(With(1) with { Health = Check with { Target = "nowhere" } }, RequestedState.Started)), StringComparison.Ordinal);
 

@@ -7,7 +7,7 @@ public class ManagerPropertyTests
     [InlineData(3, 6)]
     [InlineData(5, 8)]
     [InlineData(2, 3)]
-    public void No_resource_ever_runs_twice_no_rule_is_broken_and_all_that_can_run_once_faults_heal(int nodes, int resources)
+    public void No_resource_runs_twice_no_rule_is_broken_and_all_run_once_faults_heal(int nodes, int resources)
     {
         for (var seed = 0; seed < 400; seed++)
         {
@@ -24,7 +24,7 @@ public class ManagerPropertyTests
     [Theory]
     [InlineData(3, 6)]
     [InlineData(5, 8)]
-    public void That_holds_as_well_while_operators_switch_nodes_give_their_word_and_devices_obey_late(int nodes, int resources)
+    public void Safety_holds_with_power_requests_manual_confirmations_and_late_devices(int nodes, int resources)
     {
         var steps = new Dictionary<string, int>();
         for (var seed = 0; seed < 200; seed++)

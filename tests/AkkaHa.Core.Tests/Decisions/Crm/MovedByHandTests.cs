@@ -9,7 +9,7 @@ namespace AkkaHa.Core.Tests.Decisions.Crm;
 public sealed class MovedByHandTests
 {
     [Fact]
-    public void A_guest_that_was_moved_by_hand_behind_HAs_back_is_adopted_where_it_runs_and_started_nowhere_else()
+    public void A_manually_moved_guest_is_adopted_where_it_runs_and_started_nowhere_else()
     {
         var cluster = MovedTo(2);
         var starts = cluster.Starts.Count;
@@ -21,7 +21,7 @@ public sealed class MovedByHandTests
     }
 
     [Fact]
-    public void A_guest_that_somebody_has_migrated_away_is_started_nowhere_before_every_node_has_looked()
+    public void A_manually_migrated_guest_is_not_started_until_every_node_has_scanned()
     {
         var cluster = new Cluster(3).Add(1, on: 1).Run();
         cluster.Depart(1, node: 1);
@@ -39,7 +39,7 @@ public sealed class MovedByHandTests
     }
 
     [Fact]
-    public void A_guest_that_ended_and_nobody_knows_why_is_started_nowhere_before_every_online_node_has_looked()
+    public void A_guest_that_exited_for_an_unknown_reason_is_not_started_until_every_online_node_has_scanned()
     {
         var cluster = new Cluster(4).Add(1, on: 1).Run();
         cluster.Lose(4);
@@ -56,7 +56,7 @@ public sealed class MovedByHandTests
     }
 
     [Fact]
-    public void A_guest_that_ended_just_after_a_node_was_lost_may_have_been_moved_there_and_waits_for_the_proof()
+    public void A_guest_that_exited_just_after_a_node_was_lost_may_have_moved_there_and_waits_for_the_proof()
     {
         var cluster = new Cluster(4).Add(1, on: 1).Run();
         cluster.Lose(4);
@@ -71,7 +71,7 @@ public sealed class MovedByHandTests
     }
 
     [Fact]
-    public void So_may_one_that_ended_while_its_daemon_was_away()
+    public void A_guest_that_exited_while_its_daemon_was_down_waits_for_the_proof_too()
     {
         var cluster = new Cluster(4).Add(1, on: 1).Run();
         cluster.Lose(4);
@@ -85,7 +85,7 @@ public sealed class MovedByHandTests
     }
 
     [Fact]
-    public void A_guest_that_was_moved_by_hand_has_its_memory_before_others_are_placed_beside_it()
+    public void The_memory_of_a_manually_moved_guest_is_reserved_before_others_are_placed()
     {
         var cluster = new Cluster(3, memoryMib: 128).Add(1, on: 1).Add(2, on: 2).Add(3, on: 1).Add(4, on: 3).Add(5, on: 3).Run();
         cluster.Die(3, node: 1);
@@ -115,7 +115,7 @@ public sealed class MovedByHandTests
     }
 
     [Fact]
-    public void A_move_by_hand_is_no_failure_of_the_guests()
+    public void A_manual_move_does_not_count_as_a_guest_failure()
     {
         var cluster = new Cluster(3).Add(1, Cluster.Definition(1) with { MaxRestart = 0, MaxRelocate = 0 }, on: 1).Run();
         foreach (var (from, to) in new[] { (1, 2), (2, 3), (3, 1) })
@@ -144,7 +144,7 @@ public sealed class MovedByHandTests
     }
 
     [Fact]
-    public void A_guest_that_ended_while_HA_was_to_migrate_it_is_started_nowhere_before_every_online_node_has_looked()
+    public void A_guest_that_exited_during_an_ordered_migration_is_not_started_until_every_online_node_has_scanned()
     {
         var cluster = new Cluster(3).Add(1, on: 1).Run();
         cluster.Change(state => state.Nodes.Values.Aggregate(state, (next, node) => next.With(node with { MigratesLive = true })));
@@ -167,7 +167,7 @@ public sealed class MovedByHandTests
     }
 
     [Fact]
-    public void A_guest_that_still_arrives_somewhere_is_waited_for()
+    public void A_guest_is_not_started_while_it_is_migrating_to_some_node()
     {
         var cluster = new Cluster(3).Add(1, on: 1).Run();
         var starts = cluster.Starts.Count;
@@ -182,7 +182,7 @@ public sealed class MovedByHandTests
     }
 
     [Fact]
-    public void A_guest_that_arrives_somewhere_has_its_room_there_while_it_still_runs_on_its_owner()
+    public void An_incoming_guest_reserves_room_while_it_still_runs_on_its_owner()
     {
         var cluster = new Cluster(2, memoryMib: 64).Add(1, on: 1).Run();
         cluster.AwaitByHand(1, node: 2);
@@ -193,7 +193,7 @@ public sealed class MovedByHandTests
     }
 
     [Fact]
-    public void A_guest_that_is_moved_on_before_HA_took_it_over_is_started_nowhere_before_every_node_has_looked_again()
+    public void A_guest_moved_again_before_adoption_is_not_started_until_every_node_has_rescanned()
     {
         var cluster = new Cluster(3).Add(1, on: 1).Run();
         cluster.Die(1, node: 1);
@@ -210,7 +210,7 @@ public sealed class MovedByHandTests
     }
 
     [Fact]
-    public void A_guest_that_is_moved_on_while_the_daemon_there_is_away_is_started_nowhere_before_every_node_has_looked_again()
+    public void A_guest_moved_again_while_that_daemon_is_down_is_not_started_until_every_node_has_rescanned()
     {
         var cluster = new Cluster(3).Add(1, on: 1).Run();
         cluster.Die(1, node: 1);
@@ -241,7 +241,7 @@ public sealed class MovedByHandTests
     }
 
     [Fact]
-    public void A_guest_whose_end_was_told_without_its_newest_order_is_asked_for_again_and_taken_over_where_it_lives()
+    public void A_guest_whose_exit_report_lacks_its_newest_order_is_searched_for_again_and_adopted()
     {
         var cluster = new Cluster(3).Add(1, on: 1).Run();
         cluster.Give(new SetRequested(Cluster.Vm(1), RequestedState.Ignored));
@@ -255,7 +255,7 @@ public sealed class MovedByHandTests
     }
 
     [Fact]
-    public void That_an_old_node_does_not_see_a_guest_which_was_handed_over_is_no_answer_until_an_operator_says_so()
+    public void An_old_node_cannot_rule_out_a_departed_guest_until_an_operator_clears_it()
     {
         var cluster = new Cluster(3).Add(1, on: 1).Run();
         cluster.OldNodes.Add(Cluster.Node(3));
@@ -268,7 +268,7 @@ public sealed class MovedByHandTests
     }
 
     [Fact]
-    public void A_guest_that_crashed_is_started_again_though_a_node_is_old()
+    public void A_crashed_guest_is_restarted_despite_an_old_node()
     {
         var cluster = new Cluster(3).Add(1, on: 1).Run();
         cluster.OldNodes.Add(Cluster.Node(3));
@@ -291,7 +291,7 @@ public sealed class MovedByHandTests
     }
 
     [Fact]
-    public void An_adopted_guest_is_no_older_than_the_orders_before_it()
+    public void An_adopted_guest_gets_a_newer_token_than_earlier_orders()
     {
         var cluster = MovedTo(2);
         var before = cluster[1].Token;
@@ -302,7 +302,7 @@ public sealed class MovedByHandTests
     }
 
     [Fact]
-    public void A_guest_that_several_nodes_run_by_hand_is_started_and_adopted_nowhere_before_they_were_asked_again()
+    public void A_guest_running_manually_on_several_nodes_is_neither_started_nor_adopted_until_they_are_queried_again()
     {
         var cluster = MovedTo(2);
         cluster.RunByHand(1, node: 3);
@@ -347,7 +347,7 @@ public sealed class MovedByHandTests
     }
 
     [Fact]
-    public void A_guest_that_was_moved_on_to_a_node_which_had_answered_already_is_taken_over_there()
+    public void A_guest_moved_to_a_node_that_had_already_answered_is_adopted_there()
     {
         var cluster = new Cluster(3).Add(1, on: 1).Run();
         var starts = cluster.Starts.Count;
@@ -366,7 +366,7 @@ public sealed class MovedByHandTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void All_nodes_are_asked_twice_for_a_guest_that_is_added_or_did_not_run_when_the_cluster_was_armed(bool isAdded)
+    public void All_nodes_are_queried_twice_for_a_guest_that_is_new_or_was_not_running_at_arming(bool isAdded)
     {
         var cluster = new Cluster(3);
         if (!isAdded)
@@ -384,7 +384,7 @@ public sealed class MovedByHandTests
     }
 
     [Fact]
-    public void It_is_where_the_node_that_it_had_left_is_lost_before_it_answers()
+    public void A_moved_guest_is_adopted_even_if_another_node_is_lost_before_it_answers()
     {
         var cluster = new Cluster(3).Add(1, on: 1).Run();
         var starts = cluster.Starts.Count;

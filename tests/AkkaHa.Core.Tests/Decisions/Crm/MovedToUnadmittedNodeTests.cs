@@ -10,7 +10,7 @@ namespace AkkaHa.Core.Tests.Decisions.Crm;
 public sealed class MovedToUnadmittedNodeTests
 {
     [Fact]
-    public void A_guest_that_runs_on_a_node_which_is_not_admitted_is_started_nowhere_else_before_it_has_ended_there()
+    public void A_guest_on_an_unadmitted_node_is_not_started_elsewhere_until_it_has_exited_there()
     {
         var cluster = new Cluster(3).Add(1, on: 1).Run();
         var starts = cluster.Starts.Count;
@@ -24,7 +24,7 @@ public sealed class MovedToUnadmittedNodeTests
     }
 
     [Fact]
-    public void A_node_that_was_not_admitted_and_is_silent_again_must_be_proven_off_before_what_it_ran_is_started_elsewhere()
+    public void An_unadmitted_node_that_falls_silent_must_be_proven_off_before_its_guests_fail_over()
     {
         var cluster = new Cluster(3).Add(1, on: 1).Run();
         var starts = cluster.Starts.Count;
@@ -41,7 +41,7 @@ public sealed class MovedToUnadmittedNodeTests
     }
 
     [Fact]
-    public void A_guest_that_is_moved_after_others_to_a_node_that_is_not_admitted_waits_for_the_same_proof()
+    public void A_guest_moved_later_to_an_unadmitted_node_waits_for_the_same_proof()
     {
         var cluster = new Cluster(3).Add(1, on: 1).Add(2, on: 1).Run();
         ComeBackFromTheDead(cluster, node: 3, vm: 1);
@@ -55,7 +55,7 @@ public sealed class MovedToUnadmittedNodeTests
     }
 
     [Fact]
-    public void A_node_that_is_to_be_switched_off_must_be_proven_off_where_somebody_has_moved_a_guest_there()
+    public void A_node_due_for_power_off_must_be_proven_off_if_a_guest_was_moved_there()
     {
         var cluster = new Cluster(3).Add(1, on: 1).Run();
         var starts = cluster.Starts.Count;
@@ -75,7 +75,7 @@ public sealed class MovedToUnadmittedNodeTests
     }
 
     [Fact]
-    public void What_a_node_said_before_it_was_proven_off_keeps_no_guest_from_being_started_elsewhere()
+    public void A_report_from_before_a_proof_does_not_block_a_failover()
     {
         var cluster = new Cluster(3).Add(1, on: 3).Run();
         cluster.Kill(3);
@@ -86,7 +86,7 @@ public sealed class MovedToUnadmittedNodeTests
     }
 
     [Fact]
-    public void A_guest_that_a_copy_of_a_machine_runs_is_started_nowhere_else()
+    public void A_guest_running_on_a_cloned_machine_is_started_nowhere_else()
     {
         var cluster = new Cluster(3).Add(1, on: 1).Run();
         cluster.Kill(3);

@@ -29,20 +29,21 @@ public sealed class PinnedHardwareTests
     [InlineData("x86-64-v2,+aes,+pclmulqdq x86-64-v3", "x86-64-v2")]
     [InlineData("EPYC x86-64-v3", null)]
     [InlineData("x86-64-v3 ?", null)]
-    public void A_guest_gets_the_processor_that_every_node_has(string nodes, string? model) => Assert.Equal(model, CpuModel.Common(Of(nodes)));
+    public void A_guest_gets_a_CPU_model_that_every_node_supports(string nodes, string? model) => Assert.Equal(model, CpuModel.Common(Of(nodes)));
 
     [Theory]
     [InlineData("pni aes pclmulqdq", "x86-64-v1,+aes,+pclmulqdq")]
     [InlineData("pni cx16 lahf_lm", "x86-64-v1")]
     [InlineData("pni ssse3 sse4_1 sse4_2 popcnt cx16 lahf_lm avx", "x86-64-v2")]
     [InlineData("pni ssse3 sse4_1 sse4_2 popcnt cx16 lahf_lm avx avx2 bmi1 bmi2 f16c fma abm movbe xsave", "x86-64-v3")]
-    public void The_level_of_a_processor_follows_from_its_flags(string flags, string level) => Assert.Equal(level, CpuModel.LevelOf(flags.Split(' ').ToHashSet()));
+    public void The_CPU_level_follows_from_its_flags(string flags, string level) =>
+        Assert.Equal(level, CpuModel.LevelOf(flags.Split(' ').ToHashSet()));
 
     [Theory]
     [InlineData("x86-64-v1", "qemu64")]
     [InlineData("x86-64-v2,+aes", "qemu64,+pni,+ssse3,+sse4.1,+sse4.2,+popcnt,+cx16,+lahf_lm,+aes")]
     [InlineData("EPYC,-pcid", "EPYC,-pcid")]
-    public void QEMU_is_told_a_level_as_its_flags(string model, string argument) => Assert.Equal(argument, CpuModel.ForQemu(model));
+    public void A_CPU_level_is_passed_to_QEMU_as_flags(string model, string argument) => Assert.Equal(argument, CpuModel.ForQemu(model));
 
     [Fact]
     public void A_guest_that_is_added_again_after_an_upgrade_keeps_its_hardware()
@@ -59,7 +60,7 @@ public sealed class PinnedHardwareTests
     }
 
     [Fact]
-    public void A_guest_whose_node_alone_keeps_what_it_wrote_is_relocated_where_others_migrate()
+    public void A_guest_with_a_temporary_overlay_is_relocated_instead_of_migrated()
     {
         var cluster = new Cluster(2) { MigratesLive = true };
         foreach (var node in cluster.State.Nodes.Values)

@@ -14,7 +14,7 @@ public class SlowRoundsTests
     private SlowRounds _slow = new(StopTimeout: _ => TimeSpan.FromSeconds(60));
 
     [Fact]
-    public void A_commit_that_takes_too_long_is_told_once_with_the_replicas_that_it_waits_for()
+    public void A_slow_commit_is_reported_once_with_the_replicas_that_it_waits_for()
     {
         var world = new LogWorld(LogSettings.Default, "pve1", "pve2", "pve3");
         foreach (var node in world.Nodes.Values)
@@ -37,7 +37,7 @@ public class SlowRoundsTests
     }
 
     [Fact]
-    public void A_start_that_takes_too_long_is_told_once_with_what_its_node_says()
+    public void A_slow_start_is_reported_once_with_the_status_from_its_node()
     {
         var cluster = new Cluster(3).Add(1, on: 2).Run();
         // Ordered anew, and answered by nobody.
@@ -52,7 +52,7 @@ public class SlowRoundsTests
     }
 
     [Fact]
-    public void A_stop_may_take_the_time_that_its_guest_has_to_shut_down()
+    public void A_stop_may_take_the_shutdown_timeout_of_its_guest()
     {
         var cluster = new Cluster(3).Add(1, on: 2).Run();
         cluster.Change(state => state.With(cluster[1] with { Actual = ActualState.Stopping, StopWithin = TimeSpan.FromMinutes(5) }));

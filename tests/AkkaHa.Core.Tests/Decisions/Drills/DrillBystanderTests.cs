@@ -13,7 +13,7 @@ public class DrillBystanderTests
     [InlineData("ignored", false, false)]
     [InlineData("stranger", false, false)]
     [InlineData("ignored", true, true)]
-    public void A_node_is_struck_with_a_guest_that_stays_there_only_by_force(string meanwhile, bool isForced, bool isStruck)
+    public void A_fault_on_a_node_with_a_remaining_guest_requires_force(string meanwhile, bool isForced, bool isStruck)
     {
         var cluster = new Cluster(3) { MigratesLive = true };
         cluster.Change(state => state.Nodes.Values.Aggregate(state, (next, node) => next.With(node with { MigratesLive = true })));
@@ -34,7 +34,7 @@ public class DrillBystanderTests
     [Theory]
     [InlineData(25, false)]
     [InlineData(121, true)]
-    public void A_guest_that_is_handed_to_HA_during_a_storage_drill_is_killed_only_for_a_loss_that_outlasts_the_feigned_one(int seconds, bool isKilled)
+    public void A_guest_added_during_a_storage_drill_is_killed_only_for_an_outage_that_outlasts_the_injected_one(int seconds, bool isKilled)
     {
         var cluster = new Cluster(2);
         cluster.Storages(1, ("nfs", true));

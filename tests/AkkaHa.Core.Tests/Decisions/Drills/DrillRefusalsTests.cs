@@ -10,7 +10,7 @@ public class DrillRefusalsTests
     [InlineData(DrillKind.PowerOff, "can power it off and on")]
     [InlineData(DrillKind.Partition, "would wait for an operator to confirm that it is off")]
     [InlineData(DrillKind.ServiceStop, "would wait for an operator to confirm that it is off")]
-    public void No_drill_takes_a_node_down_whose_devices_only_ask(DrillKind kind, string reason)
+    public void No_drill_takes_down_a_node_that_has_only_manual_fence_devices(DrillKind kind, string reason)
     {
         var cluster = new Cluster(3).Run();
         var drill = new BeginDrill(kind, Cluster.Node(2)) { IsForced = true };
@@ -20,7 +20,7 @@ public class DrillRefusalsTests
     }
 
     [Fact]
-    public void A_drill_whose_canary_cannot_come_does_not_pass_without_having_tried_anything()
+    public void A_drill_does_not_pass_if_its_canary_cannot_reach_the_node()
     {
         var cluster = new Cluster(3).Add(9, Cluster.Definition(9) with { IsCanary = true }, on: 1).Run();
 

@@ -11,7 +11,7 @@ public sealed class DrillStorageOutageTests
     private static readonly DrillStorageOutage _taken = default(DrillStorageOutage).Apply(_lasts, _now);
 
     [Fact]
-    public void A_drill_takes_the_shared_storages_alone_and_for_its_time()
+    public void A_drill_affects_only_shared_storages_and_only_for_its_duration()
     {
         Assert.Equal("a drill is simulating its failure on this node", _taken.Read(_good, isShared: true, _now).Error);
         Assert.Same(_good, _taken.Read(_good, isShared: false, _now));
@@ -19,8 +19,8 @@ public sealed class DrillStorageOutageTests
     }
 
     [Fact]
-    public void Told_again_it_lasts_no_longer() => Assert.Equal(_taken, _taken.Apply(_lasts, _now + TimeSpan.FromSeconds(10)));
+    public void A_repeated_order_does_not_extend_the_outage() => Assert.Equal(_taken, _taken.Apply(_lasts, _now + TimeSpan.FromSeconds(10)));
 
     [Fact]
-    public void It_can_be_ended_early() => Assert.Same(_good, _taken.Apply(TimeSpan.Zero, _now).Read(_good, isShared: true, _now));
+    public void The_outage_can_be_ended_early() => Assert.Same(_good, _taken.Apply(TimeSpan.Zero, _now).Read(_good, isShared: true, _now));
 }

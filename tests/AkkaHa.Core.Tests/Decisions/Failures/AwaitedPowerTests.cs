@@ -13,10 +13,10 @@ public sealed class AwaitedPowerTests
     private AwaitedPower _awaited = new();
 
     [Fact]
-    public void Nobody_reads_the_power_of_members() => Assert.Empty(Look(_now));
+    public void The_power_of_members_is_not_read() => Assert.Empty(Look(_now));
 
     [Fact]
-    public void The_power_of_a_node_that_is_waited_for_is_read_again_after_a_pause()
+    public void The_power_of_an_awaited_node_is_read_again_after_a_delay()
     {
         _gone = Cluster.Node(3);
         Assert.Equal([_gone.Value], Look(_now));
@@ -25,7 +25,7 @@ public sealed class AwaitedPowerTests
     }
 
     [Fact]
-    public void A_node_that_answers_has_power_and_one_reading_at_a_time_is_enough()
+    public void A_responding_node_has_power_and_readings_do_not_overlap()
     {
         _gone = Cluster.Node(3);
         Assert.Empty(Look(_now, answers: true));
@@ -34,7 +34,7 @@ public sealed class AwaitedPowerTests
     }
 
     [Fact]
-    public void Devices_that_read_off_prove_a_node_whose_host_may_be_on_and_show_any_other_to_be_lost()
+    public void Off_readings_prove_a_possibly_running_host_off_and_mark_any_other_node_as_lost()
     {
         _cluster.Leave(2);
 

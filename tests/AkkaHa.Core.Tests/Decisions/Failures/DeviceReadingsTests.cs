@@ -9,7 +9,7 @@ public class DeviceReadingsTests
     private static readonly DeviceReading _off = new(new DeviceUse(_pve2, "bmc2"), ProvesOff: true, IsOff: true);
 
     [Fact]
-    public void A_device_that_reads_a_node_off_twice_while_that_answers_is_wrong()
+    public void A_device_that_twice_reads_a_responding_node_as_off_is_wrong()
     {
         var (once, none) = new DeviceReadings([]).Add([_off], [_pve2]);
         var (_, wrong) = once.Add([_off], [_pve2]);
@@ -19,7 +19,7 @@ public class DeviceReadingsTests
     }
 
     [Fact]
-    public void A_controller_that_restarts_reads_off_for_a_moment_only()
+    public void A_restarting_BMC_reads_off_only_briefly()
     {
         var (once, _) = new DeviceReadings([]).Add([_off], [_pve2]);
         var (on, _) = once.Add([_off with { IsOff = false }], [_pve2]);
@@ -28,7 +28,7 @@ public class DeviceReadingsTests
     }
 
     [Fact]
-    public void What_was_not_tested_stays_in_doubt()
+    public void An_untested_device_stays_suspect()
     {
         var (once, _) = new DeviceReadings([]).Add([_off], [_pve2]);
         var (other, _) = once.Add([], [_pve2]);
@@ -37,7 +37,7 @@ public class DeviceReadingsTests
     }
 
     [Fact]
-    public void A_device_that_was_mended_is_believed_once_it_reads_a_node_on_that_answers()
+    public void A_repaired_device_is_trusted_once_it_reads_a_responding_node_as_on()
     {
         var on = _off with { IsOff = false, IsOn = true };
 
@@ -49,7 +49,7 @@ public class DeviceReadingsTests
     }
 
     [Fact]
-    public void A_device_that_is_not_believed_is_objected_to_until_a_person_has_it_tested()
+    public void A_distrusted_device_is_rejected_until_an_operator_tests_it()
     {
         var on = _off with { IsOff = false, IsOn = true };
 
@@ -59,7 +59,7 @@ public class DeviceReadingsTests
     }
 
     [Fact]
-    public void A_test_tells_of_a_node_that_was_away_for_long_if_all_its_proving_devices_were_read()
+    public void A_test_covers_a_long_absent_node_if_all_its_proving_devices_were_read()
     {
         var minute = TimeSpan.FromMinutes(1);
 
@@ -72,11 +72,11 @@ public class DeviceReadingsTests
     [InlineData(false, false, true)]
     [InlineData(true, true, true)]
     [InlineData(true, false, false)]
-    public void A_silent_device_tells_nothing_of_a_host_that_may_be_on(bool mayBeOn, bool readsOff, bool tells) =>
+    public void A_silent_device_gives_no_evidence_about_a_host_that_may_be_on(bool mayBeOn, bool readsOff, bool tells) =>
         Assert.Equal(tells, DeviceReadings.Cover(TimeSpan.FromMinutes(1), mayBeOn, [_off.Use], [_off with { IsOff = readsOff }]));
 
     [Fact]
-    public void A_level_proves_a_node_off_only_if_each_of_its_devices_can_and_nothing_speaks_against_any()
+    public void A_level_proves_a_node_off_only_if_all_its_devices_can_and_none_is_distrusted()
     {
         Assert.True(DistrustedDevices.AreProof([(true, null), (true, null)]));
         Assert.False(DistrustedDevices.AreProof([(true, null), (false, null)]));
@@ -85,14 +85,14 @@ public class DeviceReadingsTests
     }
 
     [Fact]
-    public void A_device_that_has_switched_a_node_off_and_cannot_prove_that_does_not_read_it_off()
+    public void A_switch_by_a_non_proving_device_is_not_an_off_reading()
     {
         Assert.Equal(new FenceReading(false, false, "done (this device does not prove a node off)"), FenceReading.OfSwitch(isDone: true, isProof: false, isOn: false, readsMachine: true, "done"));
         Assert.True(FenceReading.OfSwitch(isDone: true, isProof: true, isOn: false, readsMachine: true, "done").IsOff);
     }
 
     [Fact]
-    public void Only_a_device_of_the_machine_itself_can_tell_that_it_runs_on()
+    public void Only_a_device_inside_the_machine_can_show_that_it_still_runs()
     {
         Assert.True(FenceReading.OfSwitch(isDone: false, isProof: false, isOn: true, readsMachine: true, "still on").IsOn);
         Assert.False(FenceReading.OfSwitch(isDone: false, isProof: false, isOn: true, readsMachine: false, "still on").IsOn);
@@ -107,7 +107,7 @@ public class DeviceReadingsTests
     }
 
     [Fact]
-    public void Fencing_was_left_out_for_a_host_that_no_level_proves_off_unless_a_person_is_to()
+    public void A_host_lacks_fencing_if_no_level_proves_it_off_and_none_is_manual()
     {
         NodeName[] hosts = [new("pve1"), _pve2, new("pve3"), new("pve4")];
 
@@ -116,7 +116,7 @@ public class DeviceReadingsTests
     }
 
     [Fact]
-    public void A_silent_node_may_be_off_and_a_device_that_proves_nothing_may_say_so()
+    public void An_off_reading_is_not_contradicted_for_a_silent_node_or_a_non_proving_device()
     {
         Assert.False(_off.IsContradicted([]));
         Assert.False((_off with { ProvesOff = false }).IsContradicted([_pve2]));

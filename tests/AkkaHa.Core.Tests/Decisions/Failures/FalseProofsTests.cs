@@ -15,7 +15,7 @@ public class FalseProofsTests
     private NodeRecord Node => _cluster.State.Nodes[_pve3];
 
     [Fact]
-    public void An_open_fence_ends_when_the_node_is_back_and_says_itself_that_it_runs_nothing()
+    public void An_open_fence_ends_when_the_node_returns_and_reports_no_guests()
     {
         _cluster.Lose(3);
         _cluster.Give(new StartFence(Node.Admitted!.Value));
@@ -31,7 +31,7 @@ public class FalseProofsTests
     }
 
     [Fact]
-    public void What_a_node_said_before_it_was_lost_ends_no_fence()
+    public void A_report_from_before_the_loss_ends_no_fence()
     {
         _cluster.RestartDaemon(3);
         var before = _cluster.Seen();
@@ -43,7 +43,7 @@ public class FalseProofsTests
     }
 
     [Fact]
-    public void A_node_that_is_back_with_guests_is_fenced_on()
+    public void Fencing_continues_if_the_node_returns_with_guests()
     {
         _cluster.Add(1, on: 3).Run();
         _cluster.Lose(3);
@@ -58,7 +58,7 @@ public class FalseProofsTests
     }
 
     [Fact]
-    public void A_node_that_an_operator_wants_off_is_switched_off_though_it_runs_nothing()
+    public void A_node_that_an_operator_wants_off_is_powered_off_even_without_guests()
     {
         _cluster.Give(new SwitchPower(_pve3, On: false, "a fan is loud"));
         _cluster.RestartDaemon(3);
@@ -68,7 +68,7 @@ public class FalseProofsTests
     }
 
     [Fact]
-    public void What_a_boot_said_before_it_was_proven_off_does_not_bring_it_back()
+    public void A_report_from_before_the_proof_does_not_readmit_a_boot()
     {
         _cluster.Lose(3);
         _cluster.ComeBack(3);
@@ -81,7 +81,7 @@ public class FalseProofsTests
     }
 
     [Fact]
-    public void The_devices_behind_a_false_proof_are_not_believed_until_somebody_has_tested_them()
+    public void The_devices_behind_a_false_proof_are_distrusted_until_tested()
     {
         _cluster.Lose(3);
         _cluster.Give(new ProveBoot(new Proof(Node.Admitted!.Value, ProofKind.Device, "pdu1 + pdu2", Node.DenialIndex!.Value)));
@@ -108,7 +108,7 @@ public class FalseProofsTests
     [InlineData(ProofKind.Device, true)]
     [InlineData(ProofKind.Operator, true)]
     [InlineData(ProofKind.Bound, false)]
-    public void A_boot_that_answers_after_its_proof_raises_the_alarm_once_and_status_goes_on_telling(ProofKind kind, bool isFalse)
+    public void A_boot_that_answers_after_its_proof_raises_one_alert_and_stays_in_the_status(ProofKind kind, bool isFalse)
     {
         _cluster.Lose(3);
         Prove(kind);

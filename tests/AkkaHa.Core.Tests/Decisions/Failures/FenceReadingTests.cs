@@ -22,23 +22,23 @@ public sealed class FenceReadingTests
     private readonly FenceOperation _pursuit = new FenceOperation(_pve1, _pve2, [["bmc2"], ["plug2"]], TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30)).Proceed(_sight, TimeSpan.MaxValue).Next;
 
     [Fact]
-    public void A_lost_node_that_is_off_by_a_device_of_the_same_kind_is_not_what_was_read() => Assert.True(IsProven(_bmc2, _bmc3));
+    public void A_lost_node_that_the_same_kind_of_device_reads_off_does_not_block_the_proof() => Assert.True(IsProven(_bmc2, _bmc3));
 
     [Fact]
-    public void A_plug_and_a_controller_may_be_of_one_machine() => Assert.False(IsProven(_bmc2, _bmc3 with { Means = "agent" }));
+    public void An_outlet_and_a_BMC_may_belong_to_the_same_machine() => Assert.False(IsProven(_bmc2, _bmc3 with { Means = "agent" }));
 
     [Fact]
-    public void A_lost_node_that_does_not_read_off_may_be_what_was_read() => Assert.False(IsProven(_bmc2, _bmc3 with { Reading = _on }));
+    public void A_lost_node_that_does_not_read_off_blocks_the_proof() => Assert.False(IsProven(_bmc2, _bmc3 with { Reading = _on }));
 
     [Fact]
-    public void A_controller_of_another_level_that_reads_its_machine_on_counts_more_than_a_plug()
+    public void A_BMC_in_another_level_that_reads_on_outranks_an_outlet()
     {
         Assert.False(IsProven(_bmc2, _bmc3, _bmc2 with { Level = 1, Reading = _on }));
         Assert.True(IsProven(_bmc2, _bmc3, _bmc2 with { Level = 1, Reading = _on, ReadsMachine = false }));
     }
 
     [Fact]
-    public void So_it_does_where_another_member_reads_both()
+    public void A_BMC_also_outranks_an_outlet_when_another_member_reads_both()
     {
         bool IsProvenBy(params ImmutableList<FenceReading> words) =>
             _pursuit.Relayed(0, isReading: true, permit: 0, words, _sight with { Fence = _task with { Lost = [] } }, TimeSpan.MaxValue).Steps.Exists(s => s is FenceStep.Prove);
@@ -47,12 +47,12 @@ public sealed class FenceReadingTests
     }
 
     [Fact]
-    public void The_other_member_is_asked_only_for_controllers_that_it_lends() => Assert.Equal(
+    public void A_relay_reads_only_the_BMCs_that_it_can_use() => Assert.Equal(
         ["bmc2"],
         FenceRelays.ReadAgainst(["bmc2", "plug2", "old2"], [[("bmc2", true, true), ("plug2", true, false)], [("old2", true, true), ("ssh2", false, false)], [("bmc4", true, true)]]));
 
     [Fact]
-    public void Members_that_witness_the_fence_lend_the_devices_that_prove_it_and_no_more_than_two_do()
+    public void At_most_two_observers_relay_and_only_with_proving_devices()
     {
         ImmutableSortedSet<NodeName> witnesses = [_pve1, _pve2, _pve3, new("pve4"), new("pve5"), new("pve6")];
         var relays = FenceRelays.Levels(_task with { Observers = witnesses }, _pve1, witnesses.Remove(_pve3), [[("bmc2", true)], [("plug2", true), ("ssh2", false)]]);
@@ -60,14 +60,14 @@ public sealed class FenceReadingTests
     }
 
     [Fact]
-    public void A_device_that_is_not_believed_rules_out_its_level()
+    public void A_distrusted_device_rules_out_its_level()
     {
         Assert.Equal("crossed", DistrustedDevices.RefusalOfLevel([null, "crossed"]));
         Assert.Null(DistrustedDevices.RefusalOfLevel([null, null]));
     }
 
     [Fact]
-    public void A_device_without_mains_holds_no_fence_up_unless_its_node_has_only_just_been_lost()
+    public void A_device_without_mains_power_delays_a_fence_only_just_after_its_node_was_lost()
     {
         var fence = _task with { Offline = [new("pve4")] };
         Assert.False(LivenessPoll.IsReadAlong(fence, new("pve4"), wasSilent: true));
@@ -76,14 +76,14 @@ public sealed class FenceReadingTests
     }
 
     [Fact]
-    public void Another_member_has_long_to_use_its_devices_and_not_to_ask_for_a_permit()
+    public void A_relay_gets_more_time_to_use_its_devices_than_to_request_a_permit()
     {
         Assert.True(FenceRelays.Timeout(isReading: false, permit: 0) < FenceRelays.Timeout(isReading: false, permit: 7));
         Assert.Equal(FenceRelays.Timeout(isReading: false, permit: 7), FenceRelays.Timeout(isReading: true, permit: 0));
     }
 
     [Fact]
-    public void An_order_to_another_member_is_given_again_only_while_the_CRM_has_authority()
+    public void An_order_to_a_relay_is_repeated_only_while_the_CRM_has_authority()
     {
         Assert.Equal([new FenceStep.Permit(0, 7)], _pursuit.Relayed(0, isReading: false, permit: 7, [], _sight, until: _sight.Now).Steps);
         Assert.Contains(

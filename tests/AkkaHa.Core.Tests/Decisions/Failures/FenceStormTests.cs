@@ -9,7 +9,7 @@ public class FenceStormTests
     private readonly Cluster _cluster = new(9);
 
     [Fact]
-    public void As_many_nodes_as_the_limit_are_fenced_without_being_asked()
+    public void Nodes_up_to_the_storm_limit_are_fenced_without_approval()
     {
         Lose(6, 7, 8, 9);
 
@@ -17,7 +17,7 @@ public class FenceStormTests
     }
 
     [Fact]
-    public void More_nodes_at_once_wait_for_an_operator_each_and_are_told_of_once()
+    public void Nodes_above_the_limit_each_wait_for_approval_and_are_reported_once()
     {
         Lose(5, 6, 7, 8, 9);
 
@@ -34,7 +34,7 @@ public class FenceStormTests
     }
 
     [Fact]
-    public void A_node_that_was_proven_off_a_moment_ago_belongs_to_the_storm_and_one_of_long_ago_does_not()
+    public void Only_recently_fenced_nodes_count_toward_a_storm()
     {
         var state = _cluster.State;
         var then = _cluster.Clock;

@@ -15,14 +15,14 @@ public sealed class LostNodesTests
     private readonly Cluster _cluster = new(nodes: 3);
 
     [Fact]
-    public void A_node_that_left_while_nobody_led_has_its_whole_time_to_come_back_once_somebody_leads()
+    public void A_node_that_left_during_a_leaderless_period_gets_its_full_grace_under_the_next_leader()
     {
         Assert.Empty(Lost(leftFor: Grace * 10, ledFor: Grace - Moment));
         Assert.Single(Lost(leftFor: Grace * 10, ledFor: Grace));
     }
 
     [Fact]
-    public void A_node_that_left_a_cluster_that_is_led_is_lost_after_its_time_to_come_back()
+    public void A_node_that_left_a_cluster_with_a_leader_is_lost_after_its_grace_period()
     {
         Assert.Empty(Lost(leftFor: Grace - Moment, ledFor: Grace * 10));
         Assert.Single(Lost(leftFor: Grace, ledFor: Grace * 10));
@@ -31,7 +31,7 @@ public sealed class LostNodesTests
     [Theory]
     [InlineData(4, false)]
     [InlineData(5, true)]
-    public void After_a_power_cut_of_all_a_host_that_boots_late_is_lost_but_not_fenced(int minutesSinceBoot, bool isFenced)
+    public void After_a_total_power_cut_a_host_that_boots_late_is_lost_but_not_fenced(int minutesSinceBoot, bool isFenced)
     {
         var seen = _cluster.Seen() with { HostUptime = TimeSpan.FromMinutes(minutesSinceBoot), Absences = _cluster.Seen().Absences.Clear() };
         seen = seen with { Members = seen.Members.Remove(Cluster.Node(3)) };
@@ -62,7 +62,7 @@ public sealed class LostNodesTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_node_whose_daemon_is_being_restarted_is_lost_once_its_lease_for_that_has_ended(bool downed)
+    public void A_node_with_a_restarting_daemon_is_lost_when_its_restart_lease_expires(bool downed)
     {
         var ttl = TimeSpan.FromMinutes(1);
         Assert.Empty(Lost(leftFor: ttl - Moment, ledFor: Grace * 10, downed, restartTtl: ttl));
@@ -77,7 +77,7 @@ public sealed class LostNodesTests
     }
 
     [Fact]
-    public void Only_nodes_that_are_waited_for_are_looked_at()
+    public void Only_awaited_nodes_are_checked()
     {
         var seen = _cluster.Seen();
         Assert.Empty(LostNodes.Awaited(_cluster.State, seen));

@@ -19,7 +19,7 @@ public sealed class OutletReadingsTests
     public OutletReadingsTests() => Assert.False(IsProvenAt(100, _off));
 
     [Fact]
-    public void The_outlet_is_read_again_after_three_seconds_and_is_a_proof_then()
+    public void An_outlet_that_still_reads_off_after_three_seconds_is_a_proof()
     {
         Assert.Empty(_pursuit.Proceed(At(102.9), TimeSpan.MaxValue).Steps);
         Assert.IsType<FenceStep.Read>(Assert.Single(_pursuit.Proceed(At(103), TimeSpan.MaxValue).Steps));
@@ -27,7 +27,7 @@ public sealed class OutletReadingsTests
     }
 
     [Fact]
-    public void An_outlet_that_was_on_in_between_has_to_read_off_for_as_long_again()
+    public void An_on_reading_restarts_the_wait_for_an_outlet()
     {
         Assert.False(IsProvenAt(103, new FenceReading(IsOff: false, IsOn: true, "on")));
         Assert.False(IsProvenAt(105, _off));
@@ -35,7 +35,7 @@ public sealed class OutletReadingsTests
     }
 
     [Fact]
-    public void The_outlet_of_another_lost_node_has_to_read_off_for_as_long()
+    public void The_outlet_of_another_lost_node_must_read_off_for_the_same_time()
     {
         _task = _task with { Lost = [_pve3] };
         Assert.False(IsProvenAt(103, _off, _pve3));

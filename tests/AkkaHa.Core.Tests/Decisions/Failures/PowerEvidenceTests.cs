@@ -35,11 +35,11 @@ public sealed class PowerEvidenceTests
     [InlineData(HostReply.Reset, false, true)]
     [InlineData(HostReply.Reset, true, false)]
     [InlineData(HostReply.Accepted, true, true)]
-    public void The_own_BMC_outranks_only_a_reset(HostReply reply, bool isOwnBmcOff, bool isOn) =>
+    public void The_nodes_own_BMC_outranks_only_a_reset(HostReply reply, bool isOwnBmcOff, bool isOn) =>
         Assert.Equal(isOn, HostAnswers.IsOn(_pve2, reply, isOwnBmcOff));
 
     [Fact]
-    public void One_device_that_reads_power_refutes_an_operator_and_those_that_cannot_tell_do_not()
+    public void One_on_reading_refutes_an_operator_and_unknown_readings_do_not()
     {
         static (bool, string?) Check(PowerEvidence read, int of) => (read.SettlesClaim(of), read.SignOfPower);
         Assert.Equal((true, "the BMC is on"), Check(Of("the PDU is mute", "the BMC is on"), of: 3));

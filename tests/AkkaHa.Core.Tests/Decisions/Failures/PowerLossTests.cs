@@ -11,14 +11,14 @@ public sealed class PowerLossTests
     private static readonly PowerLoss _loss = new(Levels: 2, Times: 2);
 
     [Fact]
-    public void A_node_without_power_reads_off_so_often_in_a_row_while_all_others_answer()
+    public void A_power_loss_needs_consecutive_off_readings_while_all_other_nodes_respond()
     {
         Assert.Equal(PowerLossStep.ReadAgain, _loss.WasRead(1, Verdict(_off), othersAnswer: true).Step);
         Assert.Equal(PowerLossStep.Found, _loss.WasRead(2, Verdict(_off), othersAnswer: true).Step);
     }
 
     [Fact]
-    public void With_another_node_silent_the_devices_must_name_this_very_machine()
+    public void With_another_node_silent_the_devices_must_identify_the_machine()
     {
         Assert.Equal(PowerLossStep.Identify, _loss.WasRead(2, Verdict(_off), othersAnswer: false).Step);
         Assert.Equal(PowerLossStep.Found, _loss.Identified(isTarget: true).Step);
@@ -26,15 +26,15 @@ public sealed class PowerLossTests
     }
 
     [Fact]
-    public void One_device_of_a_level_that_does_not_read_off_is_enough_against_it() =>
+    public void One_device_that_does_not_read_off_rules_out_its_level() =>
         Assert.Equal(PowerLossStep.Wait, _loss.WasRead(2, Verdict(_off, _silent), othersAnswer: true).Step);
 
     [Fact]
-    public void It_is_given_up_once_no_level_can_tell() =>
+    public void The_check_is_abandoned_once_no_level_can_decide() =>
         Assert.Equal(PowerLossStep.GiveUp, _loss.WasRead(1, Verdict(_silent), othersAnswer: true).Next.Fail().Step);
 
     [Fact]
-    public void A_machine_that_reads_on_has_power_whatever_its_plugs_read()
+    public void A_machine_that_reads_on_has_power_whatever_its_outlets_read()
     {
         Assert.Equal(PowerLossStep.GiveUp, _loss.WasRead(1, Verdict(_on), othersAnswer: true).Step);
         Assert.Equal(PowerLossStep.Wait, _loss.WasRead(1, Verdict(_on with { ReadsMachine = false }), othersAnswer: true).Step);

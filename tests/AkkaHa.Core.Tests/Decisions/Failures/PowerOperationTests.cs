@@ -25,7 +25,7 @@ public sealed class PowerOperationTests
     [Theory]
     [InlineData(true, "it is off.")]
     [InlineData(false, null)]
-    public void Only_devices_that_read_power_say_that_a_node_has_been_switched(bool readsPower, string? result)
+    public void Only_devices_that_read_power_confirm_a_switch(bool readsPower, string? result)
     {
         var (busy, _) = Order(["off", "bmc"]).Proceed(_now, TimeSpan.MaxValue, _ => null);
         Assert.Equal(result, busy.Switched([(true, readsPower, "it is off.")]).Proceed(_now, TimeSpan.MaxValue, _ => null).Next.Result);

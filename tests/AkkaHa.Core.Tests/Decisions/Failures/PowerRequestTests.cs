@@ -15,7 +15,7 @@ public class PowerRequestTests
     private NodeRecord Node => _cluster.State.Nodes[_pve3];
 
     [Fact]
-    public void A_node_that_runs_guests_is_given_up_and_denied_by_the_entry_that_has_it_switched_off()
+    public void The_entry_that_powers_off_a_node_with_guests_also_marks_it_lost_and_denied()
     {
         _cluster.Add(1, on: 3).Run();
         _cluster.Give(new SwitchPower(_pve3, On: false, "a fan is loud"));
@@ -28,7 +28,7 @@ public class PowerRequestTests
     }
 
     [Fact]
-    public void No_node_is_switched_on_while_it_is_being_fenced_and_one_that_is_on_stays_as_it_is()
+    public void Power_on_is_refused_during_fencing_and_leaves_a_running_node_unchanged()
     {
         _cluster.Give(new SwitchPower(_pve3, On: true, ""));
         Assert.Null(Node.Power);
@@ -42,7 +42,7 @@ public class PowerRequestTests
     }
 
     [Fact]
-    public void A_lost_node_that_is_to_be_off_is_fenced_though_a_storm_holds_others_back()
+    public void A_lost_node_with_a_power_off_request_is_fenced_despite_a_storm()
     {
         _cluster.Lose(3);
         _cluster.Give(new SwitchPower(_pve3, On: false, ""));
@@ -53,7 +53,7 @@ public class PowerRequestTests
     }
 
     [Fact]
-    public void A_node_that_is_being_switched_off_is_not_admitted_before_that_has_ended()
+    public void A_node_is_not_admitted_while_it_is_being_powered_off()
     {
         _cluster.Kill(3);
         _cluster.Give(new SwitchPower(_pve3, On: false, ""));
@@ -84,7 +84,7 @@ public class PowerRequestTests
     [InlineData(ProofKind.Device, true)]
     [InlineData(ProofKind.Bound, true)]
     [InlineData(ProofKind.Operator, false)]
-    public void A_fenced_node_is_switched_on_again_once_by_policy_unless_a_person_saw_to_its_end(ProofKind kind, bool isSwitchedOn)
+    public void Policy_powers_a_fenced_node_on_once_unless_an_operator_took_it_down(ProofKind kind, bool isSwitchedOn)
     {
         _cluster.Lose(3);
         Assert.Empty(Decided());
@@ -98,7 +98,7 @@ public class PowerRequestTests
     }
 
     [Fact]
-    public void A_voter_that_was_left_out_is_not_switched_on_by_policy()
+    public void Policy_does_not_power_on_an_excluded_voter()
     {
         _cluster.Lose(3);
         _cluster.Change(state => state with { LeftOut = [_pve3] });
@@ -107,7 +107,7 @@ public class PowerRequestTests
     }
 
     [Fact]
-    public void An_order_to_switch_on_a_voter_ends_when_that_is_left_out_and_a_later_one_is_carried_out()
+    public void Excluding_a_voter_cancels_its_power_on_request_but_not_a_later_one()
     {
         _cluster.Kill(3);
         _cluster.Give(new SwitchPower(_pve3, On: true, "the drill is over"));
@@ -130,7 +130,7 @@ public class PowerRequestTests
     }
 
     [Fact]
-    public void What_would_cost_the_majority_or_has_no_device_is_refused_with_what_can_be_done()
+    public void A_request_that_would_cost_quorum_or_lacks_a_device_is_refused_with_a_remedy()
     {
         string? Refusal(bool on, ManagerSettings settings) => Submissions.Refusal(_cluster.State, new SwitchPower(_pve3, on, ""), _cluster.Seen(), settings);
 

@@ -7,7 +7,7 @@ public sealed class RelayPermitsTests
     private static readonly TimeSpan _now = TimeSpan.FromMinutes(1);
 
     [Fact]
-    public void An_order_is_carried_out_once_and_only_if_it_comes_again_within_a_second()
+    public void An_order_runs_once_and_only_if_it_is_repeated_within_a_second()
     {
         var (asked, first) = new RelayPermits().Take(isReading: false, 0, _now);
         var (done, inTime) = asked.Take(isReading: false, first!.Value, _now + TimeSpan.FromSeconds(1));
@@ -24,6 +24,7 @@ public sealed class RelayPermitsTests
     [InlineData(false, false, "bmc", "pve3 has not had quorum recently")]
     [InlineData(true, false, "bmc", null)]
     [InlineData(true, true, "plug", "pve3 has no device 'plug' that proves pve2 off")]
-    public void A_member_without_a_majority_switches_nothing_for_the_CRM_and_uses_only_devices_that_prove(bool isReading, bool hasMajority, string device, string? refusal) =>
+    public void A_member_without_quorum_switches_nothing_for_the_CRM_and_uses_only_proving_devices(
+        bool isReading, bool hasMajority, string device, string? refusal) =>
         Assert.Equal(refusal, RelayPermits.Refusal(new("pve3"), new("pve2"), isReading, hasMajority, [device], ["bmc"]));
 }

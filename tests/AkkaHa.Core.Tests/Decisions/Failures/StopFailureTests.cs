@@ -13,7 +13,7 @@ public class StopFailureTests
     private NodeRecord Node => _cluster.State.Nodes[_pve1];
 
     [Fact]
-    public void A_guest_that_cannot_be_stopped_is_an_error_and_costs_its_node_nothing_by_default()
+    public void By_default_a_guest_that_cannot_be_stopped_is_in_error_and_its_node_is_not_fenced()
     {
         _cluster.Add(100, on: 1).Run();
         Stop(100);
@@ -24,7 +24,7 @@ public class StopFailureTests
     }
 
     [Fact]
-    public void That_a_guest_had_to_be_switched_off_is_said_until_it_runs_again()
+    public void A_forced_power_off_of_a_guest_is_reported_until_it_runs_again()
     {
         const string Why = "vm:100 did not shut down within 60 s and was switched off.";
         _cluster.Add(100, on: 1).Run();
@@ -39,7 +39,7 @@ public class StopFailureTests
     }
 
     [Fact]
-    public void Clearing_the_error_asks_the_node_anew()
+    public void Clearing_the_error_queries_the_node_again()
     {
         _cluster.Add(100, on: 1).Run();
         _cluster.StopsFail.Add(Cluster.Vm(100));
@@ -52,7 +52,7 @@ public class StopFailureTests
     }
 
     [Fact]
-    public void Two_nodes_with_such_guests_are_not_fenced_at_once_where_the_majority_would_go_with_them()
+    public void Two_nodes_with_unstoppable_guests_are_not_both_fenced_if_that_would_cost_quorum()
     {
         foreach (var number in (int[])[1, 2])
         {
@@ -67,7 +67,7 @@ public class StopFailureTests
     }
 
     [Fact]
-    public void Where_the_resource_says_so_its_nodes_healthy_guests_move_away_and_it_is_fenced_and_the_guest_starts_nowhere_by_that()
+    public void The_fence_policy_evacuates_and_fences_the_node_and_leaves_the_guest_stopped()
     {
         _cluster.Add(100, Cluster.Definition(100) with { OnStopFailure = StopFailurePolicy.Fence }, on: 1).Add(101, on: 1).Run();
         Assert.Equal("pve1", _cluster.Where(101));
@@ -85,7 +85,7 @@ public class StopFailureTests
     }
 
     [Fact]
-    public void That_a_node_is_about_to_be_fenced_is_said_before_its_maintenance()
+    public void The_pending_fence_is_reported_before_the_maintenance()
     {
         _cluster.Add(100, Cluster.Definition(100) with { OnStopFailure = StopFailurePolicy.Fence }, on: 1).Run();
         var node = Node with { Maintenance = true, Condemned = new(Cluster.Vm(100), _cluster.Clock, "it does not die") };
@@ -94,7 +94,7 @@ public class StopFailureTests
     }
 
     [Fact]
-    public void The_node_is_a_member_still_but_is_not_admitted_with_that_guest_before_it_is_fenced()
+    public void A_condemned_node_stays_a_member_but_is_not_admitted_with_that_guest_before_fencing()
     {
         _cluster.Add(100, Cluster.Definition(100) with { OnStopFailure = StopFailurePolicy.Fence }, on: 1).Run();
         Stop(100);
@@ -106,7 +106,7 @@ public class StopFailureTests
     }
 
     [Fact]
-    public void What_cannot_move_away_holds_the_fencing_up_for_a_while_only()
+    public void A_guest_that_cannot_move_delays_fencing_only_for_a_limited_time()
     {
         _cluster.Add(100, Cluster.Definition(100) with { OnStopFailure = StopFailurePolicy.Fence }, on: 1).Add(101, on: 1).Run();
         _cluster.StopsFail.Add(Cluster.Vm(101));
@@ -121,7 +121,7 @@ public class StopFailureTests
     }
 
     [Fact]
-    public void A_guest_that_ends_after_all_saves_its_node()
+    public void A_guest_that_finally_stops_cancels_the_fence()
     {
         _cluster.Add(100, Cluster.Definition(100) with { OnStopFailure = StopFailurePolicy.Fence }, on: 1).Add(101, on: 1).Run();
         _cluster.StopsFail.Add(Cluster.Vm(101));

@@ -10,7 +10,7 @@ public sealed class TestedDevicesTests
     private static readonly TimeSpan _soon = TimeSpan.FromSeconds(5);
 
     [Fact]
-    public void One_failure_is_no_news_and_has_the_device_tested_again()
+    public void A_first_failure_is_not_reported_and_triggers_a_retest()
     {
         var (once, broken, _) = TestedDevices.None.Add(Works((_bmc, false), (_pdu, true)));
 
@@ -21,7 +21,7 @@ public sealed class TestedDevicesTests
     }
 
     [Fact]
-    public void A_second_failure_is_told_once()
+    public void A_second_failure_is_reported_once()
     {
         var (twice, broken, _) = Failed(1).Add(Works((_bmc, false)));
 
@@ -32,17 +32,18 @@ public sealed class TestedDevicesTests
     }
 
     [Fact]
-    public void All_are_tested_again_while_a_node_is_away() => Assert.Equal(TestedDevices.RetestInterval, TestedDevices.None.NextTestIn(_soon, isAnyAway: true));
+    public void All_devices_are_retested_while_a_node_is_absent() =>
+        Assert.Equal(TestedDevices.RetestInterval, TestedDevices.None.NextTestIn(_soon, isAnyAway: true));
 
     [Fact]
-    public void A_node_that_goes_brings_the_next_test_forward_and_one_that_stays_away_does_not()
+    public void A_departing_node_advances_the_next_test_and_a_long_absent_one_does_not()
     {
         Assert.Equal(TestedDevices.RetestInterval, TestedDevices.AfterLoss([new("pve1")], [new("pve1"), new("pve2")]));
         Assert.Null(TestedDevices.AfterLoss([new("pve1"), new("pve2")], [new("pve1")]));
     }
 
     [Fact]
-    public void What_works_again_is_told_and_what_was_not_tested_stays_as_it_was()
+    public void A_recovered_device_is_reported_and_untested_ones_are_unchanged()
     {
         Assert.Equal([_bmc], Failed(2).Add(Works((_pdu, true))).Next.Failing);
 

@@ -30,7 +30,7 @@ public sealed class RecoveryPromiseTests
     }
 
     [Fact]
-    public void A_guest_that_an_operator_stops_is_not_away()
+    public void A_guest_that_an_operator_stops_is_not_recovering()
     {
         _cluster.Give(new SetRequested(Cluster.Vm(1), Core.Model.RequestedState.Stopped));
         _cluster.Run().Clock += TimeSpan.FromHours(1);

@@ -8,7 +8,7 @@ namespace AkkaHa.Core.Tests.Decisions.Lifecycle;
 public class RequestTests
 {
     [Fact]
-    public void Ignored_ends_by_itself_at_its_time_and_what_was_wanted_before_is_wanted_again()
+    public void A_timed_ignore_expires_and_restores_the_previous_requested_state()
     {
         var cluster = new Cluster(3).Add(1).Run();
         cluster.Give(new SetRequested(Cluster.Vm(1), RequestedState.Ignored) { Until = cluster.Clock + TimeSpan.FromMinutes(30) });
@@ -25,7 +25,7 @@ public class RequestTests
     }
 
     [Fact]
-    public void Only_ignored_ends_by_itself_and_only_stopped_has_a_time_to_shut_down()
+    public void Only_ignored_accepts_an_expiry_and_only_stopped_a_shutdown_timeout()
     {
         var cluster = new Cluster(1).Add(1).Run();
 
@@ -36,7 +36,7 @@ public class RequestTests
     [Theory]
     [InlineData(RequestedState.Ignored)]
     [InlineData(RequestedState.Disabled)]
-    public void What_HA_was_told_to_leave_alone_is_neither_started_nor_stopped(RequestedState requested)
+    public void An_ignored_guest_is_neither_started_nor_stopped(RequestedState requested)
     {
         var cluster = new Cluster(3).Add(1).Run();
         cluster.Give(new SetRequested(Cluster.Vm(1), requested));
@@ -93,7 +93,7 @@ public class RequestTests
     }
 
     [Fact]
-    public void A_boot_that_cannot_answer_keeps_an_added_resource_from_being_started_until_it_is_proven()
+    public void An_unresponsive_boot_blocks_the_start_of_an_added_resource_until_it_is_proven_dead()
     {
         var cluster = new Cluster(3);
         cluster.Lose(3);
@@ -124,7 +124,7 @@ public class RequestTests
     }
 
     [Fact]
-    public void A_guest_found_where_it_shall_not_run_is_stopped()
+    public void A_guest_found_where_it_must_not_run_is_stopped()
     {
         var cluster = new Cluster(2);
         cluster.RunByHand(1, node: 2);
@@ -136,7 +136,7 @@ public class RequestTests
     }
 
     [Fact]
-    public void A_resource_that_was_removed_while_it_runs_can_be_added_again_and_runs_on()
+    public void A_resource_removed_while_running_can_be_added_again_and_keeps_running()
     {
         var cluster = new Cluster(3).Add(1).Run();
         cluster.Give(new RemoveResource(Cluster.Vm(1)));
@@ -152,7 +152,7 @@ public class RequestTests
     [InlineData(RequestedState.Ignored)]
     [InlineData(RequestedState.Disabled)]
     [InlineData(null)]
-    public void A_guest_that_is_stopped_to_run_elsewhere_is_let_go_only_once_it_runs_there(RequestedState? instead)
+    public void A_relocating_guest_is_released_only_once_it_runs_on_the_target(RequestedState? instead)
     {
         LogCommand letGo = instead is { } requested ? new SetRequested(Cluster.Vm(1), requested) : new RemoveResource(Cluster.Vm(1));
         var cluster = new Cluster(3).Add(1).Run();
@@ -169,7 +169,7 @@ public class RequestTests
     }
 
     [Fact]
-    public void A_report_from_before_the_question_is_no_answer()
+    public void A_report_from_before_the_query_does_not_answer_it()
     {
         var cluster = new Cluster(2);
         cluster.Add(1);

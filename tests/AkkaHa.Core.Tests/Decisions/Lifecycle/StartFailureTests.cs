@@ -7,7 +7,7 @@ namespace AkkaHa.Core.Tests.Decisions.Lifecycle;
 public class StartFailureTests
 {
     [Fact]
-    public void A_start_is_tried_again_on_the_node_before_another_one_is_taken()
+    public void A_start_is_retried_on_the_same_node_before_another_is_chosen()
     {
         var failures = 3;
         var cluster = new Cluster(3) { Fails = (_, _) => failures-- > 0 ? FailureCause.Guest : null };
@@ -51,7 +51,7 @@ public class StartFailureTests
     }
 
     [Fact]
-    public void A_guest_that_its_node_killed_at_the_end_of_the_lease_is_started_again_and_counts_as_no_failure()
+    public void A_guest_killed_at_lease_expiry_is_restarted_without_counting_a_failure()
     {
         var cluster = new Cluster(3);
         cluster.Add(1, Cluster.Definition(1) with { MaxRestart = 0, MaxRelocate = 0 }, on: 2).Run();
@@ -68,7 +68,7 @@ public class StartFailureTests
     }
 
     [Fact]
-    public void A_guest_that_ends_right_after_each_start_is_tried_elsewhere_and_then_with_growing_pauses()
+    public void A_guest_that_exits_after_each_start_is_tried_elsewhere_and_then_with_backoff()
     {
         var cluster = new Cluster(2).Add(1, Cluster.Definition(1) with { MaxRestart = 1, MaxRelocate = 1 }, on: 2).Run();
         foreach (var pause in (int[])[10, 20, 40])
@@ -89,7 +89,7 @@ public class StartFailureTests
     }
 
     [Fact]
-    public void A_guest_that_runs_for_five_minutes_each_time_is_started_again_where_it_was()
+    public void A_guest_that_runs_for_five_minutes_each_time_is_restarted_in_place()
     {
         var cluster = new Cluster(2).Add(1, on: 2).Run();
         for (var time = 0; time < 10; time++)
@@ -111,7 +111,7 @@ public class StartFailureTests
     }
 
     [Fact]
-    public void An_error_whose_cause_can_pass_is_tried_again_with_growing_pauses()
+    public void A_transient_error_is_retried_with_backoff()
     {
         var isUp = false;
         var cluster = new Cluster(2) { Fails = (_, _) => isUp ? null : FailureCause.Storage };
@@ -138,7 +138,7 @@ public class StartFailureTests
     }
 
     [Fact]
-    public void Where_a_hypervisor_is_silent_another_node_is_taken_at_once_and_each_has_its_turn()
+    public void An_unresponsive_hypervisor_causes_an_immediate_move_and_each_node_is_tried()
     {
         var cluster = new Cluster(3) { Fails = (_, node) => node == Cluster.Node(2) ? null : FailureCause.Dependency };
         cluster.Add(1, Cluster.Definition(1) with { MaxRestart = 3, MaxRelocate = 1 }, on: 3).Run();
@@ -164,7 +164,7 @@ public class StartFailureTests
     }
 
     [Fact]
-    public void A_node_that_a_resource_would_not_start_on_is_avoided_for_a_while_only()
+    public void A_node_where_a_start_failed_is_avoided_only_temporarily()
     {
         var cluster = new Cluster(2) { Fails = (_, node) => node == Cluster.Node(1) ? FailureCause.Guest : null };
         cluster.Give(new Core.State.PutGroup(Cluster.Group("first", (1, 1), (2, 2))));

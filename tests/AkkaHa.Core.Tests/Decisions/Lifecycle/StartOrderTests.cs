@@ -8,7 +8,7 @@ namespace AkkaHa.Core.Tests.Decisions.Lifecycle;
 public class StartOrderTests
 {
     [Fact]
-    public void A_lower_boot_order_is_started_first_and_what_has_none_waits_for_nobody()
+    public void A_lower_boot_order_starts_first_and_guests_without_one_do_not_wait()
     {
         var cluster = new Cluster(2);
         cluster.Add(1, Cluster.Definition(1) with { BootOrder = 3 }).Add(2, Cluster.Definition(2) with { BootOrder = 1 })
@@ -19,7 +19,7 @@ public class StartOrderTests
     }
 
     [Fact]
-    public void A_lower_boot_order_that_fits_nowhere_holds_nobody_up()
+    public void A_lower_boot_order_that_fits_nowhere_blocks_no_other_guest()
     {
         var cluster = new Cluster(2, memoryMib: 100);
         cluster.Add(1, Cluster.Definition(1, 500) with { BootOrder = 1 }).Add(2, Cluster.Definition(2) with { BootOrder = 2 }).Run();
@@ -65,7 +65,7 @@ public class StartOrderTests
     }
 
     [Fact]
-    public void A_start_delay_counts_from_the_moment_that_what_it_waits_for_runs()
+    public void A_start_delay_counts_from_when_the_dependency_runs()
     {
         var cluster = new Cluster(2);
         cluster.StartingUp.Add(Cluster.Vm(2));
@@ -81,7 +81,7 @@ public class StartOrderTests
     }
 
     [Fact]
-    public void Dependencies_in_a_circle_are_refused()
+    public void Circular_dependencies_are_refused()
     {
         var cluster = new Cluster(2).Add(1).Add(2, Cluster.Definition(2) with { After = [Cluster.Vm(1)] }).Run();
 

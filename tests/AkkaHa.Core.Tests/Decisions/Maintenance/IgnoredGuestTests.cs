@@ -12,7 +12,7 @@ public sealed class IgnoredGuestTests
     private static readonly NodeName _host = Cluster.Node(3);
 
     [Fact]
-    public void No_drill_takes_its_new_node_down()
+    public void No_drill_takes_down_the_node_that_an_ignored_guest_was_moved_to()
     {
         var cluster = Moved();
 
@@ -22,7 +22,7 @@ public sealed class IgnoredGuestTests
     }
 
     [Fact]
-    public void Its_new_node_is_not_called_empty()
+    public void The_node_that_an_ignored_guest_was_moved_to_is_not_reported_as_empty()
     {
         var cluster = Moved();
         cluster.Give(new SetMaintenance(_host, true));

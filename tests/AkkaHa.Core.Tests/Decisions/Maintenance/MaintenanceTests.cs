@@ -27,7 +27,7 @@ public class MaintenanceTests
     }
 
     [Fact]
-    public void What_a_maintenance_moved_away_comes_back_unless_failback_is_off()
+    public void Evacuated_guests_return_after_maintenance_unless_failback_is_off()
     {
         var world = Running(3, 6, vm => vm with { Failback = vm.Id.Number % 2 == 0 ? null : false });
         var there = world.Committed.Resources.Values.Where(r => r.Owner?.Node == _pve1).Select(r => r.Id).ToList();
@@ -70,7 +70,7 @@ public class MaintenanceTests
     }
 
     [Fact]
-    public void A_frozen_guest_can_be_had_elsewhere_by_an_operators_word()
+    public void An_operator_can_start_a_frozen_guest_elsewhere()
     {
         var world = Running(3, 3);
         var frozen = world.Committed.Resources.Values.First(r => r.Owner?.Node == _pve1).Id;
@@ -94,7 +94,7 @@ public class MaintenanceTests
     }
 
     [Fact]
-    public void A_node_that_was_lost_too_often_gets_nothing_before_it_is_released()
+    public void A_node_that_was_lost_too_often_gets_no_guests_until_it_is_released()
     {
         var world = Running(3, 6);
         for (var loss = 0; loss < 5; loss++)
@@ -145,7 +145,7 @@ public class MaintenanceTests
     [Theory]
     [InlineData(RequestedState.Ignored, "it is ignored")]
     [InlineData(RequestedState.Stopped, "its requested state is stopped")]
-    public void What_HA_leaves_alone_or_does_not_run_is_not_moved(RequestedState requested, string reason)
+    public void An_ignored_or_stopped_guest_is_not_moved(RequestedState requested, string reason)
     {
         var world = Running(3, 3);
         world.Give(new SetRequested(_vm, requested));
@@ -154,7 +154,7 @@ public class MaintenanceTests
     }
 
     [Fact]
-    public void What_moves_already_is_not_moved_again()
+    public void A_guest_that_is_already_moving_is_not_moved_again()
     {
         var world = Running(3, 3);
         world.Give(new MoveResource(_vm, NotOn(world, _vm), MoveKind.Migrate, "an operator asked"));

@@ -13,7 +13,7 @@ public sealed class RollingTests
     [Theory]
     [InlineData(2, true, "would lose quorum")]
     [InlineData(3, false, "--allow-downtime")]
-    public void A_run_that_would_do_harm_is_refused(int nodes, bool isLive, string expected)
+    public void An_unsafe_run_is_refused(int nodes, bool isLive, string expected)
     {
         var cluster = BalancerTests.Crowded(nodes, 1, isLive);
 
@@ -40,7 +40,7 @@ public sealed class RollingTests
     }
 
     [Fact]
-    public void It_waits_for_a_backup_and_names_it()
+    public void A_run_waits_for_a_backup_and_names_it()
     {
         var cluster = BalancerTests.Crowded(3, 1);
         cluster.Operate(1, node: 1, new(OperationKind.Backup, "a backup"));

@@ -18,7 +18,7 @@ public class ForcedMoveTests
     }
 
     [Fact]
-    public void A_node_without_room_by_its_settings_takes_a_live_migration_by_force_alone()
+    public void A_live_migration_to_a_node_without_configured_room_requires_force()
     {
         Assert.Contains("MiB of memory free and 64 MiB are needed. Use --force to move it anyway", Refusal(2), StringComparison.Ordinal);
         Assert.Null(Refusal(2, force: true));
@@ -26,7 +26,7 @@ public class ForcedMoveTests
     }
 
     [Fact]
-    public void A_quarantined_node_takes_one_by_force_alone()
+    public void A_live_migration_to_a_quarantined_node_requires_force()
     {
         Give(_cluster.State.Nodes[Cluster.Node(3)] with { IsQuarantined = true });
 
@@ -44,7 +44,7 @@ public class ForcedMoveTests
     }
 
     [Fact]
-    public void Where_a_guest_could_only_be_stopped_and_started_a_live_migration_is_refused_with_the_command_that_does_so()
+    public void A_guest_that_cannot_migrate_live_is_refused_with_the_relocate_command()
     {
         Give(_cluster.State.Nodes[Cluster.Node(3)] with { MigratesLive = false });
         var move = new MoveResource(Cluster.Vm(100), Cluster.Node(3), MoveKind.Migrate, "for the test");
@@ -54,7 +54,7 @@ public class ForcedMoveTests
     }
 
     [Fact]
-    public void So_is_that_of_a_guest_whose_node_alone_keeps_what_it_wrote()
+    public void A_guest_with_node_local_state_cannot_migrate_live()
     {
         var disk = new DiskDefinition("nfs", "/102") { Options = "snapshot=on" };
         _cluster.Add(102, Cluster.Definition(102, memoryMib: 10) with { Disks = [disk] }, on: 1).Run();

@@ -20,7 +20,7 @@ public class HandOverTests
     }
 
     [Fact]
-    public void A_migration_that_is_under_way_when_the_cluster_is_disarmed_is_brought_to_its_end()
+    public void A_migration_in_progress_completes_when_the_cluster_is_disarmed()
     {
         var cluster = DisarmedWhileMoving();
 
@@ -28,7 +28,7 @@ public class HandOverTests
     }
 
     [Fact]
-    public void One_whose_destination_is_lost_while_the_cluster_is_disarmed_goes_on_where_it_was()
+    public void A_guest_stays_at_its_source_if_the_destination_is_lost_while_disarmed()
     {
         var cluster = DisarmedWhileMoving();
         cluster.Obey();
@@ -38,7 +38,7 @@ public class HandOverTests
     }
 
     [Fact]
-    public void A_source_that_died_without_a_word_may_have_run_on_and_written_so_the_copy_that_arrived_is_ended()
+    public void The_arrived_copy_is_killed_if_the_source_died_silently_and_may_have_resumed()
     {
         _cluster.Kill(1);
 
@@ -47,7 +47,7 @@ public class HandOverTests
     }
 
     [Fact]
-    public void A_source_that_said_that_it_handed_over_everything_lets_the_copy_go_on_even_if_it_dies_then()
+    public void The_arrived_copy_continues_if_the_source_confirmed_the_hand_over_before_it_died()
     {
         _cluster.Give(new ReleaseGuest(Cluster.Vm(100), _cluster.State.Nodes[Cluster.Node(1)].Session!.Value, _cluster[100].Token, ReleaseCause.Departed, null));
         _cluster.Kill(1);
@@ -59,7 +59,7 @@ public class HandOverTests
     [InlineData("nfs", true, true)]
     [InlineData("nfs", false, false)]
     [InlineData("other", true, false)]
-    public void A_migration_is_given_up_where_only_its_destination_has_lost_a_storage_of_the_guest(string storage, bool isUpOnSource, bool isGivenUp)
+    public void A_migration_is_aborted_if_only_its_destination_loses_a_storage_of_the_guest(string storage, bool isUpOnSource, bool isGivenUp)
     {
         var cluster = Moving();
 

@@ -9,7 +9,7 @@ public class LostNodeTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public void Its_migration_is_given_up_and_says_which_node_was_lost(int lost)
+    public void A_migration_is_aborted_with_the_name_of_the_lost_node(int lost)
     {
         var cluster = new Cluster(3) { MigratesLive = true };
         foreach (var node in cluster.State.Nodes.Values)

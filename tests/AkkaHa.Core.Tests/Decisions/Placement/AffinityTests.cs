@@ -21,7 +21,7 @@ public class AffinityTests
     }
 
     [Fact]
-    public void A_soft_rule_is_given_up_where_it_would_keep_a_resource_from_running()
+    public void A_soft_rule_is_dropped_if_it_would_keep_a_resource_from_running()
     {
         var cluster = Ruled(3, AffinityKind.Apart, strict: false, 1, 2, 3);
         Assert.Equal(3, Enumerable.Range(1, 3).Select(cluster.Where).Distinct().Count());
@@ -51,7 +51,7 @@ public class AffinityTests
     }
 
     [Fact]
-    public void A_resource_joins_those_it_belongs_with_even_on_a_fuller_node()
+    public void A_resource_joins_its_affinity_partners_even_on_a_fuller_node()
     {
         var cluster = new Cluster(3).Add(1, on: 1).Add(2, on: 1).Add(3, requested: RequestedState.Stopped);
         cluster.Give(new PutAffinity(Cluster.Rule("pair", AffinityKind.Together, true, 1, 3)));
@@ -65,7 +65,7 @@ public class AffinityTests
     }
 
     [Fact]
-    public void Where_one_of_those_that_belong_together_would_not_start_it_leads_the_others_to_another_node()
+    public void A_failed_start_moves_the_whole_unit_to_another_node()
     {
         var cluster = new Cluster(3) { Fails = (id, node) => id == Cluster.Vm(3) && node == Cluster.Node(2) ? FailureCause.Guest : null };
         foreach (var vm in new[] { 1, 2, 3 })
@@ -82,7 +82,7 @@ public class AffinityTests
     }
 
     [Fact]
-    public void Rules_that_share_a_resource_tie_all_of_theirs()
+    public void Rules_that_share_a_resource_form_one_unit()
     {
         var book = RuleBook.Empty
             .With(Cluster.Rule("a", AffinityKind.Together, true, 1, 2))
@@ -95,7 +95,7 @@ public class AffinityTests
     }
 
     [Fact]
-    public void The_group_of_one_draws_all_that_belongs_with_it()
+    public void The_group_of_one_resource_applies_to_its_whole_unit()
     {
         var cluster = new Cluster(3);
         cluster.Give(new PutGroup(Cluster.Group("only2", (2, 1)) with { Restricted = true }));
@@ -118,7 +118,7 @@ public class AffinityTests
     private static string Why(Cluster cluster, int vm) => Explain.Of(cluster.State, cluster.Seen(), cluster.Settings, Cluster.Vm(vm))!.Decision.Why;
 
     [Fact]
-    public void What_belongs_together_goes_back_together_to_the_node_that_its_group_prefers()
+    public void A_unit_fails_back_together_to_its_preferred_node()
     {
         var cluster = new Cluster(3);
         cluster.Give(new PutGroup(Cluster.Group("web", (1, 1), (2, 2), (3, 2)) with { Failback = true }));
@@ -138,7 +138,7 @@ public class AffinityTests
     }
 
     [Fact]
-    public void Where_one_of_those_that_belong_together_does_not_fail_back_none_does()
+    public void A_unit_does_not_fail_back_if_one_of_its_resources_has_failback_off()
     {
         var cluster = new Cluster(3);
         cluster.Give(new PutGroup(Cluster.Group("web", (1, 1), (2, 2), (3, 2)) with { Failback = true }));

@@ -36,7 +36,7 @@ public class DriverTests
     }
 
     [Fact]
-    public void It_is_a_problem_when_the_last_other_node_cannot_run_it()
+    public void A_guest_that_no_other_node_can_run_is_a_problem()
     {
         static bool IsNoFailover(Problem each) => each.Kind == ProblemKinds.NoFailover;
 
@@ -83,7 +83,7 @@ public class DriverTests
     }
 
     [Fact]
-    public void It_is_not_added_beside_an_older_node_or_above_the_size_limit()
+    public void A_guest_is_not_added_beside_an_older_node_or_above_the_size_limit()
     {
         static AddResource Add(DriverDefinition driver) =>
             new(Cluster.Definition(2) with { Driver = driver }, RequestedState.Started);
@@ -95,7 +95,7 @@ public class DriverTests
     }
 
     [Fact]
-    public void The_previous_home_undefines_it_only_after_the_new_one_has_confirmed()
+    public void The_previous_node_undefines_a_guest_only_after_the_new_one_confirms_it()
     {
         IEnumerable<DefinitionDuty> Duties() =>
             _cluster.State.Nodes.Keys.Select(n => DefinitionDuties.Of(_cluster[1], n));
@@ -152,7 +152,7 @@ public class DriverTests
     [Theory]
     [InlineData(2, 3)]
     [InlineData(3, 2)]
-    public void Maintenance_migrates_it_only_to_a_host_with_its_CPU(int lesser, int chosen)
+    public void Maintenance_migrates_a_guest_only_to_a_host_with_its_CPU(int lesser, int chosen)
     {
         _cluster.Give(new SetMaintenance(Cluster.Node(1), true));
 
@@ -163,7 +163,7 @@ public class DriverTests
     }
 
     [Fact]
-    public void Without_such_a_host_it_is_restarted_elsewhere_when_its_host_shuts_down()
+    public void Without_a_compatible_host_a_guest_is_restarted_elsewhere_at_host_shutdown()
     {
         _cluster.Change(state => state with { ShutdownPolicy = ShutdownPolicy.Migrate });
         _cluster.Give(new BeginLeave(Cluster.Node(1), LeaveKind.Shutdown));

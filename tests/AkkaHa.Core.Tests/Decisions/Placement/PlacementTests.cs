@@ -18,7 +18,7 @@ public class PlacementTests
     }
 
     [Fact]
-    public void What_a_lost_node_ran_is_spread_over_the_others()
+    public void The_guests_of_a_lost_node_are_spread_over_the_others()
     {
         var cluster = new Cluster(4);
         for (var vm = 1; vm <= 9; vm++)
@@ -74,7 +74,7 @@ public class PlacementTests
     }
 
     [Fact]
-    public void Memory_that_is_promised_already_is_not_promised_again_unless_overcommit_allows_it()
+    public void Committed_memory_is_not_assigned_again_unless_overcommit_allows_it()
     {
         var cluster = new Cluster(2, memoryMib: 1000);
         cluster.Add(1, Cluster.Definition(1, 600)).Add(2, Cluster.Definition(2, 600)).Add(3, Cluster.Definition(3, 600)).Run();
@@ -87,7 +87,7 @@ public class PlacementTests
     }
 
     [Fact]
-    public void Processors_are_limited_with_their_own_overcommit()
+    public void CPUs_have_their_own_overcommit_limit()
     {
         var cluster = new Cluster(1, cpus: 2) { Settings = new PlacementSettings(1, 2, 100) };
         cluster.Add(1, Cluster.Definition(1) with { Cpus = 3 }).Add(2, Cluster.Definition(2) with { Cpus = 2 }).Run();
@@ -97,7 +97,7 @@ public class PlacementTests
     }
 
     [Fact]
-    public void A_node_that_does_not_reach_a_storage_takes_no_resource_of_it()
+    public void A_node_that_cannot_reach_a_storage_gets_no_resource_that_uses_it()
     {
         var cluster = new Cluster(3);
         cluster.Storages(1, ("nfs", false));
@@ -112,7 +112,7 @@ public class PlacementTests
     }
 
     [Fact]
-    public void Starts_under_way_on_a_node_are_limited_and_what_waits_keeps_its_place()
+    public void Concurrent_starts_per_node_are_limited_and_waiting_guests_keep_their_placement()
     {
         var cluster = new Cluster(2) { Settings = new PlacementSettings(1, 8, StartsPerNode: 2) };
         for (var vm = 1; vm <= 9; vm++)
@@ -124,7 +124,7 @@ public class PlacementTests
     }
 
     [Fact]
-    public void Guests_that_HA_does_not_care_for_count_as_load()
+    public void Unmanaged_guests_count_as_load()
     {
         var cluster = new Cluster(2);
         var seen = cluster.Seen();
@@ -138,7 +138,7 @@ public class PlacementTests
     }
 
     [Fact]
-    public void The_plan_for_a_failure_says_what_would_go_where_and_what_would_not_fit_and_changes_nothing()
+    public void A_failure_plan_lists_targets_and_guests_that_do_not_fit_and_changes_nothing()
     {
         var cluster = new Cluster(3, memoryMib: 1000);
         cluster.Add(1, Cluster.Definition(1, 700), on: 1).Add(2, Cluster.Definition(2, 700), on: 2).Add(3, Cluster.Definition(3, 200), on: 1).Run();

@@ -42,7 +42,7 @@ public sealed class ReplicaTests
     }
 
     [Fact]
-    public void The_time_since_the_failure_is_no_loss()
+    public void The_time_since_the_failure_does_not_count_as_data_loss()
     {
         Replicate(10, 10, rpo: 15);
         _cluster.Lose(1);

@@ -13,7 +13,7 @@ public sealed class ProblemHistoryTests
     private Observations _seen = new() { Now = TimeSpan.Zero, LeadingSince = TimeSpan.Zero };
 
     [Fact]
-    public void A_lasting_problem_raises_one_alert_whatever_its_text_and_one_when_it_has_stayed_away()
+    public void A_lasting_problem_raises_one_alert_despite_text_changes_and_another_when_it_clears()
     {
         Assert.Empty(For(30, _down));
         Assert.Equal([new("resource-waiting", "vm:1", _down.Text)], For(5, _down));
@@ -32,7 +32,7 @@ public sealed class ProblemHistoryTests
     }
 
     [Fact]
-    public void A_brief_problem_raises_neither() => Assert.Empty(For(25, _down).Concat(For(600)));
+    public void A_brief_problem_raises_no_alert() => Assert.Empty(For(25, _down).Concat(For(600)));
 
     [Fact]
     public void The_time_of_a_planned_wait_does_not_count_for_the_start_after_it() =>

@@ -9,7 +9,7 @@ namespace AkkaHa.Core.Tests.Decisions.Rules;
 public class RuleRepairTests
 {
     [Fact]
-    public void Resources_that_shall_run_together_from_now_on_are_brought_together_where_most_of_them_are()
+    public void A_new_affinity_rule_gathers_resources_on_the_node_that_has_most_of_them()
     {
         var cluster = new Cluster(3).Add(1, on: 1).Add(2, on: 2).Add(3, on: 2).Run();
 
@@ -20,7 +20,7 @@ public class RuleRepairTests
     }
 
     [Fact]
-    public void Of_resources_that_shall_run_apart_from_now_on_the_first_stays()
+    public void A_new_anti_affinity_rule_leaves_the_first_resource_in_place()
     {
         var cluster = new Cluster(3).Add(1, on: 1).Add(2, on: 1).Add(3, on: 1).Run();
 
@@ -31,7 +31,7 @@ public class RuleRepairTests
     }
 
     [Fact]
-    public void Of_resources_that_shall_run_apart_from_now_on_the_one_stays_that_prefers_the_node()
+    public void A_new_anti_affinity_rule_leaves_the_resource_that_prefers_the_node_in_place()
     {
         var cluster = new Cluster(3).Add(1, on: 1).Run();
         cluster.Give(new PutGroup(Cluster.Group("home", (1, 1), (2, 2), (3, 2))));
@@ -57,7 +57,7 @@ public class RuleRepairTests
     }
 
     [Fact]
-    public void Those_that_belong_together_follow_the_one_that_would_not_start_with_them()
+    public void A_unit_follows_the_resource_that_failed_to_start_with_it()
     {
         var cluster = new Cluster(3) { Fails = (id, node) => id == Cluster.Vm(3) && node == Cluster.Node(2) ? FailureCause.Guest : null };
         foreach (var vm in new[] { 1, 2, 3 })
@@ -73,7 +73,7 @@ public class RuleRepairTests
     }
 
     [Fact]
-    public void What_no_node_can_mend_stays_where_it_is_and_is_told()
+    public void A_violation_that_no_move_can_fix_is_left_in_place_and_reported()
     {
         var cluster = new Cluster(3, memoryMib: 100).Add(1, on: 1).Add(2, on: 2).Run();
 
@@ -86,7 +86,7 @@ public class RuleRepairTests
     }
 
     [Fact]
-    public void A_move_of_one_moves_all_that_belongs_with_it()
+    public void Moving_one_resource_moves_its_whole_unit()
     {
         var cluster = new Cluster(3).Add(1, on: 1).Add(2, on: 1).Add(3, on: 1).Add(4, on: 1);
         cluster.Give(new PutAffinity(Cluster.Rule("a", AffinityKind.Together, true, 1, 2)));
@@ -103,7 +103,7 @@ public class RuleRepairTests
     }
 
     [Fact]
-    public void A_node_that_does_not_take_all_that_belongs_together_takes_none_of_it()
+    public void A_node_that_cannot_take_a_whole_unit_takes_none_of_it()
     {
         var cluster = new Cluster(3, memoryMib: 200).Add(1, on: 1).Add(2, on: 1).Add(3, Cluster.Definition(3, 100), on: 2);
         cluster.Give(new PutAffinity(Cluster.Rule("pair", AffinityKind.Together, true, 1, 2)));

@@ -11,7 +11,7 @@ namespace AkkaHa.Core.Tests.Decisions.Starts;
 public sealed class HostAddressTests
 {
     [Fact]
-    public void A_guest_that_ended_waits_for_a_host_without_daemon_as_long_as_that_answers()
+    public void An_exited_guest_waits_for_a_host_without_a_daemon_while_that_host_responds()
     {
         var cluster = new Cluster(3).Add(1, on: 1).Run();
         cluster.Kill(3);
@@ -31,7 +31,7 @@ public sealed class HostAddressTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_guest_that_ended_waits_on_when_the_node_that_it_left_is_gone_and_one_that_went_with_its_node_does_not(bool hasEndedBefore)
+    public void An_exited_guest_keeps_waiting_after_its_node_is_lost_but_one_lost_with_its_node_does_not(bool hasEndedBefore)
     {
         var cluster = new Cluster(4).Add(1, on: 1).Run();
         cluster.Kill(4);
@@ -46,7 +46,7 @@ public sealed class HostAddressTests
     }
 
     [Fact]
-    public void A_guest_that_ended_waits_for_a_host_that_has_never_joined_as_long_as_that_answers()
+    public void An_exited_guest_waits_for_a_host_that_has_never_joined_while_that_host_responds()
     {
         var cluster = new Cluster(2).Add(1, on: 1).Run();
         cluster.Die(1, node: 1);

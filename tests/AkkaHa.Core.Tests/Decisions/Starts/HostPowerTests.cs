@@ -17,7 +17,7 @@ public sealed class HostPowerTests
     public HostPowerTests() => _cluster.Kill(3);
 
     [Fact]
-    public void A_new_guest_starts_once_the_host_was_read_and_is_not_on()
+    public void A_new_guest_starts_once_the_host_reads_as_not_on()
     {
         Assert.Null(_cluster.Add(2).Run().Where(2));
         Assert.Equal([_pve3], Due());
@@ -28,7 +28,7 @@ public sealed class HostPowerTests
     }
 
     [Fact]
-    public void Where_it_is_on_the_guest_waits_for_its_daemon()
+    public void A_guest_waits_for_the_daemon_of_a_host_that_is_on()
     {
         _cluster.Add(2).Run();
         Read("bmc");
@@ -42,7 +42,7 @@ public sealed class HostPowerTests
     }
 
     [Fact]
-    public void Where_an_operator_has_it_switched_off_again_the_guest_starts_once_it_reads_off()
+    public void A_guest_starts_once_a_host_that_an_operator_powers_off_again_reads_off()
     {
         Read("bmc");
         _cluster.Add(2).Run().Submit(new SwitchPower(_pve3, On: false, "it does not boot"));
@@ -57,7 +57,7 @@ public sealed class HostPowerTests
     }
 
     [Fact]
-    public void It_is_read_after_that_though_no_guest_waits_for_it()
+    public void The_host_is_read_after_that_power_off_even_if_no_guest_waits()
     {
         Read("bmc");
         _cluster.Run().Submit(new SwitchPower(_pve3, On: false, "it does not boot"));
@@ -67,7 +67,7 @@ public sealed class HostPowerTests
     }
 
     [Fact]
-    public void A_guest_that_was_in_doubt_when_the_cluster_was_armed_and_ran_on_has_a_quick_failover()
+    public void A_guest_that_was_in_doubt_at_arming_and_kept_running_fails_over_quickly()
     {
         _cluster.Give(new SetArmed(false, "a switch is replaced"));
         _cluster.Give(new SetArmed(true, "") { Unwatched = [Cluster.Vm(1)] });
@@ -104,7 +104,7 @@ public sealed class HostPowerTests
     }
 
     [Fact]
-    public void A_reading_from_before_the_proof_does_not_undo_it() =>
+    public void A_reading_from_before_the_proof_does_not_void_the_proof() =>
         Assert.NotNull(_cluster.TryGive(new NoticePower(_pve3, "bmc", _cluster.State.Nodes[_pve3].ProvenIndex - 1)));
 
     [Theory]
@@ -138,13 +138,13 @@ public sealed class HostPowerTests
     [InlineData(ProofKind.Device, "bmc", false)]
     [InlineData(ProofKind.Operator, "root", true)]
     [InlineData(ProofKind.CleanLeave, "pve3", false)]
-    public void An_outlet_that_is_on_tells_only_where_it_was_not_on_at_the_proof(ProofKind kind, string by, bool tells) =>
+    public void An_on_reading_of_an_outlet_counts_only_if_it_was_not_on_at_the_proof(ProofKind kind, string by, bool tells) =>
         Assert.Equal(tells, PowerReturn.IsMeaningful(new Proof(_cluster.State.Nodes[_pve3].Admitted!.Value, kind, by, 1), "pdu1", readsMachine: false));
 
     [Theory]
     [InlineData(true, null)]
     [InlineData(false, "pdu1")]
-    public void An_outlet_that_is_on_counts_unless_the_controller_of_the_machine_reads_off(bool readsOff, string? onBy)
+    public void An_on_reading_of_an_outlet_counts_unless_the_BMC_reads_off(bool readsOff, string? onBy)
     {
         var outlet = new PowerReturn(2).WithReading("pdu1", readsMachine: false, _on);
         Assert.False(outlet.IsSettled);
@@ -157,7 +157,7 @@ public sealed class HostPowerTests
     [Theory]
     [InlineData(true, NoticePower.ByNetwork)]
     [InlineData(false, null)]
-    public void A_host_that_answers_is_on_at_once_and_its_silence_waits_for_the_devices(bool answers, string? onBy)
+    public void A_responding_host_is_on_at_once_and_a_silent_one_needs_a_device_reading(bool answers, string? onBy)
     {
         var asked = new PowerReturn(2).WithProbe(_pve3, answers ? HostReply.Accepted : HostReply.Silent, hasOwnBmc: false);
 
@@ -165,7 +165,7 @@ public sealed class HostPowerTests
     }
 
     [Fact]
-    public void A_host_that_is_going_down_holds_a_late_start_up_only_while_it_answers_and_for_good_once_it_should_have_been_off()
+    public void A_host_that_is_shutting_down_delays_a_late_start_while_it_responds_and_indefinitely_once_it_is_overdue()
     {
         var node = _cluster.Add(2).Run().State.Nodes[_pve3];
         var state = _cluster.State.With(node with { Proof = node.Proof! with { Kind = ProofKind.CleanLeave }, Leaving = new Leaving(LeaveKind.Shutdown, ShutdownPolicy.Failover) });
@@ -182,7 +182,7 @@ public sealed class HostPowerTests
     }
 
     [Fact]
-    public void A_host_that_only_time_has_proven_dead_is_waited_for_once_it_answers()
+    public void A_host_proven_dead_only_by_time_is_awaited_once_it_responds()
     {
         var node = _cluster.State.Nodes[_pve3];
         var reset = node with { Proof = node.Proof! with { Kind = ProofKind.Bound }, HoldsStrangers = true };

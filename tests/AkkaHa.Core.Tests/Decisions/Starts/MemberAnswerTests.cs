@@ -14,7 +14,7 @@ public sealed class MemberAnswerTests
     private readonly Cluster _cluster = new Cluster(3).Add(1, on: 1).Run();
 
     [Fact]
-    public void A_guest_is_started_only_after_all_nodes_have_just_said_that_it_does_not_live_there()
+    public void A_guest_starts_only_after_all_nodes_have_just_reported_it_absent()
     {
         _cluster.Kill(1);
         var now = Seen(TimeSpan.Zero);
@@ -32,7 +32,7 @@ public sealed class MemberAnswerTests
     }
 
     [Fact]
-    public void A_guest_whose_disk_another_one_writes_waits_however_long_and_says_for_whom()
+    public void A_guest_whose_disk_has_another_writer_waits_indefinitely_and_names_the_writer()
     {
         _cluster.Kill(1);
         var answered = Seen(StartCheck.AnswerTimeout, answered: Round(Seen(StartCheck.AnswerTimeout))) with { SoughtSince = Seen(TimeSpan.Zero).SoughtSince.SetItem(Cluster.Vm(1), TimeSpan.Zero) };
@@ -50,7 +50,7 @@ public sealed class MemberAnswerTests
     }
 
     [Fact]
-    public void A_guest_is_looked_for_by_the_disk_that_it_runs_with_and_by_a_new_one_only_when_it_is_to_start()
+    public void A_search_uses_the_current_disk_of_a_guest_and_its_new_disk_only_for_a_start()
     {
         var (old, next) = (new DiskDefinition("nfs", "/mnt/old.raw"), new DiskDefinition("nfs", "/mnt/new.raw"));
         var changed = _cluster[1] with { Definition = _cluster[1].Definition with { Disks = [next] }, StartedAs = _cluster[1].Definition with { Disks = [old] } };
@@ -73,7 +73,7 @@ public sealed class MemberAnswerTests
     [Theory]
     [InlineData(9_000_001)]
     [InlineData(long.MaxValue)]
-    public void The_name_of_a_question_is_never_negative_since_a_report_would_leave_it_out(long epoch)
+    public void A_query_id_is_never_negative_because_a_report_would_omit_it(long epoch)
     {
         _cluster.Epoch = new Epoch(epoch, Cluster.Node(2), 1);
 
@@ -81,7 +81,7 @@ public sealed class MemberAnswerTests
     }
 
     [Fact]
-    public void Answers_to_a_CRM_with_the_same_low_bits_of_its_epoch_and_a_clock_that_is_ahead_are_none()
+    public void Answers_to_a_CRM_with_the_same_low_epoch_bits_and_a_faster_clock_are_ignored()
     {
         _cluster.Kill(1);
         var round = Searches(Seen(TimeSpan.FromDays(1)))[0].Round;
@@ -130,7 +130,7 @@ public sealed class MemberAnswerTests
     }
 
     [Fact]
-    public void A_node_whose_daemon_is_away_holds_up_longer_what_may_have_been_started_there_by_hand()
+    public void A_node_whose_daemon_is_down_delays_a_possible_manual_start_for_longer()
     {
         _cluster.Kill(1);
         var asked = Seen(TimeSpan.Zero).WithSought([_cluster[1]], TimeSpan.FromHours(1));
@@ -141,7 +141,7 @@ public sealed class MemberAnswerTests
     }
 
     [Fact]
-    public void Answers_to_another_CRM_are_none()
+    public void Answers_to_another_CRM_are_ignored()
     {
         _cluster.Kill(1);
         var round = Searches(Seen(TimeSpan.Zero))[0].Round;
@@ -151,7 +151,7 @@ public sealed class MemberAnswerTests
     }
 
     [Fact]
-    public void An_answer_from_before_its_node_was_proven_off_is_none_since_the_guest_could_still_be_moved_away()
+    public void An_answer_from_before_its_node_was_proven_off_is_ignored_because_the_guest_could_still_have_moved()
     {
         _cluster.Kill(1);
         var (round, provenAt) = (Searches(Seen(TimeSpan.Zero))[0].Round, _cluster.State.Nodes[Cluster.Node(1)].ProvenIndex);
@@ -161,7 +161,7 @@ public sealed class MemberAnswerTests
     }
 
     [Fact]
-    public void A_node_that_does_not_answer_holds_a_guest_up_for_a_while_only()
+    public void An_unresponsive_node_delays_a_guest_only_for_a_limited_time()
     {
         _cluster.Kill(1);
         var asked = Seen(TimeSpan.Zero).WithSought([_cluster[1]], TimeSpan.FromHours(1));
@@ -171,7 +171,7 @@ public sealed class MemberAnswerTests
     }
 
     [Fact]
-    public void A_guest_that_an_operator_asks_for_waits_for_every_answer_and_says_for_whose()
+    public void A_guest_that_an_operator_starts_waits_for_every_answer_and_names_the_missing_nodes()
     {
         _cluster.Give(new SetRequested(Cluster.Vm(1), RequestedState.Stopped));
         _cluster.Run();
@@ -213,7 +213,7 @@ public sealed class MemberAnswerTests
     }
 
     [Fact]
-    public void A_node_that_has_first_joined_since_a_guest_went_is_waited_for_however_long()
+    public void A_node_that_first_joined_after_a_guest_exited_is_awaited_indefinitely()
     {
         _cluster.Kill(1);
         var asked = Seen(TimeSpan.Zero).WithSought([_cluster[1]], TimeSpan.FromHours(1));
@@ -225,7 +225,7 @@ public sealed class MemberAnswerTests
     }
 
     [Fact]
-    public void A_node_that_did_not_answer_in_time_is_asked_on_after_the_start()
+    public void A_node_that_did_not_answer_in_time_is_still_queried_after_the_start()
     {
         _cluster.Kill(1);
         var asked = Seen(TimeSpan.Zero).WithSought([_cluster[1]], TimeSpan.FromHours(1));
@@ -238,7 +238,7 @@ public sealed class MemberAnswerTests
     }
 
     [Fact]
-    public void When_another_writer_has_vanished_all_nodes_are_asked_anew_and_get_their_time_to_answer()
+    public void When_another_writer_disappears_all_nodes_are_queried_again_with_a_full_timeout()
     {
         _cluster.Kill(1);
         var answered = Seen(StartCheck.AnswerTimeout, answered: Round(Seen(StartCheck.AnswerTimeout - _moment))).WithSought([_cluster[1]], TimeSpan.Zero);

@@ -26,7 +26,7 @@ public sealed class DiskRefusalTests
     }
 
     [Fact]
-    public void An_export_is_refused_where_a_node_finds_the_socket_of_another_guest_behind_its_name()
+    public void An_export_is_refused_if_its_name_resolves_to_the_socket_of_another_guest()
     {
         _cluster.Add(1, On(1, "nbd+unix:///db?socket=/run/s")).Run();
         var linked = On(2, "nbd+unix:///db?socket=/var/run/s");
@@ -40,7 +40,7 @@ public sealed class DiskRefusalTests
     [InlineData("/dev/mapper/vg-lv")]
     [InlineData("/dev/disk/by-id/wwn-0x5000c500a1b2c3d4")]
     [InlineData("nbd+unix:///db?socket=/run/s")]
-    public void A_disk_behind_which_a_node_finds_the_same_name_is_not_named_twice(string name)
+    public void A_disk_that_resolves_to_its_own_name_is_not_a_duplicate(string name)
     {
         var guest = On(2, name);
         var seen = DiskUse.Of(guest).ToImmutableDictionary(use => use.Identity.Place!, use => ImmutableArray.Create(new DiskIdentity("device 253:0", []), use.Identity));
@@ -49,7 +49,7 @@ public sealed class DiskRefusalTests
     }
 
     [Fact]
-    public void Names_of_servers_are_looked_up_where_they_alone_tell_two_disks_apart()
+    public void Server_names_are_resolved_if_nothing_else_distinguishes_two_disks()
     {
         _cluster.Add(1, On(1, "nbd://nas/db")).Run();
         var sameExport = On(2, "nbd://store/db");
@@ -62,7 +62,7 @@ public sealed class DiskRefusalTests
     }
 
     [Fact]
-    public void A_guest_writes_the_disks_of_its_further_arguments_too()
+    public void Disks_in_extra_arguments_count_as_written_by_the_guest()
     {
         var definition = Cluster.Definition(1) with { Hardware = GuestHardware.None with { ExtraArguments = ["-drive", "file=/extra.raw,format=raw"] } };
 
@@ -70,7 +70,7 @@ public sealed class DiskRefusalTests
     }
 
     [Fact]
-    public void A_guest_that_the_log_lacks_keeps_its_disk_while_a_node_says_that_it_lives()
+    public void A_guest_missing_from_the_log_keeps_its_disk_while_a_node_reports_it_alive()
     {
         bool MayHold() => DiskRefusals.MayHold(_cluster.State, _cluster.Seen(), Cluster.Vm(1), _cluster.State.Nodes[Cluster.Node(1)].Admitted!.Value, "/1");
 
@@ -96,7 +96,7 @@ public sealed class DiskRefusalTests
     }
 
     [Fact]
-    public void Disks_are_looked_at_by_the_node_of_the_CRM_unless_only_another_one_reaches_their_storage()
+    public void The_CRMs_node_inspects_disks_unless_only_another_node_reaches_their_storage()
     {
         NodeName Looker() => Submissions.DiskInspector(_cluster.State, new AddResource(Cluster.Definition(1), RequestedState.Started), _cluster.Seen(), Cluster.Node(2));
 
@@ -110,7 +110,7 @@ public sealed class DiskRefusalTests
     }
 
     [Fact]
-    public void A_disk_that_nobody_can_tell_is_refused()
+    public void An_unidentifiable_disk_is_refused()
     {
         Assert.Contains("cannot identify the disk json:{'driver':'nbd'};", Refusal(2, "json:{'driver':'nbd'}"), StringComparison.Ordinal);
         Assert.Contains("cannot identify", Refusal(2, """json:{"driver":"raw"}"""), StringComparison.Ordinal);
@@ -170,7 +170,7 @@ public sealed class DiskRefusalTests
     }
 
     [Fact]
-    public void A_guest_takes_the_disks_along_that_it_was_started_with_and_gets_the_new_ones_at_its_next_start()
+    public void A_moved_guest_keeps_its_current_disks_and_gets_the_new_ones_at_its_next_start()
     {
         _cluster.MigratesLive = true;
         foreach (var node in _cluster.State.Nodes.Values)
@@ -190,7 +190,7 @@ public sealed class DiskRefusalTests
     }
 
     [Fact]
-    public void The_number_of_a_guest_that_was_removed_and_runs_on_is_not_given_to_another_one()
+    public void The_id_of_a_removed_guest_that_still_runs_is_not_reused()
     {
         _cluster.Add(1, on: 1).Run();
         _cluster.Give(new RemoveResource(Cluster.Vm(1)));

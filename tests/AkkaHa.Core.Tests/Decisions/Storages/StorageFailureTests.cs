@@ -15,7 +15,7 @@ public sealed class StorageFailureTests
     private static readonly StorageSight Failed = new(IsUp: false, HasFailed: true);
 
     [Fact]
-    public void A_guest_whose_node_has_lost_its_storage_is_started_where_the_storage_is_reached_and_the_others_go_on()
+    public void A_guest_whose_node_loses_its_storage_fails_over_and_the_other_guests_keep_running()
     {
         var cluster = Nodes(3);
         cluster.Add(1, on: 1).Add(2, On(2, "rbd"), on: 1).Run();
@@ -94,7 +94,7 @@ public sealed class StorageFailureTests
     }
 
     [Fact]
-    public void Where_no_node_reaches_the_storage_the_guest_waits_for_it_where_it_is()
+    public void A_guest_waits_in_place_if_no_node_reaches_its_storage()
     {
         var cluster = Nodes(2);
         cluster.Add(1, on: 1).Run();
@@ -147,7 +147,7 @@ public sealed class StorageFailureTests
     }
 
     [Fact]
-    public void A_node_without_guests_that_has_lost_their_storage_is_told_of()
+    public void A_storage_loss_on_a_node_without_guests_is_reported()
     {
         var cluster = Nodes(2);
         cluster.Add(1, on: 1).Run();
@@ -161,7 +161,7 @@ public sealed class StorageFailureTests
     }
 
     [Fact]
-    public void A_guest_that_is_to_be_left_alone_is_left_alone_and_told_of()
+    public void A_guest_whose_policy_is_to_leave_it_alone_is_only_reported()
     {
         var cluster = Nodes(2);
         cluster.Add(1, Cluster.Definition(1) with { OnStorageFailure = StorageFailurePolicy.Nothing }, on: 1).Run();
@@ -174,7 +174,7 @@ public sealed class StorageFailureTests
     }
 
     [Fact]
-    public void A_node_that_dies_while_a_guest_leaves_it_for_a_storage_changes_nothing_about_where_it_starts()
+    public void A_guest_that_is_leaving_a_failed_storage_still_starts_elsewhere_if_its_node_dies()
     {
         var cluster = Nodes(3);
         cluster.Add(1, on: 1).Run();
@@ -188,7 +188,7 @@ public sealed class StorageFailureTests
     }
 
     [Fact]
-    public void A_disk_on_storage_that_is_not_shared_is_refused_with_the_way_out()
+    public void A_disk_on_unshared_storage_is_refused_with_a_remedy()
     {
         var cluster = Nodes(2);
         cluster.See(1, "local", new StorageSight(IsUp: true, IsShared: false));

@@ -11,7 +11,7 @@ public sealed class StorageHealthTests
     private StorageHealth _health = new(new NodeName("pve1"), "nfs", IsShared: true);
 
     [Fact]
-    public void One_bad_answer_moves_nothing_and_one_good_one_brings_nothing_back()
+    public void A_single_probe_result_changes_nothing()
     {
         Assert.Equal(
         [
@@ -28,7 +28,7 @@ public sealed class StorageHealthTests
     }
 
     [Fact]
-    public void What_runs_on_a_storage_is_given_up_once_that_has_been_away_for_long()
+    public void Guests_are_given_up_after_a_long_storage_outage()
     {
         // The time counts from the second failure on, which makes it unavailable.
         Assert.Equal(
@@ -76,7 +76,7 @@ public sealed class StorageHealthTests
     [Theory]
     [InlineData("good good good", true)]
     [InlineData("good good good good", false)]
-    public void A_storage_is_just_back_for_fifteen_seconds_after_the_start_of_the_daemon(string probes, bool isJustBack)
+    public void A_storage_counts_as_just_recovered_for_fifteen_seconds_after_the_daemon_starts(string probes, bool isJustBack)
     {
         Probe(probes);
 
@@ -88,7 +88,7 @@ public sealed class StorageHealthTests
     [InlineData("good bad", 36, false)]
     [InlineData("good bad bad good good", 35, true)]
     [InlineData("good bad bad good good", 36, false)]
-    public void A_storage_is_just_back_for_three_minutes_after_any_outage(
+    public void A_storage_counts_as_just_recovered_for_three_minutes_after_any_outage(
         string outage, int goodProbes, bool isJustBack)
     {
         Probe(outage + string.Concat(Enumerable.Repeat(" good", goodProbes)));
