@@ -10,7 +10,7 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Api.Tests;
 
-/// <summary>What the gateway of a well node answers.</summary>
+/// <summary>The gateway replies of a healthy node.</summary>
 internal static class Answers
 {
     private const string OnePixel =

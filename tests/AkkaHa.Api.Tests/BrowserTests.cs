@@ -11,8 +11,8 @@ using Microsoft.Playwright;
 namespace AkkaHa.Api.Tests;
 
 /// <summary>
-/// The page in a real browser, served by the real server. AKKAHA_SCREENSHOTS names a folder for a picture of every page, at the width of a telephone and of a desk,
-/// dark and light.
+/// The page in a real browser, served by the real server. AKKAHA_SCREENSHOTS names a directory for screenshots of every page, at phone and desktop
+/// width, dark and light.
 /// </summary>
 [Trait("Tier", "System")]
 public sealed class BrowserTests
@@ -109,7 +109,7 @@ public sealed class BrowserTests
         Assert.Contains(api.Asked, m => m is Submit { Command: SetMaintenance { Enable: true } });
     }
 
-    /// <summary>Goes on from one thing to the next until the wanted one has the focus, and presses it.</summary>
+    /// <summary>Tabs through the page until the wanted element has the focus, and activates it.</summary>
     private static async Task Press(IPage page, string wanted)
     {
         for (var steps = 0; !await page.EvaluateAsync<bool>("wanted => document.activeElement.matches(wanted)", wanted); steps++)
@@ -153,7 +153,7 @@ public sealed class BrowserTests
             Event(4, EventKinds.ResourceReleased, "vm:103", "vm:103 runs on pve1 no more (stopped)"),
             Event(10, EventKinds.NodeUnreachable, "pve1", "pve1 is not heard"), Event(13, EventKinds.NodeLost, "pve1", "pve1 is lost"), Event(15, EventKinds.FenceConfirmed, "pve1", "pve1 is proven off"),
             Event(15, EventKinds.ResourcePlaced, "vm:100", "vm:100 is placed on pve2"), Event(17, EventKinds.ResourceStarted, "vm:100", "vm:100 runs on pve2"),
-            // None of these was recovered from pve1: one ran elsewhere, one finds no place before somebody helps, one was off, one moves.
+            // None of these was recovered from pve1: one ran elsewhere, one needs an operator to find room, one was off, and one is moving.
             Event(18, EventKinds.ResourceReleased, "vm:101", "vm:101 runs on pve2 no more (crashed)"), Event(19, EventKinds.ResourcePlaced, "vm:101", "vm:101 is placed on pve2: it is free"), Event(20, EventKinds.ResourceStarted, "vm:101", "vm:101 runs on pve2"),
             Event(21, EventKinds.ResourcePlaced, "vm:102", "vm:102 is placed on pve2: it is free"), Event(22, EventKinds.ResourceError, "vm:102", "vm:102: no disk"), Event(60, EventKinds.OperatorCommand, "vm:102", "vm:102 shall be tried again"), Event(61, EventKinds.ResourceStarted, "vm:102", "vm:102 runs on pve2"),
             Event(62, EventKinds.OperatorCommand, "vm:103", "vm:103 shall be started"), Event(63, EventKinds.ResourcePlaced, "vm:103", "vm:103 is placed on pve2: it is free"), Event(64, EventKinds.ResourceStarted, "vm:103", "vm:103 runs on pve2"),
@@ -369,7 +369,7 @@ public sealed class BrowserTests
     private static EventRecord Event(int second, string kind, string subject, string text) =>
         new(second, Answers.Fault.AddSeconds(second), Answers.Node, kind, subject, text, default);
 
-    /// <summary>Opens a page, and waits until it has shown what it asked for.</summary>
+    /// <summary>Opens a page, and waits until it shows its data.</summary>
     private static async Task Show(IPage page, string name)
     {
         await page.EvaluateAsync("name => { document.getElementById('content').setAttribute('aria-busy', 'true'); location.hash = '#/' + name; }", name);

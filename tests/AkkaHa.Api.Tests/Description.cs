@@ -4,14 +4,14 @@ using System.Text.Json.Nodes;
 
 namespace AkkaHa.Api.Tests;
 
-/// <summary>One thing that the API's description says it can do.</summary>
+/// <summary>One operation in the OpenAPI description.</summary>
 /// <param name="Method">The method.</param>
 /// <param name="Path">The path, with its parameters in braces.</param>
-/// <param name="Operation">What the description says of it.</param>
+/// <param name="Operation">Its entry in the description.</param>
 /// <param name="Document">The whole description.</param>
 internal sealed record Described(string Method, string Path, JsonObject Operation, JsonNode Document)
 {
-    // What a person knows who uses the API. All else comes from the description.
+    // Values that an API user must know. Everything else comes from the description.
     private static readonly Dictionary<string, string> _known = new(StringComparer.Ordinal)
     {
         ["id"] = "vm:100",
@@ -33,7 +33,7 @@ internal sealed record Described(string Method, string Path, JsonObject Operatio
 
     public string Id => (string)Operation["operationId"]!;
 
-    /// <summary>Whether it only looks.</summary>
+    /// <summary>Whether the operation is read-only.</summary>
     public bool IsQuestion => Method == "get";
 
     public static async Task<IReadOnlyList<Described>> All(HttpClient http)
@@ -45,7 +45,7 @@ internal sealed record Described(string Method, string Path, JsonObject Operatio
         return all.ToList() is { Count: > 0 } operations ? operations : throw new InvalidOperationException("The description names nothing.");
     }
 
-    /// <summary>A request made of the description alone.</summary>
+    /// <summary>A request built from the description alone.</summary>
     public HttpRequestMessage Request()
     {
         var path = Path;
@@ -65,7 +65,7 @@ internal sealed record Described(string Method, string Path, JsonObject Operatio
         return request;
     }
 
-    /// <summary>A value with all that is required of it, and what is needed of a guest beside that: its disk.</summary>
+    /// <summary>A value with all required properties. A guest also gets a disk.</summary>
     private JsonNode? Value(string name, JsonNode schema)
     {
         if ((string?)schema["$ref"] is { } reference)

@@ -7,7 +7,7 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Api.Tests;
 
-/// <summary>What holds for all that the API can do, as its description lists it.</summary>
+/// <summary>Properties of every operation in the OpenAPI description.</summary>
 public sealed class DescriptionTests
 {
     private const string Stream = "followEvents";

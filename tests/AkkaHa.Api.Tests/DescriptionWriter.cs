@@ -10,10 +10,10 @@ using Microsoft.OpenApi;
 
 namespace AkkaHa.Api.Tests;
 
-/// <summary>Writes the description of the API (OpenAPI), by which programs are generated that use it.</summary>
+/// <summary>Writes the OpenAPI description, from which clients are generated.</summary>
 internal static class DescriptionWriter
 {
-    /// <summary>The description of the endpoints as they are.</summary>
+    /// <summary>The description of the current endpoints.</summary>
     public static async Task<string> Write()
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
@@ -23,7 +23,7 @@ internal static class DescriptionWriter
         builder.WebHost.UseKestrelCore();
         await using var web = builder.Build();
         AllEndpoints.Map(web, new Gateway((_, _, _) => throw new InvalidOperationException("Nobody is asked."), _ => { }), new PeerApis([]), TimeProvider.System);
-        // Else they are known once it has started.
+        // Otherwise the endpoints are known only after the server has started.
         web.UseRouting().UseEndpoints(_ => { });
         var document = await web.Services.GetRequiredKeyedService<IOpenApiDocumentProvider>("v1").GetOpenApiDocumentAsync();
         return await document.SerializeAsJsonAsync(OpenApiSpecVersion.OpenApi3_0) + "\n";
@@ -77,7 +77,7 @@ internal static class DescriptionWriter
         });
     }
 
-    /// <summary>An object that may be null, as generators of clients know it from OpenAPI 3.0.</summary>
+    /// <summary>A nullable object, in the OpenAPI 3.0 form that client generators understand.</summary>
     private static void SayNullable(OpenApiSchema schema)
     {
         foreach (var (name, property) in schema.Properties?.ToList() ?? [])
@@ -87,7 +87,7 @@ internal static class DescriptionWriter
         }
     }
 
-    /// <summary>What a value is that is left out. Clients that send every value send that one then.</summary>
+    /// <summary>Records the defaults of omitted properties, for clients that always send every property.</summary>
     private static void SayDefaults(OpenApiSchema schema, Type? type)
     {
         if (type?.GetConstructor([]) is null || schema.Properties is not { } properties)

@@ -12,7 +12,7 @@ using Microsoft.Extensions.Logging;
 
 namespace AkkaHa.Api.Tests;
 
-/// <summary>A real node in a host of another program, and its API.</summary>
+/// <summary>A real node embedded in another program, and its API.</summary>
 [Collection(RealTimeCollection.Name)]
 public sealed class EmbeddedNodeTests : IDisposable
 {
@@ -63,7 +63,7 @@ public sealed class EmbeddedNodeTests : IDisposable
         var status = await Eventually(host, node, s => s is { Quorate: true, Stale: false });
         Assert.Equal(("pve1", "pve1", 1), (status.AnsweredBy, status.CrmNode, status.ExpectedVotes));
         await node.SetMaintenanceAsync("pve1", enabled: true);
-        // The answer may come before the record of it.
+        // The reply may arrive before its event is recorded.
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         await foreach (var told in node.FollowEventsAsync(since: 0, patience.Token))
         {
@@ -85,7 +85,7 @@ public sealed class EmbeddedNodeTests : IDisposable
         Assert.False(File.Exists(Path.Combine(_folder, "api.sock")));
     }
 
-    /// <summary>Asks until the answer is as wanted; a node that begins has no socket yet, and is busy at first.</summary>
+    /// <summary>Polls until the reply matches. A starting node has no socket yet, and is busy at first.</summary>
     private static async Task<ClusterStatus> Eventually(IHost host, AkkaHaClient node, Func<ClusterStatus, bool> wanted)
     {
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(90));

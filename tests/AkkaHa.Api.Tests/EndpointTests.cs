@@ -281,7 +281,7 @@ public sealed class EndpointTests
     private static async Task<string> Reason(HttpResponseMessage response) => (await response.Content.ReadFromJsonAsync<Refusal>(ApiJson.Options))!.Reason;
 }
 
-/// <summary>Runs where Prometheus' own tool is installed.</summary>
+/// <summary>Runs only if promtool is installed.</summary>
 internal sealed class PromtoolFactAttribute : FactAttribute
 {
     public PromtoolFactAttribute()

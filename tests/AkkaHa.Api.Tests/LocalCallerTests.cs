@@ -3,7 +3,7 @@ using AkkaHa.Devices.Linux.Network;
 
 namespace AkkaHa.Api.Tests;
 
-/// <summary>Who comes over the Unix socket.</summary>
+/// <summary>Callers on the Unix socket.</summary>
 public sealed class LocalCallerTests
 {
     [Fact]
@@ -46,7 +46,7 @@ public sealed class LocalCallerTests
     }
 }
 
-/// <summary>Runs where a test can become another user.</summary>
+/// <summary>Runs only if the test can switch to another user.</summary>
 internal sealed class OtherUserFactAttribute : FactAttribute
 {
     public OtherUserFactAttribute()

@@ -12,7 +12,7 @@ using AkkaHa.TestSupport;
 
 namespace AkkaHa.Api.Tests;
 
-/// <summary>The real server on a real socket and on a port of the loopback, with a stand-in for the node behind it.</summary>
+/// <summary>The real server on a Unix socket and a loopback port, with a fake node behind it.</summary>
 internal sealed class ServedApi : IAsyncDisposable
 {
     private static readonly string _hash = PasswordHash.Of("secret");
@@ -24,16 +24,16 @@ internal sealed class ServedApi : IAsyncDisposable
     /// <summary>The nodes of the cluster.</summary>
     public static IReadOnlyCollection<PeerSettings> Nodes { get; } = [new(new("pve1"), "127.0.0.1", 4400, 1), new(new("pve2"), "127.0.0.2", 4400, 1)];
 
-    /// <summary>What reached the gateway.</summary>
+    /// <summary>The messages that reached the gateway.</summary>
     public List<object> Asked { get; } = [];
 
-    /// <summary>What the node was to record.</summary>
+    /// <summary>The events that the node was asked to record.</summary>
     public List<RecordEvent> Recorded { get; } = [];
 
-    /// <summary>How long the newest question was to be waited for.</summary>
+    /// <summary>The timeout of the latest request.</summary>
     public TimeSpan Timeout { get; private set; }
 
-    /// <summary>What the gateway answers.</summary>
+    /// <summary>The gateway's reply.</summary>
     public Func<object, object> Answer { get; set; } = Answers.To;
 
     public ManualTime ListTime { get; } = new();
@@ -42,12 +42,12 @@ internal sealed class ServedApi : IAsyncDisposable
 
     public string Socket => Path.Combine(_folder.FullName, "api.sock");
 
-    /// <summary>Speaks over the socket, as root or as who runs the tests.</summary>
+    /// <summary>A client on the socket, as the user who runs the tests.</summary>
     public HttpClient Http { get; private set; } = null!;
 
     public string Address => _network!.Address;
 
-    /// <summary>The socket alone.</summary>
+    /// <summary>Serves only the socket.</summary>
     public static async Task<ServedApi> Start()
     {
         var api = new ServedApi();
@@ -56,7 +56,7 @@ internal sealed class ServedApi : IAsyncDisposable
         return api;
     }
 
-    /// <summary>The socket and the network, with a user of each role, who is called as the role and has the password <c>secret</c>.</summary>
+    /// <summary>Serves the socket and the network. Each role has a user named after it, with the password <c>secret</c>.</summary>
     public static async Task<ServedApi> StartWithNetwork(bool isListConfirmed = true, SiteCertificate? site = null)
     {
         var api = await Start();
@@ -93,10 +93,10 @@ internal sealed class ServedApi : IAsyncDisposable
             System.IO.File.SetUnixFileMode(File(name), UnixFileMode.UserRead | UnixFileMode.UserWrite);
     }
 
-    /// <summary>Somebody on the network.</summary>
-    /// <param name="user">Signs in by that name; null for not at all.</param>
-    /// <param name="password">With that password.</param>
-    /// <param name="certificate">Shows a certificate.</param>
+    /// <summary>A client on the network.</summary>
+    /// <param name="user">The user name, or null for an anonymous client.</param>
+    /// <param name="password">The password.</param>
+    /// <param name="certificate">The client certificate.</param>
     public HttpClient Guest(string? user = null, string password = "secret", X509Certificate2? certificate = null)
     {
         var authority = X509CertificateLoader.LoadCertificateFromFile(File("ca/ca.pem"));
@@ -115,7 +115,7 @@ internal sealed class ServedApi : IAsyncDisposable
         return http;
     }
 
-    /// <summary>Sends a message as the commands do.</summary>
+    /// <summary>Sends a message as the CLI does.</summary>
     public Task<HttpResponseMessage> Send(object message, params (string Name, string Value)[] headers) =>
         Send(WireFormat.ManifestOf(message), WireFormat.Write(message), headers);
 

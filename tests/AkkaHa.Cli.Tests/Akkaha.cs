@@ -4,7 +4,7 @@ using System.Text;
 
 namespace AkkaHa.Cli.Tests;
 
-/// <summary>Runs the real command as a process of its own, as an administrator would.</summary>
+/// <summary>Runs the real command in its own process, as an administrator would.</summary>
 internal static class Akkaha
 {
     public sealed record Result(int ExitCode, string Output, string Error);
@@ -14,7 +14,7 @@ internal static class Akkaha
 
     public static Task<Result> Run(string folder, params string[] arguments) => Pipe(null, folder, arguments);
 
-    /// <summary>With something on its standard input.</summary>
+    /// <summary>Runs it with standard input.</summary>
     public static async Task<Result> Pipe(string? input, string folder, params string[] arguments)
     {
         using var process = Start(folder, arguments);

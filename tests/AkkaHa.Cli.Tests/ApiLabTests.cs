@@ -35,7 +35,7 @@ public sealed class ApiLabTests : IDisposable
         }
 
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(120));
-        // What ran here ends with the lease of the node, and what ran elsewhere is out of its sight: it says neither to run for certain.
+        // Local guests die with the node's lease, and the node cannot see the others, so it reports neither as running.
         ResourceStatus guest;
         while ((await second.GetStatusAsync(patience.Token)) is not { Stale: true, Quorate: false, Resources: [var only] } || (guest = only) is { Node: "pve2", Actual: not "unknown" })
         {

@@ -33,7 +33,7 @@ public sealed class CertificateEndTests : IDisposable
             await Replace(lab, node, now.AddDays(-1));
         var host = (string)(await lab.Status("pve1"))["resources"]![0]!["node"]!;
         var other = _nodes.Last(node => node != host);
-        // Whoever comes back makes all its connections anew.
+        // A restarted node must open all its connections again.
         await Power(lab, other, "off");
         await lab.Until(host, s => Condition(s, other) == "offline", $"the loss of {other}");
         await Power(lab, other, "on");

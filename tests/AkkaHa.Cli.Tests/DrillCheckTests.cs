@@ -4,7 +4,7 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cli.Tests;
 
-/// <summary>What the doctor says of the drills that a cluster remembers.</summary>
+/// <summary>What <c>doctor</c> reports about past drills.</summary>
 public sealed class DrillCheckTests
 {
     private static readonly DateTimeOffset _now = new(2026, 6, 1, 12, 0, 0, TimeSpan.Zero);

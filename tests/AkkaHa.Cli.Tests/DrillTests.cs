@@ -150,7 +150,7 @@ public sealed class DrillTests : IDisposable
         var proof = Assert.Single(timeline, m => (string)m!["event"]! == "fence-confirmed");
         Assert.EndsWith("is proven off by the self-fence bound", (string)proof!["text"]!, StringComparison.Ordinal);
         Assert.DoesNotContain(timeline, m => (string)m!["event"]! == "fence-started");
-        // Not before the last lease has ended and the watchdog has fired, whatever the clocks: 13.9 s after a renewal that was 2 s ago at most.
+        // The proof needs the last lease to expire and the watchdog to fire: 13.9 s after a renewal that was at most 2 s ago.
         Assert.True((double)proof["at"]! >= 11.5);
         Assert.True((double)report["failoverSeconds"]! >= (double)proof["at"]!);
     }
@@ -173,7 +173,7 @@ public sealed class DrillTests : IDisposable
         Assert.Equal(fault, timeline[0].Event);
         var victim = timeline[0].Subject;
         Assert.True((double)report["failoverSeconds"]! > 0);
-        // A node whose fence devices read off is downed before its heartbeats have been away for long enough.
+        // A node whose fence devices read off is downed before the heartbeat timeout.
         var order = new[] { "node-downed", "crm-active", "node-lost", "fence-started", "fence-confirmed", "resource-placed", "resource-started" };
         var offsets = order.Select(name => timeline.First(m => m.Event == name && (m.Subject == victim || !name.StartsWith("node", StringComparison.Ordinal))).At).ToList();
         Assert.Equal(offsets.Order(), offsets);

@@ -65,7 +65,7 @@ public sealed class FencePowerTests : IDisposable
         do
         {
             word = await Akkaha.Run(_scratch.Folder, "fence", "confirm", "pve3", "--i-know-it-is-off", "--config", lab.Config("pve1"));
-            // The voters hear a moment later that it is lost, or have granted it a lease a moment ago.
+            // The voters may not know yet that the node is lost, or may just have granted it a lease.
             Assert.True(word.ExitCode == 0 || word.Error.Contains("a moment", StringComparison.Ordinal), word.Error);
         }
         while (word.ExitCode != 0);

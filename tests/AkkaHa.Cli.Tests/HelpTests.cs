@@ -3,7 +3,7 @@ using AkkaHa.Cli.Commands;
 
 namespace AkkaHa.Cli.Tests;
 
-/// <summary>Who has nothing but the help texts finds what to type.</summary>
+/// <summary>The help texts alone lead to the right command.</summary>
 public sealed class HelpTests
 {
     private static readonly RootCommand _root = CommandLine.Root((_, _) => Task.FromResult(0));

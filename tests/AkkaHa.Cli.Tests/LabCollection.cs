@@ -1,6 +1,6 @@
 namespace AkkaHa.Cli.Tests;
 
-/// <summary>Labs run one after the other: each needs both cores for its bounds to mean anything.</summary>
+/// <summary>Labs run one at a time: their time limits assume both cores.</summary>
 [CollectionDefinition(Name, DisableParallelization = true)]
 public sealed class LabCollection
 {

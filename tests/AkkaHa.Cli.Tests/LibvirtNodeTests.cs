@@ -4,7 +4,7 @@ using AkkaHa.TestSupport;
 
 namespace AkkaHa.Cli.Tests;
 
-/// <summary>A cluster of one node whose guests the real libvirt runs.</summary>
+/// <summary>A one-node cluster whose guests run under the real libvirt.</summary>
 [Requires("root", "libvirtd", "virsh", "qemu-system-x86_64")]
 [Trait("Tier", "System")]
 [Collection(LabCollection.Name)]
@@ -93,7 +93,7 @@ public sealed class LibvirtNodeTests : IDisposable
         await UntilLibvirt("list --name", answer => answer.Trim() == "web01");
     }
 
-    /// <summary>What a new guest gets is known soon after libvirt has come up.</summary>
+    /// <summary>The defaults for a new guest are known soon after libvirt is up.</summary>
     private async Task UntilNewGuestsArePinned()
     {
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(120));
@@ -135,20 +135,20 @@ public sealed class LibvirtNodeTests : IDisposable
         }
     }
 
-    /// <summary>A machine is a table of processes with a shell in it that starts what it is told to. What it had in its run directory is gone.</summary>
+    /// <summary>A machine is a PID namespace with a shell that runs the commands sent to it. Its run directory starts empty.</summary>
     private void SwitchOn()
     {
         _scratch.File("boot-id", $"{Guid.NewGuid()}\n");
         if (Directory.Exists(Path.Combine(_scratch.Folder, "run")))
             Directory.Delete(Path.Combine(_scratch.Folder, "run"), recursive: true);
-        // As the first process it takes in orphans that have ended, which bash does while it reads and sh does not.
+        // PID 1 must reap orphans. bash does that while it reads, and sh does not.
         _machine = Process.Start(new ProcessStartInfo("unshare", ["--fork", "--pid", "--mount-proc", "--kill-child", "bash", "-c", "while read -r line; do eval \"$line\" & done"])
         {
             RedirectStandardInput = true,
         })!;
     }
 
-    /// <summary>Everything ends at once, guests included.</summary>
+    /// <summary>Kills every process at once, including guests.</summary>
     private void CutPower()
     {
         _machine?.Kill();

@@ -20,7 +20,7 @@ public sealed class LivingDrillTests : IDisposable
         Assert.True(canary.ExitCode == 0, canary.Error);
         await lab.Until("pve1", s => s["resources"]!.AsArray().Count(r => (string)r!["actual"]! == "started") == 4, "the canary");
 
-        // This hypervisor moves nothing live, and a drill stops nothing that is not at stake.
+        // This hypervisor cannot migrate live, and a drill stops only the guests that it is meant to test.
         var refused = await Akkaha.Run(_scratch.Folder, "drill", "run", "power-off", "pve2", "--config", config);
         Assert.True(refused.ExitCode == 2, refused.Output + refused.Error);
         Assert.Contains("cannot migrate live", refused.Error, StringComparison.Ordinal);
@@ -30,7 +30,7 @@ public sealed class LivingDrillTests : IDisposable
         var vms = report["vms"]!.AsArray();
         Assert.NotEmpty(vms);
         Assert.Equal((double)report["failoverSeconds"]!, vms.Max(vm => (double)vm!["recoverySeconds"]!));
-        // One object after the other.
+        // The output is a sequence of JSON objects.
         var told = (await Akkaha.Run(_scratch.Folder, "events", "--json", "--config", config)).Output;
         var events = JsonNode.Parse($"[{told.Replace("}\n{", "},{", StringComparison.Ordinal)}]")!.AsArray();
         foreach (var vm in vms)

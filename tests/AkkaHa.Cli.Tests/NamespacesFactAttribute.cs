@@ -3,7 +3,7 @@ using AkkaHa.Lab.Machines;
 
 namespace AkkaHa.Cli.Tests;
 
-/// <summary>A fact about machines in network namespaces, which not every host can have.</summary>
+/// <summary>A test that needs network namespaces, which not every host supports.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 internal sealed class NamespacesFactAttribute : FactAttribute
 {

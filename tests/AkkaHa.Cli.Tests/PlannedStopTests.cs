@@ -33,7 +33,7 @@ public sealed class PlannedStopTests : IDisposable
         await Until(() => !Directory.Exists($"/proc/{daemon}"), $"the end of the daemon of {busy}");
         var fed = Watchdog(lab, busy);
         await Until(() => Watchdog(lab, busy) != fed, $"the next feeding of the watchdog of {busy}");
-        // As a service manager does it; lease, guest and feeder are found all the same.
+        // Remove it as a service manager would. The lease, the guest and the feeder must still be found.
         Directory.Delete(lab.RunFolder(busy), recursive: true);
         Signal("USR1", int.Parse(File.ReadAllText(Path.Combine(lab.Folder, "machines", busy, "machine.pid")).Split(' ')[0]));
 

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace AkkaHa.Cli.Tests;
 
-/// <summary>What only a running cluster can know to be wrong.</summary>
+/// <summary>Errors that only a running cluster can detect.</summary>
 [Collection(LabCollection.Name)]
 [Trait("Tier", "System")]
 public sealed partial class RefusedCommandTests : IDisposable
@@ -17,7 +17,7 @@ public sealed partial class RefusedCommandTests : IDisposable
         await using var lab = await RunningLab.Up(_scratch.Folder, "--hypervisor", "embedded", "--power", "controller", "--vms", "1");
         async Task<Akkaha.Result> Give(params string[] command) => await Akkaha.Run(_scratch.Folder, [.. command, "--config", lab.Config("pve2")]);
 
-        // Given twice, a command changes nothing the second time.
+        // A repeated command changes nothing.
         foreach (var _ in (int[])[1, 2])
             Assert.Equal(0, (await Give("group", "add", "web", "pve1=1", "pve2=2")).ExitCode);
         var changed = await Give("set", "vm:100", "--group", "web");
@@ -49,11 +49,11 @@ public sealed partial class RefusedCommandTests : IDisposable
         }
 
         Assert.Equal(before, (await Give("resource", "show", "vm:100")).Output);
-        // The same lab tells whether it could lose a node: its one guest takes little.
+        // Reuse the lab to check that it can lose a node: its only guest is small.
         Assert.Contains("Any one node may fail", (await Give("doctor")).Output, StringComparison.Ordinal);
         Assert.Contains("A crashed daemon has 60 s", (await Give("doctor")).Output, StringComparison.Ordinal);
         Assert.Single((await lab.Status("pve3"))["resources"]!.AsArray());
-        // A disk may be made afterwards: the guest is taken, and what is missing is said.
+        // The disk may be created later, so the guest is accepted with a warning.
         var added = await Give("add", "vm:101", "--disk", "lab:none.raw", "--state", "stopped");
         Assert.Equal(0, added.ExitCode);
         Assert.Contains($"there is no {lab.Folder}/shared/none.raw", added.Error, StringComparison.Ordinal);

@@ -22,7 +22,7 @@ public sealed class RejoinTests : IDisposable
     [Fact]
     public async Task A_daemon_frozen_past_its_lease_keeps_its_guests_and_rejoins_as_a_new_incarnation()
     {
-        // Nothing can prove the node dead meanwhile, so all depends on what it does itself.
+        // Nothing can prove the node dead meanwhile, so the outcome depends on the node alone.
         var settings = Path.Combine(_scratch.Folder, "patient.conf");
         await File.WriteAllTextAsync(settings, "akkaha.timing.silent-grace = 10m");
         await using var lab = await RunningLab.Up(
@@ -69,7 +69,7 @@ public sealed class RejoinTests : IDisposable
         await lab.Until("pve1", s => Owners(s).SequenceEqual(_nodes) && s["resources"]!.AsArray().All(r => (string)r!["actual"]! == "started"), "one guest on each node");
     }
 
-    /// <summary>The lease counts on while its holder stands still.</summary>
+    /// <summary>The lease keeps expiring while its holder is frozen.</summary>
     private static async Task LeaseIsOver(RunningLab lab, string node)
     {
         var end = new LeaseFile(lab.RunFolder(node)).Read(new BootId(lab.BootId(node))).Until;

@@ -7,7 +7,7 @@ using AkkaHa.TestSupport;
 
 namespace AkkaHa.Cli.Tests;
 
-/// <summary>What people and scripts typed for an earlier version: it means the same, and ends with the same exit code.</summary>
+/// <summary>Command lines for earlier versions keep their meaning and their exit code.</summary>
 public sealed class ReleasedCommandsTests : IDisposable
 {
     private static readonly RootCommand _root = CommandLine.Root((_, _) => Task.FromResult(0));

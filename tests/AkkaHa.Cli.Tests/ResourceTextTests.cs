@@ -31,7 +31,7 @@ public sealed class ResourceTextTests
         IsShown(_disk, new DiskDefinition("", ""), disk => Text(disk, _hardware));
     }
 
-    /// <summary>Whatever is taken away, the text is another one.</summary>
+    /// <summary>Removing any property changes the text.</summary>
     private static void IsShown<T>(T whole, T nothing, Func<T, string> text)
         where T : notnull
     {

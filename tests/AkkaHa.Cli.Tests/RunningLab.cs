@@ -3,10 +3,10 @@ using System.Text.RegularExpressions;
 
 namespace AkkaHa.Cli.Tests;
 
-/// <summary>A lab of three nodes that is up, and what a test asks of it. It is down at the end.</summary>
+/// <summary>A running lab of three nodes, with helpers to query it. Disposing it shuts the lab down.</summary>
 internal sealed class RunningLab : IAsyncDisposable
 {
-    /// <summary>Long enough for any event on a busy machine; no test waits it out when all is well.</summary>
+    /// <summary>Long enough for any event on a busy machine. A passing test never waits this long.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
 
     private readonly string _scratch;
@@ -54,7 +54,7 @@ internal sealed class RunningLab : IAsyncDisposable
         return JsonNode.Parse(status.Output)!;
     }
 
-    /// <summary>Asks a node until its status is as wanted; one that does not answer is asked again.</summary>
+    /// <summary>Polls a node until its status matches, and retries if it does not answer.</summary>
     public async Task<JsonNode> Until(string node, Func<JsonNode, bool> wanted, string what)
     {
         using var patience = new CancellationTokenSource(Patience);
@@ -73,7 +73,7 @@ internal sealed class RunningLab : IAsyncDisposable
         Assert.True(down.ExitCode == 0, down.Output + down.Error);
     }
 
-    /// <summary>Every process of this host that has a text among its arguments.</summary>
+    /// <summary>The processes on this host whose arguments contain a text.</summary>
     public static List<string> ProcessesWith(string text) =>
         [.. Processes().Select(p => string.Join(' ', p.Arguments)).Where(command => command.Contains(text, StringComparison.Ordinal))];
 
@@ -88,7 +88,7 @@ internal sealed class RunningLab : IAsyncDisposable
             }
             catch (IOException)
             {
-                // It ended while it was looked at.
+                // The process exited meanwhile.
                 continue;
             }
 

@@ -1,6 +1,6 @@
 namespace AkkaHa.Cli.Tests;
 
-/// <summary>A folder of the test's own, short enough for the sockets in it.</summary>
+/// <summary>A private directory whose path is short enough for Unix sockets.</summary>
 internal sealed class Scratch : IDisposable
 {
     public string Folder { get; } = Directory.CreateTempSubdirectory("aha").FullName;

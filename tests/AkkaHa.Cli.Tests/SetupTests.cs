@@ -32,10 +32,10 @@ public sealed class SetupTests : IDisposable
         Assert.DoesNotMatch("kills its guests|Failover by watchdog|Production checklist", made.Output);
         var invitation = await Akkaha.Run(_scratch.Folder, "setup", "--folder", first, "--invite", "pve2", "--fqdn", "pve2.example.org");
         Assert.True(invitation.ExitCode == 0, invitation.Error);
-        // Also for a node whose certificate lies here, as that of the node that is asked.
+        // Also for a node whose certificate is stored here, such as the node being queried.
         Assert.True((await Akkaha.Run(_scratch.Folder, "setup", "--folder", first, "--invite", "pve1")).ExitCode == 0);
         Assert.True(File.Exists(Path.Combine(first, "secrets", "pve1.p12")), "the certificate of the node that is asked stays");
-        // On another host it would be the same folder.
+        // On another host this would be the same directory.
         Directory.Move(first, first + ".away");
         Directory.CreateDirectory(second);
         Directory.CreateSymbolicLink(first, second);

@@ -8,7 +8,7 @@ public sealed class SimulateTests : IDisposable
 {
     private readonly Scratch _scratch = new();
 
-    /// <summary>Four VMs on three machines with room for one each: the fourth never runs, whatever a cluster does.</summary>
+    /// <summary>Four VMs on three machines with room for one each: the fourth can never run.</summary>
     private const string Hopeless = """{ "seed": 1, "nodes": 3, "vms": 4, "vms-per-machine": 1, "safety-seconds": 20 }""";
 
     public void Dispose() => _scratch.Dispose();

@@ -65,7 +65,7 @@ public sealed class WebPageTests : IDisposable
         await page.FillAsync("#rtoSeconds", "120");
         await page.ClickAsync("#save");
         await browser.Sees("mail (vm:100)");
-        // In the end it runs on the node of this page, whose death it is to survive.
+        // It ends up on the node that serves this page, whose failure it must survive.
         await Relocate(page, "pve3");
         await Relocate(page, "pve1");
         await page.ClickAsync("#remove");
@@ -112,7 +112,7 @@ public sealed class WebPageTests : IDisposable
         await browser.Sees("pve2, pve3");
     }
 
-    /// <summary>The drill that stops nothing on any hypervisor: another CRM takes over.</summary>
+    /// <summary>The only drill that stops no guest on any hypervisor: another CRM takes over.</summary>
     private static async Task Drills(Browser browser)
     {
         var page = browser.Page;

@@ -4,7 +4,7 @@ using AkkaHa.Devices.SelfFence;
 
 namespace AkkaHa.Cluster.Tests;
 
-/// <summary>A lease guard that remembers what it was told.</summary>
+/// <summary>A lease guard that records its calls.</summary>
 internal sealed class FakeLeaseGuard : ILeaseGuard
 {
     public Boot Boot => TestNode.Session.Boot;

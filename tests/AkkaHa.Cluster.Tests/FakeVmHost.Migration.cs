@@ -3,21 +3,21 @@ using AkkaHa.Devices.Hypervisors;
 
 namespace AkkaHa.Cluster.Tests;
 
-/// <summary>Migrations without processes: the test says what the hypervisor answers.</summary>
+/// <summary>Migrations without processes: the test controls the hypervisor's replies.</summary>
 internal partial class FakeVmHost : IMigrationHost, ILiveMigration
 {
     public const string Address = "tcp:127.0.0.1:49152";
 
-    /// <summary>What a copy waits for; ended already unless the test sets another.</summary>
+    /// <summary>The task that a copy awaits. It is complete unless the test replaces it.</summary>
     public TaskCompletionSource CopyGate { get; set; } = Ended();
 
-    /// <summary>What a copy tells of itself before it waits.</summary>
+    /// <summary>The progress that a copy reports before it waits.</summary>
     public Queue<MigrationProgress> Progress { get; } = new();
 
-    /// <summary>Where the migration away stands.</summary>
+    /// <summary>The stage of the outgoing migration.</summary>
     public MigrationStage Stage { get; set; } = MigrationStage.None;
 
-    /// <summary>How a copy, and then a hand-over, ends.</summary>
+    /// <summary>The results of the copy and of the hand-over.</summary>
     public Queue<MigrationStage> Next { get; } = new();
 
     public ILiveMigration Migration => this;
@@ -57,7 +57,7 @@ internal partial class FakeVmHost : IMigrationHost, ILiveMigration
         return Task.FromResult(To(Next.Dequeue()));
     }
 
-    /// <summary>Whether a hand-over that is under way is faster than who gives it up.</summary>
+    /// <summary>Whether a hand-over in progress wins the race against an abort.</summary>
     public bool CancelsTooLate { get; set; }
 
     public Task<MigrationOutcome> CancelMigrationAsync(ResourceId id, CancellationToken cancellationToken = default)
@@ -68,7 +68,7 @@ internal partial class FakeVmHost : IMigrationHost, ILiveMigration
 
     public Task<MigrationOutcome> MigrationAsync(ResourceId id, CancellationToken cancellationToken = default) => Task.FromResult(To(Stage));
 
-    /// <summary>All of the guest has arrived here.</summary>
+    /// <summary>The incoming migration is complete.</summary>
     public void Arrive(ResourceId id) => _guests[id] = _guests[id] with { State = RunState.Arrived };
 
     private MigrationOutcome To(MigrationStage stage) => new(Stage = stage, $"the migration is {stage}");

@@ -4,7 +4,7 @@ using AkkaHa.Devices.Hypervisors;
 
 namespace AkkaHa.Cluster.Tests;
 
-/// <summary>Guests that no look at what runs shows before they are asked for.</summary>
+/// <summary>Guests that only an explicit search finds.</summary>
 internal partial class FakeVmHost : IGuestSearch
 {
     private readonly ConcurrentDictionary<ResourceId, RunningGuest> _hidden = new();

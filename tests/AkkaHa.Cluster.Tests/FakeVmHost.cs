@@ -12,7 +12,7 @@ internal partial class FakeVmHost : IVmHost
 
     public ConcurrentQueue<string> Calls { get; } = new();
 
-    /// <summary>What a start waits for; ended already unless the test sets another.</summary>
+    /// <summary>The task that a start awaits. It is complete unless the test replaces it.</summary>
     public TaskCompletionSource StartGate { get; set; } = Ended();
 
     public Func<VmDefinition, StartOutcome?>? Refuse { get; set; }
@@ -21,7 +21,7 @@ internal partial class FakeVmHost : IVmHost
 
     public bool KillHangs { get; set; }
 
-    /// <summary>How many looks at what runs fail before one works.</summary>
+    /// <summary>The number of scans that fail before one succeeds.</summary>
     public int ListFailures { get; set; }
 
     /// <summary>The process of the newest start; starts are numbered from 1.</summary>
@@ -34,7 +34,7 @@ internal partial class FakeVmHost : IVmHost
 
     public bool OpenGate(TimeSpan until) => IsGateOpen = true;
 
-    /// <summary>What lives here and is found only by who asks for it.</summary>
+    /// <summary>Local guests that only a search finds.</summary>
     public Task<IReadOnlyList<RunningGuest>> Strangers { get; set; } = Task.FromResult<IReadOnlyList<RunningGuest>>([]);
 
     public Task<IReadOnlyList<RunningGuest>> FindStrangersAsync(CancellationToken cancellationToken = default) => Strangers;
@@ -89,7 +89,7 @@ internal partial class FakeVmHost : IVmHost
         return new MemoryStream();
     }
 
-    /// <summary>A guest lives here that nobody was told of: one of an earlier daemon's, or one that somebody started by hand.</summary>
+    /// <summary>Adds an unreported guest, as left by an earlier daemon or started manually.</summary>
     public void Put(ResourceDefinition vm, RunState state, bool isByHand = false, Standstill standstill = Standstill.None) =>
         _guests[vm.Id] = new RunningGuest(VmDefinition.NameOf(vm.Id), vm.Uuid, 1, state) { Token = isByHand ? null : Token.None, Standstill = standstill };
 
@@ -99,7 +99,7 @@ internal partial class FakeVmHost : IVmHost
             End(vm, guest.ProcessId);
     }
 
-    /// <summary>The hypervisor tells of the end of a process.</summary>
+    /// <summary>The hypervisor reports that a process has exited.</summary>
     public void End(ResourceDefinition vm, int process, GuestExitReason reason = GuestExitReason.Crashed)
     {
         foreach (var watcher in _watchers)

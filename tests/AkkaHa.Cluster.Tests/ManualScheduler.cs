@@ -5,7 +5,7 @@ using Akka.TestKit;
 
 namespace AkkaHa.Cluster.Tests;
 
-/// <summary>The kit's scheduler, whose time passes as the test says, with a monotonic clock that goes with it.</summary>
+/// <summary>The test kit's manual scheduler, with a monotonic clock that follows it.</summary>
 internal sealed class ManualScheduler(Config config, ILoggingAdapter log) : TestScheduler(config, log), IScheduler
 {
     public const string Setting = "akka.scheduler.implementation = \"AkkaHa.Cluster.Tests.ManualScheduler, AkkaHa.Cluster.Tests\"";

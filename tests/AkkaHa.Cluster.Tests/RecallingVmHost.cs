@@ -4,7 +4,7 @@ using AkkaHa.Devices.Hypervisors.ByHand;
 
 namespace AkkaHa.Cluster.Tests;
 
-/// <summary>A host that recognizes copies, and knows of some guests from the daemon before.</summary>
+/// <summary>A host that recognizes copies, and remembers guests from the previous daemon.</summary>
 internal sealed class RecallingVmHost(params ResourceId[] recalled) : FakeVmHost, ICopyFinder
 {
     public ImmutableHashSet<ResourceId> Known { get; private set; } = [.. recalled];

@@ -6,7 +6,7 @@ using AkkaHa.Devices.Hypervisors;
 
 namespace AkkaHa.Cluster.Tests;
 
-/// <summary>Makes the context of a node whose devices are the test's own.</summary>
+/// <summary>Creates the context of a node with fake devices.</summary>
 internal static class TestNode
 {
     public static readonly NodeName Pve1 = new("pve1");

@@ -3,12 +3,12 @@ using Mono.Cecil;
 
 namespace AkkaHa.Core.Tests;
 
-/// <summary>The folders of the core are layers: each uses those before it in one list, and none after it.</summary>
+/// <summary>The core's directories form an ordered list of layers. Each may use only those before it.</summary>
 public sealed class LayerTests
 {
     private const string Core = "AkkaHa.Core";
 
-    /// <summary>From the bottom up. What a folder is for stands in docs/architecture.md.</summary>
+    /// <summary>From the bottom up. docs/architecture.md describes each directory.</summary>
     private static readonly string[] Layers =
     [
         "Model", "Membership", "Log", "State", "Leases",

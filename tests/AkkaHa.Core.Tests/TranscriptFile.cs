@@ -3,15 +3,15 @@ using System.Text;
 namespace AkkaHa.Core.Tests;
 
 /// <summary>
-/// A test that reads like a log. The file is a sequence of: comment lines (<c>#</c>), command lines, <c>----</c>, the lines that came of them, an empty line.
+/// A test that reads like a log. The file repeats: comment lines (<c>#</c>), command lines, <c>----</c>, their output, and an empty line.
 /// </summary>
 public static class TranscriptFile
 {
     public static TheoryData<string> In(string folder) => [.. Directory.GetFiles(folder, "*.txt").Select(f => Path.GetFileName(f)).Order(StringComparer.Ordinal)];
 
-    /// <summary>With AKKAHA_RERECORD=1 the file is written anew; the diff then shows what changed.</summary>
+    /// <summary>With AKKAHA_RERECORD=1 the file is rewritten, and the diff shows what changed.</summary>
     /// <param name="path">The file.</param>
-    /// <param name="run">Runs one command, as words, and tells the lines that came of it.</param>
+    /// <param name="run">Runs one command, split into words, and returns its output lines.</param>
     public static void Check(string path, Func<string[], IEnumerable<string>> run)
     {
         var recorded = File.ReadAllText(path);

@@ -3,12 +3,12 @@ using Mono.Cecil;
 namespace AkkaHa.Core.Tests;
 
 /// <summary>
-/// What a compiled type uses: by its base, members, attributes and method bodies, with the types nested in it. Constants are not seen, since the
-/// compiler puts their values in the place of their names.
+/// The types that a compiled type uses in its base, members, attributes, method bodies and nested types. Constants are invisible, because the
+/// compiler inlines them.
 /// </summary>
 internal static class TypeUses
 {
-    /// <summary>The outermost types, each as its definition where that is in the same module.</summary>
+    /// <summary>The outermost types, resolved to their definitions if those are in the same module.</summary>
     public static IEnumerable<TypeReference> Of(TypeDefinition type) =>
         Named(type).SelectMany(Parts).Select(Outermost).Where(used => used.FullName != type.FullName).DistinctBy(used => used.FullName);
 

@@ -6,7 +6,7 @@ using AkkaHa.Lab.Machines;
 
 namespace AkkaHa.Devices.Tests;
 
-/// <summary>What the hidden sub-commands of the <c>akkaha</c> command do, for tests that need such processes.</summary>
+/// <summary>Provides the hidden subcommands of <c>akkaha</c>, for tests that need those processes.</summary>
 public static class Program
 {
     public static Task<int> Main(string[] args) => args switch

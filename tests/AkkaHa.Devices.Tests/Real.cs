@@ -4,14 +4,14 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Tests;
 
-/// <summary>What tests against the real world stand on.</summary>
+/// <summary>Helpers for tests with real processes and devices.</summary>
 internal static class Real
 {
 #pragma warning disable RS0030 // These tests drive real tools and real processes: their clock is the real one.
     public static readonly TimeProvider Time = TimeProvider.System;
 #pragma warning restore RS0030
 
-    /// <summary>Long enough for any event on a busy machine; no test waits it out when all is well.</summary>
+    /// <summary>Long enough for any event on a busy machine. A passing test never waits this long.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     public static readonly ToolRunner Tools = new(Time);
@@ -27,14 +27,14 @@ internal static class Real
         return result;
     }
 
-    /// <summary>Stops a process; every thread of it stands still when this ends.</summary>
+    /// <summary>Stops a process, and returns once all its threads are stopped.</summary>
     public static async Task FreezeAsync(int pid)
     {
         await RunAsync("kill", "-STOP", pid.ToString());
         await EventuallyAsync(() => ProcessStat.IsStopped(pid), stopped => stopped, "the standstill");
     }
 
-    /// <summary>Waits for a state of the outside world that nothing announces.</summary>
+    /// <summary>Polls for an external state that has no notification.</summary>
     public static async Task<T> EventuallyAsync<T>(Func<Task<T>> read, Func<T, bool> isGood, string what)
     {
         var started = Time.GetTimestamp();
@@ -55,7 +55,7 @@ internal static class Real
         OpenFile.Of(pid).Where(file => file.IsWritten).Select(file => file.Path);
 }
 
-/// <summary>A folder of a test's own, gone at its end. Its path is short: Unix sockets are made in it.</summary>
+/// <summary>A private directory, deleted after the test. Its path is short enough for Unix sockets.</summary>
 internal sealed class TempFolder : IDisposable
 {
     public string Path { get; } = Directory.CreateTempSubdirectory("akdev").FullName;
@@ -81,7 +81,7 @@ internal sealed class TempFolder : IDisposable
         }
         catch (IOException)
         {
-            // Something dying still wrote into it; the folder is in the temporary directory.
+            // A dying process still wrote to it. It is in the temporary directory, so it can stay.
         }
     }
 }

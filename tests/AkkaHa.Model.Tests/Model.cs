@@ -6,12 +6,12 @@ namespace AkkaHa.Model.Tests;
 /// <summary>The models under <c>tests/model</c>, checked by its runner.</summary>
 internal static class Model
 {
-    /// <summary>Where the tests' source is.</summary>
+    /// <summary>The source directory of the tests.</summary>
     public static string TestsFolder { get; } = Path.GetDirectoryName(ThisFile())!;
 
     private static string Folder { get; } = Path.Combine(TestsFolder, "..", "model");
 
-    /// <summary>Passes if the run ends as the runner's table expects: clean over all states, refused, or its witness reached.</summary>
+    /// <summary>Passes if the run ends as the runner's table expects: with no violation, with a violation, or with its witness reached.</summary>
     public static async Task EndsAsExpected(string name)
     {
         var (code, output) = await Run(name);

@@ -1,6 +1,6 @@
 namespace AkkaHa.Model.Tests;
 
-/// <summary>Who has the votes (<c>tests/model/votes.pml</c>): voters that a new generation left out return, also with restored disks.</summary>
+/// <summary>Voter membership (<c>tests/model/votes.pml</c>): voters that a new generation excluded return, possibly with restored disks.</summary>
 public sealed class VotesModelTests
 {
     [SpinFact]

@@ -15,7 +15,7 @@ public sealed class AkkaSettingsTests
 
         """;
 
-    /// <summary>What AkkaHa sets and a file may set otherwise.</summary>
+    /// <summary>The settings that AkkaHa makes and a file may override.</summary>
     private static readonly string[] Tunable =
     [
         "akka.loglevel", "akka.stdout-loglevel", "akka.log-dead-letters", "akka.log-dead-letters-during-shutdown",
@@ -134,7 +134,7 @@ public sealed class AkkaSettingsTests
 
     private static bool Same(HoconValue written, AkkaValue? read, params string[] added) => written switch
     {
-        // Akka.NET has no blanks around a text, and no text "null".
+        // Akka.NET trims strings, and cannot represent the string "null".
         HoconText text => read!.GetString() == (text.Text?.Trim() is "null" ? null : text.Text?.Trim()),
         HoconList list => read!.GetArray().Count == list.Items.Count && list.Items.Index().All(i => Same(i.Item, read.GetArray()[i.Index])),
         HoconObject o => o.Fields.All(f => f.Value is HoconText { Text: null } || Same(f.Value, read!.GetObject().GetKey(f.Key)))

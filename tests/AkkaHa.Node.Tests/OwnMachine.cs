@@ -3,7 +3,10 @@ using AkkaHa.Devices.Linux.Host;
 
 namespace AkkaHa.Node.Tests;
 
-/// <summary>A node's check looks for its guests among all processes of the host. Other test projects start guests of a pve1 meanwhile, so this one counts as a machine of its own.</summary>
+/// <summary>
+/// A node check searches all host processes for guests. Other test projects start guests of a pve1 concurrently, so this project acts as a separate
+/// machine.
+/// </summary>
 internal static class OwnMachine
 {
     [ModuleInitializer]

@@ -1,6 +1,6 @@
 namespace AkkaHa.Benchmarks;
 
-/// <summary>One measurement that can be asked for by its name.</summary>
+/// <summary>A measurement that can be selected by name.</summary>
 /// <param name="Name">Its name.</param>
 /// <param name="Unit">The unit of every sample.</param>
 /// <param name="MoreIsBetter">Whether the greatest sample is the best one.</param>

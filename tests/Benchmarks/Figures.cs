@@ -3,7 +3,7 @@ using AkkaHa.Benchmarks.Simulating;
 
 namespace AkkaHa.Benchmarks;
 
-/// <summary>Everything that can be measured, in the order in which it does.</summary>
+/// <summary>All measurements, in the order in which they run.</summary>
 internal static class Figures
 {
     public static IReadOnlyList<Figure> All { get; } =

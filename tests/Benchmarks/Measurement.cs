@@ -2,12 +2,12 @@ using System.Text.Json;
 
 namespace AkkaHa.Benchmarks;
 
-/// <summary>Takes figures and prints one line of JSON for each.</summary>
+/// <summary>Runs measurements and prints one line of JSON for each.</summary>
 internal static class Measurement
 {
     private static readonly TimeSpan Longest = TimeSpan.FromSeconds(120);
 
-    /// <summary>Measures what is named, or everything. The value is the median of the samples; the other fields say how far they lay apart.</summary>
+    /// <summary>Runs the named measurements, or all. The value is the median of the samples, and the other fields give their spread.</summary>
     /// <returns>The exit code: 0 if every figure could be measured.</returns>
     public static async Task<int> Run(IReadOnlyCollection<string> names)
     {
@@ -34,7 +34,7 @@ internal static class Measurement
     {
         try
         {
-            // What one figure has left behind must not be collected in the next one's time.
+            // The garbage of one measurement must not be collected during the next.
             GC.Collect();
             var samples = (await Task.Run(figure.Measure).WaitAsync(Longest)).Order().ToArray();
             var (worst, best) = figure.MoreIsBetter ? (samples[0], samples[^1]) : (samples[^1], samples[0]);

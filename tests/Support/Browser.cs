@@ -3,7 +3,7 @@ using Microsoft.Playwright;
 
 namespace AkkaHa.TestSupport;
 
-/// <summary>Runs where there is a browser.</summary>
+/// <summary>Runs only if a browser is installed.</summary>
 internal sealed class BrowserFactAttribute : FactAttribute
 {
     public BrowserFactAttribute()
@@ -13,7 +13,7 @@ internal sealed class BrowserFactAttribute : FactAttribute
     }
 }
 
-/// <summary>A real browser in which somebody has opened the web page of a node.</summary>
+/// <summary>A real browser with the web page of a node open.</summary>
 internal sealed class Browser : IAsyncDisposable
 {
     private const float Patience = 60_000;
@@ -32,7 +32,7 @@ internal sealed class Browser : IAsyncDisposable
     {
         var playwright = await Playwright.CreateAsync();
         var chromium = await playwright.Chromium.LaunchAsync(new() { ExecutablePath = Path });
-        // The cluster's authority is nobody's but its own.
+        // The browser does not trust the cluster's private authority.
         var context = await chromium.NewContextAsync(new() { IgnoreHTTPSErrors = true, ViewportSize = new() { Width = 1100, Height = 560 } });
         context.SetDefaultTimeout(Patience);
         var browser = new Browser(playwright, chromium, await context.NewPageAsync());
@@ -44,7 +44,7 @@ internal sealed class Browser : IAsyncDisposable
         return browser;
     }
 
-    // Chromium breaks off what it loads when an interface of the host comes or goes, as those of labs do beside these tests.
+    // Chromium aborts loads when a host interface appears or disappears, as those of concurrent labs do.
     private async Task Go(string address)
     {
         for (var patience = 5; ; patience--)
@@ -57,7 +57,7 @@ internal sealed class Browser : IAsyncDisposable
             }
             catch (Exception e) when (patience > 0 && (e is TimeoutException || (e is PlaywrightException && e.Message.Contains("ERR_NETWORK_CHANGED", StringComparison.Ordinal))))
             {
-                // Once more.
+                // Retry.
             }
         }
     }

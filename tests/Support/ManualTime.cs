@@ -1,6 +1,6 @@
 namespace AkkaHa.TestSupport;
 
-/// <summary>Time that passes only when the test says so; timers run in order while it does.</summary>
+/// <summary>Time that passes only when the test advances it. Timers fire in order meanwhile.</summary>
 internal sealed class ManualTime : TimeProvider
 {
     private readonly List<ManualTimer> _timers = [];

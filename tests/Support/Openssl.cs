@@ -40,11 +40,11 @@ internal sealed class Openssl(string folder)
     /// <summary>The certificate of an authority.</summary>
     public string Authority(string name = "ours") => Path.Combine(folder, name, "ca.pem");
 
-    /// <summary>Issues a certificate as PKCS#12; makes the authority if there is none yet.</summary>
-    /// <param name="holder">Whom it names.</param>
-    /// <param name="begin">From when it is valid.</param>
-    /// <param name="end">Until when it is valid.</param>
-    /// <param name="authority">Who issues it.</param>
+    /// <summary>Issues a certificate as PKCS#12, and creates the authority if there is none yet.</summary>
+    /// <param name="holder">The subject.</param>
+    /// <param name="begin">The start of its validity.</param>
+    /// <param name="end">The end of its validity.</param>
+    /// <param name="authority">The issuer.</param>
     /// <param name="password">Its password.</param>
     public async Task<string> Issue(string holder, DateTimeOffset begin, DateTimeOffset end, string authority = "ours", string password = "")
     {

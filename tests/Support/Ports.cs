@@ -6,14 +6,14 @@ namespace AkkaHa.TestSupport;
 /// <summary>Ports for servers that a test starts later.</summary>
 internal static class Ports
 {
-    // Below the ports that the kernel hands out by itself: one of those can go to any connection before the server binds it.
+    // Below the ephemeral range, whose ports any connection could take before the server binds.
     private const int First = 20000;
     private const int Blocks = 120;
     private const int BlockSize = 100;
 
     private static int _taken;
 
-    /// <summary>A port of the loopback address that is free for TCP and UDP. Test processes that run side by side take theirs from different blocks.</summary>
+    /// <summary>A loopback port that is free for TCP and UDP. Concurrent test processes use different blocks.</summary>
     public static int Free()
     {
         for (var tries = 0; tries < BlockSize; tries++)

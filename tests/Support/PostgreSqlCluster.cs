@@ -3,7 +3,7 @@ using Npgsql;
 
 namespace AkkaHa.TestSupport;
 
-/// <summary>A PostgreSQL server of its own in a temporary folder, with the binaries of the Debian package.</summary>
+/// <summary>A private PostgreSQL server in a temporary directory, with the binaries of the Debian package.</summary>
 public sealed class PostgreSqlCluster : IDisposable
 {
     private readonly string _binaries;
@@ -39,7 +39,7 @@ public sealed class PostgreSqlCluster : IDisposable
     public void Start() => AsServer(
         "pg_ctl", "-D", _data, "-w", "-l", Path.Combine(_folder, "log"), "-o", $"-p {_port} -k {_folder} -c listen_addresses=127.0.0.1", "start");
 
-    /// <summary>Ends the server as a crash would: nothing is finished, nothing is written out.</summary>
+    /// <summary>Kills the server as a crash would, without finishing or flushing anything.</summary>
     public void Crash() => AsServer("pg_ctl", "-D", _data, "-w", "-m", "immediate", "stop");
 
     public void Dispose()

@@ -1,7 +1,7 @@
 #!/bin/sh
-# A libvirtd with folders of its own below /run, /var and /etc, to be run in a mount namespace: unshare --mount sh libvirtd.sh FOLDER
-# Its socket is FOLDER/libvirt-sock. Debian's package of the daemon alone makes neither the user nor the group that the driver looks for before it reads its
-# configuration.
+# A libvirtd with private directories under /run, /var and /etc, to be run in a mount namespace: unshare --mount sh libvirtd.sh FOLDER
+# Its socket is FOLDER/libvirt-sock. Debian's daemon package alone creates neither the user nor the group that the driver looks up
+# before it reads its configuration.
 # With an ADDRESS after FOLDER it is a host of a cluster: it accepts migrations there, and its files in FOLDER/root survive a power cut.
 # FOLDER/prepare, if it exists, is sourced last, to change the settings and the environment.
 set -e

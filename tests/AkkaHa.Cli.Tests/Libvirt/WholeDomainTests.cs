@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace AkkaHa.Cli.Tests.Libvirt;
 
-/// <summary>The domain that comes back is the domain that went down.</summary>
+/// <summary>A domain is unchanged by a failover.</summary>
 [Trait("Tier", "System")]
 [Requires("root", "libvirtd", "virsh", "qemu-system-x86_64", "qemu-img", "ip", "swtpm_setup", "/usr/share/OVMF")]
 public sealed class WholeDomainTests : IAsyncLifetime, IDisposable

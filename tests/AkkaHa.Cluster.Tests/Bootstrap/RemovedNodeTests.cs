@@ -10,7 +10,7 @@ using AkkaCluster = Akka.Cluster.Cluster;
 
 namespace AkkaHa.Cluster.Tests.Bootstrap;
 
-/// <summary>A node that its cluster removed while it could not hear of it: those who did refuse its actor system from then on.</summary>
+/// <summary>A node that was removed while it was unreachable. The remaining members refuse its actor system.</summary>
 public sealed class RemovedNodeTests : ActorTests
 {
     private readonly AkkaCluster _cluster;
@@ -58,7 +58,7 @@ public sealed class RemovedNodeTests : ActorTests
         var (node, membership) = (_node, _membership.Ref);
         var bootstrap = Sys.ActorOf(new NodeProps(node).Bootstrap(membership), ActorNames.Bootstrap);
         _membership.ExpectMsg<WatchMembership>();
-        // As the replica answers: what is published now may come before the actor has subscribed.
+        // Reply as the replica does: an event published now could arrive before the actor has subscribed.
         bootstrap.Tell(new ReplicaConfiguration(null, IsSound: true));
         Await(() => _cluster.SelfMember.Status == Akka.Cluster.MemberStatus.Up);
         return bootstrap;

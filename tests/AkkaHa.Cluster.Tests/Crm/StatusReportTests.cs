@@ -19,7 +19,7 @@ public sealed class StatusReportTests
             Unheard = [.. boots],
         };
 
-        // One has answered: the other one holds it up.
+        // One node has answered, and the guest waits for the other.
         var state = ClusterState.Empty.With(new NodeRecord(boots[0].Node, "machine-1", NodeCondition.Online) { Admitted = boots[0], Session = new Session(boots[0], 1) });
         var report = new NodeReport(new Session(boots[0], 1), "machine-1", 1, 1024, ImmutableSortedDictionary<ResourceId, GuestReport>.Empty);
         var seen = new Observations { Now = TimeSpan.Zero, LeadingSince = TimeSpan.Zero, Members = [boots[0].Node, boots[1].Node], Reports = ImmutableSortedDictionary<NodeName, NodeReport>.Empty.Add(boots[0].Node, report) };

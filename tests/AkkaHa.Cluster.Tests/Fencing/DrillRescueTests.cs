@@ -8,7 +8,7 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Cluster.Tests.Fencing;
 
-/// <summary>A drill had pve2 switched off, then the majority was lost, and pve1 is in no cluster.</summary>
+/// <summary>A drill has powered pve2 off. Then quorum was lost, and pve1 is in no cluster.</summary>
 public sealed class DrillRescueTests : ActorTests
 {
     private readonly ConcurrentQueue<string> _calls = new();

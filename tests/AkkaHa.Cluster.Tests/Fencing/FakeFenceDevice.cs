@@ -4,7 +4,7 @@ using AkkaHa.Devices.Fencing;
 
 namespace AkkaHa.Cluster.Tests.Fencing;
 
-/// <summary>A fence device that does what the test says.</summary>
+/// <summary>A fence device that the test controls.</summary>
 internal sealed class FakeFenceDevice(string name, ConcurrentQueue<string> calls) : IFenceDevice
 {
     public string Name => name;
@@ -23,10 +23,10 @@ internal sealed class FakeFenceDevice(string name, ConcurrentQueue<string> calls
 
     public PowerState ReadAgain { get; set; } = PowerState.Off;
 
-    /// <summary>What the next reading alone says; null for the same as all others.</summary>
+    /// <summary>Overrides the next reading only; null for no override.</summary>
     public PowerState? ReadNext { get; set; }
 
-    /// <summary>What it calls the machine that it switches.</summary>
+    /// <summary>The identity that it reports for its machine.</summary>
     public SystemUuid? Uuid { get; init; }
 
     public Task<SystemUuid?> IdentifyAsync(NodeName node, CancellationToken cancellationToken = default) => Task.FromResult(Uuid);

@@ -158,7 +158,7 @@ public sealed class FenceTestActorTests : ActorTests
     {
         var gateway = Gateway();
 
-        // Not after the first reading: a controller that restarts reads off for a moment.
+        // One reading is not enough: a restarting BMC briefly reads off.
         ReadTwice(new FakeFenceDevice("bmc", _calls));
 
         var finding = Assert.IsType<JudgeDevice>(gateway.ExpectMsg<Submit>().Command);
@@ -228,7 +228,7 @@ public sealed class FenceTestActorTests : ActorTests
         return Sys.ActorOf(new NodeProps(node).FenceTest(events));
     }
 
-    /// <summary>Takes what the actor tells the cluster's log.</summary>
+    /// <summary>Receives what the actor submits to the log.</summary>
     private TestProbe Gateway()
     {
         var gateway = CreateTestProbe(ActorNames.Gateway + "-probe");
@@ -237,7 +237,7 @@ public sealed class FenceTestActorTests : ActorTests
         return gateway;
     }
 
-    /// <summary>Returns once the repeated test has read the device of a node that answers twice.</summary>
+    /// <summary>Returns once the periodic test has twice read the device of a responding node.</summary>
     private void ReadTwice(FakeFenceDevice device)
     {
         var context = TestNode.Context();

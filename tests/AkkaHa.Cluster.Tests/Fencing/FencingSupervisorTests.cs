@@ -114,7 +114,7 @@ public sealed class FencingSupervisorTests : ActorTests
 
     private Proof AwaitProof() => _crm.FishForMessage<FenceProven>(_ => true, Patience).Proof;
 
-    /// <summary>Stands where the CRM stands: passes orders down and answers up.</summary>
+    /// <summary>Stands in for the CRM: forwards orders and replies.</summary>
     private sealed class Parent : ReceiveActor
     {
         public Parent(NodeContext node, IActorRef events, IActorRef crm)

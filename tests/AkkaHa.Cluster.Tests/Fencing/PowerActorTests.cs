@@ -56,7 +56,7 @@ public sealed class PowerActorTests : ActorTests
         return ended.Result;
     }
 
-    /// <summary>Stands where the CRM stands.</summary>
+    /// <summary>Stands in for the CRM.</summary>
     private sealed class Parent : ReceiveActor
     {
         public Parent(NodeContext node, IActorRef crm)

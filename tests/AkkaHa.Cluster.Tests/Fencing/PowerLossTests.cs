@@ -12,7 +12,7 @@ using AkkaHa.Devices.Network;
 
 namespace AkkaHa.Cluster.Tests.Fencing;
 
-/// <summary>pve2 fell silent, and pve1 reads its power. Nothing may be switched by that.</summary>
+/// <summary>pve2 is silent, and pve1 reads its power. The reading must not switch anything.</summary>
 public sealed class PowerLossTests : ActorTests
 {
     private static readonly NodeName _pve3 = new("pve3");

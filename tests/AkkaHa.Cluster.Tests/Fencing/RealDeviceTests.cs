@@ -15,8 +15,8 @@ using AkkaHa.Lab.Machines;
 namespace AkkaHa.Cluster.Tests.Fencing;
 
 /// <summary>
-/// A first fence level of real devices that fail, each in its way, and a second one that works: the machine is proven off by the second alone, in
-/// bounded time.
+/// The first fence level has real devices that fail in different ways, and the second works. The second alone must prove the machine off, in bounded
+/// time.
 /// </summary>
 [Trait("Tier", "Long")]
 [Requires("root", "/dev/fuse", "/usr/include/fuse3", "gcc", "ipmi_sim", "ipmitool", "fence_ipmilan", "snmpd")]
@@ -112,7 +112,7 @@ public sealed class RealDeviceTests : ActorTests, IAsyncLifetime
         Assert.Equal(PowerState.Off, await _lab.Machine.StatusAsync());
     }
 
-    /// <summary>Stands where the CRM stands.</summary>
+    /// <summary>Stands in for the CRM.</summary>
     private sealed class Parent : ReceiveActor
     {
         public Parent(NodeContext node, IActorRef crm)

@@ -12,7 +12,7 @@ using AkkaHa.Protocol.Fencing;
 
 namespace AkkaHa.Cluster.Tests.Fencing;
 
-/// <summary>pve2 is fenced, pve3 was online when that began, and its membership actor answers as long as it has power.</summary>
+/// <summary>pve2 is being fenced. pve3 was online when that began, and its membership actor answers while it has power.</summary>
 [Collection(SlowFirstOrderer.Slow + nameof(RollCallTests))]
 public sealed class RollCallTests : ActorTests
 {
@@ -81,7 +81,7 @@ public sealed class RollCallTests : ActorTests
         Pursue(bmc2, bmc3, _order with { Observers = [TestNode.Pve1], Offline = [_pve3] });
         _crm.FishForMessage<FenceProgress>(p => p.Text.Contains("but pve3 is also unreachable", StringComparison.Ordinal), Patience);
 
-        // Both were on: it may have looked at either.
+        // Both nodes were on, so the reading could be of either.
         _owners.NoteOn(TestNode.Pve2, bmc2, Away(PowerState.On));
         Assert.False(_owners.AreApart(TestNode.Pve2, [bmc2], _pve3, new Dictionary<string, PowerState> { ["bmc3"] = PowerState.On }));
 
@@ -107,7 +107,7 @@ public sealed class RollCallTests : ActorTests
     [Fact]
     public void Devices_may_have_been_swapped_with_those_of_an_offline_node_since_their_test()
     {
-        // bmc3 read off then, as pve3 is. Now it looks at pve2, which is on.
+        // This time bmc3 read off, as pve3 is. Now it reads pve2, which is on.
         var (bmc2, bmc3) = (new FakeFenceDevice("bmc2", _calls), new FakeFenceDevice("bmc3", _calls) { ReadAgain = PowerState.On });
         _owners.NoteOn(TestNode.Pve2, bmc2, Away(PowerState.Off));
         Pursue(bmc2, bmc3, _order with { Observers = [TestNode.Pve1], Offline = [_pve3] });

@@ -5,7 +5,7 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Tests.Gateway;
 
-/// <summary>What pve1 says of guests while it hears no CRM.</summary>
+/// <summary>What pve1 reports about guests while it cannot reach a CRM.</summary>
 public sealed class StaleGuestStatusTests
 {
     private static readonly ResourceStatus _here = new(ResourceId.Vm(100), "web", "started", "started", TestNode.Pve1, "");

@@ -3,7 +3,7 @@ using AkkaHa.Devices.Health;
 
 namespace AkkaHa.Cluster.Tests.Health;
 
-/// <summary>Guests answer as the test says.</summary>
+/// <summary>Health checks whose results the test controls.</summary>
 internal sealed class FakeGuestChecker : IGuestChecker
 {
     private volatile CheckOutcome _answer = new(CheckVerdict.Failed, "no answer");

@@ -99,7 +99,7 @@ public sealed class GuestHealthTests : ActorTests
         lrm.Tell(Checks(Check));
         Await(() => _checker.Asked > 2);
         lrm.Tell(Checks(null));
-        // What comes after it on the same way says that it has arrived.
+        // Messages are ordered, so a reply to the next one shows that it has arrived.
         lrm.Tell(new Order.Attest(TestNode.Session, Vm.Id, TestNode.Token(8)));
         AwaitGuest(g => g.State == GuestState.Running && g.Token == TestNode.Token(8));
         _checker.Answer = CheckVerdict.Failed;

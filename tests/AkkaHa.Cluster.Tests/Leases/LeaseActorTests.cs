@@ -8,7 +8,7 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Cluster.Tests.Leases;
 
-/// <summary>The lease actor of pve1 in a test system where both voters' grant actors are this test's one probe, or a real grant actor.</summary>
+/// <summary>The lease actor of pve1. The grant actors of both voters are either the test probe or a real grant actor.</summary>
 public sealed class LeaseActorTests : ActorTests
 {
     private static readonly Configuration _configuration = new(1, 0, new[] { TestNode.Pve1, TestNode.Pve2 }.ToImmutableSortedDictionary(
@@ -144,7 +144,7 @@ public sealed class LeaseActorTests : ActorTests
         Assert.Equal(TimeSpan.Zero, ExpectMsg<BoundAnswer>().Remaining);
     }
 
-    /// <summary>From now on the voters answer every request by themselves.</summary>
+    /// <summary>From now on, the voters answer every request automatically.</summary>
     private void Voters(Action<IActorRef, LeaseRequest> answer) => _voters.SetAutoPilot(new DelegateAutoPilot((lease, message) =>
     {
         answer(lease, (LeaseRequest)message);

@@ -6,7 +6,7 @@ using AkkaCluster = Akka.Cluster.Cluster;
 
 namespace AkkaHa.Cluster.Tests.Leases;
 
-/// <summary>A daemon that has just started, in no cluster yet, and has or has not a lease for its restart.</summary>
+/// <summary>A daemon that has just started and is in no cluster yet, with or without a restart lease.</summary>
 public sealed class RestartLeaseActorTests() : ActorTests("""
     akka.actor.provider = cluster
     akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }

@@ -4,7 +4,7 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Cluster.Tests.Lrm;
 
-/// <summary>Stands where the lease actor stands; grants unless the test says otherwise.</summary>
+/// <summary>Stands in for the lease actor, and grants unless the test says otherwise.</summary>
 internal sealed class FakeLease : ReceiveActor
 {
     public FakeLease(Func<FreshLeaseRequest, FreshLease?> round) => Receive<FreshLeaseRequest>(request =>

@@ -6,7 +6,7 @@ using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Cluster.Tests.Lrm;
 
-/// <summary>On which storage disks lie, whoever names them.</summary>
+/// <summary>How disks are assigned to storages, whatever the source of their names.</summary>
 public sealed class FoundGuestsTests
 {
     private static readonly StorageDefinition[] _storages =

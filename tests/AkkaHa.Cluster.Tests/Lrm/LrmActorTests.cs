@@ -379,7 +379,7 @@ public sealed class LrmActorTests : ActorTests
         return Sys.ActorOf(new NodeProps(node).Lrm(_crm.Ref, lease));
     }
 
-    /// <summary>One that has looked at what runs: before that it takes no orders.</summary>
+    /// <summary>Starts an LRM and waits for its first scan, before which it accepts no orders.</summary>
     private IActorRef LrmAtWork()
     {
         var lrm = Lrm();

@@ -77,7 +77,7 @@ public sealed class ReplicaActorTests() : ActorTests("""
         {
             Sys.ActorOf(Props.Create(() => new ReplicaReader(TestNode.Pve1, node.Log, TestActor, nothing)));
             var read = ExpectMsg<ReadReplica>().Replica!;
-            // A slow disk puts snapshots off, so the last one may stand for the last entry, too.
+            // A slow disk delays snapshots, so the last one may include the last entry.
             Assert.InRange(read.Log.FirstIndex, 60, 100);
             Assert.Equal((promise.Header.Replica, 99L, _first), (read.Id, read.Log.LastIndex, read.PromisedEpoch));
         });
@@ -105,7 +105,7 @@ public sealed class ReplicaActorTests() : ActorTests("""
         replica.Tell(ReplicaIdentityRequest.Instance, TestActor);
         Assert.Equal(promise.Header.Replica, ExpectMsg<ReplicaIdentity>().Replica);
 
-        // Now it knows that it has forgotten what it acknowledged.
+        // The replica now knows that it has lost acknowledged entries.
         replica.Tell(new ResetReplica(header, promise.Header.Replica), TestActor);
         replica.Tell(ReplicaIdentityRequest.Instance, TestActor);
         Assert.NotEqual(promise.Header.Replica, ExpectMsg<ReplicaIdentity>().Replica);

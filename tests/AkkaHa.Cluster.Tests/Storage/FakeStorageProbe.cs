@@ -3,7 +3,7 @@ using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Cluster.Tests.Storage;
 
-/// <summary>A storage that answers as the test says; one that hangs answers never.</summary>
+/// <summary>A storage probe that the test controls. A hung one never answers.</summary>
 internal sealed class FakeStorageProbe(string name, bool isShared = true) : IStorageProbe
 {
     private volatile bool _fails;
@@ -17,7 +17,7 @@ internal sealed class FakeStorageProbe(string name, bool isShared = true) : ISto
 
     public bool Hangs { set => _hangs = value; }
 
-    /// <summary>The node has no process left to probe with.</summary>
+    /// <summary>The node cannot start a process for the probe.</summary>
     public bool CannotBegin { set => _cannotBegin = value; }
 
     public int Probes => Volatile.Read(ref _probes);

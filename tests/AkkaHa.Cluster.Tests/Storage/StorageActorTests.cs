@@ -47,7 +47,7 @@ public sealed class StorageActorTests : ActorTests
         _nfs.CannotBegin = true;
         Seen("nfs", s => s is { IsUp: false, HasFailed: false });
         Event(EventKinds.StorageDown, "pve1 cannot probe the storage nfs");
-        // Twice as long as it takes to give up one that fails.
+        // Twice the time after which a failing storage is given up.
         var before = _nfs.Probes;
         Await(() => _nfs.Probes > before + 30);
         actor.Tell(WatchStorages.Instance, TestActor);

@@ -25,7 +25,7 @@ public sealed class ServiceWatchTests : ActorTests
         _events = CreateTestProbe();
         var (events, release) = (_events.Ref, _release);
         Sys.ActorOf(Props.Create(() => new Relay(events)), ActorNames.Events);
-        // Stands where the LRM does: below its supervisor.
+        // Stands in for the LRM, as a child of its supervisor.
         _lrm = Child(Sys.ActorOf(Props.Create(() => new Service(release)), ActorNames.Lrm), "manager");
         _guest = Child(_lrm, "vm-100");
         Action<string> onStuck = _told.Enqueue;
@@ -73,7 +73,7 @@ public sealed class ServiceWatchTests : ActorTests
         base.AfterAll();
     }
 
-    /// <summary>Lets time pass, look by look, while these services answer.</summary>
+    /// <summary>Advances time one poll at a time while these services answer.</summary>
     private void Pass(TimeSpan time, params IActorRef[] well)
     {
         for (var passed = TimeSpan.Zero; passed < time; passed += ServiceSilence.Interval)
@@ -83,7 +83,7 @@ public sealed class ServiceWatchTests : ActorTests
         }
     }
 
-    /// <summary>Waits until the watch has asked, these services have answered, and the watch has heard it.</summary>
+    /// <summary>Waits until the watch has polled these services and received their answers.</summary>
     private void Settle(params IActorRef[] well)
     {
         foreach (var actor in (IEnumerable<IActorRef>)[_watch, .. well, _watch])

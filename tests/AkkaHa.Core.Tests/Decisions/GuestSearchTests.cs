@@ -9,7 +9,7 @@ using AkkaHa.Core.Tests.Decisions.Placement;
 
 namespace AkkaHa.Core.Tests.Decisions;
 
-/// <summary>A daemon that starts anew and has lost all that was kept of its guests.</summary>
+/// <summary>A restarted daemon that has lost all records of its guests.</summary>
 public class GuestSearchTests
 {
     private readonly Cluster _cluster = new(3);
@@ -79,7 +79,7 @@ public class GuestSearchTests
 
     private LogCommand? Unheard(Observations seen) => NextStep.Decide(_cluster.State, _cluster[3], seen, new NodeViews(_cluster.State, seen));
 
-    /// <summary>All nodes have been asked what runs there, and hide strangers.</summary>
+    /// <summary>All nodes have answered the query, but their scans do not show unmanaged instances.</summary>
     private Observations Asked(Observations seen, GuestReport? guest) => seen with
     {
         Reports = seen.Reports.ToImmutableSortedDictionary(r => r.Key, r => r.Value with

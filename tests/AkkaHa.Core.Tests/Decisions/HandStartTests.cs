@@ -4,7 +4,7 @@ using AkkaHa.Core.Tests.Decisions.Placement;
 
 namespace AkkaHa.Core.Tests.Decisions;
 
-/// <summary>Somebody has started vm:1 by hand on a host that answers nobody now: HA starts no second copy.</summary>
+/// <summary>vm:1 was started manually on a host that is now silent. HA must not start a second copy.</summary>
 public sealed class HandStartTests
 {
     private static readonly NodeName _pve3 = Cluster.Node(3);

@@ -140,7 +140,7 @@ public sealed class NewsTests
         seen = seen.WithReport(Report(_pve1, session: 1, sequence: 2, runs: 100), Second(5), auditor.IsSuspicious);
         Assert.Empty(auditor.Audit(Running(), seen with { Now = Second(6) }));
 
-        // What a migration by hand has left where the guest was may not have ended yet.
+        // The source of a manual migration may not have exited yet.
         seen = Both(seen, 3);
         Assert.Empty(auditor.Duplicated(Running(), seen.Reports));
 
@@ -201,7 +201,7 @@ public sealed class NewsTests
         Assert.Empty(auditor.Duplicated(Running(), Both(_start, 3, auditor.Round, -1).Reports));
     }
 
-    // Without rounds, the nodes are of an earlier version.
+    // Nodes of an earlier version report no rounds.
     private static Observations Both(Observations seen, int sequence, long? pve1Round = null, long? pve2Round = null) => seen
         .WithReport(Report(_pve1, session: 1, sequence, runs: 100) with { AuditRound = pve1Round }, Second(5), isAwaited: true)
         .WithReport(Report(_pve2, session: 1, sequence, runs: 100) with { AuditRound = pve2Round }, Second(5), isAwaited: true);

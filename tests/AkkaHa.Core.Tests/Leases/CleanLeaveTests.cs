@@ -112,7 +112,7 @@ public class CleanLeaveTests
     [Fact]
     public void A_member_whose_LRM_is_silent_too_long_is_lost_and_fenced_and_readmitted_when_it_reports()
     {
-        // What it said last still lies there, and is no sign of life.
+        // Its last report is still stored, and is not a sign of life.
         var silent = Seen(Report()) with
         {
             Now = TimeSpan.FromSeconds(130),

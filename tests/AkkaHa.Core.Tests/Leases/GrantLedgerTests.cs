@@ -115,7 +115,7 @@ public class GrantLedgerTests
         Assert.Equal(Seconds(1), Left(210));
         Assert.Equal(TimeSpan.Zero, Left(211));
         Assert.Null(Left(211, denial: 8));
-        // What was granted before a restart is not known any more.
+        // Grants from before a restart are forgotten.
         ledger = new GrantLedger(_self, Seconds(300)).Follow(Roll(denial: 9, armed: armed), Seconds(300));
         Assert.Equal(Seconds(11), Left(300));
     }

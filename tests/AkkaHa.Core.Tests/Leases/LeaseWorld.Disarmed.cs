@@ -7,18 +7,18 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Tests.Leases;
 
-/// <summary>The cluster is disarmed and armed again: boots are told, by messages that come late and twice, and answer by reports that do so too.</summary>
+/// <summary>The cluster is disarmed and armed again. Both the notifications and the boots' reports may arrive late or twice.</summary>
 internal sealed partial class LeaseWorld
 {
     private long _sequence;
 
-    /// <summary>Whether the cluster is disarmed every now and then.</summary>
+    /// <summary>Whether the cluster is occasionally disarmed.</summary>
     public bool Disarms { get; init; }
 
-    /// <summary>How often a boot lived without a lease, and how often it answered that it does no more.</summary>
+    /// <summary>How often a boot ran lease-free, and how often it reported that it no longer does.</summary>
     public int LeaseFree { get; private set; }
 
-    /// <summary>How often a boot was taken back under its lease.</summary>
+    /// <summary>How often a boot returned to running under a lease.</summary>
     public int Rearmed { get; private set; }
 
     private void ManageArming(VoterNode voter)
@@ -62,7 +62,7 @@ internal sealed partial class LeaseWorld
         {
             if (host.LeaseFreeSince is not null)
             {
-                // It gave itself a lease a moment ago, and the watchdog may have been fed by it for the last time.
+                // It has just granted itself a lease, which may have been the watchdog's last feed.
                 var dead = host.Clock.Real(host.Clock.At(_now) + _terms.NodeTtl + (2 * _terms.WatchdogTimeout));
                 _aliveUntil[host.Boot] = dead > _aliveUntil[host.Boot] ? dead : _aliveUntil[host.Boot];
                 Tell($"{host.Boot} goes by its lease again by {rule.Index}");
@@ -80,7 +80,7 @@ internal sealed partial class LeaseWorld
             Send(voter.Name.Value, Report(host), host.Name.Value);
     }
 
-    /// <summary>The host's daemon starts anew: it knows what its file says, and not what the one before it was told.</summary>
+    /// <summary>The daemon restarts. It knows what is in its file, but not the messages that its predecessor received.</summary>
     private NodeReport NextSession(Host host)
     {
         host.Sessions++;

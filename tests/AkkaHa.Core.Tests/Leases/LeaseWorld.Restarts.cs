@@ -4,15 +4,15 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Tests.Leases;
 
-/// <summary>Daemons that are restarted in good order: they say so first, get a longer lease for it, and the next one goes by short ones again.</summary>
+/// <summary>Clean daemon restarts: the daemon announces the restart and gets a restart lease, and its successor returns to short leases.</summary>
 internal sealed partial class LeaseWorld
 {
     private readonly List<NodeReport> _firstReports = [];
 
-    /// <summary>Whether daemons are restarted every now and then.</summary>
+    /// <summary>Whether daemons are occasionally restarted.</summary>
     public bool Restarts { get; init; }
 
-    /// <summary>How often a lease was held that lasts for a restart.</summary>
+    /// <summary>How often a restart lease was held.</summary>
     public int LongLeases { get; private set; }
 
     private void RestartDaemon(Host host)
@@ -32,7 +32,7 @@ internal sealed partial class LeaseWorld
         }
         else
         {
-            // The next daemon takes over no more than a lease of its own terms, before it reports anything.
+            // Before it reports anything, the next daemon shortens the lease to its own terms.
             var longest = host.Clock.At(_now) + _terms.NodeTtl;
             host.Until = host.Until < longest ? host.Until : longest;
             host.Holder = new LeaseHolder(host.Boot, _terms.NodeTtl);
@@ -44,7 +44,7 @@ internal sealed partial class LeaseWorld
         Tell($"the daemon of {host.Boot} {(isEnding ? "is to be restarted" : "is there again")}: {host.Session}");
     }
 
-    /// <summary>Reports come late, those of earlier sessions too.</summary>
+    /// <summary>Reports arrive late, including those of earlier sessions.</summary>
     private void WelcomeSessions(VoterNode voter)
     {
         foreach (var report in _firstReports.TakeLast(4).Where(_ => _chance.OneIn(2)).ToList())

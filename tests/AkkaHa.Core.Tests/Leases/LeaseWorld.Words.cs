@@ -4,13 +4,13 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Tests.Leases;
 
-/// <summary>Operators who say of every denied boot that it is off. Their word is taken only once no lease of it can last.</summary>
+/// <summary>Operators who confirm every denied boot as off. A confirmation is accepted only once all leases of that boot have expired.</summary>
 internal sealed partial class LeaseWorld
 {
     private readonly Dictionary<BoundQuestion, Confirmation> _words = [];
     private readonly Dictionary<Boot, long> _believed = [];
 
-    /// <summary>How many words were believed.</summary>
+    /// <summary>The number of accepted confirmations.</summary>
     public int Believed { get; private set; }
 
     private void SayItIsOff(BoundProof bound) =>

@@ -11,9 +11,9 @@ using AkkaHa.Core.Tests.Log;
 namespace AkkaHa.Core.Tests.Leases;
 
 /// <summary>
-/// Voters with the real log protocol and real grant ledgers, boots with real lease holders, clocks that drift, and a wire that delays,
-/// repeats and loses. Whenever a bound is committed as a proof it checks that the boot's watchdog has fired by the true time, and that the
-/// boot gets no lease any more before it is admitted again.
+/// Voters with the real log protocol and grant ledgers, boots with real lease holders, drifting clocks, and a network that delays, duplicates and
+/// drops. Whenever a bound is committed as a proof, it checks that the boot's watchdog has fired in true time, and that the boot gets no lease until
+/// it is readmitted.
 /// </summary>
 internal sealed partial class LeaseWorld
 {
@@ -40,7 +40,7 @@ internal sealed partial class LeaseWorld
 
         public GrantLedger? Ledger { get; set; }
 
-        /// <summary>What the grant actor has not taken out of its mailbox yet.</summary>
+        /// <summary>The grant actor's mailbox.</summary>
         public Queue<(object Message, string From)> Mailbox { get; } = [];
 
         public Leader? Leader { get; set; }
@@ -49,7 +49,7 @@ internal sealed partial class LeaseWorld
 
         public Dictionary<(Boot, long, ConfigurationVersion, Epoch), BoundProof> Bounds { get; } = [];
 
-        /// <summary>What the CRM there heard of the hosts last.</summary>
+        /// <summary>The latest host reports that the CRM on this node has received.</summary>
         public Dictionary<NodeName, NodeReport> Reports { get; } = [];
     }
 
@@ -61,13 +61,13 @@ internal sealed partial class LeaseWorld
 
         public LeaseHolder Holder { get; set; } = null!;
 
-        /// <summary>What an admission is told of it now.</summary>
+        /// <summary>What the host currently reports for an admission.</summary>
         public LeaseTerms Terms { get; set; } = LeaseTerms.None;
 
         /// <summary>The end of its lease on its clock; survives its daemon.</summary>
         public TimeSpan Until { get; set; }
 
-        /// <summary>Before that its new daemon asks for no lease: it lives by what is left of the last one.</summary>
+        /// <summary>Until then, the new daemon requests no lease and relies on the remainder of the last one.</summary>
         public TimeSpan AsksFrom { get; set; }
 
         public long Sessions { get; set; }
@@ -75,10 +75,10 @@ internal sealed partial class LeaseWorld
         /// <summary>The session of its present daemon.</summary>
         public Session Session => new(Boot, Sessions);
 
-        /// <summary>The disarming that its guests live without a lease by; survives its daemon.</summary>
+        /// <summary>The disarming under which its guests run lease-free; survives its daemon.</summary>
         public long? LeaseFreeSince { get; set; }
 
-        /// <summary>Up to where its present daemon follows no disarming.</summary>
+        /// <summary>The current daemon ignores disarmings up to this index.</summary>
         public long ArmedAt { get; set; } = -1;
 
         public Boot Boot => Holder.Boot;
@@ -105,7 +105,7 @@ internal sealed partial class LeaseWorld
     {
         _chance = new Chance(seed);
         _settings = LeaseSettings.Default with { Drift = 0.1, Margin = TimeSpan.Zero, NodeTtl = TimeSpan.FromSeconds(1) };
-        // Short, so that many bounds pass; what is tested are relations.
+        // Short, so that many bounds pass. Only the ratios matter.
         _terms = new LeaseTerms(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(0.5), IsArmed: true);
         for (var i = 1; i <= Voters; i++)
         {
@@ -122,7 +122,7 @@ internal sealed partial class LeaseWorld
         }
     }
 
-    /// <summary>Whether the network falls into two parts every now and then, for longer than a bound, while the voters change often.</summary>
+    /// <summary>Whether the network occasionally splits in two for longer than a bound, while the voters change often.</summary>
     public bool Splits { get; init; }
 
     public List<string> History { get; } = [];
@@ -257,7 +257,7 @@ internal sealed partial class LeaseWorld
         {
             voter.Committed.Nodes.TryGetValue(host.Name, out var node);
             var isOnline = node is { Condition: NodeCondition.Online } && node.Admitted == host.Boot;
-            // A lost one seldom comes back before its bound has passed.
+            // A lost boot rarely returns before its bound has passed.
             if (!isOnline && (node is null || _chance.OneIn(node.Condition == NodeCondition.Lost ? 40 : 3)))
                 Propose(voter, new AdmitBoot(NextSession(host)));
             else if (isOnline && _chance.OneIn(10))
@@ -304,13 +304,13 @@ internal sealed partial class LeaseWorld
 
     private void Propose(VoterNode voter, LogCommand command)
     {
-        // A refused entry teaches nothing; whether it is refused is known on the committed state only, so some are proposed all the same.
+        // A refused entry tests nothing, but only the committed state can predict a refusal, so some are still proposed.
         if (command is not SetConfiguration && ClusterStateMachine.Refusal(voter.Committed, command) is not null)
             return;
         Tell($"{voter.Name} proposes {command.Describe()}");
         var index = voter.Leader!.Log.LastIndex + 1;
         Input(voter, new Propose([command]));
-        // In force from its append on: the boot comes back empty, so a lease for an admission that is cut again lets nothing run.
+        // An admission applies from its append. The boot returns empty, so a lease for an admission that is later truncated runs nothing.
         if (command is AdmitBoot admission)
             _newestAdmission[admission.Report.Session.Boot] = index;
     }
@@ -387,7 +387,7 @@ internal sealed partial class LeaseWorld
         voter.Mailbox.Enqueue(((object?)LeaseRoster.Of(voter.Replica, voter.Tail) ?? "no vote", ""));
     }
 
-    /// <summary>The grant actor takes some of its mail.</summary>
+    /// <summary>The grant actor processes some of its messages.</summary>
     private void Serve(VoterNode voter)
     {
         for (var left = _chance.Below(24); left > 0 && voter.Ledger is { } ledger && voter.Mailbox.TryDequeue(out var mail); left--)
@@ -425,7 +425,7 @@ internal sealed partial class LeaseWorld
         CheckWord(host);
         if (_proven.TryGetValue(host.Boot, out var proof) && _newestAdmission.GetValueOrDefault(host.Boot, -1) < proof)
             Violated($"{host.Boot} gets a lease although it was proven dead at entry {proof} and not admitted since");
-        // The daemon may stand still from now on: the watchdog was fed for the last time at the end of the lease, and fires in time.
+        // The daemon may stall from now on. The watchdog was last fed at lease expiry, and fires in time.
         var dead = host.Clock.Real(host.Until + (2 * _terms.WatchdogTimeout));
         if (dead > _aliveUntil[host.Boot])
             _aliveUntil[host.Boot] = dead;

@@ -42,7 +42,7 @@ public class LeaderTests
         var since = leader.Voters.Keys.ToImmutableSortedDictionary(n => n, _ => TimeSpan.Zero);
         Assert.Empty(leader.Silent(since, heard, limit));
         Assert.Equal(["pve1", "pve2", "pve3"], leader.Silent(since, heard + limit, limit).Select(n => n.Value));
-        // One is away, and one is back since a moment ago: neither can have answered for so long.
+        // One voter is absent and the other has just returned, so neither could have answered during that time.
         var (away, back) = (new NodeName("pve2"), new NodeName("pve3"));
         Assert.Equal(["pve1"], leader.Silent(since.Remove(away).SetItem(back, heard + limit), heard + limit, limit).Select(n => n.Value));
     }

@@ -4,7 +4,7 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Tests.Log;
 
-/// <summary>What must hold after every step of a <see cref="LogWorld"/>, seen from outside by one who sees all machines at once.</summary>
+/// <summary>The invariants of a <see cref="LogWorld"/>, checked after every step with a global view of all machines.</summary>
 public sealed class LogSafety(LogWorld world)
 {
     private readonly Dictionary<(long Index, Epoch Epoch), (LogEntry Entry, Epoch Before)> _written = [];
@@ -12,7 +12,7 @@ public sealed class LogSafety(LogWorld world)
     private readonly List<Epoch> _committedBy = [];
     private readonly Dictionary<NodeName, long> _checkedReplicaTo = [];
 
-    /// <summary>Off once an operator's word has overruled the majorities: no protocol keeps what was committed then.</summary>
+    /// <summary>Off once an operator has overruled the majorities, because no protocol can then preserve committed entries.</summary>
     public bool IsOn { get; set; } = true;
 
     /// <summary>Every entry that was ever known as committed, by anyone.</summary>
@@ -29,7 +29,7 @@ public sealed class LogSafety(LogWorld world)
             if (i >= step.Next.Log.FirstIndex)
                 CheckCommitted(step.Next.Log[i], node.Name, Epoch.None);
         }
-        // A replica that recovered may know less of the commit index than before; what it learns again is compared again.
+        // A recovered replica may have a lower commit index than before. The entries that it learns again are checked again.
         _checkedReplicaTo[node.Name] = step.Next.CommitIndex;
         if (step.Next.Log.Snapshot is { } snapshot)
             CheckHistory((History)snapshot.State, node.Name);
@@ -85,7 +85,7 @@ public sealed class LogSafety(LogWorld world)
         Assert.True(Committed[(int)entry.Index] == entry, $"{who} knows {entry.Describe()} as committed, others {Committed[(int)entry.Index].Describe()}");
     }
 
-    // A leader's own count is not believed: the disks are looked at. A disk that was wiped since has given what it had to nobody.
+    // Check the disks and not the leader's own count. A disk that was wiped since no longer counts.
     private void CheckOnMajority(Leader leader, LogEntry entry)
     {
         if (leader.Phase is not (LeaderPhase.Leading or LeaderPhase.Confirming) || leader.NoOpIndex < 0 || entry.Epoch != leader.Epoch)
@@ -106,7 +106,7 @@ public sealed class LogSafety(LogWorld world)
     private void CheckHistory(History history, NodeName who)
     {
         Assert.True(history.Entries.Count <= Committed.Count, $"{who} has applied what nobody committed");
-        // The newest entry stands for all before it: (index, epoch) names the whole prefix.
+        // Checking the newest entry is enough: (index, epoch) identifies the whole prefix.
         if (history.Entries.Count > 0)
             Assert.Equal(Committed[history.Entries.Count - 1], history.Entries[^1]);
     }

@@ -15,7 +15,7 @@ public sealed class LogNode(NodeName name)
     /// <summary>What would be found on the disk after a power cut.</summary>
     public List<JournalEvent> Durable { get; } = [];
 
-    /// <summary>Steps whose events are not on the disk yet, so whose answers must wait.</summary>
+    /// <summary>Steps whose events are not yet on disk, so their replies must wait.</summary>
     public Queue<ReplicaStep> Unsynced { get; } = [];
 
     public Replica? Replica { get; set; }
@@ -24,13 +24,13 @@ public sealed class LogNode(NodeName name)
 
     public History State { get; set; } = History.Empty;
 
-    /// <summary>The state machine of the node's leader has got all entries up to here.</summary>
+    /// <summary>The leader's state machine has applied all entries up to this index.</summary>
     public long Applied => State.Entries.Count - 1;
 }
 
 /// <summary>
-/// Machines, disks and a wire for replicas and leaders, driven step by step. Whoever drives it decides what is delivered, synced, lost;
-/// the world carries it out, tells a recorder what happened, and checks with <see cref="LogSafety"/> after every step.
+/// Machines, disks and a network for replicas and leaders, driven step by step. The caller decides what is delivered, synced or lost. The world
+/// executes that, reports it to a recorder, and runs <see cref="LogSafety"/> after every step.
 /// </summary>
 public sealed class LogWorld
 {
@@ -43,7 +43,7 @@ public sealed class LogWorld
     }
 
     /// <param name="settings">The bounds of the protocol.</param>
-    /// <param name="condenses">Whether a journal is found condensed after some of the crashes.</param>
+    /// <param name="condenses">Whether some crashes leave a compacted journal.</param>
     /// <param name="nodes">The machines.</param>
     public LogWorld(LogSettings settings, bool condenses, params string[] nodes)
     {
@@ -64,7 +64,7 @@ public sealed class LogWorld
 
     public LogSafety Safety { get; }
 
-    /// <summary>Told every visible thing, as one line.</summary>
+    /// <summary>Receives one line for each observable event.</summary>
     public Action<string> Record { get; set; } = _ => { };
 
     /// <summary>Test-only faults of the machines around the protocol.</summary>
@@ -84,7 +84,7 @@ public sealed class LogWorld
         Sync(node);
     }
 
-    /// <summary>Writes the oldest unsynced steps to the disk and lets their answers go.</summary>
+    /// <summary>Writes the oldest unsynced steps to disk and releases their replies.</summary>
     public void Sync(LogNode node, int steps = int.MaxValue)
     {
         while (steps-- > 0 && node.Unsynced.TryDequeue(out var step))
@@ -95,12 +95,12 @@ public sealed class LogWorld
         }
     }
 
-    /// <summary>Power goes: of what was not synced, so many events happen to be on the disk, and no answer is sent.</summary>
+    /// <summary>Cuts the power. The given number of unsynced events reach the disk, and no reply is sent.</summary>
     public void Crash(LogNode node, int unsyncedEventsKept)
     {
         node.Durable.AddRange(node.Unsynced.SelectMany(s => s.Persist).Take(unsyncedEventsKept));
         node.Unsynced.Clear();
-        // Now and then the journal was condensed before: it must make no difference.
+        // Sometimes the journal was compacted first, which must make no difference.
         if (_condenses && node.Durable.Count % 3 == 0 && Replica.Recover(node.Name, Settings, node.Durable) is { StartCounter: > 0 } recovered)
         {
             node.Durable.Clear();

@@ -5,7 +5,7 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Tests.Log;
 
-/// <summary>Which misfortunes a walk has besides loss, duplication, reordering, crashes and restarts.</summary>
+/// <summary>The faults of a walk, besides loss, duplication, reordering, crashes and restarts.</summary>
 [Flags]
 public enum Misfortunes
 {
@@ -15,13 +15,13 @@ public enum Misfortunes
     Snapshots = 4,
     All = 7,
 
-    /// <summary>Many candidates, one node after the other cut off, and one entry per message, instead of what the others do.</summary>
+    /// <summary>Replaces the usual mix with many candidates, one node after another cut off, and one entry per message.</summary>
     Contention = 8,
 }
 
 /// <summary>
-/// One seeded walk through a <see cref="LogWorld"/>: any message may be lost, doubled or late, any machine may stop between a write and its
-/// answer, several candidates compete. <see cref="LogSafety"/> looks after every step; at the end everything heals and a leader must commit.
+/// One seeded walk through a <see cref="LogWorld"/>. Any message may be lost, duplicated or late, any machine may stop between a write and its reply,
+/// and several candidates compete. <see cref="LogSafety"/> runs after every step. At the end everything heals, and a leader must commit.
 /// </summary>
 public sealed class RandomWalk
 {
@@ -43,7 +43,7 @@ public sealed class RandomWalk
         var contention = misfortunes == Misfortunes.Contention;
         _settings = LogSettings.Default with { MaxEntriesPerMessage = contention ? 1 : 1 + _chance.Below(3), MaxUncommittedEntries = 12, MaxOpenRounds = 6, MaxFetchAttempts = 2 };
         _world = new LogWorld(_settings, condenses: true, names);
-        // Every walk draws how often each thing happens: calm ones get far, wild ones find what takes three misfortunes in a row.
+        // Each walk draws its own fault rates: calm walks get far, and wild ones find bugs that need three faults in a row.
         _weights =
         [
             (700, _ => DeliverOne()),
@@ -133,7 +133,7 @@ public sealed class RandomWalk
     {
         if (node.Replica is null || (node.Leader is { Phase: not LeaderPhase.Deposed } && !_chance.OneIn(4)))
             return;
-        // Numbers rise by what the node itself knows, so that candidates come late and collide, as they do in life; the uid keeps them apart.
+        // Epoch numbers grow from each node's own knowledge, so candidates are late and collide, as in production. The uid distinguishes them.
         var number = Math.Max(node.Replica.PromisedEpoch.Number, (node.Leader?.Deposed as DeposedReason.HigherEpoch)?.Promised.Number ?? 0) + 1;
         _world.Campaign(node, new Epoch(number, node.Name, ++_campaigns), _configured);
     }
@@ -154,8 +154,8 @@ public sealed class RandomWalk
     {
         if (!_misfortunes.HasFlag(Misfortunes.Wiped))
             return;
-        // The protocol promises nothing once a majority of the voters has lost its disks, under whichever configuration may come to count.
-        // Before genesis there is nothing to lose.
+        // The protocol guarantees nothing once a majority of any configuration that may take effect has lost its disks. Before genesis there is
+        // nothing to lose.
         var current = ConfigurationsThatMayCount().ToArray();
         if (current.Length == 0 || current.Any(c => Majorities.Of(c.Length) > c.Count(v => HasItsDisk(v) && v.Node != node.Name)))
             return;
@@ -182,7 +182,7 @@ public sealed class RandomWalk
 
     private bool HasItsDisk(Voter voter) => _world.Nodes[voter.Node].Durable.OfType<ReplicaCreated>().LastOrDefault()?.Replica == voter.Replica;
 
-    // What a CRM does: a voter that turned out to be a learner is replaced; else, now and then, one comes or goes.
+    // As a CRM does: replace a voter that has become a learner, and otherwise occasionally add or remove one.
     private void ChangeVoters()
     {
         if (SomeLeader() is not { } node)
@@ -196,7 +196,7 @@ public sealed class RandomWalk
         }
         else if (_misfortunes.HasFlag(Misfortunes.VoterChanges) && ConfigurationsThatMayCount().All(c => c.All(HasItsDisk)))
         {
-            // No set of voters survives a disk that is lost unnoticed in the very moment in which another voter leaves.
+            // No configuration survives an undetected disk loss at the moment when another voter leaves.
             var other = _chance.Of([.. _world.Nodes.Values]);
             if (current.VoterOn(other.Name) is not null && current.Voters.Count > 2)
                 _world.Input(node, new Propose([new SetConfiguration(current.Generation, ConfigurationChange.Without(current, other.Name))]));
@@ -215,7 +215,7 @@ public sealed class RandomWalk
             _world.TakeReplicaStep(node, replica.TakeSnapshot(replica.CommitIndex, new History([.. _world.Safety.Committed.Take((int)replica.CommitIndex + 1)])));
     }
 
-    /// <summary>Everything heals; one candidate after another, with ticks and all messages delivered, must soon lead and commit.</summary>
+    /// <summary>Heals everything. With ticks and all messages delivered, one of successive candidates must soon lead and commit.</summary>
     public void HealAndCommit()
     {
         _cutOff = [];

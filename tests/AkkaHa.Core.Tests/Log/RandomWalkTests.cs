@@ -4,7 +4,7 @@ namespace AkkaHa.Core.Tests.Log;
 
 public class RandomWalkTests(ITestOutputHelper output)
 {
-    // More by environment variable: a night's run finds what a minute's does not.
+    // An environment variable raises the count, for overnight runs.
     private static readonly int Walks = int.Parse(Environment.GetEnvironmentVariable("AKKAHA_WALKS") ?? "200");
 
     [Theory]
@@ -26,7 +26,7 @@ public class RandomWalkTests(ITestOutputHelper output)
     public void Whatever_happens_committed_entries_stay_and_after_healing_a_leader_commits(int voters, Misfortunes misfortunes)
     {
         var (committed, led) = (0L, 0);
-        // What contention is to find takes five events in the right order.
+        // The bug that contention targets needs five events in the right order.
         var walks = misfortunes == Misfortunes.Contention ? 10 * Walks : Walks;
         for (var seed = 0; seed < walks; seed++)
         {

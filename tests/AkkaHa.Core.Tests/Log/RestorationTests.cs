@@ -41,7 +41,7 @@ public sealed class RestorationTests
         var restored = Restored(backup, pve1.Replica!);
         Assert.Equal((2, LearnerReason.RolledBack), (restored.KnownConfiguration.Generation, restored.Learns));
 
-        // The log forks here, so a world that has not seen the lost entries goes on.
+        // The log forks here, so the test continues in a world that has not seen the lost entries.
         var later = new LogWorld(LogSettings.Default, ["pve1"]);
         var again = later.Nodes[pve1.Name];
         again.Durable.AddRange(restored.Pardon(generation: 3).Next.Condense());

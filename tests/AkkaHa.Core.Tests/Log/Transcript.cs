@@ -17,7 +17,7 @@ public sealed class Transcript
     private LogWorld _world = new(LogSettings.Default);
     private ImmutableSortedSet<NodeName> _configured = [];
 
-    /// <summary>Runs one command and tells the lines that came of it.</summary>
+    /// <summary>Runs one command and returns its output lines.</summary>
     public string[] Run(string[] words)
     {
         _lines.Clear();
@@ -183,7 +183,7 @@ public sealed class Transcript
         _world.Sync(_world.Nodes[envelope.To]);
     }
 
-    // The disk gives back the state it had so many events ago, as after a restored machine image.
+    // Rolls the disk back by the given number of events, as restoring a machine image does.
     private void RollBack(LogNode node, int events)
     {
         node.Durable.RemoveRange(node.Durable.Count - events, events);

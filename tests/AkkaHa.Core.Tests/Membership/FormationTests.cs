@@ -193,7 +193,7 @@ public class FormationTests
         var named = pve1.Heard(pve3 with { YourReplica = replica }, _now);
         Assert.False(named.HasNoVote);
         Assert.Equal([_pve3], Assert.Single(named.Tick(_now).Steps.OfType<FormationStep.RequestPromises>()).Voters);
-        // What only one node knows counts no longer than it is heard.
+        // What only one node knows is valid only while that node is heard.
         Assert.True(named.Tick(_now + FormationSettings.Default.AnswerTtl).Next.HasNoVote);
     }
 

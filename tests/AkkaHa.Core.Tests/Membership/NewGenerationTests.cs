@@ -11,8 +11,8 @@ using AkkaHa.Core.Tests.Decisions.Placement;
 namespace AkkaHa.Core.Tests.Membership;
 
 /// <summary>
-/// An operator begins a new generation with voters whose logs lack what the others had committed: their nodes may run more, and live otherwise,
-/// than the log says.
+/// An operator begins a new generation with voters whose logs lack committed entries. The nodes may run more guests, and be in other states, than the
+/// log shows.
 /// </summary>
 public class NewGenerationTests
 {
@@ -81,7 +81,7 @@ public class NewGenerationTests
     {
         Begin();
         Assert.All([4, 5], node => Assert.NotNull(Node(node).LeaseFreeSince));
-        // Those that are left out are off: a device has said so, or the operator.
+        // The excluded voters are off, according to a device or the operator.
         Assert.All([1, 2, 3], node => Assert.Null(Node(node).LeaseFreeSince));
         var rule = Assert.Single(Disarming.Unacknowledged(_cluster.State, _cluster.Seen()), r => r.Session.Node == Cluster.Node(5));
         Assert.True(rule.IsArmed);

@@ -6,8 +6,8 @@ using AkkaHa.Core.Tests.Log;
 namespace AkkaHa.Core.Tests.Membership;
 
 /// <summary>
-/// Members with the real resolver, a failure detector with a delay, and links that can be cut one direction at a time. Nothing else: gossip
-/// is that a downed member is known as downed to whoever hears one that knows.
+/// Members with the real resolver, a delayed failure detector, and links that can be cut in one direction. Gossip is reduced to one rule: a member
+/// learns of a downing from any member that it hears.
 /// </summary>
 internal sealed class ResolverWorld
 {
@@ -34,19 +34,19 @@ internal sealed class ResolverWorld
 
     public Peer? Crm { get; set; }
 
-    /// <summary>Whether something from the first arrives at the second.</summary>
+    /// <summary>Whether messages from the first member reach the second.</summary>
     public Func<Peer, Peer, bool> Passes { get; set; } = (_, _) => true;
 
-    /// <summary>Whether the failure detector needs the way back as well, as one that is fed by answers does.</summary>
+    /// <summary>Whether the failure detector also needs the return path, as one based on replies does.</summary>
     public bool HearsByAnswers { get; set; } = true;
 
     /// <summary>How long after the last sign of life a failure detector gives a member up.</summary>
     public TimeSpan Silence { get; set; } = TimeSpan.FromSeconds(2.5);
 
-    /// <summary>How long after the last sign of life its answers count as missing.</summary>
+    /// <summary>How long after the last sign of life its probe replies count as missing.</summary>
     public TimeSpan MissingAfter { get; set; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>Whose datagrams are blocked, though their streams are well.</summary>
+    /// <summary>Members whose datagrams are blocked while their streams work.</summary>
     public Peer? WithoutDatagrams { get; set; }
 
     /// <summary>Whether fence devices read a member as off; null where there are none.</summary>
@@ -55,7 +55,7 @@ internal sealed class ResolverWorld
     /// <summary>Who has read whose power, in order.</summary>
     public List<(Peer By, Peer Of, TimeSpan At)> Readings { get; } = [];
 
-    /// <summary>Every set that was acted on, with those downed for it, in order.</summary>
+    /// <summary>Every set that was acted on, with the members that it downed, in order.</summary>
     public List<(Peer By, ImmutableSortedSet<Peer> Stays, ImmutableSortedSet<Peer> Goes, TimeSpan At)> Decisions { get; } = [];
 
     public List<Peer> Left { get; } = [];
@@ -72,7 +72,7 @@ internal sealed class ResolverWorld
 
     public void SetSound(Peer peer, bool isSound) => MemberOf(peer).IsSound = isSound;
 
-    /// <summary>A new incarnation of the resolver alone: it has forgotten everything.</summary>
+    /// <summary>Restarts only the resolver, which loses its state.</summary>
     public void RestartResolver(Peer peer) => MemberOf(peer).Resolver = new VoteMajority(peer, _settings, Now);
 
     public void Run(TimeSpan time, TimeSpan? tick = null)

@@ -7,7 +7,7 @@ namespace AkkaHa.Core.Tests.Membership;
 
 public class VoteMajorityTests
 {
-    // More by environment variable: a night's run finds what a minute's does not.
+    // An environment variable raises the count, for overnight runs.
     private static readonly ulong Walks = ulong.Parse(Environment.GetEnvironmentVariable("AKKAHA_WALKS") ?? "200");
     private static readonly TimeSpan Calm = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Long = TimeSpan.FromSeconds(25);
@@ -41,7 +41,7 @@ public class VoteMajorityTests
             var chance = new Chance(seed);
             var nodes = 3 + chance.Below(5);
             var world = new ResolverWorld(nodes, voters: nodes - chance.Below(2), lossPercent: chance.Below(30), seed) { HearsByAnswers = chance.OneIn(2) };
-            // Devices that tell what is not so make the resolver hasty, and never wrong.
+            // False device readings can make the resolver decide early, but never wrongly.
             if (chance.OneIn(2))
                 world.ReadsOff = _ => chance.OneIn(2);
             world.Run(Calm);
@@ -406,7 +406,7 @@ public class VoteMajorityTests
         Assert.True(world.Decisions.Count <= 1, $"{shape}: {world.Decisions.Count} decisions");
     }
 
-    // Two sets were both in force if neither decision knew of the other and each keeps whom the other has not downed.
+    // Two sets were both in force if neither decision knew of the other, and each keeps a member that the other has not downed.
     private static void AssertNoTwoSets(ResolverWorld world, string shape)
     {
         for (var i = 0; i < world.Decisions.Count; i++)

@@ -13,7 +13,7 @@ public sealed class GuestTranscript
     private GuestEffect.Work? _work;
     private TimeSpan _now;
 
-    /// <summary>Runs one command and tells what the driver wanted done.</summary>
+    /// <summary>Runs one command and returns the driver's effects.</summary>
     public IEnumerable<string> Run(string[] words)
     {
         var step = Step(words);

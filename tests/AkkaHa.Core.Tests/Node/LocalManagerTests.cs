@@ -7,7 +7,7 @@ using AkkaHa.Core.Tests.Membership;
 
 namespace AkkaHa.Core.Tests.Node;
 
-/// <summary>What the transcripts do not show: how a node leaves, and what it breaks for a drill.</summary>
+/// <summary>What the transcripts do not cover: how a node leaves, and the faults that it injects for a drill.</summary>
 public sealed class LocalManagerTests
 {
     private static readonly Session _session = new(new Boot(new NodeName("pve1"), new BootId("b1")), 2);
@@ -212,7 +212,7 @@ public sealed class LocalManagerTests
         Assert.Equal((true, false), LocalManager.ListOfGuests(pve1, voters, isLearner: false, isLogged: true, hasReceivedList: true));
         Assert.Equal((false, true), LocalManager.ListOfGuests(pve1, voters, isLearner: true, isLogged: true, hasReceivedList: true));
         Assert.Equal((false, true), LocalManager.ListOfGuests(new NodeName("pve3"), voters, isLearner: false, isLogged: true, hasReceivedList: true));
-        // What it knows from the time when it had a vote is better than nothing.
+        // The log from when it had a vote is better than nothing.
         Assert.Equal((true, true), LocalManager.ListOfGuests(pve1, voters, isLearner: true, isLogged: true, hasReceivedList: false));
         Assert.Equal((false, true), LocalManager.ListOfGuests(pve1, null, isLearner: false, isLogged: false, hasReceivedList: false));
     }

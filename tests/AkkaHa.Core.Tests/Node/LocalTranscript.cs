@@ -14,7 +14,7 @@ public sealed class LocalTranscript
     private readonly Dictionary<ResourceId, LocalEffect.Search> _searches = [];
     private LocalManager _manager = new(_session);
 
-    /// <summary>Runs one command and tells what the manager wanted done.</summary>
+    /// <summary>Runs one command and returns the manager's effects.</summary>
     public IEnumerable<string> Run(string[] words)
     {
         var step = Step(words);
@@ -81,7 +81,7 @@ public sealed class LocalTranscript
         _ => throw new FormatException($"'{kind}' is no order of a transcript."),
     };
 
-    // 100:Running:77, with :HA where a start of HA's has made it; a stranger has a name in the place of the number.
+    // For example 100:Running:77, with :HA if HA started it. An unmanaged instance has a name instead of the number.
     private static RunningGuest Guest(string word)
     {
         var parts = word.Split(':');

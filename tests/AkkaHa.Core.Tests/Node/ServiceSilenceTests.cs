@@ -3,7 +3,7 @@ using AkkaHa.Core.Node;
 
 namespace AkkaHa.Core.Tests.Node;
 
-/// <summary>Services are asked every 4 s and may stay silent for 20 s where a node may stand still for 2 s.</summary>
+/// <summary>Services are polled every 4 s. If a node may stall for 2 s, they may be silent for 20 s.</summary>
 public sealed class ServiceSilenceTests
 {
     private ServiceSilence<string> _silence = new(Seconds(0), ServiceSilence.LimitOf(Seconds(2)));

@@ -13,7 +13,7 @@ public sealed class AdmissionTests
     [Fact]
     public void A_boot_that_reports_lease_free_guests_is_trusted_even_if_the_log_has_no_disarming()
     {
-        // A log that was restored from a backup of before.
+        // The log was restored from an older backup.
         var cluster = new Cluster(3);
         cluster.Kill(2);
         cluster.PowerOn(Cluster.Node(2));
@@ -154,7 +154,7 @@ public sealed class AdmissionTests
         Assert.Equal(ActualState.Started, cluster.Add(1).Run()[1].Actual);
     }
 
-    /// <summary>The guest is started nowhere before the daemon of pve3 is back, and then only if it does not run there.</summary>
+    /// <summary>The guest is not started until the daemon of pve3 is back, and then only if it does not run there.</summary>
     private static void WaitsForPve3(Cluster cluster, int starts, bool isThere, string home)
     {
         Assert.Equal((ActualState.Recovery, starts), (cluster.Run()[1].Actual, cluster.Starts.Count));

@@ -4,7 +4,7 @@ using AkkaHa.Core.Tests.Decisions.Placement;
 
 namespace AkkaHa.Core.Tests.State;
 
-/// <summary>A restore and a new generation void what the log has open. Entries that earlier versions wrote must give the state that they gave then.</summary>
+/// <summary>A restore and a new generation void the open orders. Entries from earlier versions must still replay to the same state.</summary>
 public sealed class StaleOrdersTests
 {
     [Theory]

@@ -3,7 +3,7 @@
  * usage: fusewd MOUNTPOINT COMMAND
  * MOUNTPOINT/watchdog is the device; COMMAND runs when it expires. Opening arms it, a write or KEEPALIVE feeds it,
  * a close after 'V' disarms it, any other close leaves it running.
- * MOUNTPOINT/state tells "armed N", "disarmed N" or "fired N": N is how often it was fed. */
+ * MOUNTPOINT/state reads "armed N", "disarmed N" or "fired N": N is how often it was fed. */
 #define FUSE_USE_VERSION 31
 #include <errno.h>
 #include <fuse.h>
@@ -114,11 +114,11 @@ static int do_ioctl(const char *path, unsigned int request, void *arg, struct fu
         feeds++;
         break;
     case WDIOC_SETTIMEOUT:
-        /* 7 and 8 s stand for what hardware does not take: with iTCO_wdt it is less than 4 or 5 s */
+        /* 7 and 8 s represent timeouts that hardware rejects; iTCO_wdt rejects those below 4 or 5 s */
         if (*(int *)data < 1 || *(int *)data == 7 || *(int *)data == 8)
             result = -EINVAL;
         else {
-            /* like hardware that knows no more than 30 s */
+            /* like hardware with a maximum of 30 s */
             timeout = *(int *)data > 30 ? 30 : *(int *)data;
             last = now();
         }

@@ -1,4 +1,4 @@
-/* A FUSE file system that mirrors a folder and hangs on command, as an NFS mount whose server is gone.
+/* A FUSE file system that mirrors a directory and hangs on command, as an NFS mount whose server is gone.
  *
  * usage: hangfs MOUNTPOINT FOLDER [-oOPTIONS].
  * While FOLDER.hang exists no call returns, and the first makes FOLDER.held.
@@ -26,7 +26,7 @@ static int status(int result) { return result < 0 ? -errno : result; }
 static const char *real(const char *path, char *buffer, size_t size)
 {
     struct timespec pause = {0, 10000000};
-    /* One look decides both: else a call could begin to hang without saying so. */
+    /* Check once for both, or a call could start to hang without creating the marker. */
     if (!access(hang, F_OK)) {
         close(creat(held, 0600));
         while (!access(hang, F_OK))
@@ -110,7 +110,7 @@ static int do_readdir(const char *path, void *list, fuse_fill_dir_t add, off_t o
 
 static int do_release(const char *path, struct fuse_file_info *fi) { return status(close(fi->fh)); }
 
-/* Files keep their numbers, as on a server. */
+/* Files keep their inode numbers, as on a server. */
 static void *do_init(struct fuse_conn_info *connection, struct fuse_config *config)
 {
     config->use_ino = 1;
@@ -130,7 +130,7 @@ int main(int argc, char **argv)
     snprintf(hang, sizeof hang, "%s.hang", folder);
     snprintf(held, sizeof held, "%s.held", folder);
     snprintf(isolated, sizeof isolated, "%s.isolated", folder);
-    /* Nothing is answered from what the kernel remembers. */
+    /* Disable the kernel's caches. */
     char *arguments[] = {argv[0], "-f", "-oattr_timeout=0,entry_timeout=0", argv[1], argv[3], NULL};
     return fuse_main(argc + 1, arguments, &operations, NULL);
 }

@@ -1,6 +1,6 @@
 /*
  * The first process of a guest in which AkkaHa's feeder holds a real kernel's watchdog. It loads the modules beside it, changes into the disk, starts
- * the feeder, lets it feed for longer than the timeout, and stops it. What happens is told on the console, with CLOCK_BOOTTIME.
+ * the feeder, lets it feed for longer than the timeout, and stops it. Each step is printed on the console, with CLOCK_BOOTTIME.
  */
 #include <fcntl.h>
 #include <signal.h>
@@ -43,7 +43,7 @@ static void load(const char *name)
 
 int main(void)
 {
-    /* Each after those that it needs. */
+    /* In dependency order. */
     static const char *const modules[] = {
         "virtio_ring", "virtio", "virtio_pci_modern_dev", "virtio_pci_legacy_dev", "virtio_pci", "virtio_blk", "watchdog", "softdog",
     };

@@ -8,7 +8,7 @@ namespace AkkaHa.Devices.Tests.Drills;
 
 public sealed class NodeFaultsTests
 {
-    // A packet that the rules drop on its way out is an error of the sender.
+    // An outgoing packet that the rules drop raises an error at the sender.
     private const string Script = """
         ip link set lo up && ip address add 10.9.8.7/32 dev lo || exit 1
         try() { (echo > /dev/udp/10.9.8.7/9) 2> /dev/null && echo open || echo closed; }

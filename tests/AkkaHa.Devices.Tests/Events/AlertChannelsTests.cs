@@ -7,7 +7,7 @@ using AkkaHa.Devices.Events;
 
 namespace AkkaHa.Devices.Tests.Events;
 
-/// <summary>Mail and web hooks, each against a receiver of the test's own.</summary>
+/// <summary>Mail and web hooks, each against a local test receiver.</summary>
 public sealed class AlertChannelsTests : IDisposable
 {
     private static readonly StoredEvent _killed = new(7, new DateTimeOffset(2026, 1, 2, 3, 4, 5, TimeSpan.Zero), "guest-killed", "vm:100", "pve1 had to kill vm:100: “its lease has ended”", default, "");

@@ -128,7 +128,7 @@ public sealed class AgentDeviceTests
     [Fact]
     public async Task A_node_that_first_reads_off_is_still_switched_if_it_then_reads_on()
     {
-        // As the agents of ClusterLabs do: they look first, and a controller that has just started over reads off for some seconds.
+        // Like the ClusterLabs agents, it reads the state first. A BMC that has just restarted reads off for a few seconds.
         using var folder = new TempFolder();
         var agent = folder.Script("fence_own", $"""
             read action

@@ -5,7 +5,7 @@ using AkkaHa.Devices.Tests.Machines;
 
 namespace AkkaHa.Devices.Tests.Fencing;
 
-/// <summary>The last test has found the node's own BMC at its address. A real one answers there now.</summary>
+/// <summary>The last test found the node's own BMC at this address. A real BMC answers there now.</summary>
 [Requires("ipmi_sim", "ipmitool")]
 public sealed class IdentifiedDeviceTests : IAsyncLifetime
 {

@@ -5,7 +5,7 @@ using AkkaHa.Devices.Fencing.Ipmi;
 
 namespace AkkaHa.Devices.Tests.Fencing;
 
-/// <summary>A BMC calls its machine something else than its node does.</summary>
+/// <summary>A BMC reports a different UUID than its node does.</summary>
 public sealed class PowerOwnersTests
 {
     private static readonly NodeName _pve2 = new("pve2");

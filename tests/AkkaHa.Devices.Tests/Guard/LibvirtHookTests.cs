@@ -205,7 +205,7 @@ public sealed class LibvirtHookTests : IDisposable
             Input = Xml(uuid),
             Environment = new Dictionary<string, string?> { ["PATH"] = path },
         });
-        // Libvirt would take any output for a changed domain.
+        // libvirt would treat any output as a changed domain.
         Assert.Empty(result.Output);
         return result.Succeeded;
     }

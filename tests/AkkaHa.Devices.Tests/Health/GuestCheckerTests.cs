@@ -147,7 +147,7 @@ public sealed class GuestCheckerTests : IDisposable
         try
         {
             await Real.EventuallyAsync(() => PingAsync(socket, Real.Patience), answer => answer == AgentAnswer.Answers, "the agent's answer");
-            // One that asked before leaves its answers in the channel.
+            // An earlier client leaves its replies in the channel.
             Assert.Equal(AgentAnswer.Answers, await PingAsync(socket, Real.Patience));
         }
         finally

@@ -31,7 +31,7 @@ public sealed class StateFileTests : IDisposable
         using var enough = new CancellationTokenSource();
         var writer = Task.Run(() =>
         {
-            // The last one to close a journal has it for itself for a moment.
+            // The last connection to close a journal briefly locks it exclusively.
             while (!enough.IsCancellationRequested)
                 Write(file, "INSERT INTO entry VALUES (1)");
         });

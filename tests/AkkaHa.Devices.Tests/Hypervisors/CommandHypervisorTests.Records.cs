@@ -7,7 +7,7 @@ using AkkaHa.Devices.Tests.Storage;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
-/// <content>How a guest is found again: by its record, or by asking.</content>
+/// <content>How a guest is found again: by its record, or by a search.</content>
 public sealed partial class CommandHypervisorTests
 {
     [Fact]
@@ -30,7 +30,7 @@ public sealed partial class CommandHypervisorTests
     {
         await StartAsync();
         await _hypervisor.DisposeAsync();
-        // The same script in another folder knows nothing of the guest.
+        // The same script in another directory does not know the guest.
         Directory.CreateDirectory(_folder["new"]);
         File.Copy(_folder["guest"], Path.Combine(_folder["new"], "guest"));
         _hypervisor = Make(new ExecCommands([Path.Combine(_folder["new"], "guest")]));
@@ -171,7 +171,7 @@ public sealed partial class CommandHypervisorTests
     [Fact]
     public async Task A_found_guest_is_reported_even_if_its_record_cannot_be_written()
     {
-        // No folder can be made where a file is.
+        // A file blocks the creation of the directory.
         foreach (var folder in new[] { "run", "boot" })
             _folder.Write(folder, "");
         await Real.RunAsync(_folder["guest"], "start", "vm-101");

@@ -5,10 +5,13 @@ using AkkaHa.Devices.Hypervisors.Commands;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
-/// <summary>Guests run by an own script.</summary>
+/// <summary>Guests run by a custom script.</summary>
 public sealed partial class CommandHypervisorTests : IAsyncLifetime
 {
-    // A guest is a sleep with a pidfile; 'slow' makes its start wait, 'served' leave it to a process of another session, 'orphan' leave a launcher without environment, session and parent and then do what that file says, 'launcher' do what that file says, 'shared' bring up a server for all guests, 'hanging' one stop hang, 'stubborn' its stop fail, 'stuck' its kill hang, 'mute' its status; 'wrong' makes that say no once.
+    // A guest is a sleep with a pidfile. Marker files change the script: 'slow' delays the start; 'served' delegates it to a process in another
+    // session; 'launcher' runs that file's commands; 'orphan' does so after leaving a launcher without environment, session or parent; 'shared'
+    // launches one server for all guests; 'hanging' makes one stop hang; 'stubborn' makes the stop fail; 'stuck' makes the kill hang; 'mute' makes
+    // the status hang; 'wrong' makes the status say no once.
     private const string Script = """
         #!/bin/sh
         here=$(dirname "$0"); pid="$here/$2.pid"

@@ -3,7 +3,7 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
-// The two ends of a migration by hand.
+// The two ends of a manual migration.
 public sealed partial class CopiesByHandTests
 {
     [Fact]

@@ -4,7 +4,7 @@ using AkkaHa.Devices.Hypervisors;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
-// The kernel calls an open disk otherwise than the guest's definition does.
+// The kernel reports an open disk under a different path than the guest's definition.
 public sealed partial class CopiesByHandTests
 {
     [Theory]
@@ -84,7 +84,7 @@ public sealed partial class CopiesByHandTests
         Assert.Contains("attached a disk of vm:4712", started.Detail, StringComparison.Ordinal);
     }
 
-    /// <summary>What a node does every few seconds.</summary>
+    /// <summary>The periodic scan of a node.</summary>
     private static async Task<IReadOnlyList<RunningGuest>> LookAsync(VmHost host)
     {
         await host.FindStrangersAsync();

@@ -4,7 +4,7 @@ using AkkaHa.Devices.Hypervisors.ByHand;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
-// What a process that waits for a migration must not hide.
+// A process that waits for a migration must not hide other copies.
 public sealed partial class CopiesByHandTests
 {
     private const string UnlockedDisk = "format=raw,if=ide,file.locking=off,file={disk}";

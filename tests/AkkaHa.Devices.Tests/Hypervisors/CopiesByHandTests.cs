@@ -14,7 +14,7 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
-/// <summary>Copies of HA's guests that somebody has started with QEMU itself, past the hypervisor's driver.</summary>
+/// <summary>Copies of HA guests that were started directly with QEMU, bypassing the driver.</summary>
 [Requires("root", "qemu-system-x86_64", "qemu-img")]
 public sealed partial class CopiesByHandTests : IDisposable
 {

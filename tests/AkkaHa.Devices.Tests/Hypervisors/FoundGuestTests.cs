@@ -3,7 +3,7 @@ using AkkaHa.Devices.Hypervisors;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
-/// <summary>What hypervisors tell of guests that HA does not care for.</summary>
+/// <summary>What hypervisors report about unmanaged guests.</summary>
 [Requires("qemu-system-x86_64")]
 public sealed class FoundGuestTests
 {

@@ -9,7 +9,9 @@ using AkkaHa.Devices.Tests.Storage;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
-/// <summary>Processes that the kernel holds for a storage that hangs. To the feeders of other tests some of them are guests, so these run alone.</summary>
+/// <summary>
+/// Processes blocked in the kernel on a hung storage. Feeders of other tests would count some of them as guests, so these tests run alone.
+/// </summary>
 [CollectionDefinition(nameof(HeldProcessTests), DisableParallelization = true)]
 [Collection(nameof(HeldProcessTests))]
 [Requires("root", "/dev/fuse", "/usr/include/fuse3", "gcc", "qemu-system-x86_64")]
@@ -50,7 +52,7 @@ public sealed class HeldProcessTests : IAsyncLifetime
         // It writes as guests with aio=native do.
         Start("qemu-system-x86_64", "qemu-img", "bench", "-w", "-n", "-t", "none", "-d", "1", "-s", "4096",
             "-c", "1000000000", "--pattern", "1", "-f", "raw", Disk);
-        // Its calls before the first write are synchronous. One of those would hold the process with its memory.
+        // Its calls before the first write are synchronous. Blocking in one of those would keep the process and its memory alive.
         await Real.EventuallyAsync(() => File.ReadAllBytes(_folder["hanging/d.raw"])[0], b => b == 1, "a write");
         _storage.Hang(true);
         await _storage.HeldAsync();
@@ -96,7 +98,7 @@ public sealed class HeldProcessTests : IAsyncLifetime
         Assert.Empty(await WithoutDelayAsync(() => _host.ListAsync()));
     }
 
-    // What the kernel holds cannot be cancelled: a test that fails must not hang with it.
+    // A call that is blocked in the kernel cannot be cancelled, and a failing test must not hang on it.
     private static async Task<T> WithoutDelayAsync<T>(Func<Task<T>> look) => await await new DeviceThread("look").RunAsync(look, Real.Patience, Real.Time);
 
     private void Start(string name, string program, params string[] arguments)

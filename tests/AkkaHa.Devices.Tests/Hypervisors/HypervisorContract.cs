@@ -7,7 +7,7 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
-/// <summary>What every hypervisor must do, tried with real guests.</summary>
+/// <summary>The contract of every hypervisor, tested with real guests.</summary>
 public abstract class HypervisorContract : IAsyncLifetime
 {
     private static readonly ResourceId Id = ResourceId.Vm(101);
@@ -140,7 +140,7 @@ public abstract class HypervisorContract : IAsyncLifetime
         Assert.Contains("vm:101", refused.Detail);
         Assert.Empty(await otherNode.ListAsync());
 
-        // A frozen owner still owns: it could go on at any moment.
+        // A frozen owner is still the owner: it could resume at any moment.
         var guest = (await _hypervisor.ListAsync()).Single();
         await Real.FreezeAsync(guest.ProcessId);
         Assert.Equal(StartVerdict.DiskLocked, (await otherNode.SpawnPausedAsync(Definition, Real.Token(6))).Verdict);
@@ -154,7 +154,7 @@ public abstract class HypervisorContract : IAsyncLifetime
         await WritesAsync();
         await _hypervisor.DisposeAsync();
 
-        // However the folder is written in its configuration.
+        // However the directory is spelled in the configuration.
         await using var later = Make(_folder["run"] + "/", "pve1");
         var exits = new BlockingExits();
         later.Watch(exits.Add);
@@ -251,7 +251,7 @@ public abstract class HypervisorContract : IAsyncLifetime
         Assert.True((await host.StartAsync(second, Real.Token(5))).Runs);
     }
 
-    /// <summary>The ends of guests, in the order they were told.</summary>
+    /// <summary>Guest exits, in the order reported.</summary>
     private sealed class BlockingExits
     {
         private readonly System.Threading.Channels.Channel<GuestExit> _exits = System.Threading.Channels.Channel.CreateUnbounded<GuestExit>();

@@ -4,8 +4,8 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
 /// <summary>
-/// The real libvirt, one daemon for each node that a test speaks of. Each has its folders below <c>/run</c>, <c>/var</c> and <c>/etc</c> for itself
-/// (in a mount namespace, so root is needed), and nothing of the host's own libvirt is touched.
+/// The real libvirt, with one daemon per test node. Each has private directories under <c>/run</c>, <c>/var</c> and <c>/etc</c> in a mount namespace,
+/// which needs root. The host's own libvirt is not touched.
 /// </summary>
 public sealed class LibvirtDaemons : IDisposable
 {
@@ -48,7 +48,7 @@ public sealed class LibvirtDaemons : IDisposable
         Assert.False(_daemons[node].Process.HasExited, File.ReadAllText(Path.Combine(_folder[node], "log")));
     }
 
-    /// <summary>Ends what a test has left on a node. A driver does not know a domain that came by hand before it has listed it.</summary>
+    /// <summary>Kills what a test has left on a node. A driver does not know a manually created domain until it has listed it.</summary>
     public async Task EmptyAsync(string node, string domain)
     {
         Task<ToolResult> VirshAsync(params string[] arguments) => Real.Tools.RunAsync(new ToolCommand("virsh", ["-c", UriOf(node), .. arguments], Real.Patience));
@@ -75,7 +75,7 @@ public sealed class LibvirtDaemons : IDisposable
     }
 }
 
-/// <summary>Tests with libvirt's guests run one after the other: all of them look at one table of processes.</summary>
+/// <summary>Tests with libvirt guests run one at a time, because they share one process table.</summary>
 [CollectionDefinition(Name)]
 public sealed class LibvirtCollection : ICollectionFixture<LibvirtDaemons>
 {

@@ -18,7 +18,7 @@ public sealed class LibvirtHypervisorTests(LibvirtDaemons daemons) : HypervisorC
     private protected override IHypervisor Make(string runDirectory, string node)
     {
         daemons.ReadyAsync(node).GetAwaiter().GetResult();
-        // The nodes share one table of processes here: only libvirt can tell whose a guest is, so a slow one is waited for.
+        // The test nodes share one process table, so only libvirt knows which node owns a guest. Wait for it even if it is slow.
         var settings = new LibvirtSettings(new NodeName(node), daemons.UriOf(node), runDirectory) { Timeouts = new() { Command = Real.Patience } };
         return new LibvirtHypervisor(settings, Real.Tools, Real.Time);
     }
@@ -96,7 +96,7 @@ public sealed class LibvirtHypervisorTests(LibvirtDaemons daemons) : HypervisorC
         await Real.RunAsync("virsh", "-c", uri, "create", folder["own.xml"]);
         try
         {
-            // Also before the daemon knows which guests are HA's, as when it has no lease yet.
+            // This also holds before the daemon knows which guests are managed, as when it has no lease yet.
             Assert.Empty(await hypervisor.ListAsync());
             ((ICopyFinder)hypervisor).Know([new GuestTraits(ResourceId.Vm(104), Guid.NewGuid(), [])]);
 
@@ -150,7 +150,7 @@ public sealed class LibvirtHypervisorTests(LibvirtDaemons daemons) : HypervisorC
 
         Assert.True(closed.AllDead, closed.Detail);
         Assert.Equal(["vm-102"], closed.Killed);
-        // Other tests may have guests of libvirt's, too.
+        // Other tests may have libvirt guests too.
         await Real.EventuallyAsync(() => LiveGuests.AnyIn(folder["run"]), anyLives => !anyLives, "the end of every guest");
         await Real.RunAsync("kill", "-CONT", daemons.ProcessOf("pve3").ToString());
     }

@@ -14,13 +14,13 @@ using AkkaHa.TestSupport;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
-/// <summary>A guest that two real libvirts move between them, with its disk on a server that both reach.</summary>
+/// <summary>A guest that migrates between two real libvirt daemons, with its disk on a server that both reach.</summary>
 [Collection(LibvirtCollection.Name)]
 [Requires("root", "libvirtd", "virsh", "qemu-system-x86_64")]
 public sealed class LibvirtMigrationTests : IAsyncLifetime
 {
     private static readonly ResourceId Id = ResourceId.Vm(103);
-    // Nothing is in it, and to say so takes a few seconds at 1 MiB/s.
+    // Its memory is empty, but sending it still takes a few seconds at 1 MiB/s.
     private const int LargeMib = 3072;
     private static readonly MigrationLimits Slow = new() { BandwidthBytes = 1 };
 
@@ -305,7 +305,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     {
         await RunsAsync();
         await Real.RunAsync("sh", "-c", $"cd /proc/{_daemons.ProcessOf("pve1")}/root/var/log/libvirt && rm -r qemu && mkdir qemu");
-        // One that stands still hears no power button.
+        // A paused guest ignores the power button.
         await VirshAsync("suspend", "vm-103");
         var stopping = _source.StopAsync(Id, Real.Patience);
 
@@ -515,7 +515,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
         return awaited.Address;
     }
 
-    // A node whose libvirt is not there, so that a migration of HA's own fails at once.
+    // A node without a libvirt daemon, so that an HA migration to it fails at once.
     private string Elsewhere()
     {
         var uri = $"qemu+unix:///system?socket={_folder["no-libvirt"]}";
@@ -528,7 +528,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
         Environment = new Dictionary<string, string?> { ["LIBVIRT_LOG_FILTERS"] = "1:libvirt.domain", ["LIBVIRT_LOG_OUTPUTS"] = $"1:file:{_folder["virsh.log"]}" },
     });
 
-    /// <summary>The client of a migration dies after all is copied, and before it has told the source what the destination has made of it.</summary>
+    /// <summary>The migration client dies after the copy is complete, and before it passes the destination's result to the source.</summary>
     private async Task LeavePausedAsync()
     {
         using var byHand = MigrateByHand();
@@ -557,13 +557,13 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     private async Task<string> VirshAsync(params string[] arguments) =>
         (await Real.Tools.RunAsync(new ToolCommand("virsh", ["-c", _daemons.UriOf("pve1"), .. arguments], Real.Patience))).Output;
 
-    // Asked past the driver: both nodes see one table of processes here.
+    // Bypasses the driver, because both nodes share one process table here.
     private Task ComesAsync() => Real.EventuallyAsync(
         () => Real.Tools.RunAsync(new ToolCommand("virsh", ["-c", _daemons.UriOf("pve2"), "domstats", "--state", "vm-103"], Real.Patience)),
         told => told.Output.Contains("state.reason=2", StringComparison.Ordinal),
         "the copy that waits");
 
-    /// <summary>Waits until the guest has gone on.</summary>
+    /// <summary>Waits until the guest has resumed.</summary>
     private async Task ProgressAsync()
     {
         var before = CanaryDisk.Read(_folder["disk"]).State?.Counter ?? 0;

@@ -6,7 +6,7 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
-/// <summary>Guests run by OCF agents: a real one, and a script that fails when it is told to.</summary>
+/// <summary>Guests run by OCF agents: a real one, and a script that fails on request.</summary>
 [Requires("/usr/lib/ocf")]
 public sealed class OcfHypervisorTests : IDisposable
 {
@@ -45,7 +45,7 @@ public sealed class OcfHypervisorTests : IDisposable
     [Fact]
     public async Task A_failed_OCF_guest_is_stopped_reported_and_can_be_restarted()
     {
-        // As heartbeat/anything does it: a pidfile without its process is a failure, until a stop removes it.
+        // As in heartbeat/anything, a pidfile without its process is a failure until a stop removes it.
         await using var hypervisor = Make(new OcfCommands(Agent(), new Dictionary<string, string>()));
         hypervisor.Watch(e => _exits.Writer.TryWrite(e));
         await hypervisor.SpawnPausedAsync(Definition, Real.Token(5));

@@ -7,7 +7,7 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
-/// <content>Migrations that somebody orders in QEMU's monitor.</content>
+/// <content>Migrations ordered manually in QEMU's monitor.</content>
 public sealed partial class QemuMigrationTests
 {
     [Theory]

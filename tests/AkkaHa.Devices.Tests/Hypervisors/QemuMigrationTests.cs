@@ -89,7 +89,7 @@ public sealed partial class QemuMigrationTests : IAsyncLifetime
         var completed = await source.CompleteAsync(Id);
         Assert.True(completed.Stage == MigrationStage.Completed, completed.Detail);
         var counter = CanaryDisk.Read(_folder["d.raw"]).State!.Counter;
-        // The source is done a moment before the destination has taken in the last state.
+        // The source finishes a moment before the destination has loaded the final state.
         await Real.EventuallyAsync(() => target.ListAsync(), guests => guests.Single().State == RunState.Arrived, "the arrival");
         Assert.True((await target.ContinueAsync(Id)).Runs);
         Assert.Equal(RunState.Running, Assert.Single(await target.ListAsync()).State);
@@ -97,7 +97,7 @@ public sealed partial class QemuMigrationTests : IAsyncLifetime
         Assert.True(CanaryDisk.Read(_folder["d.raw"]).State!.Counter > counter);
         AssertOneWriterAllTheTime(boots: 1);
 
-        // The shell of the source holds nothing and cannot take the disk back while the other runs.
+        // The migrated source holds no lock, and cannot reacquire the disk while the destination runs.
         Assert.Equal(RunState.Stopped, Assert.Single(await source.ListAsync()).State);
         Assert.Equal(StartVerdict.Failed, (await source.ContinueAsync(Id)).Verdict);
         await WritesAsync();
@@ -146,7 +146,7 @@ public sealed partial class QemuMigrationTests : IAsyncLifetime
         Assert.True(outcome.Stage is MigrationStage.Failed or MigrationStage.Completed, outcome.Detail);
         if (outcome.Stage == MigrationStage.Completed)
         {
-            // Everything was in the socket's buffer before the death: the source's copy is whole and may be continued by a new decision.
+            // All data was in the socket buffer when the destination died. The source's copy is intact, and a new decision may resume it.
             Assert.True((await source.ContinueAsync(Id)).Runs);
         }
         await WritesAsync();
@@ -332,7 +332,7 @@ public sealed partial class QemuMigrationTests : IAsyncLifetime
         {
             var victim = chance.Next(4) switch { 0 => here, 1 => there, _ => null };
             var moment = TimeSpan.FromMilliseconds(chance.Next(250));
-            // Half of the rounds die slowly enough for the moment to fall into the copying.
+            // Half of the rounds copy slowly enough for the kill to land during the copy.
             var limits = chance.Next(2) == 0 ? Limits : Limits with { BandwidthBytes = 4 * 1024 * 1024 };
             var killing = victim is null ? Task.CompletedTask : KillLaterAsync(victim, moment);
             if (await MigrateAsync(here, there, limits))
@@ -352,7 +352,7 @@ public sealed partial class QemuMigrationTests : IAsyncLifetime
         }
     }
 
-    // What a CRM does, with every answer certain: true if the guest runs at the target.
+    // Acts as a CRM whose replies are all certain. Returns true if the guest runs at the target.
     private async Task<bool> MigrateAsync(QemuHypervisor source, QemuHypervisor target, MigrationLimits limits)
     {
         var incoming = await target.PrepareIncomingAsync(Definition, Real.Token(2), "tcp:127.0.0.1:0");
@@ -364,7 +364,7 @@ public sealed partial class QemuMigrationTests : IAsyncLifetime
             await source.KillAsync(Id);
             return true;
         }
-        // Only when it is certain that nothing runs there may the source's copy go on.
+        // The source may resume only when it is certain that nothing runs at the target.
         Assert.True((await target.KillAsync(Id)).IsGone);
         if (stage == MigrationStage.Completed)
             await source.ContinueAsync(Id);

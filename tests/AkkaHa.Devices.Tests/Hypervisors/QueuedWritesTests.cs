@@ -8,7 +8,9 @@ using AkkaHa.Devices.Tests.Network;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
-/// <summary>No process of a guest lives, and a write to its block device waits in the kernel. The device is a loop device on a file system that is frozen.</summary>
+/// <summary>
+/// No guest process is alive, but a write to its block device is queued in the kernel. The device is a loop device on a frozen file system.
+/// </summary>
 [Requires("qemu-system-x86_64", "/dev/loop-control")]
 public sealed class QueuedWritesTests : IAsyncLifetime
 {
@@ -88,7 +90,7 @@ public sealed class QueuedWritesTests : IAsyncLifetime
         _device = await DeviceAsync();
         await Real.RunAsync("fsfreeze", "--freeze", _folder["fs"]);
         _isFrozen = true;
-        // It stands for a guest that has ended, so the node must not see its process.
+        // It represents a guest that has exited, so the node must not see its process.
         _writer = ChildProcess.Start(new ChildOptions("env", [MachineMark.Variable + "=another", "dd", "if=/dev/zero", "of=" + _device, "bs=4096", "count=1", "oflag=direct"]));
         await Real.EventuallyAsync(() => File.ReadAllText($"/sys/class/block/{Path.GetFileName(_device)}/inflight").TrimEnd(), counts => counts.EndsWith('1'), "the write");
         return _device;

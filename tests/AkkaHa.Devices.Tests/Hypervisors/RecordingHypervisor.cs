@@ -4,7 +4,7 @@ using AkkaHa.Devices.Hypervisors;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
-/// <summary>A hypervisor without processes: it notes what is asked of it.</summary>
+/// <summary>A hypervisor without processes that records its calls.</summary>
 internal sealed class RecordingHypervisor : IHypervisor
 {
     private readonly ConcurrentDictionary<ResourceId, RunningGuest> _guests = new();
@@ -48,7 +48,7 @@ internal sealed class RecordingHypervisor : IHypervisor
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
-    /// <summary>A copy waits here for its guest.</summary>
+    /// <summary>Adds an incoming copy.</summary>
     public void Put(VmDefinition definition, RunState state) =>
         _guests[definition.Id] = new RunningGuest(definition.GuestName, definition.Uuid, 1, state);
 }

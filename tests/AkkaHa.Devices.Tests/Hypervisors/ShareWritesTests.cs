@@ -9,7 +9,10 @@ using AkkaHa.Devices.Tests.Network;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
-/// <summary>A guest has its disk on a mounted share that does not answer. The share is a mount of FUSE whose client reads no request; when that ends, all of them fail.</summary>
+/// <summary>
+/// A guest has its disk on a mounted share that does not respond. The share is a FUSE mount whose client reads no requests; when that client exits,
+/// they all fail.
+/// </summary>
 [Requires("root", "/dev/fuse", "/usr/include/fuse3", "gcc", "qemu-system-x86_64")]
 public sealed class ShareWritesTests : IAsyncLifetime
 {
@@ -28,7 +31,7 @@ public sealed class ShareWritesTests : IAsyncLifetime
 
     public async Task DisposeAsync()
     {
-        // The next test would take what a failed one has left for its own guest.
+        // The next test would mistake the leftovers of a failed one for its own guest.
         if (_qemu is not null)
         {
             await _qemu.Process.KillAndWaitAsync(Real.Patience, Real.Time);
@@ -162,7 +165,7 @@ public sealed class ShareWritesTests : IAsyncLifetime
         var copy = StartQemu("-uuid", Uuid.ToString(), "-drive", $"file={Share}/new.raw,format=raw,file.locking=off");
         await Real.EventuallyAsync(() => host.ListAsync(), guests => guests.Count > 0, "the guest");
 
-        // A real move opens the new file before it closes the old one. A look before that would take the file for the target of a backup.
+        // A real move opens the new file before it closes the old one. An earlier scan would mistake the file for a backup target.
         await Real.EventuallyAsync(() => OpenDisks.WrittenBy(copy.Process.Id).ToList(), files => files.Contains(Share + "/new.raw"), "the open file");
 
         await Real.EventuallyAsync(() => WrittenAfterLookAsync(host), files => files.SequenceEqual([Share + "/new.raw"]), "the new file alone");

@@ -4,7 +4,7 @@ using AkkaHa.Devices.Linux.Network;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
-/// <summary>A server that reads nothing for now, and whose client has written more than fits and is gone.</summary>
+/// <summary>A server that is not reading yet. Its client has written more than the buffers hold, and has exited.</summary>
 internal sealed class StalledStorage : IDisposable
 {
     private readonly Socket _server;
@@ -15,7 +15,7 @@ internal sealed class StalledStorage : IDisposable
     {
     }
 
-    /// <summary>Takes one client at a listener, and closes that.</summary>
+    /// <summary>Accepts one client, and closes the listener.</summary>
     public StalledStorage(Socket listening)
     {
         using var listener = listening;
@@ -44,7 +44,7 @@ internal sealed class StalledStorage : IDisposable
         return listener;
     }
 
-    /// <summary>Reads on, and tells whether all that was written arrives.</summary>
+    /// <summary>Resumes reading, and returns whether all written data arrives.</summary>
     public async Task<bool> GetsAllAsync()
     {
         using var patience = new CancellationTokenSource(Real.Patience);

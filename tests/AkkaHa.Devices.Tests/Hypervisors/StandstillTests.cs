@@ -10,11 +10,11 @@ using AkkaHa.TestSupport;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
-/// <summary>Guests of a real QEMU that do nothing, and how it is told.</summary>
+/// <summary>Paused guests of a real QEMU, and the pause reasons that are reported.</summary>
 [Requires("qemu-system-x86_64", "qemu-nbd")]
 public sealed class StandstillTests : IAsyncLifetime
 {
-    // Each is a boot sector's first instructions: a value to a port, and then a halt for ever.
+    // Each is the start of a boot sector: write a value to a port, then halt forever.
     private static readonly byte[] Panics = [0xBA, 0x05, 0x05, 0xB0, 0x01, 0xEE, 0xF4, 0xEB, 0xFD];
     private static readonly byte[] SuspendsItself = [0xBA, 0x04, 0x06, 0xB8, 0x00, 0x24, 0xEF, 0xF4, 0xEB, 0xFD];
 

@@ -11,7 +11,7 @@ using AkkaHa.Devices.Tests.Network;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
-/// <summary>A guest has ended, and the kernel still holds what it wrote to its disk on the network.</summary>
+/// <summary>A guest has exited, and the kernel still buffers its writes to a network disk.</summary>
 [Requires("qemu-system-x86_64")]
 public sealed class UnsentWritesTests : IDisposable
 {

@@ -29,7 +29,7 @@ public sealed class VirtualDomainTests(LibvirtDaemons daemons) : IDisposable
         {
             await BreakOffStartAsync();
             await using var restarted = Make(killTimeout: Real.Patience);
-            // A daemon kills what is unbegun before its first report, and would wait for libvirt with it.
+            // A daemon kills unstarted guests before its first report, and that kill would wait for libvirt.
             Assert.Equal(RunState.Unknown, Assert.Single(await restarted.ListAsync()).State);
             Assert.Equal(RunState.Unknown, (await restarted.SearchAsync(Definition, isPlaced: true))?.State);
             var killed = restarted.KillAsync(Id);
@@ -211,7 +211,7 @@ public sealed class VirtualDomainTests(LibvirtDaemons daemons) : IDisposable
     private async Task HoldStartsUpAsync()
     {
         await daemons.ReadyAsync("pve1");
-        // Libvirt probes a QEMU that is new to it before it lists the domain. This one holds the probe up.
+        // libvirt probes an unknown QEMU binary before it lists the domain. This one delays the probe.
         var qemu = _folder.Script("qemu-system-x86_64", $"""
             case "$*" in *none,accel*) touch {_folder["probed"]}; while [ -e {_folder["slow"]} ]; do sleep 0.1; done;; esac
             exec qemu-system-x86_64 "$@"

@@ -7,7 +7,7 @@ using AkkaHa.Devices.Tests.Storage;
 
 namespace AkkaHa.Devices.Tests.Hypervisors;
 
-/// <summary>The last line behind log and fence: two nodes on one storage, and the record beside the disks between them.</summary>
+/// <summary>The last defence after the log and fencing: two nodes share a storage, and only the ownership record separates them.</summary>
 [Requires("root", "/dev/fuse", "/usr/include/fuse3", "gcc", "qemu-system-x86_64")]
 public sealed class VmHostOwnershipTests : IDisposable
 {

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace AkkaHa.Devices.Tests.Machines;
 
-/// <summary>The way to a BMC, on which the first packet is lost and all others arrive.</summary>
+/// <summary>A path to a BMC that drops the first packet and delivers all others.</summary>
 internal sealed class LossyNetwork : IAsyncDisposable
 {
     private readonly UdpClient _socket = new(new IPEndPoint(IPAddress.Loopback, 0));

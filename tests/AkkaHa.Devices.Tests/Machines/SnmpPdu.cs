@@ -36,10 +36,10 @@ internal sealed class SnmpPdu : IAsyncDisposable
     /// <summary>Whether an outlet was switched off.</summary>
     public bool IsOff(int outlet) => File.Exists(_folder[$"outlets/{outlet}"]) && File.ReadAllText(_folder[$"outlets/{outlet}"]) == "2";
 
-    /// <summary>From now on an outlet takes orders and does nothing.</summary>
+    /// <summary>From now on, the outlet accepts commands and ignores them.</summary>
     public void Stick(int outlet) => File.WriteAllText(_folder[$"outlets/stuck-{outlet}"], "");
 
-    /// <summary>The strip by <c>fence_apc_snmp</c>, once it answers.</summary>
+    /// <summary>The strip as a <c>fence_apc_snmp</c> device, once it responds.</summary>
     public async Task<AgentDevice> DeviceAsync(string name, params (NodeName Node, int Outlet)[] plugs)
     {
         var parameters = new Dictionary<string, string> { ["ip"] = "127.0.0.1", ["ipport"] = _port.ToString(), ["power_timeout"] = "3" };

@@ -38,7 +38,7 @@ public sealed class LinkHealthTests
             health = health.WithAnswer(true, At(t), Settings.LinkTimeout).WithAnswer(false, At(t), Settings.LinkTimeout);
         Assert.Equal(LinkChoice.Second, health.Decide(At(3), Settings).Choice);
 
-        // A break begins the count anew.
+        // An interruption restarts the count.
         for (var t = 4.5; t < 8; t += 0.5)
             health = health.WithAnswer(true, At(t), Settings.LinkTimeout).WithAnswer(false, At(t), Settings.LinkTimeout);
         Assert.Equal(LinkChoice.Second, health.Decide(At(8), Settings).Choice);

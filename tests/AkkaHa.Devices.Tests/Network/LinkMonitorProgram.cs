@@ -33,7 +33,7 @@ internal static class LinkMonitorProgram
         }
         catch (OperationCanceledException)
         {
-            // Told to end.
+            // It was asked to stop.
         }
 
         return 0;
@@ -54,7 +54,7 @@ internal static class LinkMonitorProgram
             }
             catch (IOException)
             {
-                // Told below, like an end.
+                // Reported below, like a closed connection.
             }
 
             Console.WriteLine("the connection ended");

@@ -40,7 +40,7 @@ public sealed class LocalSocketTests : IDisposable
         using (var left = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified))
         {
             left.Bind(new UnixDomainSocketEndPoint(path));
-            // Its file stays where a process is killed.
+            // A killed process leaves its socket file behind.
             File.Move(path, path + ".left");
         }
 

@@ -2,7 +2,7 @@ using AkkaHa.Lab.Machines;
 
 namespace AkkaHa.Devices.Tests.Network;
 
-/// <summary>A fact about machines in network namespaces, which not every host can have.</summary>
+/// <summary>A test that needs network namespaces, which not every host supports.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class NamespacesFactAttribute : FactAttribute
 {

@@ -34,7 +34,7 @@ public sealed class NodeProbeTests
         var guess = question.ToArray();
         guess[15] ^= 1;
         await stranger.SendAsync(guess, new IPEndPoint(IPAddress.Loopback, own), timeout.Token);
-        // What comes later on the same way says that the guess was looked at.
+        // A later datagram on the same path shows that the forged answer was processed.
         Assert.False(probe.Answers(Pve2));
         await stranger.SendAsync(question, new IPEndPoint(IPAddress.Loopback, own), timeout.Token);
         await Until(() => probe.Answers(Pve2));

@@ -32,7 +32,7 @@ public sealed class ProbePaceTests
     [Fact]
     public void An_interval_that_is_set_longer_is_kept() => Assert.Equal(SilentAfter, new ProbePace(SilentAfter, SilentAfter).Next(SilentAfter, [SilentAfter]));
 
-    /// <summary>How many probes go out in a time, to a node that answers each at once until it falls silent.</summary>
+    /// <summary>The number of probes sent in a period, to a node that answers at once until it falls silent.</summary>
     private int ProbesWithin(TimeSpan time, TimeSpan from, TimeSpan answersUntil)
     {
         var (count, answered) = (0, from);

@@ -17,7 +17,7 @@ public sealed class FileShortageTests
         Assert.Equal(["process: IOException", "guest: SocketException"], look.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries));
     }
 
-    /// <summary>What the process of that test does.</summary>
+    /// <summary>Runs in the test's child process.</summary>
     internal static async Task<int> LookAsync()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
@@ -25,7 +25,7 @@ public sealed class FileShortageTests
         using var checker = new GuestChecker(null, new Dictionary<string, IReadOnlyList<string>>(), Real.Tools, Real.Time);
         Func<Task<object?>> process = () => Task.FromResult<object?>(ProcessStat.Read(Environment.ProcessId));
         Func<Task<object?>> guest = async () => (await checker.CheckAsync(ResourceId.Vm(101), new HealthCheck(HealthKind.Tcp, listener.LocalEndpoint.ToString()!))).Verdict;
-        // All that this needs is loaded by then.
+        // Everything that this needs is loaded by then.
         await TryAsync(process);
         await TryAsync(guest);
 

@@ -26,7 +26,7 @@ public sealed class LockFileTests : IDisposable
     public void A_lock_that_was_given_up_is_free_while_a_starting_child_still_has_its_descriptor()
     {
         var first = LockFile.TryTake(_folder["a.lock"])!;
-        // As after a fork, both descriptors are of one open.
+        // As after a fork, both descriptors share one open file description.
         using var ofChild = new SafeFileHandle(Fcntl((int)first.Handle.DangerousGetHandle(), DuplicateCloseOnExec, 0), ownsHandle: true);
         Assert.False(ofChild.IsInvalid);
 

@@ -129,7 +129,7 @@ public sealed class MutualTlsTests : IDisposable
         Assert.Contains("/no/ca.pem", Assert.Throws<InvalidOperationException>(() => new MutualTls(new CertificateFiles(CertificateOf("pve1"), null, "/no/ca.pem"), [], _warnings.Add)).Message, StringComparison.Ordinal);
     }
 
-    /// <summary>Whom each side has seen: the dialled one, the dialling one.</summary>
+    /// <summary>The peer that each side saw: first the server's, then the client's.</summary>
     private static async Task<(string Dialled, string Dialling)> Meet(MutualTls dialled, MutualTls dialling)
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
@@ -139,7 +139,7 @@ public sealed class MutualTlsTests : IDisposable
         using var server = await listener.AcceptTcpClientAsync();
         var accepting = dialled.AcceptAsync(server.GetStream(), default);
         var connecting = dialling.ConnectAsync(client.GetStream(), "127.0.0.1", default);
-        // With TLS 1.3 the dialling side is through before the other one has looked at its certificate.
+        // With TLS 1.3, the client completes the handshake before the server has checked its certificate.
         await Task.WhenAny(Task.WhenAll(accepting, connecting), FirstFailure(accepting, connecting)).Unwrap();
         return ((await accepting).RemoteCertificate!.Subject, (await connecting).RemoteCertificate!.Subject);
     }

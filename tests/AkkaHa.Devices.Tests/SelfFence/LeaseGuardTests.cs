@@ -84,7 +84,7 @@ public sealed class LeaseGuardTests : IDisposable
         _host.BeforeClosing = () =>
         {
             renewal.Start();
-            // It runs to its end, or waits for the guard before it has told the feeder.
+            // It either completes, or waits for the guard before it has notified the feeder.
             SpinWait.SpinUntil(() => !renewal.IsAlive || (renewal.ThreadState.HasFlag(ThreadState.WaitSleepJoin) && _feeder.Deadlines.Count == 1));
         };
 
@@ -249,7 +249,7 @@ public sealed class LeaseGuardTests : IDisposable
         await Real.EventuallyAsync(ClosingsLater, closings => closings > 1, "the end of what was started by hand");
 
         await guard.HoldAsync(Now + TimeSpan.FromHours(1));
-        // Only now: until the lease is held, a look that is under way may close the gate once more.
+        // Count from here: until the lease is held, a check in progress may close the gate once more.
         var closings = _host.Closings;
         Assert.Equal(closings, ClosingsLater());
 
@@ -420,10 +420,10 @@ public sealed class LeaseGuardTests : IDisposable
 
         public int Closings { get; private set; }
 
-        /// <summary>How many closings find something that does not die.</summary>
+        /// <summary>The number of closings that find an unkillable guest.</summary>
         public int LivesThrough { get; set; }
 
-        /// <summary>How many closings find writes that the kernel still holds.</summary>
+        /// <summary>The number of closings that find writes still queued in the kernel.</summary>
         public int WritesThrough { get; set; }
 
         public string[] Kills { get; set; } = [];

@@ -11,7 +11,7 @@ using AkkaHa.Devices.Watchdog;
 
 namespace AkkaHa.Devices.Tests.SelfFence;
 
-/// <summary>The end of a lease with all that is real: a guest, its disk, the feeder process and a watchdog.</summary>
+/// <summary>Lease expiry with real components: a guest, its disk, the feeder process and a watchdog.</summary>
 [Requires("root", "/dev/fuse", "/usr/include/fuse3", "gcc")]
 [Collection(RealTimeCollection.Name)]
 public sealed class SelfFenceTests : IAsyncLifetime

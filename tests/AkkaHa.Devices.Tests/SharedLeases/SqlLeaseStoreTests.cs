@@ -4,7 +4,7 @@ using Npgsql;
 
 namespace AkkaHa.Devices.Tests.SharedLeases;
 
-/// <summary>What every database must do.</summary>
+/// <summary>The contract of every database.</summary>
 [Requires("/usr/lib/postgresql")]
 public abstract class SqlLeaseStoreTests
 {
@@ -96,7 +96,7 @@ public sealed class PostgreSqlLeaseStoreTests(PostgreSqlCluster server) : SqlLea
     private SqlLeaseStore StoreAt(ManualTime time) =>
         new(SqlDialect.PostgreSql, $"{_connectionString};Pooling=False", "akkaha_lease", "crm", time, TimeSpan.FromSeconds(30));
 
-    // The clock of the server cannot be set, so the row is made as old as if its time had passed.
+    // The server's clock cannot be set, so the row is backdated instead.
     protected override void LetItsTimePass()
     {
         using var connection = new NpgsqlConnection($"{_connectionString};Pooling=False");

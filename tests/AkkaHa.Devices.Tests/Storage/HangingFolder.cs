@@ -1,6 +1,6 @@
 namespace AkkaHa.Devices.Tests.Storage;
 
-/// <summary>A folder on a storage that hangs on command, as an NFS mount whose server is gone.</summary>
+/// <summary>A directory on a storage that hangs on command, like an NFS mount whose server is gone.</summary>
 internal sealed class HangingFolder : IAsyncDisposable
 {
     private readonly string _backing;

@@ -24,7 +24,7 @@ public sealed class EmulatedWatchdogServerTests : IDisposable
         using var stop = new CancellationTokenSource();
         var server = EmulatedWatchdogServer.RunAsync([_folder.Path], Real.Time, stop.Token);
 
-        // Each order of the other machine takes a further look at all of them.
+        // Each order for the other machine triggers another check of all watchdogs.
         for (var looks = 1; looks <= 3; looks++)
         {
             File.WriteAllText(_folder["pve2/" + EmulatedWatchdogServer.SysRqFileName], SysRq.Reset);

@@ -33,20 +33,20 @@ internal sealed class FuseWatchdog : IAsyncDisposable
         return new FuseWatchdog(folder, await FuseProgram.StartAsync(folder, "fusewd", folder["mnt"], $"touch {folder["fired"]}", "watchdog"));
     }
 
-    /// <summary>Waits until it has been fed so often from now on.</summary>
+    /// <summary>Waits for the given number of further feeds.</summary>
     public async Task FedAsync(int times)
     {
         var enough = Feeds + times;
         await Real.EventuallyAsync(() => Feeds, feeds => feeds >= enough, "the feeding of the watchdog");
     }
 
-    /// <summary>Waits until it runs no more: a FUSE server hears of a close a little later than who closed.</summary>
+    /// <summary>Waits until it has stopped. A FUSE server learns of a close slightly after the caller returns.</summary>
     public async Task DisarmedAsync() =>
         Assert.Equal("disarmed", await Real.EventuallyAsync(() => State.Stage, stage => stage != "armed", "the disarming of the watchdog"));
 
     public Task FiredAsync() => Real.EventuallyAsync(() => HasFired, fired => fired, "the watchdog's firing");
 
-    /// <summary>Opens the device again after a close: a FUSE server hears of that a little later than who closed.</summary>
+    /// <summary>Reopens the device after a close. A FUSE server learns of the close slightly after the caller returns.</summary>
     public async Task<LinuxWatchdog> ReopenAsync(TimeSpan timeout)
     {
         LinuxWatchdog? opened = null;

@@ -9,7 +9,7 @@ internal static class SoftdogGuest
 {
     private const int OwnerReadsAndRuns = 0x8000 | 0x1C0;
 
-    /// <summary>Runs it until it resets or switches itself off; it is killed when the patience is over.</summary>
+    /// <summary>Runs the guest until it resets or powers off, and kills it on timeout.</summary>
     /// <returns>What it wrote to its console, and how QEMU ended.</returns>
     public static async Task<(string Console, ToolResult Qemu)> RunAsync(TempFolder folder, string kernel, int timeoutSeconds, TimeSpan patience)
     {
@@ -31,7 +31,7 @@ internal static class SoftdogGuest
         return (await File.ReadAllTextAsync(folder["console"]), qemu);
     }
 
-    /// <summary>The program with its runtime, and the libraries that both are linked to, at the paths where they are looked for.</summary>
+    /// <summary>The program, its runtime and their shared libraries, at the paths that the loader searches.</summary>
     private static async Task MakeDiskAsync(TempFolder folder)
     {
         var runtime = Path.GetDirectoryName(typeof(object).Assembly.Location)!;

@@ -55,7 +55,7 @@ public sealed class WatchdogFeederTests : IAsyncLifetime
         }
     }
 
-    // To the feeder a guest is a process with these arguments.
+    // The feeder recognizes a guest by these arguments.
     private async Task StartGuestAsync()
     {
         _guest = ChildProcess.Start(new ChildOptions("sh", ["-c", "sleep 1000; true", "guest", "-uuid", Guid.Empty.ToString(), "-pidfile", _fuse.Folder["run/vm-101.pid"]]));
@@ -80,10 +80,10 @@ public sealed class WatchdogFeederTests : IAsyncLifetime
     {
         _client = Client(timeoutSeconds: 3);
         await _client.EnsureRunningAsync();
-        // A guest of another test that is just being killed may be one to it.
+        // The feeder may count a dying guest of another test as its own.
         var status = await StatusAsync(status => status.IsFed, "feeding");
         Assert.Equal(("no-guests", "FUSE emulated", TimeSpan.FromSeconds(3)), (status.Reason, status.Identity, status.Timeout));
-        // Five times in every timeout: without feeding it would have fired before the last.
+        // There are five feeds per timeout, so an unfed watchdog would have fired before the last one.
         await _fuse.FedAsync(times: 7);
         Assert.False(_fuse.HasFired);
     }
@@ -137,7 +137,7 @@ public sealed class WatchdogFeederTests : IAsyncLifetime
     [Fact]
     public async Task A_guest_run_by_a_command_counts_even_without_a_process_in_the_run_directory()
     {
-        // A daemon makes it before it starts the feeder.
+        // A daemon creates it before it starts the feeder.
         Directory.CreateDirectory(_fuse.Folder["boot"]);
         _client = Client(timeoutSeconds: 20);
         await _client.EnsureRunningAsync();
@@ -205,7 +205,7 @@ public sealed class WatchdogFeederTests : IAsyncLifetime
     [Fact]
     public async Task An_emptied_run_directory_hides_no_guest_and_a_later_daemon_still_finds_the_feeder()
     {
-        // All until the last line has to happen before the watchdog fires.
+        // Everything before the last line must happen before the watchdog fires.
         _client = Client(timeoutSeconds: 15);
         await _client.EnsureRunningAsync();
         Directory.CreateDirectory(_fuse.Folder["run"]);
@@ -218,7 +218,7 @@ public sealed class WatchdogFeederTests : IAsyncLifetime
         File.Delete(_fuse.Folder["feeder.sock"]);
         File.Delete(_fuse.Folder["feeder.lock"]);
         Assert.False((await Client(timeoutSeconds: 15).EnsureRunningAsync()).IsFed);
-        // A second one gives up when it finds the watchdog taken, a moment after the first has answered.
+        // A second feeder exits when it finds the watchdog in use, shortly after the first has answered.
         await Real.EventuallyAsync(() => ProcessStat.ReadAll().Count(process => !process.IsDead && IsFeeder(process.Id)), feeders => feeders == 1, "the end of a second feeder");
 
         Directory.Delete(_fuse.Folder["boot"], recursive: true);

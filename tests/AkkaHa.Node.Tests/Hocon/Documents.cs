@@ -3,7 +3,7 @@ using AkkaHa.Node.Hocon;
 
 namespace AkkaHa.Node.Tests.Hocon;
 
-/// <summary>Short ways to read a text in a test, to look into it, and to see what is wrong with it.</summary>
+/// <summary>Helpers to parse a document, query it and inspect its errors.</summary>
 internal static class Documents
 {
     public static Config Read(string text) => HoconConfigurationFactory.ParseString(text);
@@ -15,7 +15,7 @@ internal static class Documents
         return $"{error.LineNumber}:{error.LinePosition} {error.Message}";
     }
 
-    /// <summary>The value at keys with dots between them; null for none.</summary>
+    /// <summary>The value at a dotted path, or null.</summary>
     public static HoconValue? At(this Config config, string path) => config.At(path.Split('.'));
 
     public static HoconValue? At(this Config config, params IEnumerable<string> keys) =>

@@ -5,7 +5,7 @@ using FsCheck.Fluent;
 
 namespace AkkaHa.Node.Tests.Hocon;
 
-/// <summary>Random values, with texts that are hard to write and few keys, so that merges meet.</summary>
+/// <summary>Random values, with strings that are hard to escape and few keys, so that merges collide.</summary>
 internal static class Generated
 {
     private static readonly Gen<string> Key = Gen.Elements("a", "b", "c", "d-e", "include", "", "x.y", "with space", "quo\"te", "/user/*", "null", "5", "ü");
@@ -16,7 +16,7 @@ internal static class Generated
     public static Arbitrary<HoconObject> Root =>
         Gen.Sized(size => Object(Math.Min(3, 1 + (size / 20)))).Select(o => new HoconObject(default, new(o.Fields))).ToArbitrary();
 
-    /// <summary>The value as JSON. Null before an object keeps lower layers out of it, as they were where it was read from.</summary>
+    /// <summary>The value as JSON. A null before an object hides lower layers, as in the source that it was read from.</summary>
     public static string Write(HoconValue value) => value switch
     {
         HoconText text => JsonSerializer.Serialize(text.Text),
@@ -39,7 +39,7 @@ internal static class Generated
         return depth == 0 ? scalar : Gen.Frequency((4, scalar), (3, Object(depth - 1).Select(HoconValue (o) => o)), (2, List(depth - 1)));
     }
 
-    // What stands in a list has nothing below it, so an object there never hides anything.
+    // List elements have no lower layer, so an object in a list hides nothing.
     private static Gen<HoconValue> List(int depth) =>
         from count in Gen.Choose(0, 3)
         from items in Value(depth).ListOf(count)

@@ -9,7 +9,7 @@ using Status = Akka.Actor.Status;
 
 namespace AkkaHa.Node.Tests.Messages;
 
-/// <summary>A plain Akka.NET system sends a node of ours messages that name types for the receiver to make.</summary>
+/// <summary>A plain Akka.NET system sends an AkkaHa node messages that name types for the receiver to instantiate.</summary>
 public sealed class NamedTypesTests : IAsyncLifetime
 {
     private const string Remoting = """
@@ -70,7 +70,7 @@ public sealed class NamedTypesTests : IAsyncLifetime
     {
         var deployed = _stranger.ActorOf(Props.Create<Trap.Actor>().WithDeploy(new Deploy(new RemoteScope(Address))), "deployed");
 
-        // The order to make it went before this question, on the same way.
+        // The deploy order was sent before this request, on the same connection.
         var answer = await _stranger.ActorSelection(deployed.Path).Ask<ActorIdentity>(new Identify(1), _patience);
 
         Assert.Null(answer.Subject);

@@ -15,7 +15,7 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Node.Tests.Messages;
 
-/// <summary>What Akka.NET's own parts send each other still arrives, though nodes take no message that names a type.</summary>
+/// <summary>Akka.NET's own messages still arrive, although nodes accept no message that names a type.</summary>
 public sealed class NodeMessagesTests : IAsyncLifetime
 {
     private const string Text = """
@@ -93,13 +93,13 @@ public sealed class NodeMessagesTests : IAsyncLifetime
         Assert.Equal("state", Back(new PersistentFSM.StateChangeEvent("state", null)).StateIdentifier);
     }
 
-    // Each knows the messages of publisher and client from the start: the others may speak of them before it does.
+    // Each node registers the publisher and client messages at startup, because others may send them first.
     private static ActorSystem Start() => ActorSystem.Create("nodes", ConfigurationFactory.ParseString(Text)
         .WithFallback(ConfigurationFactory.ParseString(AkkaHaSerializer.Configuration))
         .WithFallback(DistributedPubSub.DefaultConfig())
         .WithFallback(ClusterClientReceptionist.DefaultConfig()));
 
-    /// <summary>Asks again until somebody answers: who is where has to get around first.</summary>
+    /// <summary>Retries until there is a reply, because locations must be gossiped first.</summary>
     private static async Task<IActorRef> Ask(IActorRef actor, object? message = null)
     {
         using var patience = new CancellationTokenSource(_patience);
@@ -111,7 +111,7 @@ public sealed class NodeMessagesTests : IAsyncLifetime
             }
             catch (AskTimeoutException)
             {
-                // Asked again.
+                // Retried.
             }
         }
     }

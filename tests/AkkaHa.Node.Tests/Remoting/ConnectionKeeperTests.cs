@@ -6,7 +6,7 @@ using AkkaHa.Node.Remoting;
 
 namespace AkkaHa.Node.Tests.Remoting;
 
-/// <summary>Connections that stay open and carry messages to nobody: two nodes that have them are fenced though both are well.</summary>
+/// <summary>Connections that stay open but deliver no messages. They would get two healthy nodes fenced.</summary>
 public sealed class ConnectionKeeperTests : IAsyncLifetime
 {
     private static readonly TimeSpan _patience = TimeSpan.FromSeconds(30);
@@ -56,7 +56,7 @@ public sealed class ConnectionKeeperTests : IAsyncLifetime
         using var next = await _peer.Accept().WaitAsync(_patience);
         await _peer.Introduce(next, uid: 2);
 
-        // A message, and not an instruction such as the one that tells of a quarantine.
+        // A payload, and not a control message such as a quarantine notice.
         Assert.Null(Introduction.Parser.ParseFrom(await StagedPeer.Read(next).WaitAsync(_patience)).Instruction);
     }
 
@@ -84,7 +84,7 @@ public sealed class ConnectionKeeperTests : IAsyncLifetime
     [Fact]
     public async Task A_terminating_node_announces_it_on_every_connection()
     {
-        // Akka.Remote says it on some of them by itself.
+        // Akka.Remote sends the notice itself on some connections.
         var peers = Enumerable.Range(0, 20).Select(_ => new StagedPeer()).ToList();
         var connections = await Task.WhenAll(peers.Select(p => p.Dial(Node, uid: 1)));
 
@@ -97,7 +97,7 @@ public sealed class ConnectionKeeperTests : IAsyncLifetime
         Assert.All(last, message => Assert.Equal(Command.ShuttingDown, Introduction.Parser.ParseFrom(message).Instruction.Command));
     }
 
-    /// <summary>Tells it until the node ends.</summary>
+    /// <summary>Repeats the message until the node terminates.</summary>
     private void Repeat(ICanTell receiver, object message) =>
         _node.Scheduler.ScheduleTellRepeatedly(TimeSpan.Zero, TimeSpan.FromMilliseconds(50), receiver, message, ActorRefs.NoSender);
 

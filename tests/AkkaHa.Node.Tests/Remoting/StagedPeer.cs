@@ -7,7 +7,7 @@ using Google.Protobuf;
 
 namespace AkkaHa.Node.Tests.Remoting;
 
-/// <summary>Another end of remoting, which introduces itself when the test wants it to, and as the actor system that the test wants.</summary>
+/// <summary>A remoting peer whose handshake the test controls: when it happens, and as which actor system.</summary>
 internal sealed class StagedPeer : IDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
@@ -16,7 +16,7 @@ internal sealed class StagedPeer : IDisposable
 
     public Address Address => new("akka.tcp", "peer", "127.0.0.1", ((IPEndPoint)_listener.LocalEndpoint).Port);
 
-    /// <summary>Opens a connection, which the other side has answered.</summary>
+    /// <summary>Opens a connection, and waits for the other side's answer.</summary>
     public async Task<Stream> Dial(Address to, ulong uid)
     {
         var client = new TcpClient();
@@ -54,7 +54,7 @@ internal sealed class StagedPeer : IDisposable
         return message;
     }
 
-    /// <summary>Completes when the other side has ended a connection.</summary>
+    /// <summary>Completes when the other side has closed a connection.</summary>
     public static async Task EndOf(Stream stream)
     {
         try
@@ -63,7 +63,7 @@ internal sealed class StagedPeer : IDisposable
         }
         catch (IOException)
         {
-            // It ended it with messages unread.
+            // It closed the connection with unread messages.
         }
     }
 

@@ -73,7 +73,7 @@ public sealed class SleepingSchedulerTests : IDisposable
         turns.Clear();
         _time.Advance(Second * 4);
 
-        // In each second the five turns of 200 ms, and the middle of the second for 500 ms.
+        // Each second has the five ticks of 200 ms, plus the half second for 500 ms.
         Assert.Equal((5 + 1) * 4, turns.Count);
     }
 
@@ -223,7 +223,7 @@ public sealed class SleepingSchedulerTests : IDisposable
 
     private Action Note(string name) => () => _done.Add(name);
 
-    /// <summary>A clock that goes on while the process, and its timers with it, stands still.</summary>
+    /// <summary>A clock that advances while the process and its timers are stalled.</summary>
     private sealed class StandingTime(ManualTime time) : TimeProvider
     {
         private long _stood;

@@ -12,10 +12,10 @@ using Microsoft.Data.Sqlite;
 namespace AkkaHa.Node.Tests.State;
 
 /// <summary>
-/// The data directories of a cluster that an earlier version left (<c>released</c>, by commit), held against what that version said of them.
-/// In the cluster of 48c1a5b, pve3 lost its power.
+/// Cluster data directories from earlier versions (<c>released</c>, by commit), compared with that version's output for them. In the cluster of
+/// 48c1a5b, pve3 lost its power.
 /// </summary>
-// One after the other: each closes the connections of all when it ends.
+// Not parallel: each test closes all pooled connections when it ends.
 [Collection("SQLite connections")]
 public sealed class ReleasedDataTests : IDisposable
 {
@@ -107,7 +107,7 @@ public sealed class ReleasedDataTests : IDisposable
         long last;
         await using (var replica = RunningReplica.On(Journal(node, release), self, LogSettings.Default with { SnapshotEvery = 1 }))
         {
-            // A second snapshot is begun only when the first is on disk, in the place of all that the earlier version wrote.
+            // A second snapshot begins only when the first is on disk and has replaced everything that the earlier version wrote.
             var crm = await NewCrm.Of(replica, self);
             do
                 last = await crm.Append(new NoOp());
@@ -235,7 +235,7 @@ public sealed class ReleasedDataTests : IDisposable
             CultureInfo.InvariantCulture, $"{e.At:yyyy-MM-dd HH:mm:ss.fff} pve1 {e.Kind,-18} {e.Subject,-8} {e.Text}{(e.By.Length > 0 ? $" [{e.By}]" : "")}")));
     }
 
-    /// <summary>Starts the replica of a node, which then hears from a new CRM that all it has is committed.</summary>
+    /// <summary>Starts a node's replica. A new CRM then tells it that all its entries are committed.</summary>
     private async Task<ClusterState> Follow(string node, string release = First)
     {
         var self = new NodeName(node);
@@ -290,7 +290,7 @@ public sealed class ReleasedDataTests : IDisposable
     private string Journal(string node, string release = First) =>
         StateStore.JournalIn(Path.Combine(_folder, release, node));
 
-    /// <summary>The CRM of the next epoch, as one replica meets it: what that one has is committed.</summary>
+    /// <summary>Acts as the CRM of the next epoch towards one replica, and commits all its entries.</summary>
     private sealed class NewCrm(RunningReplica replica, RequestHeader header, long lastIndex, Epoch lastEpoch)
     {
         public RequestHeader Header => header;

@@ -39,7 +39,7 @@ internal sealed class RunningReplica : IAsyncDisposable
     {
         await _system.Terminate();
         _system.Dispose();
-        // Of this file alone: beside this, other tests have theirs open.
+        // Only for this file: other tests have their own files open.
         using var connection = new SqliteConnection($"Data Source={_file}");
         SqliteConnection.ClearPool(connection);
     }

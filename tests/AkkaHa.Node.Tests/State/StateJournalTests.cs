@@ -7,7 +7,7 @@ using Microsoft.Data.Sqlite;
 
 namespace AkkaHa.Node.Tests.State;
 
-/// <summary>What Akka.NET asks of a journal and of a snapshot store, on a real file.</summary>
+/// <summary>Akka.NET's requirements for a journal and a snapshot store, on a real file.</summary>
 [Collection("SQLite connections")]
 public sealed class StateJournalTests : IDisposable
 {
@@ -236,7 +236,7 @@ public sealed class StateJournalTests : IDisposable
 
     private sealed record Recall;
 
-    /// <summary>Keeps numbers, each as the event of a start.</summary>
+    /// <summary>Persists numbers, each as a start event.</summary>
     private sealed class Keeper : ReceivePersistentActor
     {
         private readonly List<long> _kept = [];

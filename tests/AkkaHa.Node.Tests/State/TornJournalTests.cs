@@ -9,7 +9,7 @@ using Microsoft.Data.Sqlite;
 
 namespace AkkaHa.Node.Tests.State;
 
-// One after the other: each closes the connections of all when it ends.
+// Not parallel: each test closes all pooled connections when it ends.
 [Collection("SQLite connections")]
 public sealed class TornJournalTests : IDisposable
 {
@@ -27,7 +27,7 @@ public sealed class TornJournalTests : IDisposable
     [Fact]
     public async Task A_journal_that_was_cut_at_any_byte_of_its_tail_recovers_to_a_prefix_of_what_was_written()
     {
-        // Two states of the disk: what stands in the file for sure, and the log of later writes, which a power cut may cut anywhere.
+        // The disk has two parts: the durable database file, and the write-ahead log, which a power cut may truncate anywhere.
         var (file, header) = await Write(entries: 12);
         var wal = await File.ReadAllBytesAsync(file + "-wal.kept");
         Assert.True(wal.Length > 10_000, $"the write-ahead log has {wal.Length} bytes only");
@@ -108,7 +108,7 @@ public sealed class TornJournalTests : IDisposable
         var (file, _) = await Write(entries: 5);
         var data = Directory.CreateDirectory(Path.Combine(_folder, "data")).FullName;
         File.Copy(file, StateStore.JournalIn(data));
-        // A backup has no write-ahead log beside it that could make up for what is cut off.
+        // A backup has no write-ahead log that could restore the truncated part.
         var backup = Path.Combine(_folder, "backup.db");
         await StateStore.BackUp(data, backup, _self);
         var bytes = await File.ReadAllBytesAsync(backup);
@@ -128,7 +128,7 @@ public sealed class TornJournalTests : IDisposable
         }
     }
 
-    /// <summary>Runs a real replica on a real file. Beside the file lie copies of it and of its write-ahead log, taken while the replica still ran.</summary>
+    /// <summary>Runs a real replica on a real file. Copies of the file and its write-ahead log are taken while the replica runs.</summary>
     private async Task<(string File, ReplyHeader Header)> Write(int entries)
     {
         var file = Path.Combine(_folder, $"journal-{entries}.db");

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace AkkaHa.Node.Tests.State;
 
-/// <summary>What the commands of a released version printed, one after the other: <c>$ command</c>, and its lines.</summary>
+/// <summary>The output of a released version's commands: each <c>$ command</c>, followed by its lines.</summary>
 internal sealed class Transcript(string text)
 {
     private readonly ImmutableDictionary<string, ImmutableList<string>> _answers = text.Split("$ ", StringSplitOptions.RemoveEmptyEntries)

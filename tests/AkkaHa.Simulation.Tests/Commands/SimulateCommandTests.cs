@@ -7,7 +7,7 @@ namespace AkkaHa.Simulation.Tests.Commands;
 
 public sealed class SimulateCommandTests
 {
-    /// <summary>Four VMs on three machines with room for one each: the fourth never runs, whatever a cluster does.</summary>
+    /// <summary>Four VMs on three machines with room for one each: the fourth can never run.</summary>
     private static readonly RunPlan _hopeless = new() { Seed = 1, Nodes = 3, Vms = 4, VmsPerMachine = 1, SafetySeconds = 20 };
 
     [SimulatedFact]

@@ -40,7 +40,7 @@ public sealed class PlannedDrillTests
         Assert.All(answer.Resources, r => Assert.InRange(r.Seconds!.Value, 12, 40));
     }
 
-    /// <summary>What a node's state log holds of a cluster of three nodes with six VMs.</summary>
+    /// <summary>The state log of a cluster with three nodes and six VMs.</summary>
     private static StateContent LiveCluster()
     {
         var node = new NodeName("n1");

@@ -4,7 +4,7 @@ using AkkaHa.Simulation.Tests.Processes;
 
 namespace AkkaHa.Simulation.Tests.Membership;
 
-/// <summary>A system that another one has put in quarantine is heard there only under a new uid, which is a new actor system.</summary>
+/// <summary>A quarantined system is accepted again only with a new uid, which means a new actor system.</summary>
 public sealed class QuarantineTests : IDisposable
 {
     private readonly SimulatedNodes _nodes = new(3);

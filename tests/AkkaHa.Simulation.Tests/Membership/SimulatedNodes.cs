@@ -18,8 +18,8 @@ using AkkaCluster = Akka.Cluster.Cluster;
 namespace AkkaHa.Simulation.Tests.Membership;
 
 /// <summary>
-/// Nodes with the actors that make a cluster (bootstrap, resolver, replica, observer), as real actor systems under virtual time on a simulated
-/// network. A node whose actor system ends starts a new one, as the daemon does. One seed decides a run.
+/// Nodes with only the membership actors (bootstrap, resolver, replica, observer), as real actor systems in virtual time on a simulated network. A
+/// node whose actor system terminates starts a new one, as the daemon does. The seed determines the run.
 /// </summary>
 internal sealed class SimulatedNodes : IDisposable
 {
@@ -52,7 +52,7 @@ internal sealed class SimulatedNodes : IDisposable
 
     public IEnumerable<NodeName> Names => _addresses.Keys;
 
-    /// <summary>Everything a node runs beside the actors that make a cluster.</summary>
+    /// <summary>Everything that a node runs besides the membership actors.</summary>
     public Action<ActorSystem, NodeContext, IActorRef, IActorRef> AlsoStart { get; init; } = (_, _, _, _) => { };
 
     public Func<NodeContext, NodeContext> Adjust { get; init; } = n => n;
@@ -83,7 +83,7 @@ internal sealed class SimulatedNodes : IDisposable
         var node = Adjust(ContextOf(name, machine));
         var setup = BootstrapSetup.Create().WithConfig(Configuration(name))
             .And(new NodeSetup(node)).And(new ProcessSetup(machine)).And(new NetworkSetup(Network));
-        // Made in a step of its process, as Akka.NET takes clock and chance from there.
+        // Created within a step of its process, because Akka.NET takes its clock and randomness from there.
         ActorSystem? made = null;
         machine.Execute(() => made = ActorSystem.Create("akkaha", setup));
         Loop.RunUntil(() => made is not null, TimeSpan.Zero);
@@ -116,7 +116,7 @@ internal sealed class SimulatedNodes : IDisposable
 
     public void Partition(int[] left, int[] right) => Network.Partition([.. left.Select(n => $"n{n}")], [.. right.Select(n => $"n{n}")]);
 
-    /// <summary>Lets virtual time pass until a condition holds; nodes whose actor system ended start anew meanwhile.</summary>
+    /// <summary>Advances virtual time until a condition holds. Nodes whose actor system has terminated restart meanwhile.</summary>
     public TimeSpan Await(Func<bool> condition, string what)
     {
         var start = Loop.Elapsed;
@@ -141,7 +141,7 @@ internal sealed class SimulatedNodes : IDisposable
         }
     }
 
-    /// <summary>Whether these, and only these, are one cluster: each sees all of them up and in reach, and nobody else.</summary>
+    /// <summary>Whether exactly these nodes form one cluster, each seeing all of them as up and reachable.</summary>
     public bool AreCluster(params int[] numbers) => numbers.All(n => this[n].State is { Unreachable.IsEmpty: true } state
         && state.Members.Count == numbers.Length
         && numbers.All(o => state.Members.Any(m => m.Status == MemberStatus.Up && m.UniqueAddress == this[o].SelfUniqueAddress)));

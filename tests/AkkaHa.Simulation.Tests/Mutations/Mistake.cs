@@ -2,13 +2,13 @@ using HarmonyLib;
 
 namespace AkkaHa.Simulation.Tests.Mutations;
 
-/// <summary>A mistake that is made in this process until it is disposed.</summary>
+/// <summary>A mistake that is patched into this process until it is disposed.</summary>
 internal sealed class Mistake : IDisposable
 {
     private static readonly Harmony _harmony = new(nameof(Mistakes));
 
-    // A method that was made part of its callers could not be changed any more. Once it was changed, it stays a method of its own in all that is
-    // compiled later: so this comes before the first simulation, in a process without other tests (ChangesCodeAttribute).
+    // An inlined method can no longer be patched, but a method that was patched once is never inlined afterwards. So this runs before the first
+    // simulation, in a process without other tests (ChangesCodeAttribute).
     static Mistake()
     {
         foreach (var name in Names)
@@ -19,7 +19,7 @@ internal sealed class Mistake : IDisposable
     {
     }
 
-    /// <summary>All that are known.</summary>
+    /// <summary>All known mistakes.</summary>
     public static IReadOnlyList<string> Names { get; } = [.. Types.Select(t => t.Name)];
 
     private static IEnumerable<Type> Types =>
@@ -29,8 +29,8 @@ internal sealed class Mistake : IDisposable
             typeof(QuietDayMistakes),
         }.SelectMany(type => type.GetNestedTypes());
 
-    /// <summary>Makes a mistake from now on.</summary>
-    /// <exception cref="HarmonyException">The rule that it breaks has another name now.</exception>
+    /// <summary>Applies a mistake.</summary>
+    /// <exception cref="HarmonyException">The patched method was renamed.</exception>
     public static IDisposable Make(string name)
     {
         _harmony.CreateClassProcessor(Types.Single(t => t.Name == name)).Patch();
@@ -39,7 +39,7 @@ internal sealed class Mistake : IDisposable
 
     public void Dispose()
     {
-        // Harmony's own way to undo all looks for them on the thread pool, which the simulation has taken.
+        // Harmony's UnpatchAll uses the thread pool, which the simulation has taken over.
         foreach (var method in _harmony.GetPatchedMethods().ToList())
             _harmony.Unpatch(method, HarmonyPatchType.All, _harmony.Id);
     }

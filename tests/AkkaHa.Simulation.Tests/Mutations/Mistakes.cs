@@ -24,12 +24,12 @@ using HarmonyLib;
 namespace AkkaHa.Simulation.Tests.Mutations;
 
 /// <summary>
-/// Mistakes that the simulation must find. Each class names the rule that it breaks; <see cref="Mistake"/> puts it into the running code, which knows
-/// nothing of it. The names of methods and parameters are those of Harmony.
+/// Mistakes that the simulation must find. Each class names the rule that it breaks, and <see cref="Mistake"/> patches it into the unmodified
+/// product. Method and parameter names follow Harmony's conventions.
 /// </summary>
 internal static class Mistakes
 {
-    /// <summary>A lost node is taken for dead without being fenced.</summary>
+    /// <summary>A lost node counts as dead without being fenced.</summary>
     [HarmonyPatch(typeof(FenceOperation), nameof(FenceOperation.Proceed))]
     public static class NoFencing
     {
@@ -40,14 +40,14 @@ internal static class Mistakes
         }
     }
 
-    /// <summary>A device's word that a node is off is taken without reading the state back.</summary>
+    /// <summary>A device's claim that a node is off is accepted without reading the state back.</summary>
     [HarmonyPatch(typeof(FenceOperation), nameof(FenceOperation.Switched))]
     public static class OffWithoutReading
     {
         public static void Postfix(FenceOperation __instance, int level, ref (FenceOperation, ImmutableList<FenceStep>) __result) => __result = TakeForDead(__instance, level);
     }
 
-    /// <summary>A device's word that a node is off is taken though another node fell silent when it switched.</summary>
+    /// <summary>A device's claim that a node is off is accepted although another node fell silent at the switch.</summary>
     [HarmonyPatch]
     public static class SilentNodeIgnored
     {
@@ -55,7 +55,7 @@ internal static class Mistakes
         [HarmonyPostfix]
         public static void Online(ref ImmutableSortedSet<NodeName> __result) => __result = [];
 
-        // A node that was not switched off in truth is mostly heard, too.
+        // A node that is in fact still on is usually also heard.
         [HarmonyPatch(typeof(FenceActor), "CurrentView")]
         [HarmonyPostfix]
         public static void Unheard(ref FenceView __result) => __result = __result with { IsTargetReachable = false };
@@ -91,7 +91,7 @@ internal static class Mistakes
         public static void Order(ref ClusterState committed) => committed = _projected;
     }
 
-    /// <summary>An LRM carries out whatever order comes, however old.</summary>
+    /// <summary>An LRM executes every order, however old.</summary>
     [HarmonyPatch(typeof(Order), nameof(Order.IsAbove))]
     public static class TokenCheckOff
     {
@@ -105,7 +105,7 @@ internal static class Mistakes
         public static void Postfix(ref int __result) => __result = 1;
     }
 
-    /// <summary>A guest whose process ended, nobody knows why, is started again without a question to the other nodes.</summary>
+    /// <summary>A guest that exited for an unknown reason is restarted without querying the other nodes.</summary>
     [HarmonyPatch]
     public static class EndTakenForDeath
     {
@@ -122,7 +122,7 @@ internal static class Mistakes
         }
     }
 
-    /// <summary>What a lost node may still run is started elsewhere at once.</summary>
+    /// <summary>The guests that a lost node may still run are started elsewhere at once.</summary>
     [HarmonyPatch(typeof(MayRunTransitions), nameof(MayRunTransitions.AwaitProof))]
     public static class MayRunIgnored
     {
@@ -133,14 +133,14 @@ internal static class Mistakes
         }
     }
 
-    /// <summary>A CRM takes an older epoch's entry for committed because a majority has it.</summary>
+    /// <summary>A CRM treats an entry of an older epoch as committed because a majority has it.</summary>
     [HarmonyPatch(typeof(Replication), "IsOwn")]
     public static class OldEpochCommittedByCounting
     {
         public static void Postfix(ref bool __result) => __result = true;
     }
 
-    /// <summary>Who returns hears that it has no vote any more, and does not keep that.</summary>
+    /// <summary>A returning node learns that it has lost its vote, and does not persist that.</summary>
     [HarmonyPatch(typeof(Replica), nameof(Replica.Hear))]
     public static class NewVotersForgotten
     {
@@ -151,7 +151,7 @@ internal static class Mistakes
         }
     }
 
-    /// <summary>A replica is known by its node alone: one that lost its log votes on.</summary>
+    /// <summary>A replica is identified by its node alone, so one that lost its log keeps voting.</summary>
     [HarmonyPatch]
     public static class AmnesiacVoter
     {
@@ -168,14 +168,14 @@ internal static class Mistakes
         public static bool FindNobody() => false;
     }
 
-    /// <summary>Placement does not look at restricted groups.</summary>
+    /// <summary>Placement ignores restricted groups.</summary>
     [HarmonyPatch(typeof(PlacementRound), "CheckOwn")]
     public static class PlacementWithoutRestricted
     {
         public static void Prefix(ref ResourceGroup? group) => group = null;
     }
 
-    /// <summary>The daemon's start stands for the boot: what an earlier daemon started is taken for dead, and nobody asks for it.</summary>
+    /// <summary>A daemon start is treated as a new boot: the previous daemon's guests count as dead, and are not searched for.</summary>
     [HarmonyPatch]
     public static class AdmissionPerDaemonStart
     {
@@ -183,7 +183,7 @@ internal static class Mistakes
         [HarmonyPatch(typeof(SurvivorScan), nameof(SurvivorScan.OnListed))]
         public static void Forget(ref IReadOnlyList<RunningGuest> guests) => guests = [];
 
-        // Else it finds them again a moment later.
+        // Otherwise it would find them again a moment later.
         [HarmonyPrefix]
         [HarmonyPatch(typeof(LrmActor), "Scan")]
         public static bool LookNoMore() => false;
@@ -197,7 +197,7 @@ internal static class Mistakes
         public static void StartUnasked(ref IEnumerable<StartBlocker> __result) => __result = [];
     }
 
-    /// <summary>What a new session does not name in its first report is taken for gone.</summary>
+    /// <summary>A guest that is missing from a new session's first report counts as gone.</summary>
     [HarmonyPatch(typeof(GuestSearch), nameof(GuestSearch.Missing))]
     public static class SilenceTakenForGone
     {
@@ -218,7 +218,9 @@ internal static class Mistakes
         public static void Postfix(ImmutableArray<LeaseAnswer> answers, ref ImmutableList<LeaseAnswer> __result) => __result = [.. answers.Where(a => a.IsGranted)];
     }
 
-    /// <summary>A lease is counted under an older configuration, though a voter answers that there is a newer one, and those without a vote do not keep that either.</summary>
+    /// <summary>
+    /// A lease is counted under an older configuration although a voter reports a newer one, and non-voters do not persist that either.
+    /// </summary>
     [HarmonyPatch]
     public static class StaleConfiguration
     {
@@ -252,7 +254,7 @@ internal static class Mistakes
             !GrantsThoughDenied(__instance, request, now, (roll, denial) => denial > roll.CommitIndex, ref __result);
     }
 
-    /// <summary>The passing of time is taken as a proof for boots without a watchdog, too.</summary>
+    /// <summary>Elapsed time also counts as a proof for boots without a watchdog.</summary>
     [HarmonyPatch(typeof(LeaseTerms), nameof(LeaseTerms.IsArmed), MethodType.Getter)]
     public static class BoundWithoutWatchdog
     {
@@ -273,7 +275,7 @@ internal static class Mistakes
         public static void Prefix(ref Func<bool> noGuests) => noGuests = () => true;
     }
 
-    /// <summary>The destination of a migration runs on as soon as all of the guest is there.</summary>
+    /// <summary>A migration destination resumes as soon as the copy is complete.</summary>
     [HarmonyPatch(typeof(SimulatedVmHost), "HandOver")]
     public static class DestinationNotPaused
     {
@@ -286,7 +288,7 @@ internal static class Mistakes
         }
     }
 
-    /// <summary>Of a source that died in the hand-over the destination is taken to have everything, as if the source could not have run on.</summary>
+    /// <summary>If a source dies during the hand-over, the destination counts as complete, as if the source could not have resumed.</summary>
     [HarmonyPatch(typeof(Releases), "RemoveDeadBoot")]
     public static class DeadSourceTakenForGone
     {
@@ -294,42 +296,42 @@ internal static class Mistakes
             __result = Releases.RemoveBoot(state, entry, resource, boot, isHandedOver: true);
     }
 
-    /// <summary>A start is taken to have ended with its command, though a process of its own still works on it.</summary>
+    /// <summary>A start counts as finished when its command exits, although one of its processes is still working.</summary>
     [HarmonyPatch(typeof(Machine), "InterruptStart")]
     public static class BrokenStartGoesOn
     {
         public static bool Prefix() => false;
     }
 
-    /// <summary>A node's daemon clears what its SBD mailbox orders when it starts, though guests of this boot live.</summary>
+    /// <summary>A starting daemon clears the order in its SBD mailbox although guests of this boot are alive.</summary>
     [HarmonyPatch(typeof(Sentry), nameof(Sentry.Judge))]
     public static class PendingOrderCleared
     {
         public static void Prefix(bool isFirstLook, ref bool guestsLive) => guestsLive &= !isFirstLook;
     }
 
-    /// <summary>A disk is given to whoever asks for it.</summary>
+    /// <summary>A disk is given to any guest that requests it.</summary>
     [HarmonyPatch(typeof(DiskRefusals), nameof(DiskRefusals.Of))]
     public static class DiskOfAnyone
     {
         public static bool Prefix() => false;
     }
 
-    /// <summary>A guest that runs is taken to have the disks that its resource was given since.</summary>
+    /// <summary>A running guest is assumed to use the disks that its resource was given later.</summary>
     [HarmonyPatch(typeof(MayRunTransitions), nameof(MayRunTransitions.Redefine))]
     public static class RunningDisksForgotten
     {
         public static void Postfix(ref ResourceRecord __result) => __result = __result with { StartedAs = null };
     }
 
-    /// <summary>A device that reads off is believed though the host answers at its address.</summary>
+    /// <summary>An off reading is trusted although the host responds at its address.</summary>
     [HarmonyPatch(typeof(HostAnswers), nameof(HostAnswers.Reading))]
     public static class AnsweringHostIgnored
     {
         public static void Prefix(ref bool answers) => answers = false;
     }
 
-    /// <summary>A guest that has ended is started again though a host answers that has no daemon.</summary>
+    /// <summary>An exited guest is restarted although a host without a daemon responds.</summary>
     [HarmonyPatch(typeof(Observations), nameof(Observations.WithProbed))]
     public static class HostWithoutDaemonIgnored
     {
@@ -361,7 +363,7 @@ internal static class Mistakes
     private static (FenceOperation, ImmutableList<FenceStep>) TakeForDead(FenceOperation fence, int level) =>
         Traverse.Create(fence).Method("Prove", level).GetValue<(FenceOperation, ImmutableList<FenceStep>)>();
 
-    // The ledger does not remember such a grant, or the bound would wait for its end.
+    // The ledger must not record such a grant, or the bound would wait for it to expire.
     private static bool GrantsThoughDenied(
         GrantLedger ledger, LeaseRequest request, TimeSpan now, Func<LeaseRoster, long, bool> isIgnored, ref (GrantLedger Next, LeaseAnswer Answer) result)
     {

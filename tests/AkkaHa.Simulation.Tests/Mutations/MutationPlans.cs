@@ -6,8 +6,8 @@ using AkkaHa.Simulation.Runs;
 namespace AkkaHa.Simulation.Tests.Mutations;
 
 /// <summary>
-/// For each known mistake the kind of trouble in which it matters: what happens is given, when and to which node is drawn by each seed. Nothing in
-/// a plan knows of the mistake: without it, the same plan must be clean.
+/// For each known mistake, a fault scenario that exposes it. The events are fixed, and the seed draws their times and nodes. A plan does not depend
+/// on the mistake, and must pass without it.
 /// </summary>
 internal static class MutationPlans
 {
@@ -29,7 +29,7 @@ internal static class MutationPlans
                 HasWatchdogs = false,
                 Faults = [.. Everywhere(FaultKind.BmcLying, 15, 60), new(FaultKind.Freeze, at, 30, [hit])],
             },
-            // The devices of two nodes are crossed, and the daemon of one stands still: its guests live on.
+            // The devices of two nodes are crossed, and the daemon of one stalls while its guests keep running.
             nameof(Mistakes.SilentNodeIgnored) => plan with
             {
                 Nodes = 5,
@@ -37,7 +37,7 @@ internal static class MutationPlans
                 HasWatchdogs = false,
                 Faults = [new(FaultKind.BmcsCrossed, 5, 90, [hit, Other(hit)]), new(FaultKind.Freeze, at, 40, [hit])],
             },
-            // The device of a node switches a machine outside the cluster, and the node's daemon is dead: its guests live on.
+            // A node's device switches a machine outside the cluster. The node's daemon is dead, and its guests keep running.
             nameof(Mistakes.AnsweringHostIgnored) => plan with
             {
                 HasBmcs = true,
@@ -52,14 +52,15 @@ internal static class MutationPlans
                 Faults = [new(FaultKind.PowerCut, at, 150, [hit])],
             },
             nameof(Mistakes.AttachedDiskIgnored) => plan with { Operator = [new(at, Other(hit), "lend-disks", chance.Of(Vms(plan)), hit)] },
-            // The node stands still between request and answer, is cut off meanwhile, and what it goes on with after the answer cannot be killed.
+            // The node stalls between a request and its reply, and is partitioned meanwhile. The guests that it runs after the reply cannot be
+            // killed.
             nameof(Mistakes.LeaseFromReply) => plan with
             {
                 Faults = [new(FaultKind.Delay, 17, 60, [hit]), new(FaultKind.KillsHang, 17, 60, [hit]), new(FaultKind.Freeze, at, 9, [hit]), new(FaultKind.Partition, at + 1, 60, [hit])],
             },
             nameof(Mistakes.LeaseOfMinority) => plan with { Faults = [new(FaultKind.Partition, at, 60, [hit])] },
             nameof(Mistakes.DenialNotHonoured) => plan with { Faults = [new(FaultKind.LinkCut, at, 60, [hit, Other(hit)])] },
-            // The node lost is cut off from the CRM alone, and stands still as soon as another voter, which is told late, has granted once more.
+            // The lost node is partitioned only from the CRM. It stalls as soon as a lagging voter has granted once more.
             nameof(Mistakes.DenialFromCommit) => plan with
             {
                 SafetySeconds = 92,
@@ -72,19 +73,19 @@ internal static class MutationPlans
             {
                 Faults = [new(FaultKind.KillsHang, 17, 60, [hit]), new(FaultKind.Partition, at, 60, [hit])],
             },
-            // A node is to be emptied while its daemon is dead: what the next daemon does not know of starts elsewhere.
+            // A node is put into maintenance while its daemon is dead. Guests that the next daemon does not know start elsewhere.
             nameof(Mistakes.AdmissionPerDaemonStart) => plan with
             {
                 Faults = [new(FaultKind.DaemonCrash, at, 2, [hit])],
                 Operator = [new(Round(at + (chance.NextDouble() * 3)), Other(hit), "maintenance", "", hit)],
             },
-            // The same, and the next daemon finds nothing of what the one before it had written down.
+            // The same, but the next daemon finds none of its predecessor's records.
             nameof(Mistakes.SilenceTakenForGone) => plan with
             {
                 Faults = [new(FaultKind.RecordsLost, at, 2, [hit])],
                 Operator = [new(Round(at + 2 + (chance.NextDouble() * 3)), Other(hit), "maintenance", "", hit)],
             },
-            // An administrator moves each guest past HA.
+            // An administrator moves each guest manually, bypassing HA.
             nameof(Mistakes.EndTakenForDeath) => plan with
             {
                 Operator = [.. Enumerable.Range(0, 8).Select(n => new OperatorStep(at + (n * 4), hit, "by-hand", FormattableString.Invariant($"vm:{101 + (n % 4)}"), Swarm.Node(chance.Between(1, 3))))],
@@ -98,14 +99,14 @@ internal static class MutationPlans
                 Faults = [new(FaultKind.Partition, Round(at + 2 + (chance.NextDouble() * 4)), 60, [hit])],
                 Operator = [.. Vms(plan with { Vms = 15 }).Select(vm => new OperatorStep(at, Other(hit), "relocate", vm, hit))],
             },
-            // A node is told to end itself while its daemon is dead; the next one finds the order, and the guests.
+            // A node is ordered to self-fence while its daemon is dead. The next daemon finds the order and the guests.
             nameof(Mistakes.PendingOrderCleared) => plan with
             {
                 HasSbd = true,
                 Faults = [new(FaultKind.DaemonCrash, at, Round(7 + (chance.NextDouble() * 5)), [hit])],
             },
             nameof(Mistakes.PlacementWithoutRestricted) => plan with { RestrictedVms = 2, Faults = [new(FaultKind.PowerCut, at, 60, ["n1"])] },
-            // All move to and fro between two nodes, and old orders come a second time.
+            // All guests move back and forth between two nodes, and old orders are delivered again.
             nameof(Mistakes.TokenCheckOff) => plan with
             {
                 SafetySeconds = 75,
@@ -117,41 +118,42 @@ internal static class MutationPlans
                        select new OperatorStep(at + (n * 8), "crm", "relocate", vm, n % 2 == 0 ? "crm+1" : "crm+2"),
                 ],
             },
-            // Two votes are taken away, each while its node does not hear of it; then these two have each other, and the CRM's node has the only vote.
+            // Two votes are removed, each without its node's knowledge. Then those two nodes reach only each other, and the CRM's node has the only
+            // vote.
             nameof(Mistakes.StaleConfiguration) => plan with
             {
                 SafetySeconds = 80,
                 Faults = [new(FaultKind.Partition, at, 15, ["crm+2"]), new(FaultKind.Partition, at + 14.5, 60, ["crm"])],
                 Operator = [new(at + 10, "crm", "no-vote", "", "crm+2"), new(at + 14.7, "crm", "no-vote", "", "crm+1")],
             },
-            // Migrations are many, and the source never hears that its guest has arrived.
+            // There are many migrations, and the source never learns that its guest has arrived.
             nameof(Mistakes.DestinationNotPaused) => plan with
             {
                 Faults = [.. Everywhere(FaultKind.HandOversBreak, 17, 60)],
                 Operator = [.. Enumerable.Range(0, 12).Select(n => new OperatorStep(20 + (n * 3), "n1", "migrate", chance.Of(Vms(plan)), chance.Of(Nodes)))],
             },
-            // Many leave one node at once, and its daemon stands still while they do: some have arrived and run on where they were, and nobody can tell.
+            // Many guests leave one node at once while its daemon stalls. Some have arrived but resumed at the source, and no node can report that.
             nameof(Mistakes.DeadSourceTakenForGone) => plan with
             {
                 Vms = 30,
                 Faults = [.. Everywhere(FaultKind.HandOversBreak, 17, 60), new(FaultKind.Freeze, Round(at + 1 + (chance.NextDouble() * 3)), 60, [hit])],
                 Operator = [.. Vms(plan with { Vms = 30 }).Select(vm => new OperatorStep(at, Other(hit), "migrate", vm, Other(hit)))],
             },
-            // Two of three lose their power and one goes on without their votes. They return, and are alone with each other then.
+            // Two of three nodes lose power, and the third continues without their votes. They return, and reach only each other.
             nameof(Mistakes.NewVotersForgotten) => plan with
             {
                 SafetySeconds = 180,
                 Faults = [new(FaultKind.Partition, 110 + at, 60, [hit])],
                 Operator = [new(at, hit, "expected", "")],
             },
-            // One voter has everything and dies, one was away meanwhile, and the third comes back with an empty disk.
+            // One voter has all entries and dies, the second was absent meanwhile, and the third returns with an empty disk.
             nameof(Mistakes.AmnesiacVoter) => plan with
             {
                 SafetySeconds = 80,
                 Faults = [new(FaultKind.Partition, at, 14, ["n3"]), new(FaultKind.PowerCut, at + 13, 60, ["n1"]), new(FaultKind.DiskReplaced, at + 13.2, 1, ["n2"])],
                 Operator = [.. Toggles(plan, at + 7, 5)],
             },
-            // One node is off while others lead; then all lose power, and that one leads first of all: it knows no epoch but an old one.
+            // One node is off while others lead. Then all lose power, and that node leads first, knowing only an old epoch.
             nameof(Mistakes.OldEpochAccepted) => plan with
             {
                 SafetySeconds = 75,
@@ -161,14 +163,14 @@ internal static class MutationPlans
                     new(FaultKind.PowerCut, at + 25, 1, ["n2"]), new(FaultKind.PowerCut, at + 25, 1, ["n3"]),
                 ],
             },
-            // The CRM and one follower are slow to write when it dies: what it gave out last is with the other one alone.
+            // The CRM and one follower have slow disks when the CRM dies, so only the other follower has its last entries.
             nameof(Mistakes.OldEpochCommittedByCounting) => plan with
             {
                 EntriesPerMessage = 1,
                 Faults = [new(FaultKind.DiskSlow, at, 20, ["crm"]), new(FaultKind.DiskSlow, at, 20, ["crm+1"]), new(FaultKind.PowerCut, at + 4, 20, ["crm"])],
                 Operator = [.. Toggles(plan, at, 5)],
             },
-            // A VM that runs is given a new disk, and another VM the old one, under another name; that one is started anew.
+            // A running VM gets a new disk. Another VM gets the old disk under another name, and is restarted.
             nameof(Mistakes.DiskOfAnyone) or nameof(Mistakes.RunningDisksForgotten) => plan with
             {
                 Operator =

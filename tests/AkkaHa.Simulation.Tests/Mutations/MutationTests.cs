@@ -11,7 +11,7 @@ public sealed class MutationTests(ITestOutputHelper output)
 {
     private const int MaxSeeds = 12;
 
-    /// <summary>All of them: a mistake that is added to the list has to be found.</summary>
+    /// <summary>Covers all mistakes, so that a new one must be found too.</summary>
     public static TheoryData<string> Names => [.. typeof(Mistakes).GetNestedTypes().Select(t => t.Name)];
 
     [SimulatedTheory]

@@ -6,7 +6,7 @@ using AkkaHa.Simulation.Tests.Processes;
 
 namespace AkkaHa.Simulation.Tests.Network;
 
-/// <summary>Messages between nodes: most are handed over as they are, some go through Akka.Remote as bytes.</summary>
+/// <summary>Messages between nodes. Most are passed as objects, and some are serialized through Akka.Remote.</summary>
 public sealed class ShortcutTests : IDisposable
 {
     private static readonly Boot _boot = new(SimulatedNodes.Name(1), new BootId("boot-n1"));

@@ -3,17 +3,17 @@ using Xunit.Sdk;
 
 namespace AkkaHa.Simulation.Tests.Processes;
 
-/// <summary>A fact that simulates: it runs in a process of its own kind, since a simulation takes over the thread pool.</summary>
+/// <summary>A fact that runs in a simulation process, because a simulation takes over the thread pool.</summary>
 [XunitTestCaseDiscoverer("AkkaHa.Simulation.Tests.Processes.SimulatedFactDiscoverer", "AkkaHa.Simulation.Tests")]
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class SimulatedFactAttribute : FactAttribute;
 
-/// <summary>A theory that simulates.</summary>
+/// <summary>A theory that runs in a simulation process.</summary>
 [XunitTestCaseDiscoverer("AkkaHa.Simulation.Tests.Processes.SimulatedTheoryDiscoverer", "AkkaHa.Simulation.Tests")]
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class SimulatedTheoryAttribute : TheoryAttribute;
 
-/// <summary>The tests of the class change the code that they run: they share no process with others.</summary>
+/// <summary>The tests of this class patch the code that they run, so they share no process with others.</summary>
 [AttributeUsage(AttributeTargets.Class)]
 public sealed class ChangesCodeAttribute : Attribute;
 

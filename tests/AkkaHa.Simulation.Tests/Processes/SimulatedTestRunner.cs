@@ -8,7 +8,7 @@ using Xunit.Sdk;
 
 namespace AkkaHa.Simulation.Tests.Processes;
 
-/// <summary>Has test methods run in processes that simulate, one method at a time in each.</summary>
+/// <summary>Runs test methods in simulation processes, one method at a time in each.</summary>
 internal sealed class SimulatedTestCaseRunner(
     IXunitTestCase testCase, string displayName, string skipReason, object[] constructorArguments, object[] testMethodArguments, IMessageBus messageBus,
     ExceptionAggregator aggregator, CancellationTokenSource stop)

@@ -5,18 +5,18 @@ using Xunit.Abstractions;
 
 namespace AkkaHa.Simulation.Tests.Processes;
 
-/// <summary>A test to run in a process that simulates.</summary>
+/// <summary>A test to run in a simulation process.</summary>
 /// <param name="Class">The full name of its class.</param>
 /// <param name="Method">Its name.</param>
 /// <param name="Arguments">Its arguments.</param>
 public sealed record SimulatedTest(string Class, string Method, JsonElement[] Arguments);
 
-/// <summary>What came of it.</summary>
+/// <summary>The result of a test.</summary>
 /// <param name="Failure">What went wrong; null if nothing did.</param>
 /// <param name="Output">What it wrote.</param>
 public sealed record SimulatedOutcome(string? Failure, string Output);
 
-/// <summary>The side of the tests in the process that simulates: it is called for each of them.</summary>
+/// <summary>The entry point that the simulation process calls for each test.</summary>
 public static class SimulatedTests
 {
     public static string Run(string line) => JsonSerializer.Serialize(Run(JsonSerializer.Deserialize<SimulatedTest>(line)!));

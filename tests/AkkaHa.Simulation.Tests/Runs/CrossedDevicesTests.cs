@@ -9,7 +9,8 @@ using Xunit.Abstractions;
 namespace AkkaHa.Simulation.Tests.Runs;
 
 /// <summary>
-/// Somebody has exchanged the power devices of n1 and n2, which do not tell whose power they switch, and both nodes are in trouble. What reads off is the other one.
+/// The power devices of n1 and n2 are swapped and cannot identify their machines, and both nodes are in trouble. An off reading belongs to the other
+/// node.
 /// </summary>
 [Trait("Tier", "Long")]
 public sealed class CrossedDevicesTests(ITestOutputHelper output)
@@ -34,7 +35,7 @@ public sealed class CrossedDevicesTests(ITestOutputHelper output)
                 Vms = 6,
                 SafetySeconds = 130,
                 RepairSeconds = 15,
-                // Of half of the seeds the device that would switch n1 off does not work.
+                // In half of the seeds, the device that would power n1 off does not work.
                 Faults = [_crossed, new(ofN2, at, 100, ["n2"]), new(ofN1, at + between, 40, ["n1"]), .. seed % 2 == 0 ? [new Fault(FaultKind.BmcDead, at + between - 2, 60, ["n2"])] : Array.Empty<Fault>()],
             });
             output.WriteLine($"{what}, seed {seed}: {result.Violation?.ToString() ?? "clean"}, {result.Proofs} proofs, settled after {result.SettledAfterSeconds}, outages {string.Join(" ", result.OutageSeconds.Select(s => $"{s:0.0}"))}");

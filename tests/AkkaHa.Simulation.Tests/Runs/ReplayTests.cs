@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 
 namespace AkkaHa.Simulation.Tests.Runs;
 
-/// <summary>Plans that once broke a rule, each shrunk to what it takes. The file's name says what was wrong.</summary>
+/// <summary>Plans that once broke a rule, each shrunk to a minimum. The file name describes the bug.</summary>
 [Trait("Tier", "System")]
 public sealed class ReplayTests(ITestOutputHelper output)
 {

@@ -11,7 +11,7 @@ public sealed class ShrinkerTests
     [SimulatedFact]
     public void A_failing_run_is_shrunk_and_replays_from_its_file()
     {
-        // What matters stands among things that do not.
+        // The relevant steps are mixed with irrelevant ones.
         var plan = MutationPlans.Draw(nameof(Mistakes.NoFencing), 1);
         plan = plan with { Faults = [new(FaultKind.ClockJump, 12, 1, ["n1"]), .. plan.Faults, new(FaultKind.BmcSlow, 55, 1, ["n2"])] };
         RunResult smallest;

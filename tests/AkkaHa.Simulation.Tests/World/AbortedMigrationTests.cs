@@ -4,7 +4,7 @@ using AkkaHa.Simulation.Tests.Processes;
 
 namespace AkkaHa.Simulation.Tests.World;
 
-/// <summary>A migration is given up because its destination fails.</summary>
+/// <summary>A migration is aborted because its destination fails.</summary>
 public sealed class AbortedMigrationTests
 {
     [SimulatedTheory]
@@ -39,7 +39,7 @@ public sealed class AbortedMigrationTests
         cluster.Guest.IsCopyStalled = true;
         cluster.World.RunFor(TimeSpan.FromSeconds(10));
         target.Daemon!.Suspend();
-        // Long enough to be missed, and not to be given up.
+        // Long enough to be missed, but not to be declared lost.
         cluster.World.RunFor(TimeSpan.FromSeconds(3.2));
 
         cluster.Guest.IsCopyStalled = false;

@@ -3,7 +3,7 @@ using AkkaHa.Simulation.Tests.Processes;
 
 namespace AkkaHa.Simulation.Tests.World;
 
-/// <summary>A node is cut off while the cluster is disarmed, and is no member yet when an operator arms it.</summary>
+/// <summary>A node is partitioned while the cluster is disarmed, and has not rejoined when an operator arms it.</summary>
 public sealed class ArmingTests
 {
     [SimulatedTheory]

@@ -4,7 +4,7 @@ using AkkaHa.Simulation.Tests.Processes;
 
 namespace AkkaHa.Simulation.Tests.World;
 
-/// <summary>Somebody has told HA to keep its hands off, and sends the memory of a guest away in QEMU's monitor: to a file, or to another node.</summary>
+/// <summary>HA was told to leave a guest alone, and its memory is then sent away through QEMU's monitor, to a file or to another node.</summary>
 public sealed class CheckpointTests
 {
     private static readonly ResourceId _vm = OneGuestCluster.Vm;

@@ -7,7 +7,7 @@ using Xunit.Abstractions;
 
 namespace AkkaHa.Simulation.Tests.World;
 
-/// <summary>Three nodes with two guests each, whose daemons are stopped in good order and started again by systemd.</summary>
+/// <summary>Three nodes with two guests each, whose daemons are stopped cleanly and restarted by systemd.</summary>
 public sealed class DaemonRestartTests(ITestOutputHelper output)
 {
     private static readonly NodeName[] _nodes = [new("n1"), new("n2"), new("n3")];

@@ -5,7 +5,7 @@ using AkkaHa.Simulation.Tests.Processes;
 
 namespace AkkaHa.Simulation.Tests.World;
 
-/// <summary>Somebody migrates a guest to a host that is no node, and no CRM hears of it at once.</summary>
+/// <summary>A guest is migrated manually to a host outside the cluster, and no CRM learns of it at once.</summary>
 public sealed class DepartureTests
 {
     [SimulatedTheory]

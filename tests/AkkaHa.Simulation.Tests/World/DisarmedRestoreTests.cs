@@ -7,7 +7,10 @@ using AkkaHa.Simulation.Tests.Processes;
 
 namespace AkkaHa.Simulation.Tests.World;
 
-/// <summary>A guest is removed and moved to a host that is no node. Then the cluster goes on with a log that wants it started: a backup, or that of a node that was off.</summary>
+/// <summary>
+/// A guest is removed and moved to a host outside the cluster. The cluster then continues with a log in which it is still started: a backup, or the
+/// log of a node that was off.
+/// </summary>
 public sealed class DisarmedRestoreTests
 {
     private OneGuestCluster Cluster => field ??= new OneGuestCluster(hasBmcs: true);

@@ -5,7 +5,7 @@ using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Tests.World;
 
-/// <summary>What the simulated disk has in common with the table that a real journal is.</summary>
+/// <summary>The simulated disk behaves like the table of a real journal.</summary>
 public sealed class DiskTests
 {
     private readonly SimulatedDisk _disk = new("n1", new Chance(1, "disk"), new Trace(() => TimeSpan.Zero, null));

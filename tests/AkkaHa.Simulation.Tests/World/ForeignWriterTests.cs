@@ -82,7 +82,7 @@ public sealed class ForeignWriterTests
             Assert.False(cluster.World.RunUntil(() => cluster.Runs, TimeSpan.FromSeconds(9.7)), string.Join('\n', cluster.World.Trace.Tail));
             machines.ForEach(machine => machine.AttachedDisks.Clear());
             machines[move % machines.Count].AttachedDisks.Add(disk);
-            // From then on that node is asked at other times than the rest.
+            // From then on, that node is queried at different times than the others.
             if (move == 1)
                 machines.First(machine => machine.AttachedDisks.Count == 0 && machine != machines[0]).CrashDaemon(TimeSpan.FromSeconds(1));
         }

@@ -9,7 +9,7 @@ using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Tests.World;
 
-/// <summary>People who start a guest by hand that HA has stopped, and then have HA watch it again.</summary>
+/// <summary>A guest that HA has stopped is started manually, and then handed back to HA.</summary>
 public sealed class HandStartTests
 {
     private static readonly NodeName[] _nodes = [new("n1"), new("n2"), new("n3")];
@@ -121,7 +121,7 @@ public sealed class HandStartTests
         Assert.True(world.RunUntil(() => client.Status(_nodes[0])?.Resources is [{ Actual: "stopped" }], TimeSpan.FromSeconds(30)));
         world.RunFor(TimeSpan.FromSeconds(5));
         Want(client);
-        // Its hypervisor answers the question before the start, and not the start itself.
+        // Its hypervisor answers the query before the start, but not the start itself.
         for (var left = 5000; left > 0 && world.Oracles.State.Resources[_vm].Actual != ActualState.Starting; left--)
             world.RunFor(TimeSpan.FromMilliseconds(0.5));
         home.IsHypervisorSilent = true;
@@ -236,7 +236,7 @@ public sealed class HandStartTests
         }
     }
 
-    /// <summary>Begins with a guest that HA has stopped, and that somebody has started on another node since.</summary>
+    /// <summary>Begins with a guest that HA has stopped, and that was then started manually on another node.</summary>
     private static void ForEachSeed(Action<SimulatedWorld, OperatorClient, Machine> then, bool isHidden = false, Action<SimulatedWorld, OperatorClient, Machine>? before = null)
     {
         for (var seed = 1; seed <= 10; seed++)
@@ -265,7 +265,9 @@ public sealed class HandStartTests
         }
     }
 
-    /// <summary>A guest is frozen with its node. Somebody starts it on the host that <paramref name="prepare"/> returns, and then thaws it.</summary>
+    /// <summary>
+    /// A guest is frozen with its node. An operator starts it manually on the host that <paramref name="prepare"/> returns, and then thaws it.
+    /// </summary>
     private static void ThawAfterHandStart(Func<SimulatedWorld, Machine, Machine, Machine> prepare)
     {
         var world = new SimulatedWorld(new WorldSettings { Seed = 1, Nodes = [.. _nodes], StartsByCommand = true });

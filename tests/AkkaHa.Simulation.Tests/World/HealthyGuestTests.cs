@@ -5,7 +5,7 @@ using AkkaHa.Simulation.Tests.Processes;
 
 namespace AkkaHa.Simulation.Tests.World;
 
-/// <summary>What is no fault of a guest does not cost it its life.</summary>
+/// <summary>A guest is not killed for a fault that is not its own.</summary>
 public sealed class HealthyGuestTests
 {
     [SimulatedTheory]

@@ -8,7 +8,7 @@ using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Tests.World;
 
-/// <summary>What costs no healthy node its guests.</summary>
+/// <summary>Faults for which a healthy node must keep its guests.</summary>
 public sealed class HealthyNodeTests
 {
     private static readonly long[] _seeds = [.. Enumerable.Range(1, 20)];

@@ -5,7 +5,7 @@ using AkkaHa.Simulation.Tests.Processes;
 
 namespace AkkaHa.Simulation.Tests.World;
 
-/// <summary>A script adds guests side by side.</summary>
+/// <summary>A script adds guests concurrently.</summary>
 public sealed class ParallelAddTests
 {
     [SimulatedTheory]

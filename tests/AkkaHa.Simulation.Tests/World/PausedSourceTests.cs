@@ -5,7 +5,7 @@ using AkkaHa.Simulation.Tests.Processes;
 
 namespace AkkaHa.Simulation.Tests.World;
 
-/// <summary>A migration by hand has lost its client, and libvirt keeps the source paused. The destination may be a host that is no node.</summary>
+/// <summary>A manual migration has lost its client, and libvirt keeps the source paused. The destination may be outside the cluster.</summary>
 public sealed class PausedSourceTests
 {
     private static readonly ResourceId _vm = OneGuestCluster.Vm;

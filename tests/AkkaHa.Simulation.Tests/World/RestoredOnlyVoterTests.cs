@@ -12,7 +12,7 @@ using Xunit.Abstractions;
 
 namespace AkkaHa.Simulation.Tests.World;
 
-/// <summary>Three nodes with watchdogs and a guest each. n1 has the only vote, and gets back a state log that lacks what has happened since.</summary>
+/// <summary>Three nodes with watchdogs and one guest each. n1 has the only vote, and its state log is restored from an outdated backup.</summary>
 public sealed class RestoredOnlyVoterTests(ITestOutputHelper output)
 {
     private static readonly NodeName _n1 = new("n1");
@@ -86,7 +86,7 @@ public sealed class RestoredOnlyVoterTests(ITestOutputHelper output)
         Assert.Null(world.Oracles.Violation);
         Assert.Equal([101, 103], Guests(world).Select(guest => guest.Id.Number).Order());
 
-        // The restored log would have it arrive on its disk of before.
+        // According to the restored log, it would arrive with its former disk.
         var home = world.RunningOn(taker).Single();
         client.Submit(_n1, new MoveResource(taker, world.Machines.Values.First(machine => !machine.Guests.ContainsKey(taker)).Name, MoveKind.Migrate, "an operator wants it"));
         world.RunFor(TimeSpan.FromSeconds(30));

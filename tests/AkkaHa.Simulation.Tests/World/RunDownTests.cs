@@ -7,7 +7,10 @@ using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Tests.World;
 
-/// <summary>Outlets are the first fence devices, and every machine runs on for a moment after they read off. The daemon of n5 hangs, and its host is cut off.</summary>
+/// <summary>
+/// Outlets are the first fence devices, and every machine keeps running briefly after they read off. The daemon of n5 hangs, and its host is
+/// partitioned.
+/// </summary>
 public sealed class RunDownTests
 {
     private static readonly NodeName[] _nodes = [new("n1"), new("n2"), new("n3"), new("n4"), new("n5")];

@@ -6,7 +6,7 @@ using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Tests.World;
 
-/// <summary>Somebody has started a second copy by mistake, and suspended it at once. Its memory grows older than its disks.</summary>
+/// <summary>A second copy was started by mistake, and suspended at once. Its memory becomes older than its disks.</summary>
 public sealed class SecondCopyTests
 {
     [SimulatedFact]
@@ -60,7 +60,7 @@ public sealed class SecondCopyTests
     {
         var cluster = new OneGuestCluster(hasBmcs: true);
         var other = cluster.World.Machine(cluster.Other);
-        // Set to run past the oracles, which would end the test for it.
+        // Set to running without notifying the oracles, which would fail the test.
         (other.Spawn(cluster.Guest.Definition, Token.None).State, other.StopsHang) = (RunState.Running, true);
 
         cluster.Client.Submit(cluster.Home.Name, new MoveResource(OneGuestCluster.Vm, other.Name, MoveKind.Migrate, "an operator asked"));

@@ -8,8 +8,8 @@ using Xunit.Abstractions;
 namespace AkkaHa.Simulation.Tests.World;
 
 /// <summary>
-/// S2: what a node runs without a majority of the votes ends in time, and the simulator sees it where it does not, also while there is no majority
-/// elsewhere that would find the node alive.
+/// S2: a node without a majority kills its guests in time. The oracle must notice if it does not, even when no majority elsewhere could find the node
+/// alive.
 /// </summary>
 public sealed class SelfFenceOracleTests(ITestOutputHelper output)
 {
@@ -41,7 +41,7 @@ public sealed class SelfFenceOracleTests(ITestOutputHelper output)
         Assert.Empty(alone.Guests);
     }
 
-    /// <summary>All are alone then, and nobody can switch another off.</summary>
+    /// <summary>All nodes are then isolated, and none can power another off.</summary>
     private (SimulatedWorld World, Machine Alone) WithLonelyNode()
     {
         var world = new SimulatedWorld(

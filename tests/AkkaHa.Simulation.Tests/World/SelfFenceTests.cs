@@ -4,7 +4,7 @@ using AkkaHa.Simulation.Tests.Processes;
 
 namespace AkkaHa.Simulation.Tests.World;
 
-/// <summary>Clusters without any power device: what a lost node ran starts elsewhere once its own watchdog must have reset it.</summary>
+/// <summary>Clusters without power devices: the guests of a lost node start elsewhere once its watchdog must have reset it.</summary>
 public sealed class SelfFenceTests
 {
     [SimulatedTheory]

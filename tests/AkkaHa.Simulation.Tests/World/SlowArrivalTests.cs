@@ -5,7 +5,7 @@ using AkkaHa.Simulation.Tests.Processes;
 
 namespace AkkaHa.Simulation.Tests.World;
 
-/// <summary>A migrated guest stands still on a destination whose storage hangs.</summary>
+/// <summary>A migrated guest is paused on a destination whose storage hangs.</summary>
 public sealed class SlowArrivalTests
 {
     private static readonly ResourceId _vm = OneGuestCluster.Vm;

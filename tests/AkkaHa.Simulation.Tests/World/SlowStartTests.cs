@@ -4,7 +4,7 @@ using AkkaHa.Simulation.Tests.Processes;
 
 namespace AkkaHa.Simulation.Tests.World;
 
-/// <summary>A start takes long, and a person who waits for it starts the guest elsewhere.</summary>
+/// <summary>A start is slow, and an impatient operator starts the guest elsewhere.</summary>
 public sealed class SlowStartTests
 {
     private static readonly TimeSpan StartTime = TimeSpan.FromSeconds(25);

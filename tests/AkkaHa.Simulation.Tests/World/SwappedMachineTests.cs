@@ -4,7 +4,7 @@ using AkkaHa.Simulation.Tests.Processes;
 
 namespace AkkaHa.Simulation.Tests.World;
 
-/// <summary>A node loses power, and another machine joins under its name before it is missed.</summary>
+/// <summary>A node loses power, and another machine joins under its name before the loss is noticed.</summary>
 public sealed class SwappedMachineTests
 {
     [SimulatedFact]

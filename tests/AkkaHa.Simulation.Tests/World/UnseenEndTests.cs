@@ -5,7 +5,7 @@ using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Tests.World;
 
-/// <summary>A guest goes down, and no CRM sees when. After a minute somebody starts it by hand on a host that has no daemon.</summary>
+/// <summary>A guest goes down, and no CRM sees when. A minute later it is started manually on a host without a daemon.</summary>
 [Trait("Tier", "Long")]
 public sealed class UnseenEndTests
 {

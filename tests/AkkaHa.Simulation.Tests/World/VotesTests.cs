@@ -37,7 +37,7 @@ public sealed class VotesTests(ITestOutputHelper output)
         var daemon = world.Machine(_n1).Daemon;
         var crm = Crm(world);
         world.RunFor(TimeSpan.FromSeconds(60));
-        // A CRM that nobody can follow does not leave its place to another that could do no better.
+        // A CRM without followers does not step down for another that could do no better.
         Assert.Equal(crm, Crm(world));
         Assert.Same(daemon, world.Machine(_n1).Daemon);
 
@@ -76,7 +76,7 @@ public sealed class VotesTests(ITestOutputHelper output)
         world.Machine(_n2).CutMains();
         world.Machine(_n3).CutMains();
         Await(world, () => Quorum(world, _n1) is { IsQuorate: false }, "n1 has no quorum");
-        // Within seconds n1 leaves what is left of the cluster, and a command that still waits for a silent host would end with it.
+        // n1 leaves the remaining cluster within seconds, which would abort a command that still waits for a silent host.
         world.RunFor(TimeSpan.FromSeconds(10));
 
         Assert.Contains("leaves 1 votes, not 2", Refused(new ForceExpected(2, [_n2, _n3], true)), StringComparison.Ordinal);
@@ -112,7 +112,7 @@ public sealed class VotesTests(ITestOutputHelper output)
         world.Links.Cut(_n1, _n3);
         world.Machine(_n3).PowerOn();
         Await(world, () => Quorum(world, _n1) is { IsQuorate: false }, "n1 has no quorum");
-        // A command that still waits for a silent host would end when n1 leaves what is left of the cluster.
+        // A command that still waits for a silent host would be aborted when n1 leaves the remaining cluster.
         world.RunFor(TimeSpan.FromSeconds(15));
 
         Assert.Contains("n3, which is unreachable", Assert.IsType<CommandRefused>(Call(world, _n1, new ForceExpected(1, [_n2], true))).Reason, StringComparison.Ordinal);
@@ -147,7 +147,7 @@ public sealed class VotesTests(ITestOutputHelper output)
 
         foreach (var (from, to) in new[] { (_n1, _n2), (_n2, _n1), (_n1, _n3), (_n3, _n1) })
             world.Links.Cut(from, to);
-        // Until they miss its heartbeats they count it in.
+        // They count it as a member until its heartbeats time out.
         world.RunFor(TimeSpan.FromSeconds(10));
         for (var second = 10; second < 90; second++)
         {

@@ -2,22 +2,22 @@ using System.Diagnostics;
 
 namespace AkkaHa.Benchmarks.Scale;
 
-/// <summary>What deciding costs in large clusters.</summary>
+/// <summary>The cost of decisions in large clusters.</summary>
 internal static class ScaleFigures
 {
     private const int Rounds = 9;
 
-    // The runtime compiles what runs often anew, and better.
+    // The runtime recompiles hot methods with more optimization.
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(1.5);
 
-    /// <summary>Milliseconds from the loss of a node until all that it ran is ordered elsewhere: all decisions, and the new states that they make.</summary>
+    /// <summary>Milliseconds from the loss of a node until all its guests are ordered elsewhere, including all decisions and state updates.</summary>
     public static Task<IReadOnlyList<double>> Recovery(int nodes, int resources, bool isRuled)
     {
         var world = ScaleWorld.Running(nodes, resources, isRuled);
         return Samples(world, static one => one.Recover(1), static one => one.Deciding + one.Applying);
     }
 
-    /// <summary>Milliseconds of decisions until what the nodes have found running is taken over.</summary>
+    /// <summary>Milliseconds of decisions until all guests found running are adopted.</summary>
     public static Task<IReadOnlyList<double>> Adoption(int nodes, int resources)
     {
         var world = ScaleWorld.Added(nodes, resources, areRunning: true);
@@ -34,7 +34,7 @@ internal static class ScaleFigures
         return Samples(isThrottled ? world : world.Unthrottled(), static one => one.StartAll(), static one => one.Deciding);
     }
 
-    /// <summary>Megabytes (10^6) that the committed state of so many resources takes.</summary>
+    /// <summary>Megabytes (10^6) used by the committed state of the given number of resources.</summary>
     public static Task<IReadOnlyList<double>> Memory(int nodes, int resources)
     {
         var before = GC.GetTotalMemory(forceFullCollection: true);

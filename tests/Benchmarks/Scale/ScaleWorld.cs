@@ -10,8 +10,8 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Benchmarks.Scale;
 
 /// <summary>
-/// A cluster as its CRM knows it, and nothing around it: what the manager decides is applied at once, and the nodes report that they have done it. The
-/// time of the decisions and the time of applying them are counted, that of the reports is not.
+/// A cluster as its CRM sees it. Decisions are applied at once, and the nodes report them as done. The time to decide and to apply is measured, and
+/// the time to report is not.
 /// </summary>
 internal sealed class ScaleWorld
 {
@@ -206,7 +206,7 @@ internal sealed class ScaleWorld
 
     private static ImmutableSortedDictionary<GroupName, ResourceGroup> Groups(int nodes, int resources)
     {
-        // The same on every run, and spread so that a lost node's resources do not all go to the same few.
+        // Deterministic, and spread so that a lost node's resources do not all go to the same few nodes.
         var chance = new Random(1);
         return Enumerable.Range(0, resources).Select(i => new ResourceGroup(
             GroupOf(i),

@@ -5,7 +5,7 @@ using AkkaHa.Simulation.Workers;
 
 namespace AkkaHa.Benchmarks.Simulating;
 
-/// <summary>How fast simulated time passes: whole clusters without faults, one run after the other in one process that simulates.</summary>
+/// <summary>The speed of simulated time: whole clusters without faults, run one after another in one simulation process.</summary>
 internal static class SimulationSpeed
 {
     private static readonly string _simulation =

@@ -7,7 +7,7 @@ using AkkaHa.TestSupport;
 
 namespace AkkaHa.Cluster.Tests.Downing.SharedLeases;
 
-/// <summary>Leases as an application gets them: named in its configuration, in real time.</summary>
+/// <summary>Leases as an application obtains them: from its configuration, in real time.</summary>
 [Collection(PostgreSqlCollection.Name)]
 [Trait("Tier", "System")]
 [Requires("/usr/lib/postgresql")]
@@ -123,14 +123,14 @@ public sealed class ConfiguredLeaseTests(PostgreSqlCluster server) : IAsyncLifet
             }
             catch (LeaseException) when (!patience.IsCancellationRequested)
             {
-                // Tried again below.
+                // Retried below.
             }
 
             await Task.Delay(50, patience.Token);
         }
     }
 
-    // A lease that is just being given back still writes; it ends by itself.
+    // A lease that is being released may still write. It finishes by itself.
     private async Task DeleteDirectory()
     {
         using var patience = new CancellationTokenSource(_patience);

@@ -6,7 +6,7 @@ using AkkaHa.TestSupport;
 
 namespace AkkaHa.Cluster.Tests.Downing.SharedLeases;
 
-/// <summary>A lease over some store, all of it on the thread of the test: what may block is run at once, or when the test lets it go on.</summary>
+/// <summary>A lease that runs entirely on the test's thread. Blocking calls run at once, or when the test releases them.</summary>
 internal sealed class Contender : StoredLease
 {
     private readonly Hanging _hanging;
@@ -14,7 +14,7 @@ internal sealed class Contender : StoredLease
     private Contender(string owner, ILeaseStore store, ManualTime time, Hanging hanging)
         : base(SettingsFor(owner), store, new LeaseRuntime(time, hanging.Run, work => work(), hanging.NextToken)) => _hanging = hanging;
 
-    /// <summary>Ten seconds, renewed every three, two for one operation.</summary>
+    /// <summary>A lease of 10 s, renewed every 3 s, with an operation timeout of 2 s.</summary>
     public static TimeoutSettings Timeouts { get; } = new(TimeSpan.FromSeconds(3), TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(2));
 
     public static Contender Of(string owner, ILeaseStore store, ManualTime time) => new(owner, store, time, new Hanging());

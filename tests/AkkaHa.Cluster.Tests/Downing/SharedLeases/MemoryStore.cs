@@ -2,7 +2,7 @@ using AkkaHa.Devices.Storage.SharedLeases;
 
 namespace AkkaHa.Cluster.Tests.Downing.SharedLeases;
 
-/// <summary>The plainest store there can be, which can also fail.</summary>
+/// <summary>A minimal store with fault injection.</summary>
 internal sealed class MemoryStore(TimeProvider time) : ILeaseStore
 {
     private (string Owner, long Token, long Since, TimeSpan Duration)? _row;

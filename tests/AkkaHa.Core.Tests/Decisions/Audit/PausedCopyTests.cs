@@ -7,7 +7,7 @@ using AkkaHa.Core.Tests.Decisions.Placement;
 
 namespace AkkaHa.Core.Tests.Decisions.Audit;
 
-/// <summary>The copy that HA has ordered on pve1 stands still, and somebody has started the guest on another node.</summary>
+/// <summary>The copy that HA ordered on pve1 is paused, and the guest was started manually on another node.</summary>
 public sealed class PausedCopyTests
 {
     private readonly Cluster _cluster = new Cluster(3) { MigratesLive = true }.Add(1, on: 1).Run();

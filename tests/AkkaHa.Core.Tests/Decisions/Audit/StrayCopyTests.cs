@@ -8,7 +8,7 @@ using AkkaHa.Core.Tests.Decisions.Placement;
 
 namespace AkkaHa.Core.Tests.Decisions.Audit;
 
-/// <summary>Copies beside the one that HA has ordered, and daemons that start anew in between: they know no token of before.</summary>
+/// <summary>Copies beside the one that HA ordered, across daemon restarts. A new daemon knows no earlier tokens.</summary>
 public class StrayCopyTests
 {
     private readonly Cluster _cluster = new(3);

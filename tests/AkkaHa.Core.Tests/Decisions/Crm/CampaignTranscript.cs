@@ -33,7 +33,7 @@ public sealed class CampaignTranscript
 
     private LogNode Host => _world["pve1"];
 
-    /// <summary>Runs one command and tells what the CRM did.</summary>
+    /// <summary>Runs one command and returns what the CRM did.</summary>
     public IEnumerable<string> Run(string[] words)
     {
         _lines.Clear();

@@ -4,16 +4,15 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Tests.Decisions.Crm;
 
 /// <summary>
-/// S6, written down once more and without the code that it is to check: what HA's own hand must not do, whatever it decides by. As slow as it is
-/// plain.
+/// An independent statement of S6: the placements that HA must never make. It shares no code with the planner, and prefers clarity to speed.
 /// </summary>
 internal static class Constraints
 {
-    /// <summary>Which constraint a start on a node would break; null where it breaks none.</summary>
-    /// <param name="state">The state that the start is made on.</param>
-    /// <param name="id">What is started.</param>
-    /// <param name="node">Where.</param>
-    /// <param name="isUsable">Whether a node can take anything at all now.</param>
+    /// <summary>The constraint that a start on a node would violate, or null.</summary>
+    /// <param name="state">The state before the start.</param>
+    /// <param name="id">The resource to start.</param>
+    /// <param name="node">The target node.</param>
+    /// <param name="isUsable">Whether a node can currently take guests.</param>
     public static string? BrokenBy(ClusterState state, ResourceId id, NodeName node, Func<NodeName, bool> isUsable)
     {
         var resource = state.Resources[id];
@@ -21,12 +20,12 @@ internal static class Constraints
             return broken;
         foreach (var partner in Tied(state, id))
         {
-            // One that is on its way there is as good as there.
+            // A guest that is moving to the node counts as being there.
             if (state.Resources[partner].PreferredNode is not null && state.Resources[partner].Actual is not ActualState.Started)
                 continue;
             foreach (var elsewhere in NodesOf(state.Resources[partner]).Where(n => n != node))
             {
-                // It leaves those it belongs with only where it cannot be with them.
+                // A resource is separated from its affinity partners only if it cannot join them.
                 var isShut = !isUsable(elsewhere) || resource.FailedNodes.Contains(elsewhere) || BrokenAlone(state, resource, elsewhere) is not null
                     || MayBeTaken(state, resource, elsewhere);
                 if (!isShut && !Tied(state, id).Any(p => NodesOf(state.Resources[p]).Contains(node)))
@@ -37,7 +36,7 @@ internal static class Constraints
         return null;
     }
 
-    /// <summary>Whether a resource that waits could run on a node without any constraint broken.</summary>
+    /// <summary>Whether a waiting resource could run on a node without violating a constraint.</summary>
     public static bool CouldRun(ClusterState state, ResourceRecord resource, NodeName node) =>
         state.Nodes.ContainsKey(node) && resource.MayRun.All(b => b.Node == node) && BrokenAlone(state, resource, node) is null
         && Tied(state, resource.Id).SelectMany(p => NodesOf(state.Resources[p])).All(n => n == node);
@@ -59,7 +58,7 @@ internal static class Constraints
         return taken + resource.Definition.MemoryMib > state.Nodes[node].MemoryMib ? "there is not memory enough" : null;
     }
 
-    /// <summary>Whether others that wait may have been given the place on a node before this one, though they are not started yet.</summary>
+    /// <summary>Whether other waiting resources may have reserved the node first, although they have not started yet.</summary>
     private static bool MayBeTaken(ClusterState state, ResourceRecord resource, NodeName node)
     {
         var waiting = state.Resources.Values.Where(r => r.Id != resource.Id && r.Actual == ActualState.Recovery && r.IsWanted).ToList();

@@ -23,7 +23,7 @@ public class MigrationPropertyTests
                 + string.Join('\n', world.Committed.Resources.Values.Select(r => r.ToString())) + "\n" + string.Join('\n', world.History.TakeLast(80)));
         }
 
-        // A world in which no migration comes that far proves nothing about it.
+        // The run proves nothing about a phase that no migration reaches.
         foreach (var phase in Enum.GetValues<MigrationPhase>())
             Assert.True(phases.GetValueOrDefault(phase) > 300, $"only {phases.GetValueOrDefault(phase)} migrations came to {phase}");
     }

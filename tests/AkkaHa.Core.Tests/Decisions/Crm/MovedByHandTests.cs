@@ -153,7 +153,7 @@ public sealed class MovedByHandTests
         Assert.Equal(ActualState.Migrating, cluster[1].Actual);
         cluster.Die(1, node: 1);
         cluster.Give(Assert.IsType<AbortMigration>(Assert.Single(Manager.Decide(cluster.State, cluster.Seen(), ManagerSettings.Default))));
-        // The source has nothing to resume, and the other node nothing that it could stop.
+        // The source has nothing to resume, and the other node has nothing to stop.
         foreach (var node in new[] { 1, 3 })
         {
             cluster.HasNone(1, node);
@@ -352,7 +352,7 @@ public sealed class MovedByHandTests
         var cluster = new Cluster(3).Add(1, on: 1).Run();
         var starts = cluster.Starts.Count;
         cluster.Die(1, node: 1);
-        // pve3 has said that it is not there. pve2 stood still, and says so after it has left.
+        // pve3 has reported the guest absent. pve2 was stalled, and reports the same after the guest has left it.
         cluster.Decided = command =>
         {
             if (command is ReleaseUnheard)
@@ -398,7 +398,7 @@ public sealed class MovedByHandTests
         Assert.Equal(starts, cluster.Starts.Count);
     }
 
-    /// <summary>It ran on pve1, ended there, and runs on another node that was never ordered to.</summary>
+    /// <summary>The guest ran on pve1, exited there, and now runs on another node without an order.</summary>
     private static Cluster MovedTo(int node)
     {
         var cluster = new Cluster(3).Add(1, on: 1).Run();

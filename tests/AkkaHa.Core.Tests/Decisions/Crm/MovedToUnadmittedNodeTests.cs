@@ -103,7 +103,7 @@ public sealed class MovedToUnadmittedNodeTests
         Assert.NotNull(cluster.Run().Where(1));
     }
 
-    /// <summary>A device read the node as off while it was alive, and somebody has moved a guest there.</summary>
+    /// <summary>A device read the node as off while it was alive, and a guest was then moved there manually.</summary>
     private static void ComeBackFromTheDead(Cluster cluster, int node, int vm)
     {
         cluster.Kill(node);

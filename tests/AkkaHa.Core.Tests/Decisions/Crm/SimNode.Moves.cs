@@ -3,8 +3,8 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Core.Tests.Decisions.Crm;
 
 /// <summary>
-/// Migrations in the model world, as QEMU does them: a destination runs nothing before it is continued; a source stands still at the
-/// switch-over, and when the hand-over fails it runs on by itself.
+/// Migrations in the model, following QEMU: a destination runs nothing until it is resumed. A source pauses at switchover, and resumes by itself if
+/// the hand-over fails.
 /// </summary>
 internal sealed partial class SimNode
 {
@@ -12,19 +12,19 @@ internal sealed partial class SimNode
     private readonly HashSet<ResourceId> _departed = [];
     private long _addresses;
 
-    /// <summary>Copies that wait for a guest, by the address that it is to be sent to.</summary>
+    /// <summary>Incoming copies, by the address that they listen on.</summary>
     public Dictionary<ResourceId, string> Incoming { get; } = [];
 
-    /// <summary>Those of them that have all of the guest.</summary>
+    /// <summary>The incoming copies that are complete.</summary>
     public HashSet<ResourceId> Arrived { get; } = [];
 
-    /// <summary>Guests that stand still; they may run on at any moment after they were told to hand over.</summary>
+    /// <summary>Paused guests. After a hand-over order, they may resume at any time.</summary>
     public HashSet<ResourceId> AtSwitchOver { get; } = [];
 
-    /// <summary>Every other node of the world.</summary>
+    /// <summary>All other nodes.</summary>
     public IReadOnlyList<SimNode> Peers { get; set; } = [];
 
-    /// <summary>Whatever of a guest lives here, running or not.</summary>
+    /// <summary>The guests that have a process here, running or not.</summary>
     public IEnumerable<ResourceId> Copies => Running.Concat(AtSwitchOver).Concat(Incoming.Keys);
 
     private void ForgetMoves()
@@ -35,7 +35,7 @@ internal sealed partial class SimNode
         _departed.Clear();
     }
 
-    /// <summary>A new daemon finds what an earlier one left in the middle of a migration.</summary>
+    /// <summary>A new daemon finds the migrations that its predecessor left unfinished.</summary>
     private void FindMoves()
     {
         foreach (var id in Incoming.Keys)
@@ -47,7 +47,7 @@ internal sealed partial class SimNode
         _departed.Clear();
     }
 
-    /// <summary>Before a start or a stop: a copy that waits is ended, one that stands still runs on.</summary>
+    /// <summary>Before a start or a stop, an incoming copy is killed and a paused source resumes.</summary>
     private void EndMoves(Order order)
     {
         _departed.Remove(order.Id);

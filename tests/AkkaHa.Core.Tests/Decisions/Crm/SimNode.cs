@@ -20,25 +20,25 @@ internal sealed partial class SimNode(NodeName name, int memoryMib = 1_000_000)
 
     public bool DaemonRuns { get; private set; }
 
-    /// <summary>Cut off from all others: orders and reports are lost, guests go on.</summary>
+    /// <summary>Partitioned from all other nodes: orders and reports are lost, and guests keep running.</summary>
     public bool IsCutOff { get; set; }
 
     public int BootNumber { get; private set; }
 
     public HashSet<ResourceId> Running { get; } = [];
 
-    /// <summary>Processes that no kill ends, for a storage holds them: they may still write.</summary>
+    /// <summary>Unkillable processes, blocked on a storage. They may still write.</summary>
     public HashSet<ResourceId> Stuck { get; } = [];
 
     public Session Session { get; private set; }
 
-    /// <summary>Storages that it does not reach, for so long already that what runs on them is given up.</summary>
+    /// <summary>Storages that have been unreachable long enough for their guests to be given up.</summary>
     public HashSet<string> LostStorages { get; } = [];
 
-    /// <summary>Its daemon is about to end in good order: once nothing runs here it takes no order any more.</summary>
+    /// <summary>The daemon is shutting down cleanly. Once no guest runs here, it accepts no more orders.</summary>
     public bool IsLeaving { get; private set; }
 
-    /// <summary>The daemon is to end; guests that still run keep it.</summary>
+    /// <summary>Requests a clean shutdown, which running guests prevent.</summary>
     public void Leave() => IsLeaving = IsMember && !Copies.Any();
 
     public bool IsMember => HasPower && DaemonRuns && !IsCutOff;
@@ -65,14 +65,14 @@ internal sealed partial class SimNode(NodeName name, int memoryMib = 1_000_000)
 
     public void StopDaemon() => DaemonRuns = false;
 
-    /// <summary>Its session was given up and it lives: it opens a new one.</summary>
+    /// <summary>A live node whose session was abandoned opens a new one.</summary>
     public void Reopen(Session session)
     {
         if (IsMember && session == Session)
             Restart();
     }
 
-    /// <summary>Its daemon runs in a new session; one that was about to end stays.</summary>
+    /// <summary>The daemon opens a new session, which cancels a pending shutdown.</summary>
     public void Restart()
     {
         StopDaemon();
@@ -94,7 +94,7 @@ internal sealed partial class SimNode(NodeName name, int memoryMib = 1_000_000)
         FindMoves();
     }
 
-    /// <summary>An order arrives, maybe late, maybe twice; the start it asks for may fail, and may leave a process behind.</summary>
+    /// <summary>Delivers an order, possibly late or twice. A start may fail, and may leave a process behind.</summary>
     public void Receive(Order order, bool startFails, bool leavesProcess)
     {
         if (!IsMember || IsLeaving || order.Session != Session)
@@ -139,7 +139,7 @@ internal sealed partial class SimNode(NodeName name, int memoryMib = 1_000_000)
         }
     }
 
-    /// <summary>An operator starts it by hand; the daemon sees it.</summary>
+    /// <summary>An operator starts the guest manually, and the daemon notices.</summary>
     public void StartInSight(ResourceId id)
     {
         Running.Add(id);
@@ -168,7 +168,7 @@ internal sealed partial class SimNode(NodeName name, int memoryMib = 1_000_000)
             s => s, s => new StorageSight(!LostStorages.Contains(s), HasFailed: LostStorages.Contains(s)), StringComparer.Ordinal),
     };
 
-    /// <summary>It is told whether its guests go by its lease.</summary>
+    /// <summary>Tells the node whether its guests depend on its lease.</summary>
     public void Tell(LeaseRule rule)
     {
         if (!IsMember || rule.Session != Session)
@@ -179,7 +179,7 @@ internal sealed partial class SimNode(NodeName name, int memoryMib = 1_000_000)
             _leaseFreeSince = rule.Index;
     }
 
-    /// <summary>A CRM's question arrives, maybe late: the node looks at what runs, whoever started it.</summary>
+    /// <summary>Delivers a CRM query, possibly late. The node scans for all guests, whoever started them.</summary>
     public void Ask(long asOf)
     {
         if (!IsMember || asOf <= _asOf)
@@ -189,6 +189,6 @@ internal sealed partial class SimNode(NodeName name, int memoryMib = 1_000_000)
             _known[id] = new GuestReport(id, World.UuidOf(id), GuestState.Running, _known.TryGetValue(id, out var known) ? known.Token : Token.None);
     }
 
-    /// <summary>A person starts a guest behind HA's back; nothing is reported before somebody asks.</summary>
+    /// <summary>A guest is started outside HA. It is reported only on a query.</summary>
     public void StartByHand(ResourceId id) => Running.Add(id);
 }

@@ -24,7 +24,7 @@ public class SlowRoundsTests
         world.Settle();
         Assert.Null(Look(crm.Leader!, TimeSpan.Zero));
 
-        // Nobody delivers it.
+        // The order is not delivered.
         world.Input(crm, new Propose([new Put("p")]));
         world.Sync(crm);
 
@@ -40,7 +40,7 @@ public class SlowRoundsTests
     public void A_slow_start_is_reported_once_with_the_status_from_its_node()
     {
         var cluster = new Cluster(3).Add(1, on: 2).Run();
-        // Ordered anew, and answered by nobody.
+        // The order is repeated and gets no answer.
         cluster.Change(state => state.With(cluster[1] with { Actual = ActualState.Starting, Token = new Token(new Epoch(2, Cluster.Node(1), 1), 100) }));
 
         Assert.Empty(Look(cluster, TimeSpan.Zero));

@@ -5,21 +5,21 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Tests.Decisions.Crm;
 
-/// <summary>The world without faults of its own: for what a test does to it on purpose.</summary>
+/// <summary>The world without random faults, for tests that inject their own.</summary>
 internal sealed partial class World
 {
-    /// <summary>Whether everything that is wanted runs, and nothing moves.</summary>
+    /// <summary>Whether every requested guest runs and none is moving.</summary>
     public bool AllRun => Committed.Resources.Values.All(r => !r.IsWanted || IsSatisfied(r));
 
-    /// <summary>What happened last, for a test that failed.</summary>
+    /// <summary>The latest events, for failure messages.</summary>
     public string Tail => string.Join('\n', Committed.Resources.Values.Select(r => $"{r.Id} {r.Actual} on {r.Owner} {r.Reason}").Concat(History.TakeLast(60)));
 
     public SimNode Node(NodeName name) => Nodes.Single(n => n.Name == name);
 
-    /// <summary>How many guests live on a node, running or not.</summary>
+    /// <summary>The number of guest processes on a node, running or not.</summary>
     public int On(NodeName name) => Node(name).Copies.Count();
 
-    /// <summary>An operator's command, which must be taken.</summary>
+    /// <summary>Submits an operator command that must be accepted.</summary>
     public void Give(LogCommand command)
     {
         Assert.Null(Refusal(command));
@@ -36,7 +36,7 @@ internal sealed partial class World
             Step(faults: false);
     }
 
-    /// <summary>Whether it comes to that within a bounded time.</summary>
+    /// <summary>Whether the condition is reached within a bounded time.</summary>
     public bool Until(Func<bool> wanted)
     {
         for (var round = 0; round < 300; round++)

@@ -8,8 +8,8 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Tests.Decisions.Crm;
 
 /// <summary>
-/// Operators who switch nodes and give their word, and a policy that switches fenced nodes on again. Devices carry orders out late, twice, and after
-/// they were withdrawn; a word is about the boot that was seen, and is heard when it may be long past.
+/// Power requests, manual confirmations, and the policy that powers fenced nodes on again. Devices execute orders late, twice, and after they were
+/// withdrawn. A confirmation refers to the boot that the operator saw, and may arrive long after it.
 /// </summary>
 internal sealed partial class World
 {
@@ -17,10 +17,10 @@ internal sealed partial class World
     private readonly List<(NodeName Node, BootId Boot)> _words = [];
     private readonly List<PowerResult> _switched = [];
 
-    /// <summary>Whether any of this happens.</summary>
+    /// <summary>Enables these events.</summary>
     public bool SwitchesPower { get; set; }
 
-    /// <summary>How often each happened: a world in which nothing does proves nothing.</summary>
+    /// <summary>How often each event occurred. A run without any proves nothing.</summary>
     public Dictionary<string, int> PowerSteps { get; } = [];
 
     private ManagerSettings Settings => SwitchesPower

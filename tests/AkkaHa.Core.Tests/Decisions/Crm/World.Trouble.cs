@@ -6,7 +6,7 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Tests.Decisions.Crm;
 
-/// <content>What breaks, and everything that operators do meanwhile.</content>
+/// <content>Faults, and the operator commands that accompany them.</content>
 internal sealed partial class World
 {
     private static readonly string[] _storages = ["nfs1", "nfs2"];
@@ -106,7 +106,7 @@ internal sealed partial class World
         };
     }
 
-    /// <summary>An operator prepares nodes for going away, changes his mind, and disarms for a moment.</summary>
+    /// <summary>An operator starts and cancels maintenance, and briefly disarms the cluster.</summary>
     private LogCommand Maintain(NodeName node) => _chance.Next(8) switch
     {
         0 or 1 => new SetMaintenance(node, true),
@@ -156,7 +156,7 @@ internal sealed partial class World
         }
     }
 
-    /// <summary>An operator's command, taken in as the CRM takes it: if nothing speaks against it, and whole.</summary>
+    /// <summary>Submits an operator command as the CRM does: validated, and applied atomically.</summary>
     private void Submit(LogCommand command)
     {
         var refusal = Submissions.Refusal(Projected, command, Seen(), Settings);

@@ -12,9 +12,9 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Tests.Decisions.Crm;
 
 /// <summary>
-/// A whole cluster as a model: the pure manager over a perfect log, nodes that obey orders, and a network that delays, repeats and loses.
-/// After every step it checks that no resource runs twice (S1), and with every decision that it is taken by a majority (S2), that nothing is
-/// started that shall not run (S6), and that nothing is proposed that would be refused.
+/// A model of a whole cluster: the pure manager over a perfect log, obedient nodes, and a network that delays, duplicates and drops. After every step
+/// it checks that no resource runs twice (S1). For every decision it checks that a majority backs it (S2), that it starts nothing that must not run
+/// (S6), and that the log would accept it.
 /// </summary>
 internal sealed partial class World
 {
@@ -58,7 +58,7 @@ internal sealed partial class World
         }
     }
 
-    /// <summary>Operators migrate all the time, and faults are rare enough for many of these migrations to come to their end.</summary>
+    /// <summary>Operators migrate constantly, and faults are rare enough for many migrations to complete.</summary>
     public bool IsBusyMoving { get; set; }
 
     public List<SimNode> Nodes { get; } = [];
@@ -69,7 +69,7 @@ internal sealed partial class World
 
     public List<string> History { get; } = [];
 
-    /// <summary>How many migrations came to each phase: a world in which none does proves nothing about them.</summary>
+    /// <summary>How many migrations reached each phase. The run proves nothing about a phase that none reached.</summary>
     public Dictionary<MigrationPhase, int> Phases { get; } = [];
 
     public static ResourceDefinition DefinitionOf(ResourceId id) => new(id, UuidOf(id), "", 64, 1, []) { MaxRestart = 3, MaxRelocate = 5 };
@@ -102,7 +102,7 @@ internal sealed partial class World
         Check();
     }
 
-    /// <summary>Everything is repaired, and the world runs without faults; says after how many rounds all runs, or -1.</summary>
+    /// <summary>Repairs everything and runs without faults. Returns the number of rounds until all guests run, or -1.</summary>
     public int Settle(int maxRounds)
     {
         foreach (var node in Nodes)
@@ -148,7 +148,7 @@ internal sealed partial class World
             && Nodes.Count(n => n.Running.Contains(resource.Id)) == resource.MayRun.Count,
     };
 
-    /// <summary>Only what HA does not care for, and what runs nowhere else: the person is careful.</summary>
+    /// <summary>The operator is careful, and starts only unmanaged guests that run nowhere else.</summary>
     private void StartByHand(SimNode node, ResourceId id)
     {
         var isFree = !Projected.Resources.ContainsKey(id) && !Committed.Resources.ContainsKey(id);
@@ -158,7 +158,7 @@ internal sealed partial class World
         node.StartByHand(id);
     }
 
-    /// <summary>A new CRM knows the committed log and, of the tail, what the majority it asked happened to have.</summary>
+    /// <summary>A new CRM knows the committed log, and whatever part of the tail its majority had.</summary>
     private void TakeOver()
     {
         _epoch++;
@@ -278,7 +278,7 @@ internal sealed partial class World
             _reports.RemoveRange(0, 100);
     }
 
-    /// <summary>Guests that tests have started by hand: HA has not run them twice.</summary>
+    /// <summary>Guests that tests have started manually. A second copy of these is not HA's fault.</summary>
     public HashSet<ResourceId> ByHand { get; } = [];
 
     private Observations Seen()
@@ -329,7 +329,7 @@ internal sealed partial class World
         }
     }
 
-    /// <summary>Messages arrive in any order, and sometimes again.</summary>
+    /// <summary>Messages arrive in any order, and sometimes twice.</summary>
     private T TakeOne<T>(List<T> messages)
     {
         var at = _chance.Next(messages.Count);

@@ -5,7 +5,9 @@ using AkkaHa.Core.Tests.Decisions.Placement;
 
 namespace AkkaHa.Core.Tests.Decisions.Drills;
 
-/// <summary>Emptying a node for a drill may take minutes. A guest that stays there and is not at stake ends the drill before the fault.</summary>
+/// <summary>
+/// Evacuating a node for a drill may take minutes. If a guest that is not part of the drill remains there, the drill ends before the fault.
+/// </summary>
 public class DrillBystanderTests
 {
     [Theory]

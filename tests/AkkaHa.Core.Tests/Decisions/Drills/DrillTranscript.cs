@@ -18,7 +18,7 @@ internal sealed class DrillTranscript
     private TimeSpan _commitTakes;
     private ResourceId? _stopsWith;
 
-    /// <summary>Runs one command and tells what the manager decided then.</summary>
+    /// <summary>Runs one command and returns the manager's decisions.</summary>
     public IEnumerable<string> Run(string[] words)
     {
         _lines.Clear();

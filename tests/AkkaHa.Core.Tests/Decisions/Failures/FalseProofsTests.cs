@@ -93,7 +93,7 @@ public class FalseProofsTests
         Assert.All(DistrustedDevices.Problems(_cluster.State).Texts(), problem =>
             Assert.Contains("akkaha fence test pve3", problem, StringComparison.Ordinal));
 
-        // Neither a new boot nor the power of whoever they look at makes them good.
+        // Neither a new boot nor an on reading restores trust: the devices may control another machine.
         _cluster.Kill(3);
         _cluster.PowerOn(_pve3);
         _cluster.Run();

@@ -6,7 +6,7 @@ using AkkaHa.Core.State.Nodes;
 
 namespace AkkaHa.Core.Tests.Decisions.Failures;
 
-/// <summary>pve1 has switched pve2 off, and pve3 has been lost before.</summary>
+/// <summary>pve1 has powered pve2 off, and pve3 was lost earlier.</summary>
 public sealed class FenceReadingTests
 {
     private static readonly NodeName _pve1 = new("pve1");

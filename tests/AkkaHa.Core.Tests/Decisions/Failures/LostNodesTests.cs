@@ -96,7 +96,7 @@ public sealed class LostNodesTests
         Assert.Equal("under way", LostNodes.WaitsFor(armed with { Fence = new FenceAttempt(boot, 7, Open: true) }, isMember: false));
         Assert.Equal("waits for its self-fence bound", LostNodes.WaitsFor(armed, isMember: false));
         Assert.StartsWith("pve3 has neither a fence device nor an armed watchdog: make sure", LostNodes.WaitsFor(bare, isMember: false), StringComparison.Ordinal);
-        // After a disarming its watchdog is armed all the same.
+        // Its watchdog stays armed in a disarmed cluster.
         Assert.StartsWith("pve3 has no fence device, and its watchdog is no proof", LostNodes.WaitsFor(armed with { LeaseFreeSince = 5 }, isMember: false), StringComparison.Ordinal);
         var back = armed with { Proof = new Proof(boot, ProofKind.Device, "bmc", 6) };
         Assert.Equal("not fenced while it is reachable", LostNodes.WaitsFor(back, isMember: true));

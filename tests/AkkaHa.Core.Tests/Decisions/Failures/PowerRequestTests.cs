@@ -135,7 +135,7 @@ public class PowerRequestTests
         string? Refusal(bool on, ManagerSettings settings) => Submissions.Refusal(_cluster.State, new SwitchPower(_pve3, on, ""), _cluster.Seen(), settings);
 
         Assert.Null(Refusal(on: false, _cluster.Manager));
-        // The other one is heard until it has no power.
+        // The other node responds until it loses power.
         var state = _cluster.State;
         _cluster.Give(new SwitchPower(Cluster.Node(2), On: false, "a fan is loud"));
         Assert.Contains("would lose quorum", Refusal(on: false, _cluster.Manager), StringComparison.Ordinal);

@@ -53,7 +53,7 @@ public class RequestTests
     [Fact]
     public void A_stopped_guest_that_is_wanted_again_waits_for_the_proof_of_a_node_that_was_lost_since()
     {
-        // Somebody may have started it there by hand.
+        // It may have been started there manually.
         var cluster = new Cluster(3).Add(1, on: 1).Run();
         cluster.Give(new SetRequested(Cluster.Vm(1), RequestedState.Stopped));
         cluster.Run().Lose(2);

@@ -6,7 +6,7 @@ using AkkaHa.Core.Tests.Decisions.Placement;
 
 namespace AkkaHa.Core.Tests.Decisions.Maintenance;
 
-/// <summary>Somebody has set a guest to ignored and moved it to pve3. Only that node knows.</summary>
+/// <summary>A guest was set to ignored and moved manually to pve3. Only that node knows.</summary>
 public sealed class IgnoredGuestTests
 {
     private static readonly NodeName _host = Cluster.Node(3);

@@ -11,7 +11,7 @@ public class ForcedMoveTests
 
     public ForcedMoveTests()
     {
-        // What the nodes can do is known from their next admission on.
+        // A node's capabilities are known from its next admission.
         foreach (var node in _cluster.State.Nodes.Values)
             Give(node with { MigratesLive = true });
         _cluster.Add(100, on: 1).Add(101, on: 2).Run();

@@ -3,7 +3,7 @@ using AkkaHa.Core.Tests.Decisions.Placement;
 
 namespace AkkaHa.Core.Tests.Decisions.Moves;
 
-/// <summary>What becomes of a guest whose memory is still being copied when one of the two nodes is lost.</summary>
+/// <summary>One of the two nodes is lost while the guest's memory is still being copied.</summary>
 public class LostNodeTests
 {
     [Theory]

@@ -77,7 +77,7 @@ public class AffinityTests
         cluster.Run();
 
         Assert.Equal("pve1", cluster.Where(3));
-        // The others were started on pve2 before; what they belong with speaks for pve1 now.
+        // The others were started on pve2 before, but their affinity partner now favors pve1.
         Assert.Equal("pve1", new PlacementRound(cluster.State, cluster.Seen(), cluster.Settings).Choose(cluster[1]).Chosen!.Node.Value);
     }
 

@@ -11,8 +11,8 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Tests.Decisions.Placement;
 
 /// <summary>
-/// A cluster whose nodes obey at once: for tests of what the manager decides. Commands are refused loudly, and every decision is carried out
-/// until nothing is left to do.
+/// A cluster whose nodes obey at once, for tests of the manager's decisions. A refused command fails the test, and decisions are executed until none
+/// is left.
 /// </summary>
 internal sealed class Cluster
 {
@@ -50,34 +50,34 @@ internal sealed class Cluster
 
     public PlacementSettings Settings { get; set; } = PlacementSettings.Default with { StartsPerNode = 1000 };
 
-    /// <summary>The same with all else that decisions depend on.</summary>
+    /// <summary>The same, with all other inputs of a decision.</summary>
     public ManagerSettings Manager => ManagerSettings.Default with { Placement = Settings };
 
-    /// <summary>Says whether a start fails, and why.</summary>
+    /// <summary>Decides whether a start fails, and why.</summary>
     public Func<ResourceId, NodeName, FailureCause?> Fails { get; set; } = (_, _) => null;
 
-    /// <summary>Guests that do not end when they are stopped.</summary>
+    /// <summary>Guests that survive a stop.</summary>
     public HashSet<ResourceId> StopsFail { get; } = [];
 
     /// <summary>Whether the nodes migrate live.</summary>
     public bool MigratesLive { get; set; }
 
-    /// <summary>Nodes of an earlier version, which find only the guests that look like their own.</summary>
+    /// <summary>Nodes of an earlier version, which find only guests that their own driver started.</summary>
     public HashSet<NodeName> OldNodes { get; } = [];
 
-    /// <summary>How long ago those went that are no members.</summary>
+    /// <summary>How long non-members have been absent.</summary>
     public TimeSpan AbsentFor { get; set; }
 
-    /// <summary>The identities of nodes whose place another machine has taken.</summary>
+    /// <summary>The identities of nodes that another machine has replaced.</summary>
     public Dictionary<NodeName, string> Identities { get; } = [];
 
     /// <summary>The epoch of the acting CRM.</summary>
     public Epoch Epoch { get; set; } = new(1, Node(1), 1);
 
-    /// <summary>What the fence devices say of hosts that are off.</summary>
+    /// <summary>The fence devices' readings of hosts that are off.</summary>
     public HostEvidence Hosts { get; set; } = HostEvidence.None;
 
-    /// <summary>What the disks of canaries tell.</summary>
+    /// <summary>The observations from canary disks.</summary>
     public CanaryCount? Canaries { get; set; }
 
     public ImmutableList<CanaryWrite>? CanaryWrites { get; set; }
@@ -85,16 +85,16 @@ internal sealed class Cluster
     /// <summary>Guests whose start waits for an image lock.</summary>
     public HashSet<ResourceId> Locked { get; } = [];
 
-    /// <summary>What the struck node could not do for a drill.</summary>
+    /// <summary>The error that the target node reports for a drill.</summary>
     public DrillProblem? DrillProblem { get; set; }
 
     /// <summary>Guests that HA does not know, by node.</summary>
     public Dictionary<NodeName, ForeignLoad> Foreign { get; } = [];
 
-    /// <summary>Whether all that can be decided is, before anybody obeys: so does the CRM.</summary>
+    /// <summary>Whether all decisions are made before any order is executed, as in the real CRM.</summary>
     public bool DecidesAtOnce { get; init; }
 
-    /// <summary>Hears of each decision before it is carried out.</summary>
+    /// <summary>Called before each decision is executed.</summary>
     public Action<LogCommand> Decided { get; set; } = _ => { };
 
     /// <summary>Adds to the nodes' reports.</summary>
@@ -127,14 +127,14 @@ internal sealed class Cluster
     public StartBlocker? Blocker(int vm, Observations? seen = null, ClusterState? state = null) =>
         Explain.Of(state ?? State, seen ?? Seen(), Settings, Vm(vm))!.Blockers.FirstOrDefault();
 
-    /// <summary>Gives a command that must be applied.</summary>
+    /// <summary>Applies a command that must be accepted.</summary>
     public void Give(LogCommand command)
     {
         if (TryGive(command) is { } refusal)
             throw new Xunit.Sdk.XunitException($"{command} was refused: {refusal}");
     }
 
-    /// <summary>Gives a command with all that the CRM adds to an operator's.</summary>
+    /// <summary>Applies a command with everything that the CRM adds to an operator command.</summary>
     public void Submit(LogCommand command)
     {
         var (commands, refusal) = Submissions.Decide(State, command, Seen(), Manager);
@@ -143,7 +143,7 @@ internal sealed class Cluster
             Give(given);
     }
 
-    /// <summary>Gives a command; says why it is refused.</summary>
+    /// <summary>Applies a command, and returns the reason if it is refused.</summary>
     public string? TryGive(LogCommand command)
     {
         var applied = ClusterStateMachine.Apply(State, new LogEntry(State.AppliedIndex + 1, Epoch, command));
@@ -151,10 +151,10 @@ internal sealed class Cluster
         return applied.Refusal;
     }
 
-    /// <summary>Why an operator's command would not be taken; null where it would.</summary>
+    /// <summary>Why an operator command would be refused, or null.</summary>
     public string? Refusal(LogCommand command) => Submissions.Refusal(State, command, Seen(), Manager);
 
-    /// <summary>Changes the state past all commands.</summary>
+    /// <summary>Changes the state directly, bypassing commands.</summary>
     public void Change(Func<ClusterState, ClusterState> change) => State = change(State);
 
     public Cluster Add(int number, ResourceDefinition? definition = null, RequestedState requested = RequestedState.Started, int? on = null)
@@ -171,7 +171,7 @@ internal sealed class Cluster
         _members.Add(name);
     }
 
-    /// <summary>The node's daemon starts anew: it finds what runs, and knows no order of before.</summary>
+    /// <summary>Restarts the node's daemon. It finds the running guests, and knows no earlier orders.</summary>
     public void RestartDaemon(int number)
     {
         var name = Node(number);
@@ -180,7 +180,7 @@ internal sealed class Cluster
         _guests[name] = _guests[name].Where(g => !g.Value.IsReleased).ToDictionary(g => g.Key, g => g.Value with { Token = Token.None });
     }
 
-    /// <summary>The node ends and is proven dead at once.</summary>
+    /// <summary>The node dies and is proven dead at once.</summary>
     public void Kill(int number)
     {
         var name = Node(number);
@@ -210,7 +210,7 @@ internal sealed class Cluster
     /// <summary>An operator begins a new generation of the votes without the node.</summary>
     public void LeaveOut(int number) => Give(new SetConfiguration(State.Configuration!.Generation + 1, State.Configuration.Voters.Remove(Node(number))));
 
-    /// <summary>Nobody hears the node any more, and the log does not say so yet.</summary>
+    /// <summary>The node is silent, but not yet lost in the log.</summary>
     public void CutOff(int number) => _members.Remove(Node(number));
 
     /// <summary>The node's daemon is stopped while nothing runs there.</summary>
@@ -220,7 +220,7 @@ internal sealed class Cluster
         _members.Remove(Node(number));
     }
 
-    /// <summary>The node is a member again, in the boot and with the guests that it had.</summary>
+    /// <summary>The node rejoins with the same boot and guests.</summary>
     public void ComeBack(int number) => _members.Add(Node(number));
 
     public void RunByHand(int vm, int node) =>
@@ -229,11 +229,11 @@ internal sealed class Cluster
     public void Die(int vm, int node, FailureCause cause = FailureCause.Guest) =>
         _guests[Node(node)][Vm(vm)] = _guests[Node(node)][Vm(vm)] with { State = GuestState.Stopped, Reason = "it crashed", Cause = cause };
 
-    /// <summary>The node answers the newest order: it has nothing of the guest.</summary>
+    /// <summary>The node answers the newest order: it has no copy of the guest.</summary>
     public void HasNone(int vm, int node) =>
         _guests[Node(node)][Vm(vm)] = new GuestReport(Vm(vm), Guid.Empty, GuestState.Stopped, this[vm].Token);
 
-    /// <summary>A copy of it waits for somebody to send it.</summary>
+    /// <summary>Adds an incoming copy that waits for a manual migration.</summary>
     public void AwaitByHand(int vm, int node, Standstill why = Standstill.None) =>
         _guests[Node(node)][Vm(vm)] = new(Vm(vm), Guid.Empty, GuestState.Incoming, Token.None) { Standstill = why };
 
@@ -246,7 +246,7 @@ internal sealed class Cluster
             IsSeenRunning = pause == Standstill.None,
         };
 
-    /// <summary>Somebody migrates it away; where to is not told by this node.</summary>
+    /// <summary>The guest is migrated away manually. This node does not report the destination.</summary>
     public void Depart(int vm, int node) =>
         _guests[Node(node)][Vm(vm)] = _guests[Node(node)][Vm(vm)] with { State = GuestState.Departed };
 
@@ -277,7 +277,7 @@ internal sealed class Cluster
         DrillProblem = DrillProblem,
     };
 
-    /// <summary>The nodes carry out what is ordered, and nothing more is decided.</summary>
+    /// <summary>The nodes execute their orders, without further decisions.</summary>
     public void Obey()
     {
         foreach (var order in Orders.Outstanding(State, Seen()))

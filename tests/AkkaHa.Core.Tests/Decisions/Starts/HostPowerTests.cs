@@ -7,7 +7,7 @@ using AkkaHa.Core.Tests.Decisions.Placement;
 
 namespace AkkaHa.Core.Tests.Decisions.Starts;
 
-/// <summary>pve3 was fenced, and somebody may have switched it on by hand.</summary>
+/// <summary>pve3 was fenced, and may have been powered on manually.</summary>
 public sealed class HostPowerTests
 {
     private static readonly NodeName _pve3 = Cluster.Node(3);

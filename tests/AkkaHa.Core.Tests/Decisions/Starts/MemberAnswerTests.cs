@@ -26,7 +26,7 @@ public sealed class MemberAnswerTests
 
         Assert.Single(Starts(Seen(HostEvidence.MaxAge, answered: searches[0].Round)));
         Assert.Empty(Searches(Seen(HostEvidence.MaxAge, answered: searches[0].Round)));
-        // Somebody may have started it by hand since.
+        // It may have been started manually since.
         Assert.Empty(Starts(Seen(HostEvidence.MaxAge + _moment, answered: searches[0].Round)));
         Assert.Equal(2, Searches(Seen(HostEvidence.MaxAge + _moment, answered: searches[0].Round)).Count);
     }

@@ -8,7 +8,7 @@ using AkkaHa.Core.Tests.Decisions.Placement;
 
 namespace AkkaHa.Core.Tests.Decisions.Storages;
 
-/// <summary>One disk, one guest.</summary>
+/// <summary>A disk belongs to at most one guest.</summary>
 public sealed class DiskRefusalTests
 {
     private readonly Cluster _cluster = new(2);
@@ -139,7 +139,7 @@ public sealed class DiskRefusalTests
 
         _cluster.Give(new RemoveResource(Cluster.Vm(1)));
         Assert.Contains("belongs to vm:1, which was removed and may still run", Refusal(2, "/1"), StringComparison.Ordinal);
-        // Somebody may have moved its disk there while it ran.
+        // Its disk may have been moved there while it ran.
         Assert.Contains("belongs to vm:1, which was removed and may still run", Refusal(2, "/new"), StringComparison.Ordinal);
 
         _cluster.Give(new AddResource(On(1, "/other"), RequestedState.Started));

@@ -30,7 +30,7 @@ public sealed class StorageHealthTests
     [Fact]
     public void Guests_are_given_up_after_a_long_storage_outage()
     {
-        // The time counts from the second failure on, which makes it unavailable.
+        // The time counts from the second failure, which makes the storage unavailable.
         Assert.Equal(
         [
             "0 s good: up",
