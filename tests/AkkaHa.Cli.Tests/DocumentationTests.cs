@@ -14,7 +14,7 @@ public sealed partial class DocumentationTests
 
     public static TheoryData<string> Pages =>
     [
-        "README.md", "CHANGELOG.md", "src/README.md",
+        "README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md", "src/README.md",
         .. Directory.GetFiles(Path.Combine(_repository, "docs"), "*.md").Select(page => $"docs/{Path.GetFileName(page)}"),
     ];
 
