@@ -1,5 +1,5 @@
-# Run with: promtool test rules tests/prometheus-rules.yml
-rule_files: [../config/prometheus-rules.yml]
+# Run with: promtool test rules tests/config/prometheus-rules.yml
+rule_files: [../../config/prometheus-rules.yml]
 tests:
   - interval: 1m
     input_series:
