@@ -7,7 +7,7 @@ namespace AkkaHa.Cli.Tests;
 
 [Collection(LabCollection.Name)]
 [Trait("Tier", "Long")]
-public sealed class CertificateEndTests : IDisposable
+public sealed class CertificateExpiryTests : IDisposable
 {
     private static readonly string[] _nodes = ["pve1", "pve2", "pve3"];
 

@@ -19,8 +19,8 @@ public static class Program
         [StorageClientProgram.Command, var kind, var lab, var host] =>
             StorageClientProgram.RunAsync(kind, lab, int.Parse(host)),
         [PathProbe.CommandName, "--", .. var request] => PathProbe.MainAsync(request),
-        ["look-without-files"] => Processes.FileShortageTests.LookAsync(),
-        ["link-monitor", .. var rest] => Network.LinkMonitorProgram.RunAsync(rest),
+        ["look-without-files"] => Linux.Processes.FileShortageTests.LookAsync(),
+        ["link-monitor", .. var rest] => Linux.Network.LinkMonitorProgram.RunAsync(rest),
         _ => Task.FromResult(64),
     };
 

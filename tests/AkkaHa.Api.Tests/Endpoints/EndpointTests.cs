@@ -11,7 +11,7 @@ using AkkaHa.Core.State;
 using AkkaHa.Node.Answers;
 using AkkaHa.Protocol.Operator;
 
-namespace AkkaHa.Api.Tests;
+namespace AkkaHa.Api.Tests.Endpoints;
 
 public sealed class EndpointTests
 {

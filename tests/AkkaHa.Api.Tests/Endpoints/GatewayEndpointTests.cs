@@ -6,7 +6,7 @@ using AkkaHa.Core.State;
 using AkkaHa.Protocol.Operator;
 using AkkaHa.Protocol.Wire;
 
-namespace AkkaHa.Api.Tests;
+namespace AkkaHa.Api.Tests.Endpoints;
 
 public sealed class GatewayEndpointTests
 {

@@ -8,7 +8,7 @@ using AkkaHa.Protocol.Operator;
 using AkkaHa.TestSupport;
 using Microsoft.Playwright;
 
-namespace AkkaHa.Api.Tests;
+namespace AkkaHa.Api.Tests.Page;
 
 /// <summary>
 /// The page in a real browser, served by the real server. AKKAHA_SCREENSHOTS names a directory for screenshots of every page, at phone and desktop

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Http.Json;
 using AkkaHa.Client;
 
-namespace AkkaHa.Api.Tests;
+namespace AkkaHa.Api.Tests.Page;
 
 public sealed class PageTests
 {

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using AkkaHa.Devices.Linux.Network;
 
-namespace AkkaHa.Api.Tests;
+namespace AkkaHa.Api.Tests.SignIn;
 
 /// <summary>Callers on the Unix socket.</summary>
 public sealed class LocalCallerTests

@@ -10,7 +10,7 @@ using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Protocol.Operator;
 using AkkaHa.TestSupport;
 
-namespace AkkaHa.Api.Tests;
+namespace AkkaHa.Api.Tests.SignIn;
 
 public sealed class SignInTests
 {

@@ -5,7 +5,7 @@ using AkkaHa.Core.State.Credentials;
 using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Protocol.Operator;
 
-namespace AkkaHa.Api.Tests;
+namespace AkkaHa.Api.Tests.SignIn;
 
 public sealed class TokenTests
 {

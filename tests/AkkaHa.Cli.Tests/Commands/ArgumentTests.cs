@@ -3,9 +3,9 @@ using AkkaHa.Cli.Commands.Guests;
 using AkkaHa.Core.Model;
 using AkkaHa.Protocol.Operator;
 
-namespace AkkaHa.Cli.Tests;
+namespace AkkaHa.Cli.Tests.Commands;
 
-public sealed class WordsTests
+public sealed class ArgumentTests
 {
     [Fact]
     public void A_newly_added_guest_is_not_shown_as_recovering()

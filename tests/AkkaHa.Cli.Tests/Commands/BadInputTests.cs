@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 
-namespace AkkaHa.Cli.Tests;
+namespace AkkaHa.Cli.Tests.Commands;
 
 public sealed class BadInputTests : IDisposable
 {

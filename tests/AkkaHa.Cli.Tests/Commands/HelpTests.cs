@@ -1,7 +1,7 @@
 using System.CommandLine;
 using AkkaHa.Cli.Commands;
 
-namespace AkkaHa.Cli.Tests;
+namespace AkkaHa.Cli.Tests.Commands;
 
 /// <summary>The help texts alone lead to the right command.</summary>
 public sealed class HelpTests

@@ -1,6 +1,6 @@
 using AkkaHa.Cli.Commands;
 
-namespace AkkaHa.Cli.Tests;
+namespace AkkaHa.Cli.Tests.Commands;
 
 public sealed class ProxmoxSyntaxTests
 {

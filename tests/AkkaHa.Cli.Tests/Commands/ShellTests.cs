@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using AkkaHa.Cli.Commands;
 
-namespace AkkaHa.Cli.Tests;
+namespace AkkaHa.Cli.Tests.Commands;
 
 public sealed class ShellTests : IDisposable
 {

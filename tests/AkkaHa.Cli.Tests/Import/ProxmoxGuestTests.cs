@@ -3,7 +3,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Drivers.Proxmox;
 
-namespace AkkaHa.Cli.Tests;
+namespace AkkaHa.Cli.Tests.Import;
 
 public sealed class ProxmoxGuestTests
 {

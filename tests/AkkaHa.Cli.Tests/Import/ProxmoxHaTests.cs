@@ -2,7 +2,7 @@ using AkkaHa.Cli.Import;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Proxmox;
 
-namespace AkkaHa.Cli.Tests;
+namespace AkkaHa.Cli.Tests.Import;
 
 public sealed class ProxmoxHaTests
 {

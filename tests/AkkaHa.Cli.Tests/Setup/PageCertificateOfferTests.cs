@@ -2,7 +2,7 @@ using AkkaHa.Cli.Setup;
 using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Node.Settings;
 
-namespace AkkaHa.Cli.Tests;
+namespace AkkaHa.Cli.Tests.Setup;
 
 public sealed class PageCertificateOfferTests : IDisposable
 {

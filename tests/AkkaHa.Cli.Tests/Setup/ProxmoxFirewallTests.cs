@@ -3,7 +3,7 @@ using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Cli.Tests;
+namespace AkkaHa.Cli.Tests.Setup;
 
 public sealed class ProxmoxFirewallTests : IDisposable
 {

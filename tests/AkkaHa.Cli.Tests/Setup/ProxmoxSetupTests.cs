@@ -5,7 +5,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Node.Settings;
 
-namespace AkkaHa.Cli.Tests;
+namespace AkkaHa.Cli.Tests.Setup;
 
 public sealed class ProxmoxSetupTests : IDisposable
 {

@@ -1,6 +1,6 @@
 using AkkaHa.Cli.Setup;
 
-namespace AkkaHa.Cli.Tests;
+namespace AkkaHa.Cli.Tests.Setup;
 
 public sealed class SetupStorageTests
 {

@@ -2,7 +2,7 @@ using System.Security.Cryptography.X509Certificates;
 using AkkaHa.Cli.Setup;
 using AkkaHa.Node.Settings;
 
-namespace AkkaHa.Cli.Tests;
+namespace AkkaHa.Cli.Tests.Setup;
 
 public sealed class SetupTests : IDisposable
 {

@@ -13,8 +13,8 @@ using AkkaHa.Protocol.Fencing;
 namespace AkkaHa.Cluster.Tests.Fencing;
 
 /// <summary>pve2 is being fenced. pve3 was online when that began, and its membership actor answers while it has power.</summary>
-[Collection(SlowFirstOrderer.Slow + nameof(RollCallTests))]
-public sealed class RollCallTests : ActorTests
+[Collection(SlowFirstOrderer.Slow + nameof(LivenessPollTests))]
+public sealed class LivenessPollTests : ActorTests
 {
     private static readonly NodeName _pve3 = new("pve3");
     private static readonly FenceTask _order = new(new FenceAttempt(new Boot(TestNode.Pve2, new BootId("boot-2")), 20, true), 19) { Observers = [TestNode.Pve1, _pve3] };
@@ -23,7 +23,7 @@ public sealed class RollCallTests : ActorTests
     private readonly TestProbe _crm;
     private readonly PowerOwners _owners = new();
 
-    public RollCallTests() => _crm = CreateTestProbe();
+    public LivenessPollTests() => _crm = CreateTestProbe();
 
     [Fact]
     public void A_level_that_reads_off_is_a_proof_when_all_others_answer()

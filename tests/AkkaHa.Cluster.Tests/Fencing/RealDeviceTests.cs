@@ -8,7 +8,7 @@ using AkkaHa.Devices.Fencing.Exec;
 using AkkaHa.Devices.Fencing.Ipmi;
 using AkkaHa.Devices.Fencing.Sbd;
 using AkkaHa.Devices.Tests;
-using AkkaHa.Devices.Tests.Machines;
+using AkkaHa.Devices.Tests.Fencing;
 using AkkaHa.Devices.Tests.Storage;
 using AkkaHa.Lab.Machines;
 

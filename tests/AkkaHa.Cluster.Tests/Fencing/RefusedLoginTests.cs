@@ -10,7 +10,7 @@ using AkkaHa.Devices.Fencing.Agents;
 using AkkaHa.Devices.Fencing.Ipmi;
 using AkkaHa.Devices.Fencing.Redfish;
 using AkkaHa.Devices.Tests;
-using AkkaHa.Devices.Tests.Machines;
+using AkkaHa.Devices.Tests.Fencing;
 using AkkaHa.Lab.Machines;
 using AkkaHa.Protocol.Operator;
 using Microsoft.AspNetCore.Builder;

@@ -6,7 +6,7 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Tests.Decisions;
 
-public sealed class NewsTests
+public sealed class ObservationsTests
 {
     private static readonly NodeName _pve1 = new("pve1");
     private static readonly NodeName _pve2 = new("pve2");

@@ -1,6 +1,6 @@
 using AkkaHa.Devices.Hypervisors;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers;
 
 /// <summary>A disk whose boot sector keeps rewriting 512 KiB of memory.</summary>
 internal static class BusyDisk

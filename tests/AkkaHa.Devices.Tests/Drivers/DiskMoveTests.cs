@@ -3,7 +3,7 @@ using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Linux.Network;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers;
 
 public sealed class DiskMoveTests
 {

@@ -2,7 +2,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Hypervisors;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers;
 
 public sealed class DriverSetTests
 {

@@ -1,6 +1,6 @@
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers;
 
 /// <summary>Runs the real tools, and lets a test act on each result before the driver sees it.</summary>
 internal sealed class EditedTools(Func<ToolCommand, ToolResult, Task<ToolResult>> edit) : IToolRunner

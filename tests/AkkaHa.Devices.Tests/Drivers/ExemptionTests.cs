@@ -2,7 +2,7 @@ using System.Xml.Linq;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
 using AkkaHa.Devices.Drivers.Proxmox;
 
-namespace AkkaHa.Devices.Tests;
+namespace AkkaHa.Devices.Tests.Drivers;
 
 [Trait("Tier", "Quick")]
 public sealed class ExemptionTests

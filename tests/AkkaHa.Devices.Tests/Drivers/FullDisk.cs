@@ -1,4 +1,4 @@
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers;
 
 /// <summary>Replaces a canary's disk by a sparse one on a file system without free space.</summary>
 internal sealed class FullDisk(string disk) : IAsyncDisposable

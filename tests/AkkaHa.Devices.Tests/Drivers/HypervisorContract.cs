@@ -5,7 +5,7 @@ using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers;
 
 /// <summary>The contract of every hypervisor, tested with real guests.</summary>
 public abstract class HypervisorContract : IAsyncLifetime

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers;
 
 /// <summary>A hypervisor without processes that records its calls.</summary>
 internal sealed class RecordingHypervisor : IHypervisor

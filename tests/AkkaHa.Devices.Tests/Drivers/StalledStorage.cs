@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using AkkaHa.Devices.Linux.Network;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers;
 
 /// <summary>A server that is not reading yet. Its client has written more than the buffers hold, and has exited.</summary>
 internal sealed class StalledStorage : IDisposable

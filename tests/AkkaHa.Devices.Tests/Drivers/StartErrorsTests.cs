@@ -1,7 +1,7 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers;
 
 public sealed class StartErrorsTests
 {

@@ -1,7 +1,6 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Fencing.Agents;
-using AkkaHa.Devices.Tests.Machines;
 using AkkaHa.Lab.Machines;
 
 namespace AkkaHa.Devices.Tests.Fencing;

@@ -1,6 +1,5 @@
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Fencing.Ipmi;
-using AkkaHa.Devices.Tests.Machines;
 
 namespace AkkaHa.Devices.Tests.Fencing;
 

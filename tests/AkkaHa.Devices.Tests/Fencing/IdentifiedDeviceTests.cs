@@ -1,7 +1,6 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Fencing.Ipmi;
-using AkkaHa.Devices.Tests.Machines;
 
 namespace AkkaHa.Devices.Tests.Fencing;
 

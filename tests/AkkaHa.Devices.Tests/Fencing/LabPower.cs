@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using AkkaHa.Lab.Machines;
 
-namespace AkkaHa.Devices.Tests.Machines;
+namespace AkkaHa.Devices.Tests.Fencing;
 
 /// <summary>A lab machine with a BMC, for tests of fence devices.</summary>
 internal sealed class LabPower : IAsyncDisposable

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 
-namespace AkkaHa.Devices.Tests.Machines;
+namespace AkkaHa.Devices.Tests.Fencing;
 
 /// <summary>A path to a BMC that drops the first packet and delivers all others.</summary>
 internal sealed class LossyNetwork : IAsyncDisposable

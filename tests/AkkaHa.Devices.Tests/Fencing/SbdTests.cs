@@ -4,8 +4,8 @@ using AkkaHa.Core.Node;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Fencing.Sbd;
 using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Tests.Fencing.Watchdog;
 using AkkaHa.Devices.Tests.Storage;
-using AkkaHa.Devices.Tests.Watchdog;
 
 namespace AkkaHa.Devices.Tests.Fencing;
 

@@ -3,7 +3,7 @@ using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Fencing.Agents;
 using AkkaHa.Devices.Linux.Processes;
 
-namespace AkkaHa.Devices.Tests.Machines;
+namespace AkkaHa.Devices.Tests.Fencing;
 
 /// <summary>An APC power strip under a real <c>snmpd</c>.</summary>
 internal sealed class SnmpPdu : IAsyncDisposable

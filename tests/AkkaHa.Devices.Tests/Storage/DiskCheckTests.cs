@@ -2,7 +2,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Qemu;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Storage;
-using AkkaHa.Devices.Tests.Hypervisors;
+using AkkaHa.Devices.Tests.Drivers.Qemu;
 
 namespace AkkaHa.Devices.Tests.Storage;
 

@@ -1,6 +1,7 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage;
+using AkkaHa.Devices.Tests.Linux.Network;
 
 namespace AkkaHa.Devices.Tests.Storage;
 
@@ -167,7 +168,7 @@ public sealed class StorageTests : IAsyncLifetime
         Assert.False(Directory.Exists(_folder["device/.akkaha"]));
     }
 
-    [Network.NamespacesFact]
+    [NamespacesFact]
     public async Task A_directory_of_block_devices_is_lost_only_when_none_is_readable()
     {
         Directory.CreateDirectory(_folder["san"]);

@@ -1,5 +1,5 @@
 using AkkaHa.Devices.Tests;
-using AkkaHa.Devices.Tests.Machines;
+using AkkaHa.Devices.Tests.Fencing;
 using AkkaHa.Lab.Machines;
 
 namespace AkkaHa.Lab.Tests.Machines;

@@ -1,6 +1,6 @@
 using AkkaHa.Node.Checks;
 
-namespace AkkaHa.Node.Tests;
+namespace AkkaHa.Node.Tests.Checks;
 
 public sealed class UpsCheckTests
 {

@@ -3,7 +3,7 @@ using AkkaHa.Devices.Fencing;
 using AkkaHa.Node.Diagnostics;
 using AkkaHa.Node.Settings;
 
-namespace AkkaHa.Node.Tests.Credentials;
+namespace AkkaHa.Node.Tests.Diagnostics;
 
 public sealed class SecretFilterTests : IDisposable
 {

@@ -7,7 +7,7 @@ using AkkaHa.Protocol;
 using Google.Protobuf.WellKnownTypes;
 using Status = Akka.Actor.Status;
 
-namespace AkkaHa.Node.Tests.Messages;
+namespace AkkaHa.Node.Tests.Remoting;
 
 /// <summary>A plain Akka.NET system sends an AkkaHa node messages that name types for the receiver to instantiate.</summary>
 public sealed class NamedTypesTests : IAsyncLifetime

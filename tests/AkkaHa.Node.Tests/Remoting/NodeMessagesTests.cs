@@ -13,7 +13,7 @@ using Akka.Persistence.Serialization;
 using AkkaHa.Protocol;
 using AkkaHa.Protocol.Operator;
 
-namespace AkkaHa.Node.Tests.Messages;
+namespace AkkaHa.Node.Tests.Remoting;
 
 /// <summary>Akka.NET's own messages still arrive, although nodes accept no message that names a type.</summary>
 public sealed class NodeMessagesTests : IAsyncLifetime

@@ -6,7 +6,7 @@ using FsCheck.Fluent;
 using AkkaObject = Akka.Configuration.Hocon.HoconObject;
 using AkkaValue = Akka.Configuration.Hocon.HoconValue;
 
-namespace AkkaHa.Node.Tests;
+namespace AkkaHa.Node.Tests.Settings;
 
 public sealed class AkkaSettingsTests
 {

@@ -1,6 +1,6 @@
 using AkkaHa.Node.Settings;
 
-namespace AkkaHa.Node.Tests;
+namespace AkkaHa.Node.Tests.Settings;
 
 public sealed class ConnectionSettingsTests : IDisposable
 {

@@ -1,7 +1,7 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Node.Settings;
 
-namespace AkkaHa.Node.Tests;
+namespace AkkaHa.Node.Tests.Settings;
 
 public sealed class GuestReaderTests : IDisposable
 {

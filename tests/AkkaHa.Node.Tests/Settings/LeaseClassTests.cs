@@ -3,7 +3,7 @@ using Akka.Configuration;
 using Akka.Coordination;
 using AkkaHa.Node.Settings;
 
-namespace AkkaHa.Node.Tests;
+namespace AkkaHa.Node.Tests.Settings;
 
 public sealed class LeaseClassTests : IDisposable
 {

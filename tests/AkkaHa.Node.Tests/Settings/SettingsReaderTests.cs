@@ -3,7 +3,7 @@ using AkkaHa.Core.Node;
 using AkkaHa.Node.Hocon;
 using AkkaHa.Node.Settings;
 
-namespace AkkaHa.Node.Tests;
+namespace AkkaHa.Node.Tests.Settings;
 
 public sealed class SettingsReaderTests : IDisposable
 {

@@ -1,8 +1,8 @@
 using AkkaHa.Node.Settings;
 
-namespace AkkaHa.Node.Tests;
+namespace AkkaHa.Node.Tests.Settings;
 
-public sealed class DoubtTests : IDisposable
+public sealed class SettingsWarningsTests : IDisposable
 {
     private const string Good = """
         akkaha {

@@ -4,7 +4,7 @@ using AkkaHa.Core.Log;
 using AkkaHa.Protocol.Wire;
 using Google.Protobuf;
 
-namespace AkkaHa.Protocol.Tests;
+namespace AkkaHa.Protocol.Tests.Wire;
 
 public class CodecTests
 {

@@ -1,7 +1,7 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Protocol.Wire.Guests;
 
-namespace AkkaHa.Protocol.Tests;
+namespace AkkaHa.Protocol.Tests.Wire;
 
 public sealed class DriverMappingTests
 {

@@ -4,7 +4,7 @@ using AkkaHa.Core.State;
 using AkkaHa.Protocol.Wire;
 using AkkaHa.Protocol.Wire.StateLog;
 
-namespace AkkaHa.Protocol.Tests;
+namespace AkkaHa.Protocol.Tests.Wire;
 
 public sealed class FeatureLevelWireTests
 {

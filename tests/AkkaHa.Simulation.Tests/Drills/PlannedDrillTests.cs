@@ -7,7 +7,7 @@ using AkkaHa.Node.State;
 using AkkaHa.Simulation.Drills;
 using AkkaHa.Simulation.Faults;
 using AkkaHa.Simulation.Runs;
-using AkkaHa.Simulation.Tests.Processes;
+using AkkaHa.Simulation.Tests.Workers;
 using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Tests.Drills;

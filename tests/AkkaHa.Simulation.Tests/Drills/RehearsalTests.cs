@@ -6,7 +6,7 @@ using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.Drills;
 using AkkaHa.Protocol.Operator;
-using AkkaHa.Simulation.Tests.Processes;
+using AkkaHa.Simulation.Tests.Workers;
 using AkkaHa.Simulation.Tests.World;
 
 namespace AkkaHa.Simulation.Tests.Drills;

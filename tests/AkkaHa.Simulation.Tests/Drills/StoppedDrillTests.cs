@@ -1,7 +1,7 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Simulation.Runs;
-using AkkaHa.Simulation.Tests.Processes;
+using AkkaHa.Simulation.Tests.Workers;
 using AkkaHa.Simulation.Tests.World;
 
 namespace AkkaHa.Simulation.Tests.Drills;

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using AkkaHa.Cluster;
 using AkkaHa.Cluster.Membership;
-using AkkaHa.Simulation.Tests.Processes;
+using AkkaHa.Simulation.Tests.Workers;
 
 namespace AkkaHa.Simulation.Tests.Membership;
 

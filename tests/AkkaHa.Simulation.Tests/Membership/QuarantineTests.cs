@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Remote;
-using AkkaHa.Simulation.Tests.Processes;
+using AkkaHa.Simulation.Tests.Workers;
 
 namespace AkkaHa.Simulation.Tests.Membership;
 

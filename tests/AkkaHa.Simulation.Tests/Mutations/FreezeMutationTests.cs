@@ -1,5 +1,5 @@
 using AkkaHa.Simulation.Devices;
-using AkkaHa.Simulation.Tests.Processes;
+using AkkaHa.Simulation.Tests.Workers;
 using AkkaHa.Simulation.Tests.World;
 
 namespace AkkaHa.Simulation.Tests.Mutations;

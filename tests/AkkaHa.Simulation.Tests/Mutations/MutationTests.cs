@@ -1,5 +1,5 @@
 using AkkaHa.Simulation.Runs;
-using AkkaHa.Simulation.Tests.Processes;
+using AkkaHa.Simulation.Tests.Workers;
 using Xunit.Abstractions;
 
 namespace AkkaHa.Simulation.Tests.Mutations;

@@ -8,7 +8,7 @@ using AkkaHa.Core.State.Maintenance;
 using AkkaHa.Core.State.Resources;
 using AkkaHa.Protocol.Operator;
 using AkkaHa.Simulation.Runs;
-using AkkaHa.Simulation.Tests.Processes;
+using AkkaHa.Simulation.Tests.Workers;
 using AkkaHa.Simulation.Tests.World;
 using HarmonyLib;
 

@@ -1,4 +1,4 @@
-using AkkaHa.Simulation.Tests.Processes;
+using AkkaHa.Simulation.Tests.Workers;
 using AkkaHa.Simulation.Tests.World;
 
 namespace AkkaHa.Simulation.Tests.Mutations;

@@ -2,7 +2,7 @@ using Akka.Actor;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
 using AkkaHa.Simulation.Tests.Membership;
-using AkkaHa.Simulation.Tests.Processes;
+using AkkaHa.Simulation.Tests.Workers;
 
 namespace AkkaHa.Simulation.Tests.Network;
 

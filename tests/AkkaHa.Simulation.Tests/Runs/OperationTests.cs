@@ -1,6 +1,6 @@
 using AkkaHa.Simulation.Faults;
 using AkkaHa.Simulation.Runs;
-using AkkaHa.Simulation.Tests.Processes;
+using AkkaHa.Simulation.Tests.Workers;
 
 namespace AkkaHa.Simulation.Tests.Runs;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using AkkaHa.Simulation.Faults;
 using AkkaHa.Simulation.Runs;
-using AkkaHa.Simulation.Tests.Processes;
+using AkkaHa.Simulation.Tests.Workers;
 using Xunit.Abstractions;
 
 namespace AkkaHa.Simulation.Tests.Runs;

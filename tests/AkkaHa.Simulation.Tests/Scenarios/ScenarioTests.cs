@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using AkkaHa.Simulation.Scenarios;
-using AkkaHa.Simulation.Tests.Processes;
+using AkkaHa.Simulation.Tests.Workers;
 using Xunit.Abstractions;
 
 namespace AkkaHa.Simulation.Tests.Scenarios;

@@ -1,15 +1,15 @@
 using Xunit.Abstractions;
 using Xunit.Sdk;
 
-namespace AkkaHa.Simulation.Tests.Processes;
+namespace AkkaHa.Simulation.Tests.Workers;
 
 /// <summary>A fact that runs in a simulation process, because a simulation takes over the thread pool.</summary>
-[XunitTestCaseDiscoverer("AkkaHa.Simulation.Tests.Processes.SimulatedFactDiscoverer", "AkkaHa.Simulation.Tests")]
+[XunitTestCaseDiscoverer("AkkaHa.Simulation.Tests.Workers.SimulatedFactDiscoverer", "AkkaHa.Simulation.Tests")]
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class SimulatedFactAttribute : FactAttribute;
 
 /// <summary>A theory that runs in a simulation process.</summary>
-[XunitTestCaseDiscoverer("AkkaHa.Simulation.Tests.Processes.SimulatedTheoryDiscoverer", "AkkaHa.Simulation.Tests")]
+[XunitTestCaseDiscoverer("AkkaHa.Simulation.Tests.Workers.SimulatedTheoryDiscoverer", "AkkaHa.Simulation.Tests")]
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class SimulatedTheoryAttribute : TheoryAttribute;
 

@@ -6,7 +6,7 @@ using AkkaHa.Simulation.Workers;
 using Xunit.Abstractions;
 using Xunit.Sdk;
 
-namespace AkkaHa.Simulation.Tests.Processes;
+namespace AkkaHa.Simulation.Tests.Workers;
 
 /// <summary>Runs test methods in simulation processes, one method at a time in each.</summary>
 internal sealed class SimulatedTestCaseRunner(

@@ -3,7 +3,7 @@ using System.Text;
 using System.Text.Json;
 using Xunit.Abstractions;
 
-namespace AkkaHa.Simulation.Tests.Processes;
+namespace AkkaHa.Simulation.Tests.Workers;
 
 /// <summary>A test to run in a simulation process.</summary>
 /// <param name="Class">The full name of its class.</param>

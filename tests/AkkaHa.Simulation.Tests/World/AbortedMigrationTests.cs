@@ -1,6 +1,6 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
-using AkkaHa.Simulation.Tests.Processes;
+using AkkaHa.Simulation.Tests.Workers;
 
 namespace AkkaHa.Simulation.Tests.World;
 

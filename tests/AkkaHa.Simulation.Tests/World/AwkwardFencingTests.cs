@@ -1,6 +1,6 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing;
-using AkkaHa.Simulation.Tests.Processes;
+using AkkaHa.Simulation.Tests.Workers;
 
 namespace AkkaHa.Simulation.Tests.World;
 

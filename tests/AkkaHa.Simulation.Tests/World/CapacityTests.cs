@@ -2,7 +2,7 @@ using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Protocol.Operator;
-using AkkaHa.Simulation.Tests.Processes;
+using AkkaHa.Simulation.Tests.Workers;
 using static AkkaHa.Simulation.Tests.World.ScriptedCluster;
 
 namespace AkkaHa.Simulation.Tests.World;

@@ -3,7 +3,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Protocol.Operator;
 using AkkaHa.Simulation.Runs;
-using AkkaHa.Simulation.Tests.Processes;
+using AkkaHa.Simulation.Tests.Workers;
 
 namespace AkkaHa.Simulation.Tests.World;
 

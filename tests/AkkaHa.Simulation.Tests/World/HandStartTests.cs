@@ -4,7 +4,7 @@ using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Protocol.Operator;
 using AkkaHa.Simulation.Devices;
 using AkkaHa.Simulation.Runs;
-using AkkaHa.Simulation.Tests.Processes;
+using AkkaHa.Simulation.Tests.Workers;
 using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Tests.World;

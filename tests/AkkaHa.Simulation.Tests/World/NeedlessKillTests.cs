@@ -5,7 +5,7 @@ using AkkaHa.Core.State;
 using AkkaHa.Core.State.Maintenance;
 using AkkaHa.Protocol.Operator;
 using AkkaHa.Simulation.Devices;
-using AkkaHa.Simulation.Tests.Processes;
+using AkkaHa.Simulation.Tests.Workers;
 using AkkaHa.Simulation.World;
 using static AkkaHa.Simulation.Tests.World.ScriptedCluster;
 

@@ -1,5 +1,5 @@
 using AkkaHa.Core.State;
-using AkkaHa.Simulation.Tests.Processes;
+using AkkaHa.Simulation.Tests.Workers;
 
 namespace AkkaHa.Simulation.Tests.World;
 

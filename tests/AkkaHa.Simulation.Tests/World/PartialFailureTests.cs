@@ -6,7 +6,7 @@ using AkkaHa.Devices.Events;
 using AkkaHa.Protocol.Operator;
 using AkkaHa.Simulation.Faults;
 using AkkaHa.Simulation.Runs;
-using AkkaHa.Simulation.Tests.Processes;
+using AkkaHa.Simulation.Tests.Workers;
 using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Tests.World;

@@ -1,4 +1,4 @@
-using AkkaHa.Simulation.Tests.Processes;
+using AkkaHa.Simulation.Tests.Workers;
 
 namespace AkkaHa.Simulation.Tests.World;
 

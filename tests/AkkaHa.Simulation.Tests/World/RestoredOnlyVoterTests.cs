@@ -6,7 +6,7 @@ using AkkaHa.Protocol.Operator;
 using AkkaHa.Simulation.Devices;
 using AkkaHa.Simulation.Persistence;
 using AkkaHa.Simulation.Runs;
-using AkkaHa.Simulation.Tests.Processes;
+using AkkaHa.Simulation.Tests.Workers;
 using AkkaHa.Simulation.World;
 using Xunit.Abstractions;
 

@@ -2,7 +2,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Simulation.Faults;
 using AkkaHa.Simulation.Runs;
-using AkkaHa.Simulation.Tests.Processes;
+using AkkaHa.Simulation.Tests.Workers;
 using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Tests.World;

@@ -1,6 +1,6 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
-using AkkaHa.Simulation.Tests.Processes;
+using AkkaHa.Simulation.Tests.Workers;
 using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Tests.World;

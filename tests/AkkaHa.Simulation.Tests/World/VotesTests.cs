@@ -1,6 +1,6 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Protocol.Operator;
-using AkkaHa.Simulation.Tests.Processes;
+using AkkaHa.Simulation.Tests.Workers;
 using AkkaHa.Simulation.World;
 using Xunit.Abstractions;
 

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
 
-namespace AkkaHa.Cli.Tests;
+namespace AkkaHa.Cli.Tests.Commands.Cluster;
 
 [Collection(LabCollection.Name)]
 [Trait("Tier", "Long")]

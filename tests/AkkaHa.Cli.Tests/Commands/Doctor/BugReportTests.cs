@@ -6,7 +6,7 @@ using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Linux.Security;
 using AkkaHa.TestSupport;
 
-namespace AkkaHa.Cli.Tests;
+namespace AkkaHa.Cli.Tests.Commands.Doctor;
 
 [Collection(LabCollection.Name)]
 [Trait("Tier", "System")]

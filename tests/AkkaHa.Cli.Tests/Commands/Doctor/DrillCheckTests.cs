@@ -2,7 +2,7 @@ using AkkaHa.Core.State;
 using AkkaHa.Node.Checks;
 using AkkaHa.Protocol.Operator;
 
-namespace AkkaHa.Cli.Tests;
+namespace AkkaHa.Cli.Tests.Commands.Doctor;
 
 /// <summary>What <c>doctor</c> reports about past drills.</summary>
 public sealed class DrillCheckTests

@@ -1,7 +1,7 @@
 using AkkaHa.Cli.Commands.Doctor;
 using AkkaHa.Devices.Linux.Host;
 
-namespace AkkaHa.Cli.Tests;
+namespace AkkaHa.Cli.Tests.Commands.Doctor;
 
 public sealed class PanicCheckTests
 {

@@ -5,7 +5,7 @@ using AkkaHa.Devices.Storage;
 using AkkaHa.Node.Checks;
 using AkkaHa.Node.Embedding;
 
-namespace AkkaHa.Cli.Tests;
+namespace AkkaHa.Cli.Tests.Commands.Doctor;
 
 public sealed class StorageFailoverCheckTests
 {

@@ -1,11 +1,11 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 
-namespace AkkaHa.Cli.Tests;
+namespace AkkaHa.Cli.Tests.Commands.Drills;
 
 [Collection(LabCollection.Name)]
 [Trait("Tier", "Long")]
-public sealed class LivingDrillTests : IDisposable
+public sealed class LiveDrillTests : IDisposable
 {
     private readonly Scratch _scratch = new();
 

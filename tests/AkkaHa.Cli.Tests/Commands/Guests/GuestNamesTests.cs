@@ -2,7 +2,7 @@ using AkkaHa.Cli.Commands.Guests;
 using AkkaHa.Core.Model;
 using AkkaHa.Protocol.Operator;
 
-namespace AkkaHa.Cli.Tests;
+namespace AkkaHa.Cli.Tests.Commands.Guests;
 
 public sealed class GuestNamesTests
 {

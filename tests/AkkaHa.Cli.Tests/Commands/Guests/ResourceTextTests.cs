@@ -1,7 +1,7 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Operator;
 
-namespace AkkaHa.Cli.Tests;
+namespace AkkaHa.Cli.Tests.Commands.Guests;
 
 public sealed class ResourceTextTests
 {

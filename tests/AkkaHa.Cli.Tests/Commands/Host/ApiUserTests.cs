@@ -2,7 +2,7 @@ using System.Diagnostics;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Linux.Security;
 
-namespace AkkaHa.Cli.Tests;
+namespace AkkaHa.Cli.Tests.Commands.Host;
 
 public sealed class ApiUserTests
 {

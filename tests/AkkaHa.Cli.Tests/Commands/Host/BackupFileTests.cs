@@ -1,6 +1,6 @@
 using AkkaHa.Cli.Commands.Host;
 
-namespace AkkaHa.Cli.Tests;
+namespace AkkaHa.Cli.Tests.Commands.Host;
 
 public sealed class BackupFileTests : IDisposable
 {

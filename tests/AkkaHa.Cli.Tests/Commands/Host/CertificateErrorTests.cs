@@ -4,7 +4,7 @@ using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Linux.Security;
 using AkkaHa.TestSupport;
 
-namespace AkkaHa.Cli.Tests;
+namespace AkkaHa.Cli.Tests.Commands.Host;
 
 public sealed class CertificateErrorTests : IDisposable
 {

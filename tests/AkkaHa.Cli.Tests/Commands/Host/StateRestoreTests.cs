@@ -4,7 +4,7 @@ using AkkaHa.Devices.SelfFence;
 using AkkaHa.Node.State;
 using AkkaHa.TestSupport;
 
-namespace AkkaHa.Cli.Tests;
+namespace AkkaHa.Cli.Tests.Commands.Host;
 
 public sealed class StateRestoreTests : IDisposable
 {

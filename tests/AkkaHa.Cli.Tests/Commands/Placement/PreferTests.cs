@@ -1,4 +1,4 @@
-namespace AkkaHa.Cli.Tests;
+namespace AkkaHa.Cli.Tests.Commands.Placement;
 
 [Collection(LabCollection.Name)]
 [Trait("Tier", "Long")]

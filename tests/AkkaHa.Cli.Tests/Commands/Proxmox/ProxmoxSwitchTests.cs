@@ -2,7 +2,7 @@ using AkkaHa.Cli.Commands.Proxmox;
 using AkkaHa.Cli.Import;
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Cli.Tests;
+namespace AkkaHa.Cli.Tests.Commands.Proxmox;
 
 public sealed class ProxmoxSwitchTests : IDisposable
 {

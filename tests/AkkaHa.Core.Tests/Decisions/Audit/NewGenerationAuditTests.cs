@@ -4,7 +4,7 @@ using AkkaHa.Core.Tests.Decisions.Placement;
 
 namespace AkkaHa.Core.Tests.Decisions.Audit;
 
-public sealed class StrangersTests
+public sealed class NewGenerationAuditTests
 {
     [Fact]
     public void A_running_guest_that_a_new_generation_lacks_is_named_until_it_is_added_again()

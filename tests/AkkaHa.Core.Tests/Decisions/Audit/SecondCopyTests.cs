@@ -9,7 +9,7 @@ using AkkaHa.Core.Tests.Decisions.Placement;
 namespace AkkaHa.Core.Tests.Decisions.Audit;
 
 /// <summary>Copies beside the one that HA ordered, across daemon restarts. A new daemon knows no earlier tokens.</summary>
-public class StrayCopyTests
+public class SecondCopyTests
 {
     private readonly Cluster _cluster = new(3);
 

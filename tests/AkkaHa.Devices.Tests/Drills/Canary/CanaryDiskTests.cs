@@ -1,7 +1,7 @@
 using AkkaHa.Devices.Drills.Canary;
 using AkkaHa.Devices.Linux.Processes;
 
-namespace AkkaHa.Devices.Tests.Canary;
+namespace AkkaHa.Devices.Tests.Drills.Canary;
 
 public sealed class CanaryDiskTests
 {

@@ -4,7 +4,7 @@ using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Commands;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers.Commands;
 
 /// <content>The processes that a start or a stop leaves behind.</content>
 public sealed partial class CommandHypervisorTests

@@ -5,7 +5,7 @@ using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Tests.Storage;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers.Commands;
 
 /// <content>How a guest is found again: by its record, or by a search.</content>
 public sealed partial class CommandHypervisorTests

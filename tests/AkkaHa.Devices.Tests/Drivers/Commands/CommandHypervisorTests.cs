@@ -3,7 +3,7 @@ using AkkaHa.Devices.Drivers.Commands;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Commands;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers.Commands;
 
 /// <summary>Guests run by a custom script.</summary>
 public sealed partial class CommandHypervisorTests : IAsyncLifetime

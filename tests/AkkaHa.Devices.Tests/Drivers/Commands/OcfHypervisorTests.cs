@@ -4,7 +4,7 @@ using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Commands;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers.Commands;
 
 /// <summary>Guests run by OCF agents: a real one, and a script that fails on request.</summary>
 [Requires("/usr/lib/ocf")]

@@ -5,8 +5,9 @@ using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Tests.Drivers.Libvirt;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers.Commands;
 
 /// <summary>Guests that the real agent VirtualDomain runs with the real libvirt.</summary>
 [Collection(LibvirtCollection.Name)]

@@ -2,7 +2,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Embedded;
 using AkkaHa.Devices.Hypervisors;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers.Embedded;
 
 public sealed class EmbeddedHypervisorTests : HypervisorContract
 {

@@ -6,9 +6,8 @@ using AkkaHa.Devices.Drivers.Libvirt;
 using AkkaHa.Devices.Guard;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Processes;
-using AkkaHa.Devices.Tests.Hypervisors;
 
-namespace AkkaHa.Devices.Tests.Guard;
+namespace AkkaHa.Devices.Tests.Drivers.Guard;
 
 /// <summary>The hook's script and its checks. tests/machines/libvirt runs them under a real libvirt.</summary>
 public sealed class LibvirtHookTests : IDisposable

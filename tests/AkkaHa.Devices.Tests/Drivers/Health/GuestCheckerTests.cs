@@ -11,7 +11,7 @@ using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Tests.Health;
+namespace AkkaHa.Devices.Tests.Drivers.Health;
 
 public sealed class GuestCheckerTests : IDisposable
 {

@@ -4,9 +4,10 @@ using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
-using AkkaHa.Devices.Tests.Network;
+using AkkaHa.Devices.Tests.Drivers.Qemu;
+using AkkaHa.Devices.Tests.Linux.Network;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers.Hosting;
 
 /// <summary>
 /// No guest process is alive, but a write to its block device is queued in the kernel. The device is a loop device on a frozen file system.

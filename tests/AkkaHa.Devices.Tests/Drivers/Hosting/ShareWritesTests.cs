@@ -5,9 +5,10 @@ using AkkaHa.Devices.Drivers.Qemu;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Linux.Processes;
-using AkkaHa.Devices.Tests.Network;
+using AkkaHa.Devices.Tests.Drivers.Qemu;
+using AkkaHa.Devices.Tests.Linux.Network;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers.Hosting;
 
 /// <summary>
 /// A guest has its disk on a mounted share that does not respond. The share is a FUSE mount whose client reads no requests; when that client exits,

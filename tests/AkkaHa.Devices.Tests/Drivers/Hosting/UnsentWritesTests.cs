@@ -7,9 +7,10 @@ using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Linux.Processes;
-using AkkaHa.Devices.Tests.Network;
+using AkkaHa.Devices.Tests.Drivers.Qemu;
+using AkkaHa.Devices.Tests.Linux.Network;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers.Hosting;
 
 /// <summary>A guest has exited, and the kernel still buffers its writes to a network disk.</summary>
 [Requires("qemu-system-x86_64")]

@@ -3,9 +3,11 @@ using AkkaHa.Devices.Drivers.Qemu;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Storage;
+using AkkaHa.Devices.Tests.Drivers.Qemu;
+using AkkaHa.Devices.Tests.Linux.Network;
 using AkkaHa.Devices.Tests.Storage;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers.Hosting;
 
 /// <summary>The last defence after the log and fencing: two nodes share a storage, and only the ownership record separates them.</summary>
 [Requires("root", "/dev/fuse", "/usr/include/fuse3", "gcc", "qemu-system-x86_64")]
@@ -161,7 +163,7 @@ public sealed class VmHostOwnershipTests : IDisposable
         Assert.True((await pve2.Host.StartAsync(Vmdk(102, "two.vmdk"), Real.Token(7))).Runs);
     }
 
-    [Network.NamespacesFact]
+    [NamespacesFact]
     public async Task A_guest_neither_starts_nor_arrives_where_the_name_of_its_disk_leads_to_the_device_of_another()
     {
         var (pve1, pve2) = (Node("pve1"), Node("pve2"));

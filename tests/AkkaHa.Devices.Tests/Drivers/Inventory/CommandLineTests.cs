@@ -1,6 +1,6 @@
 using AkkaHa.Devices.Drivers.Inventory;
 
-namespace AkkaHa.Devices.Tests.Processes;
+namespace AkkaHa.Devices.Tests.Drivers.Inventory;
 
 [Trait("Tier", "Quick")]
 public sealed class CommandLineTests

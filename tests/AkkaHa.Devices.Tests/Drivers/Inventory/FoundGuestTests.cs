@@ -1,7 +1,7 @@
 using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Hypervisors;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers.Inventory;
 
 /// <summary>What hypervisors report about unmanaged guests.</summary>
 [Requires("qemu-system-x86_64")]

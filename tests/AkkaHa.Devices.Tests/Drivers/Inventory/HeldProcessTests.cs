@@ -5,9 +5,10 @@ using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Tests.Drivers.Qemu;
 using AkkaHa.Devices.Tests.Storage;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers.Inventory;
 
 /// <summary>
 /// Processes blocked in the kernel on a hung storage. Feeders of other tests would count some of them as guests, so these tests run alone.

@@ -1,6 +1,6 @@
 using AkkaHa.Devices.Drivers.Libvirt;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers.Libvirt;
 
 [Trait("Tier", "Quick")]
 public sealed class CephFuseDisksTests

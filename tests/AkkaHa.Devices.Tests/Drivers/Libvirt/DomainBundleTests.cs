@@ -2,7 +2,7 @@ using System.Xml.Linq;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers.Libvirt;
 
 public sealed class DomainBundleTests
 {

@@ -1,7 +1,7 @@
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers.Libvirt;
 
 /// <summary>
 /// The real libvirt, with one daemon per test node. Each has private directories under <c>/run</c>, <c>/var</c> and <c>/etc</c> in a mount namespace,

@@ -6,7 +6,7 @@ using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Hypervisors.Libvirt;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers.Libvirt;
 
 /// <summary>Guests that the real libvirt runs with the real QEMU.</summary>
 [Collection(LibvirtCollection.Name)]

@@ -12,7 +12,7 @@ using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 using AkkaHa.TestSupport;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers.Libvirt;
 
 /// <summary>A guest that migrates between two real libvirt daemons, with its disk on a server that both reach.</summary>
 [Collection(LibvirtCollection.Name)]

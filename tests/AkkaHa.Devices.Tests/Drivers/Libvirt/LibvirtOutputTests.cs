@@ -2,7 +2,7 @@ using System.Xml.Linq;
 using AkkaHa.Devices.Drivers.Libvirt;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers.Libvirt;
 
 /// <summary>Reads what libvirt prints, also on hosts that the tests do not have.</summary>
 [Trait("Tier", "Quick")]

@@ -8,7 +8,7 @@ using AkkaHa.Devices.Hypervisors.Libvirt;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers.Libvirt;
 
 /// <summary>Starts that a hook of the real libvirt holds, and the host's real answers to what a domain needs.</summary>
 [Collection(LibvirtCollection.Name)]

@@ -4,7 +4,7 @@ using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Hypervisors.Libvirt;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers.Libvirt;
 
 /// <summary>A domain that the driver takes from one real libvirt and gives to another.</summary>
 [Collection(LibvirtCollection.Name)]

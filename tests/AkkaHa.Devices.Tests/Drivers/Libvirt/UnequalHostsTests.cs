@@ -8,7 +8,7 @@ using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Libvirt;
 using AkkaHa.TestSupport;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers.Libvirt;
 
 /// <summary>Moves to a real libvirt without AppArmor, and setup's test of a migration.</summary>
 [Collection(LibvirtCollection.Name)]

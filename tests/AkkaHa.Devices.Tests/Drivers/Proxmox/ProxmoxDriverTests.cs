@@ -5,7 +5,7 @@ using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Tests.Proxmox;
+namespace AkkaHa.Devices.Tests.Drivers.Proxmox;
 
 [Requires("qemu-system-x86_64", "python3")]
 public sealed class ProxmoxDriverTests : StandInCluster
@@ -56,7 +56,7 @@ public sealed class ProxmoxDriverTests : StandInCluster
     [Requires("root")]
     public async Task A_guest_that_a_full_storage_has_paused_resumes()
     {
-        await using var disk = await Hypervisors.FullDisk.CreateAsync(_folder["disk"]);
+        await using var disk = await FullDisk.CreateAsync(_folder["disk"]);
         await _a.Start();
         await Until(async () => await _a.ListedVm() is { Standstill: Standstill.DiskError });
         var before = Written?.Counter ?? 0;

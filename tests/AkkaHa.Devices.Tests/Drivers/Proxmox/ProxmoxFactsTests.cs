@@ -3,7 +3,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Devices.Drivers.Proxmox.Copies;
 
-namespace AkkaHa.Devices.Tests.Proxmox;
+namespace AkkaHa.Devices.Tests.Drivers.Proxmox;
 
 /// <summary>What the driver concludes from Proxmox's files and commands.</summary>
 [Trait("Tier", "Quick")]

@@ -5,7 +5,7 @@ using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Tests.Proxmox;
+namespace AkkaHa.Devices.Tests.Drivers.Proxmox;
 
 /// <summary>
 /// Every operation of qm, pct and vzdump that touches a guest's disks or configuration, with the task, the file lock

@@ -3,7 +3,7 @@ using AkkaHa.Core.State.Nodes;
 using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Devices.Hypervisors;
 
-namespace AkkaHa.Devices.Tests.Proxmox;
+namespace AkkaHa.Devices.Tests.Drivers.Proxmox;
 
 /// <summary>An administrator's ordinary work in Proxmox, and what the driver does meanwhile.</summary>
 [Requires("qemu-system-x86_64", "python3")]

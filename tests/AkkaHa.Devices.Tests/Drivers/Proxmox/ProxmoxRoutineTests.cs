@@ -5,7 +5,7 @@ using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Devices.Drivers.Rehearsals;
 
-namespace AkkaHa.Devices.Tests.Proxmox;
+namespace AkkaHa.Devices.Tests.Drivers.Proxmox;
 
 /// <summary>Reboots, bulk actions, renames and replacements in Proxmox, and rehearsals of its guests.</summary>
 [Requires("qemu-system-x86_64", "qemu-img", "python3")]

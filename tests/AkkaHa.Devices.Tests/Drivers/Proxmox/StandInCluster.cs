@@ -5,7 +5,7 @@ using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Devices.Linux.Processes;
 
-namespace AkkaHa.Devices.Tests.Proxmox;
+namespace AkkaHa.Devices.Tests.Drivers.Proxmox;
 
 /// <summary>Two nodes of a stand-in for Proxmox, over real QEMU without image locks.</summary>
 public abstract class StandInCluster : IAsyncLifetime, IDisposable

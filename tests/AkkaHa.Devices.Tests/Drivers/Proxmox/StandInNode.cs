@@ -7,7 +7,7 @@ using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Tests.Proxmox;
+namespace AkkaHa.Devices.Tests.Drivers.Proxmox;
 
 /// <summary>The driver on one node of Assets/proxmox.py.</summary>
 internal sealed class StandInNode : IAsyncDisposable

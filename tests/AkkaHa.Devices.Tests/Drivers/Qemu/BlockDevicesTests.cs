@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using AkkaHa.Devices.Drivers.Qemu;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers.Qemu;
 
 public sealed class BlockDevicesTests
 {

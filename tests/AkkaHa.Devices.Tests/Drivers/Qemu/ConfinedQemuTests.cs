@@ -7,9 +7,9 @@ using AkkaHa.Devices.Drivers.Qmp;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Qemu;
 using AkkaHa.Devices.Hypervisors.Qmp;
-using AkkaHa.Devices.Tests.Network;
+using AkkaHa.Devices.Tests.Linux.Network;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers.Qemu;
 
 /// <summary>QEMU as a node runs it by default. All files are in a directory that only root can enter.</summary>
 [Trait("Tier", "System")]

@@ -8,11 +8,11 @@ using AkkaHa.Devices.Hypervisors.Qmp;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.TestSupport;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers.Qemu;
 
 /// <summary>Paused guests of a real QEMU, and the pause reasons that are reported.</summary>
 [Requires("qemu-system-x86_64", "qemu-nbd")]
-public sealed class StandstillTests : IAsyncLifetime
+public sealed class PauseReasonTests : IAsyncLifetime
 {
     // Each is the start of a boot sector: write a value to a port, then halt forever.
     private static readonly byte[] Panics = [0xBA, 0x05, 0x05, 0xB0, 0x01, 0xEE, 0xF4, 0xEB, 0xFD];

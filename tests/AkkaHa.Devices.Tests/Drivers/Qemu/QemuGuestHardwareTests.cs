@@ -4,7 +4,7 @@ using AkkaHa.Devices.Drivers.Qemu;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Qmp;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers.Qemu;
 
 /// <summary>Asks a real QEMU what a guest has.</summary>
 [Requires("qemu-system-x86_64")]

@@ -5,7 +5,7 @@ using AkkaHa.Devices.Drivers.Qmp;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Qmp;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers.Qemu;
 
 [Requires("qemu-system-x86_64")]
 public sealed class QemuHypervisorTests : HypervisorContract

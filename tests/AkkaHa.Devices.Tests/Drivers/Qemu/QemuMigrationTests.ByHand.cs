@@ -5,7 +5,7 @@ using AkkaHa.Devices.Hypervisors.Qmp;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers.Qemu;
 
 /// <content>Migrations ordered manually in QEMU's monitor.</content>
 public sealed partial class QemuMigrationTests

@@ -3,9 +3,9 @@ using AkkaHa.Devices.Drills.Canary;
 using AkkaHa.Devices.Drivers.Qemu;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Linux.Processes;
-using AkkaHa.Devices.Tests.Network;
+using AkkaHa.Devices.Tests.Linux.Network;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers.Qemu;
 
 [Requires("qemu-system-x86_64")]
 public sealed partial class QemuMigrationTests : IAsyncLifetime

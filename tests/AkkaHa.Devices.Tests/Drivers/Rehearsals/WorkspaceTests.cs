@@ -9,7 +9,7 @@ using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Linux.Security;
 using AkkaHa.TestSupport;
 
-namespace AkkaHa.Devices.Tests.Rehearsals;
+namespace AkkaHa.Devices.Tests.Drivers.Rehearsals;
 
 public sealed class WorkspaceTests : IAsyncLifetime, IDisposable
 {

@@ -4,10 +4,10 @@ using AkkaHa.Devices.Drivers.Commands;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers.Unmanaged;
 
 // Guests that come up with the disk of vm:4712, though their definitions do not name it.
-public sealed partial class CopiesByHandTests
+public sealed partial class UnmanagedCopyTests
 {
     [Theory]
     [InlineData("vm-4711", "off", StartVerdict.Failed)]

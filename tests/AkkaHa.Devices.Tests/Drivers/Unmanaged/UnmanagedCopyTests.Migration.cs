@@ -1,10 +1,10 @@
 using System.Text;
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers.Unmanaged;
 
 // The two ends of a manual migration.
-public sealed partial class CopiesByHandTests
+public sealed partial class UnmanagedCopyTests
 {
     [Fact]
     public async Task An_incoming_copy_is_identified_by_its_disk_and_is_paused()

@@ -2,10 +2,10 @@ using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drills.Canary;
 using AkkaHa.Devices.Hypervisors;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers.Unmanaged;
 
 // The kernel reports an open disk under a different path than the guest's definition.
-public sealed partial class CopiesByHandTests
+public sealed partial class UnmanagedCopyTests
 {
     [Theory]
     [InlineData("qemu-system-i386 -accel tcg,tb-size=8 -m 16 -nodefaults -display none -name web01 -drive format=raw,if=ide,file=")]

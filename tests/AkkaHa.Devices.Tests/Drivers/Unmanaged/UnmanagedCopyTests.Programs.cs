@@ -6,10 +6,10 @@ using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Linux.Processes;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers.Unmanaged;
 
 // Copies and writers whose command line does not begin with a name of QEMU.
-public sealed partial class CopiesByHandTests
+public sealed partial class UnmanagedCopyTests
 {
     private const string NamedGuest = "-accel tcg,tb-size=8 -M pc -m 16 -nodefaults -display none -name vm-4711";
 

@@ -2,10 +2,10 @@ using System.Text;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors.ByHand;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers.Unmanaged;
 
 // A process that waits for a migration must not hide other copies.
-public sealed partial class CopiesByHandTests
+public sealed partial class UnmanagedCopyTests
 {
     private const string UnlockedDisk = "format=raw,if=ide,file.locking=off,file={disk}";
 

@@ -11,12 +11,14 @@ using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Tests.Drivers.Qemu;
+using AkkaHa.Devices.Tests.Linux.Network;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers.Unmanaged;
 
 /// <summary>Copies of HA guests that were started directly with QEMU, bypassing the driver.</summary>
 [Requires("root", "qemu-system-x86_64", "qemu-img")]
-public sealed partial class CopiesByHandTests : IDisposable
+public sealed partial class UnmanagedCopyTests : IDisposable
 {
     private static readonly ResourceId Id = ResourceId.Vm(4711);
     private static readonly Guid Uuid = Guid.Parse("6a3ff6a5-6f0a-4e4c-b9c1-0d1c3d6e4711");
@@ -427,7 +429,7 @@ public sealed partial class CopiesByHandTests : IDisposable
         Assert.True(feeder.MayAnyBeAlive());
     }
 
-    [Network.NamespacesFact]
+    [NamespacesFact]
     public async Task The_watchdog_assumes_a_live_copy_while_the_run_directory_has_no_room_for_the_list()
     {
         Directory.CreateDirectory(_folder["run"]);

@@ -4,7 +4,7 @@ using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Storage;
 
-namespace AkkaHa.Devices.Tests.SelfFence;
+namespace AkkaHa.Devices.Tests.Fencing.SelfFence;
 
 public sealed class HeartbeatFileTests : IDisposable
 {

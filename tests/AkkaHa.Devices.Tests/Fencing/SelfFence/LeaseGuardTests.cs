@@ -5,7 +5,7 @@ using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.TestSupport;
 
-namespace AkkaHa.Devices.Tests.SelfFence;
+namespace AkkaHa.Devices.Tests.Fencing.SelfFence;
 
 public sealed class LeaseGuardTests : IDisposable
 {

@@ -5,11 +5,11 @@ using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.SelfFence;
+using AkkaHa.Devices.Tests.Fencing.Watchdog;
 using AkkaHa.Devices.Tests.Storage;
-using AkkaHa.Devices.Tests.Watchdog;
 using AkkaHa.Devices.Watchdog;
 
-namespace AkkaHa.Devices.Tests.SelfFence;
+namespace AkkaHa.Devices.Tests.Fencing.SelfFence;
 
 /// <summary>Lease expiry with real components: a guest, its disk, the feeder process and a watchdog.</summary>
 [Requires("root", "/dev/fuse", "/usr/include/fuse3", "gcc")]

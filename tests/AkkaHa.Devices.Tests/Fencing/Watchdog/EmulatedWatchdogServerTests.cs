@@ -1,7 +1,7 @@
 using AkkaHa.Devices.Host;
 using AkkaHa.Lab.Machines;
 
-namespace AkkaHa.Devices.Tests.Watchdog;
+namespace AkkaHa.Devices.Tests.Fencing.Watchdog;
 
 public sealed class EmulatedWatchdogServerTests : IDisposable
 {

@@ -1,7 +1,7 @@
 using System.Globalization;
 using AkkaHa.Devices.Fencing.Watchdog;
 
-namespace AkkaHa.Devices.Tests.Watchdog;
+namespace AkkaHa.Devices.Tests.Fencing.Watchdog;
 
 /// <summary>A file that behaves like the kernel's watchdog device; when it expires, a file appears.</summary>
 internal sealed class FuseWatchdog : IAsyncDisposable

@@ -1,6 +1,6 @@
 using AkkaHa.Devices.Linux.Processes;
 
-namespace AkkaHa.Devices.Tests.Watchdog;
+namespace AkkaHa.Devices.Tests.Fencing.Watchdog;
 
 /// <summary>A test that boots a real kernel under QEMU; skipped, with the reason, where there is none.</summary>
 internal sealed class KernelFactAttribute : FactAttribute

@@ -1,6 +1,6 @@
 using AkkaHa.Devices.Fencing.Watchdog;
 
-namespace AkkaHa.Devices.Tests.Watchdog;
+namespace AkkaHa.Devices.Tests.Fencing.Watchdog;
 
 [Requires("root", "/dev/fuse", "/usr/include/fuse3", "gcc")]
 public sealed class LinuxWatchdogTests

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Tests.Watchdog;
+namespace AkkaHa.Devices.Tests.Fencing.Watchdog;
 
 /// <summary>A QEMU guest with Debian's cloud kernel, its <c>softdog</c>, and AkkaHa's own feeder program with the .NET runtime of this test.</summary>
 internal static class SoftdogGuest

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 
-namespace AkkaHa.Devices.Tests.Watchdog;
+namespace AkkaHa.Devices.Tests.Fencing.Watchdog;
 
 [Trait("Tier", "Long")]
 public sealed class SoftdogTests : IDisposable

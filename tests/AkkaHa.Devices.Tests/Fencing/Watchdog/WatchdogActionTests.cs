@@ -1,6 +1,6 @@
 using AkkaHa.Devices.Fencing.Watchdog;
 
-namespace AkkaHa.Devices.Tests.Watchdog;
+namespace AkkaHa.Devices.Tests.Fencing.Watchdog;
 
 [Trait("Tier", "Quick")]
 public sealed class WatchdogActionTests

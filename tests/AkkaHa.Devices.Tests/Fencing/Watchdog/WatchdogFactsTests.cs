@@ -1,7 +1,7 @@
 using AkkaHa.Devices.Fencing.Watchdog;
 using AkkaHa.Devices.Linux.Host;
 
-namespace AkkaHa.Devices.Tests.Watchdog;
+namespace AkkaHa.Devices.Tests.Fencing.Watchdog;
 
 public sealed class WatchdogFactsTests : IDisposable
 {

@@ -4,11 +4,11 @@ using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
-using AkkaHa.Devices.Tests.Hypervisors;
-using AkkaHa.Devices.Tests.Network;
+using AkkaHa.Devices.Tests.Drivers;
+using AkkaHa.Devices.Tests.Linux.Network;
 using AkkaHa.Devices.Watchdog;
 
-namespace AkkaHa.Devices.Tests.Watchdog;
+namespace AkkaHa.Devices.Tests.Fencing.Watchdog;
 
 [Requires("root", "/dev/fuse", "/usr/include/fuse3", "gcc")]
 [Collection(SlowFirstOrderer.Slow + nameof(WatchdogFeederTests))]

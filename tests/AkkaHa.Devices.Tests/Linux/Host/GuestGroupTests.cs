@@ -1,7 +1,7 @@
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Tests.Host;
+namespace AkkaHa.Devices.Tests.Linux.Host;
 
 public sealed class GuestGroupTests : IDisposable
 {

@@ -2,7 +2,7 @@ using AkkaHa.Core.Decisions.Maintenance;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Host;
 
-namespace AkkaHa.Devices.Tests.Host;
+namespace AkkaHa.Devices.Tests.Linux.Host;
 
 public sealed class HostJobsTests : IDisposable
 {

@@ -1,6 +1,6 @@
 using AkkaHa.Devices.Linux.Host;
 
-namespace AkkaHa.Devices.Tests.Host;
+namespace AkkaHa.Devices.Tests.Linux.Host;
 
 [Trait("Tier", "Quick")]
 public sealed class KernelLogTests

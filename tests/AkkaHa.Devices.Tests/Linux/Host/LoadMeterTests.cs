@@ -2,7 +2,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Linux.Host;
 
-namespace AkkaHa.Devices.Tests.Host;
+namespace AkkaHa.Devices.Tests.Linux.Host;
 
 public sealed class LoadMeterTests
 {

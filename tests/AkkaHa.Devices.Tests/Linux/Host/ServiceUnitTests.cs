@@ -2,7 +2,7 @@ using AkkaHa.Core.State;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Tests.Host;
+namespace AkkaHa.Devices.Tests.Linux.Host;
 
 public sealed class ServiceUnitTests
 {

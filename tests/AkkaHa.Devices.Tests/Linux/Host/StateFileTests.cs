@@ -1,7 +1,7 @@
 using AkkaHa.Devices.Host;
 using Microsoft.Data.Sqlite;
 
-namespace AkkaHa.Devices.Tests.Host;
+namespace AkkaHa.Devices.Tests.Linux.Host;
 
 public sealed class StateFileTests : IDisposable
 {

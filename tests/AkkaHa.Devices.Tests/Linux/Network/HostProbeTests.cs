@@ -6,7 +6,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Devices.Network;
 using AkkaHa.Lab.Machines;
 
-namespace AkkaHa.Devices.Tests.Network;
+namespace AkkaHa.Devices.Tests.Linux.Network;
 
 public sealed class HostProbeTests : IAsyncLifetime
 {

@@ -1,7 +1,7 @@
 using AkkaHa.Devices.Drivers.Migration;
 using AkkaHa.Devices.Linux.Network;
 
-namespace AkkaHa.Devices.Tests.Network;
+namespace AkkaHa.Devices.Tests.Linux.Network;
 
 [Trait("Tier", "Quick")]
 public sealed class HostTextTests

@@ -3,7 +3,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Network;
 
-namespace AkkaHa.Devices.Tests.Network;
+namespace AkkaHa.Devices.Tests.Linux.Network;
 
 public sealed class LinkHealthTests
 {

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Network;
 
-namespace AkkaHa.Devices.Tests.Network;
+namespace AkkaHa.Devices.Tests.Linux.Network;
 
 /// <summary>
 /// A node's link monitor in a process of its own: <c>OWN1 OWN2 PEER1 PEER2</c>. It also holds a TCP connection to the peer's first address, as remoting

@@ -2,7 +2,7 @@ using System.Globalization;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Lab.Machines;
 
-namespace AkkaHa.Devices.Tests.Network;
+namespace AkkaHa.Devices.Tests.Linux.Network;
 
 public sealed class LinkMonitorTests : IAsyncLifetime, IDisposable
 {

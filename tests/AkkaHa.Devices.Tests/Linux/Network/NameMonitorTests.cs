@@ -1,7 +1,7 @@
 using System.Net;
 using AkkaHa.Devices.Linux.Network;
 
-namespace AkkaHa.Devices.Tests.Network;
+namespace AkkaHa.Devices.Tests.Linux.Network;
 
 [Trait("Tier", "Quick")]
 public sealed class NameMonitorTests

@@ -1,6 +1,6 @@
 using AkkaHa.Lab.Machines;
 
-namespace AkkaHa.Devices.Tests.Network;
+namespace AkkaHa.Devices.Tests.Linux.Network;
 
 /// <summary>A test that needs network namespaces, which not every host supports.</summary>
 [AttributeUsage(AttributeTargets.Method)]

@@ -1,6 +1,6 @@
 using AkkaHa.Devices.Linux.Network;
 
-namespace AkkaHa.Devices.Tests.Network;
+namespace AkkaHa.Devices.Tests.Linux.Network;
 
 public sealed class NetworkCheckTests
 {

@@ -4,7 +4,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Devices.Network;
 using AkkaHa.TestSupport;
 
-namespace AkkaHa.Devices.Tests.Network;
+namespace AkkaHa.Devices.Tests.Linux.Network;
 
 public sealed class NodeProbeTests
 {

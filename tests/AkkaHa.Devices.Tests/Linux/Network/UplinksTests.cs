@@ -1,6 +1,6 @@
 using AkkaHa.Devices.Linux.Network;
 
-namespace AkkaHa.Devices.Tests.Network;
+namespace AkkaHa.Devices.Tests.Linux.Network;
 
 /// <summary>Each interface is written as NAME:CARRIER:LOWER,LOWER, and laid out as in sysfs.</summary>
 [Trait("Tier", "Quick")]

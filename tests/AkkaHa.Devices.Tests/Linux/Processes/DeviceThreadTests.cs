@@ -1,6 +1,6 @@
 using AkkaHa.Devices.Linux.Processes;
 
-namespace AkkaHa.Devices.Tests.Processes;
+namespace AkkaHa.Devices.Tests.Linux.Processes;
 
 public sealed class DeviceThreadTests
 {

@@ -5,7 +5,7 @@ using AkkaHa.Devices.Health;
 using AkkaHa.Devices.Processes;
 using Microsoft.Win32.SafeHandles;
 
-namespace AkkaHa.Devices.Tests.Processes;
+namespace AkkaHa.Devices.Tests.Linux.Processes;
 
 public sealed class FileShortageTests
 {

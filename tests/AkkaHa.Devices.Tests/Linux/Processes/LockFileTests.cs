@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 using AkkaHa.Devices.Linux.Processes;
 using Microsoft.Win32.SafeHandles;
 
-namespace AkkaHa.Devices.Tests.Processes;
+namespace AkkaHa.Devices.Tests.Linux.Processes;
 
 public sealed class LockFileTests : IDisposable
 {

@@ -1,7 +1,7 @@
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Tests.Processes;
+namespace AkkaHa.Devices.Tests.Linux.Processes;
 
 public sealed class WatchedProcessTests
 {

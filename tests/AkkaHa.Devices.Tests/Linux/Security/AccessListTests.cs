@@ -6,7 +6,7 @@ using AkkaHa.Core.State.Credentials;
 using AkkaHa.Devices.Linux.Security;
 using AkkaHa.TestSupport;
 
-namespace AkkaHa.Devices.Tests.Security;
+namespace AkkaHa.Devices.Tests.Linux.Security;
 
 [Trait("Tier", "Quick")]
 public sealed class AccessListTests : IDisposable

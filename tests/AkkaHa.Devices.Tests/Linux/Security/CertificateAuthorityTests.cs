@@ -2,7 +2,7 @@ using System.Security.Cryptography.X509Certificates;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Linux.Security;
 
-namespace AkkaHa.Devices.Tests.Security;
+namespace AkkaHa.Devices.Tests.Linux.Security;
 
 public sealed class CertificateAuthorityTests : IDisposable
 {

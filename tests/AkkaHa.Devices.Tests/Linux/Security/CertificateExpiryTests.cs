@@ -1,6 +1,6 @@
 using AkkaHa.Devices.Linux.Security;
 
-namespace AkkaHa.Devices.Tests.Security;
+namespace AkkaHa.Devices.Tests.Linux.Security;
 
 public sealed class CertificateExpiryTests
 {

@@ -5,7 +5,7 @@ using System.Security.Authentication;
 using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Devices.Security;
 
-namespace AkkaHa.Devices.Tests.Security;
+namespace AkkaHa.Devices.Tests.Linux.Security;
 
 public sealed class MutualTlsTests : IDisposable
 {

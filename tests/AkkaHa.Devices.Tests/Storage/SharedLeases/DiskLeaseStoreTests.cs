@@ -2,7 +2,7 @@ using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Storage.SharedLeases;
 using AkkaHa.TestSupport;
 
-namespace AkkaHa.Devices.Tests.SharedLeases;
+namespace AkkaHa.Devices.Tests.Storage.SharedLeases;
 
 public sealed class DiskLeaseStoreTests : IDisposable
 {

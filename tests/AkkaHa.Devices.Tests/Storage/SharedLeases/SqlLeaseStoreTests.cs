@@ -2,7 +2,7 @@ using AkkaHa.Devices.Storage.SharedLeases;
 using AkkaHa.TestSupport;
 using Npgsql;
 
-namespace AkkaHa.Devices.Tests.SharedLeases;
+namespace AkkaHa.Devices.Tests.Storage.SharedLeases;
 
 /// <summary>The contract of every database.</summary>
 [Requires("/usr/lib/postgresql")]

@@ -3,7 +3,7 @@ using AkkaHa.Devices.Drivers.Libvirt.Copies;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
 using AkkaHa.Devices.Drivers.Rehearsals;
 
-namespace AkkaHa.Devices.Tests.Rehearsals;
+namespace AkkaHa.Devices.Tests.Drivers.Libvirt.Copies;
 
 [Trait("Tier", "Quick")]
 public sealed class CopyDomainTests

@@ -1,7 +1,7 @@
 using System.Xml.Linq;
 using AkkaHa.Devices.Drivers.Libvirt.Copies;
 
-namespace AkkaHa.Devices.Tests.Rehearsals;
+namespace AkkaHa.Devices.Tests.Drivers.Libvirt.Copies;
 
 [Trait("Tier", "Quick")]
 public sealed class PullBackupTests
