@@ -6,7 +6,7 @@ using AkkaHa.Devices.Hypervisors.Volumes;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage;
 
-namespace AkkaHa.Devices.Tests.Hypervisors;
+namespace AkkaHa.Devices.Tests.Drivers.Volumes;
 
 /// <summary>
 /// Volumes of a group that other nodes see, too. Few test machines have a device mapper, so LVM's answers are those that LVM 2.03.16 gave with Linux 6.1.
