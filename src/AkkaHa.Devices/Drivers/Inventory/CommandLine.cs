@@ -29,7 +29,7 @@ internal sealed class CommandLine(string[] arguments)
     public bool IsIncoming => ValueOf("-incoming") is not null;
 
     /// <summary>The writable disks. A network disk has no path.</summary>
-    public IEnumerable<DiskIdentity> WrittenDisks => DiskUse.WrittenBy(arguments);
+    public IReadOnlyList<DiskIdentity> WrittenDisks => field ??= [.. DiskUse.WrittenBy(arguments)];
 
     public IEnumerable<string> WrittenPaths => WrittenDisks.Select(disk => disk.Path).OfType<string>();
 
@@ -38,7 +38,7 @@ internal sealed class CommandLine(string[] arguments)
     /// One that starts paused does not count: it may get disks through its monitor before it boots.
     /// </summary>
     public bool NamesAllBootDisks =>
-        (WrittenDisks.Any() || (BootsFromOtherMedium && !StartsPaused)) && ValueOf("-readconfig") is null;
+        (WrittenDisks.Count > 0 || (BootsFromOtherMedium && !StartsPaused)) && ValueOf("-readconfig") is null;
 
     /// <summary>
     /// Whether it may be a migration target that looks like a writer while it waits. A target opens -drive files for
