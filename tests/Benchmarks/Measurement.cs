@@ -7,7 +7,10 @@ internal static class Measurement
 {
     private static readonly TimeSpan Longest = TimeSpan.FromSeconds(120);
 
-    /// <summary>Runs the named measurements, or all. The value is the median of the samples, and the other fields give their spread.</summary>
+    /// <summary>
+    /// Runs the named measurements, or all. The value is the median of the samples, and the other fields give their
+    /// spread.
+    /// </summary>
     /// <returns>The exit code: 0 if every figure could be measured.</returns>
     public static async Task<int> Run(IReadOnlyCollection<string> names)
     {

@@ -10,7 +10,10 @@ internal static class ScaleFigures
     // The runtime recompiles hot methods with more optimization.
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(1.5);
 
-    /// <summary>Milliseconds from the loss of a node until all its guests are ordered elsewhere, including all decisions and state updates.</summary>
+    /// <summary>
+    /// Milliseconds from the loss of a node until all its guests are ordered elsewhere, including all decisions and
+    /// state updates.
+    /// </summary>
     public static Task<IReadOnlyList<double>> Recovery(int nodes, int resources, bool isRuled)
     {
         var world = ScaleWorld.Running(nodes, resources, isRuled);

@@ -10,8 +10,8 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Benchmarks.Scale;
 
 /// <summary>
-/// A cluster as its CRM sees it. Decisions are applied at once, and the nodes report them as done. The time to decide and to apply is measured, and
-/// the time to report is not.
+/// A cluster as its CRM sees it. Decisions are applied at once, and the nodes report them as done. The time to decide
+/// and to apply is measured, and the time to report is not.
 /// </summary>
 internal sealed class ScaleWorld
 {

@@ -5,7 +5,9 @@ using AkkaHa.Simulation.Workers;
 
 namespace AkkaHa.Benchmarks.Simulating;
 
-/// <summary>The speed of simulated time: whole clusters without faults, run one after another in one simulation process.</summary>
+/// <summary>
+/// The speed of simulated time: whole clusters without faults, run one after another in one simulation process.
+/// </summary>
 internal static class SimulationSpeed
 {
     private static readonly string _simulation =
