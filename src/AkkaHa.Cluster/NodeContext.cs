@@ -9,6 +9,7 @@ using AkkaHa.Core.Log;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
+using AkkaHa.Core.State;
 using AkkaHa.Devices.Canary;
 using AkkaHa.Devices.Drills;
 using AkkaHa.Devices.Drivers;
@@ -189,6 +190,9 @@ public sealed record NodeContext
     internal int HostCpus { get; init; }
 
     internal ICephHost? Ceph { get; init; }
+
+    /// <summary>Is given each state that this node's replica knows to be committed. It must not block.</summary>
+    internal Action<ClusterState> OnCommitted { get; init; } = _ => { };
 
     /// <inheritdoc cref="NodeReport.AwaitsCrashDump" />
     internal Func<bool> AwaitsCrashDump { get; init; } = () => false;

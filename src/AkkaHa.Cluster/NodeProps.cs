@@ -41,8 +41,11 @@ internal sealed class NodeProps(NodeContext context)
     public Props Bootstrap(IActorRef membership) => Props.Create(() => new BootstrapActor(
         _node, _fencing, context.Formation, _agreement, context.SettingsMayDiffer, context.DiskOwnership, membership));
 
-    public Props Replica(IActorRef grants) =>
-        Props.Create(() => new ReplicaActor(_node, context.Log, _guard, context.PowerOwners, grants));
+    public Props Replica(IActorRef grants)
+    {
+        var onCommitted = context.PowerOwners.Follow + context.OnCommitted;
+        return Props.Create(() => new ReplicaActor(_node, context.Log, _guard, onCommitted, grants));
+    }
 
     public Props Grants() => Props.Create(() => new GrantActor(_node, context.Lease, _guard));
 

@@ -222,7 +222,7 @@ public sealed class DeviceFactory(
     private IFenceDevice Device(FenceDeviceSettings device, NodeSettings node) =>
         device.Own?.Create(new(
             tools, time, node.Hypervisor.RunDirectory, node.Watchdog.Device is null ? null : node.Watchdog.Timeout,
-            HasKernelBootIds: node.BootIdFile == HostFacts.KernelBootIdFile, node.Plugins.Services))
+            HasKernelBootIds: node.BootIdFile == HostFacts.KernelBootIdFile, node.Plugins.Services, node.Node))
         ?? throw new InvalidOperationException($"The fence device {device.Name} has an unknown type.");
 
     internal static string BootDirectoryOf(NodeSettings settings) =>

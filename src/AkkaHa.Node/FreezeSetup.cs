@@ -1,10 +1,13 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing.SelfFence;
+using AkkaHa.Devices.Fencing.SelfFence.Disk;
 using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Storage.Ceph;
+using AkkaHa.Devices.Storage.San;
 using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Node;
@@ -12,9 +15,25 @@ namespace AkkaHa.Node;
 /// <summary>Derives a node's freeze settings and heartbeat areas from its configuration.</summary>
 internal static class FreezeSetup
 {
+    /// <summary>An area on a storage, or else on the disk <c>Name</c>, which may be in a volume group.</summary>
+    private sealed record Area(string Name, StorageDefinition? Storage, string? Group = null)
+    {
+        public string Location => Storage is null ? HeartbeatLocation.OfDisk(Name) : HeartbeatLocation.Of(Storage);
+
+        public IHeartbeatArea Open(TimeProvider time) => Storage switch
+        {
+            null => new DiskHeartbeatArea(Name, time)
+            {
+                Volume = Group is null ? null : new HeartbeatVolume(Name, Group, new Lvm(new ToolRunner(time)), time),
+            },
+            { Ceph: { } pool } => new CephHeartbeatArea(Name, pool, time),
+            _ => new FileHeartbeatArea(Storage, time),
+        };
+    }
+
     public static FreezeKeeper Keeper(NodeSettings settings, Boot boot, LeaseTerms terms, TimeProvider time, Func<Guid> newId)
     {
-        var areas = SharedStorages(settings).Where(HasArea).Select(storage => AreaOn(storage, time));
+        var areas = Areas(settings).Select(area => area.Open(time));
         return new FreezeKeeper(
             Of(settings, boot, terms), new FreezeFile(settings.Hypervisor.RunDirectory),
             new StorageHeartbeat(areas, HostClock.BootTime, newId), HostClock.BootTime);
@@ -22,9 +41,10 @@ internal static class FreezeSetup
 
     public static void Reconfigure(ILeaseGuard guard, NodeSettings before, NodeSettings after, TimeProvider time)
     {
-        var (old, now) = (SharedStorages(before).Where(HasArea).ToList(), SharedStorages(after).Where(HasArea).ToList());
+        var (old, now) = (Areas(before), Areas(after));
         var keeper = guard.Freeze!;
-        keeper.Heartbeat.Reconfigure([.. old.Except(now).Select(s => s.Name)], now.Except(old).Select(s => AreaOn(s, time)));
+        keeper.Heartbeat.Reconfigure(
+            [.. old.Except(now).Select(area => area.Name)], now.Except(old).Select(area => area.Open(time)));
         keeper.Reconfigure(Of(after, guard.Boot, guard.Terms));
     }
 
@@ -32,20 +52,32 @@ internal static class FreezeSetup
         boot,
         settings.Lease,
         NeedsStorage: terms.IsArmed || IsFencedWithoutPowerOff(settings),
-        // Guests do not start without the storage that keeps their records, so its area adds no dependency.
-        CoversAllStorages: SharedStorages(settings).All(storage => HasArea(storage) || storage.RecordsIn is not null),
+        CoversAllStorages: WithoutArea(settings).All(storage => StandIn(storage, settings) is not null),
         DaemonGrace: settings.FencesIsolatedNodes ? settings.ReturnGrace : TimeSpan.MaxValue,
-        Directories: [.. SharedStorages(settings).Where(HasArea).Select(HeartbeatLocation.Of)])
+        Directories: Areas(settings).ConvertAll(area => area.Location))
     {
-        RecordKeepers = SharedStorages(settings).Where(storage => !HasArea(storage) && storage.RecordsIn is not null)
-            .ToImmutableDictionary(storage => storage.Name, storage => storage.RecordsIn!),
+        RecordKeepers = WithoutArea(settings).Where(storage => StandIn(storage, settings) is not null)
+            .ToImmutableDictionary(storage => storage.Name, storage => StandIn(storage, settings)!),
     };
+
+    private static List<Area> Areas(NodeSettings settings)
+    {
+        var storages = SharedStorages(settings).ToList();
+        List<Area> areas = [.. storages.Where(HasArea).Select(storage => new Area(storage.Name, storage))];
+        if (settings.HeartbeatDisk is { } disk && WithoutArea(settings).Any())
+            areas.Add(new(disk, null, storages.Find(s => s.VolumeGroup is not null && s.Holds(disk))?.VolumeGroup));
+        return areas;
+    }
+
+    // Guests do not start without the storage that keeps their records, so its area adds no dependency.
+    private static string? StandIn(StorageDefinition storage, NodeSettings settings) =>
+        settings.HeartbeatDisk ?? storage.RecordsIn;
 
     private static bool HasArea(StorageDefinition storage) => storage.HasFiles || storage.Ceph is not null;
 
-    private static IHeartbeatArea AreaOn(StorageDefinition storage, TimeProvider time) => storage.Ceph is { } pool
-        ? new CephHeartbeatArea(storage.Name, pool, time)
-        : new FileHeartbeatArea(storage, time);
+    /// <summary>The node's shared storages that have no place for a heartbeat.</summary>
+    public static IEnumerable<StorageDefinition> WithoutArea(NodeSettings settings) =>
+        SharedStorages(settings).Where(storage => !HasArea(storage));
 
     private static IEnumerable<StorageDefinition> SharedStorages(NodeSettings settings) =>
         settings.Storages.Values.Where(s => s.IsOn(settings.Node) && s.Definition.IsShared).Select(s => s.Definition);

@@ -91,6 +91,7 @@ internal static class NodeContexts
                 Unswitchable = [.. host.FenceLevels
                     .Where(n => !n.Value.Exists(level => level.TrueForAll(d => d.SwitchesPower))).Select(n => n.Key)],
                 FabricDevices = settings.FabricDevices,
+                ReservationDevices = settings.ReservationDevices,
                 FencingStorages = [.. settings.Storages.Where(s => s.Value.Definition.Fences).Select(s => s.Key)],
             },
             Resolver = ResolverSettings.Of(timing.StableAfter, timing.HeartbeatInterval + timing.AcceptablePause) with

@@ -147,7 +147,12 @@ public sealed class NodeDaemon
         {
             StaleLocks = new StaleRbdLocks(storages, storageDeadline, _time, _log.Warn),
         };
-        var volumes = new SharedVolumes(_settings.DefaultDriver.ActivatesVolumes ? [] : storages, _devices.Tools);
+        var pendingStarts = new PendingStarts(_settings.Hypervisor.RunDirectory);
+        var volumes = new SharedVolumes(_settings.DefaultDriver.ActivatesVolumes ? [] : storages, _devices.Tools)
+        {
+            Activated = new(Path.Combine(_settings.Hypervisor.RunDirectory, "volumes")),
+            IsStartPending = id => pendingStarts.List().Any(start => start.Id == id),
+        };
         using var released = hypervisor.Watch(
             exit => _ = exit is { Id: { } id, Successor: null } ? volumes.EndedAsync(id) : Task.CompletedTask);
         var migratedAway = OutgoingMigrationFile.Open(_settings.Hypervisor.RunDirectory, (bootDirectory, _time));
@@ -158,7 +163,7 @@ public sealed class NodeDaemon
             known: new TraitFile(_settings.Hypervisor.RunDirectory, (bootDirectory, _time)),
             volumes: volumes, departures: migratedAway)
         {
-            PendingStarts = new PendingStarts(_settings.Hypervisor.RunDirectory),
+            PendingStarts = pendingStarts,
             Rehearsals = rehearsals,
         };
         vmHost.Recall();
@@ -191,6 +196,11 @@ public sealed class NodeDaemon
             feeder, HostClock.BootTime, _time, _log.Warn, freeze);
         if (feeder is not null)
             await feeder.InheritAsync(guard.Until, stop).ConfigureAwait(false);
+        var unfencing = new Unfencing(
+            boot, new(() => live.Fences, vmHost.IsEmptyAsync, HostClock.BootTime, () => guard.Until - terms.NodeTtl),
+            _time, _log.Warn);
+        vmHost.Unfencing = unfencing;
+        _ = unfencing.RetryAsync(stop);
         var frozen = new FrozenGuests(freeze, guard, vmHost, HostClock.BootTime);
         await using var heartbeat = _time.CreateTimer(_ => _ = frozen.TickAsync(), null, TimeSpan.Zero, FreezeKeeper.Interval);
         var capabilities = await capabilitiesQuery.ConfigureAwait(false);
@@ -272,6 +282,7 @@ public sealed class NodeDaemon
                 Uplinks = uplinks,
                 NfsLocks = nfs,
                 Ceph = ceph,
+                OnCommitted = unfencing.Follow,
                 HostCpus = Environment.ProcessorCount,
                 AwaitsCrashDump = () => _settings.WaitsForCrashDump && KernelPanic.IsCrashKernelLoaded,
                 LastShutDownBoot = lastShutDownBoot,

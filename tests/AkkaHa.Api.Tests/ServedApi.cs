@@ -56,7 +56,9 @@ internal sealed class ServedApi : IAsyncDisposable
         return api;
     }
 
-    /// <summary>Serves the socket and the network. Each role has a user named after it, with the password <c>secret</c>.</summary>
+    /// <summary>
+    /// Serves the socket and the network. Each role has a user named after it, with the password <c>secret</c>.
+    /// </summary>
     public static async Task<ServedApi> StartWithNetwork(bool isListConfirmed = true, SiteCertificate? site = null)
     {
         var api = await Start();

@@ -150,7 +150,8 @@ public sealed class DrillTests : IDisposable
         var proof = Assert.Single(timeline, m => (string)m!["event"]! == "fence-confirmed");
         Assert.EndsWith("is proven off by the self-fence bound", (string)proof!["text"]!, StringComparison.Ordinal);
         Assert.DoesNotContain(timeline, m => (string)m!["event"]! == "fence-started");
-        // The proof needs the last lease to expire and the watchdog to fire: 13.9 s after a renewal that was at most 2 s ago.
+        // The proof needs the last lease to expire and the watchdog to fire: 13.9 s after a renewal that was at most 2
+        // s ago.
         Assert.True((double)proof["at"]! >= 11.5);
         Assert.True((double)report["failoverSeconds"]! >= (double)proof["at"]!);
     }

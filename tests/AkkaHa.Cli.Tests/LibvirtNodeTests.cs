@@ -135,7 +135,9 @@ public sealed class LibvirtNodeTests : IDisposable
         }
     }
 
-    /// <summary>A machine is a PID namespace with a shell that runs the commands sent to it. Its run directory starts empty.</summary>
+    /// <summary>
+    /// A machine is a PID namespace with a shell that runs the commands sent to it. Its run directory starts empty.
+    /// </summary>
     private void SwitchOn()
     {
         _scratch.File("boot-id", $"{Guid.NewGuid()}\n");

@@ -3,7 +3,8 @@ using System.Text;
 namespace AkkaHa.Core.Tests;
 
 /// <summary>
-/// A test that reads like a log. The file repeats: comment lines (<c>#</c>), command lines, <c>----</c>, their output, and an empty line.
+/// A test that reads like a log. The file repeats: comment lines (<c>#</c>), command lines, <c>----</c>, their output,
+/// and an empty line.
 /// </summary>
 public static class TranscriptFile
 {

@@ -3,8 +3,8 @@ using Mono.Cecil;
 namespace AkkaHa.Core.Tests;
 
 /// <summary>
-/// The types that a compiled type uses in its base, members, attributes, method bodies and nested types. Constants are invisible, because the
-/// compiler inlines them.
+/// The types that a compiled type uses in its base, members, attributes, method bodies and nested types. Constants are
+/// invisible, because the compiler inlines them.
 /// </summary>
 internal static class TypeUses
 {

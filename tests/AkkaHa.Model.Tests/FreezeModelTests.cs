@@ -46,4 +46,12 @@ public sealed class FreezeModelTests
     [SpinFact]
     public Task A_node_acknowledges_only_after_its_lease() =>
         Model.EndsAsExpected("ended-with-a-lease");
+
+    [SpinFact]
+    public Task A_proven_boot_runs_no_guest_with_its_heartbeat_on_a_disk() =>
+        Model.EndsAsExpected("freeze-on-a-disk");
+
+    [SpinFact]
+    public Task Formatting_must_change_the_id_of_an_area() =>
+        Model.EndsAsExpected("format-keeps-id");
 }

@@ -1,7 +1,8 @@
 namespace AkkaHa.Model.Tests;
 
 /// <summary>
-/// While a proof is in force, nothing of that boot is alive, and no order of a deposed CRM is executed: <c>tests/model/lease.pml</c>.
+/// While a proof is in force, nothing of that boot is alive, and no order of a deposed CRM is executed:
+/// <c>tests/model/lease.pml</c>.
 /// </summary>
 public sealed class LeaseModelTests
 {

@@ -1,6 +1,8 @@
 namespace AkkaHa.Model.Tests;
 
-/// <summary>An entry that a majority acknowledged is never replaced, and every later leader has it: <c>tests/model/log.pml</c>.</summary>
+/// <summary>
+/// An entry that a majority acknowledged is never replaced, and every later leader has it: <c>tests/model/log.pml</c>.
+/// </summary>
 public sealed class LogModelTests
 {
     [SpinFact]

@@ -11,7 +11,10 @@ internal static class Model
 
     private static string Folder { get; } = Path.Combine(TestsFolder, "..", "model");
 
-    /// <summary>Passes if the run ends as the runner's table expects: with no violation, with a violation, or with its witness reached.</summary>
+    /// <summary>
+    /// Passes if the run ends as the runner's table expects: with no violation, with a violation, or with its witness
+    /// reached.
+    /// </summary>
     public static async Task EndsAsExpected(string name)
     {
         var (code, output) = await Run(name);

@@ -1,6 +1,9 @@
 namespace AkkaHa.Model.Tests;
 
-/// <summary>Voter membership (<c>tests/model/votes.pml</c>): voters that a new generation excluded return, possibly with restored disks.</summary>
+/// <summary>
+/// Voter membership (<c>tests/model/votes.pml</c>): voters that a new generation excluded return, possibly with
+/// restored disks.
+/// </summary>
 public sealed class VotesModelTests
 {
     [SpinFact]

@@ -5,6 +5,9 @@
  * The log is a sequence of committed states (log.pml). A position counts its entries. A lease is a deadline that is
  * only granted while the boot is online (lease.pml). The watchdog ends the guest when the last deadline has passed.
  * Reads, writes and permits take any time.
+ *
+ * With DISK, area 0 is on a disk of its own, which cannot create or delete an area atomically. A second creator's
+ * header may land at any time, and formatting erases the label and then each block. Both change the area's id.
  */
 #define TTL 2
 #ifndef MAX
@@ -20,6 +23,9 @@ bool proven;
 /* The voter's slot in each area has two copies. Each holds the position of a denial, or 0. */
 byte area[4], durableFor[2], sinceGrant;
 bool lateWrite = true;
+
+/* Whether area 0 has another id than the one in the terms, and whether it is being formatted. */
+bool otherId, formatting;
 
 /* The boot. */
 bool runs = true, reading;
@@ -62,7 +68,7 @@ byte readAge, readAreas;
 inline read(a) {
   if
   :: COPY(a, 0) > permit || COPY(a, 1) > permit -> RAISE(denial, COPY(a, 0)); RAISE(denial, COPY(a, 1))
-  :: else -> readAreas = readAreas | BIT(a)
+  :: else -> readAreas = readAreas | (a == 0 && otherId -> 0 : BIT(a))
   fi
 }
 
@@ -87,8 +93,21 @@ active proctype world() {
   :: COPY(0, 1) = deniedAt
   :: d_step { COPY(1, 0) = deniedAt; COPY(1, 1) = deniedAt }
   :: d_step { lateWrite -> lateWrite = false; COPY(0, 0) = 0 }
-  :: d_step { DURABLE(0) -> RAISE(durableFor[0], 1) }
+  :: d_step { DURABLE(0) && !otherId -> RAISE(durableFor[0], 1) }
   :: d_step { DURABLE(1) -> RAISE(durableFor[1], 1) }
+
+#ifdef DISK
+  /* The voter's timer runs on until it reads the area again. */
+  :: otherId = true
+#ifdef FORMAT_KEEPS_ID
+  :: formatting = true
+#else
+  :: d_step { otherId = true; formatting = true }
+#endif
+  :: d_step { formatting -> COPY(0, 0) = 0 }
+  :: d_step { formatting -> COPY(0, 1) = 0 }
+  :: d_step { otherId -> durableFor[0] = 0 }
+#endif
 
   /* The boot. */
   :: d_step { !deniedAt -> permit = position; permitTerms = terms; denial = 0 }

@@ -36,6 +36,8 @@ internal sealed record SetupAnswers
     public ImmutableSortedDictionary<NodeName, string> SecondAddresses { get; init; } =
         ImmutableSortedDictionary<NodeName, string>.Empty;
 
+    public string? HeartbeatDisk { get; init; }
+
     /// <summary>Whether softdog's timeout counts as a proof.</summary>
     public bool AcceptsSoftdog { get; init; }
 
@@ -52,11 +54,12 @@ internal sealed record SetupAnswers
         Pairs(typed, option, "pve1=10.0.0.1")
             .ToImmutableSortedDictionary(pair => new NodeName(pair.Key), pair => pair.Value);
 
-    /// <summary>Parses <c>nfs=/mnt/vm</c> or <c>ceph=rbd:POOL</c>.</summary>
+    /// <summary>Parses <c>nfs=/mnt/vm</c>, <c>ceph=rbd:POOL</c> or <c>san=lvm:GROUP</c>.</summary>
     public static ImmutableSortedDictionary<string, string> StorageLocations(IEnumerable<string> typed, string option)
     {
         static bool IsInvalid(string location) =>
-            !Path.IsPathFullyQualified(location) && SetupStorages.CephSettings(location) is null;
+            !Path.IsPathFullyQualified(location)
+            && (SetupStorages.CephSettings(location) ?? SetupSan.Settings(location)) is null;
         var locations = Pairs(typed, option, "nfs=/mnt/vm")
             .ToImmutableSortedDictionary(pair => pair.Key, pair => pair.Value, StringComparer.Ordinal);
         return locations.FirstOrDefault(entry => IsInvalid(entry.Value)) is { Key: { } wrong }

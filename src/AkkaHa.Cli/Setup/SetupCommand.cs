@@ -52,7 +52,8 @@ internal static class SetupCommand
         };
         var storages = new Option<string[]>("--storage")
         {
-            Description = "A name and a shared directory or Ceph pool: nfs=/mnt/vm, ceph=rbd:POOL:id=USER.",
+            Description = "A name and a shared directory, Ceph pool, volume group or LUN: nfs=/mnt/vm, "
+                + "ceph=rbd:POOL:id=USER, san=lvm:GROUP, disk=lun:DEVICE.",
             AllowMultipleArgumentsPerToken = true,
         };
         var bmcOption = new Option<string[]>("--bmc")
@@ -101,12 +102,13 @@ internal static class SetupCommand
             Arity = ArgumentArity.ZeroOrOne,
         };
         var pageCertificate = PageCertificateOffer.Option();
+        var heartbeat = SetupSan.HeartbeatOption();
         const string Description =
             "Create a cluster, or join one. Prompts for missing values, and reports unmet requirements.";
         var command = new Command("setup", Description)
         {
             nodes, arbiter, name, hypervisor, storages, bmcOption, user, password, directory, join, invite, start, address,
-            fqdn, softdog, alerts, pageCertificate,
+            fqdn, softdog, alerts, pageCertificate, heartbeat,
         };
         command.SetAction((parsed, stop) => CommandRunner.Run(async () =>
         {
@@ -133,6 +135,8 @@ internal static class SetupCommand
                     throw new FormatException("With '--join -', give --address and --fqdn to 'akkaha setup --invite'.");
                 if (parsed.GetResult(alerts) is not null)
                     throw new FormatException("A node that joins gets the cluster's alerts. See: akkaha config edit");
+                if (parsed.GetResult(heartbeat) is not null)
+                    throw new FormatException("A node that joins gets the cluster's heartbeat. Omit --heartbeat.");
                 var invitation = from == "-"
                     ? await Console.In.ReadToEndAsync(stop).ConfigureAwait(false)
                     : await RequestInvitation(from, Request(own), stop).ConfigureAwait(false);
@@ -165,6 +169,8 @@ internal static class SetupCommand
                 Console.WriteLine($"Storages from {platform.Title}: {found}");
             }
 
+            var disk = await SetupSan.ChooseHeartbeatAsync(parsed.GetValue(heartbeat), answers).ConfigureAwait(false);
+            answers = answers with { HeartbeatDisk = disk };
             var secret = answers.Bmcs.IsEmpty ? null
                 : parsed.GetValue(password) is { } file ? SecretFile.Read(file.FullName)
                 : Secret($"BMC password for {answers.BmcUser}:", password.Name);
@@ -199,7 +205,8 @@ internal static class SetupCommand
                 var settings = SettingsReader.ReadFile(files.Node);
                 foreach (var line in parsed.GetValue(join) is null ? ToleranceCheck.TradeOff(settings) : [])
                     Console.WriteLine(line);
-                foreach (var finding in StorageFailoverCheck.Run(settings))
+                var san = await SanCheck.RunAsync(settings).ConfigureAwait(false);
+                foreach (var finding in StorageFailoverCheck.Run(settings).Concat(san))
                     Console.WriteLine(finding.Text);
                 await new FirstStart(files.Node, SystemClock.Instance).Run(starts, next, stopping).ConfigureAwait(false);
                 return ExitCodes.Ok;
@@ -251,6 +258,8 @@ internal static class SetupCommand
         var bmcs = await Task.WhenAll(answers.Bmcs.Select(
             bmc => SetupBmc.Detect(bmc.Key, bmc.Value, answers.BmcUser, bmcPassword!, files.BmcPassword)))
             .ConfigureAwait(false);
+        if (answers.HeartbeatDisk is { } disk)
+            await SetupSan.PrepareHeartbeatAsync(disk, answers).ConfigureAwait(false);
         files.CreateDirectories();
         var authority = Authority(files);
         authority.Create("AkkaHa cluster", AuthorityValidity);

@@ -60,6 +60,8 @@ internal sealed class SetupFiles(string directory)
             text.Append(CultureInfo.InvariantCulture, $"  nodes.{name}.second-address = {Quoted(address)}\n");
         if (answers.AcceptsSoftdog)
             text.Append("  watchdog.proves-with-softdog = on\n");
+        if (answers.HeartbeatDisk is { } disk)
+            text.Append(CultureInfo.InvariantCulture, $"  fencing.heartbeat-disk = {Quoted(disk)}\n");
         if (!answers.Storages.IsEmpty)
         {
             text.Append("  storage {\n");
@@ -116,5 +118,6 @@ internal sealed class SetupFiles(string directory)
     }
 
     private static string StorageSettings(string location) => SetupStorages.CephSettings(location)
+        ?? SetupSan.Settings(location)
         ?? $"type = dir, path = {Quoted(location)}, shared = on, mount-point = {Quoted(Mounts.PointOf(location))}";
 }

@@ -9,7 +9,10 @@ using static AkkaHa.Node.Hocon.Conversions;
 
 namespace AkkaHa.Cli.Setup;
 
-/// <summary>The storages of a new cluster, by name. Each is a directory or <c>rbd:POOL[:OPTION=VALUE…]</c>.</summary>
+/// <summary>
+/// The storages of a new cluster, by name. Each is a directory, <c>rbd:POOL[:OPTION=VALUE…]</c>, or
+/// on a <see cref="SetupSan">SAN</see>.
+/// </summary>
 internal static partial class SetupStorages
 {
     private const string Option = "--storage";
@@ -21,7 +24,8 @@ internal static partial class SetupStorages
             return SetupAnswers.StorageLocations(given, Option);
         var tools = new ToolRunner(SystemClock.Instance);
         var pools = await StorageDiscovery.CephPoolsAsync("/etc/ceph", tools).ConfigureAwait(false);
-        var found = Offers(StorageDiscovery.SharedMounts(File.ReadLines("/proc/self/mounts")), pools);
+        var san = await SetupSan.FindAsync().ConfigureAwait(false);
+        var found = Offers(StorageDiscovery.SharedMounts(File.ReadLines("/proc/self/mounts")), pools, san);
         if (Terminal.CanAsk)
             return Ask(found);
         foreach (var (name, location) in found)
@@ -31,13 +35,16 @@ internal static partial class SetupStorages
 
     /// <summary>Gives each storage that was found a unique name.</summary>
     public static ImmutableSortedDictionary<string, string> Offers(
-        IEnumerable<string> mounts, IEnumerable<CephAccess> pools)
+        IEnumerable<string> mounts, IEnumerable<CephAccess> pools,
+        params IEnumerable<(string Name, string Location)> san)
     {
         var offers = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         foreach (var mount in mounts)
             Add(Path.GetFileName(mount), mount);
         foreach (var pool in pools)
             Add(pool.Pool, $"{RbdPath.Prefix}{pool.Pool}:id={pool.User}:keyring={pool.Keyring}");
+        foreach (var (name, location) in san)
+            Add(name, location);
         return offers.ToImmutable();
 
         void Add(string wanted, string location)
@@ -74,7 +81,8 @@ internal static partial class SetupStorages
             from offer in found
             where !AnsiConsole.Confirm(Markup.Escape($"Use {offer.Value} as the storage '{offer.Key}'?"))
             select offer.Key);
-        var question = $"{(chosen.IsEmpty ? "Shared" : "More")} storages (nfs=/mnt/vm, ceph=rbd:POOL), empty for none:";
+        var question = $"{(chosen.IsEmpty ? "Shared" : "More")} storages (nfs=/mnt/vm, ceph=rbd:POOL, san=lvm:GROUP), "
+            + "empty for none:";
         var typed = SetupAnswers.StorageLocations([AnsiConsole.Prompt(new TextPrompt<string>(question).AllowEmpty())], Option);
         return typed.Keys.FirstOrDefault(chosen.ContainsKey) is { } twice
             ? throw new FormatException($"{Option}: {twice} is named twice.")

@@ -19,7 +19,7 @@ internal sealed class FenceConfirmations(
 
     public void OnConfirmOff(ConfirmOff request, IActorRef asker)
     {
-        var devices = fencing.DevicesOf(request.Node);
+        var devices = fencing.DevicesOf(request.Node).RemoveAll(device => device.IsReservation);
         var isChecked = log.HasAuthority
             && Confirmation.NeedsDeviceCheck(log.Committed, request.Node, request.Boot, request.IsForced);
         if (isChecked || (!request.IsForced && LossBy(request) is not null))

@@ -77,7 +77,7 @@ internal sealed class StatusReport(
             .. observed is null
                 ? OwnProblems
                 : VoteProblems.Of(voters.Voters, local.Voters.Except(state.Roster.Removed), reachable),
-            .. ClusterProblems.Of(state, observed),
+            .. ClusterProblems.Of(state, observed, settings()),
             .. FenceGapProblems(state),
             .. FormerHosts(state),
         ]);

@@ -58,11 +58,12 @@ internal sealed class FenceActor : TimedActor
             .. _levels.Select(l => l.Select(d => d.Name).ToImmutableList()),
             .. _relays.Select(r => r.Devices.ConvertAll(d => Proof.Relayed(d, r.By))),
         ];
-        var outlets = _levels.SelectMany(level => level).Where(d => d.MayBeOutlet)
+        IEnumerable<string> Named(Func<IFenceDevice, bool> kind) => _levels.SelectMany(level => level).Where(kind)
             .SelectMany(d => _relays.Select(r => Proof.Relayed(d.Name, r.By)).Append(d.Name));
         _operation = new FenceOperation(node.Self, Target, names, node.Times.FenceRetryMin, node.Times.FenceRetryMax)
         {
-            Outlets = [.. outlets],
+            Outlets = [.. Named(device => device.MayBeOutlet)],
+            Reservations = [.. Named(device => device.IsReservation)],
         };
         Receive<Proceed>(permission =>
         {
@@ -251,7 +252,9 @@ internal sealed class FenceActor : TimedActor
 
     /// <summary>The trusted devices that can prove another node off.</summary>
     private IEnumerable<LevelDevice> UsesOf(NodeName node) => _fencing.Levels.GetValueOrDefault(node, []).SelectMany(
-        (level, i) => _fencing.AreProof(node, level, _permission.Distrusted) ? LevelDevice.Of(node, i, level) : []);
+        (level, i) => _fencing.AreProof(node, level, _permission.Distrusted) && FenceDevices.ReadsPower(level)
+            ? LevelDevice.Of(node, i, level)
+            : []);
 
     private bool IsReadAlong(int level, LevelDevice other) => LivenessPoll.IsReadAlong(
         Fence, other.Node, _fencing.Owners.WasSilent(Target, _levels[level], other.Node, other.Device));

@@ -38,6 +38,12 @@ internal sealed class FenceDevices(NodeContext context)
         return [.. Levels.GetValueOrDefault(node, []).Where(level => AreProof(node, level, distrusted))];
     }
 
+    /// <summary>The proving levels whose readings say something about the node's power.</summary>
+    public ImmutableList<ImmutableList<IFenceDevice>> PowerLevels(NodeName node, ClusterState committed) =>
+        ProvingLevels(node, committed).FindAll(ReadsPower);
+
+    public static bool ReadsPower(ImmutableList<IFenceDevice> level) => !level.Exists(device => device.IsReservation);
+
     /// <summary>Whether an "off" reading from all of these devices proves that the node has no power.</summary>
     public bool AreProof(
         NodeName node, ImmutableList<IFenceDevice> level,

@@ -106,6 +106,7 @@ internal sealed partial class FenceTestActor
         new(new DeviceUse(read.Use.Node, read.Use.Device.Name), read.Use.Device.ProvesOff, read.Reading.IsOff)
         {
             IsOn = read.Reading.IsOn,
+            IsReservation = read.Use.Device.IsReservation,
         };
 
     private void CrossCheck(Read m, ImmutableSortedSet<NodeName> alive)

@@ -127,6 +127,8 @@ internal sealed partial class FenceTestActor : TimedActor
                from level in node.Value.Select((devices, i) => (Devices: devices, Number: i + 1))
                from device in level.Devices
                where request.Device is null || device.Name == request.Device
+               // An arbiter has no LUNs, and relays such a fence to another node.
+               where !(device.IsReservation && _node.Arbiters.Contains(_node.Self))
                select new LevelDevice(node.Key, level.Number, device),
         ];
         var test = new Checked(uses, [], askedBy)

@@ -73,7 +73,7 @@ internal sealed class PowerLossActor : TimedActor
 
     private void Read(ClusterState committed)
     {
-        _levels = _fencing.ProvingLevels(Target, committed);
+        _levels = _fencing.PowerLevels(Target, committed);
         _loss = _loss with { Levels = _levels.Count };
         for (var level = 0; level < _levels.Count; level++)
             Read(level, number: 1);

@@ -36,7 +36,7 @@ internal sealed class PowerReturnActor : TimedActor
         _asOf = committed.AppliedIndex;
         _devices =
         [
-            .. fencing.ProvingLevels(_host, committed).SelectMany(level => level).Distinct()
+            .. fencing.PowerLevels(_host, committed).SelectMany(level => level).Distinct()
                 .Where(d => PowerReturn.IsMeaningful(host.Proof!, d.Name, d.ReadsMachine)),
         ];
         _power = new PowerReturn(_devices.Count + 1);

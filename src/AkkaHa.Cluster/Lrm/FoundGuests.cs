@@ -72,11 +72,7 @@ internal static class FoundGuests
     }
 
     private static StorageDefinition? StorageOf(DiskDefinition disk, IEnumerable<StorageDefinition> storages) => storages
-        .Where(storage => IsOnStorage(disk.Path, storage)).MaxBy(storage => storage.Path.Length);
-
-    private static bool IsOnStorage(string path, StorageDefinition storage) => path.StartsWith('/')
-        ? path.StartsWith(storage.Path.TrimEnd('/') + "/", StringComparison.Ordinal)
-        : storage.HasRemoteDisk(path);
+        .Where(storage => storage.Holds(disk.Path)).MaxBy(storage => storage.Path.Length);
 
     private static string? Unreachable(ResourceDefinition guest, IReadOnlyCollection<StorageDefinition> storages) =>
         StorageRefusals.OfRunning(

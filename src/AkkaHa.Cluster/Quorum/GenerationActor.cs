@@ -98,7 +98,8 @@ internal sealed class GenerationActor : TimedActor
         var unknown = NewGeneration
             .UnknownNodes(_node.Nodes.Keys.Except(_node.Arbiters), _replica.Configuration!, admitted)
             .Except(_command.Dead).Remove(_node.Self);
-        var levels = _command.Dead.Union(unknown).ToDictionary(dead => dead, dead => _fencing.ProvingLevels(dead, ClusterState.Empty));
+        var levels = _command.Dead.Union(unknown)
+            .ToDictionary(dead => dead, dead => _fencing.PowerLevels(dead, ClusterState.Empty));
         var distrusted = DistrustedDevices.Of(_replica.Committed);
         _left = LeftOutVoters.Of(levels.ToDictionary(l => l.Key, l => l.Value.Count)).AskHosts() with { Unknown = unknown };
         foreach (var dead in levels.Keys)

@@ -4,7 +4,7 @@ using Akka.Persistence;
 using AkkaHa.Cluster.Leases;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Log;
-using AkkaHa.Devices.Fencing;
+using AkkaHa.Core.State;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Protocol.Operator;
 
@@ -21,7 +21,7 @@ internal sealed class ReplicaActor : ReceivePersistentActor
     private readonly LocalNode _node;
     private readonly LogSettings _settings;
     private readonly ILeaseGuard _guard;
-    private readonly PowerOwners _owners;
+    private readonly Action<ClusterState> _onCommitted;
     private readonly IActorRef _grants;
     private readonly List<JournalEvent> _journal = [];
     private readonly List<IActorRef> _askers = [];
@@ -32,9 +32,10 @@ internal sealed class ReplicaActor : ReceivePersistentActor
     private bool _isSavingImage;
 
     /// <summary><paramref name="grants"/> is notified of denials before the replica acknowledges them.</summary>
-    public ReplicaActor(LocalNode node, LogSettings settings, ILeaseGuard guard, PowerOwners owners, IActorRef grants)
+    public ReplicaActor(
+        LocalNode node, LogSettings settings, ILeaseGuard guard, Action<ClusterState> onCommitted, IActorRef grants)
     {
-        (_node, _settings, _guard, _owners, _grants) = (node, settings, guard, owners, grants);
+        (_node, _settings, _guard, _onCommitted, _grants) = (node, settings, guard, onCommitted, grants);
         _replica = Replica.Recover(node.Self, settings, []);
         Recover<SnapshotOffer>(offer => _journal.AddRange(((ReplicaImage)offer.Snapshot).Events));
         Recover<JournalEvent>(_journal.Add);
@@ -190,7 +191,7 @@ internal sealed class ReplicaActor : ReceivePersistentActor
     private void SendLeaseRoster()
     {
         _state = _state.Follow(_replica.Log, _replica.CommitIndex);
-        _owners.Follow(_state.Committed);
+        _onCommitted(_state.Committed);
         if (_replica.Log.EpochAt(_state.Committed.AppliedIndex) is { } epoch)
             _guard.Freeze?.Heartbeat?.Follow(_state.Committed, new(epoch.Number, _state.Committed.AppliedIndex));
         _leaseRoster = LeaseRoster.Of(_replica, _state, _leaseRoster);

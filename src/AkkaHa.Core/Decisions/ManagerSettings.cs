@@ -72,6 +72,9 @@ public sealed record ManagerSettings(TimeSpan RejoinGrace)
     /// <summary>The fence devices whose "off" may only mean that a running host has lost its storage.</summary>
     internal ImmutableSortedSet<string> FabricDevices { get; init; } = [];
 
+    /// <summary>The fence devices that remove a node's key from a SCSI reservation. Its host may stay on.</summary>
+    internal ImmutableSortedSet<string> ReservationDevices { get; init; } = [];
+
     /// <summary>The stop timeout of a guest that has none of its own, by its memory in MiB.</summary>
     internal Func<int, TimeSpan> StopTimeout { get; init; } = GuestTimeouts.Shutdown;
 }

@@ -14,6 +14,9 @@ internal interface IFenceSettings
     /// <summary>Whether its proof may only mean that the node has lost access to the storage.</summary>
     bool MayOnlyCutStorage => false;
 
+    /// <inheritdoc cref="IFenceDevice.IsReservation" />
+    bool IsReservation => false;
+
     /// <summary>Whether the target's own daemon takes part. That daemon reads the settings only at its start.</summary>
     bool IsWatchedByTarget => false;
 
@@ -32,4 +35,4 @@ internal interface IFenceSettings
 /// <summary>What a node provides to its fence devices. <c>Watchdog</c> is its timeout; null without one.</summary>
 internal sealed record FenceHost(
     IToolRunner Tools, TimeProvider Time, string RunDirectory, TimeSpan? Watchdog, bool HasKernelBootIds,
-    IServiceProvider? Services);
+    IServiceProvider? Services, NodeName Self);

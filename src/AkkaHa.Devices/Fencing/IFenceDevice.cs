@@ -77,6 +77,12 @@ public interface IFenceDevice
     /// <summary>Powers the node on, and polls until it reads on or the device's deadline passes.</summary>
     Task<FenceOutcome> OnAsync(NodeName node, CancellationToken cancellationToken = default);
 
+    /// <summary>
+    /// Whether "on" and "off" say only whether the node's key is registered with a SCSI reservation. They then say
+    /// nothing about its power, and only the node itself can switch it on.
+    /// </summary>
+    internal bool IsReservation => false;
+
     /// <summary>Its failed logins; null if it uses no password.</summary>
     internal LoginBackoff? Logins => null;
 

@@ -34,6 +34,8 @@ internal sealed class IdentifiedDevice(IFenceDevice device, PowerOwners owners, 
 
     public SystemUuid? ExpectedUuid => device.ExpectedUuid;
 
+    bool IFenceDevice.IsReservation => device.IsReservation;
+
     LoginBackoff? IFenceDevice.Logins => device.Logins;
 
     IEventLog? IFenceDevice.EventLog => device.EventLog;

@@ -3,6 +3,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage.Ceph;
 using AkkaHa.Devices.Storage.Iscsi;
+using AkkaHa.Devices.Storage.San;
 
 namespace AkkaHa.Devices.Storage;
 
@@ -37,6 +38,9 @@ internal static class StorageCheck
 
         // RBD images are not in any directory of this host.
         if (storage.Type == StorageType.Rbd)
+            return null;
+        // A volume group has no directory while none of its volumes is active.
+        if (storage.VolumeGroup is { } group && await new Lvm(tools).GroupsAsync(group).ConfigureAwait(false) is [_])
             return null;
         if (Mounts.Problem(storage) is { } problem)
             return $"The storage {storage.Name} is unavailable: {problem}.";

@@ -93,6 +93,31 @@ public sealed record StorageDefinition(string Name, StorageType Type, string Pat
         return Type is StorageType.Rbd or StorageType.Iscsi ? disk : $"{Path.TrimEnd('/')}/{disk}";
     }
 
+    /// <summary>Whether it consists of block devices that this host and others share.</summary>
+    internal bool IsOnSan => IsShared && (Type == StorageType.Lvm || (Type == StorageType.Iscsi && Iscsi is null));
+
+    /// <summary>The name of its volume group; null if it is none.</summary>
+    internal string? VolumeGroup => Type == StorageType.Lvm ? System.IO.Path.GetFileName(Path.TrimEnd('/')) : null;
+
+    /// <summary>Whether the disk at a path or URL is on it.</summary>
+    internal bool Holds(string disk)
+    {
+        if (!disk.StartsWith('/'))
+            return HasRemoteDisk(disk);
+        if (disk.StartsWith(Path.TrimEnd('/') + "/", StringComparison.Ordinal))
+            return true;
+        if (VolumeGroup is { } group)
+        {
+            // The device mapper doubles the hyphens in both names, and joins them with a single one.
+            var prefix = $"/dev/mapper/{group.Replace("-", "--", StringComparison.Ordinal)}-";
+            return disk.StartsWith(prefix, StringComparison.Ordinal) && disk[prefix.Length..] is not ['-', ..];
+        }
+
+        // A path outside /dev may be on a share that hangs.
+        return IsOnSan && disk.StartsWith("/dev/", StringComparison.Ordinal)
+            && (disk == Path || (FileNumbers.Of(disk)?.Device is { } device && device == FileNumbers.Of(Path)?.Device));
+    }
+
     internal bool HasRemoteDisk(string path)
     {
         if (Ceph is not null)

@@ -3,6 +3,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage.Ceph;
 using AkkaHa.Devices.Storage.Iscsi;
+using AkkaHa.Devices.Storage.San;
 
 namespace AkkaHa.Devices.Storage;
 
@@ -38,6 +39,7 @@ internal sealed class StorageProbe(StorageDefinition storage, NodeName node, ITo
             { Iscsi: { } target } => new IscsiProbe(storage, target, tools),
             { IsShared: true, HasFiles: true, MountPoint: null } when dataDirectory is not null =>
                 new StorageProbe(storage, node, tools, time) { Memory = new(dataDirectory, storage) },
+            { IsOnSan: true } => new MultipathProbe(new StorageProbe(storage, node, tools, time), tools, time),
             _ => new StorageProbe(storage, node, tools, time),
         };
         return RecordCheck.For(storage, all, node, time) is { } check ? new RecordCheckingProbe(probe, check) : probe;

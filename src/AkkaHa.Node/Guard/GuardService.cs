@@ -173,11 +173,17 @@ internal sealed class GuardService : IAsyncDisposable
                     HasStaleMemory = kind == GuardSocket.Restore
                         && !await _vmHost.HasCurrentMemoryAsync(id).ConfigureAwait(false),
                 };
-                return await _permits.DecideAsync(permit, _stop.Token).ConfigureAwait(false);
+                return await _permits.DecideAsync(permit, _stop.Token).ConfigureAwait(false)
+                    ?? await PrepareDisksAsync(id).ConfigureAwait(false);
             default:
                 return "The daemon does not understand the guard's request. Restart it: systemctl restart akkaha";
         }
     }
+
+    private async Task<string?> PrepareDisksAsync(ResourceId id) =>
+        await _vmHost.PreparePermittedAsync(id, _stop.Token).ConfigureAwait(false) is { } problem
+            ? $"The start was permitted, but {problem}"
+            : null;
 
     private async Task<object?> AskCrmAsync(object message)
     {

@@ -29,6 +29,7 @@ internal static class SettingsDiff
         FenceStormLimit = next.FenceStormLimit,
         FencesIsolatedNodes = next.FencesIsolatedNodes,
         WaitsForCrashDump = next.WaitsForCrashDump,
+        HeartbeatDisk = next.HeartbeatDisk,
         SwitchedOnAgain = next.SwitchedOnAgain,
         Alerts = next.Alerts,
         Placement = next.Placement,

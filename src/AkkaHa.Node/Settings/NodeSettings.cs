@@ -241,6 +241,9 @@ public sealed record NodeSettings
     /// <summary>Whether this host keeps its grace period after a panic if it has loaded a crash kernel.</summary>
     internal bool WaitsForCrashDump { get; init; } = true;
 
+    /// <summary>The block device that carries the heartbeat for storages without an area; null if none.</summary>
+    internal string? HeartbeatDisk { get; init; }
+
     /// <summary>How long a crashed daemon, or a node that is late after a loss of quorum, has to return.</summary>
     internal TimeSpan ReturnGrace => Timing.IsRejoinGraceExplicit ? Timing.RejoinGrace : Lease.RestartTtl;
 
@@ -297,6 +300,10 @@ public sealed record NodeSettings
     /// <inheritdoc cref="Core.Decisions.ManagerSettings.FabricDevices" />
     internal ImmutableSortedSet<string> FabricDevices =>
         [.. FenceDevices.Where(device => device.Value.Own is { MayOnlyCutStorage: true }).Select(device => device.Key)];
+
+    /// <inheritdoc cref="Core.Decisions.ManagerSettings.ReservationDevices" />
+    internal ImmutableSortedSet<string> ReservationDevices =>
+        [.. FenceDevices.Where(device => device.Value.Own is { IsReservation: true }).Select(device => device.Key)];
 
     /// <summary>A driver whose guests always lock their images; null if there is none.</summary>
     internal string? LockingDriver => Drivers.FirstOrDefault(driver => driver.AlwaysLocksImages)?.Name;

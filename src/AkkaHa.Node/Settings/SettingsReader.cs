@@ -96,6 +96,7 @@ public static class SettingsReader
             FenceStormLimit = root.Child("fencing").Number("storm-limit", 0, 1000),
             FencesIsolatedNodes = root.Child("fencing").Choice("isolated-node", "fence", "alert") == "fence",
             WaitsForCrashDump = root.Child("fencing").Flag("wait-for-crash-dump"),
+            HeartbeatDisk = StorageSettingsReader.HeartbeatDisk(root.Child("fencing")),
             Lease = LeaseSettingsReader.Lease(root.Child("lease"), timing),
             Watchdog = LeaseSettingsReader.Watchdog(root.Child("watchdog"), timing),
             Network = NetworkSettingsReader.Network(root.Child("network"), timing),

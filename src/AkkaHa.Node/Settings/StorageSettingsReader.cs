@@ -45,6 +45,14 @@ internal static class StorageSettingsReader
         : nodes.Any(n => storage.IsOn(n) && !keeper.IsOn(n)) ? "which is not available on all of this storage's nodes"
         : null;
 
+    public static string? HeartbeatDisk(Section fencing) => fencing.Text("heartbeat-disk") switch
+    {
+        "none" => null,
+        var path when path.StartsWith("/dev/", StringComparison.Ordinal) => path,
+        var other => throw fencing.Wrong(
+            "heartbeat-disk", $"is '{other}'; expected none, or a device below /dev that is the same on every node"),
+    };
+
     public static ProbeSettings Probing(Section section)
     {
         TimeSpan Of(string key) => section.Duration(key, TimeSpan.FromMilliseconds(50), Hour);

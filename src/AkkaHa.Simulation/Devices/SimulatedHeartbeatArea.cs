@@ -1,3 +1,4 @@
+using AkkaHa.Devices.Fencing.SelfFence.Disk;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Simulation.World;
 
@@ -24,21 +25,37 @@ internal sealed class SimulatedHeartbeatArea(Machine machine, Coroutines process
     private StorageState State => !machine.IsOn || machine.Boot != _boot ? StorageState.Failing
         : storage == First ? machine.Storage : machine.SecondStorage;
 
-    public Task<byte[]?> ReadAsync(Guid cluster) => Call(() => Areas.GetValueOrDefault(storage));
+    private HeartbeatDisk? Disk => storage == First && machine.World.HeartbeatLun is { } lun ? new(lun) : null;
 
-    public Task CreateAsync(Guid cluster, byte[] header) => Call(() => Areas.TryAdd(storage, header));
+    public Task<byte[]?> ReadAsync(Guid cluster) =>
+        Call(() => Disk is { } disk ? disk.Read(cluster) : Areas.GetValueOrDefault(storage));
+
+    public Task CreateAsync(Guid cluster, byte[] header) => Call(() =>
+    {
+        Disk?.Create(cluster, header);
+        return Disk is null && Areas.TryAdd(storage, header);
+    });
 
     public Task WriteAsync(Guid cluster, long offset, byte[] block) => Call(() =>
+    {
+        if (Disk is { } disk)
+            disk.Write(cluster, offset, block);
+        else
+            WriteFile(offset, block);
+        return true;
+    });
+
+    public void Close()
+    {
+    }
+
+    private void WriteFile(long offset, byte[] block)
     {
         var before = Areas.GetValueOrDefault(storage) ?? throw new IOException("no such file");
         var after = new byte[Math.Max(before.Length, offset + block.Length)];
         before.CopyTo(after, 0);
         block.CopyTo(after, offset);
-        return Areas[storage] = after;
-    });
-
-    public void Close()
-    {
+        Areas[storage] = after;
     }
 
     private Task<T> Call<T>(Func<T> work) => process.Run(async () =>

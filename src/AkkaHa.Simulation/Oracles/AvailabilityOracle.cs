@@ -122,7 +122,7 @@ internal sealed class AvailabilityOracle(OracleBoard board, SimulatedWorld world
             .Any(guest => guest.Definition.Disks.Any(disk => disk.Storage == SimulatedHeartbeatArea.Second));
         var isHealthy = machine is { Storage: StorageState.Healthy, IsPaused: false }
             && (!usesSecond || machine.SecondStorage == StorageState.Healthy)
-            && world.HeartbeatAreas.Count > 0
+            && (world.HeartbeatAreas.Count > 0 || world.HeartbeatLun is { HasArea: true })
             && world.Elapsed - _daemonRanAt.GetValueOrDefault(machine.Name) < daemonGrace;
         return machine.Watchdog.IsArmed && !isHealthy;
     }

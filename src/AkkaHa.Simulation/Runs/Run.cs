@@ -74,6 +74,7 @@ public sealed class Run
                 HasSlowGuests = plan.HasSlowGuests,
                 HasNfs = plan.HasNfs,
                 HasCeph = plan.HasCeph,
+                HasHeartbeatLun = plan.HasHeartbeatLun,
                 HasEventLogs = plan.HasEventLogs,
                 HasUplinks = plan.Faults.Any(fault => fault.Kind == FaultKind.UplinkDown),
                 StartsByCommand = plan.StartsByCommand,

@@ -76,6 +76,7 @@ public static class Swarm
     private const double ShareWithSlowGuests = 0.2;
     private const double ShareWithNfs = 0.25;
     private const double ShareWithCeph = 0.25;
+    private const double ShareWithHeartbeatLun = 0.3;
     private const double ShareWithEventLogs = 0.3;
 
     // Operators migrate or start guests with the hypervisor's own tools.
@@ -153,6 +154,7 @@ public static class Swarm
             HasSlowGuests = new Chance(seed, "slow guests").Is(ShareWithSlowGuests),
             HasNfs = new Chance(seed, "nfs").Is(ShareWithNfs),
             HasCeph = new Chance(seed, "ceph").Is(ShareWithCeph),
+            HasHeartbeatLun = new Chance(seed, "heartbeat LUN").Is(ShareWithHeartbeatLun),
             HasEventLogs = new Chance(seed, "event logs").Is(ShareWithEventLogs),
             StartsByCommand = new Chance(seed, "starts by command").Is(ShareWithCommands),
             RestoresDisarmed = new Chance(seed, "disarmed restores").Is(ShareWithDisarmedRestores),

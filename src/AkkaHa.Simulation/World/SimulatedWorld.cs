@@ -52,6 +52,9 @@ internal sealed class SimulatedWorld
 
     public Dictionary<string, byte[]> HeartbeatAreas { get; } = [];
 
+    /// <summary>Null unless the first storage keeps its heartbeat on a LUN.</summary>
+    public SimulatedLun? HeartbeatLun => Settings.HasHeartbeatLun ? field ??= new() : null;
+
     /// <summary>The client that each guest instance has registered on the storage.</summary>
     public Dictionary<GuestInstance, string> StorageClients { get; } = [];
 

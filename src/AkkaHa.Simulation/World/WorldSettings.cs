@@ -93,6 +93,9 @@ internal sealed record WorldSettings
     /// <summary>Whether each machine runs a Ceph monitor, an OSD and a client.</summary>
     public bool HasCeph { get; init; }
 
+    /// <summary>Whether the first storage keeps its heartbeat on a LUN instead of in a file.</summary>
+    public bool HasHeartbeatLun { get; init; }
+
     /// <summary>Whether kernels log their panics in the BMCs' event logs.</summary>
     public bool HasEventLogs { get; init; }
 

@@ -11,8 +11,8 @@ using Microsoft.Playwright;
 namespace AkkaHa.Api.Tests.Page;
 
 /// <summary>
-/// The page in a real browser, served by the real server. AKKAHA_SCREENSHOTS names a directory for screenshots of every page, at phone and desktop
-/// width, dark and light.
+/// The page in a real browser, served by the real server. AKKAHA_SCREENSHOTS names a directory for screenshots of every
+/// page, at phone and desktop width, dark and light.
 /// </summary>
 [Trait("Tier", "System")]
 public sealed class BrowserTests
@@ -153,7 +153,8 @@ public sealed class BrowserTests
             Event(4, EventKinds.ResourceReleased, "vm:103", "vm:103 runs on pve1 no more (stopped)"),
             Event(10, EventKinds.NodeUnreachable, "pve1", "pve1 is not heard"), Event(13, EventKinds.NodeLost, "pve1", "pve1 is lost"), Event(15, EventKinds.FenceConfirmed, "pve1", "pve1 is proven off"),
             Event(15, EventKinds.ResourcePlaced, "vm:100", "vm:100 is placed on pve2"), Event(17, EventKinds.ResourceStarted, "vm:100", "vm:100 runs on pve2"),
-            // None of these was recovered from pve1: one ran elsewhere, one needs an operator to find room, one was off, and one is moving.
+            // None of these was recovered from pve1: one ran elsewhere, one needs an operator to find room, one was
+            // off, and one is moving.
             Event(18, EventKinds.ResourceReleased, "vm:101", "vm:101 runs on pve2 no more (crashed)"), Event(19, EventKinds.ResourcePlaced, "vm:101", "vm:101 is placed on pve2: it is free"), Event(20, EventKinds.ResourceStarted, "vm:101", "vm:101 runs on pve2"),
             Event(21, EventKinds.ResourcePlaced, "vm:102", "vm:102 is placed on pve2: it is free"), Event(22, EventKinds.ResourceError, "vm:102", "vm:102: no disk"), Event(60, EventKinds.OperatorCommand, "vm:102", "vm:102 shall be tried again"), Event(61, EventKinds.ResourceStarted, "vm:102", "vm:102 runs on pve2"),
             Event(62, EventKinds.OperatorCommand, "vm:103", "vm:103 shall be started"), Event(63, EventKinds.ResourcePlaced, "vm:103", "vm:103 is placed on pve2: it is free"), Event(64, EventKinds.ResourceStarted, "vm:103", "vm:103 runs on pve2"),

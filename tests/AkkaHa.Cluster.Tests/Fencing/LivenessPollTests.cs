@@ -12,7 +12,9 @@ using AkkaHa.Protocol.Fencing;
 
 namespace AkkaHa.Cluster.Tests.Fencing;
 
-/// <summary>pve2 is being fenced. pve3 was online when that began, and its membership actor answers while it has power.</summary>
+/// <summary>
+/// pve2 is being fenced. pve3 was online when that began, and its membership actor answers while it has power.
+/// </summary>
 [Collection(SlowFirstOrderer.Slow + nameof(LivenessPollTests))]
 public sealed class LivenessPollTests : ActorTests
 {

@@ -15,8 +15,8 @@ using AkkaHa.Lab.Machines;
 namespace AkkaHa.Cluster.Tests.Fencing;
 
 /// <summary>
-/// The first fence level has real devices that fail in different ways, and the second works. The second alone must prove the machine off, in bounded
-/// time.
+/// The first fence level has real devices that fail in different ways, and the second works. The second alone must
+/// prove the machine off, in bounded time.
 /// </summary>
 [Trait("Tier", "Long")]
 [Requires("root", "/dev/fuse", "/usr/include/fuse3", "gcc", "ipmi_sim", "ipmitool", "fence_ipmilan", "snmpd")]

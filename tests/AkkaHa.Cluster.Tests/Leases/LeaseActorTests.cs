@@ -8,7 +8,9 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Cluster.Tests.Leases;
 
-/// <summary>The lease actor of pve1. The grant actors of both voters are either the test probe or a real grant actor.</summary>
+/// <summary>
+/// The lease actor of pve1. The grant actors of both voters are either the test probe or a real grant actor.
+/// </summary>
 public sealed class LeaseActorTests : ActorTests
 {
     private static readonly Configuration _configuration = new(1, 0, new[] { TestNode.Pve1, TestNode.Pve2 }.ToImmutableSortedDictionary(

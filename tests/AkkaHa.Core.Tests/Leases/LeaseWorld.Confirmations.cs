@@ -4,7 +4,10 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Tests.Leases;
 
-/// <summary>Operators who confirm every denied boot as off. A confirmation is accepted only once all leases of that boot have expired.</summary>
+/// <summary>
+/// Operators who confirm every denied boot as off. A confirmation is accepted only once all leases of that boot have
+/// expired.
+/// </summary>
 internal sealed partial class LeaseWorld
 {
     private readonly Dictionary<BoundQuestion, Confirmation> _words = [];

@@ -7,7 +7,9 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Tests.Leases;
 
-/// <summary>The cluster is disarmed and armed again. Both the notifications and the boots' reports may arrive late or twice.</summary>
+/// <summary>
+/// The cluster is disarmed and armed again. Both the notifications and the boots' reports may arrive late or twice.
+/// </summary>
 internal sealed partial class LeaseWorld
 {
     private long _sequence;
@@ -80,7 +82,9 @@ internal sealed partial class LeaseWorld
             Send(voter.Name.Value, Report(host), host.Name.Value);
     }
 
-    /// <summary>The daemon restarts. It knows what is in its file, but not the messages that its predecessor received.</summary>
+    /// <summary>
+    /// The daemon restarts. It knows what is in its file, but not the messages that its predecessor received.
+    /// </summary>
     private NodeReport NextSession(Host host)
     {
         host.Sessions++;

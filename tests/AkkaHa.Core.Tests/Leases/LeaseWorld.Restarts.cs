@@ -4,7 +4,10 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Tests.Leases;
 
-/// <summary>Clean daemon restarts: the daemon announces the restart and gets a restart lease, and its successor returns to short leases.</summary>
+/// <summary>
+/// Clean daemon restarts: the daemon announces the restart and gets a restart lease, and its successor returns to short
+/// leases.
+/// </summary>
 internal sealed partial class LeaseWorld
 {
     private readonly List<NodeReport> _firstReports = [];

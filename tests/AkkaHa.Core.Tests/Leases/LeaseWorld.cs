@@ -11,9 +11,9 @@ using AkkaHa.Core.Tests.Log;
 namespace AkkaHa.Core.Tests.Leases;
 
 /// <summary>
-/// Voters with the real log protocol and grant ledgers, boots with real lease holders, drifting clocks, and a network that delays, duplicates and
-/// drops. Whenever a bound is committed as a proof, it checks that the boot's watchdog has fired in true time, and that the boot gets no lease until
-/// it is readmitted.
+/// Voters with the real log protocol and grant ledgers, boots with real lease holders, drifting clocks, and a network
+/// that delays, duplicates and drops. Whenever a bound is committed as a proof, it checks that the boot's watchdog has
+/// fired in true time, and that the boot gets no lease until it is readmitted.
 /// </summary>
 internal sealed partial class LeaseWorld
 {
@@ -122,7 +122,9 @@ internal sealed partial class LeaseWorld
         }
     }
 
-    /// <summary>Whether the network occasionally splits in two for longer than a bound, while the voters change often.</summary>
+    /// <summary>
+    /// Whether the network occasionally splits in two for longer than a bound, while the voters change often.
+    /// </summary>
     public bool Splits { get; init; }
 
     public List<string> History { get; } = [];
@@ -304,13 +306,15 @@ internal sealed partial class LeaseWorld
 
     private void Propose(VoterNode voter, LogCommand command)
     {
-        // A refused entry tests nothing, but only the committed state can predict a refusal, so some are still proposed.
+        // A refused entry tests nothing, but only the committed state can predict a refusal, so some are still
+        // proposed.
         if (command is not SetConfiguration && ClusterStateMachine.Refusal(voter.Committed, command) is not null)
             return;
         Tell($"{voter.Name} proposes {command.Describe()}");
         var index = voter.Leader!.Log.LastIndex + 1;
         Input(voter, new Propose([command]));
-        // An admission applies from its append. The boot returns empty, so a lease for an admission that is later truncated runs nothing.
+        // An admission applies from its append. The boot returns empty, so a lease for an admission that is later
+        // truncated runs nothing.
         if (command is AdmitBoot admission)
             _newestAdmission[admission.Report.Session.Boot] = index;
     }

@@ -4,7 +4,9 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Tests.Log;
 
-/// <summary>The invariants of a <see cref="LogWorld"/>, checked after every step with a global view of all machines.</summary>
+/// <summary>
+/// The invariants of a <see cref="LogWorld"/>, checked after every step with a global view of all machines.
+/// </summary>
 public sealed class LogSafety(LogWorld world)
 {
     private readonly Dictionary<(long Index, Epoch Epoch), (LogEntry Entry, Epoch Before)> _written = [];
@@ -12,7 +14,9 @@ public sealed class LogSafety(LogWorld world)
     private readonly List<Epoch> _committedBy = [];
     private readonly Dictionary<NodeName, long> _checkedReplicaTo = [];
 
-    /// <summary>Off once an operator has overruled the majorities, because no protocol can then preserve committed entries.</summary>
+    /// <summary>
+    /// Off once an operator has overruled the majorities, because no protocol can then preserve committed entries.
+    /// </summary>
     public bool IsOn { get; set; } = true;
 
     /// <summary>Every entry that was ever known as committed, by anyone.</summary>
@@ -29,7 +33,8 @@ public sealed class LogSafety(LogWorld world)
             if (i >= step.Next.Log.FirstIndex)
                 CheckCommitted(step.Next.Log[i], node.Name, Epoch.None);
         }
-        // A recovered replica may have a lower commit index than before. The entries that it learns again are checked again.
+        // A recovered replica may have a lower commit index than before. The entries that it learns again are checked
+        // again.
         _checkedReplicaTo[node.Name] = step.Next.CommitIndex;
         if (step.Next.Log.Snapshot is { } snapshot)
             CheckHistory((History)snapshot.State, node.Name);

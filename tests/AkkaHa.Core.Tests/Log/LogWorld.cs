@@ -29,8 +29,9 @@ public sealed class LogNode(NodeName name)
 }
 
 /// <summary>
-/// Machines, disks and a network for replicas and leaders, driven step by step. The caller decides what is delivered, synced or lost. The world
-/// executes that, reports it to a recorder, and runs <see cref="LogSafety"/> after every step.
+/// Machines, disks and a network for replicas and leaders, driven step by step. The caller decides what is delivered,
+/// synced or lost. The world executes that, reports it to a recorder, and runs <see cref="LogSafety"/> after every
+/// step.
 /// </summary>
 public sealed class LogWorld
 {

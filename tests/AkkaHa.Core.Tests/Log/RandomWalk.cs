@@ -15,13 +15,16 @@ public enum Misfortunes
     Snapshots = 4,
     All = 7,
 
-    /// <summary>Replaces the usual mix with many candidates, one node after another cut off, and one entry per message.</summary>
+    /// <summary>
+    /// Replaces the usual mix with many candidates, one node after another cut off, and one entry per message.
+    /// </summary>
     Contention = 8,
 }
 
 /// <summary>
-/// One seeded walk through a <see cref="LogWorld"/>. Any message may be lost, duplicated or late, any machine may stop between a write and its reply,
-/// and several candidates compete. <see cref="LogSafety"/> runs after every step. At the end everything heals, and a leader must commit.
+/// One seeded walk through a <see cref="LogWorld"/>. Any message may be lost, duplicated or late, any machine may stop
+/// between a write and its reply, and several candidates compete. <see cref="LogSafety"/> runs after every step. At the
+/// end everything heals, and a leader must commit.
 /// </summary>
 public sealed class RandomWalk
 {
@@ -43,7 +46,8 @@ public sealed class RandomWalk
         var contention = misfortunes == Misfortunes.Contention;
         _settings = LogSettings.Default with { MaxEntriesPerMessage = contention ? 1 : 1 + _chance.Below(3), MaxUncommittedEntries = 12, MaxOpenRounds = 6, MaxFetchAttempts = 2 };
         _world = new LogWorld(_settings, condenses: true, names);
-        // Each walk draws its own fault rates: calm walks get far, and wild ones find bugs that need three faults in a row.
+        // Each walk draws its own fault rates: calm walks get far, and wild ones find bugs that need three faults in a
+        // row.
         _weights =
         [
             (700, _ => DeliverOne()),
@@ -133,7 +137,8 @@ public sealed class RandomWalk
     {
         if (node.Replica is null || (node.Leader is { Phase: not LeaderPhase.Deposed } && !_chance.OneIn(4)))
             return;
-        // Epoch numbers grow from each node's own knowledge, so candidates are late and collide, as in production. The uid distinguishes them.
+        // Epoch numbers grow from each node's own knowledge, so candidates are late and collide, as in production. The
+        // uid distinguishes them.
         var number = Math.Max(node.Replica.PromisedEpoch.Number, (node.Leader?.Deposed as DeposedReason.HigherEpoch)?.Promised.Number ?? 0) + 1;
         _world.Campaign(node, new Epoch(number, node.Name, ++_campaigns), _configured);
     }
@@ -154,8 +159,8 @@ public sealed class RandomWalk
     {
         if (!_misfortunes.HasFlag(Misfortunes.Wiped))
             return;
-        // The protocol guarantees nothing once a majority of any configuration that may take effect has lost its disks. Before genesis there is
-        // nothing to lose.
+        // The protocol guarantees nothing once a majority of any configuration that may take effect has lost its disks.
+        // Before genesis there is nothing to lose.
         var current = ConfigurationsThatMayCount().ToArray();
         if (current.Length == 0 || current.Any(c => Majorities.Of(c.Length) > c.Count(v => HasItsDisk(v) && v.Node != node.Name)))
             return;
@@ -215,7 +220,9 @@ public sealed class RandomWalk
             _world.TakeReplicaStep(node, replica.TakeSnapshot(replica.CommitIndex, new History([.. _world.Safety.Committed.Take((int)replica.CommitIndex + 1)])));
     }
 
-    /// <summary>Heals everything. With ticks and all messages delivered, one of successive candidates must soon lead and commit.</summary>
+    /// <summary>
+    /// Heals everything. With ticks and all messages delivered, one of successive candidates must soon lead and commit.
+    /// </summary>
     public void HealAndCommit()
     {
         _cutOff = [];

@@ -11,8 +11,8 @@ using AkkaHa.Core.Tests.Decisions.Placement;
 namespace AkkaHa.Core.Tests.Membership;
 
 /// <summary>
-/// An operator begins a new generation with voters whose logs lack committed entries. The nodes may run more guests, and be in other states, than the
-/// log shows.
+/// An operator begins a new generation with voters whose logs lack committed entries. The nodes may run more guests,
+/// and be in other states, than the log shows.
 /// </summary>
 public class NewGenerationTests
 {

@@ -6,8 +6,8 @@ using AkkaHa.Core.Tests.Log;
 namespace AkkaHa.Core.Tests.Membership;
 
 /// <summary>
-/// Members with the real resolver, a delayed failure detector, and links that can be cut in one direction. Gossip is reduced to one rule: a member
-/// learns of a downing from any member that it hears.
+/// Members with the real resolver, a delayed failure detector, and links that can be cut in one direction. Gossip is
+/// reduced to one rule: a member learns of a downing from any member that it hears.
 /// </summary>
 internal sealed class ResolverWorld
 {

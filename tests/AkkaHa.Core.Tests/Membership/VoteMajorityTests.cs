@@ -406,7 +406,8 @@ public class VoteMajorityTests
         Assert.True(world.Decisions.Count <= 1, $"{shape}: {world.Decisions.Count} decisions");
     }
 
-    // Two sets were both in force if neither decision knew of the other, and each keeps a member that the other has not downed.
+    // Two sets were both in force if neither decision knew of the other, and each keeps a member that the other has not
+    // downed.
     private static void AssertNoTwoSets(ResolverWorld world, string shape)
     {
         for (var i = 0; i < world.Decisions.Count; i++)

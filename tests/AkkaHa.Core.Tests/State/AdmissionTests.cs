@@ -154,7 +154,9 @@ public sealed class AdmissionTests
         Assert.Equal(ActualState.Started, cluster.Add(1).Run()[1].Actual);
     }
 
-    /// <summary>The guest is not started until the daemon of pve3 is back, and then only if it does not run there.</summary>
+    /// <summary>
+    /// The guest is not started until the daemon of pve3 is back, and then only if it does not run there.
+    /// </summary>
     private static void WaitsForPve3(Cluster cluster, int starts, bool isThere, string home)
     {
         Assert.Equal((ActualState.Recovery, starts), (cluster.Run()[1].Actual, cluster.Starts.Count));

@@ -4,7 +4,10 @@ using AkkaHa.Core.Tests.Decisions.Placement;
 
 namespace AkkaHa.Core.Tests.State;
 
-/// <summary>A restore and a new generation void the open orders. Entries from earlier versions must still replay to the same state.</summary>
+/// <summary>
+/// A restore and a new generation void the open orders. Entries from earlier versions must still replay to the same
+/// state.
+/// </summary>
 public sealed class StaleOrdersTests
 {
     [Theory]

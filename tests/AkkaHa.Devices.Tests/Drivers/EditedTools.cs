@@ -5,7 +5,9 @@ namespace AkkaHa.Devices.Tests.Drivers;
 /// <summary>Runs the real tools, and lets a test act on each result before the driver sees it.</summary>
 internal sealed class EditedTools(Func<ToolCommand, ToolResult, Task<ToolResult>> edit) : IToolRunner
 {
-    /// <summary>A host with AppArmor, which the tests' kernel may lack: its running domains have libvirt's label.</summary>
+    /// <summary>
+    /// A host with AppArmor, which the tests' kernel may lack: its running domains have libvirt's label.
+    /// </summary>
     public static EditedTools WithAppArmor { get; } = new((command, result) =>
     {
         const string Label = """

@@ -4,7 +4,9 @@ using AkkaHa.Devices.Linux.Network;
 
 namespace AkkaHa.Devices.Tests.Drivers;
 
-/// <summary>A server that is not reading yet. Its client has written more than the buffers hold, and has exited.</summary>
+/// <summary>
+/// A server that is not reading yet. Its client has written more than the buffers hold, and has exited.
+/// </summary>
 internal sealed class StalledStorage : IDisposable
 {
     private readonly Socket _server;

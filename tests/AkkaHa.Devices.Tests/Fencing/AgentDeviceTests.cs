@@ -127,7 +127,8 @@ public sealed class AgentDeviceTests
     [Fact]
     public async Task A_node_that_first_reads_off_is_still_switched_if_it_then_reads_on()
     {
-        // Like the ClusterLabs agents, it reads the state first. A BMC that has just restarted reads off for a few seconds.
+        // Like the ClusterLabs agents, it reads the state first. A BMC that has just restarted reads off for a few
+        // seconds.
         using var folder = new TempFolder();
         var agent = folder.Script("fence_own", $"""
             read action

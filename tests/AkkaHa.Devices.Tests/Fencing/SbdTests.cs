@@ -159,7 +159,8 @@ public sealed class SbdTests : IAsyncLifetime
         var loop = await LoopAsync("disk");
         await Disk(loop).CreateAsync(Header(messageWaitSeconds: 2));
         await Disk(loop).AllocateAsync("pve2");
-        // In a PID namespace, reboot(2) ends the namespace. The signal that kills its first process shows the kind of reboot.
+        // In a PID namespace, reboot(2) ends the namespace. The signal that kills its first process shows the kind of
+        // reboot.
         var machine = _folder.Script("machine", $"""
             set -e
             mount -t proc proc /proc

@@ -23,7 +23,8 @@ public sealed class DiskCheckTests : IDisposable
             await Real.RunAsync("qemu-io", "-f", "qcow2", "-c", "write 0 1M", image);
         }
 
-        // The header gives the offset of the refcount table at byte 48. Without its entries, every used cluster has a wrong refcount.
+        // The header gives the offset of the refcount table at byte 48. Without its entries, every used cluster has a
+        // wrong refcount.
         using (var file = File.Open(damaged, FileMode.Open))
         {
             var header = new byte[56];

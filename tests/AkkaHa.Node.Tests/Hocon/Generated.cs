@@ -16,7 +16,9 @@ internal static class Generated
     public static Arbitrary<HoconObject> Root =>
         Gen.Sized(size => Object(Math.Min(3, 1 + (size / 20)))).Select(o => new HoconObject(default, new(o.Fields))).ToArbitrary();
 
-    /// <summary>The value as JSON. A null before an object hides lower layers, as in the source that it was read from.</summary>
+    /// <summary>
+    /// The value as JSON. A null before an object hides lower layers, as in the source that it was read from.
+    /// </summary>
     public static string Write(HoconValue value) => value switch
     {
         HoconText text => JsonSerializer.Serialize(text.Text),

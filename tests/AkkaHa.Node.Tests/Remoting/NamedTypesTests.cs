@@ -9,7 +9,9 @@ using Status = Akka.Actor.Status;
 
 namespace AkkaHa.Node.Tests.Remoting;
 
-/// <summary>A plain Akka.NET system sends an AkkaHa node messages that name types for the receiver to instantiate.</summary>
+/// <summary>
+/// A plain Akka.NET system sends an AkkaHa node messages that name types for the receiver to instantiate.
+/// </summary>
 public sealed class NamedTypesTests : IAsyncLifetime
 {
     private const string Remoting = """

@@ -12,8 +12,8 @@ using Microsoft.Data.Sqlite;
 namespace AkkaHa.Node.Tests.State;
 
 /// <summary>
-/// Cluster data directories from earlier versions (<c>released</c>, by commit), compared with that version's output for them. In the cluster of
-/// 48c1a5b, pve3 lost its power.
+/// Cluster data directories from earlier versions (<c>released</c>, by commit), compared with that version's output for
+/// them. In the cluster of 48c1a5b, pve3 lost its power.
 /// </summary>
 // Not parallel: each test closes all pooled connections when it ends.
 [Collection("SQLite connections")]
@@ -107,7 +107,8 @@ public sealed class ReleasedDataTests : IDisposable
         long last;
         await using (var replica = RunningReplica.On(Journal(node, release), self, LogSettings.Default with { SnapshotEvery = 1 }))
         {
-            // A second snapshot begins only when the first is on disk and has replaced everything that the earlier version wrote.
+            // A second snapshot begins only when the first is on disk and has replaced everything that the earlier
+            // version wrote.
             var crm = await NewCrm.Of(replica, self);
             do
                 last = await crm.Append(new NoOp());

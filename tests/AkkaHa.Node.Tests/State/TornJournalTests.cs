@@ -27,7 +27,8 @@ public sealed class TornJournalTests : IDisposable
     [Fact]
     public async Task A_journal_that_was_cut_at_any_byte_of_its_tail_recovers_to_a_prefix_of_what_was_written()
     {
-        // The disk has two parts: the durable database file, and the write-ahead log, which a power cut may truncate anywhere.
+        // The disk has two parts: the durable database file, and the write-ahead log, which a power cut may truncate
+        // anywhere.
         var (file, header) = await Write(entries: 12);
         var wal = await File.ReadAllBytesAsync(file + "-wal.kept");
         Assert.True(wal.Length > 10_000, $"the write-ahead log has {wal.Length} bytes only");
@@ -128,7 +129,9 @@ public sealed class TornJournalTests : IDisposable
         }
     }
 
-    /// <summary>Runs a real replica on a real file. Copies of the file and its write-ahead log are taken while the replica runs.</summary>
+    /// <summary>
+    /// Runs a real replica on a real file. Copies of the file and its write-ahead log are taken while the replica runs.
+    /// </summary>
     private async Task<(string File, ReplyHeader Header)> Write(int entries)
     {
         var file = Path.Combine(_folder, $"journal-{entries}.db");

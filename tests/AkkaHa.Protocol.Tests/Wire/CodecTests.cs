@@ -106,7 +106,9 @@ public class CodecTests
         }
     }
 
-    /// <summary>Prints a value in full, with the elements of its collections, because records compare collections by reference.</summary>
+    /// <summary>
+    /// Prints a value in full, with the elements of its collections, because records compare collections by reference.
+    /// </summary>
     private static string Show(object? value) => value switch
     {
         null => "null",

@@ -18,8 +18,9 @@ using AkkaCluster = Akka.Cluster.Cluster;
 namespace AkkaHa.Simulation.Tests.Membership;
 
 /// <summary>
-/// Nodes with only the membership actors (bootstrap, resolver, replica, observer), as real actor systems in virtual time on a simulated network. A
-/// node whose actor system terminates starts a new one, as the daemon does. The seed determines the run.
+/// Nodes with only the membership actors (bootstrap, resolver, replica, observer), as real actor systems in virtual
+/// time on a simulated network. A node whose actor system terminates starts a new one, as the daemon does. The seed
+/// determines the run.
 /// </summary>
 internal sealed class SimulatedNodes : IDisposable
 {
@@ -116,7 +117,9 @@ internal sealed class SimulatedNodes : IDisposable
 
     public void Partition(int[] left, int[] right) => Network.Partition([.. left.Select(n => $"n{n}")], [.. right.Select(n => $"n{n}")]);
 
-    /// <summary>Advances virtual time until a condition holds. Nodes whose actor system has terminated restart meanwhile.</summary>
+    /// <summary>
+    /// Advances virtual time until a condition holds. Nodes whose actor system has terminated restart meanwhile.
+    /// </summary>
     public TimeSpan Await(Func<bool> condition, string what)
     {
         var start = Loop.Elapsed;

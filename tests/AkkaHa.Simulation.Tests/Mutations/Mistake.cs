@@ -7,8 +7,8 @@ internal sealed class Mistake : IDisposable
 {
     private static readonly Harmony _harmony = new(nameof(Mistakes));
 
-    // An inlined method can no longer be patched, but a method that was patched once is never inlined afterwards. So this runs before the first
-    // simulation, in a process without other tests (ChangesCodeAttribute).
+    // An inlined method can no longer be patched, but a method that was patched once is never inlined afterwards. So
+    // this runs before the first simulation, in a process without other tests (ChangesCodeAttribute).
     static Mistake()
     {
         foreach (var name in Names)

@@ -24,8 +24,8 @@ using HarmonyLib;
 namespace AkkaHa.Simulation.Tests.Mutations;
 
 /// <summary>
-/// Mistakes that the simulation must find. Each class names the rule that it breaks, and <see cref="Mistake"/> patches it into the unmodified
-/// product. Method and parameter names follow Harmony's conventions.
+/// Mistakes that the simulation must find. Each class names the rule that it breaks, and <see cref="Mistake"/> patches
+/// it into the unmodified product. Method and parameter names follow Harmony's conventions.
 /// </summary>
 internal static class Mistakes
 {
@@ -47,7 +47,9 @@ internal static class Mistakes
         public static void Postfix(FenceOperation __instance, int level, ref (FenceOperation, ImmutableList<FenceStep>) __result) => __result = TakeForDead(__instance, level);
     }
 
-    /// <summary>A device's claim that a node is off is accepted although another node fell silent at the switch.</summary>
+    /// <summary>
+    /// A device's claim that a node is off is accepted although another node fell silent at the switch.
+    /// </summary>
     [HarmonyPatch]
     public static class SilentNodeIgnored
     {
@@ -175,7 +177,9 @@ internal static class Mistakes
         public static void Prefix(ref ResourceGroup? group) => group = null;
     }
 
-    /// <summary>A daemon start is treated as a new boot: the previous daemon's guests count as dead, and are not searched for.</summary>
+    /// <summary>
+    /// A daemon start is treated as a new boot: the previous daemon's guests count as dead, and are not searched for.
+    /// </summary>
     [HarmonyPatch]
     public static class AdmissionPerDaemonStart
     {
@@ -219,7 +223,8 @@ internal static class Mistakes
     }
 
     /// <summary>
-    /// A lease is counted under an older configuration although a voter reports a newer one, and non-voters do not persist that either.
+    /// A lease is counted under an older configuration although a voter reports a newer one, and non-voters do not
+    /// persist that either.
     /// </summary>
     [HarmonyPatch]
     public static class StaleConfiguration
@@ -288,7 +293,10 @@ internal static class Mistakes
         }
     }
 
-    /// <summary>If a source dies during the hand-over, the destination counts as complete, as if the source could not have resumed.</summary>
+    /// <summary>
+    /// If a source dies during the hand-over, the destination counts as complete, as if the source could not have
+    /// resumed.
+    /// </summary>
     [HarmonyPatch(typeof(Releases), "RemoveDeadBoot")]
     public static class DeadSourceTakenForGone
     {
@@ -296,7 +304,9 @@ internal static class Mistakes
             __result = Releases.RemoveBoot(state, entry, resource, boot, isHandedOver: true);
     }
 
-    /// <summary>A start counts as finished when its command exits, although one of its processes is still working.</summary>
+    /// <summary>
+    /// A start counts as finished when its command exits, although one of its processes is still working.
+    /// </summary>
     [HarmonyPatch(typeof(Machine), "InterruptStart")]
     public static class BrokenStartGoesOn
     {

@@ -6,8 +6,8 @@ using AkkaHa.Simulation.Runs;
 namespace AkkaHa.Simulation.Tests.Mutations;
 
 /// <summary>
-/// For each known mistake, a fault scenario that exposes it. The events are fixed, and the seed draws their times and nodes. A plan does not depend
-/// on the mistake, and must pass without it.
+/// For each known mistake, a fault scenario that exposes it. The events are fixed, and the seed draws their times and
+/// nodes. A plan does not depend on the mistake, and must pass without it.
 /// </summary>
 internal static class MutationPlans
 {
@@ -37,7 +37,8 @@ internal static class MutationPlans
                 HasWatchdogs = false,
                 Faults = [new(FaultKind.BmcsCrossed, 5, 90, [hit, Other(hit)]), new(FaultKind.Freeze, at, 40, [hit])],
             },
-            // A node's device switches a machine outside the cluster. The node's daemon is dead, and its guests keep running.
+            // A node's device switches a machine outside the cluster. The node's daemon is dead, and its guests keep
+            // running.
             nameof(Mistakes.AnsweringHostIgnored) => plan with
             {
                 HasBmcs = true,
@@ -52,15 +53,16 @@ internal static class MutationPlans
                 Faults = [new(FaultKind.PowerCut, at, 150, [hit])],
             },
             nameof(Mistakes.AttachedDiskIgnored) => plan with { Operator = [new(at, Other(hit), "lend-disks", chance.Of(Vms(plan)), hit)] },
-            // The node stalls between a request and its reply, and is partitioned meanwhile. The guests that it runs after the reply cannot be
-            // killed.
+            // The node stalls between a request and its reply, and is partitioned meanwhile. The guests that it runs
+            // after the reply cannot be killed.
             nameof(Mistakes.LeaseFromReply) => plan with
             {
                 Faults = [new(FaultKind.Delay, 17, 60, [hit]), new(FaultKind.KillsHang, 17, 60, [hit]), new(FaultKind.Freeze, at, 9, [hit]), new(FaultKind.Partition, at + 1, 60, [hit])],
             },
             nameof(Mistakes.LeaseOfMinority) => plan with { Faults = [new(FaultKind.Partition, at, 60, [hit])] },
             nameof(Mistakes.DenialNotHonoured) => plan with { Faults = [new(FaultKind.LinkCut, at, 60, [hit, Other(hit)])] },
-            // The lost node is partitioned only from the CRM. It stalls as soon as a lagging voter has granted once more.
+            // The lost node is partitioned only from the CRM. It stalls as soon as a lagging voter has granted once
+            // more.
             nameof(Mistakes.DenialFromCommit) => plan with
             {
                 SafetySeconds = 92,
@@ -73,7 +75,8 @@ internal static class MutationPlans
             {
                 Faults = [new(FaultKind.KillsHang, 17, 60, [hit]), new(FaultKind.Partition, at, 60, [hit])],
             },
-            // A node is put into maintenance while its daemon is dead. Guests that the next daemon does not know start elsewhere.
+            // A node is put into maintenance while its daemon is dead. Guests that the next daemon does not know start
+            // elsewhere.
             nameof(Mistakes.AdmissionPerDaemonStart) => plan with
             {
                 Faults = [new(FaultKind.DaemonCrash, at, 2, [hit])],
@@ -118,8 +121,8 @@ internal static class MutationPlans
                        select new OperatorStep(at + (n * 8), "crm", "relocate", vm, n % 2 == 0 ? "crm+1" : "crm+2"),
                 ],
             },
-            // Two votes are removed, each without its node's knowledge. Then those two nodes reach only each other, and the CRM's node has the only
-            // vote.
+            // Two votes are removed, each without its node's knowledge. Then those two nodes reach only each other, and
+            // the CRM's node has the only vote.
             nameof(Mistakes.StaleConfiguration) => plan with
             {
                 SafetySeconds = 80,
@@ -132,28 +135,32 @@ internal static class MutationPlans
                 Faults = [.. Everywhere(FaultKind.HandOversBreak, 17, 60)],
                 Operator = [.. Enumerable.Range(0, 12).Select(n => new OperatorStep(20 + (n * 3), "n1", "migrate", chance.Of(Vms(plan)), chance.Of(Nodes)))],
             },
-            // Many guests leave one node at once while its daemon stalls. Some have arrived but resumed at the source, and no node can report that.
+            // Many guests leave one node at once while its daemon stalls. Some have arrived but resumed at the source,
+            // and no node can report that.
             nameof(Mistakes.DeadSourceTakenForGone) => plan with
             {
                 Vms = 30,
                 Faults = [.. Everywhere(FaultKind.HandOversBreak, 17, 60), new(FaultKind.Freeze, Round(at + 1 + (chance.NextDouble() * 3)), 60, [hit])],
                 Operator = [.. Vms(plan with { Vms = 30 }).Select(vm => new OperatorStep(at, Other(hit), "migrate", vm, Other(hit)))],
             },
-            // Two of three nodes lose power, and the third continues without their votes. They return, and reach only each other.
+            // Two of three nodes lose power, and the third continues without their votes. They return, and reach only
+            // each other.
             nameof(Mistakes.NewVotersForgotten) => plan with
             {
                 SafetySeconds = 180,
                 Faults = [new(FaultKind.Partition, 110 + at, 60, [hit])],
                 Operator = [new(at, hit, "expected", "")],
             },
-            // One voter has all entries and dies, the second was absent meanwhile, and the third returns with an empty disk.
+            // One voter has all entries and dies, the second was absent meanwhile, and the third returns with an empty
+            // disk.
             nameof(Mistakes.AmnesiacVoter) => plan with
             {
                 SafetySeconds = 80,
                 Faults = [new(FaultKind.Partition, at, 14, ["n3"]), new(FaultKind.PowerCut, at + 13, 60, ["n1"]), new(FaultKind.DiskReplaced, at + 13.2, 1, ["n2"])],
                 Operator = [.. Toggles(plan, at + 7, 5)],
             },
-            // One node is off while others lead. Then all lose power, and that node leads first, knowing only an old epoch.
+            // One node is off while others lead. Then all lose power, and that node leads first, knowing only an old
+            // epoch.
             nameof(Mistakes.OldEpochAccepted) => plan with
             {
                 SafetySeconds = 75,
@@ -163,7 +170,8 @@ internal static class MutationPlans
                     new(FaultKind.PowerCut, at + 25, 1, ["n2"]), new(FaultKind.PowerCut, at + 25, 1, ["n3"]),
                 ],
             },
-            // The CRM and one follower have slow disks when the CRM dies, so only the other follower has its last entries.
+            // The CRM and one follower have slow disks when the CRM dies, so only the other follower has its last
+            // entries.
             nameof(Mistakes.OldEpochCommittedByCounting) => plan with
             {
                 EntriesPerMessage = 1,

@@ -9,8 +9,8 @@ using Xunit.Abstractions;
 namespace AkkaHa.Simulation.Tests.Runs;
 
 /// <summary>
-/// The power devices of n1 and n2 are swapped and cannot identify their machines, and both nodes are in trouble. An off reading belongs to the other
-/// node.
+/// The power devices of n1 and n2 are swapped and cannot identify their machines, and both nodes are in trouble. An off
+/// reading belongs to the other node.
 /// </summary>
 [Trait("Tier", "Long")]
 public sealed class CrossedDevicesTests(ITestOutputHelper output)

@@ -3,7 +3,9 @@ using AkkaHa.Simulation.Tests.Workers;
 
 namespace AkkaHa.Simulation.Tests.World;
 
-/// <summary>A node is partitioned while the cluster is disarmed, and has not rejoined when an operator arms it.</summary>
+/// <summary>
+/// A node is partitioned while the cluster is disarmed, and has not rejoined when an operator arms it.
+/// </summary>
 public sealed class ArmingTests
 {
     [SimulatedTheory]

@@ -4,7 +4,10 @@ using AkkaHa.Simulation.Tests.Workers;
 
 namespace AkkaHa.Simulation.Tests.World;
 
-/// <summary>HA was told to leave a guest alone, and its memory is then sent away through QEMU's monitor, to a file or to another node.</summary>
+/// <summary>
+/// HA was told to leave a guest alone, and its memory is then sent away through QEMU's monitor, to a file or to another
+/// node.
+/// </summary>
 public sealed class CheckpointTests
 {
     private static readonly ResourceId _vm = OneGuestCluster.Vm;

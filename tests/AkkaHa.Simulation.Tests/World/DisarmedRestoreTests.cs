@@ -8,8 +8,8 @@ using AkkaHa.Simulation.Tests.Workers;
 namespace AkkaHa.Simulation.Tests.World;
 
 /// <summary>
-/// A guest is removed and moved to a host outside the cluster. The cluster then continues with a log in which it is still started: a backup, or the
-/// log of a node that was off.
+/// A guest is removed and moved to a host outside the cluster. The cluster then continues with a log in which it is
+/// still started: a backup, or the log of a node that was off.
 /// </summary>
 public sealed class DisarmedRestoreTests
 {

@@ -22,7 +22,8 @@ internal sealed class FreezeCluster
     private readonly OneGuestCluster _cluster;
     private readonly Dictionary<Machine, Guest> _guests;
 
-    public FreezeCluster(Fencing fencing, string settings = "", bool hasStorage = true, bool usesBothStorages = true)
+    public FreezeCluster(
+        Fencing fencing, string settings = "", bool hasStorage = true, bool usesBothStorages = true, bool hasLun = false)
     {
         ResourceDefinition Define(ResourceId id)
         {
@@ -38,6 +39,7 @@ internal sealed class FreezeCluster
             shape: world => world with
             {
                 HasSecondStorage = hasStorage,
+                HasHeartbeatLun = hasLun,
                 NodeConfiguration = $"{world.NodeConfiguration}\n{settings}",
             });
         foreach (var id in (ResourceId[])[ResourceId.Vm(102), ResourceId.Vm(103)])

@@ -1,5 +1,6 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Devices.Fencing.SelfFence.Disk;
 using AkkaHa.Protocol.Operator;
 using AkkaHa.Simulation.Devices;
 using AkkaHa.Simulation.Tests.Workers;
@@ -196,6 +197,42 @@ public sealed class FreezeTests
         cluster.Reconnect(cluster.Home, cluster.Second);
         cluster.Run(40);
         Assert.Equal(2, cluster.HomeRecord.Freeze!.Areas.Except(before).Count);
+    }
+
+    [SimulatedFact]
+    public void A_heartbeat_on_a_LUN_keeps_guests_through_a_switch_reboot_and_carries_a_denial()
+    {
+        var cluster = new FreezeCluster(Fencing.Watchdogs, usesBothStorages: false, hasLun: true);
+        cluster.Home.SecondStorage = cluster.Second.SecondStorage = cluster.Third.SecondStorage = StorageState.Hanging;
+        cluster.CutOff(cluster.Home, cluster.Second, cluster.Third);
+        cluster.Run(60);
+        cluster.Reconnect(cluster.Home, cluster.Second, cluster.Third);
+        cluster.Run(90);
+        cluster.AssertWhole();
+
+        cluster.CutOff(cluster.Home);
+        cluster.Failover();
+
+        Assert.True(cluster.Home.IsOn);
+        cluster.AssertUntouched(cluster.Second, cluster.Third);
+    }
+
+    [SimulatedFact]
+    public void A_formatted_LUN_extends_nothing_and_is_claimed_again_with_quorum()
+    {
+        var cluster = new FreezeCluster(Fencing.Watchdogs, usesBothStorages: false, hasLun: true);
+        var before = Assert.Single(cluster.HomeRecord.Freeze!.Areas);
+        cluster.CutOff(cluster.Home, cluster.Second);
+        cluster.Run(15);
+
+        new HeartbeatDisk(cluster.World.HeartbeatLun!).Format();
+        cluster.World.HeartbeatAreas.Clear();
+        cluster.Run(10);
+
+        Assert.Empty(cluster.Home.Guests);
+        cluster.Reconnect(cluster.Home, cluster.Second);
+        cluster.Run(60);
+        Assert.NotEqual(before, Assert.Single(cluster.HomeRecord.Freeze!.Areas));
     }
 
     [SimulatedFact]

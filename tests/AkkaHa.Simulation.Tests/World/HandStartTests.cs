@@ -266,7 +266,8 @@ public sealed class HandStartTests
     }
 
     /// <summary>
-    /// A guest is frozen with its node. An operator starts it manually on the host that <paramref name="prepare"/> returns, and then thaws it.
+    /// A guest is frozen with its node. An operator starts it manually on the host that <paramref name="prepare"/>
+    /// returns, and then thaws it.
     /// </summary>
     private static void ThawAfterHandStart(Func<SimulatedWorld, Machine, Machine, Machine> prepare)
     {

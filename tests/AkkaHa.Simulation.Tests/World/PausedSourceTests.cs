@@ -5,7 +5,10 @@ using AkkaHa.Simulation.Tests.Workers;
 
 namespace AkkaHa.Simulation.Tests.World;
 
-/// <summary>A manual migration has lost its client, and libvirt keeps the source paused. The destination may be outside the cluster.</summary>
+/// <summary>
+/// A manual migration has lost its client, and libvirt keeps the source paused. The destination may be outside the
+/// cluster.
+/// </summary>
 public sealed class PausedSourceTests
 {
     private static readonly ResourceId _vm = OneGuestCluster.Vm;

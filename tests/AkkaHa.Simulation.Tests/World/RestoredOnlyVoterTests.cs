@@ -12,7 +12,10 @@ using Xunit.Abstractions;
 
 namespace AkkaHa.Simulation.Tests.World;
 
-/// <summary>Three nodes with watchdogs and one guest each. n1 has the only vote, and its state log is restored from an outdated backup.</summary>
+/// <summary>
+/// Three nodes with watchdogs and one guest each. n1 has the only vote, and its state log is restored from an outdated
+/// backup.
+/// </summary>
 public sealed class RestoredOnlyVoterTests(ITestOutputHelper output)
 {
     private static readonly NodeName _n1 = new("n1");

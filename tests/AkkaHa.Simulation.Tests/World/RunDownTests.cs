@@ -8,8 +8,8 @@ using AkkaHa.Simulation.World;
 namespace AkkaHa.Simulation.Tests.World;
 
 /// <summary>
-/// Outlets are the first fence devices, and every machine keeps running briefly after they read off. The daemon of n5 hangs, and its host is
-/// partitioned.
+/// Outlets are the first fence devices, and every machine keeps running briefly after they read off. The daemon of n5
+/// hangs, and its host is partitioned.
 /// </summary>
 public sealed class RunDownTests
 {

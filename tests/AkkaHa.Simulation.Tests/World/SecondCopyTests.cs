@@ -6,7 +6,9 @@ using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Tests.World;
 
-/// <summary>A second copy was started by mistake, and suspended at once. Its memory becomes older than its disks.</summary>
+/// <summary>
+/// A second copy was started by mistake, and suspended at once. Its memory becomes older than its disks.
+/// </summary>
 public sealed class SecondCopyTests
 {
     [SimulatedFact]

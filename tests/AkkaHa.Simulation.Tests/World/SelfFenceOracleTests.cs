@@ -8,8 +8,8 @@ using Xunit.Abstractions;
 namespace AkkaHa.Simulation.Tests.World;
 
 /// <summary>
-/// S2: a node without a majority kills its guests in time. The oracle must notice if it does not, even when no majority elsewhere could find the node
-/// alive.
+/// S2: a node without a majority kills its guests in time. The oracle must notice if it does not, even when no majority
+/// elsewhere could find the node alive.
 /// </summary>
 public sealed class SelfFenceOracleTests(ITestOutputHelper output)
 {

@@ -4,7 +4,9 @@ using AkkaHa.Simulation.Tests.Workers;
 
 namespace AkkaHa.Simulation.Tests.World;
 
-/// <summary>Clusters without power devices: the guests of a lost node start elsewhere once its watchdog must have reset it.</summary>
+/// <summary>
+/// Clusters without power devices: the guests of a lost node start elsewhere once its watchdog must have reset it.
+/// </summary>
 public sealed class SelfFenceTests
 {
     [SimulatedTheory]

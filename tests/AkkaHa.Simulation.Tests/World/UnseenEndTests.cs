@@ -5,7 +5,9 @@ using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Tests.World;
 
-/// <summary>A guest goes down, and no CRM sees when. A minute later it is started manually on a host without a daemon.</summary>
+/// <summary>
+/// A guest goes down, and no CRM sees when. A minute later it is started manually on a host without a daemon.
+/// </summary>
 [Trait("Tier", "Long")]
 public sealed class UnseenEndTests
 {

@@ -76,7 +76,8 @@ public sealed class VotesTests(ITestOutputHelper output)
         world.Machine(_n2).CutMains();
         world.Machine(_n3).CutMains();
         Await(world, () => Quorum(world, _n1) is { IsQuorate: false }, "n1 has no quorum");
-        // n1 leaves the remaining cluster within seconds, which would abort a command that still waits for a silent host.
+        // n1 leaves the remaining cluster within seconds, which would abort a command that still waits for a silent
+        // host.
         world.RunFor(TimeSpan.FromSeconds(10));
 
         Assert.Contains("leaves 1 votes, not 2", Refused(new ForceExpected(2, [_n2, _n3], true)), StringComparison.Ordinal);

@@ -1,20 +1,38 @@
 using System.CommandLine;
 using System.Globalization;
+using AkkaHa.Devices.Fencing.SelfFence.Disk;
 using AkkaHa.Node.Answers;
+using AkkaHa.Node.Hocon;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
 using Spectre.Console;
 
 namespace AkkaHa.Cli.Commands.Cluster;
 
-/// <summary><c>akkaha storage status</c>.</summary>
+/// <summary><c>akkaha storage status | format-heartbeat</c>.</summary>
 internal static class StorageCommand
 {
     private const double GibiByte = 1024.0 * 1024 * 1024;
 
     private static readonly Option<bool> _json = JsonOption.Create();
 
-    public static Command Create() => new("storage", "Check that every node can reach its storages.") { Status() };
+    public static Command Create() =>
+        new("storage", "Check that every node can reach its storages.") { Status(), FormatHeartbeat() };
+
+    private static Command FormatHeartbeat()
+    {
+        var device = new Argument<string>("device") { Description = "An empty LUN or active logical volume." };
+        var command = new Command("format-heartbeat", "Prepare a shared disk for the storage heartbeat.") { device };
+        command.SetAction((parsed, _) => CommandRunner.Run(async () =>
+        {
+            var path = Path.GetFullPath(parsed.GetValue(device)!);
+            await HeartbeatFormatter.FormatAsync(path, SystemClock.Instance).ConfigureAwait(false);
+            Console.WriteLine($"{path} is formatted. With 'akkaha config edit', set:");
+            Console.WriteLine($"  akkaha.fencing.heartbeat-disk = {Conversions.Quoted(path)}");
+            return ExitCodes.Ok;
+        }));
+        return command;
+    }
 
     private static Command Status() => OperatorCommand.Create(
         "status", "Show each storage's status on each node. Exit code 1 if one is unreachable.", [], [_json],

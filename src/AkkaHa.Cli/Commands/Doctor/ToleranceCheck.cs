@@ -96,7 +96,7 @@ internal static class ToleranceCheck
             { IsPermitted: true } => new(false, "Without quorum, the guests of this node keep running while it reaches "
                 + $"its shared storages. Without both, it kills them after {ttl} (akkaha.lease.node-ttl)."),
             { DeniedAsOf: null } => Open($"{kills}: it has no storage heartbeat. Each shared storage needs files with "
-                + "direct I/O, a Ceph pool or records-in, and a second node that uses it."),
+                + "direct I/O, a Ceph pool, records-in or a heartbeat disk, and a second node that uses it."),
             _ => Open($"{kills}, until it has joined the cluster."),
         };
     }

@@ -224,7 +224,8 @@ internal static class DrillCommand
                         .ConfigureAwait(false);
                 }
 
-                canaryDisk = NewCanaryDisk.Create(canaryDisk, parsed.GetValue<FileInfo?>("--config"));
+                canaryDisk = await NewCanaryDisk.CreateAsync(canaryDisk, parsed.GetValue<FileInfo?>("--config"))
+                    .ConfigureAwait(false);
                 var uuid = new Guid(RandomNumberGenerator.GetBytes(16));
                 var definition = new ResourceDefinition(resource, uuid, "canary", CanaryMemoryMib, 1, [canaryDisk])
                 {

@@ -54,7 +54,7 @@ internal static class Admissions
                         name.Value,
                         $"{what}. It is admitted, and its guests start, once the machine before is proven off. Make sure that the machine before has no power, then say so: akkaha fence confirm {name} --i-know-it-is-off");
             }
-            else if (node is not null && FalseProofs.Of(state, node, report) is { } alarm)
+            else if (node is not null && FalseProofs.Of(state, node, report, settings) is { } alarm)
             {
                 // The alarm is recorded before the admission, so that it cannot be missed.
                 foreach (var distrust in node.Admitted == report.Session.Boot ? DistrustedDevices.Behind(node) : [])

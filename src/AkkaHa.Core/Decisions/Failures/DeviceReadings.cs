@@ -11,6 +11,9 @@ internal readonly record struct DeviceReading(DeviceUse Use, bool ProvesOff, boo
 {
     public bool IsOn { get; init; }
 
+    /// <summary>Whether "off" means only that the node has no key on reserved LUNs.</summary>
+    public bool IsReservation { get; init; }
+
     /// <summary>
     /// Whether the device would work in a fence. One that proves nothing (an SBD mailbox, an operator) need not be able
     /// to read the power.
@@ -18,7 +21,8 @@ internal readonly record struct DeviceReading(DeviceUse Use, bool ProvesOff, boo
     public bool Works(IReadOnlyCollection<string> wrong) => wrong.Count == 0 && (IsOff || IsOn || !ProvesOff);
 
     /// <summary>Whether it reports a responding node as off, and so controls another host.</summary>
-    public bool IsContradicted(ImmutableSortedSet<NodeName> alive) => IsOff && ProvesOff && alive.Contains(Use.Node);
+    public bool IsContradicted(ImmutableSortedSet<NodeName> alive) =>
+        IsOff && ProvesOff && !IsReservation && alive.Contains(Use.Node);
 
     /// <summary>
     /// Why the device is not used; null if it is. <paramref name="isFixed"/> means that an operator requested the
@@ -30,6 +34,9 @@ internal readonly record struct DeviceReading(DeviceUse Use, bool ProvesOff, boo
         IsContradicted(alive)
             ? $"{Use.Node} responds, but {kind} device '{Use.Device}' reports it as off: "
                 + "the device controls another machine and cannot prove this node off."
+        : IsOff && IsReservation && alive.Contains(Use.Node)
+            ? $"{Use.Node} responds, but cannot write to the reserved LUNs. It registers its key when it is admitted "
+                + "without guests."
         : !isFixed && distrusted.Contains((Use.Node, Use.Device)) ? DistrustedDevices.Refusal(Use.Node, Use.Device) + "."
         : null;
 

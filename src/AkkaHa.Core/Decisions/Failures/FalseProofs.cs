@@ -12,7 +12,7 @@ internal static class FalseProofs
 {
     private const string Alarm = "FALSE PROOF: ";
 
-    internal static RecordIncident? Of(ClusterState state, NodeRecord node, NodeReport report)
+    internal static RecordIncident? Of(ClusterState state, NodeRecord node, NodeReport report, ManagerSettings settings)
     {
         var boot = report.Session.Boot;
         if (node.Admitted != boot)
@@ -29,7 +29,7 @@ internal static class FalseProofs
         }
 
         return node is { Condition: NodeCondition.Offline, Proof: { } proof } && proof.Boot == boot
-            && node.IsProvenBefore(report) && IsContradicted(proof, report)
+            && node.IsProvenBefore(report) && IsContradicted(proof, report) && !IsByReservation(proof, settings)
             ? Incident(
                 state,
                 boot,
@@ -42,14 +42,18 @@ internal static class FalseProofs
     /// <summary>
     /// A status message for each node that runs in a boot that was proven off, until it reboots or is lost.
     /// </summary>
-    public static IEnumerable<Problem> Problems(ClusterState state) =>
+    public static IEnumerable<Problem> Problems(ClusterState state, ManagerSettings settings) =>
         from node in state.Nodes.Values
         where node is { Condition: NodeCondition.Online, Proof: { Kind: ProofKind.Device or ProofKind.Operator } }
-            && node.Proof.Boot == node.Admitted
+            && node.Proof.Boot == node.Admitted && !IsByReservation(node.Proof, settings)
         let text = $"{Alarm}{node.Admitted} was proven off by {node.Proof!.By} but is running. "
             + $"Its guests' disks may have had two writers: check them. Find out what {node.Proof.By} really controls "
             + $"('akkaha fence test {node.Name}'), fix it, and restart {node.Name}."
         select new Problem(ProblemKinds.FalseProof, node.Name.Value, text);
+
+    // A reservation leaves the host running, and keeps its guests from writing.
+    private static bool IsByReservation(Proof proof, ManagerSettings settings) =>
+        proof.Kind == ProofKind.Device && settings.ReservationDevices.IsSupersetOf(proof.Devices);
 
     // The self-fence bound proves only that the guests are dead; the host may stay up. A boot that was empty or left
     // cleanly may run guests again later.

@@ -25,6 +25,9 @@ internal sealed record FenceOperation(
     /// <summary>The devices in <see cref="Levels"/> that may switch an outlet instead of the host itself.</summary>
     public ImmutableHashSet<string> Outlets { get; init; } = [];
 
+    /// <summary>The devices in <see cref="Levels"/> that remove the target's key from a SCSI reservation.</summary>
+    public ImmutableHashSet<string> Reservations { get; init; } = [];
+
     public UnloggedNodes Unlogged { get; private init; } = new([], [], IsResumed: false);
 
     private FenceState State { get; init; } = new FenceState.Waiting(0);
@@ -104,6 +107,14 @@ internal sealed record FenceOperation(
         // A reply to an aborted attempt. This one does not know yet which other nodes the devices may have read.
         if (State is FenceState.Waiting)
             return (this, []);
+        // A host without a key cannot write although it is on. Each node registers its own key, so none are crossed.
+        if (Levels[level].TrueForAll(Reservations.Contains))
+        {
+            return evidence.Readings.Take(Levels[level].Count).FirstOrDefault(key => !key.IsOff) is { } kept
+                ? Fail(level, $"on a second check, {kept.Detail}", view)
+                : Prove(level);
+        }
+
         var disputedSince = Host.DisputedSince ?? view.Now;
         var settledAt = disputedSince + HostAnswers.BmcSettling;
         var objection = evidence.Objections.FirstOrDefault();

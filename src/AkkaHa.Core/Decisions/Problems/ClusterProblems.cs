@@ -16,11 +16,11 @@ namespace AkkaHa.Core.Decisions.Problems;
 internal static class ClusterProblems
 {
     /// <summary>Without a CRM there are no observations, and only the problems in the log are found.</summary>
-    public static IEnumerable<Problem> Of(ClusterState state, Observations? seen) =>
+    public static IEnumerable<Problem> Of(ClusterState state, Observations? seen, ManagerSettings settings) =>
     [
         .. ShutdownSteps.Problems(state),
         .. StoppedRolling.Problems(state),
-        .. FalseProofs.Problems(state),
+        .. FalseProofs.Problems(state, settings),
         .. DistrustedDevices.Problems(state),
         .. Disarming.Problems(state, seen),
         .. RtoViolations.Problems(state, seen?.Clock),
@@ -43,6 +43,7 @@ internal static class ClusterProblems
         .. ReplicaLag.Problems(state, seen),
         .. UnusedStorages(state, seen),
         .. FillingStorages(state, seen),
+        .. LastPaths(state, seen),
         .. DeadUplinks(state, seen),
         .. DriverFit.WithoutFailover(state, seen).Select(
             guest => new Problem(ProblemKinds.NoFailover, $"{guest.Key}", guest.Value) { AlertAfter = AlertRule.Brief }),
@@ -85,6 +86,18 @@ internal static class ClusterProblems
         select new Problem(ProblemKinds.StorageAlmostFull, storage.Key, text)
         {
             Remedy = new("akkaha storage status", "show the free space"),
+        };
+
+    private static IEnumerable<Problem> LastPaths(ClusterState state, Observations seen) =>
+        from report in seen.OnlineReports(state)
+        from storage in report.Storages
+        where storage.Value.HasOnePath
+        let node = report.Session.Node
+        let text = $"{node} has only one working path to storage {storage.Key}. Check its cables and the array's ports"
+        select new Problem(ProblemKinds.StorageOnePath, storage.Key, text)
+        {
+            Node = node,
+            Remedy = new("multipath -ll", $"on {node}: find the failed path"),
         };
 
     private static IEnumerable<Problem> DeadUplinks(ClusterState state, Observations seen) =>

@@ -90,7 +90,7 @@ internal static class StorageFailures
             + (resource.Definition.OnStorageFailure == StorageFailurePolicy.Nothing
                 ? "its on-storage-failure is nothing"
                 : !hasFailed
-                ? "its on-storage-failure applies after storage-probe.fail-after"
+                ? "its on-storage-failure applies after storage-probe.fail-after, or later on multipath"
                 : isReturning
                 ? "the other nodes had lost it too, so it may be about to return there"
                 : "no other node can run it now")

@@ -17,6 +17,9 @@ internal sealed record StorageHealth(NodeName Node, string Storage, bool IsShare
     private const long FullBelowBytes = 2 << 20;
     private const int HysteresisPercent = 2;
 
+    // An array's second controller takes over within 60 s. The path checker and the probe need the rest to notice.
+    private static readonly TimeSpan ControllerTakeover = TimeSpan.FromSeconds(90);
+
     /// <summary>Null before the first probe.</summary>
     public bool? IsAvailable { get; private init; }
 
@@ -35,6 +38,7 @@ internal sealed record StorageHealth(NodeName Node, string Storage, bool IsShare
         IsJustBack = IsAvailable == true && JustBackUntil is not null,
         IsFailing = IsAvailable == false && Failures > 0,
         RecordsFail = IsAvailable == true && RecordProblem is not null,
+        HasOnePath = IsAvailable == true && LastGood?.Multipath?.Paths == 1,
         Space = Space,
     };
 
@@ -72,10 +76,15 @@ internal sealed record StorageHealth(NodeName Node, string Storage, bool IsShare
         var justBackUntil = !probe.Succeeded || IsAvailable == false ? now + settings.ReturnGrace
             : IsAvailable is null ? now + settings.FailAfter
             : JustBackUntil;
+        var failAfter = probe.Multipath is not null && settings.FailAfter < ControllerTakeover
+            ? ControllerTakeover
+            : settings.FailAfter;
+        // While multipath queues a killed guest's writes, the guest could not start elsewhere anyway.
+        var isOverdue = now - downSince >= failAfter && (HasFailed || probe.Multipath is not { IsWaiting: true });
         var next = this with
         {
             IsAvailable = isAvailable,
-            HasFailed = !probe.Succeeded && now - downSince >= settings.FailAfter,
+            HasFailed = !probe.Succeeded && isOverdue,
             LastGood = probe.Succeeded ? probe : LastGood,
             LastError = probe.Error ?? probe.RecordProblem ?? LastError,
             RecordProblem = probe.Succeeded ? probe.RecordProblem : RecordProblem,
@@ -85,7 +94,7 @@ internal sealed record StorageHealth(NodeName Node, string Storage, bool IsShare
             DownSince = downSince,
             JustBackUntil = now < justBackUntil ? justBackUntil : null,
         };
-        return (next, [.. next.EventsSince(this, settings)]);
+        return (next, [.. next.EventsSince(this, failAfter)]);
     }
 
     /// <summary>
@@ -110,7 +119,7 @@ internal sealed record StorageHealth(NodeName Node, string Storage, bool IsShare
             : StorageSpace.Low;
     }
 
-    private IEnumerable<StorageEvent> EventsSince(StorageHealth before, ProbeSettings settings)
+    private IEnumerable<StorageEvent> EventsSince(StorageHealth before, TimeSpan failAfter)
     {
         if (IsAvailable == false && before.IsAvailable != false)
             yield return new StorageEvent(
@@ -128,7 +137,7 @@ internal sealed record StorageHealth(NodeName Node, string Storage, bool IsShare
                 IsGood: false,
                 string.Create(
                     CultureInfo.InvariantCulture,
-                    $"{Node} has had no access to storage {Storage} for {settings.FailAfter.TotalSeconds:0} s: "
+                    $"{Node} has had no access to storage {Storage} for {failAfter.TotalSeconds:0} s: "
                     + $"applying each affected guest's on-storage-failure policy"));
         }
     }

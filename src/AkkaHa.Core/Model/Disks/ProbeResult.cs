@@ -1,3 +1,5 @@
+using AkkaHa.Core.Model.Disks;
+
 namespace AkkaHa.Core.Model;
 
 /// <summary>The result of one storage probe.</summary>
@@ -11,4 +13,7 @@ public sealed record ProbeResult(
 {
     /// <summary>Why ownership records fail although the storage responds; null if they work.</summary>
     internal string? RecordProblem { get; init; }
+
+    /// <summary>Null if the storage is not on multipath devices.</summary>
+    internal MultipathState? Multipath { get; init; }
 }

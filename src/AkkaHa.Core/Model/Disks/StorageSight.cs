@@ -20,6 +20,9 @@ public readonly record struct StorageSight(bool IsUp, bool IsShared = true, bool
     /// <summary>Whether the node's running guests reach it.</summary>
     internal bool IsReachable => IsUp || RecordsFail;
 
+    /// <summary>Whether a multipath device has only one working path to it.</summary>
+    internal bool HasOnePath { get; init; }
+
     internal StorageSpace Space { get; init; }
 }
 

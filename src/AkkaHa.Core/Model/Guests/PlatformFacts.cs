@@ -6,4 +6,8 @@ namespace AkkaHa.Core.Model.Guests;
 /// Whether the start guard checks its starts, and its own process writes all its volumes through librbd.
 /// </param>
 /// <param name="HandOverDelay">How long after its node's death the platform lets another node take it.</param>
-internal sealed record PlatformFacts(string Name, bool IsFenceable, TimeSpan HandOverDelay);
+internal sealed record PlatformFacts(string Name, bool IsFenceable, TimeSpan HandOverDelay)
+{
+    /// <summary>The block devices that it writes besides the disks of its definition, one path per line.</summary>
+    public string BlockDevices { get; init; } = "";
+}

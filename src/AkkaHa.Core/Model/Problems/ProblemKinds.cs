@@ -149,6 +149,9 @@ internal static class ProblemKinds
         "storage-almost-full", Warning, ProblemScope.Storage, "Its use has reached `storage-probe.warn-percent`.")
     { Alert = new(Brief) });
 
+    public static ProblemKind StorageOnePath { get; } = Add(new(
+        "storage-one-path", Warning, ProblemScope.Storage, "A node's multipath device has only one working path."));
+
     public static ProblemKind NfsLockDelay { get; } = Add(new(
         "nfs-lock-delay", Info, ProblemScope.Storage, "A dead node's NFS locks would delay a failover by a lease.")
     { Alert = None });

@@ -81,7 +81,7 @@ internal static class CanaryDisk
             ? Parse(bytes)
             : throw new EndOfStreamException($"The image {image} is too small for a canary's disk.");
 
-    private static CanaryReport Parse(byte[] bytes)
+    public static CanaryReport Parse(byte[] bytes)
     {
         var state = CanaryState.Read(Sector(bytes, CanaryState.StateSector));
         return new CanaryReport(state, state is null ? [] : Stretches(bytes, state));
@@ -95,7 +95,7 @@ internal static class CanaryDisk
     }
 
     // Its messages also identify the canaries of earlier versions.
-    private static bool IsBootSector(ReadOnlySpan<byte> sector) => sector.IndexOf("BOOT \0CONFLICT \0"u8) >= 0;
+    public static bool IsBootSector(ReadOnlySpan<byte> sector) => sector.IndexOf("BOOT \0CONFLICT \0"u8) >= 0;
 
     private static ReadOnlySpan<byte> Sector(byte[] disk, long index) =>
         disk.AsSpan((int)(index * CanaryState.SectorSize), CanaryState.SectorSize);

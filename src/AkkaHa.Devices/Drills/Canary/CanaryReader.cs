@@ -1,8 +1,10 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drills.Canary;
 using AkkaHa.Devices.Linux.Processes;
+using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Storage.Ceph;
+using AkkaHa.Devices.Storage.San;
 
 namespace AkkaHa.Devices.Canary;
 
@@ -33,7 +35,8 @@ internal sealed class CanaryReader(TimeSpan timeout, TimeProvider time) : ICanar
     {
         try
         {
-            var counting = _thread.RunAsync(() => canaries.SelectMany(c => c.Disks).Sum(Conflicts), timeout, time);
+            var disks = await ReadersAsync(canaries.SelectMany(canary => canary.Disks)).ConfigureAwait(false);
+            var counting = _thread.RunAsync(() => disks.Sum(read => read().State?.Conflicts ?? 0), timeout, time);
             return (await counting.ConfigureAwait(false), "");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or TimeoutException)
@@ -44,13 +47,15 @@ internal sealed class CanaryReader(TimeSpan timeout, TimeProvider time) : ICanar
 
     public async Task<bool?> WritesAsync(ResourceDefinition canary)
     {
+        var disks = await ReadersAsync(canary.Disks).ConfigureAwait(false);
         var started = time.GetTimestamp();
         long? first = null;
         while (time.GetElapsedTime(started) < timeout)
         {
             try
             {
-                var now = await _thread.RunAsync(() => canary.Disks.Sum(Counter), timeout, time).ConfigureAwait(false);
+                var now = await _thread.RunAsync(() => disks.Sum(read => read().State?.Counter ?? 0), timeout, time)
+                    .ConfigureAwait(false);
                 if (now != (first ??= now))
                     return true;
             }
@@ -69,9 +74,12 @@ internal sealed class CanaryReader(TimeSpan timeout, TimeProvider time) : ICanar
         return false;
     }
 
-    private long Conflicts(DiskDefinition disk) => Read(disk).State?.Conflicts ?? 0;
-
-    private long Counter(DiskDefinition disk) => Read(disk).State?.Counter ?? 0;
+    // A logical volume is active only where its guest runs.
+    private Task<Func<CanaryReport>[]> ReadersAsync(IEnumerable<DiskDefinition> disks) => Task.WhenAll(disks.Select(
+        async disk => Storages.Any(storage => storage.VolumeGroup is not null && storage.Holds(disk.Path))
+            && await new Lvm(new ToolRunner(time)).StartOfAsync(disk.Path).ConfigureAwait(false) is { } start
+                ? () => CanaryDevice.Read(start.Device, start.Offset)
+                : new Func<CanaryReport>(() => Read(disk))));
 
     private CanaryReport Read(DiskDefinition disk)
     {
@@ -79,6 +87,8 @@ internal sealed class CanaryReader(TimeSpan timeout, TimeProvider time) : ICanar
             return CanaryDisk.Read(image);
         if (!Path.IsPathRooted(disk.Path))
             throw new IOException($"{disk.Path} is not a file or device on this host.");
+        if (disk.Path.StartsWith("/dev/", StringComparison.Ordinal) && BlockDevice.At(disk.Path) is not null)
+            return CanaryDevice.Read(disk.Path, offset: 0);
         using var owner = ShareOwner.ForReading(disk.Path);
         return CanaryDisk.Read(disk.Path);
     }

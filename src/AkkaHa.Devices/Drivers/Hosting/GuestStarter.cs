@@ -1,5 +1,6 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Rehearsals;
+using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Hypervisors.Volumes;
@@ -21,6 +22,8 @@ internal sealed class GuestStarter(
     private readonly Dictionary<ResourceId, Task<StartOutcome>> _spawns = [];
 
     public RehearsalHost? Rehearsals { get; set; }
+
+    public Unfencing? Unfencing { get; set; }
 
     public bool IsSpawning(ResourceId id) => gate.Read(() => _spawns.GetValueOrDefault(id) is { IsCompleted: false });
 
@@ -44,7 +47,8 @@ internal sealed class GuestStarter(
             if (await NotOwnedAsync(definition, token, arrives: false, admission.Abort).ConfigureAwait(false)
                 is { } refused)
                 return refused with { Guest = await FindLiveAsync(definition.Id).ConfigureAwait(false) };
-            return await WithVolumesAsync(definition, SpawnAsync, outcome => outcome, outcome => outcome, admission.Abort)
+            return await WithVolumesAsync(
+                definition, token, SpawnAsync, outcome => outcome, outcome => outcome, admission.Abort)
                 .ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (admission.Closed.IsCancellationRequested)
@@ -99,6 +103,7 @@ internal sealed class GuestStarter(
                     new StartOutcome(StartVerdict.NotOwned, $"{definition.Id} cannot be received: {wrong}"));
             var incoming = await WithVolumesAsync(
                 definition,
+                token,
                 () => gate.Begin(admission, abort => migration.PrepareIncomingAsync(definition, token, listen, abort))
                     ?? Task.FromResult(closed),
                 refusal => new IncomingOutcome(refusal),
@@ -143,6 +148,22 @@ internal sealed class GuestStarter(
         }
     }
 
+    /// <summary>
+    /// Prepares the disks for a start that the guard has permitted. Returns why that failed, if it did.
+    /// </summary>
+    public async Task<string?> PreparePermittedAsync(ResourceId id, CancellationToken cancellationToken)
+    {
+        if (IsSpawning(id))
+            return null;
+        var fenced = await FencedAsync(orderIndex: 0, cancellationToken).ConfigureAwait(false);
+        return fenced is not null || volumes is null
+            ? fenced
+            : await volumes.ActivatePermittedAsync(id, cancellationToken).ConfigureAwait(false);
+    }
+
+    private Task<string?> FencedAsync(long orderIndex, CancellationToken cancellationToken) =>
+        Unfencing?.RefusalAsync(orderIndex, cancellationToken) ?? Task.FromResult<string?>(null);
+
     private Task EndRehearsalAsync(VmDefinition guest, HostGate.Admission admission) =>
         Rehearsals?.YieldAsync(guest.Id, admission.Abort) ?? Task.CompletedTask;
 
@@ -155,9 +176,11 @@ internal sealed class GuestStarter(
 
     /// <summary>Activates a guest's volumes and creates its instance. The volumes are released if that fails.</summary>
     private async Task<T> WithVolumesAsync<T>(
-        VmDefinition definition, Func<Task<T>> create, Func<StartOutcome, T> refuse, Func<T, StartOutcome> outcomeOf,
-        CancellationToken cancellationToken)
+        VmDefinition definition, Token token, Func<Task<T>> create, Func<StartOutcome, T> refuse,
+        Func<T, StartOutcome> outcomeOf, CancellationToken cancellationToken)
     {
+        if (await FencedAsync(token.Index, cancellationToken).ConfigureAwait(false) is { } fenced)
+            return refuse(new StartOutcome(StartVerdict.Failed, $"{definition.Id} was not started: {fenced}."));
         if (volumes is null)
             return await create().ConfigureAwait(false);
         var mayLive = false;

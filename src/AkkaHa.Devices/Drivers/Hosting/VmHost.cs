@@ -6,6 +6,7 @@ using AkkaHa.Devices.Drivers.Hosting;
 using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Drivers.Migration;
 using AkkaHa.Devices.Drivers.Rehearsals;
+using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Guard;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Hypervisors.Volumes;
@@ -57,6 +58,8 @@ public sealed class VmHost
 
     internal RehearsalHost? Rehearsals { get => _starter.Rehearsals; init => _starter.Rehearsals = value; }
 
+    internal Unfencing? Unfencing { set => _starter.Unfencing = value; }
+
     /// <summary>Whether the lease has expired without the guests being killed.</summary>
     public bool HasLapsedLease => _gate.HasLapsedLease;
 
@@ -90,6 +93,18 @@ public sealed class VmHost
 
     /// <summary>Whether the driver is creating the guest on the cluster's order right now.</summary>
     public bool IsSpawning(ResourceId id) => _starter.IsSpawning(id);
+
+    /// <inheritdoc cref="GuestStarter.PreparePermittedAsync" />
+    internal Task<string?> PreparePermittedAsync(ResourceId id, CancellationToken cancellationToken) =>
+        _starter.PreparePermittedAsync(id, cancellationToken);
+
+    /// <summary>
+    /// Whether no managed guest can write to a disk. A start that waits at the guard has no process yet.
+    /// </summary>
+    internal async Task<bool> IsEmptyAsync() =>
+        (await ListAsync().ConfigureAwait(false))
+            .All(guest => guest is { Id: null } or { ProcessId: 0, State: RunState.Incoming })
+        && !_catalog.Fingerprints().Exists(QueuedWrites.AnyOf);
 
     /// <inheritdoc cref="IRestoreCheck.HasCurrentMemoryAsync" />
     internal Task<bool> HasCurrentMemoryAsync(ResourceId id) =>

@@ -7,6 +7,11 @@ namespace AkkaHa.Devices.Drivers.Proxmox;
 internal sealed record GuestVolume(string Key, ProxmoxStorage? Storage, string Image)
 {
     public bool IsTpm => Key.StartsWith("tpmstate", StringComparison.Ordinal);
+
+    /// <summary>The path of a LUN or a passed-through disk, which is on no storage that AkkaHa probes.</summary>
+    public string? DirectDevice => Storage is { Type: "iscsi" } ? Storage.PathOf(Image)
+        : Storage is null && Image.StartsWith("/dev/", StringComparison.Ordinal) ? Image
+        : null;
 }
 
 /// <summary>What the cluster needs to know about a Proxmox guest: size, disks, and what ties it to a node.</summary>
@@ -86,7 +91,10 @@ internal sealed class GuestSummary
                 Content = acceptsDataLoss ? DriverDefinition.Replicated : "",
                 BoundBecause = _hostTies.FirstOrDefault() ?? unaccepted,
                 Startup = Startup(),
-                Platform = new(name, IsOnLibrbd && ProxmoxHook.IsGuard(_config.Hookscript), _view.Corosync.Delay),
+                Platform = new(name, IsOnLibrbd && ProxmoxHook.IsGuard(_config.Hookscript), _view.Corosync.Delay)
+                {
+                    BlockDevices = string.Join('\n', Volumes.Select(volume => volume.DirectDevice).OfType<string>()),
+                },
             },
         };
     }
@@ -94,7 +102,9 @@ internal sealed class GuestSummary
     private void AddVolume(string key, ProxmoxValue value)
     {
         var (volume, isCd) = (value.Volume, value.IsCd);
-        var (name, image) = volume.Split(':', 2) is [var prefix, var rest] ? (prefix, rest) : ("", volume);
+        var (name, image) = volume is not ['/', ..] && volume.Split(':', 2) is [var prefix, var rest]
+            ? (prefix, rest)
+            : ("", volume);
         var storage = _view.Storages.GetValueOrDefault(name);
         if (!isCd && volume != "none")
             Volumes.Add(new(key, storage, image));

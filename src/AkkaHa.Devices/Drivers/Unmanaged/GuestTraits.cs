@@ -60,7 +60,11 @@ public sealed record GuestTraits(ResourceId Id, Guid Uuid, IReadOnlyList<string>
     public static GuestTraits Of(VmDefinition definition)
     {
         string[] others =
-            [.. new[] { definition.Firmware?.Variables }.OfType<string>(), .. DiskUse.WrittenNames(definition.ExtraArguments)];
+        [
+            .. new[] { definition.Firmware?.Variables }.OfType<string>(),
+            .. DiskUse.WrittenNames(definition.ExtraArguments),
+            .. definition.Driver?.Platform?.BlockDevices.Split('\n', StringSplitOptions.RemoveEmptyEntries) ?? [],
+        ];
         return new(
             definition.Id, definition.Uuid, [.. definition.Disks.Where(disk => disk.IsWritten).Select(PathOf), .. others])
         {

@@ -1,66 +1,47 @@
 using System.Collections.Concurrent;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Volumes;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage;
+using AkkaHa.Devices.Storage.San;
 
 namespace AkkaHa.Devices.Hypervisors.Volumes;
 
 /// <summary>
-/// Activates a logical volume of a shared volume group on the node where its guest starts, and deactivates it when the
-/// guest's process has exited. LVM itself refuses to deactivate an open volume.
+/// Gives the block devices of a guest their current size and mapping on the node where it starts. A logical volume of a
+/// shared group that was inactive is deactivated again when the guest's process has exited.
 /// </summary>
-/// <remarks>
-/// During a migration both nodes need the volumes. They are therefore activated in shared mode (lvmlockd(8)), and
-/// exclusively only if their type requires it. Without lvmlockd the two modes are the same.
-/// </remarks>
 /// <param name="storages">The storages that this node has.</param>
 /// <param name="tools">Runs LVM's commands.</param>
 public sealed class SharedVolumes(IEnumerable<StorageDefinition> storages, IToolRunner tools)
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
-    private static readonly Dictionary<string, string?> Environment =
-        new() { ["LC_ALL"] = "C", ["LANGUAGE"] = null, ["LVM_SUPPRESS_FD_WARNINGS"] = "1" };
+    private const string LockDaemon = "/run/lvm/lvmlockd.socket";
 
+    private readonly Lvm _lvm = new(tools);
+    private readonly LunSizes _luns = new(tools);
     private readonly Lock _changing = new();
-    private readonly Dictionary<ResourceId, string[]> _volumes = [];
+    private readonly Dictionary<ResourceId, IReadOnlyList<string>> _defined = [];
+    private readonly Dictionary<ResourceId, string[]> _used = [];
     private readonly HashSet<ResourceId> _starting = [];
     private readonly ConcurrentDictionary<ResourceId, SemaphoreSlim> _locks = new();
+
+    internal ActivatedVolumes Activated { get; init; } = new(directory: null);
+
+    internal Predicate<string> IsActive { get; init; } = volume => FileNumbers.Of(volume) is not null;
+
+    /// <summary>Whether a start of the guest has passed the start guard, and has no process yet.</summary>
+    internal Predicate<ResourceId> IsStartPending { get; init; } = _ => false;
 
     /// <summary>
     /// Activates a guest's volumes. They stay active at least until <see cref="StartedAsync"/> is called.
     /// </summary>
     /// <returns>Null on success, or else a sentence that says what is missing.</returns>
-    public async Task<string?> ActivateAsync(VmDefinition definition, CancellationToken cancellationToken = default)
+    public Task<string?> ActivateAsync(VmDefinition definition, CancellationToken cancellationToken = default)
     {
-        var volumes = VolumesOf(definition.Disks.Select(disk => disk.Path));
-        if (volumes.Length == 0)
-            return null;
         lock (_changing)
-        {
-            _volumes[definition.Id] = volumes;
             _starting.Add(definition.Id);
-        }
-
-        // A deactivation in progress would undo this activation.
-        var guestLock = LockOf(definition.Id);
-        await guestLock.WaitAsync(cancellationToken).ConfigureAwait(false);
-        try
-        {
-            foreach (var volume in volumes)
-            {
-                if (await ChangeAsync("sy", volume, cancellationToken).ConfigureAwait(false) is not null
-                    && await ChangeAsync("ey", volume, cancellationToken).ConfigureAwait(false) is { } problem)
-                    return $"its disk {volume} cannot be activated here: {problem}";
-            }
-
-            return null;
-        }
-        finally
-        {
-            guestLock.Release();
-        }
+        return PrepareAsync(definition.Id, GuestTraits.Of(definition).AllDisks, cancellationToken);
     }
 
     /// <summary>Records that a start has finished. If it left nothing alive, the volumes are deactivated.</summary>
@@ -82,10 +63,15 @@ public sealed class SharedVolumes(IEnumerable<StorageDefinition> storages, ITool
         {
             string[] volumes;
             lock (_changing)
-                volumes = _starting.Contains(id) ? [] : _volumes.GetValueOrDefault(id, []);
-            // A volume that cannot be deactivated is open in another process, and stays active.
-            foreach (var volume in volumes)
-                await ChangeAsync("n", volume, CancellationToken.None).ConfigureAwait(false);
+                volumes = _starting.Contains(id) ? [] : _used.GetValueOrDefault(id, []);
+            if (volumes.Length == 0 || IsStartPending(id))
+                return;
+            // A logical pool of libvirt would forget a volume that it has activated. But a lock must be released.
+            foreach (var volume in volumes.Where(volume => Activated.Contains(volume) || File.Exists(LockDaemon)))
+            {
+                if (await _lvm.DeactivateAsync(volume).ConfigureAwait(false) is null)
+                    Activated.Remove(volume);
+            }
         }
         finally
         {
@@ -93,38 +79,78 @@ public sealed class SharedVolumes(IEnumerable<StorageDefinition> storages, ITool
         }
     }
 
-    /// <summary>Registers the disks of guests that an earlier daemon may have started.</summary>
+    /// <summary>Registers the disks of guests that an earlier daemon or another program may start.</summary>
     public void Know(IEnumerable<GuestTraits> guests)
     {
         lock (_changing)
         {
-            foreach (var guest in guests.Where(guest => !_volumes.ContainsKey(guest.Id)))
-                _volumes[guest.Id] = VolumesOf(guest.AllDisks);
+            foreach (var guest in guests)
+            {
+                _defined[guest.Id] = guest.AllDisks;
+                if (!_used.ContainsKey(guest.Id))
+                    _used[guest.Id] = VolumesOf(guest.AllDisks);
+            }
         }
     }
 
-    private IEnumerable<string> Groups() => storages.Where(s => s is { Type: StorageType.Lvm, IsShared: true })
-        .Select(s => Path.TrimEndingDirectorySeparator(s.Path) + "/");
-
-    private SemaphoreSlim LockOf(ResourceId id) => _locks.GetOrAdd(id, _ => new SemaphoreSlim(1));
-
-    private string[] VolumesOf(IEnumerable<string> disks) =>
-        [.. disks.Where(disk => Groups().Any(group => disk.StartsWith(group, StringComparison.Ordinal))).Distinct()];
-
-    private async Task<string?> ChangeAsync(string activation, string volume, CancellationToken cancellationToken)
+    /// <summary>Activates a guest's volumes for a start that the start guard has permitted.</summary>
+    internal Task<string?> ActivatePermittedAsync(ResourceId id, CancellationToken cancellationToken)
     {
+        IReadOnlyList<string> disks;
+        lock (_changing)
+            disks = _defined.GetValueOrDefault(id, []);
+        return PrepareAsync(id, disks, cancellationToken);
+    }
+
+    private async Task<string?> PrepareAsync(ResourceId id, IReadOnlyList<string> disks, CancellationToken stop)
+    {
+        var devices = disks.Where(disk => disk.StartsWith("/dev/", StringComparison.Ordinal)).ToList();
+        if (devices.Count == 0)
+            return null;
+        var volumes = VolumesOf(devices);
+        lock (_changing)
+            _used[id] = volumes;
+        await _luns.RefreshAsync(devices.Except(volumes)).ConfigureAwait(false);
+
+        // A deactivation in progress would undo this activation.
+        var guestLock = LockOf(id);
+        await guestLock.WaitAsync(stop).ConfigureAwait(false);
         try
         {
-            var command = new ToolCommand("lvchange", ["--activate", activation, volume], Timeout)
+            foreach (var volume in volumes)
             {
-                Environment = Environment,
-            };
-            var result = await tools.RunAsync(command, cancellationToken).ConfigureAwait(false);
-            return result.Succeeded ? null : result.TimedOut ? "lvchange timed out" : result.LastWords;
+                if (await ActivateAsync(volume, stop).ConfigureAwait(false) is { } problem)
+                    return $"its disk {volume} cannot be activated here: {problem}";
+            }
+
+            return null;
         }
-        catch (Exception e) when (e is ToolMissingException or Win32Exception)
+        finally
         {
-            return e.Message;
+            guestLock.Release();
         }
     }
+
+    private async Task<string?> ActivateAsync(string volume, CancellationToken stop)
+    {
+        var isActive = IsActive(volume);
+        if (!isActive)
+            Activated.Add(volume);
+        if (await _lvm.ActivateAsync(volume, isActive, stop).ConfigureAwait(false) is not { } problem)
+            return null;
+
+        // The volume may reach into a part of its LUN that this host has not seen yet.
+        if (await _lvm.GroupsAsync(GroupOf(volume), stop).ConfigureAwait(false) is not [var group])
+            return problem;
+        await _luns.RefreshAsync(group.PhysicalVolumes).ConfigureAwait(false);
+        return await _lvm.ActivateAsync(volume, IsActive(volume), stop).ConfigureAwait(false);
+    }
+
+    private string? GroupOf(string disk) => storages
+        .FirstOrDefault(storage => storage is { Type: StorageType.Lvm, IsShared: true } && storage.Holds(disk))
+        ?.VolumeGroup;
+
+    private string[] VolumesOf(IEnumerable<string> disks) => [.. disks.Where(d => GroupOf(d) is not null).Distinct()];
+
+    private SemaphoreSlim LockOf(ResourceId id) => _locks.GetOrAdd(id, _ => new SemaphoreSlim(1));
 }

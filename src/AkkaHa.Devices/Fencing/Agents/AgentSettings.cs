@@ -47,7 +47,19 @@ public sealed record AgentSettings(string Name, string Agent, IReadOnlyDictionar
 
     bool IFenceSettings.MayOnlyCutStorage => ProvesOff == true;
 
-    IFenceDevice IFenceSettings.Create(FenceHost host) => new AgentDevice(this, host.Tools, host.Time);
+    bool IFenceSettings.IsReservation => IsReservation;
+
+    private bool IsReservation => Path.GetFileNameWithoutExtension(Agent) is "fence_scsi" or "fence_mpath";
+
+    /// <summary>Whether a plug is also passed as the key, which <c>fence_scsi</c> would derive from Corosync.</summary>
+    internal bool IsKey(string plug) => Path.GetFileNameWithoutExtension(Agent) == "fence_scsi"
+        && plug.All(char.IsAsciiHexDigit) && !Parameters.ContainsKey("key");
+
+    IFenceDevice IFenceSettings.Create(FenceHost host)
+    {
+        var agent = new AgentDevice(this, host.Tools, host.Time);
+        return IsReservation ? new ReservationDevice(agent, host.Self) : agent;
+    }
 
     // With port_as_ip, the fence agents use the plug as the address. Without it, a BMC agent ignores the plug.
     FenceAddress IFenceSettings.AddressOf(NodeName node)

@@ -11,7 +11,7 @@ namespace AkkaHa.Devices.SelfFence;
 /// <param name="NeedsStorage">Whether the others can recover its guests without powering it off.</param>
 /// <param name="CoversAllStorages">Whether every shared storage of the node has a heartbeat area.</param>
 /// <param name="DaemonGrace">How long the watchdog feeder stands in for a daemon that is down.</param>
-/// <param name="Directories">Where the heartbeat areas are: directories and Ceph pools.</param>
+/// <param name="Directories">Where the heartbeat areas are: directories, Ceph pools and disks.</param>
 public sealed record FreezeSettings(
     Boot Boot, LeaseSettings Lease, bool NeedsStorage, bool CoversAllStorages, TimeSpan DaemonGrace,
     IReadOnlyList<string> Directories)

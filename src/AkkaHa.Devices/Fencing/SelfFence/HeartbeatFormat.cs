@@ -74,7 +74,7 @@ internal static class HeartbeatFormat
             EndedAsOf = reader.GetOptionalPosition(),
         };
 
-    private static byte[] Block(Action<BinaryWriter> write)
+    public static byte[] Block(Action<BinaryWriter> write)
     {
         var block = new byte[BlockSize];
         if (!BinaryFields.Bytes(write).AsSpan().TryCopyTo(block.AsSpan(BodyOffset)))
@@ -83,7 +83,8 @@ internal static class HeartbeatFormat
         return block;
     }
 
-    private static BinaryReader? Body(byte[] area, int number)
+    /// <summary>The content of a block; null if its checksum is wrong.</summary>
+    public static BinaryReader? Body(byte[] area, int number)
     {
         var block = area.AsSpan(number * BlockSize, BlockSize);
         return BinaryPrimitives.ReadUInt64LittleEndian(block) == Checksum(block)
@@ -99,5 +100,6 @@ internal static class HeartbeatFormat
         return ~crc;
     }
 
-    private static IOException Damaged() => new("its heartbeat area is damaged; delete it, and it is created again");
+    private static IOException Damaged() =>
+        new("its heartbeat area is damaged; delete it, or format its disk, and it is created again");
 }

@@ -40,8 +40,19 @@ internal static class DriverMapping
         return definition with { Hardware = hardware, Driver = driver };
     }
 
-    private static PlatformFactsPb ToWire(PlatformFacts facts) =>
-        new() { Name = facts.Name, Fenceable = facts.IsFenceable, HandOverDelayTicks = facts.HandOverDelay.Ticks };
+    private static PlatformFactsPb ToWire(PlatformFacts facts) => new()
+    {
+        Name = facts.Name,
+        Fenceable = facts.IsFenceable,
+        HandOverDelayTicks = facts.HandOverDelay.Ticks,
+        BlockDevices = facts.BlockDevices,
+    };
+
+    private static PlatformFacts FromWire(PlatformFactsPb wire) =>
+        new(wire.Name, wire.Fenceable, TimeSpan.FromTicks(wire.HandOverDelayTicks))
+        {
+            BlockDevices = wire.BlockDevices,
+        };
 
     private static PlatformStartupPb ToWire(PlatformStartup startup)
     {
@@ -73,9 +84,7 @@ internal static class DriverMapping
                 Source = ModelMapping.NodeOrNull(carried.Source),
                 BoundBecause = carried.HasBoundBecause ? carried.BoundBecause : null,
                 Startup = carried.Startup is { } startup ? FromWire(startup) : null,
-                Platform = carried.Platform is { } facts
-                    ? new(facts.Name, facts.Fenceable, TimeSpan.FromTicks(facts.HandOverDelayTicks))
-                    : null,
+                Platform = carried.Platform is { } facts ? FromWire(facts) : null,
             };
         }
         catch (Exception e) when (e is FormatException or InvalidProtocolBufferException)

@@ -200,6 +200,7 @@ internal static class ModelMapping
             JustBack = s.Value.IsJustBack,
             Failing = s.Value.IsFailing,
             RecordsFail = s.Value.RecordsFail,
+            OnePath = s.Value.HasOnePath,
         }));
         foreach (var guest in report.Guests.Values)
         {
@@ -263,6 +264,7 @@ internal static class ModelMapping
                         IsJustBack = s.JustBack,
                         IsFailing = s.Failing,
                         RecordsFail = s.RecordsFail,
+                        HasOnePath = s.OnePath,
                         Space = (StorageSpace)s.Space,
                     },
                     StringComparer.Ordinal),

@@ -6,7 +6,9 @@ using AkkaHa.TestSupport;
 
 namespace AkkaHa.Cluster.Tests.Downing.SharedLeases;
 
-/// <summary>A lease that runs entirely on the test's thread. Blocking calls run at once, or when the test releases them.</summary>
+/// <summary>
+/// A lease that runs entirely on the test's thread. Blocking calls run at once, or when the test releases them.
+/// </summary>
 internal sealed class Contender : StoredLease
 {
     private readonly Hanging _hanging;

@@ -8,7 +8,9 @@ using AkkaHa.Core.Tests.Decisions.Placement;
 
 namespace AkkaHa.Core.Tests.Decisions.Audit;
 
-/// <summary>Copies beside the one that HA ordered, across daemon restarts. A new daemon knows no earlier tokens.</summary>
+/// <summary>
+/// Copies beside the one that HA ordered, across daemon restarts. A new daemon knows no earlier tokens.
+/// </summary>
 public class SecondCopyTests
 {
     private readonly Cluster _cluster = new(3);

@@ -4,7 +4,8 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Tests.Decisions.Crm;
 
 /// <summary>
-/// An independent statement of S6: the placements that HA must never make. It shares no code with the planner, and prefers clarity to speed.
+/// An independent statement of S6: the placements that HA must never make. It shares no code with the planner, and
+/// prefers clarity to speed.
 /// </summary>
 internal static class Constraints
 {
@@ -58,7 +59,9 @@ internal static class Constraints
         return taken + resource.Definition.MemoryMib > state.Nodes[node].MemoryMib ? "there is not memory enough" : null;
     }
 
-    /// <summary>Whether other waiting resources may have reserved the node first, although they have not started yet.</summary>
+    /// <summary>
+    /// Whether other waiting resources may have reserved the node first, although they have not started yet.
+    /// </summary>
     private static bool MayBeTaken(ClusterState state, ResourceRecord resource, NodeName node)
     {
         var waiting = state.Resources.Values.Where(r => r.Id != resource.Id && r.Actual == ActualState.Recovery && r.IsWanted).ToList();

@@ -3,8 +3,8 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Core.Tests.Decisions.Crm;
 
 /// <summary>
-/// Migrations in the model, following QEMU: a destination runs nothing until it is resumed. A source pauses at switchover, and resumes by itself if
-/// the hand-over fails.
+/// Migrations in the model, following QEMU: a destination runs nothing until it is resumed. A source pauses at
+/// switchover, and resumes by itself if the hand-over fails.
 /// </summary>
 internal sealed partial class SimNode
 {

@@ -8,8 +8,9 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Tests.Decisions.Crm;
 
 /// <summary>
-/// Power requests, manual confirmations, and the policy that powers fenced nodes on again. Devices execute orders late, twice, and after they were
-/// withdrawn. A confirmation refers to the boot that the operator saw, and may arrive long after it.
+/// Power requests, manual confirmations, and the policy that powers fenced nodes on again. Devices execute orders late,
+/// twice, and after they were withdrawn. A confirmation refers to the boot that the operator saw, and may arrive long
+/// after it.
 /// </summary>
 internal sealed partial class World
 {

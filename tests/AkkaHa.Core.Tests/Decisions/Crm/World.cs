@@ -12,9 +12,9 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Tests.Decisions.Crm;
 
 /// <summary>
-/// A model of a whole cluster: the pure manager over a perfect log, obedient nodes, and a network that delays, duplicates and drops. After every step
-/// it checks that no resource runs twice (S1). For every decision it checks that a majority backs it (S2), that it starts nothing that must not run
-/// (S6), and that the log would accept it.
+/// A model of a whole cluster: the pure manager over a perfect log, obedient nodes, and a network that delays,
+/// duplicates and drops. After every step it checks that no resource runs twice (S1). For every decision it checks that
+/// a majority backs it (S2), that it starts nothing that must not run (S6), and that the log would accept it.
 /// </summary>
 internal sealed partial class World
 {
@@ -69,7 +69,9 @@ internal sealed partial class World
 
     public List<string> History { get; } = [];
 
-    /// <summary>How many migrations reached each phase. The run proves nothing about a phase that none reached.</summary>
+    /// <summary>
+    /// How many migrations reached each phase. The run proves nothing about a phase that none reached.
+    /// </summary>
     public Dictionary<MigrationPhase, int> Phases { get; } = [];
 
     public static ResourceDefinition DefinitionOf(ResourceId id) => new(id, UuidOf(id), "", 64, 1, []) { MaxRestart = 3, MaxRelocate = 5 };
@@ -102,7 +104,9 @@ internal sealed partial class World
         Check();
     }
 
-    /// <summary>Repairs everything and runs without faults. Returns the number of rounds until all guests run, or -1.</summary>
+    /// <summary>
+    /// Repairs everything and runs without faults. Returns the number of rounds until all guests run, or -1.
+    /// </summary>
     public int Settle(int maxRounds)
     {
         foreach (var node in Nodes)

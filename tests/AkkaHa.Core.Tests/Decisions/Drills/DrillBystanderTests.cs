@@ -6,7 +6,8 @@ using AkkaHa.Core.Tests.Decisions.Placement;
 namespace AkkaHa.Core.Tests.Decisions.Drills;
 
 /// <summary>
-/// Evacuating a node for a drill may take minutes. If a guest that is not part of the drill remains there, the drill ends before the fault.
+/// Evacuating a node for a drill may take minutes. If a guest that is not part of the drill remains there, the drill
+/// ends before the fault.
 /// </summary>
 public class DrillBystanderTests
 {

@@ -118,12 +118,12 @@ public class FalseProofsTests
 
         Assert.Equal(NodeCondition.Online, Node.Condition);
         Assert.Equal(isFalse ? 1 : 0, _cluster.State.Incidents.Count(i => i.Subject == "pve3" && i.Text.StartsWith("FALSE PROOF", StringComparison.Ordinal)));
-        Assert.Equal(isFalse ? 1 : 0, FalseProofs.Problems(_cluster.State).Count());
+        Assert.Equal(isFalse ? 1 : 0, FalseProofs.Problems(_cluster.State, _cluster.Manager).Count());
 
         _cluster.Kill(3);
         _cluster.PowerOn(_pve3);
         _cluster.Run();
-        Assert.Empty(FalseProofs.Problems(_cluster.State));
+        Assert.Empty(FalseProofs.Problems(_cluster.State, _cluster.Manager));
     }
 
     [Fact]
@@ -137,6 +137,24 @@ public class FalseProofsTests
 
         var alarm = Assert.Single(_cluster.State.Incidents, i => i.Subject == "pve3");
         Assert.Contains("it still runs vm:1", alarm.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_boot_that_a_reservation_has_fenced_returns_without_an_alarm()
+    {
+        _cluster.Lose(3);
+        Prove();
+        _cluster.ComeBack(3);
+        _cluster.RestartDaemon(3);
+        var settings = _cluster.Manager with { ReservationDevices = ["bmc3"] };
+        var report = _cluster.Seen().Reports[_pve3] with { AsOf = _cluster.State.AppliedIndex };
+        Assert.NotNull(FalseProofs.Of(_cluster.State, Node, report, _cluster.Manager));
+
+        Assert.Null(FalseProofs.Of(_cluster.State, Node, report, settings));
+        _cluster.Give(new AdmitBoot(report));
+
+        Assert.True(Node.IsOnline);
+        Assert.Empty(FalseProofs.Problems(_cluster.State, settings));
     }
 
     private void Prove(ProofKind kind = ProofKind.Device) =>

@@ -5,7 +5,9 @@ using AkkaHa.Core.Tests.Decisions.Placement;
 
 namespace AkkaHa.Core.Tests.Decisions.Moves;
 
-/// <summary>The fate of a guest that has arrived at its destination depends on what is known about its source.</summary>
+/// <summary>
+/// The fate of a guest that has arrived at its destination depends on what is known about its source.
+/// </summary>
 public class HandOverTests
 {
     private readonly Cluster _cluster = new(3) { MigratesLive = true };

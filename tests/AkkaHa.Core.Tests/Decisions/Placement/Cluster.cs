@@ -11,8 +11,8 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Tests.Decisions.Placement;
 
 /// <summary>
-/// A cluster whose nodes obey at once, for tests of the manager's decisions. A refused command fails the test, and decisions are executed until none
-/// is left.
+/// A cluster whose nodes obey at once, for tests of the manager's decisions. A refused command fails the test, and
+/// decisions are executed until none is left.
 /// </summary>
 internal sealed class Cluster
 {

@@ -40,8 +40,8 @@ public class DriverTests
     {
         static bool IsNoFailover(Problem each) => each.Kind == ProblemKinds.NoFailover;
 
-        Assert.DoesNotContain(ClusterProblems.Of(_cluster.State, Seen(lacking: 3)), IsNoFailover);
-        var problem = Assert.Single(ClusterProblems.Of(_cluster.State, Seen(older: 2, lacking: 3)), IsNoFailover);
+        Assert.DoesNotContain(ClusterProblems.Of(_cluster.State, Seen(lacking: 3), _cluster.Manager), IsNoFailover);
+        var problem = Assert.Single(ClusterProblems.Of(_cluster.State, Seen(older: 2, lacking: 3), _cluster.Manager), IsNoFailover);
         Assert.Contains("pve3: no br0", problem.Text, StringComparison.Ordinal);
         Assert.Equal("no-failover", problem.Kind.Alert.Event);
     }

@@ -24,7 +24,7 @@ public sealed class LinkProblemTests
             ],
         });
 
-        var problems = ClusterProblems.Of(cluster.State, seen with { Reports = reports });
+        var problems = ClusterProblems.Of(cluster.State, seen with { Reports = reports }, cluster.Manager);
 
         Assert.Equal(["pve3", "pve3"], problems.Select(problem => problem.Subject));
         Assert.Contains("MTU", SilentVotes.Text(faulty, reports.Values), StringComparison.Ordinal);

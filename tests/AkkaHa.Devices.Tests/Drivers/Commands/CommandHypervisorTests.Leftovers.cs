@@ -117,7 +117,8 @@ public sealed partial class CommandHypervisorTests
 
     private static bool KillIfAlive(int process) => ProcessStat.Read(process) is { IsDead: false } && WatchedProcess.Open(process)!.Kill();
 
-    // The next start launches a server. The server runs one process for this guest's disk and one for another disk, and records all three PIDs.
+    // The next start launches a server. The server runs one process for this guest's disk and one for another disk, and
+    // records all three PIDs.
     private async Task PrepareServerAsync(string served, string diskOfOther, string then)
     {
         _folder.Write("server", """

@@ -8,10 +8,11 @@ namespace AkkaHa.Devices.Tests.Drivers.Commands;
 /// <summary>Guests run by a custom script.</summary>
 public sealed partial class CommandHypervisorTests : IAsyncLifetime
 {
-    // A guest is a sleep with a pidfile. Marker files change the script: 'slow' delays the start; 'served' delegates it to a process in another
-    // session; 'launcher' runs that file's commands; 'orphan' does so after leaving a launcher without environment, session or parent; 'shared'
-    // launches one server for all guests; 'hanging' makes one stop hang; 'stubborn' makes the stop fail; 'stuck' makes the kill hang; 'mute' makes
-    // the status hang; 'wrong' makes the status say no once.
+    // A guest is a sleep with a pidfile. Marker files change the script: 'slow' delays the start; 'served' delegates it
+    // to a process in another session; 'launcher' runs that file's commands; 'orphan' does so after leaving a launcher
+    // without environment, session or parent; 'shared' launches one server for all guests; 'hanging' makes one stop
+    // hang; 'stubborn' makes the stop fail; 'stuck' makes the kill hang; 'mute' makes the status hang; 'wrong' makes
+    // the status say no once.
     private const string Script = """
         #!/bin/sh
         here=$(dirname "$0"); pid="$here/$2.pid"

@@ -10,7 +10,8 @@ using AkkaHa.Devices.Tests.Linux.Network;
 namespace AkkaHa.Devices.Tests.Drivers.Hosting;
 
 /// <summary>
-/// No guest process is alive, but a write to its block device is queued in the kernel. The device is a loop device on a frozen file system.
+/// No guest process is alive, but a write to its block device is queued in the kernel. The device is a loop device on a
+/// frozen file system.
 /// </summary>
 [Requires("qemu-system-x86_64", "/dev/loop-control")]
 public sealed class QueuedWritesTests : IAsyncLifetime

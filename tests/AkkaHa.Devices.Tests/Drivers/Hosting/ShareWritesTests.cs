@@ -11,8 +11,8 @@ using AkkaHa.Devices.Tests.Linux.Network;
 namespace AkkaHa.Devices.Tests.Drivers.Hosting;
 
 /// <summary>
-/// A guest has its disk on a mounted share that does not respond. The share is a FUSE mount whose client reads no requests; when that client exits,
-/// they all fail.
+/// A guest has its disk on a mounted share that does not respond. The share is a FUSE mount whose client reads no
+/// requests; when that client exits, they all fail.
 /// </summary>
 [Requires("root", "/dev/fuse", "/usr/include/fuse3", "gcc", "qemu-system-x86_64")]
 public sealed class ShareWritesTests : IAsyncLifetime
@@ -166,7 +166,8 @@ public sealed class ShareWritesTests : IAsyncLifetime
         var copy = StartQemu("-uuid", Uuid.ToString(), "-drive", $"file={Share}/new.raw,format=raw,file.locking=off");
         await Real.EventuallyAsync(() => host.ListAsync(), guests => guests.Count > 0, "the guest");
 
-        // A real move opens the new file before it closes the old one. An earlier scan would mistake the file for a backup target.
+        // A real move opens the new file before it closes the old one. An earlier scan would mistake the file for a
+        // backup target.
         await Real.EventuallyAsync(() => OpenDisks.WrittenBy(copy.Process.Id).ToList(), files => files.Contains(Share + "/new.raw"), "the open file");
 
         await Real.EventuallyAsync(() => WrittenAfterLookAsync(host), files => files.SequenceEqual([Share + "/new.raw"]), "the new file alone");

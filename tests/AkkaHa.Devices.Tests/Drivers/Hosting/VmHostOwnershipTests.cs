@@ -9,7 +9,9 @@ using AkkaHa.Devices.Tests.Storage;
 
 namespace AkkaHa.Devices.Tests.Drivers.Hosting;
 
-/// <summary>The last defence after the log and fencing: two nodes share a storage, and only the ownership record separates them.</summary>
+/// <summary>
+/// The last defence after the log and fencing: two nodes share a storage, and only the ownership record separates them.
+/// </summary>
 [Requires("root", "/dev/fuse", "/usr/include/fuse3", "gcc", "qemu-system-x86_64")]
 public sealed class VmHostOwnershipTests : IDisposable
 {

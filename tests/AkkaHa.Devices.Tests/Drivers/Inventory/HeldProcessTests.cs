@@ -11,7 +11,8 @@ using AkkaHa.Devices.Tests.Storage;
 namespace AkkaHa.Devices.Tests.Drivers.Inventory;
 
 /// <summary>
-/// Processes blocked in the kernel on a hung storage. Feeders of other tests would count some of them as guests, so these tests run alone.
+/// Processes blocked in the kernel on a hung storage. Feeders of other tests would count some of them as guests, so
+/// these tests run alone.
 /// </summary>
 [CollectionDefinition(nameof(HeldProcessTests), DisableParallelization = true)]
 [Collection(nameof(HeldProcessTests))]
@@ -53,7 +54,8 @@ public sealed class HeldProcessTests : IAsyncLifetime
         // It writes as guests with aio=native do.
         Start("qemu-system-x86_64", "qemu-img", "bench", "-w", "-n", "-t", "none", "-d", "1", "-s", "4096",
             "-c", "1000000000", "--pattern", "1", "-f", "raw", Disk);
-        // Its calls before the first write are synchronous. Blocking in one of those would keep the process and its memory alive.
+        // Its calls before the first write are synchronous. Blocking in one of those would keep the process and its
+        // memory alive.
         await Real.EventuallyAsync(() => File.ReadAllBytes(_folder["hanging/d.raw"])[0], b => b == 1, "a write");
         _storage.Hang(true);
         await _storage.HeldAsync();

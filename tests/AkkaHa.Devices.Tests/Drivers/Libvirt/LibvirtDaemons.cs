@@ -4,8 +4,8 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Tests.Drivers.Libvirt;
 
 /// <summary>
-/// The real libvirt, with one daemon per test node. Each has private directories under <c>/run</c>, <c>/var</c> and <c>/etc</c> in a mount namespace,
-/// which needs root. The host's own libvirt is not touched.
+/// The real libvirt, with one daemon per test node. Each has private directories under <c>/run</c>, <c>/var</c> and
+/// <c>/etc</c> in a mount namespace, which needs root. The host's own libvirt is not touched.
 /// </summary>
 public sealed class LibvirtDaemons : IDisposable
 {
@@ -48,7 +48,9 @@ public sealed class LibvirtDaemons : IDisposable
         Assert.False(_daemons[node].Process.HasExited, File.ReadAllText(Path.Combine(_folder[node], "log")));
     }
 
-    /// <summary>Kills what a test has left on a node. A driver does not know a manually created domain until it has listed it.</summary>
+    /// <summary>
+    /// Kills what a test has left on a node. A driver does not know a manually created domain until it has listed it.
+    /// </summary>
     public async Task EmptyAsync(string node, string domain)
     {
         Task<ToolResult> VirshAsync(params string[] arguments) => Real.Tools.RunAsync(new ToolCommand("virsh", ["-c", UriOf(node), .. arguments], Real.Patience));

@@ -18,7 +18,8 @@ public sealed class LibvirtHypervisorTests(LibvirtDaemons daemons) : HypervisorC
     private protected override IHypervisor Make(string runDirectory, string node)
     {
         daemons.ReadyAsync(node).GetAwaiter().GetResult();
-        // The test nodes share one process table, so only libvirt knows which node owns a guest. Wait for it even if it is slow.
+        // The test nodes share one process table, so only libvirt knows which node owns a guest. Wait for it even if it
+        // is slow.
         var settings = new LibvirtSettings(new NodeName(node), daemons.UriOf(node), runDirectory) { Timeouts = new() { Command = Real.Patience } };
         return new LibvirtHypervisor(settings, Real.Tools, Real.Time);
     }
@@ -299,7 +300,9 @@ public sealed class LibvirtHypervisorTests(LibvirtDaemons daemons) : HypervisorC
         return new VmDefinition(Id, Guid.Parse("6a3ff6a5-6f0a-4e4c-b9c1-0d1c3d6e0102"), [new VmDisk(folder["e.raw"]) { Bus = DiskBus.Ide }]) { MemoryMib = 16 };
     }
 
-    /// <summary>A paused domain whose <c>create</c> reached the real libvirt only after the driver had given it up.</summary>
+    /// <summary>
+    /// A paused domain whose <c>create</c> reached the real libvirt only after the driver had given it up.
+    /// </summary>
     private sealed class LateCopy : IToolRunner, IAsyncDisposable
     {
         private readonly TempFolder _folder = new();

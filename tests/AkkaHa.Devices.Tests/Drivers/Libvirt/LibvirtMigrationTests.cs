@@ -14,7 +14,9 @@ using AkkaHa.TestSupport;
 
 namespace AkkaHa.Devices.Tests.Drivers.Libvirt;
 
-/// <summary>A guest that migrates between two real libvirt daemons, with its disk on a server that both reach.</summary>
+/// <summary>
+/// A guest that migrates between two real libvirt daemons, with its disk on a server that both reach.
+/// </summary>
 [Collection(LibvirtCollection.Name)]
 [Requires("root", "libvirtd", "virsh", "qemu-system-x86_64")]
 public sealed class LibvirtMigrationTests : IAsyncLifetime
@@ -528,7 +530,10 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
         Environment = new Dictionary<string, string?> { ["LIBVIRT_LOG_FILTERS"] = "1:libvirt.domain", ["LIBVIRT_LOG_OUTPUTS"] = $"1:file:{_folder["virsh.log"]}" },
     });
 
-    /// <summary>The migration client dies after the copy is complete, and before it passes the destination's result to the source.</summary>
+    /// <summary>
+    /// The migration client dies after the copy is complete, and before it passes the destination's result to the
+    /// source.
+    /// </summary>
     private async Task LeavePausedAsync()
     {
         using var byHand = MigrateByHand();

@@ -2,6 +2,8 @@ using System.Globalization;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Devices.Drivers.Proxmox.Copies;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Hypervisors.ByHand;
 
 namespace AkkaHa.Devices.Tests.Drivers.Proxmox;
 
@@ -31,6 +33,17 @@ public sealed class ProxmoxFactsTests
     [InlineData("ct:100", "rootfs: ceph:a" + Guard, false)]
     public void Ceph_fences_only_a_guarded_VM_that_writes_through_librbd(string id, string keys, bool isFenceable) =>
         Assert.Equal(isFenceable, Driver(id, keys).Platform!.IsFenceable);
+
+    [Fact]
+    public void Direct_LUNs_are_watched_for_pending_writes()
+    {
+        const string Keys =
+            "scsi0: san:0.0.1.scsi-3600|scsi1: /dev/disk/by-path/ip-10.0.0.9:3260-lun-2,shared=1|scsi2: ceph:a";
+        var guest = new VmDefinition(ResourceId.Vm(100), Guid.Empty, []) { Driver = Driver("vm:100", Keys) };
+
+        Assert.Equal(
+            ["/dev/disk/by-id/scsi-3600", "/dev/disk/by-path/ip-10.0.0.9:3260-lun-2"], GuestTraits.Of(guest).Disks);
+    }
 
     [Theory]
     [InlineData(3, "", 8.03, false)]
@@ -113,7 +126,8 @@ public sealed class ProxmoxFactsTests
     private static DriverDefinition Driver(string id, string keys)
     {
         var storages = ProxmoxFile.Storages(
-            "dir: local|rbd: ceph|rbd: mapped|\tkrbd 1|drbd: linstor|other: plugin|\tshared 1|lvmthin: thin".Split('|'));
+            "dir: local|rbd: ceph|rbd: mapped|\tkrbd 1|drbd: linstor|other: plugin|\tshared 1|lvmthin: thin"
+                .Split('|').Append("iscsi: san").ToArray());
         var view = new ProxmoxView(
             "a", true, new Dictionary<string, string>(), new Dictionary<ResourceId, ProxmoxConfig>(), storages, [], []);
         return new GuestSummary(Config(id, keys), view).Describe(new("a"), acceptsDataLoss: false).Driver!;

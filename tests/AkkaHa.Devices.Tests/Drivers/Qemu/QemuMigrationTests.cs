@@ -146,7 +146,8 @@ public sealed partial class QemuMigrationTests : IAsyncLifetime
         Assert.True(outcome.Stage is MigrationStage.Failed or MigrationStage.Completed, outcome.Detail);
         if (outcome.Stage == MigrationStage.Completed)
         {
-            // All data was in the socket buffer when the destination died. The source's copy is intact, and a new decision may resume it.
+            // All data was in the socket buffer when the destination died. The source's copy is intact, and a new
+            // decision may resume it.
             Assert.True((await source.ContinueAsync(Id)).Runs);
         }
         await WritesAsync();

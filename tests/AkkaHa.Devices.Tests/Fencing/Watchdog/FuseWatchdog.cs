@@ -40,13 +40,17 @@ internal sealed class FuseWatchdog : IAsyncDisposable
         await Real.EventuallyAsync(() => Feeds, feeds => feeds >= enough, "the feeding of the watchdog");
     }
 
-    /// <summary>Waits until it has stopped. A FUSE server learns of a close slightly after the caller returns.</summary>
+    /// <summary>
+    /// Waits until it has stopped. A FUSE server learns of a close slightly after the caller returns.
+    /// </summary>
     public async Task DisarmedAsync() =>
         Assert.Equal("disarmed", await Real.EventuallyAsync(() => State.Stage, stage => stage != "armed", "the disarming of the watchdog"));
 
     public Task FiredAsync() => Real.EventuallyAsync(() => HasFired, fired => fired, "the watchdog's firing");
 
-    /// <summary>Reopens the device after a close. A FUSE server learns of the close slightly after the caller returns.</summary>
+    /// <summary>
+    /// Reopens the device after a close. A FUSE server learns of the close slightly after the caller returns.
+    /// </summary>
     public async Task<LinuxWatchdog> ReopenAsync(TimeSpan timeout)
     {
         LinuxWatchdog? opened = null;

@@ -13,7 +13,9 @@ internal sealed class KernelFactAttribute : FactAttribute
             Skip = "qemu-system-x86_64 is not installed.";
     }
 
-    /// <summary>Where <c>tests/environment/kernel</c> has unpacked the package: <c>boot/</c> and <c>lib/modules/</c>.</summary>
+    /// <summary>
+    /// Where <c>tests/environment/kernel</c> has unpacked the package: <c>boot/</c> and <c>lib/modules/</c>.
+    /// </summary>
     public static string? Folder { get; } =
         (Environment.GetEnvironmentVariable("AKKAHA_TEST_KERNEL") ?? "/var/cache/akkaha-tests/kernel") is var folder && Directory.Exists(Path.Combine(folder, "boot")) ? folder : null;
 }

@@ -4,7 +4,10 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Tests.Fencing.Watchdog;
 
-/// <summary>A QEMU guest with Debian's cloud kernel, its <c>softdog</c>, and AkkaHa's own feeder program with the .NET runtime of this test.</summary>
+/// <summary>
+/// A QEMU guest with Debian's cloud kernel, its <c>softdog</c>, and AkkaHa's own feeder program with the .NET runtime
+/// of this test.
+/// </summary>
 internal static class SoftdogGuest
 {
     private const int OwnerReadsAndRuns = 0x8000 | 0x1C0;
@@ -63,7 +66,9 @@ internal static class SoftdogGuest
         Directory.Delete(root, recursive: true);
     }
 
-    /// <summary>An initial file system for the kernel (Documentation/driver-api/early-userspace/buffer-format.rst, "newc").</summary>
+    /// <summary>
+    /// An initial file system for the kernel (Documentation/driver-api/early-userspace/buffer-format.rst, "newc").
+    /// </summary>
     private static byte[] Archive(IEnumerable<string> files)
     {
         using var archive = new MemoryStream();

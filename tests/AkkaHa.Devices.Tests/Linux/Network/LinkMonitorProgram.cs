@@ -6,8 +6,8 @@ using AkkaHa.Devices.Network;
 namespace AkkaHa.Devices.Tests.Linux.Network;
 
 /// <summary>
-/// A node's link monitor in a process of its own: <c>OWN1 OWN2 PEER1 PEER2</c>. It also holds a TCP connection to the peer's first address, as remoting
-/// does, and writes down each line that comes over it.
+/// A node's link monitor in a process of its own: <c>OWN1 OWN2 PEER1 PEER2</c>. It also holds a TCP connection to the
+/// peer's first address, as remoting does, and writes down each line that comes over it.
 /// </summary>
 internal static class LinkMonitorProgram
 {

@@ -125,7 +125,8 @@ public sealed class LinkMonitorTests : IAsyncLifetime, IDisposable
         File.Delete(_folder["1"]);
         Start(1, 2);
         await ReadsAsync(1, "started");
-        // If a busy peer answers late, this daemon's own route may appear briefly. A route of the dead daemon would stay.
+        // If a busy peer answers late, this daemon's own route may appear briefly. A route of the dead daemon would
+        // stay.
         await Real.EventuallyAsync(() => RoutesAsync(1), routes => routes.Length == 0, "a table without the dead daemon's route");
 
         await _network.ApplyAsync([new LinkFault(LabLink.Cluster, [1, 2], [1, 2])]);

@@ -6,6 +6,7 @@ using AkkaHa.Devices.Drills.Canary;
 using AkkaHa.Devices.Drivers.Qemu;
 using AkkaHa.Devices.Drivers.Qmp;
 using AkkaHa.Devices.Fencing.SelfFence;
+using AkkaHa.Devices.Fencing.SelfFence.Disk;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Volumes;
 using AkkaHa.Devices.Linux.Host;
@@ -24,6 +25,7 @@ internal sealed class StorageClientProgram
     public const string AnswerMark = "answer: ";
 
     private const string Share = "/mnt/vm";
+    private const string EmptyLun = "/dev/sdd";
     private const int Block = HeartbeatFormat.BlockSize;
 
     private static readonly Guid Cluster = new("5a1f0c9e-0000-4000-8000-000000000001");
@@ -42,7 +44,8 @@ internal sealed class StorageClientProgram
         {
             StaleLocks = new StaleRbdLocks(_storages, Real.Patience, Real.Time, Console.WriteLine),
         };
-        _heartbeat = HeartbeatLocation.Open(HeartbeatLocation.Of(Records), Real.Time);
+        _heartbeat = HeartbeatLocation.Open(
+            kind == "lun" ? HeartbeatLocation.OfDisk(EmptyLun) : HeartbeatLocation.Of(Records), Real.Time);
     }
 
     private StorageDefinition Disks => _storages[0];
@@ -52,6 +55,8 @@ internal sealed class StorageClientProgram
     public static async Task<int> RunAsync(string kind, string lab, int number)
     {
         var client = new StorageClientProgram(kind, lab, number);
+        if (kind == "lun" && number == 1)
+            await HeartbeatFormatter.FormatAsync(EmptyLun, Real.Time);
         // Console.In would configure the terminal of a user-mode kernel.
         using var input = new StreamReader(Console.OpenStandardInput());
         Console.WriteLine($"\n{AnswerMark}ready");
@@ -102,7 +107,8 @@ internal sealed class StorageClientProgram
             },
             .. Storages("dir", lab),
         ],
-        "lvm" => [new("san", StorageType.Lvm, "/dev/vg", true) { RecordsIn = "vms" }, .. Storages("nfs4", lab)],
+        "lvm" or "lun" =>
+            [new("san", StorageType.Lvm, "/dev/vg", true) { RecordsIn = "vms" }, .. Storages("nfs4", lab)],
         _ => throw new ArgumentOutOfRangeException(nameof(kind)),
     };
 

@@ -117,3 +117,8 @@ public sealed class IscsiContract(StorageLab lab, ITestOutputHelper output) : St
 [Trait("Tier", "Long")]
 [Requires("root", "ip", "qemu-io", "tgtd", "iscsistart", "lvchange", "rpc.nfsd", "linux.uml", "modprobe")]
 public sealed class LvmContract(StorageLab lab, ITestOutputHelper output) : StorageContract("lvm", lab, output);
+
+/// <summary>The same, with the heartbeat on a LUN.</summary>
+[Trait("Tier", "Long")]
+[Requires("root", "ip", "qemu-io", "tgtd", "iscsistart", "lvchange", "rpc.nfsd", "linux.uml", "modprobe")]
+public sealed class LunContract(StorageLab lab, ITestOutputHelper output) : StorageContract("lun", lab, output);

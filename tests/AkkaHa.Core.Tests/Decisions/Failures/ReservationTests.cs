@@ -1,0 +1,74 @@
+using System.Collections.Immutable;
+using AkkaHa.Core.Decisions.Failures;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
+using AkkaHa.Core.State.Nodes;
+using AkkaHa.Core.Tests.Decisions.Placement;
+
+namespace AkkaHa.Core.Tests.Decisions.Failures;
+
+public sealed class ReservationTests
+{
+    private static readonly NodeName Self = Cluster.Node(1);
+    private static readonly NodeName Other = Cluster.Node(2);
+
+    [Theory]
+    [InlineData(true, false, "", nameof(KeyStep.Register))]
+    [InlineData(true, false, "1", nameof(KeyStep.Register))]
+    [InlineData(true, true, "2", nameof(KeyStep.Register))]
+    [InlineData(true, true, "", nameof(KeyStep.Postpone))]
+    [InlineData(false, false, "", nameof(KeyStep.Postpone))]
+    [InlineData(false, true, "12", nameof(KeyStep.Keep))]
+    [InlineData(false, true, "2", nameof(KeyStep.Refuse))]
+    public void Only_an_empty_node_registers_and_cuts_no_guest_off(
+        bool isEmpty, bool otherHasGuest, string keys, string step)
+    {
+        var cluster = otherHasGuest ? new Cluster(3).Add(100, on: 2).Run() : new Cluster(3);
+        var registered = keys.Select(digit => Cluster.Node(digit - '0')).ToHashSet();
+
+        Assert.Equal(step, $"{KeyRegistration.Decide(cluster.State, Self, isEmpty, registered, [Self, Other])}");
+    }
+
+    [Fact]
+    public void A_lost_boot_has_no_session_to_register_in()
+    {
+        var cluster = new Cluster(3);
+        var boot = cluster.State.Nodes[Other].Admitted!.Value;
+        Assert.NotNull(KeyRegistration.SessionOf(cluster.State, boot));
+
+        cluster.Lose(2);
+
+        Assert.Null(KeyRegistration.SessionOf(cluster.State, boot));
+    }
+
+    [Theory]
+    [InlineData(true, true, true)]
+    [InlineData(true, false, false)]
+    [InlineData(false, true, false)]
+    public void A_removed_key_is_a_proof_although_the_host_responds(bool isReservation, bool isOff, bool isProof)
+    {
+        var second = TimeSpan.FromSeconds(1);
+        var task = new FenceTask(new FenceAttempt(new Boot(Other, new BootId("boot")), 20, true), 19);
+        var view = new FenceView(second, task, [null], [ImmutableSortedSet<NodeName>.Empty]);
+        var operation = new FenceOperation(Self, Other, [["san"]], second, second)
+        {
+            Reservations = isReservation ? ["san"] : [],
+        };
+        var evidence = new PowerEvidence(Other, [new(isOff, !isOff, "key"), HostAnswers.Reading(Other, answers: true)]);
+
+        var (_, steps) = operation.Proceed(view, TimeSpan.MaxValue).Next.WasRead(0, evidence, [], view);
+
+        Assert.Equal(isProof, steps.Exists(step => step is FenceStep.Prove));
+    }
+
+    [Fact]
+    public void A_live_node_without_a_key_fails_the_test_but_the_device_stays_trusted()
+    {
+        var reading = new DeviceReading(new(Other, "san"), ProvesOff: true, IsOff: true) { IsReservation = true };
+
+        var (afterFirst, _) = new DeviceReadings([]).Add([reading], [Other]);
+
+        Assert.Empty(afterFirst.Add([reading], [Other]).Wrong);
+        Assert.NotNull(reading.Objection("agent", [Other], [], isFixed: false));
+    }
+}
