@@ -62,7 +62,7 @@ public sealed class BrowserTests
         }
 
         Assert.Empty(refused);
-        Assert.DoesNotContain(api.Asked, m => m is Submit);
+        Assert.DoesNotContain(api.Asked.ToArray(), m => m is Submit);
     }
 
     [BrowserFact]
@@ -90,7 +90,7 @@ public sealed class BrowserTests
         await browser.Sees("Production checklist: 0 of 1");
         await browser.Sees("none is set");
         await browser.Sees("No answer from pve2");
-        Assert.DoesNotContain(api.Asked, m => m is FenceTestRequest);
+        Assert.DoesNotContain(api.Asked.ToArray(), m => m is FenceTestRequest);
     }
 
     [BrowserFact]
@@ -106,7 +106,7 @@ public sealed class BrowserTests
         await Press(browser.Page, "dialog button.danger");
 
         await browser.Sees("Maintenance of pve1 started.");
-        Assert.Contains(api.Asked, m => m is Submit { Command: SetMaintenance { Enable: true } });
+        Assert.Contains(api.Asked.ToArray(), m => m is Submit { Command: SetMaintenance { Enable: true } });
     }
 
     /// <summary>Tabs through the page until the wanted element has the focus, and activates it.</summary>
@@ -140,7 +140,7 @@ public sealed class BrowserTests
         await browser.Page.FillAsync("#typed", "pve1");
         await browser.Page.ClickAsync("dialog button.danger");
         await browser.Sees("there is no drill 77");
-        Assert.Contains(api.Asked, m => m is Submit { Command: BeginDrill { Kind: DrillKind.PowerOff, IsForced: true } });
+        Assert.Contains(api.Asked.ToArray(), m => m is Submit { Command: BeginDrill { Kind: DrillKind.PowerOff, IsForced: true } });
     }
 
     [BrowserFact]
