@@ -104,7 +104,9 @@ internal sealed class Unfencing(Boot boot, UnfencedHost host, TimeProvider time,
         var keys = users.Where((_, index) => readings[index].State == PowerState.On).ToHashSet();
         var isEmpty = await host.IsEmptyAsync().ConfigureAwait(false);
         var step = KeyRegistration.Decide(_state, boot.Node, isEmpty, keys, users);
-        var cause = isEmpty ? "another node runs guests without a key" : "it runs guests, or has pending writes";
+        var cause = isEmpty
+            ? "another node has no key, and runs guests or an older version"
+            : "it runs guests, or has pending writes";
         if (step == KeyStep.Register)
         {
             // Even if its key is there: after a reboot, that belongs to the sessions of the previous boot.

@@ -28,7 +28,7 @@ public sealed class ReservationDeviceTests
     [Fact]
     public async Task A_node_never_registers_the_key_of_another()
     {
-        await Device("fence_mpath").OnAsync(Other);
+        Assert.False((await Device("fence_mpath").OnAsync(Other)).IsVerified);
         Assert.Equal("", _agent.Keys);
 
         await Device("fence_mpath").OnAsync(Self);

@@ -47,7 +47,9 @@ internal static class KeyRegistration
             let node = guest.Owner!.Value.Node
             where node != self && state.Nodes[node].IsOnline && users.Contains(node)
             select node;
-        return isEmpty && writers.All(registered.Contains) ? KeyStep.Register
+        // An older node never registers, and may get guests at any time.
+        var dependents = state.FeatureLevel >= FeatureLevel.Release04 ? writers : users.Where(node => node != self);
+        return isEmpty && dependents.All(registered.Contains) ? KeyStep.Register
             : registered.Contains(self) ? KeyStep.Keep
             : registered.Count == 0 ? KeyStep.Postpone
             : KeyStep.Refuse;

@@ -51,6 +51,6 @@ internal sealed class ReservationDevice(IFenceDevice agent, NodeName self) : IFe
     public Task<FenceOutcome> OnAsync(NodeName node, CancellationToken cancellationToken = default) => node == self
         ? agent.OnAsync(node, cancellationToken)
         : Task.FromResult(new FenceOutcome(
-            PowerState.On, FenceVerdict.Verified, IsProof: false,
-            $"{node} registers its key with device '{Name}' when it has joined.", TimeSpan.Zero));
+            PowerState.On, FenceVerdict.Failed, IsProof: false,
+            $"Device '{Name}' switches no power; {node} registers its key when it has joined.", TimeSpan.Zero));
 }

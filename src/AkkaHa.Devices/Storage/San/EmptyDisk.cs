@@ -9,11 +9,21 @@ internal static class EmptyDisk
     private const long MaxBytes = 8L << 30;
     private const int ChunkBytes = 1 << 20;
     private const int OExclusive = 0x80;
+    private const int Busy = 16;
 
-    /// <summary>
-    /// Linux refuses this for a device that is mounted, or is part of a volume group or multipath device.
-    /// </summary>
-    public static IDisposable Claim(string path) => SharedFile.OpenDirect(path, LibC.OReadOnly | OExclusive);
+    /// <summary>Opens the device exclusively.</summary>
+    public static IDisposable Claim(string path)
+    {
+        try
+        {
+            return SharedFile.OpenDirect(path, LibC.OReadOnly | OExclusive);
+        }
+        catch (IOException e) when (e.HResult == Busy)
+        {
+            throw new IOException(
+                $"{path} is mounted, or is part of a volume group or multipath device. Nothing was written.", e);
+        }
+    }
 
     /// <summary>Why the disk must not be written, with a remedy; null if it is empty.</summary>
     public static string? Refusal(IDiskBlocks disk, long bytes)

@@ -25,8 +25,19 @@ public sealed class ReservationTests
     {
         var cluster = otherHasGuest ? new Cluster(3).Add(100, on: 2).Run() : new Cluster(3);
         var registered = keys.Select(digit => Cluster.Node(digit - '0')).ToHashSet();
+        var state = cluster.State with { RecordedLevel = FeatureLevel.Release04 };
 
-        Assert.Equal(step, $"{KeyRegistration.Decide(cluster.State, Self, isEmpty, registered, [Self, Other])}");
+        Assert.Equal(step, $"{KeyRegistration.Decide(state, Self, isEmpty, registered, [Self, Other])}");
+    }
+
+    [Fact]
+    public void The_first_key_waits_until_all_nodes_are_upgraded()
+    {
+        var state = new Cluster(3).State with { RecordedLevel = FeatureLevel.Release03 };
+
+        var step = KeyRegistration.Decide(state, Self, isEmpty: true, new HashSet<NodeName>(), [Self, Other]);
+
+        Assert.Equal(KeyStep.Postpone, step);
     }
 
     [Fact]
