@@ -109,7 +109,7 @@ internal sealed class Unfencing(Boot boot, UnfencedHost host, TimeProvider time,
             : "it runs guests, or has pending writes";
         if (step == KeyStep.Register)
         {
-            // Even if its key is there: after a reboot, that belongs to the sessions of the previous boot.
+            // Even if its key is there: after a reboot, it is registered for the previous boot's SCSI sessions.
             var outcome = await device.OnAsync(boot.Node).ConfigureAwait(false);
             _registeredAt = host.BootTime();
             step = outcome.IsVerified ? KeyStep.Keep : keys.Count == 0 ? KeyStep.Postpone : KeyStep.Refuse;

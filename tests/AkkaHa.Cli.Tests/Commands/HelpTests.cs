@@ -32,11 +32,13 @@ public sealed class HelpTests
     [InlineData("node replace", "akkaha setup --join pve1")]
     [InlineData("group", "lowest is preferred")]
     [InlineData("api", "--file")]
-    public void Help_mentions_the_expected_text(string command, string what) => Assert.Contains(what, Help(command), StringComparison.Ordinal);
+    public void Help_mentions_the_expected_text(string command, string what) =>
+        Assert.Contains(what, Help(command), StringComparison.Ordinal);
 
     [Theory]
     [MemberData(nameof(Lines))]
-    public void Commands_shown_in_help_parse(string line) => Assert.Empty(_root.Parse(ProxmoxSyntax.Translate(line.Split(' ')[1..])).Errors);
+    public void Commands_shown_in_help_parse(string line) =>
+        Assert.Empty(_root.Parse(ProxmoxSyntax.Translate(line.Split(' ')[1..])).Errors);
 
     [Fact]
     public void Commands_shown_in_help_fit_80_columns()

@@ -35,7 +35,8 @@ public sealed class DrillRescueTests : ActorTests
     [InlineData(DrillPhase.Preparing)]
     [InlineData(DrillPhase.Returning)]
     [InlineData(DrillPhase.Ended)]
-    public void A_drill_before_its_fault_or_after_its_end_leaves_the_node_alone(DrillPhase phase) => AssertLeftAlone(Drill() with { Phase = phase });
+    public void A_drill_before_its_fault_or_after_its_end_leaves_the_node_alone(DrillPhase phase) =>
+        AssertLeftAlone(Drill() with { Phase = phase });
 
     [Fact]
     public void A_node_that_has_been_off_for_over_an_hour_stays_off() =>

@@ -109,7 +109,8 @@ public sealed class RestorationTests
     [Theory]
     [InlineData(true, LearnerReason.RolledBack)]
     [InlineData(false, null)]
-    public void The_only_voter_keeps_its_vote_after_journal_loss_only_if_no_other_node_can_have_one(bool mayOthersVote, LearnerReason? learns)
+    public void The_only_voter_keeps_its_vote_after_journal_loss_only_if_no_other_node_can_have_one(
+        bool mayOthersVote, LearnerReason? learns)
     {
         var world = new LogWorld(LogSettings.Default, ["pve1"]);
         var pve1 = world.Nodes[new NodeName("pve1")];

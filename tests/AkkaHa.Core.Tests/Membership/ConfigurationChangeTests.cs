@@ -10,7 +10,8 @@ public class ConfigurationChangeTests
     [InlineData("pve4", true, false, "pve4 is not in akkaha.nodes on pve1; add it on every node first")]
     [InlineData("pve3", false, false, "pve3 is not in akkaha.nodes on pve1; add it on every node first")]
     [InlineData("pve3", false, true, null)]
-    public void A_node_missing_from_the_settings_can_only_lose_its_vote(string node, bool isAdded, bool isRemoved, string? refusal) => Assert.Equal(
+    public void A_node_missing_from_the_settings_can_only_lose_its_vote(
+        string node, bool isAdded, bool isRemoved, string? refusal) => Assert.Equal(
         refusal, ConfigurationChange.RefuseFor(Voters.Configuration("pve1", "pve2", "pve3"), new(node), isAdded, isRemoved, new("pve1"), [new("pve1"), new("pve2")]));
 
     private static readonly Configuration Three = Voters.Configuration("pve1", "pve2", "pve3");

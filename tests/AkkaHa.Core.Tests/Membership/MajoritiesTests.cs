@@ -26,7 +26,8 @@ public class MajoritiesTests
     [InlineData(new long[] { 9, 8, 4, -1 }, 4)]
     [InlineData(new long[] { -1, -1, 9, 9, 9 }, 9)]
     [InlineData(new long[] { -1, -1, -1, 9, 9 }, -1)]
-    public void The_majority_value_is_reached_by_a_majority(long[] values, long reached) => Assert.Equal(reached, Majorities.ReachedBy(values));
+    public void The_majority_value_is_reached_by_a_majority(long[] values, long reached) =>
+        Assert.Equal(reached, Majorities.ReachedBy(values));
 
     [Fact]
     public void The_majority_value_is_the_highest_that_any_majority_has_reached() =>

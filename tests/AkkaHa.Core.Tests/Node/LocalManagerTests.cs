@@ -83,7 +83,8 @@ public sealed class LocalManagerTests
     [InlineData(GuestState.StopFailed, RunState.Unknown, Standstill.None)]
     [InlineData(GuestState.Sending, RunState.Running, Standstill.None)]
     [InlineData(GuestState.Incoming, RunState.Incoming, Standstill.Unsaid)]
-    public void A_second_copy_is_also_killed_beside_a_suspended_guest_or_one_under_an_order(GuestState ordered, RunState state, Standstill standstill)
+    public void A_second_copy_is_also_killed_beside_a_suspended_guest_or_one_under_an_order(
+        GuestState ordered, RunState state, Standstill standstill)
     {
         var guest = new RunningGuest("vm-101", Guid.Empty, 7, state) { Standstill = standstill, SecondCopy = 8 };
         var manager = _manager.Change(new GuestReport(guest.Id!.Value, Guid.Empty, ordered, Token.None)).Next;

@@ -35,7 +35,8 @@ public sealed class SurvivorTests
     [InlineData(MigrationStage.Failed, SurvivorStep.None, GuestState.Running)]
     [InlineData(MigrationStage.Copying, SurvivorStep.None, GuestState.Running)]
     [InlineData(MigrationStage.Completed, SurvivorStep.Kill, GuestState.Departed)]
-    public void A_migrating_guest_continues_here_unless_it_has_already_handed_over(MigrationStage after, SurvivorStep next, GuestState stand)
+    public void A_migrating_guest_continues_here_unless_it_has_already_handed_over(
+        MigrationStage after, SurvivorStep next, GuestState stand)
     {
         var guest = Guest(RunState.Running);
         Assert.Equal(SurvivorStep.AskStage, guest.Next);

@@ -44,7 +44,8 @@ public sealed class ErrorTests
     [InlineData("a = \"x\\q\"", "1:7", "'\\q' is not a valid escape sequence")]
     [InlineData("a = \"\\u12\"", "1:6", "four hexadecimal digits")]
     [InlineData("a = \"x\u0001\"", "1:7", "\\u0001")]
-    public void An_unexpected_token_is_reported_with_the_expected_one(string text, string place, string message) => AssertError(text, place, message);
+    public void An_unexpected_token_is_reported_with_the_expected_one(string text, string place, string message) =>
+        AssertError(text, place, message);
 
     [Theory]
     [InlineData("include", "1:8", "after include")]

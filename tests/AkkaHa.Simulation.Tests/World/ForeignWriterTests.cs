@@ -17,7 +17,8 @@ public sealed class ForeignWriterTests
     [InlineData("n1")]
     [InlineData("n2")]
     [InlineData("n3")]
-    public void A_guest_keeps_waiting_for_the_writer_after_time_proves_that_node_dead(string node) => StartsOnlyAfterReturnOf(node, (world, host, add) =>
+    public void A_guest_keeps_waiting_for_the_writer_after_time_proves_that_node_dead(
+        string node) => StartsOnlyAfterReturnOf(node, (world, host, add) =>
     {
         add();
         world.RunFor(TimeSpan.FromSeconds(3));

@@ -109,7 +109,8 @@ public sealed class HandStartTests
     [SimulatedTheory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_start_that_waits_for_its_hypervisor_is_cancelled_when_the_guest_is_started_manually_elsewhere(bool isHidden) => ForEachSeed((world, client, other) =>
+    public void A_start_that_waits_for_its_hypervisor_is_cancelled_when_the_guest_is_started_manually_elsewhere(
+        bool isHidden) => ForEachSeed((world, client, other) =>
     {
         world.RunFor(TimeSpan.FromSeconds(18));
         foreach (var machine in world.Machines.Values)

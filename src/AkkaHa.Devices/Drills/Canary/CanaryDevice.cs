@@ -12,7 +12,7 @@ internal static class CanaryDevice
     /// <summary>Reads past this host's cache, which knows nothing of another host's writes.</summary>
     public static CanaryReport Read(string device, long offset) => CanaryDisk.Parse(Start(device, offset));
 
-    /// <summary>Makes an empty device a canary's disk. One that is already is kept.</summary>
+    /// <summary>Writes a canary to an empty device. An existing canary disk is kept.</summary>
     /// <exception cref="IOException">It holds other data.</exception>
     public static void CreateNew(string path)
     {

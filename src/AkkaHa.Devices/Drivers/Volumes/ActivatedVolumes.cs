@@ -3,7 +3,7 @@ using System.Collections.Concurrent;
 namespace AkkaHa.Devices.Drivers.Volumes;
 
 /// <summary>
-/// The volumes that AkkaHa has activated in this boot. Without a directory, they end with the process.
+/// The volumes that AkkaHa has activated in this boot. Without a directory, the list is kept only in memory.
 /// </summary>
 internal sealed class ActivatedVolumes(string? directory)
 {

@@ -66,7 +66,7 @@ public sealed class SharedVolumes(IEnumerable<StorageDefinition> storages, ITool
                 volumes = _starting.Contains(id) ? [] : _used.GetValueOrDefault(id, []);
             if (volumes.Length == 0 || IsStartPending(id))
                 return;
-            // A logical pool of libvirt would forget a volume that it has activated. But a lock must be released.
+            // libvirt's logical pools need their volumes to stay active, but lvmlockd's locks must be released.
             foreach (var volume in volumes.Where(volume => Activated.Contains(volume) || File.Exists(LockDaemon)))
             {
                 if (await _lvm.DeactivateAsync(volume).ConfigureAwait(false) is null)

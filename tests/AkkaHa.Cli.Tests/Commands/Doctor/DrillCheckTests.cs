@@ -28,7 +28,8 @@ public sealed class DrillCheckTests
     }
 
     [Fact]
-    public void A_drill_in_progress_has_no_result_yet() => Assert.Null(Judge(_passed, _passed with { Index = 9, Phase = DrillPhase.Struck }).Problem);
+    public void A_drill_in_progress_has_no_result_yet() =>
+        Assert.Null(Judge(_passed, _passed with { Index = 9, Phase = DrillPhase.Struck }).Problem);
 
     [Fact]
     public void An_old_drill_is_overdue() =>

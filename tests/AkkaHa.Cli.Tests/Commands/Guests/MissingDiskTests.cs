@@ -43,7 +43,8 @@ public sealed class MissingDiskTests : IDisposable
     [InlineData("rbd:pool/image")]
     [InlineData("/dev/null")]
     [InlineData("100.raw")]
-    public void A_disk_that_is_not_a_local_file_is_not_reported_as_missing(string path) => Assert.Empty(MissingDisks.Of(Guest($"any:{path}")));
+    public void A_disk_that_is_not_a_local_file_is_not_reported_as_missing(string path) =>
+        Assert.Empty(MissingDisks.Of(Guest($"any:{path}")));
 
     [Theory]
     [InlineData("nfs", true, true)]

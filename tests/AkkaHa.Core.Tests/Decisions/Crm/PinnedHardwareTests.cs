@@ -29,7 +29,8 @@ public sealed class PinnedHardwareTests
     [InlineData("x86-64-v2,+aes,+pclmulqdq x86-64-v3", "x86-64-v2")]
     [InlineData("EPYC x86-64-v3", null)]
     [InlineData("x86-64-v3 ?", null)]
-    public void A_guest_gets_a_CPU_model_that_every_node_supports(string nodes, string? model) => Assert.Equal(model, CpuModel.Common(Of(nodes)));
+    public void A_guest_gets_a_CPU_model_that_every_node_supports(string nodes, string? model) =>
+        Assert.Equal(model, CpuModel.Common(Of(nodes)));
 
     [Theory]
     [InlineData("pni aes pclmulqdq", "x86-64-v1,+aes,+pclmulqdq")]

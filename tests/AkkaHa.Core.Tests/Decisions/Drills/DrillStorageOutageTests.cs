@@ -19,7 +19,8 @@ public sealed class DrillStorageOutageTests
     }
 
     [Fact]
-    public void A_repeated_order_does_not_extend_the_outage() => Assert.Equal(_taken, _taken.Apply(_lasts, _now + TimeSpan.FromSeconds(10)));
+    public void A_repeated_order_does_not_extend_the_outage() =>
+        Assert.Equal(_taken, _taken.Apply(_lasts, _now + TimeSpan.FromSeconds(10)));
 
     [Fact]
     public void The_outage_can_be_ended_early() => Assert.Same(_good, _taken.Apply(TimeSpan.Zero, _now).Read(_good, isShared: true, _now));

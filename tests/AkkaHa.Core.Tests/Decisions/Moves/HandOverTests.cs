@@ -61,7 +61,8 @@ public class HandOverTests
     [InlineData("nfs", true, true)]
     [InlineData("nfs", false, false)]
     [InlineData("other", true, false)]
-    public void A_migration_is_aborted_if_only_its_destination_loses_a_storage_of_the_guest(string storage, bool isUpOnSource, bool isGivenUp)
+    public void A_migration_is_aborted_if_only_its_destination_loses_a_storage_of_the_guest(
+        string storage, bool isUpOnSource, bool isGivenUp)
     {
         var cluster = Moving();
 

@@ -75,7 +75,8 @@ public sealed class HeldProcessTests : IAsyncLifetime
     [InlineData("postgres", "d.raw", false)]
     [InlineData("qemu-system-x86_64", "d.raw", true)]
     [InlineData("qemu-system-x86_64", "vm-4711.pid", true)]
-    public async Task A_process_with_unreadable_memory_is_identified_by_name_and_files_without_blocking(string name, string file, bool isGuest)
+    public async Task A_process_with_unreadable_memory_is_identified_by_name_and_files_without_blocking(
+        string name, string file, bool isGuest)
     {
         var path = Path.Combine(_storage.Path, file);
         Start(name, "/usr/bin/python3", Path.Combine(AppContext.BaseDirectory, "Assets/heldmemory.py"), path, _folder["hanging.hang"]);

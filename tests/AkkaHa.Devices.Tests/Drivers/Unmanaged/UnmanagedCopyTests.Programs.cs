@@ -90,7 +90,8 @@ public sealed partial class UnmanagedCopyTests
     [InlineData(true, false, true)]
     [InlineData(true, true, false)]
     [InlineData(false, false, false)]
-    public async Task A_killed_external_copy_still_counts_as_alive_only_if_it_ran_at_a_lease_expiry(bool hadLease, bool hasLease, bool countsAsAlive)
+    public async Task A_killed_external_copy_still_counts_as_alive_only_if_it_ran_at_a_lease_expiry(
+        bool hadLease, bool hasLease, bool countsAsAlive)
     {
         var file = new TraitFile(_folder["run"]);
         var feeder = new KnownCopies(file);
