@@ -51,7 +51,8 @@ class Pair(Protocol):
 
 
 class Platform(Protocol):
-    daemons: Sequence[str]
+    @property
+    def daemons(self) -> Sequence[str]: ...
 
     def create(self, count: int) -> Sequence[Pair]: ...
 
