@@ -7,7 +7,6 @@
 - name: Prove a failover, unless a drill has passed
   when: akkaha_drills.stdout | from_json | selectattr('result', 'eq', 'PASS') | list == []
   vars:
-    akkaha_cluster: "{{ akkaha_status.stdout | from_json }}"
     akkaha_target: >-
       {{ akkaha_cluster.nodes | rejectattr('condition', 'eq', 'arbiter') | map(attribute='name')
          | reject('eq', akkaha_cluster.answeredBy) | list | last }}

@@ -16,13 +16,8 @@
   diff: false
   register: akkaha_copy
 
-# One host at a time, because an upgrade restarts the daemon.
-- name: Install the package
-  ansible.builtin.apt:
-    deb: /var/cache/akkaha.deb
-    install_recommends: "{{ akkaha_install_recommends }}"
-  throttle: 1
-  when: not (ansible_check_mode and akkaha_copy is changed)
+- name: Install or upgrade the package
+  ansible.builtin.import_tasks: package.yml
 
 # The whole group is asked, so that a run with --limit or a reinstalled host cannot found a second cluster.
 - name: Find the configured hosts
@@ -53,21 +48,10 @@
         name: akkaha
         enabled: true
         state: started
-      when: not ansible_check_mode or inventory_hostname in akkaha_configured
+      when: not ansible_check_mode and inventory_hostname not in akkaha_configured
 
 - name: Wait until the node has joined
-  ansible.builtin.command: akkaha status --json
-  register: akkaha_status
-  vars:
-    akkaha_cluster: "{{ akkaha_status.stdout | default('{}', true) | from_json }}"
-  until: >-
-    not akkaha_cluster.stale | default(true)
-    and (akkaha_cluster.nodes | items2dict('name', 'condition'))[akkaha_cluster.answeredBy]
-    not in ['unknown', 'lost', 'offline']
-  retries: 60
-  delay: 2
-  changed_when: false
-  when: not ansible_check_mode
+  ansible.builtin.import_tasks: wait.yml
 
 - name: Run the first drill
   ansible.builtin.import_tasks: drill.yml
