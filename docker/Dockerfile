@@ -3,8 +3,11 @@
 # compose.yaml runs the image and lists the permissions that it needs.
 FROM debian:bookworm-slim
 COPY akkaha_*.deb /tmp/
+# The slim image leaves out /usr/share/doc, from which a configuration may include patient.conf.
 RUN apt-get update \
-    && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends /tmp/akkaha_*.deb qemu-system-x86 qemu-utils ipmitool iproute2 \
+    && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
+        -o 'Dpkg::Options::=--path-include=/usr/share/doc/akkaha/*' \
+        /tmp/akkaha_*_"$(dpkg --print-architecture)".deb qemu-system-x86 qemu-utils ipmitool iproute2 \
     && rm -rf /tmp/akkaha_*.deb /var/lib/apt/lists/*
 # Configuration; the node's vote and state log; sockets and records of running guests.
 VOLUME ["/etc/akkaha", "/var/lib/akkaha", "/run/akkaha"]
