@@ -4,7 +4,7 @@
     path: /etc/akkaha/node.conf
   register: akkaha_configuration
 
-# The systemd module cannot only read.
+# The systemd module has no read-only mode.
 - name: Read the daemon's state  # noqa: command-instead-of-module
   ansible.builtin.command: systemctl show --value --property=ActiveState akkaha
   register: akkaha_unit
