@@ -17,10 +17,15 @@ internal sealed class CredentialActor : TimedActor
 {
     private sealed record TickDue;
 
+    private sealed record SweepDue;
+
     private sealed record OwnRead(RecordCertificate? Own);
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan IntervalUntilCurrent = TimeSpan.FromMilliseconds(250);
+
+    // The reply to a revocation follows the new book, and may need one of the connections that it closes.
+    private static readonly TimeSpan TimeToReply = TimeSpan.FromSeconds(1);
 
     private readonly LocalNode _node;
     private readonly ICredentialHost _host;
@@ -38,6 +43,7 @@ internal sealed class CredentialActor : TimedActor
         (_node, _host, _list, _crm, _events) = (node, host, host.List, crm, events);
         membership.Tell(WatchMembership.Instance, Self);
         Receive<TickDue>(_ => OnTick());
+        Receive<SweepDue>(_ => _list.Sweep());
         Receive<MembershipView>(OnMembership);
         Receive<CertificateInstalled>(_ => ReadOwn());
         Receive<OwnRead>(OnOwnRead);
@@ -46,6 +52,8 @@ internal sealed class CredentialActor : TimedActor
 
     // A cluster that has never had the feature has revoked nothing, and its CRM may not understand the poll.
     private bool IsBeforeUpgrade => _list.Book.ChangedIndex == 0 && !_view.MembersBelow(FeatureLevel.Release04).IsEmpty;
+
+    private bool IsSweepDeferred => Timers.IsTimerActive(nameof(SweepDue));
 
     protected override void PreStart()
     {
@@ -61,7 +69,8 @@ internal sealed class CredentialActor : TimedActor
             _answeredAt = Now;
         if (IsBeforeUpgrade || awaitsElection)
             _list.Confirm(_list.Timestamp());
-        _list.Sweep();
+        if (!IsSweepDeferred)
+            _list.Sweep();
         ReadOwn();
         Poll();
         var isWaitingForCrm = _list.Standing != ListStanding.Current && !_view.Members.IsEmpty;
@@ -100,6 +109,8 @@ internal sealed class CredentialActor : TimedActor
     {
         var before = _list.Book;
         _list.Take(book);
+        if (!IsSweepDeferred)
+            Timers.StartSingleTimer(nameof(SweepDue), new SweepDue(), TimeToReply);
         if (book.ChangedIndex != 0 || before.ChangedIndex != 0)
             _ = _host.SaveAsync();
         if (book.RevocationsLostSince(before).ToList() is [_, ..] lost)

@@ -51,11 +51,8 @@ internal sealed class AccessList(string self, Func<IEnumerable<ListedNode>> node
 
     public long Timestamp() => time.GetTimestamp();
 
-    public void Take(CredentialBook book)
-    {
-        _book = book;
-        Sweep();
-    }
+    /// <summary>Applies to new connections at once, and to open ones at the next <see cref="Sweep"/>.</summary>
+    public void Take(CredentialBook book) => _book = book;
 
     /// <summary>Records that the copy was current at a <see cref="Timestamp"/>. One actor calls this.</summary>
     public void Confirm(long asOf) => Interlocked.Exchange(ref _confirmedAt, Math.Max(asOf, _confirmedAt));

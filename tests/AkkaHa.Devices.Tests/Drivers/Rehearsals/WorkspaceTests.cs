@@ -103,6 +103,7 @@ public sealed class WorkspaceTests : IAsyncLifetime, IDisposable
         Assert.Equal("secret", await reader.ReadLineAsync().WaitAsync(Limit));
 
         list.Take(list.Book.With([new("pve2", "", Real.Time.GetUtcNow())]));
+        list.Sweep();
 
         var next = reader.ReadLineAsync();
         await Task.WhenAny(next).WaitAsync(Limit);

@@ -67,8 +67,10 @@ public sealed class AccessListTests : IDisposable
 
         _list.Take(CredentialBook.Empty.With([new("alice", "", issued.IssuedAt)]));
 
-        Assert.Equal(["alice"], closed);
         Assert.Contains("was revoked", await Refusal(alice), StringComparison.Ordinal);
+        Assert.Empty(closed);
+        _list.Sweep();
+        Assert.Equal(["alice"], closed);
         Assert.Null(await Refusal(Holder("alice", out _)));
     }
 
