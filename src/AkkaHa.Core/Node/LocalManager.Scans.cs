@@ -198,6 +198,10 @@ internal sealed partial record LocalManager
         // A migration source or leftover that is slow to exit is not a manually started guest.
         if (guest.IsExiting)
             return Do();
+        // Adopting a paused start would request a stopped guest started. It is in may-run, so that can wait for proof.
+        if (guest.State == RunState.Unknown && Arriving.Contains(id)
+            && known?.Operation?.Kind == OperationKind.PausedStart)
+            return Do();
         if (guest.State == RunState.Stopped
             || ExitedDuringScan.Contains(guest.ProcessId)
             || (guest.IsWaiting && Arriving.Contains(id) && guest.Operation == known?.Operation))

@@ -1,6 +1,7 @@
 using AkkaHa.Core.Decisions.Audit;
 using AkkaHa.Core.Decisions.Drills;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.Node;
 using AkkaHa.Core.State;
 using AkkaHa.Core.Tests.Membership;
@@ -144,6 +145,20 @@ public sealed class LocalManagerTests
             Assert.Equal(GuestState.Running, silent.Guests[copy.Id!.Value].State);
             Assert.Equal(stand, silent.ScanStarted().Scanned([copy with { State = said }]).Next.Guests[copy.Id.Value].State);
         }
+    }
+
+    [Fact]
+    public void A_paused_start_is_adopted_only_when_its_hypervisor_says_that_it_runs()
+    {
+        var silent = new RunningGuest("vm-101", Guid.Empty, 7, RunState.Unknown);
+        var paused = silent with { State = RunState.Prelaunch, Operation = new(OperationKind.PausedStart, "a backup") };
+        var id = silent.Id!.Value;
+
+        var waiting = _manager.ScanStarted().Scanned([paused]).Next.ScanStarted().Scanned([silent]).Next;
+        var resumed = waiting.ScanStarted().Scanned([silent with { State = RunState.Running }]).Next;
+
+        Assert.Equal((GuestState.Incoming, paused.Operation), (waiting.Guests[id].State, waiting.Guests[id].Operation));
+        Assert.Equal(GuestState.Running, resumed.Guests[id].State);
     }
 
     [Fact]
