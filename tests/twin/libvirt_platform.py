@@ -310,6 +310,11 @@ class LibvirtPair:
             self.platform.intend("autostart")
             self._run(PLAIN, "virsh autostart $D --disable", check=True)
             twin = self._observe(PLAIN)
+        if twin.info("Name") != self.name and twin.sections["checkpoints"]:
+            self.platform.intend("checkpoints")
+            self._run(PLAIN, """for name in $(checkpoints); do
+                virsh checkpoint-dumpxml $D $name >$F.xml && virsh checkpoint-create $D $F.xml --redefine || exit
+              done""", check=True)
         if self.is_wanted and not twin.is_active and twin.info("Managed save") != "yes" and not self._is_saved():
             self.platform.intend("restart")
             keeps_devices &= twin.disks == self.last_run.disks

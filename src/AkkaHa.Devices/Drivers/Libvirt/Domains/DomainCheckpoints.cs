@@ -37,15 +37,14 @@ internal sealed class DomainCheckpoints(
     /// <summary>The checkpoints, oldest first. It is the same instance until one changes.</summary>
     public async Task<IReadOnlyList<DomainCheckpoint>> ReadAsync(LocalDomain domain)
     {
-        var directory = files.Checkpoints(domain.Name);
-        var stamp = cache.Stamp(directory);
+        var stamp = cache.Stamp(files.Checkpoints(domain.Name));
         if (stamp == _stamp)
             return _all;
         Dictionary<string, (string Stamp, DomainCheckpoint Checkpoint)> read = [];
         List<DomainCheckpoint> all = [];
         foreach (var name in stamp == LibvirtFiles.Missing ? [] : await NamesAsync().ConfigureAwait(false))
         {
-            var its = cache.Stamp($"{directory}/{name}.xml");
+            var its = StampOf(domain, name);
             if (!_read.TryGetValue(name, out var entry) || entry.Stamp != its)
                 entry = (its, new(name, await DumpAsync(name, "--security-info").ConfigureAwait(false)));
             read[name] = entry;
@@ -56,10 +55,11 @@ internal sealed class DomainCheckpoints(
         return all;
     }
 
-    /// <summary>Defines the next committed checkpoints that libvirt lacks.</summary>
-    public async Task RestoreAsync(DomainBundle committed)
+    /// <summary>Defines the next committed checkpoints that libvirt lacks, or has only in memory.</summary>
+    public async Task RestoreAsync(LocalDomain domain, DomainBundle committed)
     {
-        var present = await NamesAsync().ConfigureAwait(false);
+        var listed = await NamesAsync().ConfigureAwait(false);
+        var present = listed.Where(name => StampOf(domain, name) != LibvirtFiles.Missing);
         var missing = (committed.Checkpoints ?? []).ExceptBy(present, checkpoint => checkpoint.Name).ToList();
         foreach (var checkpoint in missing.Take(Batch))
             await RedefineAsync(checkpoint.Xml).ConfigureAwait(false);
@@ -128,6 +128,9 @@ internal sealed class DomainCheckpoints(
                 await client.RunAsync([.. delete, "--metadata"]).ConfigureAwait(false);
         }
     }
+
+    private string StampOf(LocalDomain domain, string checkpoint) =>
+        cache.Stamp($"{files.Checkpoints(domain.Name)}/{checkpoint}.xml");
 
     private Task<string[]> NamesAsync() => client.LinesAsync("checkpoint-list", $"{uuid}", "--name", "--topological");
 

@@ -74,7 +74,7 @@ internal sealed class ManagedDomain(
     public async Task<LocalDomain> ExpectAsync(ResourceId id, DriverDefinition committed)
     {
         var local = await InstallAsync(id, committed).ConfigureAwait(false);
-        await RestoreCheckpointsAsync(committed).ConfigureAwait(false);
+        await RestoreCheckpointsAsync(local, committed).ConfigureAwait(false);
         return local;
     }
 
@@ -90,7 +90,7 @@ internal sealed class ManagedDomain(
         if (local.IsPersistent && (local.Marker?.Id, local.Marker?.Node) != (marker.Id, marker.Node))
             await client.MarkAsync(uuid, marker).ConfigureAwait(false);
         await RestoreSnapshotsAsync(committed).ConfigureAwait(false);
-        await RestoreCheckpointsAsync(committed).ConfigureAwait(false);
+        await RestoreCheckpointsAsync(local, committed).ConfigureAwait(false);
         if (!Checkpoints.ArePending)
             await Checkpoints.PruneAsync(local).ConfigureAwait(false);
         return local;
@@ -141,6 +141,14 @@ internal sealed class ManagedDomain(
         if (_lastRead is { } last && last.Inputs == inputs)
             return last.Guest;
         var before = DomainBundle.Decode(committed);
+
+        // A rename writes the checkpoints to the snapshots' directory, so libvirtd would lose them at its next start.
+        if (DomainElements.Parse(before.Xml).DomainName() != local.Name && before.Checkpoints is not null)
+        {
+            Checkpoints.Expect(before);
+            checkpoints = null;
+        }
+
         var bundle = Bundle(local, snapshots ?? before.Snapshots, before, isOff)
             .With(checkpoints ?? before.Checkpoints);
         var guest = await _summary.DescribeAsync(uuid, bundle).ConfigureAwait(false);
@@ -237,8 +245,8 @@ internal sealed class ManagedDomain(
             Checkpoints.Expect(DomainBundle.Decode(committed));
     }
 
-    private Task RestoreCheckpointsAsync(DriverDefinition committed) =>
-        Checkpoints.ArePending ? Checkpoints.RestoreAsync(DomainBundle.Decode(committed)) : Task.CompletedTask;
+    private Task RestoreCheckpointsAsync(LocalDomain local, DriverDefinition committed) =>
+        Checkpoints.ArePending ? Checkpoints.RestoreAsync(local, DomainBundle.Decode(committed)) : Task.CompletedTask;
 
     private DomainBundle Bundle(
         LocalDomain local, IReadOnlyList<DomainSnapshot> snapshots, DomainBundle? committed, bool isOff)
