@@ -33,9 +33,12 @@ internal sealed record ClusterStay(TimeSpan QuorateAt, TimeSpan? OutdatedSince =
         if (reported.Version.Generation <= votes.Version.Generation)
             return (this with { OutdatedSince = null }, null);
         var since = OutdatedSince ?? now;
-        return (this with { OutdatedSince = since }, now - since < OutdatedFor
-            ? null
-            : $"is in a cluster of generation {votes.Version.Generation}, but an operator forced generation "
-                + $"{reported.Version.Generation}; leaving to join the new one");
+        return (this with { OutdatedSince = since }, now - since < OutdatedFor ? null : WhyOutdated(reported, votes));
     }
+
+    private static string WhyOutdated(Electorate reported, Electorate votes) =>
+        votes.Version == ConfigurationVersion.None
+            ? "has not received the voters that other nodes report; leaving the cluster to rejoin"
+            : $"is in a cluster of generation {votes.Version.Generation}, but an operator forced generation "
+                + $"{reported.Version.Generation}; leaving to join the new one";
 }

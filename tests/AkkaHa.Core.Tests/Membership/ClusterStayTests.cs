@@ -26,6 +26,16 @@ public sealed class ClusterStayTests
             "is in a cluster of generation 1, but an operator forced generation 2; leaving to join the new one", stay.OnVotersReported(Votes(2), Votes(1), Second(6)).End);
     }
 
+    [Fact]
+    public void A_node_that_has_missed_the_first_configuration_does_not_blame_an_operator()
+    {
+        var configured = new Electorate(ConfigurationVersion.None, Votes(1).Voters);
+
+        var (_, end) = new ClusterStay(Second(0), Second(1)).OnVotersReported(Votes(1), configured, Second(6));
+
+        Assert.Equal("has not received the voters that other nodes report; leaving the cluster to rejoin", end);
+    }
+
     private static Electorate Votes(long generation) => new(new ConfigurationVersion(generation, 0), [new("pve1"), new("pve2"), new("pve3")]);
 
     private static TimeSpan Second(int number) => TimeSpan.FromSeconds(number);
