@@ -329,7 +329,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
         if (isLogFull)
             await FillLogAsync();
         var listen = new ToolCommand(
-            "virsh", [_daemons.UriOf("pve1"), "event", "--loop", "--event", "lifecycle"], Real.Patience);
+            "virsh", [_daemons.UriOf("pve1"), "event", "--loop", "--all"], Real.Patience);
         var listeners = await Real.EventuallyAsync(
             () => HostInventory.CallsOf(listen), found => found.Count == 1, "the driver's event listener");
         await Real.FreezeAsync(listeners[0].Id);
