@@ -24,7 +24,7 @@ internal sealed class CredentialActor : TimedActor
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan IntervalUntilCurrent = TimeSpan.FromMilliseconds(250);
 
-    // The reply to a revocation follows the new book, and may need one of the connections that it closes.
+    // The CRM sends a revocation before its reply to the operator, and that reply may need a revoked connection.
     private static readonly TimeSpan TimeToReply = TimeSpan.FromSeconds(1);
 
     private readonly LocalNode _node;

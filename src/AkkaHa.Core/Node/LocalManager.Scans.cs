@@ -198,9 +198,9 @@ internal sealed partial record LocalManager
         // A migration source or leftover that is slow to exit is not a manually started guest.
         if (guest.IsExiting)
             return Do();
-        // Adopting a paused start would request a stopped guest started. It is in may-run, so that can wait for proof.
-        if (guest.State == RunState.Unknown && Arriving.Contains(id)
-            && known?.Operation?.Kind == OperationKind.PausedStart)
+        // An unresponsive hypervisor is no evidence that a paused start was resumed. The copy stays in may-run.
+        var isPausedStart = Arriving.Contains(id) && known?.Operation?.Kind == OperationKind.PausedStart;
+        if (isPausedStart && guest.State == RunState.Unknown)
             return Do();
         if (guest.State == RunState.Stopped
             || ExitedDuringScan.Contains(guest.ProcessId)

@@ -142,7 +142,7 @@ internal sealed class ManagedDomain(
             return last.Guest;
         var before = DomainBundle.Decode(committed);
 
-        // A rename writes the checkpoints to the snapshots' directory, so libvirtd would lose them at its next start.
+        // On a rename, libvirt saves the checkpoints in the wrong directory, and would lose them when it restarts.
         if (DomainElements.Parse(before.Xml).DomainName() != local.Name && before.Checkpoints is not null)
         {
             Checkpoints.Expect(before);
