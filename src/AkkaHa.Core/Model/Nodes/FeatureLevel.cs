@@ -10,7 +10,8 @@ internal enum FeatureLevel
     Release02 = 2,
     Release03 = 3,
     Release04 = 4,
-    Current = Release04,
+    Release05 = 5,
+    Current = Release05,
 }
 
 internal static class FeatureLevelText
