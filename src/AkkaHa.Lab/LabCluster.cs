@@ -5,6 +5,7 @@ using System.Security.Cryptography;
 using System.Text;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Drills.Canary;
 using AkkaHa.Devices.Fencing;
@@ -447,7 +448,7 @@ internal sealed class LabCluster : IAsyncDisposable
             var name = vm.ToString().Replace(':', '-');
             arguments.AddRange(
             [
-                "--blockdev", $"driver=file,node-name={name},filename={Plan.Disk(vm)}",
+                "--blockdev", $"driver=file,node-name={name},filename={QemuOptions.Escape(Plan.Disk(vm))}",
                 "--export", $"type=nbd,id=e-{name},node-name={name},name={name},writable=on",
             ]);
         }

@@ -107,12 +107,10 @@ internal static class BlockOptions
         return options;
     }
 
-    // A comma within a value is doubled.
     private static JsonObject Options(string text)
     {
         var options = new JsonObject();
-        var parts = text.Replace(",,", "\0", StringComparison.Ordinal).Split(',');
-        foreach (var part in parts.Select(p => p.Replace('\0', ',').Split('=', 2)))
+        foreach (var part in QemuOptions.Parts(text).Select(p => p.Split('=', 2)))
             options[part.Length > 1 ? part[0] : "driver"] = part[^1];
         return options;
     }

@@ -34,7 +34,7 @@ internal static partial class DeviceOptions
     public static string OfDevice(string options) => Joined(options, name => !IsOfImage(name));
 
     /// <summary>Formats one option, escaping its commas.</summary>
-    public static string Write(string name, string value) => $"{name}={value.Replace(",", ",,", StringComparison.Ordinal)}";
+    public static string Write(string name, string value) => $"{name}={QemuOptions.Escape(value)}";
 
     private static bool IsOfImage(string name) => _image.Contains(name) || Throttling().IsMatch(name);
 
@@ -57,12 +57,10 @@ internal static partial class DeviceOptions
     }
 
     private static IEnumerable<(string Name, string Value)> Parts(string options) =>
-        from Match part in Part().Matches(options)
-        let words = part.Value.Split('=', 2)
-        select (words[0].Trim(), words.Length > 1 ? words[1].Replace(",,", ",", StringComparison.Ordinal).Trim() : "");
-
-    [GeneratedRegex("(?:[^,]|,,)+", RegexOptions.CultureInvariant)]
-    private static partial Regex Part();
+        from part in QemuOptions.Parts(options)
+        where part.Length > 0
+        let words = part.Split('=', 2)
+        select (words[0].Trim(), words.Length > 1 ? words[1].Trim() : "");
 
     [GeneratedRegex(@"\Athrottling\.(bps|iops)-(total|read|write)(-max(-length)?)?\z", RegexOptions.CultureInvariant)]
     private static partial Regex Throttling();

@@ -31,4 +31,12 @@ internal static class QemuOptions
             option = null;
         }
     }
+
+    /// <summary>The parts of an option's value, such as <c>file=a</c>. A comma within a part is doubled.</summary>
+    public static IEnumerable<string> Parts(string value) =>
+        // No argument of a process can hold a NUL.
+        value.Replace(",,", "\0", StringComparison.Ordinal).Split(',').Select(part => part.Replace('\0', ','));
+
+    /// <summary>A name or path as it is written within one of <see cref="Parts"/>.</summary>
+    public static string Escape(string text) => text.Replace(",", ",,", StringComparison.Ordinal);
 }

@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 
 namespace AkkaHa.Devices.Drivers.Inventory;
 
@@ -19,9 +20,8 @@ internal sealed class CommandLine(string[] arguments)
     public bool IsComplete => arguments.Length > 1;
 
     /// <summary>The guest's name; empty if it has none.</summary>
-    public string GuestName =>
-        ValueOf("-name")?.Split(',').Select(part => part.Replace("guest=", "", StringComparison.Ordinal))
-            .FirstOrDefault(part => !part.Contains('=', StringComparison.Ordinal)) ?? "";
+    public string GuestName => QemuOptions.Parts(ValueOf("-name") ?? "").Select(part => part.Split('=', 2))
+        .FirstOrDefault(part => part is [_] or ["guest", _])?[^1] ?? "";
 
     public Guid? Uuid => Guid.TryParse(ValueOf("-uuid"), out var uuid) ? uuid : null;
 
@@ -61,27 +61,37 @@ internal sealed class CommandLine(string[] arguments)
 
     public bool Has(string argument) => arguments.Contains(argument);
 
-    public bool Mentions(string text) => arguments.Any(argument => argument.Contains(text, StringComparison.Ordinal));
+    public bool Mentions(string text) => arguments.Any(argument => IsIn(argument, text));
+
+    /// <summary>Whether an argument has a text, in any of the spellings that QEMU's options need for it.</summary>
+    public static bool IsIn(string argument, string text) =>
+        Spellings(text).Any(spelling => argument.Contains(spelling, StringComparison.Ordinal));
 
     /// <summary>Whether it has a path other than as part of a longer one: /dev/vg/web2 is not /dev/vg/web.</summary>
-    public bool Mentions(string path, IReadOnlyList<string> otherPaths) => arguments.Any(argument =>
-        otherPaths.Where(other => other.Contains(path, StringComparison.Ordinal))
-            .Aggregate(argument, (rest, longer) => rest.Replace(longer, " ", StringComparison.Ordinal))
-            .Contains(path, StringComparison.Ordinal));
+    public bool Mentions(string path, IReadOnlyList<string> otherPaths) => arguments.Any(argument => IsIn(
+        otherPaths.Where(other => other.Contains(path, StringComparison.Ordinal)).SelectMany(Spellings)
+            .Aggregate(argument, (rest, longer) => rest.Replace(longer, " ", StringComparison.Ordinal)),
+        path));
 
     /// <summary>The index of the first argument that mentions one of these paths; past the end if none does.</summary>
     public int PositionOf(IEnumerable<string> paths) =>
-        arguments.TakeWhile(argument => !paths.Any(path => argument.Contains(path, StringComparison.Ordinal))).Count();
+        arguments.TakeWhile(argument => !paths.Any(path => IsIn(argument, path))).Count();
 
     public bool HasArgumentEndingIn(string text) =>
-        arguments.Any(argument => argument.EndsWith(text, StringComparison.Ordinal));
+        Spellings(text).Any(end => arguments.Any(argument => argument.EndsWith(end, StringComparison.Ordinal)));
 
     /// <summary>Whether a file backs the guest's memory.</summary>
     public bool IsMemoryFile(string path) =>
         Path.GetFileName(path).StartsWith(MemoryFilePrefix, StringComparison.Ordinal)
         || ValueOf("-mem-path") == path
-        || HasArgumentEndingIn($"mem-path={path}") || Mentions($"mem-path={path},")
-        || Mentions($"\"mem-path\":\"{path}\"");
+        || (Mentions("mem-path=") && arguments.SelectMany(QemuOptions.Parts).Contains($"mem-path={path}"))
+        || Mentions($"\"mem-path\":\"{InJson(path)}\"");
+
+    private static string[] Spellings(string text) =>
+        text.AsSpan().ContainsAny(",\"\\") ? [text, QemuOptions.Escape(text), InJson(text)] : [text];
+
+    private static string InJson(string text) =>
+        text.Replace(@"\", @"\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal);
 
     private string? ValueAfter(int index) => index >= 0 && index + 1 < arguments.Length ? arguments[index + 1] : null;
 }

@@ -34,7 +34,7 @@ internal static partial class ForeignProcesses
         var files = commandLine.Arguments.Zip(commandLine.Arguments.Skip(1))
             .Where(pair => _diskOptions.Contains(pair.First.Replace("--", "-", StringComparison.Ordinal)))
             .Select(pair => pair.Second).ToList();
-        var disks = written.Distinct().Where(path => files.Any(file => file.Contains(path, StringComparison.Ordinal)))
+        var disks = written.Distinct().Where(path => files.Any(file => CommandLine.IsIn(file, path)))
             .Select(path => new DiskDefinition("", path));
         return new FoundGuest(
             name.Length > 0 ? name : id?.ToString() ?? "(no name)",

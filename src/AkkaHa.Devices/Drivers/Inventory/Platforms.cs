@@ -63,9 +63,8 @@ internal static class Platforms
         [.. HostInventory.Processes().Select(process => LibvirtProcess.Of(process, known)).OfType<LibvirtProcess>()];
 
     /// <summary>The domain's name; null if the monitor channel that marks libvirt's guests is missing.</summary>
-    public static string? LibvirtDomainOf(CommandLine commandLine) => commandLine.Mentions("id=charmonitor")
-        ? commandLine.ExactValueOf("-name")?.Split(',')[0].Replace("guest=", "", StringComparison.Ordinal) ?? ""
-        : null;
+    public static string? LibvirtDomainOf(CommandLine commandLine) =>
+        commandLine.Mentions("id=charmonitor") ? commandLine.GuestName : null;
 
     public static List<TimeSpan> LibvirtDaemonAges() =>
     [

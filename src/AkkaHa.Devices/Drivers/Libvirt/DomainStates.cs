@@ -20,14 +20,17 @@ internal static class DomainStates
     /// </summary>
     public static Dictionary<string, RunState> Of(string output) => Read(output, skipsInactive: false);
 
-    /// <summary>The same without the domains that are shut off.</summary>
+    /// <summary>The state of the one domain in the output; null if there is none.</summary>
+    public static RunState? OfOne(string output) => Of(output).Values.ToList() is [var state] ? state : null;
+
+    /// <summary>The states without the domains that are shut off.</summary>
     public static Dictionary<string, RunState> OfActive(string output) => Read(output, skipsInactive: true);
 
     /// <summary>The name of the one domain in the output, and why it is shut off; null if it is not.</summary>
     public static (string Name, ShutOffReason Reason)? OfShutOff(string output) =>
         output.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
             is [var domain, ShutOff, var reason]
-            ? (domain[Domain.Length..].TrimEnd('\''), reason switch
+            ? (NameIn(domain), reason switch
             {
                 Reason + "0" => ShutOffReason.Unknown,
                 Reason + "5" => ShutOffReason.Saved,
@@ -42,7 +45,7 @@ internal static class DomainStates
         foreach (var line in output.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
         {
             if (line.StartsWith(Domain, StringComparison.Ordinal))
-                name = line[Domain.Length..].TrimEnd('\'');
+                name = NameIn(line);
             else if (line == ShutOff && skipsInactive)
                 continue;
             else if (line.StartsWith(State, StringComparison.Ordinal))
@@ -59,6 +62,9 @@ internal static class DomainStates
 
         return states;
     }
+
+    // The name may itself end in a quote.
+    private static string NameIn(string line) => line[Domain.Length..^1];
 
     // Paused for a migration, starting up, or the source of a running or failed post-copy migration.
     private static bool IsMigratingOrStarting(string line) =>

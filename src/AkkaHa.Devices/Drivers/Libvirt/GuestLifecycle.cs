@@ -79,11 +79,15 @@ internal sealed class GuestLifecycle(
             .ConfigureAwait(false);
         if (!sameNamed.IsAnswered)
             return Failed(sameNamed.Problem + ".") with { Verdict = StartVerdict.Unreachable };
-        return DomainClient.Info(sameNamed.Output)["Autostart"].Contains("enable")
+        var info = DomainClient.Info(sameNamed.Output);
+        return info["Autostart"].ToList().IndexOf("enable") is >= 0 and var automatic
             ? Failed(
-                "libvirt autostarts it when this host boots. "
-                + $"Run 'virsh -c {settings.Uri} autostart --disable {definition.GuestName}'.")
+                $"libvirt autostarts it when this host boots. Run 'virsh -c {settings.Uri} autostart --disable "
+                + $"{ArgumentAt(automatic)}'.")
             : null;
+
+        string ArgumentAt(int index) =>
+            DomainArgument.ForOperator(info["Name"].ElementAt(index), Guid.Parse(info["UUID"].ElementAt(index)));
     }
 
     public async Task<StartOutcome> ContinueAsync(ResourceId id, CancellationToken cancellationToken = default)
@@ -101,7 +105,7 @@ internal sealed class GuestLifecycle(
             }
 
             var limit = GuestTimeouts.Start(memoryMib: 0);
-            var resumed = await _slow.RunAsync(["resume", guest.Domain], "", limit, cancellationToken)
+            var resumed = await _slow.RunAsync(["resume", $"{guest.Uuid}"], "", limit, cancellationToken)
                 .ConfigureAwait(false);
             var verdict = resumed.Problem is null || IsRunning(guest)
                 ? StartVerdict.Started
@@ -132,7 +136,7 @@ internal sealed class GuestLifecycle(
             return WithoutProcess(id);
         // A guest that ignores the power button is killed after the timeout.
         Task Press(TimeSpan within) =>
-            virsh.RunAsync(within, cancellationToken, "shutdown", guest.Domain, "--mode", "acpi");
+            virsh.RunAsync(within, cancellationToken, "shutdown", $"{guest.Uuid}", "--mode", "acpi");
         if (await guest.ShutDownAsync(timeout, settings.Timeouts, Press, time, cancellationToken).ConfigureAwait(false))
         {
             await table.AwaitInactiveAsync(guest, cancellationToken).ConfigureAwait(false);
@@ -161,7 +165,7 @@ internal sealed class GuestLifecycle(
         // A reset would hide the migration from the next daemon.
         : await monitor.IsPausedByManualMigrationAsync(guest, settings.Timeouts.Command).ConfigureAwait(false)
             ? $"{id} was not reset: it is paused by a manual migration"
-        : (await virsh.RunAsync(settings.Timeouts.Command, cancellationToken, "reset", guest.Domain)
+        : (await virsh.RunAsync(settings.Timeouts.Command, cancellationToken, "reset", $"{guest.Uuid}")
             .ConfigureAwait(false)).Problem is { } problem ? $"{id} cannot be reset: {problem}"
         : null;
 
@@ -170,7 +174,7 @@ internal sealed class GuestLifecycle(
         if (table.Find(id) is not { } guest
             || !await monitor.IsPausedByDiskErrorAsync(guest, cancellationToken).ConfigureAwait(false))
             return null;
-        var resumed = virsh.RunAsync(settings.Timeouts.Command, cancellationToken, "resume", guest.Domain);
+        var resumed = virsh.RunAsync(settings.Timeouts.Command, cancellationToken, "resume", $"{guest.Uuid}");
         return (await resumed.ConfigureAwait(false)).Problem;
     }
 

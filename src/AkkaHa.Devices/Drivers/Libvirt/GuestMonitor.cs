@@ -39,7 +39,7 @@ internal sealed class GuestMonitor(
     {
         if (table.Find(id) is not { } guest)
             return AgentAnswer.NoChannel;
-        var answer = await virsh.RunAsync(timeout, cancellationToken, "qemu-agent-command", guest.Domain,
+        var answer = await virsh.RunAsync(timeout, cancellationToken, "qemu-agent-command", $"{guest.Uuid}",
             """{"execute":"guest-ping"}""").ConfigureAwait(false);
         return answer.Problem is null
             ? AgentAnswer.Answers
@@ -65,9 +65,9 @@ internal sealed class GuestMonitor(
         if (guest is { WasSeenRunning: true, PauseReason: not Standstill.Leaving, Process.HasExited: false }
             && !marks.IsSending(guest.Name))
         {
-            var stats = await virsh.RunAsync(timeout, CancellationToken.None, "domstats", "--state", guest.Domain)
+            var stats = await virsh.RunAsync(timeout, CancellationToken.None, "domstats", "--state", $"{guest.Uuid}")
                 .ConfigureAwait(false);
-            var state = DomainStates.Of(stats.Output).GetValueOrDefault(guest.Domain);
+            var state = DomainStates.OfOne(stats.Output);
             if (state == RunState.Incoming)
                 guest.PauseReason = Standstill.Leaving;
             else if (state == RunState.Paused)
@@ -128,7 +128,7 @@ internal sealed class GuestMonitor(
     private async Task ReadCountersAsync(LibvirtGuest guest, CancellationToken cancellationToken)
     {
         var answer = await virsh.RunAsync(settings.Timeouts.Command, cancellationToken, "qemu-monitor-command",
-            guest.Domain, $$"""{"execute":"{{FailedWrites.Query}}"}""").ConfigureAwait(false);
+            $"{guest.Uuid}", $$"""{"execute":"{{FailedWrites.Query}}"}""").ConfigureAwait(false);
         try
         {
             guest.FailedWrites.Note(answer.Problem is null ? JsonNode.Parse(answer.Output)?["return"] : null);
@@ -173,7 +173,7 @@ internal sealed class GuestMonitor(
         await AskQemuAsync(guest, settings.Timeouts.Command, cancellationToken).ConfigureAwait(false) == RunState.Paused
         && guest.PauseReason == Standstill.DiskError;
 
-    // A list of all domains waits for each one that is in a slow hook, but a list by name fails if one is unknown.
+    // A list of all domains waits for each one that is in a slow hook, but a list by UUID fails if one is unknown.
     private async Task<VirshAnswer> StatesAsync(IEnumerable<Guid> domains, CancellationToken cancellationToken)
     {
         string[] all = ["domstats", "--state", "--list-active"];
@@ -190,7 +190,7 @@ internal sealed class GuestMonitor(
     private async Task<RunState> AskQemuAsync(
         LibvirtGuest guest, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var answer = await virsh.RunAsync(timeout, cancellationToken, "qemu-monitor-command", guest.Domain,
+        var answer = await virsh.RunAsync(timeout, cancellationToken, "qemu-monitor-command", $"{guest.Uuid}",
             """{"execute":"query-status"}""").ConfigureAwait(false);
         try
         {
@@ -230,7 +230,7 @@ internal sealed class GuestMonitor(
     {
         if (operations.IsMigratingAway(guest.Domain))
             return true;
-        string[] lastJob = ["domjobinfo", guest.Domain, "--completed", "--keep-completed", "--rawstats"];
+        string[] lastJob = ["domjobinfo", $"{guest.Uuid}", "--completed", "--keep-completed", "--rawstats"];
         var job = await virsh.RunAsync(timeout, CancellationToken.None, lastJob).ConfigureAwait(false);
         using var log = new DomainLog(guest.Process.Id, guest.Domain, settings.Uri);
         return LibvirtMigration.Number(job.Output, "operation") switch

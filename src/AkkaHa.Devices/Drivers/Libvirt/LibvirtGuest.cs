@@ -12,6 +12,7 @@ internal sealed class LibvirtGuest(string name, string domain, Guid uuid, Watche
     private readonly TaskCompletionSource<ExitCause> _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private string? _shutdown;
 
+    /// <summary>Its name in libvirt's files and output. It is no <see cref="DomainArgument"/>.</summary>
     public string Domain => domain;
 
     /// <summary>A generated domain has its token in the environment, a managed one in its live metadata.</summary>

@@ -32,27 +32,28 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Li
     public async Task<VirshAnswer> PrepareAsync(LibvirtGuest guest, MigrationLimits limits)
     {
         var described = await virsh.RunAsync(
-            settings.Timeouts.Spawn, CancellationToken.None, "dumpxml", guest.Domain, "--migratable")
+            settings.Timeouts.Spawn, CancellationToken.None, "dumpxml", $"{guest.Uuid}", "--migratable")
             .ConfigureAwait(false);
         var downtime = Math.Max(1, (long)limits.Downtime.TotalMilliseconds).ToString(CultureInfo.InvariantCulture);
         return described with
         {
             Problem = described.Problem
                 ?? (await JobAsync(guest).ConfigureAwait(false) != DomainJob.None
-                    ? $"libvirt has another job on it, such as a migration; see 'virsh domjobinfo {guest.Domain}'"
+                    ? "libvirt has another job on it, such as a migration; "
+                        + $"see 'virsh domjobinfo {DomainArgument.ForOperator(guest.Domain, guest.Uuid)}'"
                     : null)
                 ?? (guest.PauseReason == Standstill.Leaving
                     || await StateAsync(guest).ConfigureAwait(false) is null or RunState.Incoming
                     ? "a manual migration may have left it paused, and it may be running on another host"
                     : null)
-                ?? (await AskAsync("migrate-setmaxdowntime", guest.Domain, downtime).ConfigureAwait(false)).Problem,
+                ?? (await AskAsync("migrate-setmaxdowntime", $"{guest.Uuid}", downtime).ConfigureAwait(false)).Problem,
         };
     }
 
     /// <summary>The guest's current job. libvirt reports a migration only on the source.</summary>
     public async Task<DomainJob> JobAsync(LibvirtGuest guest)
     {
-        var job = await AskAsync("domjobinfo", guest.Domain, "--rawstats").ConfigureAwait(false);
+        var job = await AskAsync("domjobinfo", $"{guest.Uuid}", "--rawstats").ConfigureAwait(false);
         return job.Problem is not null ? DomainJob.Unknown
             : Number(job.Output, "Job type") is not > 0 ? DomainJob.None
             : Number(job.Output, "operation") == MigrationOut ? DomainJob.Sending
@@ -75,11 +76,11 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Li
         using var source = new SourceWatch(files, guest.Domain, limits.OnMigratedAway);
         var migrating = virsh.RunAsync(
             ArrivingDomain.Of(described, target), limits.Timeout + FinishTimeout, CancellationToken.None,
-            MigrateCommand.Of(settings, guest.Domain, described, target, limits));
+            MigrateCommand.Of(settings, guest.Uuid, described, target, limits));
         var sending = Task.WhenAny(migrating, source.MigratedAway);
         var started = time.GetTimestamp();
         var tuner = new MigrationTuner(id, limits);
-        var tuning = new LibvirtTuning(virsh, guest.Domain, tuner, settings.Timeouts.Command);
+        var tuning = new LibvirtTuning(virsh, guest.Uuid, tuner, settings.Timeouts.Command);
         string? Overdue() => tuner.ReasonToAbort(time.GetElapsedTime(started));
         while (!sending.IsCompleted && !cancellationToken.IsCancellationRequested && Overdue() is null)
         {
@@ -97,7 +98,7 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Li
             : Overdue();
         // libvirt does not accept an abort in every phase, so it is repeated.
         while (!await sending.IsCompletedWithinAsync(AbortInterval, time, CancellationToken.None).ConfigureAwait(false))
-            await AskAsync("domjobabort", guest.Domain).ConfigureAwait(false);
+            await AskAsync("domjobabort", $"{guest.Uuid}").ConfigureAwait(false);
         var problem = migrating.IsCompleted ? (await migrating.ConfigureAwait(false)).Problem : null;
         if (problem is null)
             source.Confirm();
@@ -124,7 +125,7 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Li
             if (job != DomainJob.None && time.GetElapsedTime(started) >= limit)
                 break;
             if (job is DomainJob.Sending or DomainJob.Other)
-                await AskAsync("domjobabort", guest.Domain).ConfigureAwait(false);
+                await AskAsync("domjobabort", $"{guest.Uuid}").ConfigureAwait(false);
             else if (job == DomainJob.None && await StateAsync(guest).ConfigureAwait(false) is { } state)
             {
                 if (state != RunState.Incoming)
@@ -136,7 +137,7 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Li
                         is RunState.Paused or RunState.Incoming;
                 if (isDestinationPaused)
                 {
-                    await AskAsync("resume", guest.Domain).ConfigureAwait(false);
+                    await AskAsync("resume", $"{guest.Uuid}").ConfigureAwait(false);
                 }
                 else
                 {
@@ -156,9 +157,9 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Li
     private async Task<RunState?> StateAsync(LibvirtGuest guest, Virsh? libvirt = null)
     {
         var stats = await (libvirt ?? virsh)
-            .RunAsync(settings.Timeouts.Command, CancellationToken.None, "domstats", "--state", guest.Domain)
+            .RunAsync(settings.Timeouts.Command, CancellationToken.None, "domstats", "--state", $"{guest.Uuid}")
             .ConfigureAwait(false);
-        return DomainStates.Of(stats.Output).TryGetValue(guest.Domain, out var state) ? state : null;
+        return DomainStates.OfOne(stats.Output);
     }
 
     // These commands run to completion even if the caller cancels.

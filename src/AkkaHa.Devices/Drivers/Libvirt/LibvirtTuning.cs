@@ -5,7 +5,7 @@ using AkkaHa.Devices.Drivers.Migration;
 namespace AkkaHa.Devices.Drivers.Libvirt;
 
 /// <summary>Applies a <see cref="MigrationTuner"/> to a domain that libvirt is migrating.</summary>
-internal sealed class LibvirtTuning(Virsh virsh, string domain, MigrationTuner tuner, TimeSpan timeout)
+internal sealed class LibvirtTuning(Virsh virsh, Guid uuid, MigrationTuner tuner, TimeSpan timeout)
 {
     private TimeSpan? _applied;
 
@@ -34,5 +34,5 @@ internal sealed class LibvirtTuning(Virsh virsh, string domain, MigrationTuner t
     }
 
     private Task<VirshAnswer> RunAsync(string command, string argument) =>
-        virsh.RunAsync(timeout, CancellationToken.None, command, domain, argument);
+        virsh.RunAsync(timeout, CancellationToken.None, command, $"{uuid}", argument);
 }

@@ -11,7 +11,7 @@ internal static class MigrateCommand
     private const long BytesPerMib = 1024 * 1024;
 
     public static IReadOnlyList<string> Of(
-        LibvirtSettings settings, string domain, string domainXml, LibvirtDestination target, MigrationLimits limits) =>
+        LibvirtSettings settings, Guid uuid, string domainXml, LibvirtDestination target, MigrationLimits limits) =>
     [
         "migrate", "--live", "--p2p", "--suspend", "--abort-on-error", "--xml", "/dev/stdin",
         "--migrateuri", $"tcp://{target.Host}", "--listen-address", HostText.Bare(target.Host),
@@ -23,6 +23,6 @@ internal static class MigrateCommand
         .. CephFuseDisks.NeedOverride(domainXml, File.ReadLines("/proc/self/mounts"))
             ? ["--unsafe"]
             : Array.Empty<string>(),
-        domain, target.Uri,
+        $"{uuid}", target.Uri,
     ];
 }

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
 using AkkaHa.Devices.Drivers.Migration;
 using AkkaHa.Devices.Hypervisors;
@@ -31,19 +30,20 @@ internal sealed class MigrationCheck(LibvirtSettings settings, SetupPeer peer, I
     /// <summary>Migrates an empty domain, and destroys it.</summary>
     public async Task<Finding> MigrateAsync(CancellationToken stop)
     {
-        var name = "akkaha-migration-test-" + RandomNumberGenerator.GetHexString(8, lowercase: true);
+        var uuid = Guid.NewGuid();
+        var domain = DomainElements.Parse(LibvirtHook.EmptyDomain($"akkaha-migration-test-{$"{uuid}"[..8]}"));
+        domain.SetElementValue("uuid", uuid);
         Task<VirshAnswer> HereAsync(IReadOnlyList<string> command, string input = "") =>
             VirshAsync(settings.Uri, command, MigrationTimeout, input, stop);
         try
         {
-            var created = await HereAsync(["create", "/dev/stdin", "--paused"], LibvirtHook.EmptyDomain(name))
-                .ConfigureAwait(false);
+            var created = await HereAsync(["create", "/dev/stdin", "--paused"], domain.Text()).ConfigureAwait(false);
             var live = created.Problem is null
-                ? await HereAsync(["dumpxml", name, "--migratable"]).ConfigureAwait(false)
+                ? await HereAsync(["dumpxml", $"{uuid}", "--migratable"]).ConfigureAwait(false)
                 : created;
             if (live.Problem is { } refusal)
                 return new(true, $"A test domain for a migration to {peer.Name} did not start: {refusal}.");
-            var migrate = MigrateCommand.Of(settings, name, live.Output, _target, new MigrationLimits());
+            var migrate = MigrateCommand.Of(settings, uuid, live.Output, _target, new MigrationLimits());
             if ((await HereAsync(migrate, live.Output).ConfigureAwait(false)).Problem is not { } problem)
                 return new(false, $"A test domain migrated live to {peer.Name}.");
             var remedy = await MissingSecurityModelAsync(live.Output, stop).ConfigureAwait(false) is { } model
@@ -54,7 +54,7 @@ internal sealed class MigrationCheck(LibvirtSettings settings, SetupPeer peer, I
         finally
         {
             foreach (var uri in new[] { settings.Uri, _target.Uri })
-                await VirshAsync(uri, ["destroy", name], ConnectTimeout, "", default).ConfigureAwait(false);
+                await VirshAsync(uri, ["destroy", $"{uuid}"], ConnectTimeout, "", default).ConfigureAwait(false);
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using AkkaHa.Core.Model.Guests;
 
 namespace AkkaHa.Devices.Drivers.Qemu;
 
@@ -26,13 +27,12 @@ internal static class BlockDevices
 
     private static bool IsFileDrive(string argument, JsonNode device) =>
         argument.StartsWith("file=/", StringComparison.Ordinal)
-        && argument.Split(',').Contains($"id={(string?)device["device"]}");
+        && QemuOptions.Parts(argument).Contains($"id={(string?)device["device"]}");
 
     // Matches whole values only: disk.qcow2.snap1 does not name its base disk.qcow2.
     private static bool Names(string argument, string file) =>
-        Regex.IsMatch(
-            argument.Replace(",,", ",", StringComparison.Ordinal), $"(^|[=:\"]){Regex.Escape(file)}($|[,\"])",
-            RegexOptions.None, TimeSpan.FromSeconds(5));
+        QemuOptions.Parts(argument).Append(argument).Any(part => Regex.IsMatch(
+            part, $"(^|[=:\"]){Regex.Escape(file)}($|\")", RegexOptions.None, TimeSpan.FromSeconds(5)));
 
     // QEMU uses JSON for an image whose options a file name cannot express.
     private static string? FileOf(string? name) => name?.StartsWith(JsonPrefix, StringComparison.Ordinal) == true

@@ -8,6 +8,7 @@ using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage;
 using Microsoft.Win32.SafeHandles;
+using static AkkaHa.Core.Model.Guests.QemuOptions;
 
 namespace AkkaHa.Devices.Drivers.Qemu;
 
@@ -151,9 +152,6 @@ internal sealed class QemuProgram(QemuSettings settings, IToolRunner tools) : IG
     }
 
     private static string Number(int value) => value.ToString(CultureInfo.InvariantCulture);
-
-    // In QEMU's option strings, a literal comma is doubled.
-    private static string Escape(string value) => value.Replace(",", ",,", StringComparison.Ordinal);
 
     // The model "host" needs KVM. Under emulation, "max" replaces it.
     private string CpuArgument(string model) => settings.Accelerator != "kvm" && model.Split(',')[0] == "host"

@@ -27,6 +27,38 @@ public sealed class CommandLineTests
     }
 
     [Theory]
+    [InlineData("guest=mail,,old,debug-threads=on", "mail,old")]
+    [InlineData("guest=mail,,,debug-threads=on", "mail,")]
+    [InlineData("guest=a=b,,guest=c", "a=b,guest=c")]
+    [InlineData("process=qemu,guest=mail", "mail")]
+    [InlineData("vm-101,,copy,debug-threads=on", "vm-101,copy")]
+    public void A_name_is_read_as_QEMU_reads_it(string value, string name)
+    {
+        var line = Qemu($"-name {value} -chardev socket,id=charmonitor");
+
+        Assert.Equal((name, name), (line.GuestName, Platforms.LibvirtDomainOf(line)));
+    }
+
+    [Theory]
+    [InlineData("-hda /vm/a,b.raw", "/vm/a,b.raw")]
+    [InlineData("-drive file=/vm/a,,b.raw,format=raw", "/vm/a,b.raw")]
+    [InlineData("""-blockdev {"driver":"file","filename":"/vm/a,\"b\".raw"}""", "/vm/a,\"b\".raw")]
+    public void A_path_is_found_in_the_spelling_of_its_option(string arguments, string path)
+    {
+        var line = Qemu(arguments);
+
+        Assert.True(line.Mentions(path) && line.Mentions(path, []));
+        Assert.Equal(2, line.PositionOf([path]));
+        Assert.Equal(path, Assert.Single(ForeignProcesses.Read(line, [path])!.Definition.Disks).Path);
+    }
+
+    [Theory]
+    [InlineData("/shm/a,b", true)]
+    [InlineData("/shm/a", false)]
+    public void A_doubled_comma_does_not_end_the_path_of_a_memory_file(string path, bool isMemory) =>
+        Assert.Equal(isMemory, Qemu("-object memory-backend-file,mem-path=/shm/a,,b,size=1G").IsMemoryFile(path));
+
+    [Theory]
     [InlineData("-drive file=/vm/a.raw", true)]
     [InlineData("-drive file=/vm/a.raw -readconfig /etc/more.cfg", false)]
     [InlineData("-cdrom /iso/rescue.iso", true)]

@@ -7,6 +7,7 @@ public sealed class BlockDevicesTests
 {
     [Theory]
     [InlineData("/vm/a,,b.raw", "/vm/a,b.raw", false)]
+    [InlineData("/vm/a,,b.raw", "/vm/a", true)]
     [InlineData("file:/vm/a+1.raw", "/vm/a+1.raw", false)]
     [InlineData("/vm/a.raw.snap1", "/vm/a.raw", true)]
     [InlineData("/new/vm/a.raw", "/vm/a.raw", true)]

@@ -20,6 +20,7 @@ internal sealed class CopyRun(LibvirtSettings settings, LibvirtFiles files, Work
 
     private readonly RehearsalVirsh _virsh = new(settings, files, workspace);
     private readonly string _name = RehearsalCopy.NameOn(settings.Node);
+    private readonly Guid _uuid = RehearsalCopy.UuidOn(settings.Node);
 
     public async Task<RehearsalOutcome> RunAsync(VmDefinition guest, CopyBoot? boot)
     {
@@ -40,7 +41,7 @@ internal sealed class CopyRun(LibvirtSettings settings, LibvirtFiles files, Work
         var outcome = await CreateAsync(copy.Xml, guest).ConfigureAwait(false);
         if (boot is not null && outcome.Start is { } start)
         {
-            var watch = new BootWatch(new PausedDomain(_name, _virsh, files, ProcessId), workspace, time);
+            var watch = new BootWatch(new PausedDomain(_name, _uuid, _virsh, files, ProcessId), workspace, time);
             outcome = await watch.RunAsync(boot).ConfigureAwait(false) with { Start = start };
         }
 
@@ -55,8 +56,10 @@ internal sealed class CopyRun(LibvirtSettings settings, LibvirtFiles files, Work
 
     // libvirt removes a domain's private directory itself, except after a power cut.
     private string DestroyScript() => $"""
-        while [ -e {_virsh.InShellPaths(files.Status(_name))} ]; do {_virsh.InShell} destroy {_name} || sleep 1; done
-        rm -rf {_virsh.InShellPaths(files.Tpm($"{RehearsalCopy.UuidOn(settings.Node)}"), files.Nvram(_name))}
+        while grep -qs '<uuid>{_uuid}</uuid>' {_virsh.InShellPaths(files.Status(_name))}; do
+            {_virsh.InShell} destroy {_uuid} || sleep 1
+        done
+        rm -rf {_virsh.InShellPaths(files.Tpm($"{_uuid}"), files.Nvram(_name))}
         rm -rf {_virsh.InShellPaths(files.Data)}/domain-*-{RehearsalCopy.NamePrefix}*
         rm -f {_virsh.InShellPaths(files.Logs(_name))}
         """;
@@ -119,6 +122,6 @@ internal sealed class CopyRun(LibvirtSettings settings, LibvirtFiles files, Work
     {
         var text = HintFile.Read(files.Local(Path.ChangeExtension(files.Status(_name), "pid")));
         return int.TryParse(text, CultureInfo.InvariantCulture, out var id)
-            && HostInventory.CommandLineOf(id).Uuid == RehearsalCopy.UuidOn(settings.Node) ? id : null;
+            && HostInventory.CommandLineOf(id).Uuid == _uuid ? id : null;
     }
 }

@@ -5,8 +5,8 @@ using AkkaHa.Devices.Drivers.Rehearsals;
 namespace AkkaHa.Devices.Drivers.Libvirt.Copies;
 
 /// <summary>A copy that runs as a transient domain.</summary>
-internal sealed class PausedDomain(string name, RehearsalVirsh virsh, LibvirtFiles files, Func<int?> processId)
-    : IPausedCopy
+internal sealed class PausedDomain(
+    string name, Guid uuid, RehearsalVirsh virsh, LibvirtFiles files, Func<int?> processId) : IPausedCopy
 {
     private readonly string _screen = $"{files.PrivateDirectory(name)}/screen.png";
 
@@ -14,7 +14,7 @@ internal sealed class PausedDomain(string name, RehearsalVirsh virsh, LibvirtFil
 
     public (string ForQemu, string Local) ScreenFile => (_screen, files.Local(_screen));
 
-    public Task ResumeAsync() => virsh.Client.RunAsync(["resume", name]);
+    public Task ResumeAsync() => virsh.Client.RunAsync(["resume", $"{uuid}"]);
 
     public Task<bool> PingAgentAsync() => SucceedsAsync("qemu-agent-command", new() { ["execute"] = "guest-ping" });
 
@@ -22,5 +22,6 @@ internal sealed class PausedDomain(string name, RehearsalVirsh virsh, LibvirtFil
         SucceedsAsync("qemu-monitor-command", new() { ["execute"] = command, ["arguments"] = arguments });
 
     private async Task<bool> SucceedsAsync(string channel, JsonObject command) =>
-        await virsh.Client.TryAsync([channel, name, command.ToJsonString()]).ConfigureAwait(false) is { Problem: null };
+        await virsh.Client.TryAsync([channel, $"{uuid}", command.ToJsonString()]).ConfigureAwait(false)
+            is { Problem: null };
 }

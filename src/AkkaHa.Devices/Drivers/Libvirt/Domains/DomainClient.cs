@@ -80,6 +80,9 @@ internal sealed class DomainClient(Virsh virsh, TimeSpan timeout)
         if (outputs is not [var persistent, var live, var rows])
             return await IsUnknownAsync(uuid).ConfigureAwait(false) ? null : throw new IOException(problem);
         var info = Info(rows);
+        // virsh falls back to a domain that has the UUID as its name, as a restored copy may.
+        if (!info["UUID"].Contains($"{uuid}"))
+            return null;
         var domain = DomainElements.Parse(persistent);
         var running = info["Id"].Contains("-") ? null : DomainElements.Parse(live);
         var devices = running is null ? null : LiveChanges.Between(domain, running);

@@ -21,7 +21,7 @@ internal sealed class HeldGuests(LibvirtFiles files, ExitWatchers watchers, Time
     public HeldGuest Saved(string name, Guid uuid, string domain, int process)
     {
         var isManaged = HasManagedSave(domain) == true;
-        var command = isManaged ? $"virsh start {domain}" : "virsh restore FILE";
+        var command = isManaged ? $"virsh start {DomainArgument.ForOperator(domain, uuid)}" : "virsh restore FILE";
         return new(name, uuid, domain, process, new(OperationKind.Saved, $"its restore from saved memory ({command})"))
         {
             Abandoned = () => isManaged && HasManagedSave(domain) == false ? "its saved memory was removed" : null,

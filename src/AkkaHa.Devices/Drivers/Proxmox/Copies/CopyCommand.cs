@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Rehearsals;
+using static AkkaHa.Core.Model.Guests.QemuOptions;
 
 namespace AkkaHa.Devices.Drivers.Proxmox.Copies;
 
@@ -53,7 +54,7 @@ internal sealed class CopyCommand
         var words = shown.SkipWhile(word => !IsQemu(word)).ToList();
         Program = words.FirstOrDefault() ?? throw new IOException("'qm showcmd' printed no QEMU command");
         Arguments.AddRange(["-name", RehearsalCopy.NameOn(node), "-S", "-display", "none", "-daemonize"]);
-        Arguments.AddRange(["-pidfile", PidFile, "-qmp", $"unix:{Escaped(Monitor)},server=on,wait=off"]);
+        Arguments.AddRange(["-pidfile", PidFile, "-qmp", $"unix:{Escape(Monitor)},server=on,wait=off"]);
 
         // The user's own arguments come last, and may be anything.
         var own = ShellWords.Split(config.Keys.GetValueOrDefault("args", ""));
@@ -84,8 +85,6 @@ internal sealed class CopyCommand
     public string AgentSocket => Path.Combine(_directory, "qga");
 
     public string TpmSocket => Path.Combine(_directory, "tpm");
-
-    public static string Escaped(string value) => value.Replace(",", ",,", StringComparison.Ordinal);
 
     private static bool IsQemu(string word) =>
         Path.GetFileName(word) == "kvm" || Path.GetFileName(word).StartsWith("qemu-system-", StringComparison.Ordinal);
@@ -126,8 +125,8 @@ internal sealed class CopyCommand
     private string? Channel(string? id) => id switch
     {
         "qmp" or "qmp-event" => null,
-        "qga0" => $"socket,id={id},path={Escaped(AgentSocket)},server=on,wait=off",
-        "tpmchar" => $"socket,id={id},path={Escaped(TpmSocket)}",
+        "qga0" => $"socket,id={id},path={Escape(AgentSocket)},server=on,wait=off",
+        "tpmchar" => $"socket,id={id},path={Escape(TpmSocket)}",
         _ => $"null,id={id}",
     };
 
@@ -176,7 +175,7 @@ internal sealed class CopyCommand
         if (ValueOf(name).IsCd)
             return Empty(name);
         var file = Scratch(name, long.TryParse(parts.Option("size"), out var bytes) ? bytes : null);
-        return $"{(isFlash ? "if=pflash,unit=1" : "if=none")},id={name},format=qcow2,file={Escaped(file)}";
+        return $"{(isFlash ? "if=pflash,unit=1" : "if=none")},id={name},format=qcow2,file={Escape(file)}";
     }
 
     private ProxmoxValue ValueOf(string drive) => ProxmoxValue.Parse(_config.Keys.GetValueOrDefault(KeyOf(drive), ""));
