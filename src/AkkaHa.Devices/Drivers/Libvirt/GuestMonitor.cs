@@ -21,6 +21,8 @@ internal sealed class GuestMonitor(
     private const int Snapshot = 6;
     private const int Dump = 8;
 
+    private readonly PausedStartMarks _pausedStarts = new(settings.RunDirectory);
+
     public async Task<IReadOnlyList<RunningGuest>> ListAsync(CancellationToken cancellationToken)
     {
         var guests = await PollAsync(cancellationToken).ConfigureAwait(false);
@@ -147,7 +149,7 @@ internal sealed class GuestMonitor(
         return RunState.Paused;
     }
 
-    private static RunningGuest WithOperation(LibvirtGuest guest, RunningGuest report, GuestOperation? job)
+    private RunningGuest WithOperation(LibvirtGuest guest, RunningGuest report, GuestOperation? job)
     {
         var described = report switch
         {
@@ -166,6 +168,8 @@ internal sealed class GuestMonitor(
             _ => report with { Operation = job },
         };
         guest.Operation = described.Operation;
+        if (described.State != RunState.Unknown)
+            _pausedStarts.Set(guest, described.Operation is { Kind: OperationKind.PausedStart });
         return described;
     }
 
@@ -278,16 +282,18 @@ internal sealed class GuestMonitor(
     }
 
     /// <summary>
-    /// Reads the state of a migration source from its status file while libvirt does not answer. A paused source must
-    /// not be kept instead of the guest that runs elsewhere, and a source that someone has resumed is a second
-    /// instance.
+    /// Reads the state from the status file while libvirt does not answer. A paused migration source must not be kept
+    /// instead of the guest that runs elsewhere, and a source that someone has resumed is a second instance. A paused
+    /// start that counted as running would request its stopped guest started.
     /// </summary>
     private RunState StateFromStatusFile(LibvirtGuest guest)
     {
         using var status = new DomainStatus(guest.Process.Id, guest.Domain);
         if (guest.PauseReason == Standstill.Leaving && status.IsRunning())
             return MarkRunning(guest);
-        if (!guest.WasSeenRunning || !status.IsPausedByMigration())
+        if (!status.IsPausedByMigration())
+            return _pausedStarts.Has(guest) && status.IsPaused() ? RunState.Prelaunch : RunState.Unknown;
+        if (!guest.WasSeenRunning)
             return RunState.Unknown;
         guest.PauseReason = marks.IsSending(guest.Name) ? guest.PauseReason : Standstill.Leaving;
         return RunState.Paused;

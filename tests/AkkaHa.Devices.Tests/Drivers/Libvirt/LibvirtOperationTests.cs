@@ -115,6 +115,36 @@ public sealed class LibvirtOperationTests(LibvirtDaemons daemons) : IAsyncLifeti
     }
 
     [Theory]
+    [InlineData("domstate", RunState.Prelaunch)]
+    [InlineData("resume", RunState.Unknown)]
+    public async Task A_new_daemon_knows_a_paused_start_while_libvirt_is_down(string meanwhile, RunState state)
+    {
+        await VirshAsync("start", Domain, "--paused");
+        await ListedAsync();
+        await _driver.DisposeAsync();
+        await VirshAsync(meanwhile, Domain);
+
+        var guest = await ListedWithoutLibvirtAsync();
+
+        Assert.Equal((state, false), (guest.State, guest.IsUnbegun));
+        Assert.Equal(state == RunState.Prelaunch, guest.Operation?.Kind == OperationKind.PausedStart);
+    }
+
+    [Theory]
+    [InlineData("resume files; suspend files")]
+    [InlineData("destroy files; start files; suspend files")]
+    public async Task A_guest_that_has_run_since_its_paused_start_is_not_taken_for_one(string commands)
+    {
+        await VirshAsync("start", Domain, "--paused");
+        await ListedAsync();
+        await VirshAsync(commands);
+        await Real.EventuallyAsync(() => _driver.ListAsync(), all => all is [{ State: RunState.Paused }], "its pause");
+        await _driver.DisposeAsync();
+
+        Assert.Equal(RunState.Unknown, (await ListedWithoutLibvirtAsync()).State);
+    }
+
+    [Theory]
     [InlineData(true, "--running", RunState.Running)]
     [InlineData(false, "--running", RunState.Running)]
     [InlineData(false, "--paused", RunState.Paused)]
@@ -218,13 +248,20 @@ public sealed class LibvirtOperationTests(LibvirtDaemons daemons) : IAsyncLifeti
 
     private async Task<RunningGuest> ListedAsync() => Assert.Single(await _driver.ListAsync());
 
+    private async Task<RunningGuest> ListedWithoutLibvirtAsync()
+    {
+        await using var driver = NewDriver($"qemu+unix:///system?socket={_folder["no-libvirt"]}");
+        driver.Know([GuestTraits.Of(Guest)]);
+        return Assert.Single(await driver.ListAsync());
+    }
+
     private Task<GuestExit> NextExitAsync() => _exits.Reader.ReadAsync().AsTask().WaitAsync(Real.Patience);
 
     private async Task<string> VirshAsync(params string[] arguments) =>
         (await Real.RunAsync("virsh", ["-c", daemons.UriOf(Node), .. arguments])).Output;
 
-    private LibvirtHypervisor NewDriver() => new(
-        new LibvirtSettings(new NodeName(Node), daemons.UriOf(Node), _folder[Node])
+    private LibvirtHypervisor NewDriver(string? uri = null) => new(
+        new LibvirtSettings(new NodeName(Node), uri ?? daemons.UriOf(Node), _folder[Node])
         {
             Timeouts = new() { Command = Real.Patience },
         },
