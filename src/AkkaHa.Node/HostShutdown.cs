@@ -1,5 +1,6 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Protocol.Operator;
 
@@ -17,6 +18,12 @@ internal sealed class HostShutdown(
     /// exceed this.
     /// </summary>
     public static readonly TimeSpan Limit = TimeSpan.FromMinutes(12);
+
+    /// <summary>
+    /// How long a backup or block job may delay its guest's migration. It is short, because the shutdown has usually
+    /// killed the tool that would end the job, and the host may be running on a battery.
+    /// </summary>
+    public static readonly TimeSpan JobLimit = TimeSpan.FromMinutes(2);
 
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RelocationTime = TimeSpan.FromMinutes(2);
@@ -41,8 +48,11 @@ internal sealed class HostShutdown(
         var began = time.GetTimestamp();
         if (isArmed && await IsAnnouncedAsync(kind).ConfigureAwait(false))
         {
-            while (time.GetElapsedTime(began) < Limit - stopTimeout && await IsEvacuatingAsync(guests).ConfigureAwait(false))
+            while (time.GetElapsedTime(began) < Limit - stopTimeout
+                && await AwaitedAsync(guests).ConfigureAwait(false) is { Count: > 0 } awaited)
             {
+                if (time.GetElapsedTime(began) >= JobLimit)
+                    await Task.WhenAll(awaited.Select(AbortJobAsync)).ConfigureAwait(false);
                 if (time.GetElapsedTime(began) >= Limit - stopTimeout - RelocationTime)
                     migrations.Expire();
                 await Task.Delay(PollInterval, time).ConfigureAwait(false);
@@ -80,14 +90,19 @@ internal sealed class HostShutdown(
         return refusal is null;
     }
 
-    /// <summary>
-    /// Whether the cluster still has to stop or move a guest here. Guests that HA ignores do not count.
-    /// </summary>
-    private async Task<bool> IsEvacuatingAsync(IReadOnlyList<RunningGuest> before)
+    private async Task AbortJobAsync(ResourceId id)
+    {
+        if (vmHost is IOperationAbort host && await host.AbortOperationAsync(id).ConfigureAwait(false) is { } job)
+            warn($"{node}: aborted {job.Text} of {id}, so that the guest can leave before the host goes down.");
+    }
+
+    /// <summary>The guests that the cluster still has to stop or move. Ignored ones do not count.</summary>
+    private async Task<List<ResourceId>> AwaitedAsync(IReadOnlyList<RunningGuest> before)
     {
         var running = (await vmHost.ListAsync().ConfigureAwait(false)).Select(guest => guest.Id).ToHashSet();
         return await AskAsync(StatusRequest.Instance).ConfigureAwait(false) is ClusterStatus { IsStale: false } status
-            && status.Resources.Any(r => IsToBeMoved(r) || IsUnfinished(r));
+            ? [.. status.Resources.Where(r => IsToBeMoved(r) || IsUnfinished(r)).Select(r => r.Id)]
+            : [];
 
         bool IsToBeMoved(ResourceStatus r) =>
             running.Contains(r.Id) && r is { Requested: "started", Actual: not "error" };

@@ -1,6 +1,7 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
+using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Protocol.Operator;
 using AkkaHa.TestSupport;
@@ -60,6 +61,25 @@ public sealed class HostShutdownTests
         });
 
         Assert.True(_migrations.HasExpired);
+        Assert.Empty(_guests.Stopped);
+    }
+
+    [Theory]
+    [InlineData(-1, 0)]
+    [InlineData(0, 1)]
+    public void A_backup_that_outlasts_its_limit_is_aborted_so_that_its_guest_can_migrate(int seconds, int aborted)
+    {
+        _ = Begin(LeaveKind.Reboot, isArmed: true, question =>
+        {
+            if (question is Submit)
+                return new CommandAccepted(7);
+            _time.Advance(HostShutdown.JobLimit + TimeSpan.FromSeconds(seconds));
+            return Status();
+        });
+
+        Assert.Equal(Enumerable.Repeat(_web, aborted), _guests.Aborted);
+        Assert.Equal(aborted, _told.Count(text => text.Contains("a backup of vm:100", StringComparison.Ordinal)));
+        Assert.False(_migrations.HasExpired);
         Assert.Empty(_guests.Stopped);
     }
 
@@ -140,13 +160,21 @@ public sealed class HostShutdownTests
         Resources = [new(_web, "web", "started", "started", _node, ""), new(_ignored, "db", "ignored", "started", _node, "")],
     };
 
-    private sealed class Guests(params ResourceId[] living) : IVmHost
+    private sealed class Guests(params ResourceId[] living) : IVmHost, IOperationAbort
     {
         public List<ResourceId> Living { get; } = [.. living];
 
         public List<ResourceId> Stopped { get; } = [];
 
+        public List<ResourceId> Aborted { get; } = [];
+
         public bool IsGateOpen => true;
+
+        public Task<GuestOperation?> AbortOperationAsync(ResourceId id)
+        {
+            Aborted.Add(id);
+            return Task.FromResult<GuestOperation?>(new(OperationKind.Backup, "a backup"));
+        }
 
         public Task<IReadOnlyList<RunningGuest>> ListAsync(CancellationToken cancellationToken = default) =>
             Task.FromResult<IReadOnlyList<RunningGuest>>([.. Living.Select(id => new RunningGuest($"vm-{id.Number}", Guid.Empty, 1, RunState.Running))]);

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 
@@ -8,7 +9,7 @@ namespace AkkaHa.Devices.Drivers;
 /// <summary>Several drivers behind one gate. A guest goes to the driver that it names, or else to the first.</summary>
 internal sealed class DriverSet
     : IHypervisor, ILiveMigration, IGuestControl, IGuestSearch, IGuestFinder, IGuestRepair, ICopyFinder,
-        IDiskErrorRecovery
+        IDiskErrorRecovery, IOperationAbort
 {
     private readonly IReadOnlyList<IHypervisor> _drivers;
     private readonly ConcurrentDictionary<ResourceId, IHypervisor> _running = new();
@@ -155,6 +156,9 @@ internal sealed class DriverSet
 
     public Task<string?> RetryIoAsync(ResourceId id, CancellationToken cancellationToken) =>
         (Running(id) as IDiskErrorRecovery)?.RetryIoAsync(id, cancellationToken) ?? Task.FromResult<string?>(null);
+
+    public Task<GuestOperation?> AbortOperationAsync(ResourceId id) =>
+        (Running(id) as IOperationAbort)?.AbortOperationAsync(id) ?? Task.FromResult<GuestOperation?>(null);
 
     private IHypervisor Running(ResourceId id) => _running.GetValueOrDefault(id, _drivers[0]);
 

@@ -122,18 +122,30 @@ public sealed class GuestOperationTests
     }
 
     [Theory]
-    [InlineData(false, "pve1")]
-    [InlineData(true, "pve2")]
-    public void Only_a_node_that_shuts_down_does_not_wait_for_a_backup(bool shutsDown, string node)
+    [InlineData(nameof(OperationKind.Backup), false)]
+    [InlineData(nameof(OperationKind.Pause), false)]
+    [InlineData(nameof(OperationKind.Backup), true)]
+    [InlineData(nameof(OperationKind.BlockJob), true)]
+    [InlineData(nameof(OperationKind.Snapshot), true)]
+    [InlineData(nameof(OperationKind.Task), true)]
+    public void An_evacuation_waits_for_an_operation_and_then_moves_the_guest(string kind, bool shutsDown)
     {
-        _cluster.Operate(1, node: 1, new(OperationKind.Backup, "a backup"));
-        _cluster.Give(new SetShutdownPolicy(ShutdownPolicy.Migrate));
+        Evacuate(Enum.Parse<OperationKind>(kind), shutsDown);
+        Assert.Equal("pve1", _cluster.Run().Where(1));
 
-        _cluster.Give(shutsDown
-            ? new BeginLeave(Cluster.Node(1), LeaveKind.Shutdown)
-            : new SetMaintenance(Cluster.Node(1), true));
+        _cluster.Operate(1, node: 1, null);
 
-        Assert.Equal(node, _cluster.Run().Where(1));
+        Assert.Equal("pve2", _cluster.Run().Where(1));
+    }
+
+    [Theory]
+    [InlineData(nameof(OperationKind.Pause))]
+    [InlineData(nameof(OperationKind.Saved))]
+    public void A_node_that_shuts_down_does_not_wait_for_an_operation_that_only_a_person_ends(string kind)
+    {
+        Evacuate(Enum.Parse<OperationKind>(kind), shutsDown: true);
+
+        Assert.Equal("pve2", _cluster.Run().Where(1));
     }
 
     [Theory]
@@ -176,6 +188,15 @@ public sealed class GuestOperationTests
     {
         _cluster.Submit(new SetRequested(_vm, RequestedState.Stopped));
         _cluster.Run();
+    }
+
+    private void Evacuate(OperationKind during, bool shutsDown)
+    {
+        _cluster.Operate(1, node: 1, new(during, "its end"));
+        _cluster.Give(new SetShutdownPolicy(ShutdownPolicy.Migrate));
+        _cluster.Give(shutsDown
+            ? new BeginLeave(Cluster.Node(1), LeaveKind.Shutdown)
+            : new SetMaintenance(Cluster.Node(1), true));
     }
 
     private void StartPaused(bool restartsDaemon = false)

@@ -56,10 +56,8 @@ internal static class Evacuation
         ClusterState state, ResourceRecord resource, NodeRecord node, Observations seen, PlacementRound round,
         MoveLimit moving)
     {
-        // A node that is about to go down cannot wait for an operation.
         var isDoomed = node.Leaving is not null || node.Condemned is not null;
-        var mustWait = isDoomed ? seen.PausedMoves.Contains(resource.Id) : seen.DelaysMoveOf(resource.Id);
-        if (mustWait || !moving.AllowsLeaving(node.Name))
+        if (MustWait(resource.Id, node, seen) || !moving.AllowsLeaving(node.Name))
             return null;
         // After a failed move, try another target.
         var free = MoveChecks.Placeable(resource) with
@@ -89,6 +87,15 @@ internal static class Evacuation
             IsEvacuation = true,
         };
     }
+
+    // A fence waits for no operation. A host that shuts down limits the wait itself.
+    private static bool MustWait(ResourceId id, NodeRecord node, Observations seen) => node switch
+    {
+        { Condemned: not null } => seen.PausedMoves.Contains(id),
+        { Leaving: not null } =>
+            seen.PausedMoves.Contains(id) || seen.OperationOn(id) is { Operation.Rule.DelaysLeave: true },
+        _ => seen.DelaysMoveOf(id),
+    };
 
     private static LogCommand? Back(
         ClusterState state, ResourceRecord resource, NodeRecord node, NodeName home, Observations seen,

@@ -17,11 +17,22 @@ internal sealed record OperationRule(
     /// <summary>A hung operation would otherwise block all later orders.</summary>
     public const int StopDelayFactor = 10;
 
+    /// <summary>Whether moves also wait if the node is about to shut down, since it may well end soon.</summary>
+    public bool DelaysLeave { get; private init; }
+
     public static OperationRule Of(OperationKind kind) => kind switch
     {
         OperationKind.Task or OperationKind.Snapshot =>
-            new(DelaysStop: true, DelaysMove: true, SuspendsHealthCheck: true, ProblemKinds.GuestInTask),
-        OperationKind.Backup or OperationKind.BlockJob or OperationKind.PausedStart or OperationKind.Pause =>
+            new(DelaysStop: true, DelaysMove: true, SuspendsHealthCheck: true, ProblemKinds.GuestInTask)
+            {
+                DelaysLeave = true,
+            },
+        OperationKind.Backup or OperationKind.BlockJob =>
+            new(DelaysStop: false, DelaysMove: true, SuspendsHealthCheck: false, ProblemKinds.GuestPaused)
+            {
+                DelaysLeave = true,
+            },
+        OperationKind.PausedStart or OperationKind.Pause =>
             new(DelaysStop: false, DelaysMove: true, SuspendsHealthCheck: false, ProblemKinds.GuestPaused),
         OperationKind.Saved =>
             new(DelaysStop: false, DelaysMove: true, SuspendsHealthCheck: true, ProblemKinds.GuestSaved),

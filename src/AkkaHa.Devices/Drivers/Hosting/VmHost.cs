@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Drivers.Guard;
 using AkkaHa.Devices.Drivers.Hosting;
@@ -18,7 +19,7 @@ namespace AkkaHa.Devices.Hypervisors;
 /// <inheritdoc cref="IVmHost" />
 public sealed class VmHost
     : IVmHost, IMigrationHost, IDirectHandOver, IGuestHost, IGuestSearch, ICopyFinder, IGuestFinder, IGuestRepair,
-        IDiskErrorRecovery, IOperationEvents, IKillReasons, IAsyncDisposable
+        IDiskErrorRecovery, IOperationEvents, IOperationAbort, IKillReasons, IAsyncDisposable
 {
     private readonly IHypervisor _hypervisor;
     private readonly Departures _outgoing;
@@ -150,6 +151,9 @@ public sealed class VmHost
     Task<StartOutcome> IDirectHandOver.ResumeAsync(
         VmDefinition definition, Token token, CancellationToken cancellationToken) =>
         _starter.ContinueIncomingAsync(definition, token: null, cancellationToken);
+
+    Task<GuestOperation?> IOperationAbort.AbortOperationAsync(ResourceId id) =>
+        (_hypervisor as IOperationAbort)?.AbortOperationAsync(id) ?? Task.FromResult<GuestOperation?>(null);
 
     async Task<string?> IDiskErrorRecovery.RetryIoAsync(ResourceId id, CancellationToken cancellationToken)
     {

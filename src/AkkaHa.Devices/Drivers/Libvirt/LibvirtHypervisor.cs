@@ -24,7 +24,7 @@ namespace AkkaHa.Devices.Hypervisors.Libvirt;
 /// </summary>
 public sealed class LibvirtHypervisor
     : IHypervisor, IGuestControl, ILiveMigration, ILiveMoveCheck, IGuestFinder, ICopyFinder, IDiskErrorRecovery,
-        IDriverReports, IRehearsalDriver, IGuestSearch, IOperationEvents, IRestoreCheck
+        IDriverReports, IRehearsalDriver, IGuestSearch, IOperationEvents, IOperationAbort, IRestoreCheck
 {
     private readonly LibvirtSettings _settings;
     private readonly Virsh _virsh;
@@ -32,6 +32,7 @@ public sealed class LibvirtHypervisor
     private readonly GuestMonitor _monitor;
     private readonly GuestLifecycle _lifecycle;
     private readonly GuestTransfer _transfer;
+    private readonly JobAbort _abort;
     private readonly DomainFinder _finder;
     private readonly AutostartGuard _autostart;
     private readonly Func<HostCheck> _newCheck;
@@ -60,6 +61,7 @@ public sealed class LibvirtHypervisor
         _newWatch = onChange => new OperationWatch(_table, operations, onChange, time);
         _lifecycle = new GuestLifecycle(settings, _virsh, _table, _monitor, marks, starts, store, time);
         _transfer = new GuestTransfer(settings, _table, _monitor, _lifecycle, marks, migration, store, time);
+        _abort = new JobAbort(_virsh, _table, operations, settings.Timeouts.Command);
         _finder = new DomainFinder(client, files, new DomainSummary(settings.Node, client, files), store);
         _autostart = new AutostartGuard(_virsh, store.IsReleased, settings.Timeouts.Command, time);
         _newCheck = () => new HostCheck(client, files, disks, guest => _table.Guests.ContainsKey(guest.GuestName), time);
@@ -126,6 +128,8 @@ public sealed class LibvirtHypervisor
         isPlaced ? _table.FindSavedAsync(definition, cancellationToken) : Task.FromResult<RunningGuest?>(null);
 
     IDisposable IOperationEvents.WatchOperations(Action onChange) => _newWatch(onChange);
+
+    Task<GuestOperation?> IOperationAbort.AbortOperationAsync(ResourceId id) => _abort.RunAsync(id);
 
     Task<bool> IRestoreCheck.HasCurrentMemoryAsync(ResourceId id) => _table.HasCurrentMemoryAsync(id);
 

@@ -100,6 +100,26 @@ public sealed class LibvirtOperationTests(LibvirtDaemons daemons) : IAsyncLifeti
         Assert.Equal(new(OperationKind.BlockJob, "a block job (copy)"), (await ListedAsync()).Operation);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task An_aborted_job_leaves_its_guest_running_on_its_own_disk(bool isBackup)
+    {
+        var process = await StartAsync();
+        IOperationAbort jobs = _driver;
+        Assert.Null(await jobs.AbortOperationAsync(Guest.Id));
+        await (isBackup
+            ? BeginBackupAsync()
+            : VirshAsync("blockcopy", Domain, "hda", _folder["copy"], "--transient-job", "--wait"));
+
+        var aborted = await jobs.AbortOperationAsync(Guest.Id);
+
+        Assert.Equal(isBackup ? OperationKind.Backup : OperationKind.BlockJob, aborted?.Kind);
+        var guest = await Real.EventuallyAsync(ListedAsync, listed => listed.Operation is null, "its end");
+        Assert.Equal((RunState.Running, process), (guest.State, guest.ProcessId));
+        Assert.Contains(_folder["disk"], await VirshAsync("domblklist", Domain), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_paused_start_has_not_run_until_it_is_resumed()
     {

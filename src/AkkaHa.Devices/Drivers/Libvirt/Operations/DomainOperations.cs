@@ -16,6 +16,10 @@ internal sealed class DomainOperations(LibvirtFiles files)
 
     public bool IsMigratingAway(string domain) => ReadJobs(domain).Get("job", "async") == "migration out";
 
+    /// <summary>The target name of a disk that has a block job; null if none has.</summary>
+    public string? DiskWithJob(string domain) =>
+        ReadJobs(domain) is { } status ? BlockJob(status).Get("disk", "dst") : null;
+
     /// <summary>A value that changes with the file.</summary>
     public string Stamp(string domain)
     {
@@ -37,11 +41,11 @@ internal sealed class DomainOperations(LibvirtFiles files)
         "backup" => IsRehearsal(status) ? null : new(OperationKind.Backup, "a backup"),
         // A migration with local disks has block jobs of its own.
         "migration out" or "migration in" or "start" => null,
-        _ => status.Elements("blockjobs").Elements("blockjob").Select(job => job.Get("type"))
-            .FirstOrDefault(type => type is not ("backup" or "create")) is { } type
-            ? new(OperationKind.BlockJob, $"a block job ({type})")
-            : null,
+        _ => BlockJob(status).Get("type") is { } type ? new(OperationKind.BlockJob, $"a block job ({type})") : null,
     };
+
+    private static XElement? BlockJob(XElement status) => status.Elements("blockjobs").Elements("blockjob")
+        .FirstOrDefault(job => job.Get("type") is not ("backup" or "create"));
 
     // A rehearsal gives way to a migration by itself.
     private static bool IsRehearsal(XElement status) => status.Elements("backups").Elements("domainbackup")
