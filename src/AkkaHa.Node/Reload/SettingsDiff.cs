@@ -12,38 +12,39 @@ internal static class SettingsDiff
     // A node compares its settings with its files every few seconds.
     private static readonly ConditionalWeakTable<NodeSettings, SortedDictionary<string, HoconValue>> _values = [];
 
-    private static readonly string[] LiveKeys =
+    // Each key or section that a reload applies, and how. Any key without a row is reported as needing a restart.
+    private static readonly (string Key, Func<NodeSettings, NodeSettings, NodeSettings> Apply)[] _live =
     [
-        "akkaha.nodes.", "akkaha.storage.", "akkaha.fencing.", "akkaha.alerts.", "akkaha.placement.",
-        "akkaha.maintenance.", "akkaha.rehearsal.", "akkaha.flap-limit", "akkaha.settings-may-differ",
+        ("akkaha.nodes", (now, next) => now with
+        {
+            // A member's address and roles are fixed when its actor system starts.
+            Nodes = next.Nodes.SetItems(now.Nodes.Where(node => next.Nodes.ContainsKey(node.Key))),
+            SwitchedOnAgain = next.SwitchedOnAgain,
+        }),
+        ("akkaha.storage", (now, next) => now with { Storages = next.Storages }),
+        ("akkaha.fencing.devices", (now, next) => now with { FenceDevices = next.FenceDevices }),
+        ("akkaha.fencing.nodes", (now, next) => now with { FenceLevels = next.FenceLevels }),
+        ("akkaha.fencing.storm-limit", (now, next) => now with { FenceStormLimit = next.FenceStormLimit }),
+        ("akkaha.fencing.isolated-node", (now, next) => now with { FencesIsolatedNodes = next.FencesIsolatedNodes }),
+        ("akkaha.fencing.wait-for-crash-dump", (now, next) => now with { WaitsForCrashDump = next.WaitsForCrashDump }),
+        ("akkaha.fencing.heartbeat-disk", (now, next) => now with { HeartbeatDisk = next.HeartbeatDisk }),
+        ("akkaha.fencing.after-fence", (now, next) => now with { SwitchedOnAgain = next.SwitchedOnAgain }),
+        ("akkaha.alerts", (now, next) => now with { Alerts = next.Alerts }),
+        ("akkaha.placement", (now, next) => now with { Placement = next.Placement }),
+        ("akkaha.maintenance", (now, next) => now with { Maintenance = next.Maintenance }),
+        ("akkaha.rehearsal", (now, next) => now with { Rehearsal = next.Rehearsal }),
+        ("akkaha.flap-limit", (now, next) => now with { FlapLimit = next.FlapLimit }),
+        ("akkaha.settings-may-differ", (now, next) => now with { SettingsMayDiffer = next.SettingsMayDiffer }),
     ];
 
     /// <summary>The running settings with those parts of the next ones that need no restart.</summary>
-    public static NodeSettings Merge(NodeSettings running, NodeSettings next) => running with
-    {
-        // A member's address and roles are fixed when its actor system starts.
-        Nodes = next.Nodes.SetItems(running.Nodes.Where(node => next.Nodes.ContainsKey(node.Key))),
-        Storages = next.Storages,
-        FenceDevices = next.FenceDevices,
-        FenceLevels = next.FenceLevels,
-        FenceStormLimit = next.FenceStormLimit,
-        FencesIsolatedNodes = next.FencesIsolatedNodes,
-        WaitsForCrashDump = next.WaitsForCrashDump,
-        HeartbeatDisk = next.HeartbeatDisk,
-        SwitchedOnAgain = next.SwitchedOnAgain,
-        Alerts = next.Alerts,
-        Placement = next.Placement,
-        Maintenance = next.Maintenance,
-        Rehearsal = next.Rehearsal,
-        FlapLimit = next.FlapLimit,
-        SettingsMayDiffer = next.SettingsMayDiffer,
-        Source = next.Source,
-    };
+    public static NodeSettings Merge(NodeSettings running, NodeSettings next) =>
+        _live.Aggregate(running with { Source = next.Source }, (merged, live) => live.Apply(merged, next));
 
     public static ImmutableList<string> NeedRestart(NodeSettings started, NodeSettings running, NodeSettings next)
     {
         var changed = ChangedKeys(started, next);
-        var keys = changed.FindAll(key => !LiveKeys.Any(live => IsBelow(key, live)));
+        var keys = changed.FindAll(key => !_live.Any(live => key == live.Key || IsBelow(key, live.Key + ".")));
         keys.AddRange(Merge(running, next).Nodes.Except(next.Nodes).Select(node => $"akkaha.nodes.{node.Key}"));
         var (before, after) = (OwnMailboxes(started), OwnMailboxes(next));
         keys.AddRange(before.Union(after).Where(device =>
