@@ -6,7 +6,7 @@ namespace AkkaHa.Api.Tests;
 /// <summary>The HTTP API only grows: what the OpenAPI description of a release states is still true.</summary>
 public sealed class ReleasedApiTests
 {
-    public static TheoryData<string> Releases => ["03a21de", "9c9356f", "386129f"];
+    public static TheoryData<string> Releases => ["03a21de", "9c9356f", "386129f", "91b67cd"];
 
     [Theory]
     [MemberData(nameof(Releases))]
@@ -46,6 +46,7 @@ public sealed class ReleasedApiTests
     [Theory]
     [InlineData("9c9356f")]
     [InlineData("386129f")]
+    [InlineData("91b67cd")]
     public async Task Every_released_metric_has_its_type_and_labels(string release)
     {
         await using var api = await ServedApi.Start();

@@ -43,6 +43,7 @@ public sealed class ReleasedCommandsTests : IDisposable
     [InlineData("03a21de")]
     [InlineData("9c9356f")]
     [InlineData("386129f")]
+    [InlineData("91b67cd")]
     public async Task Every_released_command_and_option_exists(string release)
     {
         var released = File.ReadLines(Path.Combine(AppContext.BaseDirectory, "released", release, "commands.txt"));

@@ -23,6 +23,7 @@ public sealed class ReleasedDataTests : IDisposable
     private const string Second = "03a21de";
     private const string Third = "9c9356f";
     private const string Fourth = "386129f";
+    private const string Fifth = "91b67cd";
 
     private readonly string _folder = Directory.CreateTempSubdirectory("akkaha-released").FullName;
     private readonly Transcript _said;
@@ -99,6 +100,7 @@ public sealed class ReleasedDataTests : IDisposable
     [InlineData("pve1", Second)]
     [InlineData("pve1", Third)]
     [InlineData("pve1", Fourth)]
+    [InlineData("pve1", Fifth)]
     public async Task An_extended_journal_holds_old_and_new_entries(string node, string release)
     {
         var self = new NodeName(node);
@@ -190,8 +192,30 @@ public sealed class ReleasedDataTests : IDisposable
     }
 
     [Theory]
+    [InlineData("pve1")]
+    [InlineData("pve2")]
+    [InlineData("pve3")]
+    public async Task The_fifth_release_opens_with_its_tokens_and_feature_level(string node)
+    {
+        var said = Said(Fifth);
+
+        var state = await Follow(node, Fifth);
+
+        Assert.Equal(said.Rows("akkaha status", "resource"), state.Resources.Values.Select(r => Row(r)[..5]));
+        Assert.Equal(said.Rows("akkaha group list", "group"), state.Groups.Values.Select(g => Row(g, state)));
+        Assert.Equal(said.Rows("akkaha affinity list", "rule"), state.Affinity.Select(Row));
+        var token = Assert.Single(state.Credentials.Tokens);
+        string[] row = [token.Name, token.Role, "valid", $"{token.Expires:u}", token.CreatedBy];
+        Assert.Equal([row], said.Rows("akkaha api token list", "token"));
+        var rehearsal = Assert.Single(state.Rehearsals.Standing[ResourceId.Vm(200)]);
+        Assert.Equal(("pve2", "passed"), (rehearsal.Node?.Value, Word(rehearsal.Outcome.Verdict)));
+        Assert.Equal(FeatureLevel.Release04, state.FeatureLevel);
+    }
+
+    [Theory]
     [InlineData(Third)]
     [InlineData(Fourth)]
+    [InlineData(Fifth)]
     public void The_feeder_files_and_owner_records_of_a_release_are_read(string release)
     {
         var boot = Directory.GetDirectories(Path.Combine(_folder, release, "pve1"), "boot-*").Single();
@@ -212,6 +236,7 @@ public sealed class ReleasedDataTests : IDisposable
     [InlineData(Second)]
     [InlineData(Third)]
     [InlineData(Fourth)]
+    [InlineData(Fifth)]
     public async Task A_backup_with_the_tables_of_a_release_can_be_restored(string release)
     {
         var (self, backup) = (new NodeName("pve1"), Path.Combine(_folder, "backup.db"));
@@ -284,7 +309,8 @@ public sealed class ReleasedDataTests : IDisposable
 
     private static string Seconds(TimeSpan time) => FormattableString.Invariant($"{time.TotalSeconds:0.###} s");
 
-    private static long LastEntry(string release) => release switch { First => 56, Second => 51, Third => 58, _ => 65 };
+    private static long LastEntry(string release) =>
+        release switch { First => 56, Second => 51, Third => 58, Fourth => 65, _ => 73 };
 
     private Transcript Said(string release) => new(File.ReadAllText(Path.Combine(_folder, release, "said.txt")));
 
