@@ -366,6 +366,7 @@ public sealed class AkkaHaClient(HttpClient http) : IAkkaHaClient, IDisposable
                     TrustMode = X509ChainTrustMode.CustomRootTrust,
                     CustomTrustStore = { authority },
                     RevocationMode = X509RevocationMode.NoCheck,
+                    DisableCertificateDownloads = true,
                 },
                 ClientCertificates = certificate is null ? null : [certificate],
                 // The node sends no list of accepted CAs, so the certificate must be selected explicitly.

@@ -3,11 +3,27 @@ using System.Security.Cryptography.X509Certificates;
 using AkkaHa.Client;
 using AkkaHa.Core.State;
 using AkkaHa.Protocol.Operator;
+using AkkaHa.TestSupport;
 
 namespace AkkaHa.Api.Tests;
 
 public sealed class ClientTests
 {
+    [Fact]
+    public async Task A_client_that_has_the_authority_requests_no_URL_in_the_certificate_of_a_server()
+    {
+        await using var api = await ServedApi.StartWithNetwork();
+        using var certificate = new CertificateWithIssuerUrl();
+
+        await certificate.PresentToAsync(async url =>
+        {
+            using var node = AkkaHaClient.WithToken(url, api.Trust().CustomTrustStore[0], "token");
+            await Assert.ThrowsAsync<HttpRequestException>(() => node.GetStatusAsync());
+        });
+
+        Assert.False(certificate.WasUrlRequested);
+    }
+
     [Fact]
     public async Task A_Proxmox_guest_needs_a_takeover_and_only_the_caller_accepts_its_data_loss()
     {

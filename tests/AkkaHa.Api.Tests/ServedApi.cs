@@ -95,18 +95,25 @@ internal sealed class ServedApi : IAsyncDisposable
             System.IO.File.SetUnixFileMode(File(name), UnixFileMode.UserRead | UnixFileMode.UserWrite);
     }
 
+    /// <summary>A client's trust in the cluster's authority.</summary>
+    public X509ChainPolicy Trust() => new()
+    {
+        TrustMode = X509ChainTrustMode.CustomRootTrust,
+        CustomTrustStore = { X509CertificateLoader.LoadCertificateFromFile(File("ca/ca.pem")) },
+        RevocationMode = X509RevocationMode.NoCheck,
+    };
+
     /// <summary>A client on the network.</summary>
     /// <param name="user">The user name, or null for an anonymous client.</param>
     /// <param name="password">The password.</param>
     /// <param name="certificate">The client certificate.</param>
     public HttpClient Guest(string? user = null, string password = "secret", X509Certificate2? certificate = null)
     {
-        var authority = X509CertificateLoader.LoadCertificateFromFile(File("ca/ca.pem"));
         var handler = new SocketsHttpHandler
         {
             SslOptions = new SslClientAuthenticationOptions
             {
-                CertificateChainPolicy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, CustomTrustStore = { authority }, RevocationMode = X509RevocationMode.NoCheck },
+                CertificateChainPolicy = Trust(),
                 ClientCertificates = certificate is null ? null : [certificate],
                 LocalCertificateSelectionCallback = certificate is null ? null : (_, _, _, _, _) => certificate,
             },

@@ -50,6 +50,22 @@ public sealed class SignInTests
             await Reason(response));
     }
 
+    [Fact]
+    public async Task A_URL_in_the_certificate_of_a_client_is_not_requested()
+    {
+        await using var api = await ServedApi.StartWithNetwork();
+        using var certificate = new CertificateWithIssuerUrl();
+        using var handler = new SocketsHttpHandler();
+        handler.SslOptions.ClientCertificateContext = certificate.Context;
+        handler.SslOptions.CertificateChainPolicy = api.Trust();
+        using var client = new HttpClient(handler);
+
+        var failure = await Record.ExceptionAsync(() => client.GetStringAsync($"{api.Address}/v1/status"));
+
+        Assert.False(certificate.WasUrlRequested);
+        Assert.Equal(HttpStatusCode.Unauthorized, Assert.IsType<HttpRequestException>(failure).StatusCode);
+    }
+
     [Theory]
     [InlineData("viewer", "wrong")]
     [InlineData("nobody", "secret")]

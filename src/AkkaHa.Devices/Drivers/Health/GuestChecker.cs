@@ -6,6 +6,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Health;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Linux.Processes;
+using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Health;
@@ -60,7 +61,12 @@ public sealed class GuestChecker(
 
     // Each check must test the guest afresh, so connections are not reused. A redirect's target is irrelevant.
     private readonly HttpClient _http = new(
-        new SocketsHttpHandler { AllowAutoRedirect = false, PooledConnectionLifetime = TimeSpan.Zero })
+        new SocketsHttpHandler
+        {
+            AllowAutoRedirect = false,
+            PooledConnectionLifetime = TimeSpan.Zero,
+            SslOptions = { CertificateChainPolicy = OfflineChain.Policy() },
+        })
     {
         Timeout = System.Threading.Timeout.InfiniteTimeSpan,
     };

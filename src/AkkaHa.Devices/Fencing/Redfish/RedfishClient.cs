@@ -4,6 +4,7 @@ using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json.Nodes;
+using AkkaHa.Devices.Linux.Security;
 
 namespace AkkaHa.Devices.Fencing.Redfish;
 
@@ -190,12 +191,7 @@ internal sealed class RedfishClient
             PooledConnectionIdleTimeout = IdleTimeout,
             SslOptions =
             {
-                // A fence must not wait for a download from the internet.
-                CertificateChainPolicy = new()
-                {
-                    DisableCertificateDownloads = true,
-                    RevocationMode = X509RevocationMode.NoCheck,
-                },
+                CertificateChainPolicy = OfflineChain.Policy(),
                 RemoteCertificateValidationCallback = (_, certificate, _, errors) => IsTrusted(certificate, errors),
             },
         };

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using AkkaHa.Devices.Fencing;
+using AkkaHa.Devices.Linux.Security;
 
 namespace AkkaHa.Devices.Security;
 
@@ -53,7 +54,7 @@ internal sealed record CertificateContent(
 {
     public X509ChainPolicy Policy()
     {
-        var policy = new X509ChainPolicy { RevocationMode = X509RevocationMode.NoCheck, DisableCertificateDownloads = true };
+        var policy = OfflineChain.Policy();
         if (Trusted is not null)
         {
             policy.TrustMode = X509ChainTrustMode.CustomRootTrust;

@@ -50,6 +50,8 @@ internal sealed class ServerTls
             ServerCertificateContext =
                 site ?? SslStreamCertificateContext.Create(content.Own, content.Others, offline: true),
             ClientCertificateRequired = true,
+            // The handshake builds a chain too, and by default downloads from the URLs in the client's certificate.
+            CertificateChainPolicy = content.Policy(),
             RemoteCertificateValidationCallback = (_, _, _, _) => true,
         };
     }

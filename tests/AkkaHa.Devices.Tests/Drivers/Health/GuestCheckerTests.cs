@@ -10,6 +10,7 @@ using AkkaHa.Devices.Health;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
+using AkkaHa.TestSupport;
 
 namespace AkkaHa.Devices.Tests.Drivers.Health;
 
@@ -85,6 +86,16 @@ public sealed class GuestCheckerTests : IDisposable
 
         Assert.Equal(CheckVerdict.Impossible, outcome.Verdict);
         Assert.Contains("The remote certificate is invalid", outcome.Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_URL_in_the_certificate_of_a_guest_is_not_requested()
+    {
+        using var certificate = new CertificateWithIssuerUrl();
+
+        await certificate.PresentToAsync(url => AskAsync(HealthKind.Http, $"{url}"));
+
+        Assert.False(certificate.WasUrlRequested);
     }
 
     [Theory]
