@@ -1,3 +1,5 @@
+using AkkaHa.Devices.Linux.Processes;
+using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Storage.Ceph;
 using AkkaHa.Lab.Machines;
@@ -21,6 +23,19 @@ public sealed class CephServer : IAsyncLifetime, IDisposable
 
     public async Task<string> AdminAsync(string program, params string[] arguments) =>
         (await Real.RunAsync(program, ["--conf", _ceph.AdminConfig, .. arguments])).Output;
+
+    /// <summary>Starts <c>mds.a</c>. Its PID file makes it end with the other daemons.</summary>
+    public void StartMetadataServer(string keyring)
+    {
+        string[] arguments =
+        [
+            "-f", "--conf", _ceph.AdminConfig, "--id", "a", "--keyring", keyring,
+            "--admin-socket", _folder["ceph-mds.a.asok"],
+        ];
+        var log = ChildStream.AppendTo(_folder["ceph-mds.a.log"]);
+        using var child = ChildProcess.Start(new ChildOptions("ceph-mds", arguments) { Output = log, Error = log });
+        PidFile.Write(_folder["ceph-mds.a.pid"], child.Process.Id);
+    }
 
     public Task InitializeAsync() =>
         LabCeph.Obstacle is null ? _ceph.StartAsync([], Real.Tools, CancellationToken.None) : Task.CompletedTask;

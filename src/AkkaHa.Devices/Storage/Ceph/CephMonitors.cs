@@ -17,6 +17,9 @@ internal sealed class CephMonitors(CephConnection ceph)
 
     private const string NoSuchDaemon = "2147483646";
 
+    public static string CapabilityFor(string? command) =>
+        command == MdsFail ? "allow service mds rw" : $"allow command \"{command}\"";
+
     public List<CephDaemon> Osds() =>
     [
         .. from osd in Query("osd dump")["osds"]?.AsArray() ?? []
@@ -60,7 +63,7 @@ internal sealed class CephMonitors(CephConnection ceph)
             if (command == OsdDown)
                 MarkDown([NoSuchDaemon]);
             else if (command == MdsFail)
-                Fail("akkaha-no-such-server");
+                RemoveNoServer();
             else
                 Block("no-such-client/1");
             return true;
@@ -78,9 +81,13 @@ internal sealed class CephMonitors(CephConnection ceph)
         var text = output == 0 ? "" : Marshal.PtrToStringUTF8(output, (int)length);
         LibCeph.FreeBuffer(output);
         var name = (string?)command["prefix"];
-        ceph.Check(result, $"run '{name}'", $"the monitor capability 'allow command \"{name}\"'");
+        ceph.Check(result, $"run '{name}'", $"the monitor capability '{CapabilityFor(name)}'");
         return text;
     }
+
+    // Ceph checks the write access that 'mds fail' needs only for a server that exists. A grant of that command alone
+    // therefore passes a trial of it, but not a trial of another command of the service. No server has the gid 0.
+    private void RemoveNoServer() => Run(new() { ["prefix"] = "mds rm", ["gid"] = 0 });
 
     /// <summary>The host in IP:PORT/NONCE.</summary>
     private static IPAddress? HostOf(string? address) =>

@@ -57,7 +57,7 @@ internal static class CephReleaseCheck
         if (refused.Count == 0)
             return new(false, $"Storage '{storage.Name}': Ceph is told as soon as this host reads off.");
         var user = $"client.{storage.CephLogin!.User ?? "admin"}";
-        var missing = string.Join(", ", refused.Select(role => $"allow command \"{CommandFor(role)}\""));
+        var missing = string.Join(", ", refused.Select(role => CephMonitors.CapabilityFor(CommandFor(role))));
         var delay = storage.Type == StorageType.Cephfs && refused.Contains(CephRole.Client) ? MountDelay : OsdDelay;
         return Delay(storage, delay, $"{user} lacks the monitor capability '{missing}'. "
             + $"Add it with 'ceph auth caps', and keep those that 'ceph auth get {user}' shows.");
