@@ -28,7 +28,8 @@ internal static class SanCheck
             foreach (var group in groups)
             {
                 var volumes = await lvm.VolumesAsync(group.Name).ConfigureAwait(false);
-                findings.AddRange(OfGroup(storage.Name, group, volumes));
+                var isAutoActivated = await lvm.IsAutoActivatedAsync(group.Name).ConfigureAwait(false);
+                findings.AddRange(OfGroup(storage.Name, group, isAutoActivated, volumes));
             }
 
             var devices = SanDevices.MultipathBelow(storage, groups.FirstOrDefault());
@@ -53,8 +54,10 @@ internal static class SanCheck
     {
         var title = $"Storage '{storage}', multipath device {map.Name}";
         var queueTime = FormattableString.Invariant($"{(map.Checks * polling).TotalSeconds:0} s");
+        // The overrides section would also shorten the longer times that multipath has built in for other arrays.
         var remedy = FormattableString.Invariant($"Set 'no_path_retry {Math.Ceiling(Recommended / polling):0}'")
-            + " in the overrides section of /etc/multipath.conf, then run: multipathd reconfigure";
+            + ", or more if the array's vendor asks for it, for this device in the multipaths section of "
+            + "/etc/multipath.conf. Then run: multipathd reconfigure";
         return map switch
         {
             { ActivePaths: 0 } => new(true, $"{title} has no working path. Run: multipath -ll"),
@@ -68,9 +71,15 @@ internal static class SanCheck
     }
 
     public static IEnumerable<Finding> OfGroup(
-        string storage, VolumeGroup group, IEnumerable<(string Name, string Type)> volumes)
+        string storage, VolumeGroup group, bool? isAutoActivated, IEnumerable<(string Name, string Type)> volumes)
     {
-        if (group.IsAutoActivated)
+        if (isAutoActivated is null)
+        {
+            yield return Open(
+                $"Storage '{storage}': LVM does not report whether it activates the volumes at boot. Before version "
+                + $"2.03.12, set auto_activation_volume_list in lvm.conf, and leave {group.Name} out.");
+        }
+        else if (isAutoActivated.Value)
         {
             yield return Open(
                 $"Storage '{storage}': every host activates all volumes at boot, and keeps the mapping of those that "

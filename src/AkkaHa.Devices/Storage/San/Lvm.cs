@@ -8,8 +8,6 @@ internal sealed record VolumeGroup(string Name, string Revision, IReadOnlyList<s
 {
     /// <summary>Whether lvmlockd keeps two hosts from activating a volume exclusively.</summary>
     public bool HasLocks { get; init; }
-
-    public bool IsAutoActivated { get; init; }
 }
 
 /// <summary>LVM's commands. Volumes are named by their paths.</summary>
@@ -20,20 +18,29 @@ internal sealed class Lvm(IToolRunner tools)
     /// <summary>The volume groups that this host sees; none if LVM fails or is not installed.</summary>
     public async Task<List<VolumeGroup>> GroupsAsync(string? name = null, CancellationToken cancellationToken = default)
     {
-        const string Fields = "vg_name,vg_seqno,vg_lock_type,vg_autoactivation,pv_name";
+        const string Fields = "vg_name,vg_seqno,vg_lock_type,pv_name";
         var report = await ReportAsync("vgs", Fields, name, cancellationToken).ConfigureAwait(false);
         return
         [
             .. from row in report.Rows
-               where row.Length == 5
+               where row.Length == 4
                group row by row[0] into rows
                let first = rows.First()
-               select new VolumeGroup(rows.Key, first[1], [.. rows.Select(row => row[4])])
+               select new VolumeGroup(rows.Key, first[1], [.. rows.Select(row => row[3])])
                {
                    HasLocks = first[2] is "sanlock" or "dlm",
-                   IsAutoActivated = first[3].Length > 0,
                },
         ];
+    }
+
+    /// <summary>
+    /// Whether hosts activate a group at boot; null if LVM does not say. Before 2.03.12 it lacks the field, and rejects
+    /// any report that names it.
+    /// </summary>
+    public async Task<bool?> IsAutoActivatedAsync(string group)
+    {
+        var report = await ReportAsync("vgs", "vg_autoactivation", group, CancellationToken.None).ConfigureAwait(false);
+        return report.Problem is null ? !string.IsNullOrWhiteSpace(report.Output) : null;
     }
 
     /// <summary>The name and the segment type, such as <c>linear</c>, of each volume of a group.</summary>

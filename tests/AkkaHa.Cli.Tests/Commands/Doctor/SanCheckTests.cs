@@ -10,6 +10,8 @@ public sealed class SanCheckTests
     [InlineData("2|18 chk", 5, false, "queues for 90 s without a path")]
     [InlineData("2|4 chk", 5, true, "no_path_retry 18")]
     [InlineData("2|-", 10, true, "no_path_retry 9")]
+    [InlineData("2|30 chk", 5, false, "queues for 150 s without a path")]
+    [InlineData("2|4 chk", 5, true, "for this device in the multipaths section")]
     [InlineData("2|off", 5, true, "queues for 0 s")]
     [InlineData("2|on", 5, false, "queues without a limit")]
     [InlineData("0|42 sec", 5, true, "no working path")]
@@ -31,14 +33,16 @@ public sealed class SanCheckTests
     {
         var group = new VolumeGroup("vg", "1", []) { HasLocks = hasLocks };
 
-        Assert.Equal(isProblem, SanCheck.OfGroup("san", group, [("data", type)]).SingleOrDefault()?.IsProblem);
+        Assert.Equal(isProblem, SanCheck.OfGroup("san", group, false, [("data", type)]).SingleOrDefault()?.IsProblem);
     }
 
-    [Fact]
-    public void Automatic_activation_is_reported_with_its_remedy()
+    [Theory]
+    [InlineData(true, "vgchange --setautoactivation n vg")]
+    [InlineData(null, "auto_activation_volume_list")]
+    public void Automatic_activation_is_reported_with_its_remedy(bool? isAutoActivated, string remedy)
     {
-        var finding = Assert.Single(SanCheck.OfGroup("san", new("vg", "1", []) { IsAutoActivated = true }, []));
+        var finding = Assert.Single(SanCheck.OfGroup("san", new("vg", "1", []), isAutoActivated, []));
 
-        Assert.EndsWith("vgchange --setautoactivation n vg", finding.Text, StringComparison.Ordinal);
+        Assert.Contains(remedy, finding.Text, StringComparison.Ordinal);
     }
 }
