@@ -9,6 +9,7 @@ using AkkaHa.Cluster;
 using AkkaHa.Cluster.ConfigSync;
 using AkkaHa.Cluster.Drivers;
 using AkkaHa.Cluster.Events;
+using AkkaHa.Cluster.Fencing;
 using AkkaHa.Cluster.Lrm;
 using AkkaHa.Cluster.Supervision;
 using AkkaHa.Core.Model;
@@ -197,8 +198,10 @@ public sealed class NodeDaemon
         if (feeder is not null)
             await feeder.InheritAsync(guard.Until, stop).ConfigureAwait(false);
         var unfencing = new Unfencing(
-            boot, new(() => live.Fences, vmHost.IsEmptyAsync, HostClock.BootTime, () => guard.Until - terms.NodeTtl),
-            _time, _log.Warn);
+            boot,
+            new(() => live.Fences, vmHost.IsEmptyAsync, vmHost.IsStarting, HostClock.BootTime,
+                () => guard.Until - terms.NodeTtl),
+            _time, _log.Warn, () => Gateway.Publish(new ReservationChanged()));
         vmHost.Unfencing = unfencing;
         _ = unfencing.RetryAsync(stop);
         var frozen = new FrozenGuests(freeze, guard, vmHost, HostClock.BootTime);

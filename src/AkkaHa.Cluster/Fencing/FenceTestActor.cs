@@ -14,6 +14,9 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Fencing;
 
+/// <summary>This node has found that a reservation or its own key is missing, or that both are back.</summary>
+internal sealed record ReservationChanged;
+
 /// <summary>
 /// Tests the fence devices that this node would use as the CRM: at startup, periodically, every minute while a node is
 /// unreachable, and on request. The test only reads. It records one event when a device fails, and one when it works
@@ -66,6 +69,8 @@ internal sealed partial class FenceTestActor : TimedActor
         Receive<LastFenceTestRequest>(_ => Sender.Tell(_last));
         Receive<TestAll>(_ => Check(new FenceTestRequest(null, null), Self));
         Receive<SettingsReloaded>(_ => Self.Tell(TestAll.Instance));
+        Receive<ReservationChanged>(
+            _ => Timers.StartSingleTimer("changed", TestAll.Instance, _node.Times.FenceTestRepeat));
         Receive<FenceTestRequest>(request => request == FenceTestRequest.WhoAreYou, _ => Introduce());
         Receive<FenceTestRequest>(request => Check(request, Sender));
         Receive<FenceTestReport>(OnIntroduced);
@@ -86,6 +91,7 @@ internal sealed partial class FenceTestActor : TimedActor
         Context.ActorSelection($"/user/{ActorNames.Membership}").Tell(WatchMembership.Instance, Self);
         Self.Tell(TestAll.Instance);
         Context.System.EventStream.Subscribe(Self, typeof(SettingsReloaded));
+        Context.System.EventStream.Subscribe(Self, typeof(ReservationChanged));
         Timers.StartPeriodicTimer("test", TestAll.Instance, _node.Times.FenceTestInterval);
     }
 

@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Fencing.Agents;
 
 namespace AkkaHa.Devices.Fencing;
 
@@ -81,7 +82,10 @@ public interface IFenceDevice
     /// Whether "on" and "off" say only whether the node's key is registered with a SCSI reservation. They then say
     /// nothing about its power, and only the node itself can switch it on.
     /// </summary>
-    internal bool IsReservation => false;
+    internal bool IsReservation => Luns is not null;
+
+    /// <summary>The LUNs of a SCSI reservation; null for any other device.</summary>
+    internal ReservedLuns? Luns => null;
 
     /// <summary>Its failed logins; null if it uses no password.</summary>
     internal LoginBackoff? Logins => null;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Fencing.Agents;
 
 namespace AkkaHa.Devices.Fencing;
 
@@ -34,7 +35,7 @@ internal sealed class IdentifiedDevice(IFenceDevice device, PowerOwners owners, 
 
     public SystemUuid? ExpectedUuid => device.ExpectedUuid;
 
-    bool IFenceDevice.IsReservation => device.IsReservation;
+    ReservedLuns? IFenceDevice.Luns => device.Luns;
 
     LoginBackoff? IFenceDevice.Logins => device.Logins;
 

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using AkkaHa.Core.Decisions.Failures;
@@ -9,27 +10,34 @@ namespace AkkaHa.Devices.Fencing;
 /// <summary>What <see cref="Unfencing"/> needs to know about its host.</summary>
 /// <param name="Levels">The fence levels of all nodes.</param>
 /// <param name="IsEmptyAsync">Whether no guest runs, and no write is pending.</param>
+/// <param name="IsStarting">Whether a start is under way. It may have no process yet.</param>
 /// <param name="BootTime">CLOCK_BOOTTIME.</param>
 /// <param name="LeaseRequestedAt">When the newest lease that was granted had been requested.</param>
 internal sealed record UnfencedHost(
     Func<ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<IFenceDevice>>>> Levels,
-    Func<Task<bool>> IsEmptyAsync, Func<TimeSpan> BootTime, Func<TimeSpan> LeaseRequestedAt);
+    Func<Task<bool>> IsEmptyAsync, Func<bool> IsStarting, Func<TimeSpan> BootTime, Func<TimeSpan> LeaseRequestedAt);
 
 /// <summary>
-/// Registers this node's key with its reservation devices once per admission, and holds starts until then.
+/// Keeps this node's key on each LUN of its reservation devices, and the LUNs reserved. It refuses starts while the
+/// node cannot write. <c>changed</c> is called when a device gets a problem or loses it.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "The semaphore has no wait handle.")]
-internal sealed class Unfencing(Boot boot, UnfencedHost host, TimeProvider time, Action<string> warn)
+internal sealed class Unfencing(Boot boot, UnfencedHost host, TimeProvider time, Action<string> warn, Action changed)
 {
+    private const int RetriesPerCheck = 3;
+
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly SemaphoreSlim _updating = new(1);
-    private readonly HashSet<(IFenceDevice Device, Session Session)> _registered = [];
+    private readonly ConcurrentDictionary<IFenceDevice, bool> _settled = new();
+    private readonly HashSet<(IFenceDevice Device, string Lun)> _registered = [];
     private volatile ClusterState _state = ClusterState.Empty;
+    private volatile bool _hasStarted;
+    private Session? _session;
     private TimeSpan _registeredAt;
-    private string? _lastWarning;
+    private List<string> _warnings = [];
 
     private List<IFenceDevice> Devices => [.. DevicesOf(boot.Node).Where(device => device.IsReservation)];
 
@@ -38,18 +46,24 @@ internal sealed class Unfencing(Boot boot, UnfencedHost host, TimeProvider time,
     {
         var before = KeyRegistration.SessionOf(_state, boot);
         _state = committed;
-        if (KeyRegistration.SessionOf(committed, boot) != before && Devices.Count > 0)
-            _ = UpdateAsync();
+        if (KeyRegistration.SessionOf(committed, boot) == before)
+            return;
+        // A session is admitted only after the starts of the previous one have ended.
+        _hasStarted = false;
+        if (Devices.Count > 0)
+            _ = UpdateAsync(isForStart: false);
     }
 
-    /// <summary>Repeats registrations that have failed or were postponed.</summary>
+    /// <summary>Repeats steps that have failed or were postponed, and looks for lost keys and reservations.</summary>
     public async Task RetryAsync(CancellationToken stop)
     {
-        while (true)
+        for (var round = 1; ; round++)
         {
             await Task.Delay(RetryInterval, time, stop).ConfigureAwait(false);
+            if (round % RetriesPerCheck == 0)
+                await CheckSettledAsync().ConfigureAwait(false);
             if (Devices.Count > 0)
-                await UpdateAsync().ConfigureAwait(false);
+                await UpdateAsync(isForStart: false).ConfigureAwait(false);
         }
     }
 
@@ -59,9 +73,14 @@ internal sealed class Unfencing(Boot boot, UnfencedHost host, TimeProvider time,
     public async Task<string?> RefusalAsync(long orderIndex, CancellationToken stop)
     {
         if (Devices.Count == 0)
+        {
+            // A reload may add a device while this start is under way.
+            _hasStarted = true;
             return null;
+        }
+
         await WaitAsync(() => _state.AppliedIndex >= orderIndex, stop).ConfigureAwait(false);
-        if (await UpdateAsync().WaitAsync(stop).ConfigureAwait(false) is { } refusal)
+        if (await UpdateAsync(isForStart: true).WaitAsync(stop).ConfigureAwait(false) is { } refusal)
             return refusal;
         // The node may have been fenced just before it registered, and still hold its last lease. Voters grant no
         // further one to a fenced node.
@@ -70,7 +89,20 @@ internal sealed class Unfencing(Boot boot, UnfencedHost host, TimeProvider time,
             : $"{boot.Node} has got no lease since it registered its reservation key";
     }
 
-    private async Task<string?> UpdateAsync()
+    // Outside the lock, because a LUN that hangs must not hold up the starts of guests on other storages. The storage's
+    // probe and the device's test report one that cannot be read.
+    private async Task CheckSettledAsync()
+    {
+        foreach (var device in _settled.Keys)
+        {
+            if (!Devices.Contains(device)
+                || (await ReadAsync(device, _ => { }).ConfigureAwait(false))
+                    .Exists(lun => lun.Writers == LunWriters.Everyone || !lun.Registered.Contains(boot.Node)))
+                _settled.TryRemove(device, out _);
+        }
+    }
+
+    private async Task<string?> UpdateAsync(bool isForStart)
     {
         // Not on the thread of the replica's actor.
         await _updating.WaitAsync().ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
@@ -78,18 +110,22 @@ internal sealed class Unfencing(Boot boot, UnfencedHost host, TimeProvider time,
         {
             if (KeyRegistration.SessionOf(_state, boot) is not { } session)
                 return $"{boot.Node} is not admitted";
-            _registered.RemoveWhere(done => done.Session != session);
-            foreach (var device in Devices.Where(device => !_registered.Contains((device, session))))
+            var isJustAdmitted = _session != session;
+            if (isJustAdmitted)
             {
-                if (await RegisterAsync(device, session).ConfigureAwait(false) is { } refusal)
-                    return refusal;
+                _session = session;
+                _registered.Clear();
+                _settled.Clear();
             }
 
-            return null;
-        }
-        catch (IOException e)
-        {
-            return $"{boot.Node} cannot register its reservation key: {e.Message}";
+            List<Obstacle> obstacles = [];
+            foreach (var device in Devices.Where(device => !_settled.ContainsKey(device)))
+                obstacles.AddRange(await SettleAsync(device, isJustAdmitted).ConfigureAwait(false));
+            Report(obstacles.ConvertAll(obstacle => obstacle.Text));
+            var refusal = obstacles.Find(obstacle => obstacle.RefusesStarts)?.Text;
+            if (isForStart && refusal is null)
+                _hasStarted = true;
+            return refusal;
         }
         finally
         {
@@ -97,35 +133,126 @@ internal sealed class Unfencing(Boot boot, UnfencedHost host, TimeProvider time,
         }
     }
 
-    private async Task<string?> RegisterAsync(IFenceDevice device, Session session)
+    private async Task<List<Obstacle>> SettleAsync(IFenceDevice device, bool isJustAdmitted)
     {
+        string? readError = null, commandError = null;
         var users = host.Levels().Keys.Where(node => DevicesOf(node).Contains(device)).ToList();
-        var readings = await Task.WhenAll(users.Select(node => device.StatusAsync(node))).ConfigureAwait(false);
-        var keys = users.Where((_, index) => readings[index].State == PowerState.On).ToHashSet();
-        var isEmpty = await host.IsEmptyAsync().ConfigureAwait(false);
-        var step = KeyRegistration.Decide(_state, boot.Node, isEmpty, keys, users);
-        var cause = isEmpty
-            ? "another node has no key, and runs guests or an older version"
-            : "it runs guests, or has pending writes";
-        if (step == KeyStep.Register)
+        var steps = await DecideAsync().ConfigureAwait(false);
+        foreach (var step in (KeyStep[])[KeyStep.Register, KeyStep.Reserve])
         {
-            // Even if its key is there: after a reboot, it is registered for the previous boot's SCSI sessions.
-            var outcome = await device.OnAsync(boot.Node).ConfigureAwait(false);
-            _registeredAt = host.BootTime();
-            step = outcome.IsVerified ? KeyStep.Keep : keys.Count == 0 ? KeyStep.Postpone : KeyStep.Refuse;
-            cause = outcome.Detail.TrimEnd('.');
+            var due = steps.FindAll(each => each.Step == step);
+            // A node whose key was removed by a fence may still believe that it is admitted, but gets no lease.
+            if (due.Count == 0 || !(isJustAdmitted || await GetsLeaseAsync().ConfigureAwait(false)))
+                continue;
+            foreach (var (lun, _) in due)
+                await ChangeAsync(device, lun.Lun, step, error => commandError = error).ConfigureAwait(false);
+            steps = await DecideAsync().ConfigureAwait(false);
         }
 
-        if (step == KeyStep.Keep)
+        var rule = new KeyRegistration(_state, boot.Node, users);
+        var failure = commandError is null ? "" : $" ({commandError})";
+        List<Obstacle> obstacles =
+        [
+            .. from each in steps
+               where each.Step != KeyStep.Keep
+               select Of(Describe(each.Step, each.Lun, rule) + failure, KeyRegistration.IsCutOff(each.Lun, boot.Node)),
+        ];
+        // An unreadable LUN refuses nothing: one mistyped path would otherwise stop all starts in the cluster.
+        if (readError is not null)
+            obstacles.Add(Of(readError, refusesStarts: false));
+        if (obstacles.Count == 0)
+            _settled[device] = true;
+        return obstacles;
+
+        Obstacle Of(string cause, bool refusesStarts) =>
+            new($"the fence device '{device.Name}' is not ready on {boot.Node}: {cause}", refusesStarts);
+
+        async Task<List<(LunKeys Lun, KeyStep Step)>> DecideAsync()
         {
-            _registered.Add((device, session));
-            return null;
+            var luns = await ReadAsync(device, error => readError = error).ConfigureAwait(false);
+            var isEmpty = await IsEmptyAsync(error => readError = error).ConfigureAwait(false);
+            var now = new KeyRegistration(_state, boot.Node, users);
+            return luns.ConvertAll(lun => (lun, now.Decide(lun, isEmpty, _registered.Contains((device, lun.Lun)))));
+        }
+    }
+
+    /// <summary>The LUNs that can be read.</summary>
+    private static async Task<List<LunKeys>> ReadAsync(IFenceDevice device, Action<string> onError)
+    {
+        var (luns, stop) = (device.Luns!, CancellationToken.None);
+        List<LunKeys> read = [];
+        await TryAsync(onError, async () =>
+        {
+            foreach (var lun in await luns.ListAsync(stop).ConfigureAwait(false))
+            {
+                await TryAsync(onError, async () => read.Add(await luns.ReadAsync(lun, stop).ConfigureAwait(false)))
+                    .ConfigureAwait(false);
+            }
+        }).ConfigureAwait(false);
+        return read;
+    }
+
+    private async Task ChangeAsync(IFenceDevice device, string lun, KeyStep step, Action<string> onError)
+    {
+        var (luns, stop) = (device.Luns!, CancellationToken.None);
+        if (step == KeyStep.Reserve)
+        {
+            await TryAsync(onError, () => luns.ReserveAsync(lun, stop)).ConfigureAwait(false);
+            return;
         }
 
-        var problem = $"{boot.Node} has not registered its key with the fence device '{device.Name}': {cause}";
-        if (problem != _lastWarning)
-            warn(_lastWarning = problem);
-        return step == KeyStep.Refuse ? problem : null;
+        // A target may register the key and still report an error, as LIO does if it cannot save it.
+        await TryAsync(onError, () => luns.RegisterAsync(lun, stop)).ConfigureAwait(false);
+        _registered.Add((device, lun));
+        _registeredAt = host.BootTime();
+    }
+
+    // Until one start has passed RefusalAsync, all that are under way wait there for this update.
+    private async Task<bool> IsEmptyAsync(Action<string> onError)
+    {
+        var isEmpty = false;
+        if (!(_hasStarted && host.IsStarting()))
+            await TryAsync(onError, async () => isEmpty = await host.IsEmptyAsync().ConfigureAwait(false))
+                .ConfigureAwait(false);
+        return isEmpty;
+    }
+
+    private Task<bool> GetsLeaseAsync()
+    {
+        var now = host.BootTime();
+        return WaitAsync(() => host.LeaseRequestedAt() >= now, CancellationToken.None);
+    }
+
+    private static async Task TryAsync(Action<string> onError, Func<Task> call)
+    {
+        try
+        {
+            await call().ConfigureAwait(false);
+        }
+        catch (IOException e)
+        {
+            onError(e.Message);
+        }
+    }
+
+    private static string Describe(KeyStep step, LunKeys lun, KeyRegistration rule) => step switch
+    {
+        KeyStep.Register => $"it has not registered its key on {lun.Lun} yet",
+        KeyStep.Reserve => $"it has not reserved {lun.Lun} yet",
+        KeyStep.AwaitEmpty => $"it has no key on {lun.Lun}, and registers only without guests and pending writes",
+        KeyStep.AwaitOtherKeys =>
+            $"{lun.Lun} is not reserved, because that would cut off {string.Join(", ", rule.WouldCutOff(lun))}",
+        _ => throw new InvariantViolation($"{step} is no obstacle"),
+    };
+
+    private void Report(List<string> warnings)
+    {
+        if (warnings.SequenceEqual(_warnings))
+            return;
+        foreach (var warning in warnings.Except(_warnings))
+            warn(warning);
+        _warnings = warnings;
+        changed();
     }
 
     private IEnumerable<IFenceDevice> DevicesOf(NodeName node) =>
@@ -134,8 +261,10 @@ internal sealed class Unfencing(Boot boot, UnfencedHost host, TimeProvider time,
     private async Task<bool> WaitAsync(Func<bool> isDone, CancellationToken stop)
     {
         var began = time.GetTimestamp();
-        while (!isDone() && time.GetElapsedTime(began) < StartTimeout)
+        while (!isDone() && time.GetElapsedTime(began) < WaitTimeout)
             await Task.Delay(PollInterval, time, stop).ConfigureAwait(false);
         return isDone();
     }
+
+    private sealed record Obstacle(string Text, bool RefusesStarts);
 }

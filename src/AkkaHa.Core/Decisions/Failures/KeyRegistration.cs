@@ -3,24 +3,30 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Failures;
 
-/// <summary>What a node does about its key on reserved LUNs.</summary>
+/// <summary>What a node does next about one LUN of a reservation device.</summary>
 internal enum KeyStep
 {
-    /// <summary>It registers its key, and reserves the LUNs unless they are reserved.</summary>
+    /// <summary>It registers its key, which cuts off no other host.</summary>
     Register,
 
-    /// <summary>Its key is registered.</summary>
+    /// <summary>It reserves the LUN, which cuts off every host without a key.</summary>
+    Reserve,
+
+    /// <summary>It has a key, and the LUN is reserved.</summary>
     Keep,
 
-    /// <summary>Nobody has a key, so all nodes can write. It tries again later.</summary>
-    Postpone,
+    /// <summary>It has no key, and is not empty.</summary>
+    AwaitEmpty,
 
-    /// <summary>Only other nodes can write. It starts no guest, and tries again later.</summary>
-    Refuse,
+    /// <summary>It has a key, but a reservation would cut off another node.</summary>
+    AwaitOtherKeys,
 }
 
-/// <summary>Decides when a node is unfenced, which means that it registers its key with a SCSI reservation.</summary>
-internal static class KeyRegistration
+/// <summary>Decides when a node is unfenced, which means that it registers its key, and when it reserves a LUN.</summary>
+/// <param name="State">The committed state.</param>
+/// <param name="Self">The node, which is admitted.</param>
+/// <param name="Users">The nodes that the reservation fences.</param>
+internal sealed record KeyRegistration(ClusterState State, NodeName Self, IReadOnlyCollection<NodeName> Users)
 {
     /// <summary>The session in which a boot is admitted; null if it is not. A fenced boot needs a new one.</summary>
     public static Session? SessionOf(ClusterState state, Boot boot) =>
@@ -28,30 +34,35 @@ internal static class KeyRegistration
             ? node.Session
             : null;
 
-    /// <param name="state">The committed state.</param>
-    /// <param name="self">The node, which is admitted.</param>
+    /// <summary>Whether only other hosts can write to a LUN. The node then starts no guest.</summary>
+    public static bool IsCutOff(LunKeys lun, NodeName node) =>
+        lun.Writers != LunWriters.Everyone && !lun.Registered.Contains(node);
+
+    /// <param name="lun">The LUN as it was just read.</param>
     /// <param name="isEmpty">
-    /// Whether it has no guest and no pending write. It may have been fenced a moment ago, and these would then reach
-    /// disks that another node uses.
+    /// Whether the node has no guest, no start under way and no pending write. It may be fenced at any moment, and
+    /// these would then reach disks that another node uses.
     /// </param>
-    /// <param name="registered">The nodes that have a key.</param>
-    /// <param name="users">The nodes that the reservation fences.</param>
-    public static KeyStep Decide(
-        ClusterState state, NodeName self, bool isEmpty, IReadOnlySet<NodeName> registered,
-        IReadOnlyCollection<NodeName> users)
+    /// <param name="hasRegistered">
+    /// Whether it has registered in this session. An older key may be bound to the SCSI sessions of an earlier boot.
+    /// </param>
+    public KeyStep Decide(LunKeys lun, bool isEmpty, bool hasRegistered)
     {
-        // A new reservation would cut these guests off.
-        var writers =
-            from guest in state.Resources.Values
-            where guest is { Owner: not null, Actual: not ActualState.Starting }
-            let node = guest.Owner!.Value.Node
-            where node != self && state.Nodes[node].IsOnline && users.Contains(node)
-            select node;
-        // An older node never registers, and may get guests at any time.
-        var dependents = state.FeatureLevel >= FeatureLevel.Release04 ? writers : users.Where(node => node != self);
-        return isEmpty && dependents.All(registered.Contains) ? KeyStep.Register
-            : registered.Contains(self) ? KeyStep.Keep
-            : registered.Count == 0 ? KeyStep.Postpone
-            : KeyStep.Refuse;
+        var (hasKey, isReserved) = (lun.Registered.Contains(Self), lun.Writers != LunWriters.Everyone);
+        if (isEmpty && !(hasKey && hasRegistered))
+            return KeyStep.Register;
+        if (!hasKey)
+            return KeyStep.AwaitEmpty;
+        return isReserved ? KeyStep.Keep : WouldCutOff(lun).Any() ? KeyStep.AwaitOtherKeys : KeyStep.Reserve;
     }
+
+    /// <summary>
+    /// The nodes whose keys a reservation waits for. An online node counts even without managed guests: it may have
+    /// others, or get one at any time. So does an absent node that may be too old to register when it returns.
+    /// </summary>
+    public IEnumerable<NodeName> WouldCutOff(LunKeys lun) =>
+        from node in Users
+        where !lun.Registered.Contains(node)
+        where State.FeatureLevel < FeatureLevel.Release04 || State.Nodes.GetValueOrDefault(node) is { IsOnline: true }
+        select node;
 }

@@ -99,6 +99,9 @@ public sealed class VmHost
     internal Task<string?> PreparePermittedAsync(ResourceId id, CancellationToken cancellationToken) =>
         _starter.PreparePermittedAsync(id, cancellationToken);
 
+    /// <summary>Whether a start is under way, on the cluster's order or at the guard.</summary>
+    internal bool IsStarting() => _gate.Starting().Length > 0 || PendingStarts?.List().Count > 0;
+
     /// <summary>
     /// Whether no managed guest can write to a disk. A start that waits at the guard has no process yet.
     /// </summary>

@@ -178,8 +178,6 @@ internal sealed class AgentDevice : IFenceDevice
             lines.Append(name).Append('=').Append(SecretFile.Read(path)).Append('\n');
         if (_settings.Plugs.TryGetValue(node, out var plug))
             lines.Append(metadata?.Plug?.Name ?? "plug").Append('=').Append(plug).Append('\n');
-        if (plug is not null && _settings.IsKey(plug))
-            lines.Append("key=").Append(plug).Append('\n');
         return lines.ToString();
     }
 

@@ -49,25 +49,26 @@ public sealed record AgentSettings(string Name, string Agent, IReadOnlyDictionar
 
     bool IFenceSettings.IsReservation => IsReservation;
 
-    private bool IsReservation => Path.GetFileNameWithoutExtension(Agent) is "fence_scsi" or "fence_mpath";
+    internal bool IsFenceScsi => Path.GetFileNameWithoutExtension(Agent) == "fence_scsi";
 
-    /// <summary>Whether a plug is also passed as the key, which <c>fence_scsi</c> would derive from Corosync.</summary>
-    internal bool IsKey(string plug) => Path.GetFileNameWithoutExtension(Agent) == "fence_scsi"
-        && plug.All(char.IsAsciiHexDigit) && !Parameters.ContainsKey("key");
+    private bool IsReservation => IsFenceScsi || Path.GetFileNameWithoutExtension(Agent) == "fence_mpath";
 
-    IFenceDevice IFenceSettings.Create(FenceHost host)
-    {
-        var agent = new AgentDevice(this, host.Tools, host.Time);
-        return IsReservation ? new ReservationDevice(agent, host.Self) : agent;
-    }
+    /// <summary>A parameter by its name in the metadata; null if it is unset or blank.</summary>
+    internal string? Parameter(string name) =>
+        FirstOf([.. Parameters.Keys.Where(key => AgentMetadata.NameOf(key) == name)])?.Trim();
+
+    /// <summary>Whether a boolean parameter is set, by the rule of the agents' library.</summary>
+    internal bool Flag(string name) => Parameter(name)?.ToLowerInvariant() is "1" or "yes" or "on" or "true";
+
+    IFenceDevice IFenceSettings.Create(FenceHost host) =>
+        IsReservation ? new ReservationDevice(this, host) : new AgentDevice(this, host.Tools, host.Time);
 
     // With port_as_ip, the fence agents use the plug as the address. Without it, a BMC agent ignores the plug.
     FenceAddress IFenceSettings.AddressOf(NodeName node)
     {
         var plug = Plugs.TryGetValue(node, out var own) ? own : FirstOf("plug", "port") ?? "";
         int? port = int.TryParse(FirstOf("ipport", "udpport"), CultureInfo.InvariantCulture, out var n) ? n : null;
-        var isPlugHost = FirstOf("port_as_ip", "port-as-ip")?.ToLowerInvariant() is "1" or "yes" or "on" or "true";
-        if (plug.Length > 0 && isPlugHost)
+        if (plug.Length > 0 && Flag("port_as_ip"))
             return FenceAddress.At(node, Name, plug, port);
         var host = FirstOf("ip", "ipaddr", "hostname") ?? $"({Agent} {string.Join(' ', Parameters)})";
         return FenceAddress.At(node, Name, host, port, IsOfBmc ? "" : plug);

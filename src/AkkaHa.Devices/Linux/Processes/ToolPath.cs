@@ -27,6 +27,8 @@ internal static class ToolPath
         ["nsenter"] = "util-linux",
         ["losetup"] = "mount",
         ["lvchange"] = "lvm2",
+        ["mpathpersist"] = "multipath-tools",
+        ["sg_persist"] = "sg3-utils",
         ["ip"] = "iproute2",
         ["nft"] = "nftables",
         ["qemu-storage-daemon"] = "qemu-system-common",

@@ -14,30 +14,34 @@ public sealed class ReservationTests
 
     [Theory]
     [InlineData(true, false, "", nameof(KeyStep.Register))]
-    [InlineData(true, false, "1", nameof(KeyStep.Register))]
-    [InlineData(true, true, "2", nameof(KeyStep.Register))]
-    [InlineData(true, true, "", nameof(KeyStep.Postpone))]
-    [InlineData(false, false, "", nameof(KeyStep.Postpone))]
-    [InlineData(false, true, "12", nameof(KeyStep.Keep))]
-    [InlineData(false, true, "2", nameof(KeyStep.Refuse))]
-    public void Only_an_empty_node_registers_and_cuts_no_guest_off(
-        bool isEmpty, bool otherHasGuest, string keys, string step)
+    [InlineData(true, false, "R12", nameof(KeyStep.Register))]
+    [InlineData(true, true, "R2", nameof(KeyStep.Register))]
+    [InlineData(true, true, "R12", nameof(KeyStep.Keep))]
+    [InlineData(true, true, "1", nameof(KeyStep.AwaitOtherKeys))]
+    [InlineData(false, false, "", nameof(KeyStep.AwaitEmpty))]
+    [InlineData(false, true, "R2", nameof(KeyStep.AwaitEmpty))]
+    [InlineData(false, false, "R12", nameof(KeyStep.Keep))]
+    [InlineData(false, false, "12", nameof(KeyStep.Reserve))]
+    public void Only_an_empty_node_registers_and_no_online_node_is_cut_off(
+        bool isEmpty, bool hasRegistered, string lun, string step)
     {
-        var cluster = otherHasGuest ? new Cluster(3).Add(100, on: 2).Run() : new Cluster(3);
-        var registered = keys.Select(digit => Cluster.Node(digit - '0')).ToHashSet();
-        var state = cluster.State with { RecordedLevel = FeatureLevel.Release04 };
+        var state = new Cluster(3).State with { RecordedLevel = FeatureLevel.Release04 };
 
-        Assert.Equal(step, $"{KeyRegistration.Decide(state, Self, isEmpty, registered, [Self, Other])}");
+        Assert.Equal(step, $"{new KeyRegistration(state, Self, [Self, Other]).Decide(Lun(lun), isEmpty, hasRegistered)}");
     }
 
-    [Fact]
-    public void The_first_key_waits_until_all_nodes_are_upgraded()
+    [Theory]
+    [InlineData(false, nameof(KeyStep.AwaitOtherKeys))]
+    [InlineData(true, nameof(KeyStep.Reserve))]
+    public void A_reservation_waits_for_a_lost_node_only_until_all_nodes_are_upgraded(bool isUpgraded, string step)
     {
-        var state = new Cluster(3).State with { RecordedLevel = FeatureLevel.Release03 };
+        var cluster = new Cluster(3);
+        cluster.Lose(2);
+        var state = cluster.State with { RecordedLevel = isUpgraded ? FeatureLevel.Release04 : FeatureLevel.Release03 };
 
-        var step = KeyRegistration.Decide(state, Self, isEmpty: true, new HashSet<NodeName>(), [Self, Other]);
+        var rule = new KeyRegistration(state, Self, [Self, Other]);
 
-        Assert.Equal(KeyStep.Postpone, step);
+        Assert.Equal(step, $"{rule.Decide(Lun("1"), isEmpty: true, hasRegistered: true)}");
     }
 
     [Fact]
@@ -82,4 +86,9 @@ public sealed class ReservationTests
         Assert.Empty(afterFirst.Add([reading], [Other]).Wrong);
         Assert.NotNull(reading.Objection("agent", [Other], [], isFixed: false));
     }
+
+    // One digit for each node's key, after an R if the LUN is reserved.
+    private static LunKeys Lun(string state) => new(
+        "lun", state.StartsWith('R') ? LunWriters.Registrants : LunWriters.Everyone,
+        [.. state.TrimStart('R').Select(digit => Cluster.Node(digit - '0'))]);
 }
