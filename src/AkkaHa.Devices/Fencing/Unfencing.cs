@@ -31,11 +31,13 @@ internal sealed class Unfencing(Boot boot, UnfencedHost host, TimeProvider time,
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly SemaphoreSlim _updating = new(1);
+    private readonly Lock _passing = new();
     private readonly ConcurrentDictionary<IFenceDevice, bool> _settled = new();
     private readonly HashSet<(IFenceDevice Device, string Lun)> _registered = [];
     private volatile ClusterState _state = ClusterState.Empty;
     private volatile bool _hasStarted;
     private Session? _session;
+    private (Session Session, List<IFenceDevice> Devices)? _permit;
     private TimeSpan _registeredAt;
     private List<string> _warnings = [];
 
@@ -80,7 +82,8 @@ internal sealed class Unfencing(Boot boot, UnfencedHost host, TimeProvider time,
         }
 
         await WaitAsync(() => _state.AppliedIndex >= orderIndex, stop).ConfigureAwait(false);
-        if (await UpdateAsync(isForStart: true).WaitAsync(stop).ConfigureAwait(false) is { } refusal)
+        if (!TryPassWithoutUpdate()
+            && await UpdateAsync(isForStart: true).WaitAsync(stop).ConfigureAwait(false) is { } refusal)
             return refusal;
         // The node may have been fenced just before it registered, and still hold its last lease. Voters grant no
         // further one to a fenced node.
@@ -89,8 +92,20 @@ internal sealed class Unfencing(Boot boot, UnfencedHost host, TimeProvider time,
             : $"{boot.Node} has got no lease since it registered its reservation key";
     }
 
-    // Outside the lock, because a LUN that hangs must not hold up the starts of guests on other storages. The storage's
-    // probe and the device's test report one that cannot be read.
+    // A LUN may wait for its reservation for days, and one that hangs must not hold up guests on other storages.
+    private bool TryPassWithoutUpdate()
+    {
+        lock (_passing)
+        {
+            var passes = _permit is var (session, devices)
+                && session == KeyRegistration.SessionOf(_state, boot) && devices.SequenceEqual(Devices);
+            if (passes)
+                _hasStarted = true;
+            return passes;
+        }
+    }
+
+    // The storage's probe and the device's test report a LUN that cannot be read.
     private async Task CheckSettledAsync()
     {
         foreach (var device in _settled.Keys)
@@ -118,13 +133,16 @@ internal sealed class Unfencing(Boot boot, UnfencedHost host, TimeProvider time,
                 _settled.Clear();
             }
 
+            var devices = Devices;
             List<Obstacle> obstacles = [];
-            foreach (var device in Devices.Where(device => !_settled.ContainsKey(device)))
+            foreach (var device in devices.Where(device => !_settled.ContainsKey(device)))
                 obstacles.AddRange(await SettleAsync(device, isJustAdmitted).ConfigureAwait(false));
             Report(obstacles.ConvertAll(obstacle => obstacle.Text));
             var refusal = obstacles.Find(obstacle => obstacle.RefusesStarts)?.Text;
             if (isForStart && refusal is null)
                 _hasStarted = true;
+            lock (_passing)
+                _permit = refusal is null ? (session, devices) : null;
             return refusal;
         }
         finally
@@ -207,9 +225,11 @@ internal sealed class Unfencing(Boot boot, UnfencedHost host, TimeProvider time,
         _registeredAt = host.BootTime();
     }
 
-    // Until one start has passed RefusalAsync, all that are under way wait there for this update.
+    // From here on, starts wait for this update. Until one has passed, those that are under way can be ignored.
     private async Task<bool> IsEmptyAsync(Action<string> onError)
     {
+        lock (_passing)
+            _permit = null;
         var isEmpty = false;
         if (!(_hasStarted && host.IsStarting()))
             await TryAsync(onError, async () => isEmpty = await host.IsEmptyAsync().ConfigureAwait(false))

@@ -24,6 +24,8 @@ internal sealed class ImitatedArray : IToolRunner
     /// <summary>Called before each command. A result replaces the LUN's own.</summary>
     public Func<ToolCommand, ToolResult?> Intercept { get; set; } = _ => null;
 
+    public Func<ToolCommand, Task> Delay { get; set; } = _ => Task.CompletedTask;
+
     public static ToolResult Result(int code, string output = "") =>
         new(new ProcessExit(code, null), false, output, "", TimeSpan.Zero);
 
@@ -38,8 +40,11 @@ internal sealed class ImitatedArray : IToolRunner
     public IFenceDevice Device(IFenceSettings settings, TimeProvider? time = null) =>
         settings.Create(new FenceHost(this, time ?? Real.Time, "/run", null, true, null, Self));
 
-    public Task<ToolResult> RunAsync(ToolCommand command, CancellationToken cancellationToken = default) =>
-        Task.FromResult(Intercept(command) ?? Run(command));
+    public async Task<ToolResult> RunAsync(ToolCommand command, CancellationToken cancellationToken = default)
+    {
+        await Delay(command);
+        return Intercept(command) ?? Run(command);
+    }
 
     private ToolResult Run(ToolCommand command)
     {
@@ -47,9 +52,10 @@ internal sealed class ImitatedArray : IToolRunner
         if (arguments is not [.., "-d", "a" or "b"])
             return Result(15, "error opening file");
         var lun = arguments[^1] == "a" ? A : B;
-        string Key(string name) => arguments.Single(each => each.StartsWith(name, StringComparison.Ordinal))[name.Length..];
+        string Key(string name) =>
+            arguments.Single(each => each.StartsWith(name, StringComparison.Ordinal))[name.Length..];
         if (arguments.Contains("-i"))
-            return Result(0, "  PR generation=0x7, " + (arguments.Contains("-k") ? lun.Listing(isSg) : lun.Status(isSg)));
+            return Result(0, "  PR generation=0x7, " + (arguments[^3] == "-k" ? lun.Listing(isSg) : lun.Status(isSg)));
         if (arguments.Contains("--register-ignore"))
             lun.Keys = lun.Keys.Add(Key("--param-sark="));
         else if (!lun.Keys.Contains(Key("--param-rk=")))

@@ -115,6 +115,25 @@ public sealed class UnfencingTests : IDisposable
     }
 
     [Fact]
+    public async Task A_start_does_not_wait_for_a_LUN_that_hangs()
+    {
+        _array.B.State = "";
+        Assert.Null(await AdmitAndStartAsync());
+        var (hangs, answers) = (new TaskCompletionSource(), new TaskCompletionSource());
+        _array.Delay = command =>
+        {
+            if (command.Arguments is not ["-i", "-k", "-d", "a"])
+                return Task.CompletedTask;
+            hangs.TrySetResult();
+            return answers.Task;
+        };
+        await hangs.Task.WaitAsync(Real.Patience, Real.Time);
+
+        Assert.Null(await StartAsync().WaitAsync(Real.Patience, Real.Time));
+        answers.SetResult();
+    }
+
+    [Fact]
     public async Task A_mistyped_LUN_stops_neither_starts_nor_the_other_LUNs()
     {
         _array.B.State = "R2";
@@ -138,7 +157,11 @@ public sealed class UnfencingTests : IDisposable
     {
         var nodes = new[] { Self, Other }.ToImmutableSortedDictionary(
             node => node,
-            node => new NodeRecord(node, "", NodeCondition.Online) { Admitted = BootOf(node), Session = new(BootOf(node), 1) });
+            node => new NodeRecord(node, "", NodeCondition.Online)
+            {
+                Admitted = BootOf(node),
+                Session = new(BootOf(node), 1),
+            });
         _unfencing.Follow(ClusterState.Empty with { Nodes = nodes, RecordedLevel = FeatureLevel.Release04 });
         _ = _unfencing.RetryAsync(_stop.Token);
         return StartAsync();

@@ -48,7 +48,8 @@ public sealed class CephMdsTests(CephServer ceph) : IClassFixture<CephServer>
     {
         var keyring = $"{ceph.Directory}/mds.keyring";
         await ceph.AdminAsync(
-            "ceph", "-o", keyring, "auth", "get-or-create", "mds.a", "mon", "profile mds", "osd", "allow *", "mds", "allow *");
+            "ceph", "-o", keyring, "auth", "get-or-create", "mds.a",
+            "mon", "profile mds", "osd", "allow *", "mds", "allow *");
         await ceph.AdminAsync("ceph", "osd", "pool", "create", "metadata", "1");
         await ceph.AdminAsync("ceph", "fs", "new", "fs", "metadata", "vms", "--force");
         ceph.StartMetadataServer(keyring);

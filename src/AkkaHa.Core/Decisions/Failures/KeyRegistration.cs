@@ -22,7 +22,7 @@ internal enum KeyStep
     AwaitOtherKeys,
 }
 
-/// <summary>Decides when a node is unfenced, which means that it registers its key, and when it reserves a LUN.</summary>
+/// <summary>Decides when a node registers its key, which unfences it, and when it reserves a LUN.</summary>
 /// <param name="State">The committed state.</param>
 /// <param name="Self">The node, which is admitted.</param>
 /// <param name="Users">The nodes that the reservation fences.</param>

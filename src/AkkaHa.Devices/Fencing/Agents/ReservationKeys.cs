@@ -39,7 +39,8 @@ internal sealed class ReservationKeys(AgentSettings settings, IToolRunner tools,
     // For fence_scsi, a plug may be the name of a Corosync node.
     private async Task<string> DeriveAsync(string name, CancellationToken stop)
     {
-        var cluster = Digest(await CorosyncAsync("totem.cluster_name", @"\(str\) = (\S+)$", stop).ConfigureAwait(false));
+        var cluster = Digest(
+            await CorosyncAsync("totem.cluster_name", @"\(str\) = (\S+)$", stop).ConfigureAwait(false));
         if (settings.Parameter("key_value") == "hash")
             return cluster + Digest(name);
         var entry = $@"\.(\d+)\.(?:name|ring._addr) \(str\) = {Regex.Escape(name)}$";

@@ -26,8 +26,9 @@ public sealed class ReservationTests
         bool isEmpty, bool hasRegistered, string lun, string step)
     {
         var state = new Cluster(3).State with { RecordedLevel = FeatureLevel.Release04 };
+        var rule = new KeyRegistration(state, Self, [Self, Other]);
 
-        Assert.Equal(step, $"{new KeyRegistration(state, Self, [Self, Other]).Decide(Lun(lun), isEmpty, hasRegistered)}");
+        Assert.Equal(step, $"{rule.Decide(Lun(lun), isEmpty, hasRegistered)}");
     }
 
     [Theory]
