@@ -1,5 +1,4 @@
 using AkkaHa.Devices.Linux.Processes;
-using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Storage.Ceph;
 using AkkaHa.Lab.Machines;
