@@ -52,7 +52,10 @@ internal sealed record Campaigns(CampaignSettings Settings, TimeSpan StartedAt)
         if (HasAuthority(leader, now))
             return (Led(now), []);
         ImmutableList<CampaignStep> steps = [new CampaignStep.AskReplica()];
-        if (ShouldResign(leader?.Configuration ?? Known, reachable, now))
+        // Until the others are a majority no CRM can do better, so a late voter must not find the time used up.
+        var since = CouldOthersLead(leader?.Configuration ?? Known, reachable) ? LedAt : now;
+        // With a hung disk the node could not rejoin after leaving, and would lose its lease and its guests.
+        if (now - since > Settings.ResignAfter && IsReplicaResponsive(now))
         {
             steps = steps.Insert(
                 0,
@@ -64,8 +67,8 @@ internal sealed record Campaigns(CampaignSettings Settings, TimeSpan StartedAt)
         // The leader works from memory, so a node whose replica hangs can lead with the others. It retries
         // periodically.
         if (leader is not null || IsReplicaResponsive(now) || now - TriedWithoutReplicaAt < SilentVotes.Limit)
-            return (this, steps);
-        var (next, begins) = (this with { TriedWithoutReplicaAt = now }).Begin(Known, reachable, Epoch.None);
+            return (Led(since), steps);
+        var (next, begins) = (Led(since) with { TriedWithoutReplicaAt = now }).Begin(Known, reachable, Epoch.None);
         return (next, steps.AddRange(begins));
     }
 
@@ -91,7 +94,7 @@ internal sealed record Campaigns(CampaignSettings Settings, TimeSpan StartedAt)
     /// </summary>
     public bool HasAuthority(Leader? leader, TimeSpan now) => leader?.HasAuthority(now, Settings.AuthorityTtl) == true;
 
-    /// <summary>Restarts the resignation timer, when the CRM leads or resigns.</summary>
+    /// <summary>Restarts the resignation timer.</summary>
     public Campaigns Led(TimeSpan now) => this with { LedAt = now };
 
     /// <summary>The epoch has ended. The next one will be above the one that deposed it.</summary>
@@ -116,12 +119,10 @@ internal sealed record Campaigns(CampaignSettings Settings, TimeSpan StartedAt)
 
     /// <summary>
     /// A CRM without authority resigns only if the other reachable voters are a majority. Before genesis another CRM
-    /// could do no better. If the local disk hangs too, the node would leave, be unable to rejoin until the disk
-    /// recovers, and lose its lease and its guests.
+    /// could do no better.
     /// </summary>
-    private bool ShouldResign(Configuration? known, ImmutableSortedSet<NodeName> reachable, TimeSpan now) =>
-        now - LedAt > Settings.ResignAfter && IsReplicaResponsive(now)
-        && known is not null && Votes(known).IsMajority(reachable.Remove(Settings.Self));
+    private bool CouldOthersLead(Configuration? known, ImmutableSortedSet<NodeName> reachable) =>
+        known is not null && Votes(known).IsMajority(reachable.Remove(Settings.Self));
 
     private Electorate Votes(Configuration? known) => Electorate.Of(known, Settings.Voters);
 
