@@ -150,9 +150,9 @@ internal sealed class MembershipObserver : TimedActor
         Record(
             EventKinds.NodeDowned,
             name,
-            absence.Downed
-                ? absence.Describe(name)
-                : $"{name} was downed although it answers: its daemon has restarted, or not all members reach it");
+            name == _node.Self ? $"{name} is cut off from a majority, and leaves the cluster to join it again"
+            : absence.Downed ? absence.Describe(name)
+            : $"{name} was downed although it answers: its daemon has restarted, or not all members reach it");
     }
 
     private void Remove(Member member, MemberStatus previous)

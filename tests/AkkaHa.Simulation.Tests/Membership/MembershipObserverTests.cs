@@ -1,6 +1,8 @@
 using Akka.Actor;
 using AkkaHa.Cluster;
+using AkkaHa.Cluster.Events;
 using AkkaHa.Cluster.Membership;
+using AkkaHa.Protocol.Operator;
 using AkkaHa.Simulation.Tests.Workers;
 
 namespace AkkaHa.Simulation.Tests.Membership;
@@ -58,7 +60,34 @@ public sealed class MembershipObserverTests
         Assert.Empty(views["n2"].Unreachable);
     }
 
+    [SimulatedFact]
+    public void A_node_that_downs_itself_while_the_switch_is_away_does_not_report_a_restart()
+    {
+        List<RecordEvent> downings = [];
+        using var nodes = new SimulatedNodes(3)
+        {
+            AlsoStart = (system, node, _, _) =>
+            {
+                Action<RecordEvent> take = e => downings.AddRange(e.Kind == EventKinds.NodeDowned ? [e] : []);
+                system.ActorOf(new NodeProps(node).Membership(system.ActorOf(Props.Create(() => new Recorder(take)))));
+            },
+        };
+        nodes.StartAll();
+        nodes.Await(() => nodes.AreCluster(1, 2, 3), "all are members");
+
+        nodes.Partition([1], [2, 3]);
+        nodes.Cut(2, 3);
+        nodes.Await(() => downings.Count >= 3, "each node has downed itself");
+
+        Assert.All(downings, downing => Assert.Contains("cut off", downing.Text, StringComparison.Ordinal));
+    }
+
     private sealed record Fail;
+
+    private sealed class Recorder : ReceiveActor
+    {
+        public Recorder(Action<RecordEvent> take) => Receive(take);
+    }
 
     private sealed class Restarting : ReceiveActor
     {
