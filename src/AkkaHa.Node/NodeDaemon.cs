@@ -212,7 +212,9 @@ public sealed class NodeDaemon
         var migrationHost = _settings.Network.MigrationHost(_settings.Self);
         await using var sentry = _devices.Sentry(_settings, vmHost);
         await using var startGuard = _settings.StartGuard(_time) is { } hook
-            ? new GuardService(boot, _settings.ForDrivers.GuardFiles, hook, vmHost, Gateway, _time)
+            ? new GuardService(
+                boot, _settings.ForDrivers.GuardFiles, hook, vmHost,
+                () => [.. storages.Where(s => s.IsShared && Path.IsPathRooted(s.Path)).Select(s => s.Path)], Gateway, _time)
             : null;
         var systemUuid = HostFacts.ReadSystemUuid(_settings.SystemUuidFile);
         await using var drivers = new DriverServices(

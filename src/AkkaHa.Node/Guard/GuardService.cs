@@ -4,6 +4,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Starts;
 using AkkaHa.Devices.Drivers.Guard;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Storage.Ceph;
 
 namespace AkkaHa.Node.Guard;
@@ -15,6 +16,7 @@ internal sealed class GuardService : IAsyncDisposable
     private static readonly TimeSpan UpdateInterval = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan ProbeInterval = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ListTimeout = TimeSpan.FromSeconds(10);
 
     private readonly Boot _boot;
     private readonly GuardFiles _files;
@@ -23,9 +25,14 @@ internal sealed class GuardService : IAsyncDisposable
     private readonly NodeGateway _gateway;
     private readonly TimeProvider _time;
     private readonly PermitBroker _permits;
+    private readonly Func<IReadOnlyList<string>> _sharedDirectories;
+    private readonly DelayedStarter _delayed;
+    private readonly Wakeup _due = new();
+    private readonly TaskCompletionSource _hasList = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _running;
     private GuardSocket? _socket;
+    private GuardReply? _lastList;
     private long? _probedAt;
     private bool _isUpgraded;
     private volatile bool _hasFired;
@@ -33,9 +40,12 @@ internal sealed class GuardService : IAsyncDisposable
     private volatile GuardReport? _settled;
 
     public GuardService(
-        Boot boot, GuardFiles files, IGuardHook hook, VmHost vmHost, NodeGateway gateway, TimeProvider time)
+        Boot boot, GuardFiles files, IGuardHook hook, VmHost vmHost, Func<IReadOnlyList<string>> sharedDirectories,
+        NodeGateway gateway, TimeProvider time)
     {
         (_boot, _files, _hook, _vmHost, _gateway, _time) = (boot, files, hook, vmHost, gateway, time);
+        _sharedDirectories = sharedDirectories;
+        _delayed = new DelayedStarter(boot.Node.Value, new DelayedStarts(files.RunDirectory), hook, gateway.Record);
         _permits = new PermitBroker(vmHost, AskCrmAsync, IsOnCeph, time);
         _running = RunAsync();
     }
@@ -47,6 +57,7 @@ internal sealed class GuardService : IAsyncDisposable
     {
         await _stop.CancelAsync().ConfigureAwait(false);
         await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _delayed.Running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _socket?.Dispose();
         _stop.Dispose();
     }
@@ -71,8 +82,11 @@ internal sealed class GuardService : IAsyncDisposable
                         _hook.Upgrade();
                     }
 
+                    _files.WriteSharedDirectories(_sharedDirectories());
                     await ProbeAsync().ConfigureAwait(false);
                     reply = await ReportAsync(scans: reply is { IsSettled: false }).ConfigureAwait(false);
+                    if (_lastList is not null)
+                        _delayed.Poll(_lastList, _stop.Token);
                 }
             }
             catch (Exception e) when (e is not OutOfMemoryException && !_stop.IsCancellationRequested)
@@ -81,7 +95,8 @@ internal sealed class GuardService : IAsyncDisposable
             }
 
             var isUpdating = reply is { IsSettled: false } && (wasSettled || reply.List is not null);
-            await Task.Delay(isUpdating ? UpdateInterval : PollInterval, _time, _stop.Token).ConfigureAwait(false);
+            await _due.WaitAsync(isUpdating ? UpdateInterval : PollInterval, _time, _stop.Token).ConfigureAwait(false);
+            _stop.Token.ThrowIfCancellationRequested();
         }
     }
 
@@ -115,11 +130,18 @@ internal sealed class GuardService : IAsyncDisposable
         var digest = StoredDigest();
         var guests = scans ? await _vmHost.ListAsync(_stop.Token).ConfigureAwait(false) : null;
         var copies = guests?.Select(guest => guest.Id).OfType<ResourceId>().ToImmutableSortedSet();
-        var report = new GuardReport(_boot, digest ?? -1, _hasFired && digest is not null, copies);
+        // Only a reply with the list shows that it is current, so the first one is asked for even if nothing changed.
+        var known = _lastList is not null && _files.IsListCurrent ? digest : null;
+        var report = new GuardReport(_boot, known ?? GuardReport.NoList, _hasFired && digest is not null, copies);
         var reply = await AskCrmAsync(report).ConfigureAwait(false) as GuardReply;
         _settled = reply is { IsSettled: true } ? report : null;
         if (reply?.List is { } list)
+        {
             _files.WriteList(list);
+            _lastList = reply;
+            _hasList.TrySetResult();
+        }
+
         if (_hasFired)
             _problem = null;
         return reply;
@@ -158,6 +180,8 @@ internal sealed class GuardService : IAsyncDisposable
             case [GuardSocket.Probe]:
                 _hasFired = true;
                 return null;
+            case [GuardSocket.FetchList]:
+                return await AwaitListAsync().ConfigureAwait(false) ? null : PermitBroker.NoQuorum;
             case [GuardSocket.Status]:
                 var isSettled = _settled?.IsEnforcing == _hook.IsInstalled;
                 return _problem ?? (isSettled ? null : "The cluster has not confirmed the guard's state yet.");
@@ -178,6 +202,15 @@ internal sealed class GuardService : IAsyncDisposable
             default:
                 return "The daemon does not understand the guard's request. Restart it: systemctl restart akkaha";
         }
+    }
+
+    // Without a lease the answer comes at once: libvirt serves nobody while it autostarts, so the node could not join.
+    private async Task<bool> AwaitListAsync()
+    {
+        _due.Set();
+        var timeout = _vmHost.IsGateOpen ? ListTimeout : TimeSpan.Zero;
+        return _hasList.Task.IsCompleted
+            || await _hasList.Task.IsCompletedWithinAsync(timeout, _time, _stop.Token).ConfigureAwait(false);
     }
 
     private async Task<string?> PrepareDisksAsync(ResourceId id) =>

@@ -10,12 +10,20 @@ namespace AkkaHa.Core.Decisions.Guard;
 /// <param name="Digest">The digest of the list on its disk.</param>
 /// <param name="IsEnforcing">Whether its hook is installed and was seen to fire.</param>
 /// <param name="Copies">The guests found there after the list was stored; null if the host did not scan.</param>
-internal sealed record GuardReport(Boot Boot, long Digest, bool IsEnforcing, ImmutableSortedSet<ResourceId>? Copies);
+internal sealed record GuardReport(Boot Boot, long Digest, bool IsEnforcing, ImmutableSortedSet<ResourceId>? Copies)
+{
+    /// <summary>The digest that asks for the list.</summary>
+    public const long NoList = -1;
+}
 
 /// <summary>The reply to a <see cref="GuardReport"/>.</summary>
 /// <param name="List">The list to store; null to keep the present one.</param>
 /// <param name="IsSettled">Whether the committed acknowledgements match the report.</param>
-internal sealed record GuardReply(ImmutableList<GuardEntry>? List, bool IsSettled);
+internal sealed record GuardReply(ImmutableList<GuardEntry>? List, bool IsSettled)
+{
+    /// <summary>With a list, the guests that it leaves out: ignored and disabled ones, and all if disarmed.</summary>
+    public ImmutableSortedSet<Guid> Unlisted { get; init; } = [];
+}
 
 /// <summary>
 /// Keeps the guards' lists current. What the log records as acknowledged is always on the host's disk: an entry is
@@ -41,7 +49,7 @@ internal static class GuardLists
         if (!stale.IsEmpty)
             return (new AcknowledgeGuard(node, [], stale), _unsettled);
         if (report.Digest != GuardEntry.Digest(list))
-            return (null, new GuardReply([.. list], IsSettled: false));
+            return (null, new GuardReply([.. list], IsSettled: false) { Unlisted = UnlistedGuests(committed) });
         // A paused start keeps its entry unacknowledged for as long as its backup lasts.
         var isComplete = guests.Zip(list)
             .All(each => acknowledged.Contains(each.Second.Fingerprint) || HasPermit(each.First, report.Boot));
@@ -52,6 +60,11 @@ internal static class GuardLists
             .Select(entry => entry.Fingerprint).ToImmutableSortedSet().Except(acknowledged);
         return (added.IsEmpty ? null : new AcknowledgeGuard(node, added, []), _unsettled);
     }
+
+    private static ImmutableSortedSet<Guid> UnlistedGuests(ClusterState state) =>
+        [.. from guest in state.Resources.Values
+            where !guest.Removed && !GuardedHosts.IsListed(state, guest)
+            select guest.Definition.Uuid];
 
     private static bool HasPermit(ResourceRecord guest, Boot boot) =>
         guest.HasStartPermit && guest.MayRun.Contains(boot);

@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Starts;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Linux.Processes;
+using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Drivers.Guard;
 
@@ -17,12 +19,39 @@ internal sealed record GuardFiles(string DataDirectory, string RunDirectory)
     /// <summary>Where the daemon answers the guard.</summary>
     public string Socket => Path.Combine(RunDirectory, "guard.sock");
 
+    /// <summary>Whether this boot has received the list. A host that has never had one has never been a node.</summary>
+    public bool IsListCurrent => !File.Exists(List) || (File.Exists(Receipt) && File.ReadAllText(Receipt) == ThisBoot);
+
+    /// <summary>The paths of the shared storages, as the daemon last knew them.</summary>
+    public IReadOnlyList<string> SharedDirectories =>
+        File.Exists(Shares) ? [.. File.ReadAllLines(Shares).Select(line => Uri.UnescapeDataString(line))] : [];
+
+    private string Shares => Path.Combine(DataDirectory, "guarded-storages");
+
+    private string Receipt => Path.Combine(RunDirectory, "guard-list-received");
+
+    // A container keeps the kernel's boot id, but not its init process.
+    private static string ThisBoot => FormattableString.Invariant(
+        $"{File.ReadAllText(HostFacts.KernelBootIdFile).Trim()} {ProcessStat.Read(1)?.StartTicks}");
+
     /// <summary>Reads the list; empty if there is none.</summary>
     /// <exception cref="FormatException">The file is damaged.</exception>
     public ImmutableList<GuardEntry> ReadList() => File.Exists(List) ? [.. File.ReadAllLines(List).Select(Parse)] : [];
 
-    public void WriteList(IEnumerable<GuardEntry> entries) => DurableFile.Replace(List, string.Concat(
-        entries.Select(e => $"{e.Id} {e.Uuid}{string.Concat(e.Disks.Select(d => " " + Uri.EscapeDataString(d)))}\n")));
+    /// <summary>Stores a list that the CRM has just sent.</summary>
+    public void WriteList(IEnumerable<GuardEntry> entries)
+    {
+        DurableFile.Replace(List, string.Concat(entries.Select(
+            e => $"{e.Id} {e.Uuid}{string.Concat(e.Disks.Select(d => " " + Uri.EscapeDataString(d)))}\n")));
+        Directory.CreateDirectory(RunDirectory);
+        AtomicFile.Write(Receipt, ThisBoot);
+    }
+
+    public void WriteSharedDirectories(IReadOnlyList<string> paths)
+    {
+        if (!paths.SequenceEqual(SharedDirectories))
+            DurableFile.Replace(Shares, string.Concat(paths.Select(path => Uri.EscapeDataString(path) + "\n")));
+    }
 
     /// <summary>Asks the daemon whether an installed guard works.</summary>
     public async Task<Finding> VerifyAsync() =>

@@ -19,6 +19,9 @@ internal sealed class GuardSocket : IDisposable
     /// <summary>Asks whether a backup may spawn a paused process of the guest whose id follows.</summary>
     public const string Backup = "backup";
 
+    /// <summary>Asks the daemon to fetch the list, because this boot has not received it yet.</summary>
+    public const string FetchList = "list";
+
     /// <summary>Shows the daemon that the hook fires.</summary>
     public const string Probe = "probe";
 

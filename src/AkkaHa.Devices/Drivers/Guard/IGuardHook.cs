@@ -23,4 +23,9 @@ internal interface IGuardHook
     /// <summary>Makes the platform run the hook, which sends <see cref="GuardSocket.Probe"/> to the daemon.</summary>
     /// <returns>What the platform answered, to explain a probe that did not arrive.</returns>
     Task<HookAnswer> FireAsync(CancellationToken cancellationToken);
+
+    /// <summary>Repeats one of the <see cref="DelayedStarts"/>. Returns why it failed, or null.</summary>
+    /// <exception cref="IOException">The platform does not answer.</exception>
+    Task<string?> StartDelayedAsync(Guid guest, CancellationToken cancellationToken) =>
+        Task.FromResult<string?>("this platform delays no starts");
 }

@@ -25,6 +25,7 @@ internal sealed partial class LibvirtHook(
     private const UnixFileMode Executable = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(5);
 
     public bool IsInstalled
     {
@@ -86,6 +87,17 @@ internal sealed partial class LibvirtHook(
             : new($"{answer.Problem}", "systemctl restart libvirtd || systemctl restart virtqemud");
     }
 
+    public async Task<string?> StartDelayedAsync(Guid guest, CancellationToken cancellationToken)
+    {
+        var virsh = new Virsh(uri, tools);
+        var active = await virsh.RunAsync(ProbeTimeout, cancellationToken, "list", "--uuid").ConfigureAwait(false);
+        if (active.Problem is { } problem)
+            throw new IOException(problem);
+        return active.Output.Contains($"{guest}", StringComparison.Ordinal)
+            ? null
+            : (await virsh.RunAsync(StartTimeout, cancellationToken, "start", $"{guest}").ConfigureAwait(false)).Problem;
+    }
+
     private string Script(string program) => $$"""
         #!/bin/sh
         # AkkaHa's start guard. Written by 'akkaha guard install'; remove it with 'akkaha guard uninstall'.
@@ -104,7 +116,7 @@ internal sealed partial class LibvirtHook(
                 [ ! -e "$mark" ] || run rm -f "$mark" || printf '' >"$mark"
             done ;;
         prepare)
-            [ -s "$list" ] || [ "$1" = {{ProbeDomain}} ] || exit 0
+            [ -e "$list" ] || [ "$1" = {{ProbeDomain}} ] || exit 0
             xml= uuid=
             while IFS= read -r line || [ -n "$line" ]; do
                 xml="$xml$line

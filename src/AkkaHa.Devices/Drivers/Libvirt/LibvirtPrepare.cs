@@ -1,13 +1,16 @@
 using System.Xml;
 using System.Xml.Linq;
+using AkkaHa.Core.Decisions.Guard;
 using AkkaHa.Devices.Drivers.Guard;
 using AkkaHa.Devices.Guard;
 using AkkaHa.Devices.Linux.Network;
+using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Devices.Drivers.Libvirt;
 
 /// <summary>Libvirt's <c>prepare</c> hook, which precedes every start, restore and incoming migration.</summary>
-internal sealed class LibvirtPrepare(GuardFiles files, TimeProvider time, string configuration = "/etc/libvirt")
+internal sealed class LibvirtPrepare(
+    GuardFiles files, TimeProvider time, string configuration = "/etc/libvirt", string data = "/var/lib/libvirt")
 {
     private static readonly TimeSpan MarkerLifetime = TimeSpan.FromSeconds(10);
 
@@ -28,12 +31,38 @@ internal sealed class LibvirtPrepare(GuardFiles files, TimeProvider time, string
 
         var uuid = Guid.Parse(domain.Element("uuid")?.Value ?? "");
         var disks = domain.Elements("devices").Elements("disk").Where(disk => disk.Element("readonly") is null)
-            .Elements("source").Select(NameOf).OfType<string>();
-        var attempt = new StartAttempt(name, uuid, [.. disks], libvirt, TakeIncomingMarker(name))
+            .Elements("source").Where(source => source.HasAttributes).Select(NameOf).ToList();
+        var attempt = new StartAttempt(name, uuid, [.. disks.OfType<string>()], libvirt, TakeIncomingMarker(name))
         {
             IsRestore = TakeMarker(name + LibvirtHook.RestoringSuffix) is not null,
         };
+        bool MayShareDisks() => disks.Exists(disk => disk is null || !SharedPaths.IsLocalDisk(disk, files.SharedDirectories));
+        if (ReturningHosts.MustAwaitList(files.IsListCurrent, MayShareDisks) && !IsListed(uuid)
+            && await GuardSocket.AskAsync(files.Socket, GuardSocket.FetchList).ConfigureAwait(false) is { } reason)
+            return Delay(attempt, reason);
         return await StartGuard.CheckAsync(files, attempt).ConfigureAwait(false);
+    }
+
+    private bool IsListed(Guid uuid) => files.ReadList().Exists(entry => entry.Uuid == uuid);
+
+    // Any other start has a caller who sees the refusal, and it may be one that must not be repeated, as a backup's.
+    private string Delay(StartAttempt attempt, string reason)
+    {
+        var isRepeated = !attempt.IsMigration && StartsAtBoot(attempt);
+        if (isRepeated)
+            new DelayedStarts(files.RunDirectory).Add(attempt.Uuid, attempt.Name);
+        return $"AkkaHa does not run {attempt.Name} yet: its disks may be shared, and it may have been added to the "
+            + "cluster while this host was off. "
+            + (isRepeated ? "It starts by itself once this host has joined. " : "Try again once this host has joined. ")
+            + reason;
+    }
+
+    // libvirt-guests.service keeps its list until it has resumed the domains on it.
+    private bool StartsAtBoot(StartAttempt attempt)
+    {
+        var suspended = Path.Combine(data, "libvirt-guests");
+        return File.Exists(Path.Combine(configuration, "qemu", "autostart", attempt.Name + ".xml"))
+            || (File.Exists(suspended) && File.ReadAllText(suspended).Contains($"{attempt.Uuid}", StringComparison.Ordinal));
     }
 
     // Only the preceding 'migrate' hook distinguishes a migration from a start. 'virsh migrate --offline' fires it too,

@@ -31,9 +31,13 @@ internal static class GuardMapping
                 Replaces = m.List is not null,
                 List = { m.List?.Select(WriteEntry) ?? [] },
                 Settled = m.IsSettled,
+                Unlisted = { m.Unlisted.Select(uuid => uuid.ToWire()) },
             },
             GuardReplyPb.Parser,
-            w => new GuardReply(w.Replaces ? [.. w.List.Select(ReadEntry)] : null, w.Settled)),
+            w => new GuardReply(w.Replaces ? [.. w.List.Select(ReadEntry)] : null, w.Settled)
+            {
+                Unlisted = [.. w.Unlisted.Select(ModelMapping.Uuid)],
+            }),
         Codec.Of<PermitRequest, PermitRequestPb>(
             "guard.permit?",
             m => new PermitRequestPb

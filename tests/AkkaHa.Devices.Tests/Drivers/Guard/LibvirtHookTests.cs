@@ -13,6 +13,7 @@ namespace AkkaHa.Devices.Tests.Drivers.Guard;
 public sealed class LibvirtHookTests : IDisposable
 {
     private const string Name = "my 'web' $(id)";
+    private const string RbdDisk = "<source protocol='rbd' name='pool/other'><host name='mon'/></source>";
 
     private static readonly Guid _managed = Guid.Parse("11111111-2222-3333-4444-555555555555");
     private static readonly Guid _other = Guid.Parse("99999999-2222-3333-4444-555555555555");
@@ -57,6 +58,68 @@ public sealed class LibvirtHookTests : IDisposable
         var refusal = await Prepare(_other, disk.Replace("DIR", _folder.Path, StringComparison.Ordinal));
 
         Assert.Equal(isRefused, refusal is not null);
+    }
+
+    [Theory]
+    [InlineData("<source file='DIR/local'/>", false)]
+    [InlineData("<source file='DIR/share/disk'/><readonly/>", false)]
+    [InlineData("<source/>", false)]
+    [InlineData("<source file='DIR/share/disk'/>", true)]
+    [InlineData("<source file='DIR/link'/>", true)]
+    [InlineData("<source file='DIR/not-mounted-yet/disk'/>", true)]
+    [InlineData("<source protocol='rbd' name='pool/other'><host name='mon'/></source>", true)]
+    [InlineData("<source pool='without-a-path' volume='disk'/>", true)]
+    public async Task After_a_boot_only_a_domain_with_local_disks_starts_without_the_list(string disk, bool waits)
+    {
+        Directory.CreateDirectory(_folder["share"]);
+        _folder.Write("local", "");
+        File.CreateSymbolicLink(_folder["link"], _folder.Write("share/disk", ""));
+        _files.WriteSharedDirectories([_folder["share"]]);
+        disk = disk.Replace("DIR", _folder.Path, StringComparison.Ordinal);
+        Assert.Null(await Prepare(_other, disk));
+
+        Reboot();
+
+        Assert.Equal(waits, await Prepare(_other, disk) is not null);
+    }
+
+    [Theory]
+    [InlineData("qemu/autostart/" + Name + ".xml", true)]
+    [InlineData("libvirt-guests", true)]
+    [InlineData("unrelated", false)]
+    public async Task Only_a_start_by_the_boot_itself_is_repeated(string file, bool isRepeated)
+    {
+        Directory.CreateDirectory(_folder["qemu/autostart"]);
+        _folder.Write(file, $"default {_other}");
+        Reboot();
+
+        Assert.NotNull(await Prepare(_other, RbdDisk));
+
+        Assert.Equal(isRepeated ? [(_other, Name)] : [], new DelayedStarts(_files.RunDirectory).List());
+    }
+
+    [Fact]
+    public async Task A_start_is_judged_by_the_list_that_the_daemon_has_just_fetched()
+    {
+        Reboot();
+        using var daemon = new GuardSocket(_files.Socket, request =>
+        {
+            _files.WriteList([_entry, new(ResourceId.Vm(200), _other, [])]);
+            return Task.FromResult(request == GuardSocket.FetchList ? null : request);
+        });
+
+        Assert.EndsWith("start vm:200", await Prepare(_other, RbdDisk), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_script_also_checks_a_start_if_the_list_is_empty_but_not_if_there_is_none()
+    {
+        _folder.Script("akkaha", FormattableString.Invariant($"exit {LibvirtHook.Refused}"));
+        _files.WriteList([]);
+        Assert.False(await Hook("prepare", _other));
+
+        File.Delete(_files.List);
+        Assert.True(await Hook("prepare", _other));
     }
 
     [Theory]
@@ -190,11 +253,14 @@ public sealed class LibvirtHookTests : IDisposable
         }
     }
 
+    private void Reboot() => Directory.Delete(_files.RunDirectory, recursive: true);
+
     private static string Xml(Guid uuid, string disk = "") =>
         $"<domain>\n  <name>{Name}</name>\n  <uuid>{uuid}</uuid>\n  <devices><disk>{disk}</disk></devices>\n</domain>";
 
     private Task<string?> Prepare(Guid uuid, string disk = "") =>
-        new LibvirtPrepare(_files, Real.Time, _folder.Path).CheckAsync(Xml(uuid, disk), Environment.ProcessId);
+        new LibvirtPrepare(_files, Real.Time, _folder.Path, _folder.Path)
+            .CheckAsync(Xml(uuid, disk), Environment.ProcessId);
 
     private async Task<bool> Hook(string operation, Guid uuid, string path = "/usr/bin:/bin")
     {

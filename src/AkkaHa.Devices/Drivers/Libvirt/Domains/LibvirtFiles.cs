@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using System.Web;
 using AkkaHa.Devices.Hypervisors.Libvirt;
-using AkkaHa.Devices.Linux.Network;
+using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 
@@ -96,23 +96,7 @@ internal sealed class LibvirtFiles(LibvirtSettings settings)
     }
 
     /// <summary>Whether other nodes see the same file. Follows symbolic links, but never accesses a share.</summary>
-    public bool IsShared(string path)
-    {
-        var shares = NetworkMount.All().Select(mount => mount.MountPoint).Where(mount => mount != "/")
-            .Concat(settings.SharedDirectories).Select(directory => directory.TrimEnd('/') + "/").ToList();
-        var reached = "/";
-        foreach (var part in path.Split('/', StringSplitOptions.RemoveEmptyEntries))
-        {
-            var next = Path.Combine(reached, part);
-            reached = !IsOnShare(next) && new FileInfo(Local(next)).LinkTarget is { } target
-                ? Path.GetFullPath(target, reached)
-                : next;
-        }
-
-        return IsOnShare(reached);
-
-        bool IsOnShare(string file) => shares.Exists(share => $"{file}/".StartsWith(share, StringComparison.Ordinal));
-    }
+    public bool IsShared(string path) => SharedPaths.IsShared(path, settings.SharedDirectories, Local);
 
     private static string RootOfPeer(string path)
     {

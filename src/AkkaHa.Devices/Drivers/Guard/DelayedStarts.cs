@@ -1,0 +1,32 @@
+using System.Collections.Immutable;
+using AkkaHa.Devices.Guard;
+using AkkaHa.Devices.Linux.Processes;
+using AkkaHa.Devices.Processes;
+
+namespace AkkaHa.Devices.Drivers.Guard;
+
+/// <summary>The starts at boot that the guard has refused for lack of a current list. The daemon repeats them.</summary>
+/// <param name="runDirectory">The node's run directory.</param>
+internal sealed class DelayedStarts(string runDirectory)
+{
+    private const string Suffix = ".delayed";
+
+    private readonly string _directory = new PendingStarts(runDirectory).DirectoryPath;
+
+    /// <summary>The guests' UUIDs and names, in the order of their refusals.</summary>
+    public ImmutableList<(Guid Uuid, string Name)> List() => Directory.Exists(_directory)
+        ? [.. from file in Directory.GetFiles(_directory, "*" + Suffix)
+              orderby File.GetLastWriteTimeUtc(file)
+              select (Guid.Parse(Path.GetFileNameWithoutExtension(file)), File.ReadAllText(file))]
+        : [];
+
+    public void Add(Guid guest, string name)
+    {
+        Directory.CreateDirectory(_directory);
+        AtomicFile.Write(FileOf(guest), name);
+    }
+
+    public void Remove(Guid guest) => File.Delete(FileOf(guest));
+
+    private string FileOf(Guid guest) => Path.Combine(_directory, guest + Suffix);
+}
