@@ -15,6 +15,7 @@ using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.Model.Starts;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.Maintenance;
+using AkkaHa.Core.State.MayRun;
 using AkkaHa.Core.State.Nodes;
 using AkkaHa.Core.State.Resources;
 using AkkaHa.Protocol.Downing;
@@ -303,6 +304,8 @@ internal static class Samples
             HasStartPermit = true,
             IsNewlyWanted = true,
             AwaitedHosts = [_boot],
+            Borrowers = [_vm],
+            HasRunTwice = true,
             IsStartInDoubt = true,
             UnseenSince = _time,
             EarlyEnds = 2,
@@ -351,6 +354,7 @@ internal static class Samples
         new SetNfsFailure("vms", "no answer"),
         new ConfirmStorageFence(_vm, _boot, _token),
         new RecordIncident("pve1", "it is a clone"),
+        RecordIncident.OfSecondCopy(_vm, "it ran twice"),
         new StartFence(_boot),
         new ProveBoot(_proof) { AsksHosts = true },
         new AddResource(_definition, RequestedState.Ignored) { Node = _pve1, AsksTwice = true },
@@ -379,6 +383,7 @@ internal static class Samples
         new SetOptions(null, true, TimeSpan.Zero),
         new MuteProblems("node-down", "pve1", TimeSpan.FromHours(1)) { At = DateTimeOffset.UnixEpoch },
         new NoteDiskWriter(_vm, _session),
+        new NoteBorrower(_vm, ResourceId.Vm(7)),
         new NoteCopy(_vm, _session) { IsPermit = true, AwaitsRun = true },
         new AcknowledgeGuard(_pve1, [-1, 2], [3]),
         new NoteDeparture(_vm, _session),
@@ -390,7 +395,7 @@ internal static class Samples
         new ReleaseGuest(_vm, _session, _token, ReleaseCause.StartFailed, "no storage") { Failure = FailureCause.Storage, At = _time },
         new OrderStop(_vm) { IsAgain = true, YieldsTo = _vm },
         new ReleaseGuest(_vm, _session, _token, ReleaseCause.Died, "it crashed") { MayLiveOn = true, IsEarly = true, IsUntimed = true, IsMovedByHand = true, LostLately = [_session.Boot] },
-        new ReleaseGuest(_vm, _session, _token, ReleaseCause.Stopped, null),
+        new ReleaseGuest(_vm, _session, _token, ReleaseCause.Stopped, null) { AwaitsWrites = true },
         new ParkResource(_vm, "it would not stop"),
         new ClearError(_vm),
         new MoveResource(_vm, _pve1, MoveKind.Migrate, "an operator asked") { IsEvacuation = true, IsForced = true, IsLiveOnly = true },
@@ -410,6 +415,7 @@ internal static class Samples
         new SetArmed(false, "a switch is replaced"),
         new SetArmed(true, "the switch is replaced") { Unwatched = [_vm], AsksTwice = true },
         new DeclareSplit(_vm, [_session, _session]) { EndsMigration = true },
+        new DeclareSplit(_vm, [_session, _session]) { MarksGuest = false },
         new LeaveStorage(_vm, "nfs", _pve2),
         new LeaveStorage(_vm, "nfs", null),
         new LeaveStorage(_vm, "nfs", null) { AreWritesFailing = true },
@@ -478,7 +484,7 @@ internal static class Samples
         new KnownGuests(4712, [_definition]),
         new GuardReport(_boot, -7, IsEnforcing: true, [_vm]),
         new GuardReport(_boot, 0, IsEnforcing: false, Copies: null),
-        new GuardReply([new GuardEntry(_vm, _uuid, ["/mnt/vm/a.raw"])], IsSettled: false),
+        new GuardReply([new GuardEntry(_vm, _uuid, ["/mnt/vm/a.raw"])], IsSettled: false) { Unlisted = [_uuid] },
         new GuardReply(List: null, IsSettled: true),
         new PermitRequest(_boot, _vm, IsMigration: true) { HasStaleMemory = true },
         new LeaseRule(_session, IsArmed: true, 39),

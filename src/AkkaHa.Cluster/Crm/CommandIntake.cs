@@ -3,6 +3,7 @@ using AkkaHa.Cluster.Storage;
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Decisions.Guard;
 using AkkaHa.Core.Decisions.Placement;
+using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Model;
 using AkkaHa.Protocol.Lrm;
 using AkkaHa.Protocol.Operator;
@@ -101,6 +102,8 @@ internal sealed class CommandIntake(
         if (refusal is not null)
         {
             asker.Tell(new CommandRefused(refusal) { IsInputWrong = true });
+            if (DiskRefusals.Borrowings(before, signed, disks) is [_, ..] notes)
+                log.Offer(notes);
             return;
         }
 

@@ -49,11 +49,14 @@ internal sealed record GuestSearch(
             : [];
     }
 
-    /// <summary>Whether a report answers the search for an unwatched resource.</summary>
+    /// <summary>
+    /// Whether a report answers the search for an unwatched resource. A node with pending writes is asked again, and so
+    /// stays in may-run.
+    /// </summary>
     public static bool IsAnswered(ResourceRecord resource, NodeReport report) =>
         !report.HidesStrangers
         || IsHandedBack(resource)
-        || (report.Of(resource.Id) is { } guest
+        || (report.Of(resource.Id) is { HasPendingWrites: false } guest
             && !(guest.IsReleased && resource.Evidence.IsOutdated(guest.SearchedAsOf)));
 
     /// <summary>The same, and the report is newer than the question.</summary>

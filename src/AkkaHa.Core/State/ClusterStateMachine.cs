@@ -39,9 +39,7 @@ internal static class ClusterStateMachine
             OpenSession c => NodeTransitions.Apply(state, entry, c),
             LoseNode c => NodeTransitions.Apply(state, entry, c),
             LeaveNode c => NodeTransitions.Apply(state, entry, c),
-            RecordIncident c => state.Incidents.Any(i => i.Subject == c.Subject && i.Text == c.Text)
-                ? new Applied(state, $"{c.Subject}: that is recorded already.")
-                : state.WithIncident(entry.Index, c.Subject, c.Text),
+            RecordIncident c => AuditTransitions.Apply(state, entry, c),
             StartFence c => NodeTransitions.Apply(state, entry, c),
             ProveBoot c => NodeTransitions.Apply(state, entry, c),
             SwitchPower c => PowerTransitions.Apply(state, entry, c),
@@ -79,6 +77,7 @@ internal static class ClusterStateMachine
             RaiseFeatureLevel c => c.Apply(state),
             EnableExemptions => GuardedHosts.Reset(state) with { ExemptsHosts = true },
             NoteDiskWriter c => AuditTransitions.Apply(state, c),
+            NoteBorrower c => c.Apply(state),
             MarkPausedSource c => AuditTransitions.Apply(state, c),
             NoteDeparture c => AuditTransitions.Apply(state, c),
             NoteCopy c => AuditTransitions.Apply(state, entry, c),

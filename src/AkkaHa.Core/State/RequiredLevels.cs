@@ -3,6 +3,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.State.Credentials;
 using AkkaHa.Core.State.Drills;
 using AkkaHa.Core.State.Maintenance;
+using AkkaHa.Core.State.MayRun;
 using AkkaHa.Core.State.Nodes;
 using AkkaHa.Core.State.Resources;
 
@@ -18,6 +19,8 @@ internal static class RequiredLevels
     {
         AddResource add => Of(add.Definition),
         SetResource set => Of(set.Definition),
+
+        NoteBorrower or ReleaseGuest { AwaitsWrites: true } => FeatureLevel.Release05,
 
         NoteCopy { AwaitsRun: true } or WithdrawStop or DismissRolling or LeaveStorage { AreWritesFailing: true } =>
             FeatureLevel.Release04,

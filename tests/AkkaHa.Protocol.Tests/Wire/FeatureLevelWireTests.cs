@@ -18,6 +18,7 @@ public sealed class FeatureLevelWireTests
 
     private static readonly int[] Release02 = [120, 130, 220, 221, 222, 240, 241, 242, 260];
     private static readonly int[] Release03 = [150, 151, 152, 153, 154, 155, 156, 157, 158, 159, 160];
+    private static readonly int[] Release04 = [270, 271, 290, 300, 301];
 
     [Fact]
     public void No_command_declares_a_level_whose_replicas_cannot_read_it()
@@ -48,6 +49,7 @@ public sealed class FeatureLevelWireTests
         var number when Release01.Contains(number) => FeatureLevel.Release01,
         var number when Release02.Contains(number) => FeatureLevel.Release02,
         var number when Release03.Contains(number) => FeatureLevel.Release03,
-        _ => FeatureLevel.Release04,
+        var number when Release04.Contains(number) => FeatureLevel.Release04,
+        _ => FeatureLevel.Release05,
     };
 }

@@ -116,7 +116,7 @@ internal static class ResourceCommands
     public static Command Clear()
     {
         var id = Id();
-        const string Description = "Clear a guest's error state and retry.";
+        const string Description = "Clear a guest's error state and retry, or acknowledge that it ran twice.";
         return OperatorCommand.Submitting(
             "clear", Description, [id], [], parsed => new ClearError(Input.Resource(parsed.GetValue(id)!)));
     }

@@ -75,7 +75,7 @@ public static class Copies
          let alive = Alive(state, id, seen)
          where IsSplit(state, id, alive, seen)
          // No text is recorded twice, so the log index distinguishes this incident from an earlier disarming's.
-         select new RecordIncident(id.ToString(),
+         select RecordIncident.OfSecondCopy(id,
              $"split-brain: {id} ran on {string.Join(" and ", alive.Select(session => session.Node))} at once while the cluster was disarmed (by entry {state.DisarmedSince}), so HA ended neither copy. Both have written its disks: stop them, and check the disks."))
         .Take(ClusterState.MaxIncidents / 2).Concat(OnOneNode(seen));
 
@@ -95,7 +95,7 @@ public static class Copies
     private static IEnumerable<RecordIncident> OnOneNode(Observations seen) =>
         (from report in seen.Reports.Values
          from copy in report.SecondCopies
-         select new RecordIncident(copy.Id.ToString(), FormattableString.Invariant(
+         select RecordIncident.OfSecondCopy(copy.Id, FormattableString.Invariant(
              $"split-brain: {copy.Id} ran twice on {report.Session.Node}; the copy that HA knows goes on, and the other one, the process {copy.ProcessId}, is killed unless the cluster is disarmed. Both have written its disks: stop {copy.Id}, and check them.")))
         .Take(ClusterState.MaxIncidents / 2);
 

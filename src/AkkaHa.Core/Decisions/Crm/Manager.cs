@@ -29,6 +29,7 @@ public static class Manager
     private static readonly Stage Audit = new(
         "audit",
         (state, seen, _) => Copies.Decide(state, seen),
+        (state, seen, _) => PastCopies.KilledOnReturn(state, seen),
         (state, seen, _) => ManualMigrations.Decide(state, seen),
         (state, seen, _) => PausedStarts.Decide(state, seen));
 

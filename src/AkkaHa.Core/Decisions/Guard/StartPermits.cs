@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Decisions.Moves;
 using AkkaHa.Core.Decisions.Placement;
+using AkkaHa.Core.Decisions.Starts;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
@@ -128,7 +129,7 @@ internal static class StartPermits
         {
             var report = seen.ReportOf(host);
             // The platform checks its own locks before it asks, and the report of one may be outdated.
-            if (guest.Occupies(host.Name)
+            if (guest.Occupies(host.Name) || HasSilentWriter(state, host, report, guest)
                 || report?.Of(id) is { IsReleased: false } or { DiskWriter: not null, Operation: null })
                 return Wait($"{host.Name} may be running {id} or writing its disks. See: akkaha explain {id}");
             if (!GuardedHosts.IsGuarded(state, host.Name, guest) && !HasNoCopy(host, report, guest))
@@ -137,6 +138,10 @@ internal static class StartPermits
 
         return null;
     }
+
+    // A guest that still has its owner only restarts or moves, with the disks that it has open.
+    private static bool HasSilentWriter(ClusterState state, NodeRecord host, NodeReport? report, ResourceRecord guest) =>
+        guest.Owner is null && report is null && StartCheck.MayHaveWriter(state, host, guest);
 
     private static bool HasNoCopy(NodeRecord host, NodeReport? report, ResourceRecord guest)
     {

@@ -108,6 +108,8 @@ internal static class NextStep
                 At = seen.Clock,
                 // Whatever stopped it, even an order, it may just have been migrated away manually.
                 MayLiveOn = cause is not ReleaseCause.StartFailed,
+                AwaitsWrites = cause is ReleaseCause.Stopped or ReleaseCause.Died
+                    && state.FeatureLevel >= FeatureLevel.Release05,
                 LostLately = cause is ReleaseCause.StartFailed ? [] : seen.LostLately(state, answer.EndedEarlier),
             };
     }

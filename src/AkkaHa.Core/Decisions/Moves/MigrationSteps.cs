@@ -138,7 +138,9 @@ internal sealed class MigrationSteps
     private RecordIncident? SplitBrain(string what)
     {
         var text = $"split-brain: {_resource.Id} was to move from {_source.Session.Node} to {_target.Session.Node} (by entry {_resource.Token.Index}), and {what}";
-        return _state.Incidents.Any(recorded => recorded.Text == text) ? null : new RecordIncident(_resource.Id.ToString(), text);
+        return _state.Incidents.Any(recorded => recorded.Text == text)
+            ? null
+            : RecordIncident.OfSecondCopy(_resource.Id, text);
     }
 
     private AbortMigration Abort(string reason, Token token = default) => new(_resource.Id, token, reason);

@@ -21,6 +21,7 @@ internal static class ClusterProblems
         .. ShutdownSteps.Problems(state),
         .. StoppedRolling.Problems(state),
         .. FalseProofs.Problems(state, settings),
+        .. PastCopies.Problems(state),
         .. DistrustedDevices.Problems(state),
         .. Disarming.Problems(state, seen),
         .. RtoViolations.Problems(state, seen?.Clock),

@@ -1,5 +1,7 @@
+using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.MayRun;
 
 namespace AkkaHa.Core.Decisions.Starts;
 
@@ -9,8 +11,11 @@ internal static class EvidenceNotes
     // A host answers until its last services have stopped; systemd gives each 90 s.
     private static readonly TimeSpan ShutdownTime = TimeSpan.FromMinutes(2);
 
-    /// <summary>Unmanaged writers, such as a rescue system: neither a lease nor a clean leave stops them.</summary>
-    public static IEnumerable<NoteDiskWriter> Writers(ClusterState state, Observations seen)
+    /// <summary>
+    /// Whatever a member reports that may write the disks of a waiting guest. The report goes with the membership, but
+    /// the writer does not.
+    /// </summary>
+    public static IEnumerable<LogCommand> Writers(ClusterState state, Observations seen)
     {
         var reports = seen.OnlineReports(state);
         // A node that does not find copies is too old to read the entry.
@@ -18,8 +23,10 @@ internal static class EvidenceNotes
         {
             foreach (var (id, guest) in report.Guests)
             {
-                if (guest.DiskWriter is { } writer && IsUnmanaged(writer))
-                    yield return new NoteDiskWriter(id, report.Session);
+                if (guest is { DiskWriter: not null } or { State: GuestState.Incoming }
+                    && state.Resources.GetValueOrDefault(id) is { IsWanted: true, Owner: null } waiting
+                    && NoteOf(state, waiting, report.Session, guest) is { } note)
+                    yield return note;
             }
         }
     }
@@ -43,6 +50,20 @@ internal static class EvidenceNotes
             && (seen.Members.Contains(host.Name) || seen.Now - leftAt < ShutdownTime);
     }
 
-    private static bool IsUnmanaged(string writer) =>
-        writer != GuestReport.KernelAsWriter && !ResourceId.TryParse(writer, out _);
+    private static LogCommand? NoteOf(ClusterState state, ResourceRecord waiting, Session session, GuestReport found)
+    {
+        // The node's lease covers both, so may-run and its proofs do.
+        if (found.HasPendingWrites || found.State == GuestState.Incoming)
+            return waiting.MayRun.Contains(session.Boot) ? null : new NoteCopy(waiting.Id, session) { IsPermit = true };
+        // Neither a lease nor a clean leave stops any other writer, such as a rescue system.
+        return TrackedGuest(state, found.DiskWriter, session.Boot) is { } borrower
+            ? new NoteBorrower(waiting.Id, borrower)
+            : new NoteDiskWriter(waiting.Id, session);
+    }
+
+    private static ResourceId? TrackedGuest(ClusterState state, string? writer, Boot boot) =>
+        state.FeatureLevel >= FeatureLevel.Release05 && ResourceId.TryParse(writer ?? "", out var id)
+        && state.Resources.GetValueOrDefault(id)
+            is { Removed: false, Requested: RequestedState.Started or RequestedState.Stopped } guest
+        && guest.MayRun.Contains(boot) ? id : null;
 }

@@ -45,6 +45,11 @@ internal sealed class StartCheck(ClusterState state, Observations seen)
     public static StartBlocker? Migrated(ResourceRecord guest) =>
         guest.Evidence.HasLeftCluster ? new(BlockerKind.MigratedAway, guest.Id, guest.LastNode) : null;
 
+    /// <summary>Whether the log knows of another writer of the guest's disks that may be alive on the host.</summary>
+    public static bool MayHaveWriter(ClusterState state, NodeRecord host, ResourceRecord guest) =>
+        MayRunBorrower(state, host, guest)
+        || (guest.Evidence.Awaits(host.Admitted) && (host.Condition != NodeCondition.Offline || host.HostMayBeOn));
+
     /// <summary>What keeps a guest from being placed at all: its state, and copies that exist or may exist.</summary>
     public IEnumerable<StartBlocker> BeforePlacement(ResourceRecord guest) => InLog(state, guest).Concat(guest switch
     {
@@ -99,8 +104,10 @@ internal sealed class StartCheck(ClusterState state, Observations seen)
         foreach (var host in GuestSearch.Awaited(state, seen, guest).DefaultIfEmpty(guest.Unheard[0].Node))
         {
             var kind = state.Nodes.GetValueOrDefault(host) is { HostMayBeOn: true } ? BlockerKind.HostMayBeOn
-                : seen.Members.Contains(host) ? BlockerKind.AnswerPending
-                : BlockerKind.NodeAbsent;
+                : !seen.Members.Contains(host) ? BlockerKind.NodeAbsent
+                : seen.Reports.GetValueOrDefault(host)?.Of(guest.Id) is { HasPendingWrites: true }
+                    ? BlockerKind.PendingWrites
+                : BlockerKind.AnswerPending;
             yield return new(kind, guest.Id, host);
         }
     }
@@ -145,6 +152,8 @@ internal sealed class StartCheck(ClusterState state, Observations seen)
 
     private IEnumerable<StartBlocker> OfOfflineHost(NodeRecord host, ResourceRecord guest)
     {
+        if (MayRunBorrower(state, host, guest))
+            return [new(BlockerKind.FencePending, guest.Id, host.Name)];
         var isUnguarded = ManualStarts.ArePossible(state, host, guest);
         var mayBeStarted = isUnguarded && guest.Evidence.IsLate(seen.Clock);
         var isSuspect = host.Admitted is { } boot
@@ -194,7 +203,7 @@ internal sealed class StartCheck(ClusterState state, Observations seen)
     // The timeout is for guests that a failure took down. It does not apply where a manual start is likely.
     private bool MustAnswer(NodeRecord host, ResourceRecord guest)
     {
-        if (guest.Evidence.Awaits(host.Admitted))
+        if (MayHaveWriter(state, host, guest))
             return true;
         if (!ManualStarts.ArePossible(state, host, guest))
             return false;
@@ -204,7 +213,12 @@ internal sealed class StartCheck(ClusterState state, Observations seen)
     }
 
     private bool HadWriter(NodeRecord host, ResourceRecord guest) =>
-        seen.Hosts.Writers.Contains((host.Name, guest.Id)) || guest.Evidence.Awaits(host.Admitted);
+        seen.Hosts.Writers.Contains((host.Name, guest.Id)) || MayHaveWriter(state, host, guest);
+
+    // A proof ends this wait, because it ends the borrower's process.
+    private static bool MayRunBorrower(ClusterState state, NodeRecord host, ResourceRecord guest) =>
+        host is { Condition: not NodeCondition.Offline, Admitted: { } boot }
+        && guest.Borrowers.Any(id => state.Resources.GetValueOrDefault(id)?.MayRun.Contains(boot) == true);
 
     // A host that has never joined has no start guard, and presumably the hypervisor of the guest's last host.
     private bool MayRunOnUnknownHost(ResourceRecord guest)

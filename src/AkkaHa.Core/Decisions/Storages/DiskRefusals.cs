@@ -1,5 +1,8 @@
+using System.Collections.Immutable;
+using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.MayRun;
 
 namespace AkkaHa.Core.Decisions.Storages;
 
@@ -86,6 +89,26 @@ internal static class DiskRefusals
         }
 
         return null;
+    }
+
+    /// <summary>
+    /// A refused definition that a platform already runs shows a borrowed disk before its own guest needs it. By then
+    /// the borrower's host may be silent.
+    /// </summary>
+    public static ImmutableArray<LogCommand> Borrowings(ClusterState state, LogCommand refused, DiskSights seen)
+    {
+        if (refused is not SetResource { Definition: { Driver.IsFollowed: true } read }
+            || state.FeatureLevel < FeatureLevel.Release05)
+            return [];
+        var wanted = DiskUse.Of(read, seen).GroupBy(use => use.Identity.Key, StringComparer.Ordinal)
+            .ToDictionary(same => same.Key, same => same.ToList(), StringComparer.Ordinal);
+        return
+        [
+            .. from other in state.Resources.Values
+               where other.Id != read.Id && !other.Removed && !other.Borrowers.Contains(read.Id)
+                   && Clash(wanted, other.Definition, seen) is not null
+               select new NoteBorrower(other.Id, read.Id),
+        ];
     }
 
     /// <summary>Whether a copy of a guest may be alive on that boot with that disk.</summary>

@@ -144,6 +144,9 @@ public sealed record GuestReport(ResourceId Id, Guid Uuid, GuestState State, Tok
     /// <summary>The <see cref="DiskWriter"/> when only the writes of an exited process are still pending.</summary>
     public const string KernelAsWriter = "the kernel";
 
+    /// <summary>Whether it has no process there, but the kernel can still deliver writes to its disks.</summary>
+    internal bool HasPendingWrites => IsReleased && DiskWriter == KernelAsWriter;
+
     /// <summary>Whether the node answers "not running, and I refuse every token up to <see cref="Token"/>".</summary>
     public bool IsReleased => State is GuestState.Stopped or GuestState.Failed or GuestState.Departed;
 }

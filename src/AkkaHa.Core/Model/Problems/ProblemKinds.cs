@@ -228,6 +228,10 @@ internal static class ProblemKinds
         "second-copy", Warning, ProblemScope.Guest, "A second copy has not stopped yet.")
     { Alert = OwnEvent("split-brain") });
 
+    public static ProblemKind RanTwice { get; } = Add(new(
+        "ran-twice", Warning, ProblemScope.Guest, "A second copy may have damaged its disks. `akkaha clear` ends it.")
+    { Alert = OwnEvent("split-brain") });
+
     public static ProblemKind PausedSource { get; } = Add(new(
         "paused-source", Warning, ProblemScope.Guest, "A manual migration has left a paused copy."));
 

@@ -14,4 +14,7 @@ public sealed record DeclareSplit(ResourceId Id, ImmutableList<Session> Copies) 
 {
     /// <summary>Whether it ends an aborted migration, which could wait hours for its destination's proof.</summary>
     public bool EndsMigration { get; init; }
+
+    /// <summary>Sets <see cref="ResourceRecord.HasRunTwice"/>. False in entries of earlier versions.</summary>
+    internal bool MarksGuest { get; init; } = true;
 }

@@ -31,10 +31,21 @@ internal static class AuditTransitions
             Reason = reason,
             RetryAt = null,
             IsSplit = true,
+            HasRunTwice = resource.HasRunTwice || command.MarksGuest,
             Owner = keeps ? resource.Owner : null,
             Token = entry.Token,
         };
         return state.With(split).WithIncident(entry.Index, command.Id.ToString(), reason);
+    }
+
+    public static Applied Apply(ClusterState state, LogEntry entry, RecordIncident incident)
+    {
+        if (state.Incidents.Any(known => known.Subject == incident.Subject && known.Text == incident.Text))
+            return new Applied(state, $"{incident.Subject}: that is recorded already.");
+        var recorded = state.WithIncident(entry.Index, incident.Subject, incident.Text);
+        return incident.RanTwice is { } id && state.Resources.TryGetValue(id, out var guest)
+            ? recorded.With(guest with { HasRunTwice = true })
+            : recorded;
     }
 
     public static Applied Apply(ClusterState state, LogEntry entry, SeekGuest seek) => Change(state, seek.Id, guest =>

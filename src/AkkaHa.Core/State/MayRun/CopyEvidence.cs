@@ -46,6 +46,7 @@ internal enum CopyEvent { Ordered, Reported, Asked, Released }
 /// UnseenSince        Unseen, LongUnseen, Unmonitored       Confirmed, Adopted, WentDown
 /// AwaitsEveryAnswer  Unparked                              Confirmed, Adopted
 /// AwaitedHosts       WriterFound, AwaitIfUnanswered        Confirmed, Adopted, NodeRemoved
+/// Borrowers          BorrowedBy                            Confirmed, Adopted
 /// </code>
 /// </remarks>
 internal readonly struct CopyEvidence(ResourceRecord guest)
@@ -135,6 +136,7 @@ internal readonly struct CopyEvidence(ResourceRecord guest)
         UnseenSince = null,
         AwaitsEveryAnswer = false,
         AwaitedHosts = [],
+        Borrowers = [],
     };
 
     /// <summary>A node that already runs it becomes its owner. No other copy can be alive.</summary>
@@ -213,6 +215,9 @@ internal readonly struct CopyEvidence(ResourceRecord guest)
 
     /// <summary>An unmanaged process writes one of its disks on that boot.</summary>
     public ResourceRecord WriterFound(Boot boot) => guest with { AwaitedHosts = guest.AwaitedHosts.Add(boot) };
+
+    /// <summary>A managed guest has one of its disks attached.</summary>
+    public ResourceRecord BorrowedBy(ResourceId other) => guest with { Borrowers = guest.Borrowers.Add(other) };
 
     /// <summary>
     /// The boot is proven dead. It may never have learned of a newly requested guest, so that neither its lease nor

@@ -47,6 +47,8 @@ internal static class Releases
         var next = command.MayLiveOn && (wasOwner || resource.Owner is null)
             ? Exited(state, entry, resource, boot, command.LostLately)
             : Settle(state, resource.Evidence.Released(boot));
+        if (command.AwaitsWrites)
+            next = Ask(state, next, [boot], entry.Index);
         if (wasOwner && command.Cause != ReleaseCause.Stopped)
             next = StartFailures.Count(next with { AwaySince = resource.Gone(command.At).AwaySince }, command);
         else if (wasOwner)

@@ -87,7 +87,14 @@ public sealed record RearmBoot(Session Session, long ArmedAt) : LogCommand;
 /// <summary>Records an incident for operators, once.</summary>
 /// <param name="Subject">The node or resource it is about.</param>
 /// <param name="Text">What happened and what can be done, as a sentence.</param>
-public sealed record RecordIncident(string Subject, string Text) : LogCommand;
+public sealed record RecordIncident(string Subject, string Text) : LogCommand
+{
+    /// <summary>The guest for which it sets <see cref="ResourceRecord.HasRunTwice"/>, if any.</summary>
+    internal ResourceId? RanTwice { get; init; }
+
+    internal static RecordIncident OfSecondCopy(ResourceId guest, string text) =>
+        new($"{guest}", text) { RanTwice = guest };
+}
 
 /// <summary>Starts a fence attempt; no device is asked before this is committed.</summary>
 /// <param name="Boot">The lost boot.</param>

@@ -111,6 +111,12 @@ internal static class OperatorTransitions
     {
         if (Find(state, command.Id, out var resource) is { } refusal)
             return new Applied(state, refusal);
+        if (resource.HasRunTwice)
+        {
+            resource = resource with { HasRunTwice = false };
+            state = state.With(resource);
+        }
+
         if (resource.Actual == ActualState.Error)
             return state.With(OutOfError(state, WithoutFailures(resource), entry).Evidence.Cleared());
         return resource.IsElsewhere || resource.LastAway is not null

@@ -70,6 +70,11 @@ public sealed record ReleaseGuest(ResourceId Id, Session Session, Token UpTo, Re
     /// </summary>
     public bool MayLiveOn { get; init; }
 
+    /// <summary>
+    /// Whether the boot stays in may-run until a search has shown that its kernel holds no writes of the guest.
+    /// </summary>
+    internal bool AwaitsWrites { get; init; }
+
     /// <summary>Whether it exited so soon after its start that the start counts as failed.</summary>
     public bool IsEarly { get; init; }
 

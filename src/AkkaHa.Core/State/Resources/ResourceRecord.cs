@@ -132,6 +132,12 @@ public sealed record ResourceRecord(ResourceDefinition Definition, RequestedStat
     /// </summary>
     public ImmutableSortedSet<Boot> AwaitedHosts { get; init; } = [];
 
+    /// <summary>
+    /// The managed guests that had one of its disks attached. Each boot that may run one of them must answer or be
+    /// proven dead before a start. Emptied when it next starts.
+    /// </summary>
+    internal ImmutableSortedSet<ResourceId> Borrowers { get; init; } = [];
+
     /// <summary>The downtime of its last recovery; null if there was none, or an operator has cleared it.</summary>
     public TimeSpan? LastAway { get; init; }
 
@@ -155,6 +161,9 @@ public sealed record ResourceRecord(ResourceDefinition Definition, RequestedStat
 
     /// <summary>Whether two nodes ran it at once. All copies but the owner's are then ordered to stop.</summary>
     public bool IsSplit { get; init; }
+
+    /// <summary>Whether a second copy may have written its disks, and no operator has acknowledged that.</summary>
+    internal bool HasRunTwice { get; init; }
 
     /// <summary>The storage whose loss it is being killed for; otherwise null.</summary>
     public string? LostStorage { get; init; }

@@ -109,6 +109,7 @@ internal static class ResourceCommandMapping
             MayLiveOn = command.MayLiveOn,
             Early = command.IsEarly,
             Untimed = command.IsUntimed,
+            AwaitsWrites = command.AwaitsWrites,
             MovedByHand = command.IsMovedByHand,
         };
         wire.LostLately.AddRange(command.LostLately.Select(b => b.ToWire()));
@@ -128,6 +129,7 @@ internal static class ResourceCommandMapping
             MayLiveOn = wire.MayLiveOn,
             IsEarly = wire.Early,
             IsUntimed = wire.Untimed,
+            AwaitsWrites = wire.AwaitsWrites,
             IsMovedByHand = wire.MovedByHand,
             LostLately = [.. wire.LostLately.Select(b => b.FromWire())],
         };

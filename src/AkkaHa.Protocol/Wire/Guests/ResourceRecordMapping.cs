@@ -26,6 +26,7 @@ internal static class ResourceRecordMapping
             FailedMoves = resource.FailedMoves,
             FailedTarget = resource.FailedTarget?.Value ?? "",
             Split = resource.IsSplit,
+            RanTwice = resource.HasRunTwice,
             ChangedIndex = resource.ChangedIndex,
             Relocations = resource.Relocations,
             Retries = resource.Retries,
@@ -40,6 +41,7 @@ internal static class ResourceRecordMapping
         };
         wire.MayRun.AddRange(resource.MayRun.Select(b => b.ToWire()));
         wire.AwaitedHosts.AddRange(resource.AwaitedHosts.Select(b => b.ToWire()));
+        wire.Borrowers.AddRange(resource.Borrowers.Select(id => id.ToString()));
         wire.Unheard.AddRange(resource.Unheard.Select(b => b.ToWire()));
         wire.FailedNodes.AddRange(resource.FailedNodes.Select(n => n.Value));
         if (resource.Reason is not null)
@@ -89,6 +91,7 @@ internal static class ResourceRecordMapping
         FailedMoves = wire.FailedMoves,
         FailedTarget = ModelMapping.NodeOrNull(wire.FailedTarget),
         IsSplit = wire.Split,
+        HasRunTwice = wire.RanTwice,
         ChangedIndex = wire.ChangedIndex,
         RequestEnd = wire.HasRequestUntilTicks
             ? new RequestEnd(TimeMapping.Time(wire.RequestUntilTicks), ModelMapping.Enum<RequestedState>(wire.RequestThen))
@@ -117,6 +120,7 @@ internal static class ResourceRecordMapping
         IsNewlyWanted = wire.NewlyWanted,
         HasStartPermit = wire.StartPermit,
         AwaitedHosts = [.. wire.AwaitedHosts.Select(b => b.FromWire())],
+        Borrowers = [.. wire.Borrowers.Select(ResourceId.Parse)],
         IsStartInDoubt = wire.StartInDoubt,
         LostStorage = wire.HasLostStorage ? wire.LostStorage : null,
     };

@@ -28,6 +28,7 @@ internal static class MaintenanceMapping
                 Id = c.Id.ToString(),
                 Copies = { c.Copies.Select(s => s.ToWire()) },
                 EndsMigration = c.EndsMigration,
+                MarksGuest = c.MarksGuest,
             },
         },
         SetArmed c => new LogCommandPb
@@ -63,6 +64,7 @@ internal static class MaintenanceMapping
             ResourceId.Parse(wire.DeclareSplit.Id), [.. wire.DeclareSplit.Copies.Select(s => s.FromWire())])
         {
             EndsMigration = wire.DeclareSplit.EndsMigration,
+            MarksGuest = wire.DeclareSplit.MarksGuest,
         },
         LogCommandPb.CommandOneofCase.SetArmed =>
             new SetArmed(wire.SetArmed.Armed, wire.SetArmed.Why)

@@ -3,6 +3,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.Credentials;
 using AkkaHa.Core.State.Maintenance;
+using AkkaHa.Core.State.MayRun;
 using AkkaHa.Core.State.Nodes;
 using AkkaHa.Core.State.Resources;
 using AkkaHa.Protocol.Wire.Guests;
@@ -98,7 +99,7 @@ internal static class CommandMapping
         AddNode c => new LogCommandPb { AddNode = ConfigMapping.Write(c) },
         CredentialCommand c => new LogCommandPb { Credentials = CredentialMapping.Write(c) },
         RemoveNode c => new LogCommandPb { RemoveNode = new RemoveNodePb { Node = c.Node.Value } },
-        RecordIncident c => new LogCommandPb { RecordIncident = new RecordIncidentPb { Subject = c.Subject, Text = c.Text } },
+        RecordIncident c => new LogCommandPb { RecordIncident = ToWire(c) },
         AddResource c => new LogCommandPb { AddResource = ResourceCommandMapping.ToWire(c) },
         RemoveResource c =>
             new LogCommandPb { RemoveResource = new() { Id = $"{c.Id}", Purge = c.Purge, OptsOut = c.OptsOut } },
@@ -159,6 +160,10 @@ internal static class CommandMapping
         NoteDiskWriter c => new LogCommandPb
         {
             NoteDiskWriter = new NoteDiskWriterPb { Id = c.Id.ToString(), Session = c.Session.ToWire() },
+        },
+        NoteBorrower c => new LogCommandPb
+        {
+            NoteBorrower = new NoteBorrowerPb { Id = c.Id.ToString(), Borrower = c.Borrower.ToString() },
         },
         SeekGuest c => new LogCommandPb { SeekGuest = new SeekGuestPb { Id = c.Id.ToString(), AsksAwaited = c.AsksAwaited } },
         ClearError c => new LogCommandPb { ClearError = new ClearErrorPb { Id = c.Id.ToString() } },
@@ -263,7 +268,7 @@ internal static class CommandMapping
         LogCommandPb.CommandOneofCase.AddNode => ConfigMapping.Read(wire.AddNode),
         LogCommandPb.CommandOneofCase.Credentials => CredentialMapping.Read(wire.Credentials),
         LogCommandPb.CommandOneofCase.RemoveNode => new RemoveNode(ModelMapping.Node(wire.RemoveNode.Node)),
-        LogCommandPb.CommandOneofCase.RecordIncident => new RecordIncident(wire.RecordIncident.Subject, wire.RecordIncident.Text),
+        LogCommandPb.CommandOneofCase.RecordIncident => FromWire(wire.RecordIncident),
         LogCommandPb.CommandOneofCase.AddResource => ResourceCommandMapping.FromWire(wire.AddResource),
         LogCommandPb.CommandOneofCase.RemoveResource => new RemoveResource(ResourceId.Parse(wire.RemoveResource.Id))
         {
@@ -311,6 +316,8 @@ internal static class CommandMapping
         LogCommandPb.CommandOneofCase.EndShutdown => new EndShutdown(wire.EndShutdown.Cancelled),
         LogCommandPb.CommandOneofCase.SetOptions => OptionsMapping.ReadChange(wire.SetOptions),
         LogCommandPb.CommandOneofCase.MuteProblems => ProblemMapping.Read(wire.MuteProblems),
+        LogCommandPb.CommandOneofCase.NoteBorrower =>
+            new NoteBorrower(ResourceId.Parse(wire.NoteBorrower.Id), ResourceId.Parse(wire.NoteBorrower.Borrower)),
         LogCommandPb.CommandOneofCase.NoteDiskWriter =>
             new NoteDiskWriter(ResourceId.Parse(wire.NoteDiskWriter.Id), wire.NoteDiskWriter.Session.FromWire()),
         LogCommandPb.CommandOneofCase.SeekGuest =>
@@ -347,6 +354,17 @@ internal static class CommandMapping
             wire.AtTicks = at.UtcTicks;
         return wire;
     }
+
+    private static RecordIncidentPb ToWire(RecordIncident command)
+    {
+        var wire = new RecordIncidentPb { Subject = command.Subject, Text = command.Text };
+        if (command.RanTwice is { } guest)
+            wire.RanTwice = guest.ToString();
+        return wire;
+    }
+
+    private static RecordIncident FromWire(RecordIncidentPb wire) =>
+        new(wire.Subject, wire.Text) { RanTwice = wire.HasRanTwice ? ResourceId.Parse(wire.RanTwice) : null };
 
     private static LeaveNodePb ToWire(LeaveNode command)
     {

@@ -285,7 +285,7 @@ internal sealed class Cluster
     }
 
     /// <summary>Decides, commits and obeys until nothing is left to do.</summary>
-    public Cluster Run(int maxRounds = 200)
+    public Cluster Run(int maxRounds = 200, bool mustEnd = true)
     {
         for (var round = 0; round < maxRounds; round++)
         {
@@ -304,6 +304,8 @@ internal sealed class Cluster
                 return this;
         }
 
+        if (!mustEnd)
+            return this;
         throw new Xunit.Sdk.XunitException("The manager goes on deciding: " + string.Join(", ", Core.Decisions.Crm.Manager.Decide(State, Seen(), Manager)));
     }
 
