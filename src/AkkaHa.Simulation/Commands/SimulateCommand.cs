@@ -173,6 +173,7 @@ internal static class SimulateCommand
             Degrades = true,
             Automates = true,
             HasRoutineWork = true,
+            HasLeftovers = true,
             HasQuietDays = true,
         };
         if (parsed.GetValue(_seed) is { } seed)

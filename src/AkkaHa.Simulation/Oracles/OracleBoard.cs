@@ -44,6 +44,9 @@ internal sealed class OracleBoard
         InvariantViolation.ObserveWith(text => Violated("invariant", text));
     }
 
+    /// <summary>Called for the violation of any world in this process.</summary>
+    public static Action<Violation>? OnViolation { get; set; }
+
     public Violation? Violation { get; private set; }
 
     public long Checks { get; private set; }
@@ -86,6 +89,7 @@ internal sealed class OracleBoard
             return;
         Violation = new Violation(rule, _world.Elapsed.TotalSeconds, text);
         _world.Trace.Add("ORACLE", $"{rule} is violated: {text}");
+        OnViolation?.Invoke(Violation);
     }
 
     public void GuestRuns(Machine machine, Guest guest)

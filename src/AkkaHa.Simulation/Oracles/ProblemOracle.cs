@@ -22,7 +22,7 @@ internal sealed class ProblemOracle(OracleBoard board, SimulatedWorld world)
         ProblemKinds.GuestIgnored, ProblemKinds.NoSpareVote, ProblemKinds.VoteMismatch, ProblemKinds.NoFencing,
         ProblemKinds.FalseProof, ProblemKinds.FenceDeviceDistrusted, ProblemKinds.UntrackedGuests,
         ProblemKinds.GuestCrashing, ProblemKinds.GuestUnprotected, ProblemKinds.NfsLockDelay,
-        ProblemKinds.NoRoom,
+        ProblemKinds.NoRoom, ProblemKinds.RanTwice,
     ];
 
     private Dictionary<ResourceId, TimeSpan> _haltedSince = [];

@@ -106,7 +106,9 @@ internal sealed class WriterOracle(OracleBoard board, SimulatedWorld world)
         }
     }
 
-    private static HashSet<string> DisksOf(Guest guest) => [.. guest.Disks];
+    private static HashSet<string> DisksOf(Guest guest) => guest.AreAttachedUnreported
+        ? [.. guest.Definition.Disks.Select(disk => SharedDisks.Resolve(disk.Path))]
+        : [.. guest.Disks];
 
     private long MemoryOf(NodeName node) => world.Settings.MemoryOf.GetValueOrDefault(node, world.Settings.MemoryMib);
 }

@@ -44,6 +44,7 @@ public sealed class Run
     private readonly OperatorClient _operator;
     private readonly ManualOperations _manual;
     private readonly RoutineWork _routine;
+    private readonly LeftoverSteps _leftovers;
     private readonly MajorityLoss _majorityLoss;
     private readonly DiskRestore _diskRestore;
     private readonly Rollback _rollback;
@@ -96,6 +97,7 @@ public sealed class Run
         _operator = new OperatorClient(_world);
         _manual = new ManualOperations(_world, _operator, _faults);
         _routine = new RoutineWork(_world, _operator);
+        _leftovers = new LeftoverSteps(_world, _operator, _faults);
         _diskRestore = new DiskRestore(_world, new Chance(plan.Seed, "restore")) { Disarms = plan.RestoresDisarmed };
         _majorityLoss = new MajorityLoss(_world, _operator, new Chance(plan.Seed, "majority loss"));
         _rollback = new Rollback(_world, _operator, _diskRestore, _majorityLoss, new Chance(plan.Seed, "rollback"));
@@ -273,6 +275,8 @@ public sealed class Run
             "rebalance" => () => _operator.Rebalance(node),
             "create" => () => AutomationSteps.Create(_world.Machine(node), Definition(Id())),
             "lend-disks" => () => _manual.LendDisks(node, Id(), To()),
+            LeftoverSteps.MoveDiskVerb => () => _leftovers.MoveDisk(node, Id()),
+            LeftoverSteps.AddWhileOffVerb => () => _leftovers.AddWhileOff(node, Definition(Id()), To()),
             "back-up" => () => _routine.BackUp(Id()),
             "back-up-stopped" => () => _routine.BackUpStopped(node, Id()),
             "snapshot" => () => _routine.Snapshot(Id()),

@@ -21,7 +21,8 @@ namespace AkkaHa.Simulation.Runs;
 /// <c>move-without-daemon</c>; the starts <c>start-by-hand</c>, <c>start-without-daemon</c> and
 /// <c>start-after-shutdown</c>; and <c>lend-disks</c> and <c>rescue</c>, which give a guest's disks to another
 /// writer.</para>
-/// <para>Routine work on a guest: the verbs of <see cref="RoutineWork"/>.</para>
+/// <para>Routine work on a guest: the verbs of <see cref="RoutineWork"/>. Outdated definitions: those of
+/// <see cref="LeftoverSteps"/>.</para>
 /// </param>
 /// <param name="Resource">The resource.</param>
 /// <param name="To">The target node, or for <c>disk</c> the resource's new disk.</param>

@@ -31,6 +31,9 @@ public sealed record SwarmOptions
     /// <summary>Whether some runs also have backups, snapshots and saved guests.</summary>
     public bool HasRoutineWork { get; init; }
 
+    /// <summary>Whether some runs also move a disk between guests, or add a guest while a host is off.</summary>
+    public bool HasLeftovers { get; init; }
+
     /// <summary>Whether some runs have no failure at all, only routine work and random settings.</summary>
     public bool HasQuietDays { get; init; }
 
@@ -112,6 +115,8 @@ public static class Swarm
         var isUnconstrained = options is { Nodes: null, Vms: null, Faults.IsEmpty: true };
         if (options.HasQuietDays && isUnconstrained && new Chance(seed, "is quiet").Is(QuietDays.ShareOfSeeds))
             return QuietDays.Draw(seed);
+        if (options.HasLeftovers)
+            return LeftoverSteps.AddTo(Draw(seed, options with { HasLeftovers = false }));
         if (options.HasRoutineWork)
             return RoutineWork.AddTo(Draw(seed, options with { HasRoutineWork = false }));
         if (options.Automates)

@@ -122,6 +122,8 @@ internal sealed class Machine
 
     public Mailbox Mailbox => field ??= new Mailbox(this);
 
+    public SimulatedStartGuard StartGuard => field ??= new(this);
+
     public SimulatedEventLog EventLog => field ??= new(this);
 
     /// <summary>Whether a panic starts a crash kernel, which needs the grace period.</summary>
@@ -239,6 +241,7 @@ internal sealed class Machine
                 return;
             IsBooting = false;
             World.Nfs?.DropLocks(this);
+            StartGuard.OnBooted();
             StartDaemon();
         });
     }

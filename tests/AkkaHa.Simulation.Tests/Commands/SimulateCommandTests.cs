@@ -14,6 +14,7 @@ public sealed class SimulateCommandTests
     public void A_run_that_breaks_a_rule_is_saved_and_its_replay_ends_the_same()
     {
         var folder = Path.Combine(Directory.CreateTempSubdirectory("akkaha-").FullName, "new", "folder");
+        using var expected = ViolationWatch.Expect();
         var failed = Run.Of(_hopeless);
         Assert.Equal("L1", failed.Violation?.Rule);
 

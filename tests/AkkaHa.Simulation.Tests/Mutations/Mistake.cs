@@ -1,11 +1,14 @@
+using AkkaHa.Simulation.Tests.Workers;
 using HarmonyLib;
 
 namespace AkkaHa.Simulation.Tests.Mutations;
 
-/// <summary>A mistake that is patched into this process until it is disposed.</summary>
+/// <summary>A mistake that is patched into this process until it is disposed. Violations are expected meanwhile.</summary>
 internal sealed class Mistake : IDisposable
 {
     private static readonly Harmony _harmony = new(nameof(Mistakes));
+
+    private readonly ViolationWatch _expected = ViolationWatch.Expect();
 
     // An inlined method can no longer be patched, but a method that was patched once is never inlined afterwards. So
     // this runs before the first simulation, in a process without other tests (ChangesCodeAttribute).
@@ -26,7 +29,7 @@ internal sealed class Mistake : IDisposable
         new[]
         {
             typeof(Mistakes), typeof(FreezeMistakes), typeof(ReleaseMistakes), typeof(CapacityMistakes),
-            typeof(QuietDayMistakes),
+            typeof(QuietDayMistakes), typeof(WriterMistakes),
         }.SelectMany(type => type.GetNestedTypes());
 
     /// <summary>Applies a mistake.</summary>
@@ -39,6 +42,7 @@ internal sealed class Mistake : IDisposable
 
     public void Dispose()
     {
+        _expected.Dispose();
         // Harmony's UnpatchAll uses the thread pool, which the simulation has taken over.
         foreach (var method in _harmony.GetPatchedMethods().ToList())
             _harmony.Unpatch(method, HarmonyPatchType.All, _harmony.Id);

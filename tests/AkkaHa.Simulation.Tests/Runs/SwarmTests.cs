@@ -94,8 +94,14 @@ public sealed class SwarmTests(ITestOutputHelper output)
         var summary = new SwarmSummary();
         foreach (var seed in Enumerable.Range(first, SeedsInARow))
         {
-            var options =
-                new SwarmOptions { SafetySeconds = 150, ChangesConfig = true, Degrades = true, Automates = true };
+            var options = new SwarmOptions
+            {
+                SafetySeconds = 150,
+                ChangesConfig = true,
+                Degrades = true,
+                Automates = true,
+                HasLeftovers = true,
+            };
             var result = Run.Of(Swarm.Draw(seed, options with { HasQuietDays = seed > SeedsInARow }));
             summary.Add(result);
             Assert.True(

@@ -21,7 +21,15 @@ public static class SimulatedTests
 {
     public static string Run(string line) => JsonSerializer.Serialize(Run(JsonSerializer.Deserialize<SimulatedTest>(line)!));
 
-    private static SimulatedOutcome Run(SimulatedTest test)
+    /// <summary>A violation fails the test, whatever the test asserts: a world that has one only stands still.</summary>
+    internal static SimulatedOutcome Run(SimulatedTest test)
+    {
+        using var watch = new ViolationWatch();
+        var outcome = Invoke(test);
+        return watch.Seen is [var first, ..] ? outcome with { Failure = $"{first}\n{outcome.Failure}" } : outcome;
+    }
+
+    private static SimulatedOutcome Invoke(SimulatedTest test)
     {
         var output = new Output();
         try

@@ -127,7 +127,8 @@ public sealed class PartialFailureTests
         World.Oracles.Problems.Shown(Ask<ClusterStatus>(StatusRequest.Instance));
         Assert.Null(World.Oracles.Violation);
 
-        World.Oracles.Problems.Shown(well);
+        using (ViolationWatch.Expect())
+            World.Oracles.Problems.Shown(well);
 
         Assert.Equal("L3", World.Oracles.Violation?.Rule);
     }

@@ -24,7 +24,8 @@ public sealed class SelfFenceOracleTests(ITestOutputHelper output)
         alone.LeaseUntil = alone.BootTime + TimeSpan.FromHours(1);
         alone.Watchdog.SendDeadline(alone.LeaseUntil);
 
-        world.RunFor(TimeSpan.FromSeconds(60));
+        using (ViolationWatch.Expect())
+            world.RunFor(TimeSpan.FromSeconds(60));
 
         Assert.Equal("S2", world.Oracles.Violation?.Rule);
         Assert.Contains($"{alone.Name} runs vm:101", world.Oracles.Violation!.Text, StringComparison.Ordinal);
