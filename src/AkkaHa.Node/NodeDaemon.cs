@@ -214,7 +214,8 @@ public sealed class NodeDaemon
         await using var startGuard = _settings.StartGuard(_time) is { } hook
             ? new GuardService(
                 boot, _settings.ForDrivers.GuardFiles, hook, vmHost,
-                () => [.. storages.Where(s => s.IsShared && Path.IsPathRooted(s.Path)).Select(s => s.Path)], Gateway, _time)
+                () => [.. storages.Where(s => s.IsShared && Path.IsPathRooted(s.Path)).Select(s => s.Path)],
+                Gateway, _time)
             : null;
         var systemUuid = HostFacts.ReadSystemUuid(_settings.SystemUuidFile);
         await using var drivers = new DriverServices(

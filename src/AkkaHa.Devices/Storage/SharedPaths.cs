@@ -3,7 +3,7 @@ using AkkaHa.Devices.Storage.San;
 
 namespace AkkaHa.Devices.Storage;
 
-/// <summary>Finds out whether other hosts reach a path. It follows symbolic links, but never accesses a share.</summary>
+/// <summary>Finds out whether other hosts reach a path. It follows links, but never accesses a share.</summary>
 internal static class SharedPaths
 {
     // Block devices whose data is on other hosts, by their kernel names.

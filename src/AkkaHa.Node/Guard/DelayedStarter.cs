@@ -31,7 +31,7 @@ internal sealed class DelayedStarter(string node, DelayedStarts delayed, IGuardH
                     ? $"could not be started: {problem}"
                     : "is started: the cluster does not manage it";
                 delayed.Remove(uuid);
-                record(new RecordEvent(EventKinds.GuestDefinition, node, $"{name}, delayed at {node}'s boot, {outcome}"));
+                record(new(EventKinds.GuestDefinition, node, $"{name}, delayed at {node}'s boot, {outcome}"));
             }
         }
         catch (IOException)

@@ -33,7 +33,7 @@ internal sealed class Guest(VmDefinition definition, Token token, Boot boot, int
     /// <summary>The target of a manual migration shares this list with its source.</summary>
     public List<VmDisk> Attached { get; set; } = [];
 
-    /// <summary>Whether no CRM can know of <see cref="Attached"/> yet, so that a second writer is not its fault.</summary>
+    /// <summary>Whether no CRM can know of <see cref="Attached"/> yet, so the oracles ignore it.</summary>
     public bool AreAttachedUnreported { get; set; }
 
     /// <summary>The paths of the disks whose storage refuses this process.</summary>

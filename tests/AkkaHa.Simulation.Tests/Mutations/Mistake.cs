@@ -3,7 +3,7 @@ using HarmonyLib;
 
 namespace AkkaHa.Simulation.Tests.Mutations;
 
-/// <summary>A mistake that is patched into this process until it is disposed. Violations are expected meanwhile.</summary>
+/// <summary>A mistake that is patched into this process. Until it is disposed, violations are expected.</summary>
 internal sealed class Mistake : IDisposable
 {
     private static readonly Harmony _harmony = new(nameof(Mistakes));

@@ -21,7 +21,7 @@ public static class SimulatedTests
 {
     public static string Run(string line) => JsonSerializer.Serialize(Run(JsonSerializer.Deserialize<SimulatedTest>(line)!));
 
-    /// <summary>A violation fails the test, whatever the test asserts: a world that has one only stands still.</summary>
+    /// <summary>A violation fails the test, whatever it asserts: a world that has one merely stops.</summary>
     internal static SimulatedOutcome Run(SimulatedTest test)
     {
         using var watch = new ViolationWatch();

@@ -10,7 +10,8 @@ public sealed class ViolationWatchTests
         Assert.Contains("S1", Outcome(nameof(Samples.IgnoresViolation)).Failure, StringComparison.Ordinal);
 
     [SimulatedFact]
-    public void A_test_may_declare_that_it_expects_one() => Assert.Null(Outcome(nameof(Samples.ExpectsViolation)).Failure);
+    public void A_test_may_declare_that_it_expects_one() =>
+        Assert.Null(Outcome(nameof(Samples.ExpectsViolation)).Failure);
 
     private static SimulatedOutcome Outcome(string method) =>
         SimulatedTests.Run(new SimulatedTest(typeof(Samples).FullName!, method, []));

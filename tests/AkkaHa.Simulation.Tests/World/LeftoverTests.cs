@@ -33,7 +33,8 @@ public sealed class LeftoverTests
     [SimulatedFact]
     public void Time_proves_that_the_borrower_of_a_disk_is_dead()
     {
-        var cluster = WithMovedDisk(1, s => s with { HasBmcs = false, NodeConfiguration = "watchdog.device = simulated" });
+        var cluster = WithMovedDisk(
+            1, s => s with { HasBmcs = false, NodeConfiguration = "watchdog.device = simulated" });
 
         cluster.Hosts[1].Unplug();
 

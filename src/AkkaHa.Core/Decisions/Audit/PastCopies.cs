@@ -5,7 +5,7 @@ using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Audit;
 
-/// <summary>Second copies that are gone. What they may have done to the disks is not, so an operator must know.</summary>
+/// <summary>Reports second copies that are gone, because they may have damaged the disks.</summary>
 internal static class PastCopies
 {
     /// <summary>

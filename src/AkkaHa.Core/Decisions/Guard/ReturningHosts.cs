@@ -6,7 +6,7 @@ namespace AkkaHa.Core.Decisions.Guard;
 /// </summary>
 internal static class ReturningHosts
 {
-    /// <summary>Whether a start has to wait for the list. Only a disk that others reach can get a second writer.</summary>
+    /// <summary>Whether a start has to wait for the list. Only a shared disk can get a second writer.</summary>
     /// <param name="isListCurrent">Whether this boot has received the list.</param>
     /// <param name="mayShareDisks">Whether another host may reach a disk that the guest writes.</param>
     public static bool MustAwaitList(bool isListCurrent, Func<bool> mayShareDisks) => !isListCurrent && mayShareDisks();

@@ -140,7 +140,8 @@ internal static class StartPermits
     }
 
     // A guest that still has its owner only restarts or moves, with the disks that it has open.
-    private static bool HasSilentWriter(ClusterState state, NodeRecord host, NodeReport? report, ResourceRecord guest) =>
+    private static bool HasSilentWriter(
+        ClusterState state, NodeRecord host, NodeReport? report, ResourceRecord guest) =>
         guest.Owner is null && report is null && StartCheck.MayHaveWriter(state, host, guest);
 
     private static bool HasNoCopy(NodeRecord host, NodeReport? report, ResourceRecord guest)

@@ -5,7 +5,7 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Drivers.Guard;
 
-/// <summary>The starts at boot that the guard has refused for lack of a current list. The daemon repeats them.</summary>
+/// <summary>The starts at boot that the guard has refused for lack of the list. The daemon repeats them.</summary>
 /// <param name="runDirectory">The node's run directory.</param>
 internal sealed class DelayedStarts(string runDirectory)
 {

@@ -93,9 +93,10 @@ internal sealed partial class LibvirtHook(
         var active = await virsh.RunAsync(ProbeTimeout, cancellationToken, "list", "--uuid").ConfigureAwait(false);
         if (active.Problem is { } problem)
             throw new IOException(problem);
-        return active.Output.Contains($"{guest}", StringComparison.Ordinal)
-            ? null
-            : (await virsh.RunAsync(StartTimeout, cancellationToken, "start", $"{guest}").ConfigureAwait(false)).Problem;
+        if (active.Output.Contains($"{guest}", StringComparison.Ordinal))
+            return null;
+        var started = await virsh.RunAsync(StartTimeout, cancellationToken, "start", $"{guest}").ConfigureAwait(false);
+        return started.Problem;
     }
 
     private string Script(string program) => $$"""

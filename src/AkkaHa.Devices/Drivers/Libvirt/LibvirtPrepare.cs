@@ -36,7 +36,8 @@ internal sealed class LibvirtPrepare(
         {
             IsRestore = TakeMarker(name + LibvirtHook.RestoringSuffix) is not null,
         };
-        bool MayShareDisks() => disks.Exists(disk => disk is null || !SharedPaths.IsLocalDisk(disk, files.SharedDirectories));
+        bool MayShareDisks() =>
+            disks.Exists(disk => disk is null || !SharedPaths.IsLocalDisk(disk, files.SharedDirectories));
         if (ReturningHosts.MustAwaitList(files.IsListCurrent, MayShareDisks) && !IsListed(uuid)
             && await GuardSocket.AskAsync(files.Socket, GuardSocket.FetchList).ConfigureAwait(false) is { } reason)
             return Delay(attempt, reason);
@@ -60,9 +61,9 @@ internal sealed class LibvirtPrepare(
     // libvirt-guests.service keeps its list until it has resumed the domains on it.
     private bool StartsAtBoot(StartAttempt attempt)
     {
-        var suspended = Path.Combine(data, "libvirt-guests");
+        var list = Path.Combine(data, "libvirt-guests");
         return File.Exists(Path.Combine(configuration, "qemu", "autostart", attempt.Name + ".xml"))
-            || (File.Exists(suspended) && File.ReadAllText(suspended).Contains($"{attempt.Uuid}", StringComparison.Ordinal));
+            || (File.Exists(list) && File.ReadAllText(list).Contains($"{attempt.Uuid}", StringComparison.Ordinal));
     }
 
     // Only the preceding 'migrate' hook distinguishes a migration from a start. 'virsh migrate --offline' fires it too,

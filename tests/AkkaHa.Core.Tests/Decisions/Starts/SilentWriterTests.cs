@@ -18,9 +18,10 @@ public sealed class SilentWriterTests
     private GuestReport? _found;
     private int _foundOn = 2;
 
-    public SilentWriterTests() => _cluster.Amend = report => report.Session.Node == Cluster.Node(_foundOn) && _found is not null
-        ? report with { HidesStrangers = true, Guests = report.Guests.SetItem(_vm, _found) }
-        : report;
+    public SilentWriterTests() => _cluster.Amend = report =>
+        report.Session.Node == Cluster.Node(_foundOn) && _found is not null
+            ? report with { HidesStrangers = true, Guests = report.Guests.SetItem(_vm, _found) }
+            : report;
 
     [Theory]
     [InlineData("vm:2", true)]
