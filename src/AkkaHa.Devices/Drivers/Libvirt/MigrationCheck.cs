@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
 using AkkaHa.Devices.Drivers.Migration;
 using AkkaHa.Devices.Hypervisors;
@@ -30,7 +31,7 @@ internal sealed class MigrationCheck(LibvirtSettings settings, SetupPeer peer, I
     /// <summary>Migrates an empty domain, and destroys it.</summary>
     public async Task<Finding> MigrateAsync(CancellationToken stop)
     {
-        var uuid = Guid.NewGuid();
+        var uuid = new Guid(RandomNumberGenerator.GetBytes(16));
         var domain = DomainElements.Parse(LibvirtHook.EmptyDomain($"akkaha-migration-test-{$"{uuid}"[..8]}"));
         domain.SetElementValue("uuid", uuid);
         Task<VirshAnswer> HereAsync(IReadOnlyList<string> command, string input = "") =>
