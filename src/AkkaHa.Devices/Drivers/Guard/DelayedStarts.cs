@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Devices.Guard;
 using AkkaHa.Devices.Linux.Processes;
-using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Drivers.Guard;
 
