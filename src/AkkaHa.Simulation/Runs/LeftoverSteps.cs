@@ -1,7 +1,6 @@
 using AkkaHa.Cluster.Lrm;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
-using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Simulation.Devices;
 using AkkaHa.Simulation.Faults;
 using AkkaHa.Simulation.World;

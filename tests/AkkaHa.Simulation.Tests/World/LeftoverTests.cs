@@ -2,7 +2,6 @@ using AkkaHa.Cluster.Lrm;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
-using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Simulation.Devices;
 using AkkaHa.Simulation.Tests.Workers;
 using AkkaHa.Simulation.World;
