@@ -115,6 +115,11 @@ internal static class Mistakes
         [HarmonyPostfix]
         public static void AskNobody(ref IEnumerable<StartBlocker> __result) => __result = [];
 
+        [HarmonyPatch(
+            typeof(Releases), nameof(Releases.Apply), typeof(ClusterState), typeof(LogEntry), typeof(ReleaseGuest))]
+        [HarmonyPrefix]
+        public static void SkipOwner(ref ReleaseGuest command) => command = command with { AwaitsWrites = false };
+
         [HarmonyPatch(typeof(MayRunTransitions), nameof(MayRunTransitions.Exited))]
         [HarmonyPrefix]
         public static bool Forget(ClusterState state, ResourceRecord resource, Boot boot, ref ResourceRecord __result)
