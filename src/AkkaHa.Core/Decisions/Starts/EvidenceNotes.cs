@@ -52,7 +52,7 @@ internal static class EvidenceNotes
 
     private static LogCommand? NoteOf(ClusterState state, ResourceRecord waiting, Session session, GuestReport found)
     {
-        // The node's lease covers both, so may-run and its proofs do.
+        // Any proof of the boot ends pending writes and incoming copies, so they belong in may-run.
         if (found.HasPendingWrites || found.State == GuestState.Incoming)
             return waiting.MayRun.Contains(session.Boot) ? null : new NoteCopy(waiting.Id, session) { IsPermit = true };
         // Neither a lease nor a clean leave stops any other writer, such as a rescue system.
