@@ -37,6 +37,9 @@ internal sealed partial class DomainStatus : IDisposable
     /// <summary>Whether the domain is paused for a reason other than a failure of the guest itself.</summary>
     public bool IsPaused() => HasLine(Paused().IsMatch);
 
+    /// <summary>Whether the domain is the destination of a migration that has not resumed it.</summary>
+    public bool IsIncoming() => IsPaused() && HasLine(IncomingJob().IsMatch, within: int.MaxValue);
+
     public bool IsPausedBySnapshot() =>
         HasLine(line => line.StartsWith("<domstatus state='paused' reason='from snapshot'", StringComparison.Ordinal));
 
@@ -48,11 +51,11 @@ internal sealed partial class DomainStatus : IDisposable
 
     public void Dispose() => _directory?.Dispose();
 
-    private bool HasLine(Func<string, bool> matches)
+    private bool HasLine(Func<string, bool> matches, int within = HeadLines)
     {
         try
         {
-            return _file is not null && File.ReadLines(_file).Take(HeadLines).Any(matches);
+            return _file is not null && File.ReadLines(_file).Take(within).Any(matches);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -65,4 +68,8 @@ internal sealed partial class DomainStatus : IDisposable
 
     [GeneratedRegex("^<domstatus state='paused' reason='(?!watchdog|panicked)")]
     private static partial Regex Paused();
+
+    // The indentation excludes the domain's own metadata.
+    [GeneratedRegex("^  <job [^>]*async='migration in'")]
+    private static partial Regex IncomingJob();
 }

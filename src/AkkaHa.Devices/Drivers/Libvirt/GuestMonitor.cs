@@ -284,13 +284,16 @@ internal sealed class GuestMonitor(
     /// <summary>
     /// Reads the state from the status file while libvirt does not answer. A paused migration source must not be kept
     /// instead of the guest that runs elsewhere, and a source that someone has resumed is a second instance. A paused
-    /// start that counted as running would request its stopped guest started.
+    /// start that counted as running would request its stopped guest started, and a migration's destination would be
+    /// killed as a second instance.
     /// </summary>
     private RunState StateFromStatusFile(LibvirtGuest guest)
     {
         using var status = new DomainStatus(guest.Process.Id, guest.Domain);
         if (guest.PauseReason == Standstill.Leaving && status.IsRunning())
             return MarkRunning(guest);
+        if (status.IsIncoming())
+            return RunState.Incoming;
         if (!status.IsPausedByMigration())
             return _pausedStarts.Has(guest) && status.IsPaused() ? RunState.Prelaunch : RunState.Unknown;
         if (!guest.WasSeenRunning)

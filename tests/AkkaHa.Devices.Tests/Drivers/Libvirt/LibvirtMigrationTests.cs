@@ -185,6 +185,24 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_destination_of_a_manual_migration_stays_incoming_while_its_libvirt_hangs()
+    {
+        await RunsAsync(LargeMib);
+        var source = Assert.Single(await _source.ListAsync()).ProcessId;
+        await using var target = await AtAsync("pve2", answersWithin: TimeSpan.FromSeconds(2));
+
+        await MigrateUntilFinishAsync(async () =>
+        {
+            // Both nodes share one process table here, so the target would take the source for its own guest.
+            var process = WatchedProcess.Open(source)!;
+            process.Kill();
+            await process.Exited.WaitAsync(Real.Patience);
+
+            Assert.Equal(RunState.Incoming, Assert.Single(await target.ListAsync()).State);
+        });
+    }
+
+    [Fact]
     public async Task A_refused_copy_is_killed_as_it_starts_and_the_source_keeps_running()
     {
         await RunsAsync(LargeMib);
@@ -536,6 +554,12 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     /// </summary>
     private async Task LeavePausedAsync()
     {
+        await MigrateUntilFinishAsync(() => Task.CompletedTask);
+        await Real.EventuallyAsync(() => VirshAsync("domjobinfo", "vm-103"), told => told.Contains("None", StringComparison.Ordinal), "the end of the job");
+    }
+
+    private async Task MigrateUntilFinishAsync(Func<Task> whileDestinationHangs)
+    {
         using var byHand = MigrateByHand();
         await CallsAsync("Perform3");
         await Real.FreezeAsync(_daemons.ProcessOf("pve2"));
@@ -545,13 +569,12 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
             await CallsAsync("Finish3");
             byHand.Process.Kill();
             await byHand.Process.Exited.WaitAsync(Real.Patience);
+            await whileDestinationHangs();
         }
         finally
         {
             await ThawAsync("pve2");
         }
-
-        await Real.EventuallyAsync(() => VirshAsync("domjobinfo", "vm-103"), told => told.Contains("None", StringComparison.Ordinal), "the end of the job");
 
         Task CallsAsync(string step) => Real.EventuallyAsync(
             () => File.Exists(_folder["virsh.log"]) ? File.ReadAllText(_folder["virsh.log"]) : "", log => log.Contains($" : {step} ", StringComparison.Ordinal), step);
