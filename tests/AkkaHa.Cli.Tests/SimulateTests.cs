@@ -4,6 +4,7 @@ using System.Text.Json;
 namespace AkkaHa.Cli.Tests;
 
 [Collection(SlowFirstOrderer.Slow + nameof(SimulateTests))]
+[Trait("Tier", "System")]
 public sealed class SimulateTests : IDisposable
 {
     private readonly Scratch _scratch = new();

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace AkkaHa.Cli.Tests.Libvirt;
 
-[Trait("Tier", "System")]
+[Trait("Tier", "Long")]
 [Requires("root", "libvirtd", "virsh", "qemu-system-x86_64", "qemu-img", "ip", "curl")]
 public sealed class IPv6ClusterTests : IDisposable
 {

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 namespace AkkaHa.Cli.Tests.Libvirt;
 
 /// <summary>A domain is unchanged by a failover.</summary>
-[Trait("Tier", "System")]
+[Trait("Tier", "Long")]
 [Requires("root", "libvirtd", "virsh", "qemu-system-x86_64", "qemu-img", "ip", "swtpm_setup", "/usr/share/OVMF")]
 public sealed class WholeDomainTests : IAsyncLifetime, IDisposable
 {

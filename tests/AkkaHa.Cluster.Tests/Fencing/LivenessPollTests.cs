@@ -16,6 +16,7 @@ namespace AkkaHa.Cluster.Tests.Fencing;
 /// pve2 is being fenced. pve3 was online when that began, and its membership actor answers while it has power.
 /// </summary>
 [Collection(SlowFirstOrderer.Slow + nameof(LivenessPollTests))]
+[Trait("Tier", "System")]
 public sealed class LivenessPollTests : ActorTests
 {
     private static readonly NodeName _pve3 = new("pve3");

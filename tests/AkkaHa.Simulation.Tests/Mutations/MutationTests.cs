@@ -6,7 +6,7 @@ namespace AkkaHa.Simulation.Tests.Mutations;
 
 /// <summary>An oracle that cannot fail proves nothing: each known mistake must be found within a bounded number of seeds, and nothing without it.</summary>
 [ChangesCode]
-[Trait("Tier", "System")]
+[Trait("Tier", "Long")]
 public sealed class MutationTests(ITestOutputHelper output)
 {
     private const int MaxSeeds = 12;

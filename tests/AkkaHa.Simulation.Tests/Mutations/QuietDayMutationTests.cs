@@ -15,7 +15,7 @@ using HarmonyLib;
 namespace AkkaHa.Simulation.Tests.Mutations;
 
 [ChangesCode]
-[Trait("Tier", "System")]
+[Trait("Tier", "Long")]
 public sealed class QuietDayMutationTests
 {
     [SimulatedTheory]

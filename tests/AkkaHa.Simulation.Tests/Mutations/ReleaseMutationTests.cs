@@ -4,7 +4,7 @@ using AkkaHa.Simulation.Tests.World;
 namespace AkkaHa.Simulation.Tests.Mutations;
 
 [ChangesCode]
-[Trait("Tier", "System")]
+[Trait("Tier", "Long")]
 public sealed class ReleaseMutationTests
 {
     [SimulatedTheory]

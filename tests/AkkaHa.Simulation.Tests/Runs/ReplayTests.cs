@@ -6,7 +6,6 @@ using Xunit.Abstractions;
 namespace AkkaHa.Simulation.Tests.Runs;
 
 /// <summary>Plans that once broke a rule, each shrunk to a minimum. The file name describes the bug.</summary>
-[Trait("Tier", "System")]
 public sealed class ReplayTests(ITestOutputHelper output)
 {
     public static TheoryData<string> Names => [.. Directory.EnumerateFiles(Folder(), "*.json").Select(f => Path.GetFileNameWithoutExtension(f)!).Order(StringComparer.Ordinal)];

@@ -13,7 +13,6 @@ public sealed class ScenarioTests(ITestOutputHelper output)
 
     [SimulatedTheory]
     [MemberData(nameof(Names))]
-    [Trait("Tier", "System")]
     public void A_scenario_ends_as_expected(string name) =>
         AssertAsExpected(File.ReadAllText(Path.Combine(Folder(), name)));
 

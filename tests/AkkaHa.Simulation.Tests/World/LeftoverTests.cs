@@ -9,6 +9,7 @@ using AkkaHa.Simulation.World;
 namespace AkkaHa.Simulation.Tests.World;
 
 /// <summary>Outdated definitions, on hosts whose silence alone delays no start.</summary>
+[Trait("Tier", "Quick")]
 public sealed class LeftoverTests
 {
     private static readonly ResourceId _lender = ResourceId.Vm(101);

@@ -11,7 +11,6 @@ using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Tests.World;
 
-[Trait("Tier", "System")]
 public sealed class PartialFailureTests
 {
     private OneGuestCluster Cluster => field ??= new(

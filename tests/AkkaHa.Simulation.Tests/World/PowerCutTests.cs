@@ -7,6 +7,7 @@ using Xunit.Abstractions;
 
 namespace AkkaHa.Simulation.Tests.World;
 
+[Trait("Tier", "Quick")]
 public sealed class PowerCutTests(ITestOutputHelper output)
 {
     [SimulatedFact]

@@ -8,7 +8,6 @@ using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Tests.World;
 
-[Trait("Tier", "System")]
 public sealed class RoutineWorkTests
 {
     private OneGuestCluster Cluster => field ??= new(hasBmcs: true);

@@ -7,6 +7,7 @@ namespace AkkaHa.Simulation.Tests.World;
 /// <summary>
 /// Clusters without power devices: the guests of a lost node start elsewhere once its watchdog must have reset it.
 /// </summary>
+[Trait("Tier", "Quick")]
 public sealed class SelfFenceTests
 {
     [SimulatedTheory]

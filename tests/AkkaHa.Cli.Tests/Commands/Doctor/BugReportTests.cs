@@ -9,7 +9,7 @@ using AkkaHa.TestSupport;
 namespace AkkaHa.Cli.Tests.Commands.Doctor;
 
 [Collection(LabCollection.Name)]
-[Trait("Tier", "System")]
+[Trait("Tier", "Long")]
 public sealed class BugReportTests : IDisposable
 {
     private readonly Scratch _scratch = new();
