@@ -21,6 +21,7 @@ public sealed class EmbeddedNodeTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task An_embedded_node_answers_on_its_socket_even_if_its_API_port_is_in_use()
     {
         using var other = new TcpListener(IPAddress.Loopback, 0);

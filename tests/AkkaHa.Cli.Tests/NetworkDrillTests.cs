@@ -13,6 +13,7 @@ public sealed class NetworkDrillTests : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [NamespacesFact]
+    [Trait("Tier", "Long")]
     public async Task Two_of_five_nodes_that_are_partitioned_but_reach_their_disks_are_fenced_before_their_VMs_fail_over()
     {
         var report = await Drill("cluster-cut");

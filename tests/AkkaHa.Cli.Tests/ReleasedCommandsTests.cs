@@ -62,6 +62,7 @@ public sealed class ReleasedCommandsTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task Commands_that_need_no_cluster_exit_as_before()
     {
         var node = $$"""

@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 namespace AkkaHa.Cli.Tests;
 
 [Collection(LabCollection.Name)]
-[Trait("Tier", "System")]
+[Trait("Tier", "Long")]
 public sealed class RevocationLabTests(ITestOutputHelper output) : IDisposable
 {
     private const int PromisedSeconds = 10;
@@ -62,7 +62,6 @@ public sealed class RevocationLabTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
-    [Trait("Tier", "Long")]
     public async Task A_node_that_was_away_accepts_no_operator_before_it_has_the_list()
     {
         await using var lab = await TlsLab.Up(_scratch.Folder, Lab);
@@ -89,7 +88,6 @@ public sealed class RevocationLabTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
-    [Trait("Tier", "Long")]
     public async Task A_running_node_that_is_revoked_is_cut_off_and_its_guest_runs_elsewhere()
     {
         await using var lab = await TlsLab.Up(_scratch.Folder, Lab);
@@ -110,7 +108,6 @@ public sealed class RevocationLabTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
-    [Trait("Tier", "Long")]
     public async Task Restoring_an_older_backup_makes_later_revocations_valid_again_and_says_so()
     {
         await using var lab = await TlsLab.Up(_scratch.Folder, Lab);

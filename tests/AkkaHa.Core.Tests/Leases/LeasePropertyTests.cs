@@ -1,5 +1,6 @@
 namespace AkkaHa.Core.Tests.Leases;
 
+[Trait("Tier", "System")]
 public class LeasePropertyTests
 {
     [Fact]

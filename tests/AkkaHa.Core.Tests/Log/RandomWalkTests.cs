@@ -2,6 +2,7 @@ using Xunit.Abstractions;
 
 namespace AkkaHa.Core.Tests.Log;
 
+[Trait("Tier", "System")]
 public class RandomWalkTests(ITestOutputHelper output)
 {
     // An environment variable raises the count, for overnight runs.

@@ -5,7 +5,6 @@ using Xunit.Abstractions;
 
 namespace AkkaHa.Simulation.Tests.Scenarios;
 
-[Collection(SlowFirstOrderer.Slow + nameof(ScenarioTests))]
 public sealed class ScenarioTests(ITestOutputHelper output)
 {
     public static TheoryData<string> Names =>
@@ -13,6 +12,7 @@ public sealed class ScenarioTests(ITestOutputHelper output)
 
     [SimulatedTheory]
     [MemberData(nameof(Names))]
+    [Trait("Tier", "Long")]
     public void A_scenario_ends_as_expected(string name) =>
         AssertAsExpected(File.ReadAllText(Path.Combine(Folder(), name)));
 

@@ -6,7 +6,6 @@ using Xunit.Abstractions;
 
 namespace AkkaHa.Simulation.Tests.World;
 
-[Trait("Tier", "Quick")]
 public sealed class VotesTests(ITestOutputHelper output)
 {
     private static readonly NodeName _n1 = new("n1");

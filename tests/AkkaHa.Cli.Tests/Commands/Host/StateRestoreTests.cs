@@ -15,6 +15,7 @@ public sealed class StateRestoreTests : IDisposable
     [Theory]
     [InlineData(false, "restore again with --disarm")]
     [InlineData(true, "then 'akkaha arm'")]
+    [Trait("Tier", "System")]
     public async Task A_restore_names_the_guests_that_will_start_and_how_to_hold_them_back(bool disarms, string advice)
     {
         var result = await RestoreAsync(disarms ? ["--disarm"] : []);
