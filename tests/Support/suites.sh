@@ -13,7 +13,7 @@ rows() { grep -vE '^(#|$)' "$1" || true; }
 read_suites() {
   local name tier limit needs command
   while read -r name tier limit needs command; do
-    [[ $tier =~ ^(quick\&?|system\&?|long)$ && $limit =~ ^([12]?[0-9]|30)[ms]$ && -n $command ]] ||
+    [[ $tier =~ ^(quick\&?|system\&?|long)$ && $limit =~ ^([1-9]|[12][0-9]|30)[ms]$ && -n $command ]] ||
       { echo "The suite '$name' in $1 needs a tier, a limit of at most 30m, its needs and a command."; exit 2; }
     suites+=("$name")
     suite_tier[$name]="$tier" suite_limit[$name]="$limit" suite_needs[$name]="$needs" suite_command[$name]="$command"
@@ -99,7 +99,7 @@ step() {
 
 # unexcused LOG: the lines 'skipped: NAME: REASON' that tests/may-skip does not cover.
 unexcused() {
-  sed -n 's/^skipped: //p' "$1" | grep -vFf <(rows "${MAY_SKIP:-tests/may-skip}" | awk '{ print $1 }') || true
+  sed -n 's/^skipped: //p' "$1" | grep -vFf <(rows tests/may-skip | awk '{ print $1 }') || true
 }
 
 has_passed_before() { [ -n "$commit" ] && [ "$(cat "$RESULTS/passed/$1" 2>/dev/null)" = "$commit" ]; }

@@ -555,7 +555,10 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     private async Task LeavePausedAsync()
     {
         await MigrateUntilFinishAsync(() => Task.CompletedTask);
-        await Real.EventuallyAsync(() => VirshAsync("domjobinfo", "vm-103"), told => told.Contains("None", StringComparison.Ordinal), "the end of the job");
+        await Real.EventuallyAsync(
+            () => VirshAsync("domjobinfo", "vm-103"),
+            job => job.Contains("None", StringComparison.Ordinal),
+            "the end of the job");
     }
 
     private async Task MigrateUntilFinishAsync(Func<Task> whileDestinationHangs)
