@@ -228,7 +228,15 @@ internal sealed class StorageClientProgram
             RedirectStandardError = true,
         })!;
         _writers.Add(writer);
-        await writer.StandardInput.WriteLineAsync("write 4k 4k");
+        try
+        {
+            await writer.StandardInput.WriteLineAsync("write 4k 4k");
+        }
+        catch (IOException)
+        {
+            // It could not open the disk and has exited already. Its error output says why.
+        }
+
         var answer = await writer.StandardOutput.ReadLineAsync() ?? await writer.StandardError.ReadToEndAsync();
         return answer.Contains("wrote 4096/4096", StringComparison.Ordinal) ? "ok" : answer;
     }
