@@ -46,6 +46,8 @@ internal static class ActorNames
 
     public const string Storage = "storage";
 
+    internal const string Marks = "marks";
+
     public const string FenceTest = "fence-test";
 
     /// <summary>Operates this node's fence devices on behalf of the CRM.</summary>

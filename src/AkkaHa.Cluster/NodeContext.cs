@@ -8,6 +8,7 @@ using AkkaHa.Core.Leases;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Disks;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Canary;
@@ -24,6 +25,7 @@ using AkkaHa.Devices.Network;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Storage.Ceph;
+using AkkaHa.Devices.Storage.Marks;
 using AkkaHa.Devices.Storage.Nfs;
 using AkkaHa.Protocol.Operator;
 
@@ -207,6 +209,13 @@ public sealed record NodeContext
     /// <inheritdoc cref="NodeReport.CannotReceive" />
     internal Func<ImmutableSortedDictionary<ResourceId, string>> CannotReceive { get; init; } =
         () => ImmutableSortedDictionary<ResourceId, string>.Empty;
+
+    /// <inheritdoc cref="NodeReport.Disks" />
+    internal Func<ImmutableSortedDictionary<ResourceId, GuestDisks>> Disks { get; init; } =
+        () => ImmutableSortedDictionary<ResourceId, GuestDisks>.Empty;
+
+    /// <summary>Null if the node does not compare its storages with those of the others.</summary>
+    internal IMarkStore? Marks { get; init; }
 
     /// <inheritdoc cref="NodeReport.Replicas" />
     public Func<ImmutableSortedDictionary<ResourceId, DateTimeOffset>?> Replicas { get; init; } = () => null;

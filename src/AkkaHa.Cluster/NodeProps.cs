@@ -28,7 +28,9 @@ internal sealed class NodeProps(NodeContext context)
     private readonly LocalNode _node = new(context);
     private readonly FenceDevices _fencing = new(context);
     private readonly ILeaseGuard _guard = context.LeaseGuard;
-    private readonly NodeStorages _storages = new(() => context.Storages, context.StorageProbing, context.DiskSight);
+    private readonly NodeStorages _storages =
+        new(() => context.Storages, context.StorageProbing, context.DiskSight) { Marks = context.Marks };
+
     private readonly Func<ManagerSettings> _settings = () => context.Manager;
     private readonly Func<Agreement> _agreement = () => context.Agreement;
 
@@ -38,8 +40,16 @@ internal sealed class NodeProps(NodeContext context)
 
     public Props Resolver() => Props.Create(() => new ResolverActor(_node, _fencing, context.Resolver));
 
-    public Props Bootstrap(IActorRef membership) => Props.Create(() => new BootstrapActor(
-        _node, _fencing, context.Formation, _agreement, context.SettingsMayDiffer, context.DiskOwnership, membership));
+    public Props Bootstrap(IActorRef membership, IActorRef? marks = null)
+    {
+        Action<Guid> onCluster = cluster =>
+        {
+            context.DiskOwnership?.Join(cluster);
+            marks?.Tell(new ClusterKnown(cluster));
+        };
+        return Props.Create(() => new BootstrapActor(
+            _node, _fencing, context.Formation, _agreement, context.SettingsMayDiffer, onCluster, membership));
+    }
 
     public Props Replica(IActorRef grants)
     {
@@ -86,6 +96,8 @@ internal sealed class NodeProps(NodeContext context)
     public Props Storage(IActorRef membership, IActorRef events) =>
         Props.Create(() => new StorageActor(_node, _storages, membership, events));
 
+    public Props Marks(IActorRef membership) => Props.Create(() => new MarkActor(_node, _storages, membership));
+
     public Props FenceTest(IActorRef events) =>
         Props.Create(() => new FenceTestActor(_node, _fencing, _guard, context.SystemUuid, context.Concerns, events));
 
@@ -122,6 +134,7 @@ internal sealed class NodeProps(NodeContext context)
             MigratesLive = context.MigratesLive,
             CannotRun = context.CannotRun(),
             CannotReceive = context.CannotReceive(),
+            Disks = context.Disks(),
             Replicas = context.Replicas() ?? ImmutableSortedDictionary<ResourceId, DateTimeOffset>.Empty,
             ReplicaDeadlines =
                 context.ReplicaDeadlines() ?? ImmutableSortedDictionary<ResourceId, DateTimeOffset>.Empty,

@@ -32,7 +32,9 @@ public static class NodeActors
         system.ActorOf(Props.Create(() => new ResolverProxy()), ActorNames.Resolver);
         var grants = system.ActorOf(props.Grants(), ActorNames.Grants);
         var replica = system.ActorOf(Restarting(props.Replica(grants), "replica"), ActorNames.Replica);
-        var bootstrap = system.ActorOf(props.Bootstrap(membership), ActorNames.Bootstrap);
+        system.ActorOf(props.Storage(membership, events), ActorNames.Storage);
+        var marks = node.Marks is null ? null : system.ActorOf(props.Marks(membership), ActorNames.Marks);
+        var bootstrap = system.ActorOf(props.Bootstrap(membership, marks), ActorNames.Bootstrap);
         if (node.Voters.Contains(node.Self) && !node.IsArbiter)
         {
             system.ActorOf(
@@ -64,7 +66,6 @@ public static class NodeActors
             system.ActorOf(props.RestartLease(start), "take-over");
         }
 
-        system.ActorOf(props.Storage(membership, events), ActorNames.Storage);
         if (!node.IsArbiter && node.LeaseGuard.Freeze is { } freeze)
             system.ActorOf(props.Freeze(freeze, events), "freeze");
         if (node.Concerns is { HasPeriodicChecks: true } concerns)

@@ -35,6 +35,8 @@ using AkkaHa.Devices.Network;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Storage.Ceph;
+using AkkaHa.Devices.Storage.Fingerprints;
+using AkkaHa.Devices.Storage.Marks;
 using AkkaHa.Devices.Storage.Nfs;
 using AkkaHa.Node.Checks;
 using AkkaHa.Node.Credentials;
@@ -218,13 +220,16 @@ public sealed class NodeDaemon
                 Gateway, _time)
             : null;
         var systemUuid = HostFacts.ReadSystemUuid(_settings.SystemUuidFile);
+        var sources = DriverSet.Members(hypervisor).Select(driver => driver.Definitions).OfType<IDiskSources>();
         await using var drivers = new DriverServices(
             new(_settings.Node, storages, Gateway.AskAsync, Gateway.Record, _time)
             {
                 IsArmed = () => guard.LeaseFreeSince is null,
             },
             hypervisor,
-            vmHost);
+            vmHost,
+            new DiskFingerprinter(storages, sources.FirstOrDefault(), _settings.DataDirectory, _devices.Tools, _time));
+        var marks = new MarkStore(Path.Combine(_settings.DataDirectory, "marks.json"), _time);
         var reports = DriverSet.Members(hypervisor).OfType<IDriverReports>().ToList();
         using var alerts = new LiveAlerts(_devices, _time, _log.Warn);
         alerts.Configure(_settings);
@@ -294,6 +299,8 @@ public sealed class NodeDaemon
                 LastShutDownBoot = lastShutDownBoot,
                 CannotRun = () => drivers.CannotRun,
                 CannotReceive = () => drivers.CannotReceive,
+                Disks = () => drivers.Disks,
+                Marks = marks,
                 Replicas = () => reports.Select(driver => driver.Replicas).FirstOrDefault(found => found is not null),
                 ReplicaDeadlines =
                     () => reports.Select(driver => driver.ReplicaDeadlines).FirstOrDefault(found => found is not null),

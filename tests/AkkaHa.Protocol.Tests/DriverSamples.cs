@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Disks;
 using AkkaHa.Core.State.Nodes;
+using AkkaHa.Protocol.Lrm;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Protocol.Tests;
@@ -12,6 +14,12 @@ internal static class DriverSamples
 
     private static readonly ImmutableSortedDictionary<ResourceId, string> _cannotRun =
         ImmutableSortedDictionary<ResourceId, string>.Empty.Add(ResourceId.Vm(100), "the bridge br0 is missing");
+
+    private static readonly MarkSeries _series = new(_node, 1_700_000_000_000);
+
+    public static GuestData Data { get; } = new(
+        GuestData.Unknown.Series.Add("vms", _series),
+        new GuestDisks([new("volume pool/web01", FingerprintKind.Place, "web01", "vms")]));
 
     public static ResourceDefinition Guest { get; } = new(ResourceId.Vm(100), Guid.AllBitsSet, "web01", 64, 1, [])
     {
@@ -37,7 +45,8 @@ internal static class DriverSamples
         new ReadinessRequest([Guest]),
         new NodeReadiness(_node, _cannotRun),
         new ReadinessReport([new NodeReadiness(_node, _cannotRun)], [_node]),
-        new ResourceQuery(null) { DriverDigest = 5 },
+        new ResourceQuery(null) { DriverDigest = 5, IncludesAll = true },
+        new KnownMarks(Guid.AllBitsSet, "vms", [new(_series, 9)], _series),
         new ResourceReply([], [], [])
         {
             Digest = 5,
@@ -50,6 +59,8 @@ internal static class DriverSamples
             Drivers = ["qemu", "libvirt"],
             CannotRun = _cannotRun,
             CannotReceive = _cannotRun,
+            Marks = [new("vms", IsRead: true, _series, [new(_series, MarkAge.Recent)], "it is full")],
+            Disks = ImmutableSortedDictionary<ResourceId, GuestDisks>.Empty.Add(ResourceId.Vm(100), Data.Disks),
             ReplicaDeadlines = ImmutableSortedDictionary<ResourceId, DateTimeOffset>.Empty
                 .Add(ResourceId.Vm(100), DateTimeOffset.FromUnixTimeSeconds(1_700_003_600)),
             Replicas = ImmutableSortedDictionary<ResourceId, DateTimeOffset>.Empty

@@ -10,7 +10,6 @@ using AkkaHa.Cluster.Membership;
 using AkkaHa.Cluster.StateLog;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Storage;
 using AkkaHa.Protocol.Formation;
 using AkkaHa.Protocol.Operator;
 using AkkaCluster = Akka.Cluster.Cluster;
@@ -66,7 +65,7 @@ internal sealed class BootstrapActor : TimedActor
 
     public BootstrapActor(
         LocalNode node, FenceDevices fencing, FormationSettings settings, Func<Agreement> agreement, bool mayDiffer,
-        IDiskOwnership? ownership, IActorRef membership)
+        Action<Guid> onCluster, IActorRef membership)
     {
         (_node, _fencing, _settings, _agreement, _membership) = (node, fencing, settings, agreement, membership);
         fencing.Owners.Know(node.Self, agreement());
@@ -108,7 +107,7 @@ internal sealed class BootstrapActor : TimedActor
         {
             _replica = m;
             if (Formation.ClusterOf(m.Committed, m.Configuration) is { } cluster)
-                ownership?.Join(cluster);
+                onCluster(cluster);
             _formation = _formation with { IsSound = m.IsSound, Replica = m.Replica };
             if (m.Committed is not null)
                 _formation = _formation.Remembering(m.Committed.Version);

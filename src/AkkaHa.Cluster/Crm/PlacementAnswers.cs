@@ -17,7 +17,7 @@ internal static class PlacementAnswers
         var resources = state.Resources.Values.Where(r => !r.Removed && (query.Id is null || r.Id == query.Id)).ToList();
         if (query.DriverDigest is { } known)
         {
-            resources.RemoveAll(resource => resource.Definition.Driver is null);
+            resources.RemoveAll(resource => resource.Definition.Driver is null && !query.IncludesAll);
             var digest = DefinitionDuties.Digest(resources);
             return new ResourceReply(digest == known ? [] : [.. resources], [], [])
             {

@@ -7,10 +7,10 @@ using AkkaHa.Protocol.Operator;
 namespace AkkaHa.Cluster.Drivers;
 
 /// <summary>
-/// The guests that name a driver, fetched from the active CRM. The local replica is not enough: it can be far behind
+/// All guests or those that name a driver, from the active CRM. The local replica is not enough: it can be far behind
 /// after a reboot, and a node without a vote has none.
 /// </summary>
-internal sealed class CommittedGuests(DriverContext node)
+internal sealed class CommittedGuests(DriverContext node, bool includesAll = false)
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(3);
 
@@ -27,13 +27,13 @@ internal sealed class CommittedGuests(DriverContext node)
     {
         try
         {
-            var query = new ResourceQuery(null) { DriverDigest = _digest };
+            var query = new ResourceQuery(null) { DriverDigest = _digest, IncludesAll = includesAll };
             var answer = await node.Ask(query, _timeout, stop).ConfigureAwait(false);
             if (answer is not ResourceReply { IsStale: false } reply)
                 return false;
             if (reply.Digest == 0 || reply.Digest != _digest)
-                (All, _digest) = (reply.Resources.FindAll(guest => guest.Definition.Driver is not null), reply.Digest);
-            Hosts = reply.Hosts;
+                All = reply.Resources.FindAll(guest => includesAll || guest.Definition.Driver is not null);
+            (Hosts, _digest) = (reply.Hosts, reply.Digest);
             return true;
         }
         catch (Exception e) when (e is not OutOfMemoryException && !stop.IsCancellationRequested)

@@ -1,11 +1,13 @@
 using System.Collections.Immutable;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Disks;
 using AkkaHa.Core.Model.Problems;
 using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Drivers.Migration;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Storage;
+using AkkaHa.Devices.Storage.Fingerprints;
 
 namespace AkkaHa.Cluster.Drivers;
 
@@ -26,18 +28,19 @@ public sealed record DriverContext(
     public Func<bool> IsArmed { get; init; } = () => true;
 }
 
-/// <summary>Runs a node's background work for guests that name a driver: replication and readiness checks.</summary>
+/// <summary>Runs a node's background work for its drivers: replication and readiness checks.</summary>
 internal sealed class DriverServices : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
     private readonly List<DefinitionSync> _syncs;
     private readonly List<PlatformMonitor> _platforms;
     private readonly ReadinessMonitor _readiness;
+    private readonly FingerprintMonitor _disks;
     private readonly List<IDriverReports> _reports;
     private readonly NodeName _self;
     private readonly Task _running;
 
-    public DriverServices(DriverContext node, IHypervisor drivers, IVmHost host)
+    public DriverServices(DriverContext node, IHypervisor drivers, IVmHost host, DiskFingerprinter fingerprinter)
     {
         (_self, _reports) = (node.Self, [.. DriverSet.Members(drivers).OfType<IDriverReports>()]);
         _platforms =
@@ -45,7 +48,9 @@ internal sealed class DriverServices : IAsyncDisposable
             .. DriverSet.Members(drivers).Select(driver => driver.Definitions).OfType<ISharedDefinitions>()
                 .Select(platform => new PlatformMonitor(node, platform)),
         ];
-        _readiness = new ReadinessMonitor(node, host, DriverSet.Members(drivers).OfType<ILiveMoveCheck>().FirstOrDefault())
+        _disks = new FingerprintMonitor(fingerprinter);
+        _readiness = new ReadinessMonitor(
+            node, host, _disks, DriverSet.Members(drivers).OfType<ILiveMoveCheck>().FirstOrDefault())
         {
             IsPlatformDown = () => PlatformProblems.Any(problem => problem.Guest is null),
         };
@@ -70,6 +75,9 @@ internal sealed class DriverServices : IAsyncDisposable
 
     /// <inheritdoc cref="NodeReport.CannotReceive" />
     public ImmutableSortedDictionary<ResourceId, string> CannotReceive => _readiness.CannotReceive;
+
+    /// <inheritdoc cref="NodeReport.Disks" />
+    public ImmutableSortedDictionary<ResourceId, GuestDisks> Disks => _disks.Disks;
 
     /// <summary>A hypervisor that is down is one problem, instead of one for each guest that it affects.</summary>
     public IEnumerable<Problem> Problems

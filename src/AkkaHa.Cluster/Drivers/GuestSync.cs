@@ -49,6 +49,8 @@ internal sealed class GuestSync(DriverContext node, IDefinitionStore store)
         if (mayChange && duty == DefinitionDuty.Keep)
             await TryAsync("it cannot be defined", () => store.DefineAsync(guest.Definition, stop))
                 .ConfigureAwait(false);
+        if ((store as IDefinitionRollback)?.TakeNotice(guest.Definition.Uuid) is { } notice)
+            node.Record(new RecordEvent(EventKinds.GuestDefinition, guest.Id.ToString(), notice));
         if (mayChange && duty == DefinitionDuty.Drop)
             await TryAsync("a stale definition may be left", () => DropAsync(guest, stop)).ConfigureAwait(false);
         if (duty is DefinitionDuty.Keep or DefinitionDuty.Follow)

@@ -6,14 +6,18 @@ using AkkaHa.Devices.Hypervisors;
 
 namespace AkkaHa.Cluster.Drivers;
 
-/// <summary>Keeps checking whether this node could start each guest that names a driver.</summary>
-internal sealed class ReadinessMonitor(DriverContext node, IVmHost host, ILiveMoveCheck? liveMoves = null)
+/// <summary>Keeps checking whether this node could start each guest.</summary>
+internal sealed class ReadinessMonitor(
+    DriverContext node, IVmHost host, FingerprintMonitor disks, ILiveMoveCheck? liveMoves)
 {
     // A failed check keeps a guest off this node, so it is repeated at every poll.
     private static readonly TimeSpan _poll = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan _recheck = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan _recheck = TimeSpan.FromSeconds(20);
 
-    private readonly CommittedGuests _guests = new(node);
+    // A failover needs the CPUs and the hypervisor itself.
+    private static readonly TimeSpan _recheckDuringStarts = TimeSpan.FromMinutes(1);
+
+    private readonly CommittedGuests _guests = new(node, includesAll: true);
     private readonly Dictionary<ResourceId, long> _passed = [];
 
     public ImmutableSortedDictionary<ResourceId, string> CannotRun { get; private set; } =
@@ -32,8 +36,11 @@ internal sealed class ReadinessMonitor(DriverContext node, IVmHost host, ILiveMo
         {
             await Task.Delay(_poll, node.Time, stop).ConfigureAwait(false);
             await _guests.RefreshAsync(stop).ConfigureAwait(false);
-            if (node.Time.GetElapsedTime(clearedAt) >= _recheck || IsPlatformDown())
+            var isStarting = _guests.All.Exists(guest => guest.Actual == ActualState.Starting);
+            var interval = isStarting ? _recheckDuringStarts : _recheck;
+            if (node.Time.GetElapsedTime(clearedAt) >= interval || IsPlatformDown())
             {
+                disks.Expire();
                 _passed.Clear();
                 clearedAt = node.Time.GetTimestamp();
             }
@@ -47,6 +54,7 @@ internal sealed class ReadinessMonitor(DriverContext node, IVmHost host, ILiveMo
         var due = _guests.All.FindAll(guest => _passed.GetValueOrDefault(guest.Id, -1) != guest.ChangedIndex);
         try
         {
+            await disks.UpdateAsync(_guests.All).WaitAsync(stop).ConfigureAwait(false);
             var definitions = due.ConvertAll(guest => VmDefinitions.Of(guest.Definition));
             CannotRun = await host.CheckAsync(definitions, stop).WaitAsync(stop).ConfigureAwait(false);
             if (liveMoves is not null)

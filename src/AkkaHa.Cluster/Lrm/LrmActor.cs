@@ -127,6 +127,7 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
         Receive<SurvivorScan.Listed>(m => _survivors.OnListed(m.Guests));
         Receive<SurvivorScan.StageRead>(m => _survivors.Settle(m.Survivor));
         Receive<StorageStatuses>(m => _reporter.Storages = m.ByName);
+        Receive<MarksChanged>(_ => _reporter.RefreshMarks());
         Receive<GuestExit>(_ => Stash.Stash());
 
         // Safe to drop: pending orders are resent, and the first report answers any request.
@@ -148,6 +149,7 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
         Receive<LeaveAccepted>(m => Take(_manager.Left(m.Session)));
         Receive<ReportRequest>(OnReportRequest);
         Receive<StorageStatuses>(OnStorages);
+        Receive<MarksChanged>(_ => OnMarks());
         Receive<GuestChecks>(OnChecks);
         Receive<ResumeGuest>(OnResume);
         Receive<FreezePermit>(OnFreezePermit);
@@ -223,6 +225,12 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
         _reporter.Storages = statuses.ByName;
         if (isNew)
             Report();
+    }
+
+    private void OnMarks()
+    {
+        _reporter.RefreshMarks();
+        Report();
     }
 
     private void OnChecks(GuestChecks checks)

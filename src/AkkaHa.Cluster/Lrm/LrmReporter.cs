@@ -4,6 +4,7 @@ using AkkaHa.Cluster.Events;
 using AkkaHa.Cluster.Storage;
 using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Disks;
 using AkkaHa.Core.Node;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.SelfFence;
@@ -20,6 +21,7 @@ internal sealed class LrmReporter(
     LrmContext lrm, Session session, ILeaseGuard guard, NodeStorages storages, DescribeHost describe, IActorRef crm)
 {
     private ImmutableList<ResourceId> _killedUnjoined = [];
+    private ImmutableList<MarkView> _marks = storages.MarkViews;
     private long _sequence;
 
     /// <summary>The CRM that last asked for a report.</summary>
@@ -31,6 +33,8 @@ internal sealed class LrmReporter(
 
     /// <summary>Null while it is unknown.</summary>
     public ImmutableSortedDictionary<ResourceId, string>? DeadUplinks { get; set; }
+
+    public void RefreshMarks() => _marks = storages.MarkViews;
 
     public void Report(LocalManager manager)
     {
@@ -45,6 +49,7 @@ internal sealed class LrmReporter(
             FindsCopies = true,
             Foreign = manager.Foreign,
             Storages = Storages,
+            Marks = _marks,
             DeadUplinks = DeadUplinks ?? ImmutableSortedDictionary<ResourceId, string>.Empty,
             HasCheckedUplinks = DeadUplinks is not null,
             Terms = guard.Terms,

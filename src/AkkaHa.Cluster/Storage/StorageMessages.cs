@@ -15,3 +15,9 @@ internal sealed record InjectStorageFault(TimeSpan Lasts);
 
 /// <summary>The status of this node's storages, by name.</summary>
 internal sealed record StorageStatuses(ImmutableSortedDictionary<string, StorageSight> ByName);
+
+/// <summary>This node's replica names its cluster.</summary>
+internal sealed record ClusterKnown(Guid Cluster);
+
+/// <summary>The <see cref="NodeStorages.MarkViews"/> have changed.</summary>
+internal sealed record MarksChanged;

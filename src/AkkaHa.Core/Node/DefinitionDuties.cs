@@ -73,6 +73,8 @@ internal static class DefinitionDuties
             Mix(resource.Definition.After.Count);
             foreach (var letter in resource.LastNode?.Value ?? "")
                 Mix(letter);
+            foreach (var letter in resource.Data.Disks.All.SelectMany(disk => disk.Name + disk.Value))
+                Mix(letter);
         }
 
         return digest == 0 ? 1 : digest;

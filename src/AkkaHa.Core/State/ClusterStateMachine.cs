@@ -78,6 +78,7 @@ internal static class ClusterStateMachine
             EnableExemptions => GuardedHosts.Reset(state) with { ExemptsHosts = true },
             NoteDiskWriter c => AuditTransitions.Apply(state, c),
             NoteBorrower c => c.Apply(state),
+            NoteData c => c.Apply(state),
             MarkPausedSource c => AuditTransitions.Apply(state, c),
             NoteDeparture c => AuditTransitions.Apply(state, c),
             NoteCopy c => AuditTransitions.Apply(state, entry, c),

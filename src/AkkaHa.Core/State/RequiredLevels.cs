@@ -20,7 +20,7 @@ internal static class RequiredLevels
         AddResource add => Of(add.Definition),
         SetResource set => Of(set.Definition),
 
-        NoteBorrower or ReleaseGuest { AwaitsWrites: true } => FeatureLevel.Release05,
+        NoteBorrower or NoteData or ReleaseGuest { AwaitsWrites: true } => FeatureLevel.Release05,
 
         NoteCopy { AwaitsRun: true } or WithdrawStop or DismissRolling or LeaveStorage { AreWritesFailing: true } =>
             FeatureLevel.Release04,

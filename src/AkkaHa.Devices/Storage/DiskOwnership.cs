@@ -81,6 +81,20 @@ public sealed class DiskOwnership(Boot self, IEnumerable<StorageDefinition> stor
     /// <inheritdoc />
     public void Join(Guid cluster) => _cluster = new(cluster);
 
+    /// <inheritdoc cref="OwnershipFile.RefusalsAsync" />
+    internal async Task<IEnumerable<KeyValuePair<ResourceId, string>>> RefusalsAsync(
+        IReadOnlyList<VmDefinition> guests, CancellationToken cancellationToken)
+    {
+        var records = _records;
+        var checks =
+            from guest in guests
+            from disk in guest.Disks
+            where records.ContainsKey(disk.Storage)
+            group (guest.Id, disk) by records[disk.Storage] into disks
+            select disks.Key.RefusalsAsync(disks, _cluster.Value, cancellationToken);
+        return (await Task.WhenAll(checks).ConfigureAwait(false)).SelectMany(found => found);
+    }
+
     /// <inheritdoc />
     public async Task<string?> WrongDiskAsync(
         VmDefinition definition, Predicate<OwnershipRecord> isCurrent, CancellationToken cancellationToken = default)

@@ -34,6 +34,14 @@ internal static partial class Mounts
         .Where(mount => mount != "/" && Contains(mount, directory))
         .MaxBy(mount => mount.Length) ?? directory;
 
+    public static List<Mount> All() =>
+    [
+        .. from line in File.ReadLines("/proc/self/mountinfo")
+           let row = line.Split(' ')
+           let type = Array.IndexOf(row, "-", 6) + 1
+           select new Mount(row[0], Unescape(row[4]), row[type], Unescape(row[type + 1]), Unescape(row[3])),
+    ];
+
     /// <summary>The mount points: the fifth field.</summary>
     internal static IReadOnlySet<string> Parse(IEnumerable<string> mountInfo) =>
         mountInfo.Select(line => line.Split(' ')).Where(fields => fields.Length > 4)

@@ -25,6 +25,32 @@ internal sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout,
 
     private readonly TimeSpan _readTimeout = timeout;
 
+    // Periodic checks must not use up the threads of the starts.
+    private readonly MountThreads _checks = new(concurrentCalls: 3);
+
+    /// <summary>Why a record would refuse each guest's start, whatever its token. It changes nothing.</summary>
+    public async Task<Dictionary<ResourceId, string>> RefusalsAsync(
+        IEnumerable<(ResourceId Id, VmDisk Disk)> disks, Guid cluster, CancellationToken cancellationToken)
+    {
+        Dictionary<ResourceId, string> found = [];
+        var thread = _checks.Of(storage);
+        try
+        {
+            foreach (var (id, disk) in disks)
+            {
+                if (await thread.RunAsync(() => Refusal(id, disk, cluster), _readTimeout, time, cancellationToken)
+                    .ConfigureAwait(false) is { } refusal)
+                    found.TryAdd(id, refusal.TrimEnd('.'));
+            }
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or TimeoutException)
+        {
+            // The storage's probe reports that.
+        }
+
+        return found;
+    }
+
     /// <summary>The record of a VM; null if there is none.</summary>
     /// <exception cref="IOException">The storage or the record cannot be read.</exception>
     /// <exception cref="TimeoutException">The storage does not answer.</exception>
@@ -61,7 +87,7 @@ internal sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout,
         ResourceId id, OwnershipRecord wanted, CancellationToken cancellationToken = default) =>
         TakeAsync(
             id, wanted, () => VmDefinition.NameOf(id),
-            (path, found) => IsForeign(wanted, found)
+            (path, found) => IsForeign(wanted.Cluster, found)
                 ? new OwnershipOutcome(OwnershipVerdict.Taken, $"{path} is the record of another cluster's {id}.", found)
                 : found.Token > wanted.Token ? Newer(id, wanted, path, found) : null,
             cancellationToken);
@@ -84,15 +110,16 @@ internal sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout,
         // Runs on the storage's thread, since it may hang.
         string LookUp()
         {
-            further = [.. DiskRecordName.OfDevice(storage, disk), .. DiskRecordName.OfData(storage, disk)];
-            return DiskRecordName.Of(storage, disk);
+            var names = NamesOf(disk);
+            further = names[1..];
+            return names[0];
         }
 
         Task<OwnershipOutcome> TakeRecordAsync(Func<string> name) =>
             TakeAsync(id, wanted with { Guest = id, Disk = disk.Path }, name, Judge, cancellationToken);
 
         OwnershipOutcome? Judge(string path, OwnershipRecord found) =>
-            IsForeign(wanted, found) ? Foreign(id, path, found)
+            IsForeign(wanted.Cluster, found) ? Foreign(id, path, found)
             : found.Token > wanted.Token ? Newer(id, wanted, path, found)
             : found.Guest == id || isVoid(found) ? null
             : new OwnershipOutcome(
@@ -136,6 +163,30 @@ internal sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout,
         }
     }
 
+    private string? Refusal(ResourceId id, VmDisk disk, Guid cluster)
+    {
+        using var access = _store.Enter();
+        try
+        {
+            _ = Read(VmDefinition.NameOf(id));
+            return (
+                from name in NamesOf(disk)
+                let found = Read(name)
+                where found is not null && IsForeign(cluster, found)
+                select Foreign(id, _store.Describe(name), found).Detail).FirstOrDefault();
+        }
+        catch (IOException e) when (e.InnerException is FormatException)
+        {
+            return e.Message;
+        }
+    }
+
+    private List<string> NamesOf(VmDisk disk) =>
+    [
+        DiskRecordName.Of(storage, disk), .. DiskRecordName.OfDevice(storage, disk),
+        .. DiskRecordName.OfData(storage, disk),
+    ];
+
     private Task<T> RunAsync<T>(Func<T> call, TimeSpan limit, CancellationToken cancellationToken)
     {
         return _thread.RunAsync(WithAccess, limit, time, cancellationToken);
@@ -164,15 +215,15 @@ internal sealed class OwnershipFile(StorageDefinition storage, TimeSpan timeout,
         }
     }
 
-    private static bool IsForeign(OwnershipRecord wanted, OwnershipRecord found) =>
-        found.Cluster != Guid.Empty && wanted.Cluster != Guid.Empty && found.Cluster != wanted.Cluster;
+    private static bool IsForeign(Guid cluster, OwnershipRecord found) =>
+        found.Cluster != Guid.Empty && cluster != Guid.Empty && found.Cluster != cluster;
 
     private static OwnershipOutcome Foreign(ResourceId id, string path, OwnershipRecord found) => new(
         OwnershipVerdict.Newer,
         $"{id} cannot use its disk {found.Disk}: another AkkaHa cluster ({found.Cluster}) has started {found.Guest} "
         + $"with it on its node {found.Owner.Node}, according to {path}. Two guests would write to one disk. "
-        + "Stop and remove the guest in that cluster first. "
-        + "Only then delete the owner record and start this guest again.",
+        + "Stop and remove the guest in that cluster first, if it still exists. "
+        + "Only then delete the owner record and try again.",
         found);
 
     private OwnershipOutcome Newer(ResourceId id, OwnershipRecord wanted, string path, OwnershipRecord found) => new(

@@ -192,6 +192,9 @@ internal sealed class GuardService : IAsyncDisposable
                 when ResourceId.TryParse(guest, out var id):
                 if (!_hook.StartsPaused && _vmHost.IsSpawning(id) && !_vmHost.IsGateOpen)
                     return PermitBroker.NoQuorum;
+                if (kind == GuardSocket.Start && _vmHost.IsGateOpen && !_vmHost.IsSpawning(id)
+                    && await _vmHost.IsRolledBackAsync(id).ConfigureAwait(false))
+                    return $"This host has an outdated definition of {id}, which is being replaced. Try again.";
                 var permit = new PermitRequest(_boot, id, kind == GuardSocket.Migrate)
                 {
                     HasStaleMemory = kind == GuardSocket.Restore

@@ -14,6 +14,9 @@ public sealed record ResourceQuery(ResourceId? Id) : IOperatorQuery<ResourceRepl
     /// still this one. An earlier version sends all guests.
     /// </summary>
     public long? DriverDigest { get; init; }
+
+    /// <summary>Whether <see cref="DriverDigest"/> also covers the guests that name no driver.</summary>
+    internal bool IncludesAll { get; init; }
 }
 
 /// <summary>The requested resource records, with all groups and affinity rules.</summary>

@@ -30,6 +30,7 @@ internal static class Codecs
         .. ShutdownMapping.Codecs,
         .. OptionsMapping.Codecs,
         .. StorageMapping.Codecs,
+        DataMapping.Marks,
         .. HealthMapping.Codecs,
         .. GuardMapping.Codecs,
         .. DrillMapping.Codecs,

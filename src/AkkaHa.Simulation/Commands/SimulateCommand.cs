@@ -174,6 +174,7 @@ internal static class SimulateCommand
             Automates = true,
             HasRoutineWork = true,
             HasLeftovers = true,
+            HasOldShares = true,
             HasQuietDays = true,
         };
         if (parsed.GetValue(_seed) is { } seed)

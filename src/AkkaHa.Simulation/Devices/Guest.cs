@@ -30,6 +30,9 @@ internal sealed class Guest(VmDefinition definition, Token token, Boot boot, int
     /// <summary>The disks that it writes, including those attached manually.</summary>
     public IEnumerable<string> Disks => definition.Disks.Concat(Attached).Select(disk => SharedDisks.Resolve(disk.Path));
 
+    /// <summary>The copy of the storage on which it has opened its disks; null until it has run.</summary>
+    public StorageContent? Content { get; set; }
+
     /// <summary>The target of a manual migration shares this list with its source.</summary>
     public List<VmDisk> Attached { get; set; } = [];
 

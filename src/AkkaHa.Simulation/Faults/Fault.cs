@@ -138,6 +138,9 @@ public enum FaultKind
 
     /// <summary>The bridge of a node's guests loses its uplink.</summary>
     UplinkDown,
+
+    /// <summary>The shared storage is copied, and half a minute later a machine reboots and mounts the copy.</summary>
+    OldShare,
 }
 
 /// <summary>A fault to inject.</summary>

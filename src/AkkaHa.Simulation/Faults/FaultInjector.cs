@@ -53,6 +53,7 @@ internal sealed class FaultInjector(SimulatedWorld world)
             machine.Bmc.Health = machine.Outlets[0].Health = machine.Outlets[1].Health = ControlHealth.Healthy;
             (machine.BmcWiredTo, machine.ForeignBmcPower) = (null, null);
             machine.Storage = StorageState.Healthy;
+            machine.Mounted = world.Share;
             machine.Mailbox.IsReadable = true;
             machine.IsHypervisorSilent = machine.IsFencePathCut = machine.DaemonHeld = false;
             machine.StartsFail = machine.StopsHang = machine.KillsHang = machine.HandOversBreak = false;
@@ -191,6 +192,8 @@ internal sealed class FaultInjector(SimulatedWorld world)
             case FaultKind.SbdHangs:
                 machine.Mailbox.IsReadable = false;
                 return () => machine.Mailbox.IsReadable = true;
+            case FaultKind.OldShare:
+                return MountOldCopy(machine);
             case FaultKind.StorageFails:
                 return Storage(machine, StorageState.Failing);
             case FaultKind.StorageHangs:
@@ -289,6 +292,19 @@ internal sealed class FaultInjector(SimulatedWorld world)
     {
         control.Health = health;
         return () => control.Health = ControlHealth.Healthy;
+    }
+
+    private Action MountOldCopy(Machine machine)
+    {
+        var (copy, isOver) = (world.Oracles.Data.Copy(world.Share), false);
+        world.Loop.After(TimeSpan.FromSeconds(30), () =>
+        {
+            if (isOver || _healed)
+                return;
+            machine.Mounted = copy;
+            machine.Reset("it reboots with an outdated mount");
+        });
+        return () => (machine.Mounted, isOver) = (world.Share, true);
     }
 
     private static Action Storage(Machine machine, StorageState state)

@@ -36,6 +36,7 @@ internal sealed class OracleBoard
         _selfFence = new SelfFenceOracle(this, world);
         _log = new LogOracle(this);
         Outages = new OutageRecord(world);
+        Data = new DataOracle(this, world);
         Stops = new StopOracle(this, world);
         Blockers = new BlockerOracle(this, world);
         Problems = new ProblemOracle(this, world);
@@ -54,6 +55,8 @@ internal sealed class OracleBoard
     public LogOracle Log => _log;
 
     public BlockerOracle Blockers { get; }
+
+    public DataOracle Data { get; }
 
     public StopOracle Stops { get; }
 
@@ -96,11 +99,13 @@ internal sealed class OracleBoard
     {
         _writers.Runs(machine, guest);
         _mayRun.Runs(machine, guest);
+        Data.Runs(machine, guest);
         Outages.Runs(guest.Id);
     }
 
     public void GuestExits(Machine machine, Guest guest)
     {
+        Data.Writes(guest);
         if (guest.State == RunState.Running)
             Outages.Exits(guest.Id, machine.IsOn);
     }

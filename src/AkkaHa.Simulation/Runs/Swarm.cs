@@ -34,6 +34,9 @@ public sealed record SwarmOptions
     /// <summary>Whether some runs also move a disk between guests, or add a guest while a host is off.</summary>
     public bool HasLeftovers { get; init; }
 
+    /// <summary>Whether in some runs a host mounts an old copy of the shared storage.</summary>
+    public bool HasOldShares { get; init; }
+
     /// <summary>Whether some runs have no failure at all, only routine work and random settings.</summary>
     public bool HasQuietDays { get; init; }
 
@@ -106,7 +109,7 @@ public static class Swarm
     [
         .. Enum.GetValues<FaultKind>().Where(kind => kind is not (
             FaultKind.BmcsCrossed or FaultKind.HypervisorSilent or FaultKind.FencePathCut or FaultKind.BmcOfStranger))
-            .Except(PartialFailures.Kinds),
+            .Except([.. PartialFailures.Kinds, FaultKind.OldShare]),
     ];
 
     /// <summary>The plan of a seed.</summary>
@@ -115,6 +118,8 @@ public static class Swarm
         var isUnconstrained = options is { Nodes: null, Vms: null, Faults.IsEmpty: true };
         if (options.HasQuietDays && isUnconstrained && new Chance(seed, "is quiet").Is(QuietDays.ShareOfSeeds))
             return QuietDays.Draw(seed);
+        if (options is { HasOldShares: true, Faults.IsEmpty: true })
+            return OldShares.AddTo(Draw(seed, options with { HasOldShares = false }));
         if (options.HasLeftovers)
             return LeftoverSteps.AddTo(Draw(seed, options with { HasLeftovers = false }));
         if (options.HasRoutineWork)

@@ -183,6 +183,8 @@ internal sealed class Daemon
             _ => Ended(system), CancellationToken.None, TaskContinuationOptions.None, _process.TaskScheduler);
     }
 
+    private SimulatedMarkStore Marks => field ??= new(_machine, _devices);
+
     private NodeContext Context(NodeSettings settings)
     {
         var world = _machine.World;
@@ -212,7 +214,7 @@ internal sealed class Daemon
             Uplinks = world.Settings.HasUplinks ? VmHost : null,
         };
         if (world.Settings.HasStorage)
-            node = node with { Storages = [new SimulatedStorageProbe(_machine, _devices)] };
+            node = node with { Storages = [new SimulatedStorageProbe(_machine, _devices)], Marks = Marks };
         if (world.Settings.HasStorageFence)
         {
             var manager = node.Manager with { FencingStorages = ["shared"] };

@@ -140,6 +140,12 @@ internal sealed class Machine
 
     public StorageState Storage { get; set; }
 
+    /// <summary>What it finds at the path of the shared storage.</summary>
+    public StorageContent Mounted { get => field ?? World.Share; set; }
+
+    /// <summary>The file in which its daemons remember the storage's marks.</summary>
+    public string SavedMarks { get; set; } = "";
+
     public StorageState SecondStorage { get; set; }
 
     public bool WritesFail { get; set; }

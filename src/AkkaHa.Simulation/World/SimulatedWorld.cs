@@ -50,6 +50,8 @@ internal sealed class SimulatedWorld
 
     public OracleBoard Oracles { get; }
 
+    public StorageContent Share { get; } = new();
+
     public Dictionary<string, byte[]> HeartbeatAreas { get; } = [];
 
     /// <summary>Null unless the first storage keeps its heartbeat on a LUN.</summary>

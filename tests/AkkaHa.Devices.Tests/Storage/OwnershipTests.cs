@@ -86,6 +86,30 @@ public sealed class OwnershipTests : IDisposable
     }
 
     [Fact]
+    public async Task A_foreign_or_damaged_record_is_found_before_a_start()
+    {
+        StorageDefinition[] storages = [new("nfs", StorageType.Dir, _folder.Path, true)];
+        var ownership = new DiskOwnership(new Boot(new("pve1"), new("boot")), storages, Real.Patience, Real.Time);
+        var guests = Enumerable.Range(100, 3).Select(number => new VmDefinition(
+            ResourceId.Vm(number), Guid.NewGuid(), [new VmDisk(_folder[$"{number}"]) { Storage = "nfs" }])).ToList();
+        foreach (var guest in guests[..2])
+        {
+            ownership.Join(Guid.NewGuid());
+            Assert.Null(await ownership.TakeAsync(guest, Real.Token(5), arrives: false));
+        }
+
+        await File.WriteAllTextAsync(_folder[".akkaha/vm-102.owner"], "{");
+
+        var refused = (await ownership.RefusalsAsync(guests, default)).ToDictionary();
+        Assert.Equal([100, 102], refused.Keys.Select(id => id.Number).Order());
+        foreach (var guest in guests)
+        {
+            var outcome = await ownership.TakeAsync(guest, Real.Token(6), arrives: false);
+            Assert.Equal(refused.ContainsKey(guest.Id), outcome is not null);
+        }
+    }
+
+    [Fact]
     public async Task A_storage_that_is_not_there_refuses_the_start()
     {
         var missing = await Records(_folder["none"]).TakeAsync(Id, Record(5, "pve1"));

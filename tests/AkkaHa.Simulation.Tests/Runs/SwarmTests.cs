@@ -101,6 +101,7 @@ public sealed class SwarmTests(ITestOutputHelper output)
                 Degrades = true,
                 Automates = true,
                 HasLeftovers = true,
+                HasOldShares = true,
             };
             var result = Run.Of(Swarm.Draw(seed, options with { HasQuietDays = seed > SeedsInARow }));
             summary.Add(result);

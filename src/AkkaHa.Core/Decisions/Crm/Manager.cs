@@ -35,6 +35,8 @@ public static class Manager
 
     private static readonly Stage Lifecycle = new("lifecycle", NextSteps) { IsUnchecked = true };
 
+    private static readonly Stage Data = new("data", (state, seen, _) => DataNotes.Decide(state, seen));
+
     private static readonly Stage Shutdown = new("shutdown", ShutdownSteps.Decide);
 
     /// <summary>The stages in order. Guests that are down come before misplaced ones.</summary>
@@ -56,6 +58,7 @@ public static class Manager
         Audit,
         Lifecycle,
         new("starts", (state, seen, settings) => Plan.Starts(state, seen, settings.Placement)),
+        Data,
         new(
             "storage failures",
             (state, seen, settings) => StorageFailures.Decide(state, seen, settings.Placement),
@@ -87,6 +90,7 @@ public static class Manager
             (state, seen, _) => ManualMigrations.Decide(state, seen),
             (state, seen, _) => NextStep.WhileDisarmed(state, seen),
             Migrations),
+        Data,
         Shutdown,
     ];
 

@@ -11,8 +11,11 @@ internal static class DriverFit
     public static string? Refusal(ResourceRecord resource, NodeReport report)
     {
         var node = report.Session.Node;
-        if (resource.Definition.Driver is not { } driver || resource.Owner?.Node == node)
+        if (resource.Owner?.Node == node)
             return null;
+        // Its first start and one in place are tried, so that a mistake in its record ends in an error.
+        if (resource.Definition.Driver is not { } driver)
+            return (resource.LastNode ?? node) == node ? null : report.CannotRun.GetValueOrDefault(resource.Id);
         if (report.Drivers.IsEmpty)
             return "it runs an older version of AkkaHa; upgrade it";
         if (!report.Drivers.Contains(driver.Name))
@@ -32,9 +35,11 @@ internal static class DriverFit
     public static ImmutableSortedDictionary<ResourceId, string> WithoutFailover(ClusterState state, Observations seen)
     {
         var found = ImmutableSortedDictionary<ResourceId, string>.Empty;
+        var refused = seen.Reports.Values.SelectMany(report => report.CannotRun.Keys).ToHashSet();
         foreach (var (id, resource) in state.Resources)
         {
-            if (resource.Definition.Driver is not { } driver || resource.Removed)
+            var driver = resource.Definition.Driver;
+            if (resource.Removed || (driver is null && !(resource.IsWanted && refused.Contains(id))))
                 continue;
             var others = seen.Reports.Where(report => report.Key != resource.LastNode)
                 .Select(report => (Node: report.Key, Refusal: Refusal(resource, report.Value))).ToList();
@@ -43,7 +48,7 @@ internal static class DriverFit
             var reasons = others.GroupBy(other => other.Refusal, other => other.Node)
                 .Select(nodes => $"{string.Join(", ", nodes)}: {nodes.Key}.");
             var guest = GuestTitles.Of(resource.Definition);
-            var why = driver.BoundBecause ?? string.Join(' ', reasons);
+            var why = driver?.BoundBecause ?? string.Join(' ', reasons);
             found = found.Add(id, $"{guest} cannot fail over: no other node can run it. {why}");
         }
 

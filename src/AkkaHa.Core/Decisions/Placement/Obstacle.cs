@@ -62,4 +62,7 @@ public enum Obstacle
 
     /// <summary>The node lacks its driver, or something that the driver needs to start it.</summary>
     Driver,
+
+    /// <summary>The node is not known to have its newest data.</summary>
+    Data,
 }

@@ -60,9 +60,9 @@ internal sealed partial class PlacementRound
             return Obstacle.Driver;
         if (IsForLiveMoves && DriverFit.LiveRefusal(resource, slot.Report) is not null)
             return Obstacle.Driver;
-        if (slot.Report is not { Storages.IsEmpty: false } report)
+        if (slot.Report is not { } report)
             return Obstacle.None;
-        foreach (var disk in resource.Definition.Disks)
+        foreach (var disk in report.Storages.IsEmpty ? [] : resource.Definition.Disks)
         {
             if (!report.Storages.TryGetValue(disk.Storage, out var status))
                 return Obstacle.StorageMissing;
@@ -70,7 +70,7 @@ internal sealed partial class PlacementRound
                 return Obstacle.StorageDown;
         }
 
-        return Obstacle.None;
+        return _data.Of(resource, report) is null ? Obstacle.None : Obstacle.Data;
     }
 
     /// <summary>

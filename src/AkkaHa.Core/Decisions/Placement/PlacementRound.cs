@@ -20,6 +20,7 @@ internal sealed partial class PlacementRound
     private readonly Dictionary<NodeName, NodeSlot> _byName;
     private readonly Dictionary<ResourceId, NodeSlot> _placed = [];
     private readonly Drill? _drill;
+    private readonly DataFit _data;
 
     /// <summary>
     /// Computes the load. A resource counts on its owner, wherever an order lets it run, and wherever a copy is known.
@@ -29,6 +30,7 @@ internal sealed partial class PlacementRound
         _state = state;
         _seen = seen;
         _drill = state.OpenDrill;
+        _data = new DataFit(state, seen);
         _slots = [.. state.Nodes.Values.Select((node, index) => NodeSlot.Of(index, node, seen, settings))];
         _byName = _slots.ToDictionary(s => s.Name);
         foreach (var (_, resource) in state.Resources)
@@ -57,7 +59,7 @@ internal sealed partial class PlacementRound
 
     private PlacementRound(PlacementRound origin, ClusterState state, NodeName? failed)
     {
-        (_state, _seen, _drill) = (state, origin._seen, origin._drill);
+        (_state, _seen, _drill, _data) = (state, origin._seen, origin._drill, origin._data);
         _slots = Array.ConvertAll(origin._slots, slot => slot.Copy(slot.Name == failed));
         _byName = _slots.ToDictionary(slot => slot.Name);
         _placed = origin._placed.ToDictionary(placed => placed.Key, placed => _slots[placed.Value.Index]);

@@ -40,6 +40,7 @@ internal static class ClusterProblems
         .. ManualMigrations.Problems(state, seen),
         .. GuestProblems.Of(state, seen),
         .. StorageFailures.Problems(state, seen),
+        .. DataProblems.Of(state, seen),
         .. FailingWrites.Problems(state, seen),
         .. ReplicaLag.Problems(state, seen),
         .. UnusedStorages(state, seen),

@@ -248,6 +248,13 @@ public sealed record NodeReport(
     public ImmutableSortedDictionary<string, StorageSight> Storages { get; init; } =
         ImmutableSortedDictionary.Create<string, StorageSight>(StringComparer.Ordinal);
 
+    /// <summary>The marks on each of its shares and Ceph pools.</summary>
+    internal ImmutableList<MarkView> Marks { get; init; } = [];
+
+    /// <summary>The fingerprints of the guests that need any, once the node has checked them.</summary>
+    internal ImmutableSortedDictionary<ResourceId, GuestDisks> Disks { get; init; } =
+        ImmutableSortedDictionary<ResourceId, GuestDisks>.Empty;
+
     /// <summary>The resources used by its unmanaged guests.</summary>
     public ForeignLoad Foreign { get; init; } = ForeignLoad.None;
 
@@ -262,6 +269,8 @@ public sealed record NodeReport(
             ReplicaDeadlines = other.ReplicaDeadlines,
             Sequence = other.Sequence,
             Storages = other.Storages,
+            Marks = other.Marks,
+            Disks = other.Disks,
             Guests = other.Guests,
             Concerns = other.Concerns,
             Problems = other.Problems,
@@ -279,6 +288,7 @@ public sealed record NodeReport(
         && SecondCopies.SequenceEqual(other.SecondCopies) && Concerns.SequenceEqual(other.Concerns)
         && Problems.SequenceEqual(other.Problems) && DeadUplinks.SequenceEqual(other.DeadUplinks)
         && NfsClients.SequenceEqual(other.NfsClients) && CephIdentities.SequenceEqual(other.CephIdentities)
+        && Marks.SequenceEqual(other.Marks) && Disks.SequenceEqual(other.Disks)
         && Storages.SequenceEqual(other.Storages) && Guests.Values.SequenceEqual(other.Guests.Values);
 
     /// <summary>The node's self-fence parameters.</summary>

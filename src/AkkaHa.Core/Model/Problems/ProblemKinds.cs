@@ -141,6 +141,10 @@ internal static class ProblemKinds
         "storage-down", Warning, ProblemScope.Storage, "A node cannot use a storage that guests need.")
     { Alert = new(Brief) });
 
+    public static ProblemKind StorageDiffers { get; } = Add(new(
+        "storage-differs", Warning, ProblemScope.Storage, "A node does not see what the others write to it.")
+    { IsDebounced = true, Alert = new(Debounce) });
+
     public static ProblemKind UnusedStorageDown { get; } = Add(new(
         "unused-storage-down", Info, ProblemScope.Storage, "A node cannot use a storage that no guest needs.")
     { Alert = None });
@@ -216,6 +220,10 @@ internal static class ProblemKinds
     public static ProblemKind NoFailover { get; } = Add(new(
         "no-failover", Warning, ProblemScope.Guest, "No other node can run it as it is defined now.")
     { Alert = new(Usual, "no-failover") });
+
+    public static ProblemKind DiskDiffers { get; } = Add(new(
+        "disk-differs", Warning, ProblemScope.Guest, "On a node, the name of one of its disks leads to other data.")
+    { IsDebounced = true, Alert = new(Debounce) });
 
     public static ProblemKind NoRoom { get; } = Add(new(
         "no-room", Warning, ProblemScope.Guest, "If its node failed, capacity or rules would keep it off all others.")

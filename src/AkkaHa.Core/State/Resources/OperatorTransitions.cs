@@ -1,6 +1,7 @@
 using System.Globalization;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Disks;
 using AkkaHa.Core.State.MayRun;
 using AkkaHa.Core.State.Moves;
 using AkkaHa.Core.State.Rules;
@@ -42,6 +43,7 @@ internal static class OperatorTransitions
         added = MayRunTransitions.Unmonitored(state, added, entry.Index, command.AsksTwice).Evidence.Wanted() with
         {
             LastNode = command.Node ?? known?.LastNode,
+            Data = GuestData.Unknown,
             ChangedIndex = entry.Index,
             RequestEnd = null,
         };
@@ -152,6 +154,9 @@ internal static class OperatorTransitions
             ChangedIndex = entry.Index,
             RequestEnd = until is { } end ? new RequestEnd(end, afterwards) : null,
         };
+        // An ignored guest may be restored or run anywhere, so this is how an operator accepts other data.
+        if (next is { Requested: RequestedState.Ignored, Owner: null })
+            next = next with { Data = GuestData.Unknown };
         if (before != RequestedState.Started && requested == RequestedState.Started)
             next = next.Evidence.Wanted();
         if (!wasManaged && requested is RequestedState.Started or RequestedState.Stopped)

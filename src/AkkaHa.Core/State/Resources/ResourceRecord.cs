@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Disks;
 using AkkaHa.Core.State.MayRun;
 
 namespace AkkaHa.Core.State;
@@ -64,6 +65,9 @@ public sealed record ResourceRecord(ResourceDefinition Definition, RequestedStat
     /// The node that it last ran on or is configured on, if any. Placement prefers it, all else being equal.
     /// </summary>
     public NodeName? LastNode { get; init; }
+
+    /// <summary>What a node must find behind the names of its disks to run it.</summary>
+    internal GuestData Data { get; init; } = GuestData.Unknown;
 
     /// <summary>The log index of the latest change by an operator, which <c>--digest</c> refers to.</summary>
     public long ChangedIndex { get; init; } = -1;

@@ -29,6 +29,7 @@ public sealed class VmHost
     private readonly GuestScanner _scanner;
     private readonly GuestStopper _stopper;
     private readonly GuestStarter _starter;
+    private readonly DiskOwnership? _records;
     private volatile string? _gateReason;
 
     /// <summary>Creates the host of a driver's guests, with its gate closed.</summary>
@@ -42,6 +43,7 @@ public sealed class VmHost
         Departures? departures = null)
     {
         _hypervisor = hypervisor;
+        _records = ownership as DiskOwnership;
         _outgoing = departures ?? new Departures(ImmutableSortedDictionary<ResourceId, Leaving>.Empty, _ => { });
         // The watch ends with the driver.
         _ = hypervisor.Watch(_outgoing.Note);
@@ -113,6 +115,11 @@ public sealed class VmHost
     /// <inheritdoc cref="IRestoreCheck.HasCurrentMemoryAsync" />
     internal Task<bool> HasCurrentMemoryAsync(ResourceId id) =>
         DriverSet.Find<IRestoreCheck>(_hypervisor)?.HasCurrentMemoryAsync(id) ?? Task.FromResult(false);
+
+    /// <inheritdoc cref="IDefinitionRollback.IsRolledBackAsync" />
+    internal Task<bool> IsRolledBackAsync(ResourceId id) => DriverSet.Members(_hypervisor)
+        .Select(driver => driver.Definitions).OfType<IDefinitionRollback>().FirstOrDefault()?.IsRolledBackAsync(id)
+        ?? Task.FromResult(false);
 
     /// <inheritdoc cref="IRestoreCheck.IsReverting" />
     internal bool IsReverting(ResourceId id) => DriverSet.Find<IRestoreCheck>(_hypervisor)?.IsReverting(id) == true;
@@ -204,6 +211,8 @@ public sealed class VmHost
     {
         var problems = guests.Where(_starter.LacksDriverOf).ToImmutableSortedDictionary(
             guest => guest.Id, guest => $"it does not have the driver {guest.Driver!.Name}");
+        if (_records is not null)
+            problems = problems.SetItems(await _records.RefusalsAsync(guests, cancellationToken).ConfigureAwait(false));
         var byDriver = guests.ToLookup(guest => guest.Driver?.Name ?? _hypervisor.Kind);
         foreach (var driver in DriverSet.Members(_hypervisor).Where(driver => byDriver.Contains(driver.Kind)))
         {

@@ -168,6 +168,8 @@ internal static class ModelMapping
             CephIdentities = { report.CephIdentities.Select(BootFactMapping.Write) },
             AwaitsCrashDump = report.AwaitsCrashDump,
             HostCpus = report.HostCpus,
+            Marks = { report.Marks.Select(DataMapping.Write) },
+            Disks = { report.Disks.ToDictionary(guest => $"{guest.Key}", guest => DataMapping.Write(guest.Value)) },
             LastShutDownBoot = report.LastShutDownBoot,
             SearchesGuests = report.SearchesGuests,
             HidesStrangers = report.HidesStrangers,
@@ -279,6 +281,9 @@ internal static class ModelMapping
                     due => ResourceId.Parse(due.Key), due => new DateTimeOffset(due.Value, TimeSpan.Zero)),
                 CannotReceive = wire.CannotReceive.ToImmutableSortedDictionary(g => ResourceId.Parse(g.Key), g => g.Value),
                 CannotRun = wire.CannotRun.ToImmutableSortedDictionary(g => ResourceId.Parse(g.Key), g => g.Value),
+                Marks = [.. wire.Marks.Select(DataMapping.Read)],
+                Disks = wire.Disks.ToImmutableSortedDictionary(
+                    guest => ResourceId.Parse(guest.Key), guest => DataMapping.Read(guest.Value)),
                 SearchesGuests = wire.SearchesGuests,
                 HidesStrangers = wire.HidesStrangers,
                 LeaseFreeSince = wire.HasLeaseFreeSince ? wire.LeaseFreeSince : null,

@@ -10,7 +10,7 @@ internal static class PlacementQueryMapping
 {
     public static ResourceQueryPb ToWire(this ResourceQuery query)
     {
-        var wire = new ResourceQueryPb { Id = query.Id?.ToString() ?? "" };
+        var wire = new ResourceQueryPb { Id = query.Id?.ToString() ?? "", AllGuests = query.IncludesAll };
         if (query.DriverDigest is { } digest)
             wire.DriverDigest = digest;
         return wire;
@@ -19,6 +19,7 @@ internal static class PlacementQueryMapping
     public static ResourceQuery FromWire(this ResourceQueryPb wire) => new(wire.Id.Length == 0 ? null : ResourceId.Parse(wire.Id))
     {
         DriverDigest = wire.HasDriverDigest ? wire.DriverDigest : null,
+        IncludesAll = wire.AllGuests,
     };
 
     public static ResourceReplyPb ToWire(this ResourceReply reply)

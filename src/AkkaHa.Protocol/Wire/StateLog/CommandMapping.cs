@@ -165,6 +165,7 @@ internal static class CommandMapping
         {
             NoteBorrower = new NoteBorrowerPb { Id = c.Id.ToString(), Borrower = c.Borrower.ToString() },
         },
+        NoteData c => new LogCommandPb { NoteData = new() { Id = c.Id.ToString(), Data = DataMapping.Write(c.Data) } },
         SeekGuest c => new LogCommandPb { SeekGuest = new SeekGuestPb { Id = c.Id.ToString(), AsksAwaited = c.AsksAwaited } },
         ClearError c => new LogCommandPb { ClearError = new ClearErrorPb { Id = c.Id.ToString() } },
         PutGroup c => RuleMapping.ToWire(c),
@@ -316,6 +317,8 @@ internal static class CommandMapping
         LogCommandPb.CommandOneofCase.EndShutdown => new EndShutdown(wire.EndShutdown.Cancelled),
         LogCommandPb.CommandOneofCase.SetOptions => OptionsMapping.ReadChange(wire.SetOptions),
         LogCommandPb.CommandOneofCase.MuteProblems => ProblemMapping.Read(wire.MuteProblems),
+        LogCommandPb.CommandOneofCase.NoteData =>
+            new NoteData(ResourceId.Parse(wire.NoteData.Id), DataMapping.Read(wire.NoteData.Data)),
         LogCommandPb.CommandOneofCase.NoteBorrower =>
             new NoteBorrower(ResourceId.Parse(wire.NoteBorrower.Id), ResourceId.Parse(wire.NoteBorrower.Borrower)),
         LogCommandPb.CommandOneofCase.NoteDiskWriter =>

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text.Json;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Disks;
+using AkkaHa.Core.State;
 using AkkaHa.Devices.Drills.Canary;
 using AkkaHa.Devices.Drivers.Qemu;
 using AkkaHa.Devices.Drivers.Qmp;
@@ -13,7 +14,9 @@ using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Storage.Ceph;
+using AkkaHa.Devices.Storage.Fingerprints;
 using AkkaHa.Devices.Storage.Iscsi;
+using AkkaHa.Devices.Storage.Marks;
 using AkkaHa.Devices.Storage.Nfs;
 
 namespace AkkaHa.Devices.Tests.Storage.Contract;
@@ -127,6 +130,9 @@ internal sealed class StorageClientProgram
         ["count", var name, var times] => await CountAsync(name, int.Parse(times)),
         ["beat", var value] => await BeatAsync(byte.Parse(value)),
         ["beats"] => string.Join(' ', (await _heartbeat.ReadAsync(Cluster))!.Chunk(Block).Select(slot => slot[^1])),
+        ["mark", var count] => await MarksAsync(int.Parse(count)),
+        ["marks"] => await MarksAsync(count: null),
+        ["fingerprints", var vm] => await FingerprintsAsync(vm),
         ["write", var vm] => await WriteAsync(Guest(vm)),
         ["lock", var vm] => await WriteAsync(Guest(vm), alwaysLocks: true),
         ["locking", var kind] => Locking(Guest("101") with { IsCanary = kind == "canary" }),
@@ -200,6 +206,22 @@ internal sealed class StorageClientProgram
         }
 
         return string.Join(' ', written);
+    }
+
+    private async Task<string> MarksAsync(int? count)
+    {
+        var access = new MarkAccess(
+            Cluster, _node, [new("pve1"), new("pve2")], count is { } next ? _ => [new(new(_node, 1), next)] : null);
+        var reading = await new MarkStore("/run/marks", Real.Time).AccessAsync(Records, access);
+        return string.Join(' ', reading.Found.Select(mark => mark.Count)) + reading.Error;
+    }
+
+    private async Task<string> FingerprintsAsync(string vm)
+    {
+        var guest = new ResourceDefinition(Guest(vm).Id, Guid.Empty, vm, 16, 1, [new(Disks.Name, DiskOf(vm).Path)]);
+        var found = await new DiskFingerprinter(_storages, null, "/run", Real.Tools, Real.Time)
+            .ReadAsync([new ResourceRecord(guest, RequestedState.Started, ActualState.Started)]);
+        return string.Join(' ', found[guest.Id]!.All.Select(disk => $"{disk.Kind} {disk.Value}").Append("."));
     }
 
     private async Task<string> BeatAsync(byte value)

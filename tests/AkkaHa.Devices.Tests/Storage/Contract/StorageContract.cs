@@ -44,6 +44,25 @@ public abstract class StorageContract(string kind, StorageLab lab, ITestOutputHe
     }
 
     [Fact]
+    public async Task Hosts_see_each_others_marks_advance_and_identify_a_disk_alike()
+    {
+        await Do(1, "probe", "create 100");
+        await Do(2, "probe");
+        // The first host now remembers that the other's file is missing.
+        Assert.Equal("1", await lab.AskAsync(1, "mark 1"));
+        for (var count = 2; count <= 3; count++)
+        {
+            await OnBoth($"mark {count}");
+
+            await Real.EventuallyAsync(
+                () => OnBoth("marks"), seen => seen.All(marks => marks == $"{count} {count}"), "the other's mark");
+        }
+
+        var fingerprints = Assert.Single((await OnBoth("fingerprints 100")).Distinct());
+        Assert.Matches(kind is "lvm" or "lun" ? @"^Device naa\.\w+" : @"^\.$", fingerprints);
+    }
+
+    [Fact]
     public async Task Of_two_hosts_that_race_for_a_record_neither_loses_an_update()
     {
         var written = await OnBoth("count race 25");

@@ -41,6 +41,10 @@ internal sealed partial record DomainBundle(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<DomainCheckpoint>? Checkpoints { get; init; }
 
+    /// <summary>The files on the node that has committed it; null from a version before 0.5.0.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public BundleOrigin? Origin { get; init; }
+
     /// <exception cref="IOException">The definition is damaged, or has a later format version.</exception>
     public static DomainBundle Decode(DriverDefinition definition)
     {

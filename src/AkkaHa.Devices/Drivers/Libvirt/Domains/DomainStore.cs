@@ -3,20 +3,25 @@ using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Libvirt.Operations;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Libvirt;
+using AkkaHa.Devices.Linux.Processes;
+using AkkaHa.Devices.Storage.Fingerprints;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 
 /// <summary>The managed domains of this host. Starts, migrations and replication are serialized per domain.</summary>
 internal sealed class DomainStore(
     LibvirtSettings settings, DomainClient client, LibvirtFiles files, SavedMemory saved, TimeProvider time)
-    : IDefinitionStore, IDefinitionReview, IDefinitionStamp
+    : IDefinitionStore, IDefinitionReview, IDefinitionStamp, IDefinitionRollback, IDiskSources
 {
     private static readonly TimeSpan _commitTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan _listTimeout = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan _commitPoll = TimeSpan.FromMilliseconds(50);
 
     private readonly ConcurrentDictionary<Guid, (ManagedDomain Domain, SemaphoreSlim Turn)> _domains = new();
     private readonly ConcurrentDictionary<Guid, bool> _everManaged = new();
+    private readonly TaskCompletionSource _isListed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile Dictionary<Guid, DriverDefinition> _committed = [];
+    private volatile IReadOnlyList<ResourceDefinition> _guests = [];
     private Listing? _listed;
 
     private sealed record Listing(string Stamp, Task<Dictionary<Guid, string>> Domains);
@@ -24,6 +29,8 @@ internal sealed class DomainStore(
     public void Know(IReadOnlyList<ResourceDefinition> committed)
     {
         _committed = committed.ToDictionary(guest => guest.Uuid, guest => guest.Driver!);
+        _guests = committed;
+        _isListed.TrySetResult();
         foreach (var guest in committed)
             _everManaged.TryAdd(guest.Uuid, true);
 
@@ -32,6 +39,24 @@ internal sealed class DomainStore(
         {
             if (_committed.GetValueOrDefault(uuid)?.Source != settings.Node)
                 saved.Forget(uuid);
+        }
+    }
+
+    public ListSources BeginListing() => new DomainSources(client, files).OfAsync;
+
+    public string? TakeNotice(Guid guest) => Entry(guest).Domain.TakeNotice();
+
+    public async Task<bool> IsRolledBackAsync(ResourceId id)
+    {
+        // A script may start the domain in the moment in which the node joins.
+        await _isListed.Task.IsCompletedWithinAsync(_listTimeout, time, CancellationToken.None).ConfigureAwait(false);
+        try
+        {
+            return _guests.Any(guest => guest.Id == id && Entry(guest.Uuid).Domain.IsRolledBack(guest.Driver!));
+        }
+        catch (IOException)
+        {
+            return false;
         }
     }
 

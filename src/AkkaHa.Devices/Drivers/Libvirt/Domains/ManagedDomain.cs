@@ -13,6 +13,8 @@ internal sealed class ManagedDomain(
 {
     private readonly DomainCache _cache = new(uuid, client, files, time);
     private readonly DomainSummary _summary = new(settings.Node, client, files);
+    private readonly DomainRevision _revision = new(uuid, settings.StateDirectory, files, time);
+    private string? _notice;
     private (ReadInputs Inputs, ResourceDefinition Guest)? _lastRead;
     private DriverDefinition? _lastCommitted;
 
@@ -34,6 +36,13 @@ internal sealed class ManagedDomain(
     // While this file exists libvirt lacks committed snapshots, which must not be mistaken for their deletion.
     private string SnapshotsPending => Path.Combine(settings.StateDirectory, $"{uuid}.snapshots-pending");
 
+    /// <inheritdoc cref="IDefinitionRollback.TakeNotice" />
+    public string? TakeNotice() => Interlocked.Exchange(ref _notice, null);
+
+    /// <inheritdoc cref="IDefinitionRollback.IsRolledBackAsync" />
+    public bool IsRolledBack(DriverDefinition committed) =>
+        committed.Source == settings.Node && _revision.IsKnownRolledBack(DomainBundle.Decode(committed));
+
     /// <summary>Defines the domain if necessary. Snapshots follow later, so that they do not delay a start.</summary>
     public async Task<LocalDomain> InstallAsync(ResourceId id, DriverDefinition committed)
     {
@@ -42,6 +51,11 @@ internal sealed class ManagedDomain(
             return local;
         var bundle = DomainBundle.Decode(committed);
         var domain = DomainElements.Parse(bundle.Xml);
+        var isOwn = committed.Source == settings.Node;
+        var notice = isOwn && local is not null
+            ? $"the files of the domain {local.Name} on {settings.Node} were older than its committed definition, as "
+                + $"after a restore of the host, and were replaced; their XML is in {SaveXml(local)}"
+            : null;
 
         // Migrated here and changed while HA was disarmed: the committed XML may name an outdated base image.
         // A disk that only the committed XML has was added for the next start.
@@ -65,6 +79,8 @@ internal sealed class ManagedDomain(
         Checkpoints.Expect(bundle);
         HasShutDown = false;
         await client.DefineAsync(MarkerOf(id, committed).AddTo(domain).Text()).ConfigureAwait(false);
+        _revision.NoteInstalled(bundle, isOwn);
+        _notice = notice;
         _cache.Clear();
         _cache.ExpectedName = domain.DomainName();
         return await _cache.DomainAsync().ConfigureAwait(false) ?? throw new IOException("the domain was undefined");
@@ -125,7 +141,9 @@ internal sealed class ManagedDomain(
             return null;
         var bundle = Bundle(local, await _cache.SnapshotsAsync().ConfigureAwait(false), committed: null, isOff: true);
         var checkpoints = await Checkpoints.ReadAsync(local).ConfigureAwait(false);
-        return await _summary.DescribeAsync(uuid, bundle.With(checkpoints)).ConfigureAwait(false);
+        bundle = bundle.With(checkpoints);
+        return await _summary.DescribeAsync(uuid, bundle with { Origin = _revision.First(bundle) })
+            .ConfigureAwait(false);
     }
 
     /// <inheritdoc cref="IDefinitionStore.ReadAsync" />
@@ -151,6 +169,14 @@ internal sealed class ManagedDomain(
 
         var bundle = Bundle(local, snapshots ?? before.Snapshots, before, isOff)
             .With(checkpoints ?? before.Checkpoints);
+        bundle = bundle with { Origin = before.Origin };
+        if (committed.Source != settings.Node || bundle.Encode() != committed.Content || !_revision.Describes(bundle))
+            bundle = bundle with { Origin = _revision.Next(bundle, committed.Revision + 1) };
+
+        // A pool may point elsewhere since the guest went down, and that path must not become the guest's.
+        var hasVolumes = bundle.Effective().Devices("disk").Any(disk => disk.Get("type") == "volume");
+        if (hasVolumes && !local.IsActive && !isStopped && ReferenceEquals(bundle.Origin, before.Origin))
+            return null;
         var guest = await _summary.DescribeAsync(uuid, bundle).ConfigureAwait(false);
         _lastRead = (inputs, guest);
         return guest;
@@ -182,8 +208,7 @@ internal sealed class ManagedDomain(
             return null;
 
         // It may hold a change that this node could not replicate before it failed.
-        var backup = Path.Combine(settings.StateDirectory, $"{uuid}.xml");
-        PrivateFile.Write(backup, Encoding.UTF8.GetBytes(local.Xml));
+        var backup = SaveXml(local);
         await client.UndefineAsync(uuid, local).ConfigureAwait(false);
         File.Delete(SnapshotsPending);
         Checkpoints.Forget();
@@ -215,11 +240,18 @@ internal sealed class ManagedDomain(
         return released;
     }
 
+    private string SaveXml(LocalDomain local)
+    {
+        var path = Path.Combine(settings.StateDirectory, $"{uuid}.xml");
+        PrivateFile.Write(path, Encoding.UTF8.GetBytes(local.Xml));
+        return path;
+    }
+
     /// <summary>Whether the local definition is the committed one, or a later change of it.</summary>
     private bool IsCurrent(LocalDomain local, DriverDefinition committed)
     {
         if (committed.Source == settings.Node)
-            return true;
+            return !_revision.IsRolledBack(local, () => DomainBundle.Decode(committed));
         if (local.Marker is { } marker && marker.Node == settings.Node.Value)
             return local.IsPersistent && marker.Revision >= committed.Revision;
 

@@ -1,0 +1,18 @@
+using System.Collections.Immutable;
+
+namespace AkkaHa.Core.Model.Disks;
+
+/// <summary>Identifies the data with which a guest last ran, whatever the names of its disks mean on a node.</summary>
+/// <param name="Series">For each storage, the series of marks that its node wrote there meanwhile.</param>
+/// <param name="Disks">That node's fingerprints.</param>
+internal sealed record GuestData(ImmutableSortedDictionary<string, MarkSeries> Series, GuestDisks Disks)
+{
+    public static GuestData Unknown { get; } =
+        new(ImmutableSortedDictionary.Create<string, MarkSeries>(StringComparer.Ordinal), GuestDisks.None);
+
+    public bool Equals(GuestData? other) =>
+        other is not null && Disks == other.Disks && Series.Count == other.Series.Count
+        && Series.All(each => other.Series.GetValueOrDefault(each.Key) == each.Value);
+
+    public override int GetHashCode() => Series.Count;
+}
