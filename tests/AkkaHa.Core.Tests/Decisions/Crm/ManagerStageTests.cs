@@ -13,5 +13,7 @@ public sealed class ManagerStageTests
 
     [Fact]
     public void A_disarmed_cluster_only_finishes_hand_overs_keeps_records_and_shuts_down() =>
-        Assert.Equal(["hand-overs", "feature level", "records", "data", "shutdown"], Manager.DisarmedStages.Select(stage => stage.Name));
+        Assert.Equal(
+            ["hand-overs", "feature level", "records", "data", "shutdown"],
+            Manager.DisarmedStages.Select(stage => stage.Name));
 }
