@@ -1,6 +1,7 @@
 using Akka.Actor;
 using AkkaHa.Cluster.StateLog;
 using AkkaHa.Cluster.Storage;
+using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Node;
 using AkkaHa.Core.State;
@@ -45,7 +46,7 @@ internal sealed class GuestQueries(LrmContext lrm, NodeStorages storages)
 
     public void OnReadinessRequest(ReadinessRequest request, IActorRef asker) => lrm.Await(
         lrm.VmHost.CheckAsync([.. request.Guests.Select(VmDefinitions.Of)], lrm.Stopped),
-        problems => new Checked(asker, new NodeReadiness(lrm.Node.Self, problems)),
+        problems => new Checked(asker, new NodeReadiness(lrm.Node.Self, problems.SetItems(OnCopies(request)))),
         why => new LrmWarning($"guests could not be checked: {why}"));
 
     public void OnDiskIdentityRequest(DiskIdentityRequest request, IActorRef asker) =>
@@ -66,5 +67,15 @@ internal sealed class GuestQueries(LrmContext lrm, NodeStorages storages)
         if (outcome.Guest is { } guest)
             outcome = outcome with { Guest = FoundGuests.OnSharedStorages(guest, storages.Definitions) };
         asker.Tell(new HandOverReply(request.Guest, request.Step, outcome));
+    }
+
+    private IEnumerable<KeyValuePair<ResourceId, string>> OnCopies(ReadinessRequest request)
+    {
+        var marks = storages.MarkViews;
+        return
+            from guest in request.Guests
+            let mismatch = DataFit.OfFound(guest, marks)
+            where mismatch is not null
+            select KeyValuePair.Create(guest.Id, mismatch.Text);
     }
 }

@@ -1,6 +1,7 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
+using AkkaHa.Protocol.Operator;
 using AkkaHa.Simulation.Devices;
 using AkkaHa.Simulation.Tests.Workers;
 using AkkaHa.Simulation.World;
@@ -29,6 +30,18 @@ public sealed class OldShareTests
         Assert.Contains("old copy", Cluster.Refusal(new MoveResource(Guest.Id, Hosts[0].Name, MoveKind.Migrate, "")));
         Hosts[2].CutMains();
         AwaitGuestOn(1);
+    }
+
+    [SimulatedFact]
+    public void A_host_on_a_copy_is_not_listed_as_a_target_when_a_guest_is_added()
+    {
+        Hosts[0].Mounted = Copy();
+        Cluster.Run(25);
+        var found = ScriptedCluster.Vm(101) with { Driver = new("simulated") { Source = Hosts[2].Name } };
+
+        var checks = Cluster.Ask<ReadinessReport>(new ReadinessRequest([found]));
+
+        Assert.Equal(Hosts[0].Name, Assert.Single(checks.Nodes, node => !node.CannotRun.IsEmpty).Node);
     }
 
     [SimulatedTheory]

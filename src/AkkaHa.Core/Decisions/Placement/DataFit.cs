@@ -16,6 +16,13 @@ internal sealed class DataFit(ClusterState state, Observations seen)
 
     private List<NodeReport> Reports => field ??= [.. seen.OnlineReports(state)];
 
+    /// <summary>What a node can tell by itself about a guest that the log may not have yet.</summary>
+    public static DataMismatch? OfFound(ResourceDefinition guest, IEnumerable<MarkView> marks) =>
+        guest.Driver?.Source is { } source
+        && marks.FirstOrDefault(view => guest.Storages.Contains(view.Storage) && view.LacksNewestOf(source)) is { } copy
+            ? new WritesMissing(copy.Storage, source)
+            : null;
+
     public DataMismatch? Of(ResourceRecord guest, NodeReport host)
     {
         if (guest.Owner?.Node == host.Session.Node)

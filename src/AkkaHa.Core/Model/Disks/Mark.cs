@@ -57,7 +57,7 @@ internal sealed record MarkView(
     public bool SeesWritesOf(MarkView other) => other.Own is null || AgeOf(other.Own) == MarkAge.Current;
 
     public bool LacksNewestOf(NodeName node) =>
-        All.FindLast(each => each.Series.Node == node) is { Age: MarkAge.Missing };
+        All.FindLast(each => each.Series.Node == node) is { Age: MarkAge.Missing or MarkAge.Outdated };
 
     public bool Equals(MarkView? other) =>
         other is not null && (Storage, IsRead, Own, Error) == (other.Storage, other.IsRead, other.Own, other.Error)
