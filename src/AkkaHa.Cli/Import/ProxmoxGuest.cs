@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Devices.Drivers.Qemu;
 

@@ -6,6 +6,7 @@ using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Drivers.Guard;
 using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Drivers.Libvirt;
+using AkkaHa.Devices.Drivers.Libvirt.Checks;
 using AkkaHa.Devices.Drivers.Libvirt.Copies;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
 using AkkaHa.Devices.Drivers.Libvirt.Operations;
@@ -13,7 +14,6 @@ using AkkaHa.Devices.Drivers.Migration;
 using AkkaHa.Devices.Drivers.Qemu;
 using AkkaHa.Devices.Drivers.Rehearsals;
 using AkkaHa.Devices.Hypervisors.ByHand;
-using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Hypervisors.Libvirt;
@@ -35,7 +35,7 @@ public sealed class LibvirtHypervisor
     private readonly JobAbort _abort;
     private readonly DomainFinder _finder;
     private readonly AutostartGuard _autostart;
-    private readonly Func<HostCheck> _newCheck;
+    private readonly HostCheck _check;
     private readonly LibvirtHealth _health;
     private readonly DomainClient _client;
     private readonly LibvirtRehearsals _rehearsals;
@@ -55,7 +55,6 @@ public sealed class LibvirtHypervisor
         var marks = new MigrationMarks(settings.RunDirectory);
         var starts = new UnansweredStarts(marks);
         var migration = new LibvirtMigration(settings, _virsh, files, time);
-        var disks = new DeviceThread("libvirt-check");
         _table = new GuestTable(settings, _virsh, files, marks, store, saved, time);
         _monitor = new GuestMonitor(settings, _virsh, _table, marks, starts, migration, operations, saved);
         _newWatch = onChange => new OperationWatch(_table, operations, onChange, time);
@@ -64,8 +63,8 @@ public sealed class LibvirtHypervisor
         _abort = new JobAbort(_virsh, _table, operations, settings.Timeouts.Command);
         _finder = new DomainFinder(client, files, new DomainSummary(settings.Node, client, files), store);
         _autostart = new AutostartGuard(_virsh, store.IsReleased, settings.Timeouts.Command, time);
-        _newCheck = () => new HostCheck(client, files, disks, guest => _table.Guests.ContainsKey(guest.GuestName), time);
-        _rehearsals = new LibvirtRehearsals(settings, files, client, _newCheck, time);
+        _check = new(settings, client, files, tools, guest => _table.Guests.ContainsKey(guest.GuestName), time);
+        _rehearsals = new LibvirtRehearsals(settings, files, client, _check, time);
         Definitions = store;
         Directory.CreateDirectory(settings.RunDirectory);
         Platforms.WriteLibvirtMarker(settings.RunDirectory, settings.Node);
@@ -110,7 +109,7 @@ public sealed class LibvirtHypervisor
     /// <inheritdoc />
     public Task<IReadOnlyDictionary<ResourceId, string>> CheckAsync(
         IReadOnlyList<VmDefinition> guests, CancellationToken cancellationToken = default) =>
-        _newCheck().RunAsync(guests, cancellationToken);
+        _check.RunAsync(guests, cancellationToken);
 
     Task<IReadOnlyList<string>> IDriverReports.InterfacesAsync(ResourceDefinition guest) =>
         guest.Driver is { IsFollowed: true, Name: DomainBundle.Driver } driver
@@ -139,7 +138,7 @@ public sealed class LibvirtHypervisor
         _lifecycle.RetryIoAsync(id, cancellationToken);
 
     Task<IReadOnlyDictionary<ResourceId, string>> ILiveMoveCheck.CheckLiveMovesAsync(IReadOnlyList<VmDefinition> guests) =>
-        _newCheck().LiveMovesAsync(_settings.MigrationUri is null ? [] : guests);
+        _check.LiveMovesAsync(_settings.MigrationUri is null ? [] : guests);
 
     /// <inheritdoc />
     public Task<StartOutcome> SpawnPausedAsync(

@@ -13,10 +13,27 @@ namespace AkkaHa.Devices.Drivers.Qemu;
 /// <summary>Runs guests with QEMU and migrates them live.</summary>
 internal sealed class QemuHypervisor(QemuSettings settings, IToolRunner tools, TimeProvider time)
     : QmpHypervisor(new QemuProgram(settings, tools), settings.RunDirectory, settings.Timeouts, time, settings.Cgroup),
-        ILiveMigration, IRehearsalDriver
+        IHypervisor, ILiveMigration, IRehearsalDriver
 {
     private readonly QemuMigration _migration = new(settings, time);
     private readonly QemuRehearsal _rehearsal = new(settings, tools);
+    private readonly QemuCheck _check = new(settings, tools, time);
+
+    public async Task<IReadOnlyDictionary<ResourceId, string>> CheckAsync(
+        IReadOnlyList<VmDefinition> guests, CancellationToken cancellationToken = default)
+    {
+        Dictionary<ResourceId, string> found = [];
+        foreach (var guest in guests)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            if (Refusal(guest) is { } refusal)
+                found[guest.Id] = refusal.TrimEnd('.');
+            else if (await _check.ProblemsAsync(guest).ConfigureAwait(false) is [_, ..] problems)
+                found[guest.Id] = string.Join("; ", problems);
+        }
+
+        return found;
+    }
 
     public Task<RehearsalOutcome> RunCopyAsync(VmDefinition guest, Workspace workspace, CopyBoot? boot) =>
         _rehearsal.RunAsync(guest, workspace);

@@ -57,13 +57,15 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl, IDiskErrorRe
         return await StartProcessAsync(definition, token, isIncoming, cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>Why this driver does not even try to start the guest; null if it does.</summary>
+    private protected string? Refusal(VmDefinition definition) =>
+        FilesOf(definition.Id).Problem is { } problem ? problem + "." : _program.Refusal(definition);
+
     private Task<StartOutcome> StartProcessAsync(
         VmDefinition definition, Token token, bool isIncoming, CancellationToken cancellationToken)
     {
         var files = FilesOf(definition.Id);
-        if (files.Problem is { } problem)
-            return Failed(definition, problem + ".");
-        if (_program.Refusal(definition) is { } refusal)
+        if (Refusal(definition) is { } refusal)
             return Failed(definition, refusal);
         if (Find(definition.Id) is { } existing)
             return existing.AlreadyStartedAsync(definition, () => existing.StateAsync(_timeouts.Command, cancellationToken));

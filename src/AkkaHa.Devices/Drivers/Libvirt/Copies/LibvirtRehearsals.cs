@@ -1,5 +1,6 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Drills;
+using AkkaHa.Devices.Drivers.Libvirt.Checks;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
 using AkkaHa.Devices.Drivers.Rehearsals;
 using AkkaHa.Devices.Hypervisors;
@@ -9,7 +10,7 @@ namespace AkkaHa.Devices.Drivers.Libvirt.Copies;
 
 /// <summary>Both sides of a rehearsal with libvirt.</summary>
 internal sealed class LibvirtRehearsals(
-    LibvirtSettings settings, LibvirtFiles files, DomainClient client, Func<HostCheck> newCheck, TimeProvider time)
+    LibvirtSettings settings, LibvirtFiles files, DomainClient client, HostCheck check, TimeProvider time)
 {
     private volatile Export? _last;
 
@@ -18,7 +19,7 @@ internal sealed class LibvirtRehearsals(
     public async Task<RehearsalOutcome> RunCopyAsync(VmDefinition guest, Workspace workspace, CopyBoot? boot)
     {
         // The check covers what the copy does without: the real disks, networks, secrets and host devices.
-        var problems = await newCheck().RunAsync([guest], workspace.Ended).ConfigureAwait(false);
+        var problems = await check.RunAsync([guest], workspace.Ended).ConfigureAwait(false);
         // A libvirt that is down is the node's problem, and not a failure of each guest.
         await client.RunAsync(["uri"]).ConfigureAwait(false);
         return problems.TryGetValue(guest.Id, out var problem)

@@ -8,6 +8,19 @@ internal static class HostDevices
 {
     private const string Usb = "/sys/bus/usb/devices";
 
+    /// <summary>Reports the passed-through devices of a domain that this host lacks.</summary>
+    public static IEnumerable<string> Missing(XElement domain, IReadOnlyDictionary<string, string> pciModels)
+    {
+        // The same address may hold another device here, such as the host's own NIC.
+        foreach (var (address, model) in pciModels.Where(pci => PciModel(pci.Key) != pci.Value))
+            yield return $"<hostdev> needs the PCI device {model} at {address} (install one, or detach it)";
+        var usb = domain.Devices("hostdev").Where(device => !IsOptional(device)).Select(UsbModel);
+        foreach (var model in usb.OfType<string>().Where(model => !HasUsb(model)))
+            yield return $"<hostdev> needs the USB device {model} (plug one in, or set startupPolicy='optional')";
+    }
+
+    public static bool IsOptional(XElement device) => device.Get("source", "startupPolicy") == "optional";
+
     /// <summary>The host addresses of a domain's PCI devices, such as <c>0000:03:00.0</c>.</summary>
     public static IEnumerable<string> PciAddresses(XElement domain) =>
         from device in domain.Devices()

@@ -48,13 +48,14 @@ internal static class RunningCpu
             ? "<cpu> has invtsc without a fixed frequency (add <timer name='tsc' frequency='HZ'/> to <clock>)"
             : null;
 
-    private static string[] Machine(XElement domain, string emulatorOption) =>
-    [
+    // A generated domain leaves the emulator and the architecture to libvirt.
+    private static IEnumerable<string> Machine(XElement domain, string emulatorOption) => new[]
+    {
         $"{emulatorOption}={domain.Devices("emulator").FirstOrDefault()?.Value}",
         $"--virttype={domain.Get("type")}",
         $"--arch={domain.Element("os").Get("type", "arch")}",
         $"--machine={domain.Element("os").Get("type", "machine")}",
-    ];
+    }.Where(option => !option.EndsWith('='));
 
     // A guest gets invtsc only if it asks for it, and then only the TSC frequency matters.
     private static string Custom(XElement cpu, HashSet<string?> disabled) => new XElement(

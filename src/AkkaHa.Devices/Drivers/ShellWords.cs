@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
 
-namespace AkkaHa.Devices.Drivers.Proxmox;
+namespace AkkaHa.Devices.Drivers;
 
 /// <summary>Splits a line into arguments like a shell: quotes group words, and are removed.</summary>
 internal static class ShellWords

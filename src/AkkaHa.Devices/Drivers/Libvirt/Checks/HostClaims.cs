@@ -1,0 +1,126 @@
+using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
+using System.Xml.Linq;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Libvirt.Domains;
+using AkkaHa.Devices.Hypervisors;
+
+namespace AkkaHa.Devices.Drivers.Libvirt.Checks;
+
+/// <summary>Checks what a domain needs for itself alone: its fixed ports and the names of its tap devices.</summary>
+internal sealed class HostClaims(HostAnswers host)
+{
+    private const string DefaultListen = "127.0.0.1";
+
+    // libvirt takes a name with such a prefix for one of its own, and chooses a free one.
+    private static readonly string[] _generatedNames = ["vnet", "macvtap", "macvlan"];
+
+    private readonly List<(VmDefinition Guest, XElement Domain)> _suspects = [];
+
+    public void Add(VmDefinition guest, XElement domain, bool isActive)
+    {
+        if (!isActive && Conflicts(domain).Any())
+            _suspects.Add((guest, domain));
+    }
+
+    /// <summary>
+    /// The conflicts with anything but the guest itself, which may be starting, arriving or leaving. Such a conflict
+    /// exists both before and after libvirt says that the domain is not active.
+    /// </summary>
+    public async Task<List<(ResourceId Guest, string Problem)>> ConflictsAsync()
+    {
+        try
+        {
+            if (_suspects.Count == 0
+                || await host.AskAsync(["list", "--uuid"]).ConfigureAwait(false) is not { Problem: null } active)
+                return [];
+            return
+            [
+                .. from suspect in _suspects
+                   where !active.Output.Contains($"{suspect.Guest.Uuid}", StringComparison.Ordinal)
+                   from conflict in Conflicts(suspect.Domain)
+                   select (suspect.Guest.Id, conflict),
+            ];
+        }
+        catch (LibvirtUnreachableException)
+        {
+            // The list waits for a domain that is in a slow hook, which may be the suspect.
+            return [];
+        }
+    }
+
+    private IEnumerable<string> Conflicts(XElement domain) => Listeners(domain)
+        .Select(listener => PortConflict(listener.Device, listener.Address, listener.Port)).OfType<string>()
+        .Concat(TapConflicts(domain));
+
+    private static IEnumerable<string> TapConflicts(XElement domain) =>
+        from nic in domain.Devices("interface")
+        where nic.Get("type") is "bridge" or "network" or "ethernet" or "direct" && nic.Get("target", "managed") != "no"
+        let name = nic.Get("target", "dev")
+        where name is not null && !_generatedNames.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal))
+        where HostDevices.HasInterface(name)
+        select $"<interface> needs the name {name}, which another interface has (remove that one, or <target dev>)";
+
+    private IEnumerable<(XElement Device, string? Address, string? Port)> Listeners(XElement domain)
+    {
+        foreach (var graphics in domain.Devices("graphics").Where(each => each.Get("type") is "vnc" or "spice"))
+        {
+            var (address, isFixed) = (AddressOf(graphics), graphics.Get("autoport") != "yes");
+            yield return (graphics, address, isFixed ? graphics.Get("port") : null);
+            yield return (graphics, address, graphics.Get("websocket") ?? (isFixed ? graphics.Get("tlsPort") : null));
+        }
+
+        foreach (var (device, backend) in DomainPaths.CharacterDevices(domain))
+        {
+            if (backend.Get("type") == "tcp" && backend.Get("source", "mode") == "bind")
+                yield return (device, backend.Get("source", "host") ?? "", backend.Get("source", "service"));
+        }
+
+        foreach (var nic in domain.Devices("interface").Where(nic => nic.Get("type") == "server"))
+            yield return (nic, nic.Get("source", "address") ?? "", nic.Get("source", "port"));
+    }
+
+    private string? AddressOf(XElement graphics)
+    {
+        if (graphics.Get("listen", "type") is not (null or "address"))
+            return null;
+        var type = graphics.Get("type");
+        return graphics.Get("listen", "address") ?? graphics.Get("listen")
+            ?? (host.DriverSetting($"{type}_auto_unix_socket") == "1"
+                ? null
+                : host.DriverSetting($"{type}_listen") ?? DefaultListen);
+    }
+
+    // A name may have several addresses, of which QEMU needs only one.
+    private static string? PortConflict(XElement device, string? address, string? service)
+    {
+        if (!IPAddress.TryParse(address is "" ? "0.0.0.0" : address, out var parsed))
+            return null;
+        var port = ushort.TryParse(service, CultureInfo.InvariantCulture, out var number) ? number : 0;
+        var endPoint = new IPEndPoint(parsed, port);
+        return Bind(endPoint) switch
+        {
+            SocketError.AddressAlreadyInUse when port > 0 =>
+                $"<{device.Name}> needs the port {endPoint}, which is in use (see 'ss -ltnp', or choose another)",
+            SocketError.AddressNotAvailable =>
+                $"<{device.Name}> listens on {parsed}, which this host lacks (use an address that all hosts have)",
+            _ => null,
+        };
+    }
+
+    // .NET and QEMU both set SO_REUSEADDR, so a socket that never listens does not disturb a simultaneous start.
+    private static SocketError Bind(IPEndPoint endPoint)
+    {
+        try
+        {
+            using var socket = new Socket(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+            socket.Bind(endPoint);
+            return SocketError.Success;
+        }
+        catch (SocketException e)
+        {
+            return e.SocketErrorCode;
+        }
+    }
+}

@@ -1,0 +1,46 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Processes;
+using AkkaHa.Devices.Processes;
+
+namespace AkkaHa.Devices.Drivers.Qemu;
+
+/// <summary>Finds in advance what QEMU would miss on this host at a guest's start.</summary>
+internal sealed class QemuCheck(QemuSettings settings, IToolRunner tools, TimeProvider time)
+{
+    private readonly QemuParts _parts = new(tools, path => path);
+    private readonly PathCheck _paths = new(path => path, time);
+
+    public async Task<List<string>> ProblemsAsync(VmDefinition guest)
+    {
+        if (ToolPath.Find(settings.Program) is not { } program)
+            return [$"{settings.Program} is missing (install QEMU)"];
+        if (settings.Accelerator == "kvm" && !HostFacts.HasKvm)
+            return ["QEMU finds no /dev/kvm (enable virtualization in the firmware, and load KVM)"];
+        var extra = QemuNeeds.Of(guest.ExtraArguments);
+        var protocols = guest.Disks.Where(disk => disk.IsRemote).Select(disk => disk.Path.Split(':', '+')[0]);
+        var needs = extra with
+        {
+            Machine = (guest.Machine ?? settings.Machine).Split(',')[0] is var type && type.Contains('=') ? null : type,
+            Devices = [.. extra.Devices, .. guest.Nics.Select(nic => nic.Model).Append(guest.Display).OfType<string>()],
+            Protocols = [.. extra.Protocols, .. protocols.Where(QemuNeeds.IsOptionalProtocol)],
+        };
+
+        // A shared volume is activated only for a start. Its storage's probe covers it.
+        NeededPath[] paths =
+        [
+            .. guest.Disks.Select(disk =>
+                new NeededPath("a disk", disk.Path, disk.Format == DiskFormat.Qcow2 ? PathNeed.Chain : default)),
+            new("the firmware", guest.Firmware?.Code, Remedy: "install it"),
+            new("the firmware", guest.Firmware?.Variables),
+            .. extra.Paths,
+        ];
+        var files = paths.Where(needed => needed.Path?.StartsWith("/dev/", StringComparison.Ordinal) == false);
+        return
+        [
+            .. await _parts.MissingAsync(program, needs).ConfigureAwait(false),
+            .. await _paths.MissingAsync([.. files]).ConfigureAwait(false),
+        ];
+    }
+}
