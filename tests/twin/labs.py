@@ -158,21 +158,22 @@ class Namespaces(Lab):
 
     migration_uri = "qemu+tcp://{}/system"
 
-    def __init__(self, program: Path) -> None:
+    def __init__(self, program: Path, has_second_share: bool = False) -> None:
         super().__init__()
         self.program = program
+        self.shares = ["shared", "nas"] if has_second_share else ["shared"]
         self.directory = Path(tempfile.mkdtemp(prefix="akkaha-twin-"))
         self.machines: dict[str, subprocess.Popen[bytes]] = {}
 
     def up(self) -> None:
-        subprocess.run([HERE / "host", "prepare", self.directory], check=True)
+        subprocess.run([HERE / "host", "prepare", self.directory, *self.shares], check=True)
         for host in (*NODES, PLAIN):
             self.switch_on(host)
 
     def down(self) -> None:
         for host in list(self.machines):
             self.switch_off(host)
-        subprocess.run(["umount", "--lazy", self.directory / "shared"], check=False)
+        subprocess.run(["umount", "--lazy", *(self.directory / share for share in self.shares)], check=False)
         shutil.rmtree(self.directory)
 
     def restart(self, host: str, daemon: str) -> None:

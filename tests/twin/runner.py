@@ -3,9 +3,10 @@ import os
 import random
 import re
 import time
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
+from functools import partial
 from itertools import groupby
 from pathlib import Path
 from typing import Protocol, TypeVar
@@ -99,9 +100,11 @@ def table_keys(page: Path, heading: str) -> set[str]:
 
 
 class Runner:
-    def __init__(self, platform: Platform) -> None:
+    def __init__(self, platform: Platform, shared: Mapping[str, Callable[[], None]] | None = None) -> None:
+        """'shared' has the steps that a batch takes together, besides the restarts and the power cut."""
         self.platform = platform
-        self.restarts = {f"restart-{daemon}": daemon for daemon in platform.daemons}
+        self.restarts = {f"restart-{daemon}": partial(platform.restart, daemon) for daemon in platform.daemons}
+        self.shared: dict[str, Callable[[], None]] = {**self.restarts, **(shared or {})}
 
     def trial(self, seed: int) -> Trial:
         plan: list[str | None] = [None] * OPERATIONS_PER_SEED
@@ -135,7 +138,7 @@ class Runner:
             steps = best.done
 
     def _is_shared(self, step: str | None) -> bool:
-        return step in self.restarts or step == POWER_CUT
+        return step in self.shared or step == POWER_CUT
 
     def _shared_steps(self, trial: Trial) -> list[str]:
         return [str(step) for step in trial.plan if self._is_shared(step)]
@@ -150,7 +153,7 @@ class Runner:
             if step == POWER_CUT:
                 self._cut_power(going)
             elif going:
-                self.platform.restart(self.restarts[step])
+                self.shared[step]()
                 self._each(going, self._advance)
         in_parallel(lambda each: each[1].remove(), pairs)
         agree = sum(not trial.failure for trial in trials)
