@@ -35,9 +35,9 @@ DOMAIN = """
 # The group makes a failover choose the damaged host, unless AkkaHa refuses it.
 PREPARE = f"""set -e; cd /mnt/vm
 nasm {shlex.quote(str(HERE / "marker.asm"))} -o boot
-certificate() {{ openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=$1 -keyout $1-key.pem -out $1-cert.pem ${{@:2}}; }}
-certificate ca
-certificate server -CA ca-cert.pem -CAkey ca-key.pem -addext basicConstraints=CA:FALSE
+issue() {{ openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=$1 -keyout $1-key.pem -out $1-cert.pem ${{@:2}}; }}
+issue ca
+issue server -CA ca-cert.pem -CAkey ca-key.pem -addext basicConstraints=CA:FALSE
 akkaha group add drift {OWNER}=1 {DAMAGED}=2 {HEALTHY}=3
 """
 LUKS = "qemu-img create -f luks --object secret,id=key,data=key -o key-secret=key,iter-time=10 /mnt/vm/luks 1M"

@@ -20,14 +20,15 @@ internal sealed class QemuCheck(QemuSettings settings, IToolRunner tools, TimePr
             return ["QEMU finds no /dev/kvm (enable virtualization in the firmware, and load KVM)"];
         var extra = QemuNeeds.Of(guest.ExtraArguments);
         var protocols = guest.Disks.Where(disk => disk.IsRemote).Select(disk => disk.Path.Split(':', '+')[0]);
+        var machine = (guest.Machine ?? settings.Machine).Split(',')[0];
+        var devices = guest.Nics.Select(nic => nic.Model).Append(guest.Display).OfType<string>();
         var needs = extra with
         {
-            Machine = (guest.Machine ?? settings.Machine).Split(',')[0] is var type && type.Contains('=') ? null : type,
-            Devices = [.. extra.Devices, .. guest.Nics.Select(nic => nic.Model).Append(guest.Display).OfType<string>()],
+            Machine = machine.Contains('=') ? null : machine,
+            Devices = [.. extra.Devices, .. devices],
             Protocols = [.. extra.Protocols, .. protocols.Where(QemuNeeds.IsOptionalProtocol)],
         };
 
-        // A shared volume is activated only for a start. Its storage's probe covers it.
         NeededPath[] paths =
         [
             .. guest.Disks.Select(disk =>
@@ -36,6 +37,8 @@ internal sealed class QemuCheck(QemuSettings settings, IToolRunner tools, TimePr
             new("the firmware", guest.Firmware?.Variables),
             .. extra.Paths,
         ];
+
+        // A shared volume is activated only for a start. Its storage's probe covers it.
         var files = paths.Where(needed => needed.Path?.StartsWith("/dev/", StringComparison.Ordinal) == false);
         return
         [

@@ -17,7 +17,7 @@ public sealed class QemuCheckTests : IDisposable
     {
         await Real.RunAsync(
             "qemu-img", "create", "-f", "qcow2", "-u", "-F", "raw", "-b", "/no/base", _folder["top"], "1M");
-        var fit = new VmDefinition(ResourceId.Vm(1), Guid.NewGuid(), [new(_folder["top"]), new("/dev/inactive/volume")])
+        var fit = new VmDefinition(ResourceId.Vm(1), Guid.NewGuid(), [new(_folder["top"]), new("/dev/vg/inactive")])
         {
             Nics = [new(NicDefinition.UserNetwork, "52:54:00:00:00:01")],
             Display = "VGA",

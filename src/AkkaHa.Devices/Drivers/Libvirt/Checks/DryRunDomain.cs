@@ -3,7 +3,7 @@ using AkkaHa.Devices.Drivers.Libvirt.Domains;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Checks;
 
-/// <summary>Reduces a domain to what <c>virsh domxml-to-native</c> judges correctly and without side effects.</summary>
+/// <summary>Reduces a domain to what <c>domxml-to-native</c> judges correctly and without side effects.</summary>
 internal static class DryRunDomain
 {
     private const string Name = "akkaha-check";

@@ -56,7 +56,8 @@ internal sealed class HostClaims(HostAnswers host)
 
     private static IEnumerable<string> TapConflicts(XElement domain) =>
         from nic in domain.Devices("interface")
-        where nic.Get("type") is "bridge" or "network" or "ethernet" or "direct" && nic.Get("target", "managed") != "no"
+        where nic.Get("type") is "bridge" or "network" or "ethernet" or "direct"
+        where nic.Get("target", "managed") != "no"
         let name = nic.Get("target", "dev")
         where name is not null && !_generatedNames.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal))
         where HostDevices.HasInterface(name)

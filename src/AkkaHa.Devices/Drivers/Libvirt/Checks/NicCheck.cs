@@ -59,7 +59,8 @@ internal sealed class NicCheck(HostAnswers host)
 
     private async Task<string?> FiltersAsync(XElement user, HashSet<string> seen)
     {
-        foreach (var name in user.Elements("filterref").Attributes("filter").Select(each => each.Value).Where(seen.Add))
+        var names = user.Elements("filterref").Attributes("filter").Select(each => each.Value);
+        foreach (var name in names.Where(seen.Add))
         {
             if (await host.RowAsync(["nwfilter-list"], name).ConfigureAwait(false) is (null, var failure))
                 return failure ?? $"<filterref> needs the filter {name} (virsh nwfilter-define)";
