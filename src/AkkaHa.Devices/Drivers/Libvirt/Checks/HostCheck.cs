@@ -1,4 +1,3 @@
-using System.Xml.Linq;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
 using AkkaHa.Devices.Hypervisors;
