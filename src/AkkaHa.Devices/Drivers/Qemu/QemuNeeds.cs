@@ -7,11 +7,13 @@ namespace AkkaHa.Devices.Drivers.Qemu;
 internal sealed record QemuNeeds(
     IReadOnlyList<string> Devices, IReadOnlyList<string> Protocols, IReadOnlyList<NeededPath> Paths, bool HasSpice)
 {
+    private static readonly HashSet<string> _optionalProtocols =
+        ["rbd", "iscsi", "iser", "gluster", "nfs", "ssh", "http", "https", "ftp", "ftps"];
+
     public string? Machine { get; init; }
 
     /// <summary>Whether it is a block driver that QEMU can be built or installed without.</summary>
-    public static bool IsOptionalProtocol(string? driver) =>
-        driver is "rbd" or "iscsi" or "iser" or "gluster" or "nfs" or "ssh" or "http" or "https" or "ftp" or "ftps";
+    public static bool IsOptionalProtocol(string driver) => _optionalProtocols.Contains(driver);
 
     public static QemuNeeds Of(IReadOnlyList<string> arguments)
     {
