@@ -80,6 +80,6 @@ internal sealed class ContentHashes(string directory)
         return hash;
     }
 
-    private string EntryOf(string name) =>
-        Path.Combine(directory, "hash-" + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)))[..32]);
+    private string EntryOf(string name) => Path.Combine(
+        directory, "hash-" + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)))[..32]);
 }
