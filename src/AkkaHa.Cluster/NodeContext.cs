@@ -46,6 +46,9 @@ public sealed record NodeContext
     /// <summary>Waits until a removed guest is handed back to its platform; null if no driver does that.</summary>
     internal Func<ResourceId, Task>? AwaitRelease { get; init; }
 
+    /// <summary>Sends the writes that only this host has, before it goes down; null if no driver does that.</summary>
+    internal Func<CancellationToken, Task>? SendDisks { get; init; }
+
     /// <summary>This node.</summary>
     public required NodeName Self { get; init; }
 

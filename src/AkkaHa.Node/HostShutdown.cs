@@ -29,12 +29,40 @@ internal sealed class HostShutdown(
     private static readonly TimeSpan RelocationTime = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
+    /// <summary>Runs last, even without guests: a stopped one may have writes that its replicas lack.</summary>
+    public Func<CancellationToken, Task>? SendDisks { get; init; }
+
     /// <summary>Returns when no guest runs here, or when nothing more can be done for them.</summary>
     /// <param name="kind">Shutdown or reboot.</param>
     /// <param name="isArmed">Whether HA is armed.</param>
     /// <param name="stopWithin">How long a guest may take to shut down.</param>
     /// <param name="migrations">Expired while there is still time to relocate the guests instead.</param>
     public async Task AwaitAsync(LeaveKind kind, bool isArmed, TimeSpan stopWithin, MigrationDeadline migrations)
+    {
+        using var limit = new CancellationTokenSource(Limit, time);
+        await EvacuateAsync(kind, isArmed, stopWithin, migrations).ConfigureAwait(false);
+        try
+        {
+            if (SendDisks is not null)
+                await SendDisks(limit.Token).WaitAsync(limit.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException)
+        {
+            warn($"{node}: its shutdown cannot wait any longer, so the replicas of its guests may lack writes.");
+        }
+    }
+
+    /// <summary>The longest time that one of this node's guests may take to shut down.</summary>
+    /// <param name="byMemory">The stop timeout of a guest that has none of its own.</param>
+    public async Task<TimeSpan> LongestStopAsync(Func<int, TimeSpan> byMemory)
+    {
+        var known = await AskAsync(new ResourceQuery(null)).ConfigureAwait(false) as ResourceReply;
+        return (known?.Resources ?? []).Where(guest => guest.Owner?.Node == node)
+            .Select(guest => PlatformStartup.StopTimeoutOf(guest.Definition) ?? byMemory(guest.Running.MemoryMib))
+            .Append(byMemory(0)).Max();
+    }
+
+    private async Task EvacuateAsync(LeaveKind kind, bool isArmed, TimeSpan stopWithin, MigrationDeadline migrations)
     {
         var guests = await vmHost.ListAsync().ConfigureAwait(false);
         if (guests.Count == 0)
@@ -63,16 +91,6 @@ internal sealed class HostShutdown(
         await Task.WhenAll(
             left.Select(guest => guest.Id).OfType<ResourceId>().Select(id => vmHost.StopAsync(id, stopTimeout)))
             .ConfigureAwait(false);
-    }
-
-    /// <summary>The longest time that one of this node's guests may take to shut down.</summary>
-    /// <param name="byMemory">The stop timeout of a guest that has none of its own.</param>
-    public async Task<TimeSpan> LongestStopAsync(Func<int, TimeSpan> byMemory)
-    {
-        var known = await AskAsync(new ResourceQuery(null)).ConfigureAwait(false) as ResourceReply;
-        return (known?.Resources ?? []).Where(guest => guest.Owner?.Node == node)
-            .Select(guest => PlatformStartup.StopTimeoutOf(guest.Definition) ?? byMemory(guest.Running.MemoryMib))
-            .Append(byMemory(0)).Max();
     }
 
     private async Task<bool> IsAnnouncedAsync(LeaveKind kind)

@@ -269,6 +269,7 @@ public sealed class NodeDaemon
                     : credentials?.AnswerAsync(request)
                         ?? throw new InvalidOperationException("akkaha.tls is not set."),
                 AwaitRelease = drivers.AwaitReleaseAsync,
+                SendDisks = limit => drivers.SendDisksAsync(_log.Warn, limit),
                 MigratesLive = capabilities.LiveMigration,
                 HasManualTools = hypervisor is not QmpHypervisor && !AreGuestsInProcess,
                 GuestDefaults = () => (capabilities.Machine, capabilities.Cpu),
@@ -461,7 +462,10 @@ public sealed class NodeDaemon
         {
             _ = HintFile.WriteAsync(ShutdownFile, context.LeaseGuard.Boot.Id.Value);
             Task<object> Ask(object message, TimeSpan timeout) => Gateway.AskAsync(message, timeout, CancellationToken.None);
-            var shutdown = new HostShutdown(_settings.Node, Ask, context.VmHost, _time, _log.Warn);
+            var shutdown = new HostShutdown(_settings.Node, Ask, context.VmHost, _time, _log.Warn)
+            {
+                SendDisks = context.SendDisks,
+            };
             var stopWithin = await shutdown.LongestStopAsync(context.Times.StopTimeoutOf).ConfigureAwait(false);
             var isArmed = context.LeaseGuard.LeaseFreeSince is null;
             await shutdown.AwaitAsync(kind, isArmed, stopWithin, context.MigrationDeadline).ConfigureAwait(false);

@@ -143,6 +143,25 @@ public sealed class HostShutdownTests
         Assert.Equal(TimeSpan.FromSeconds(188), await shutdown.LongestStopAsync(GuestTimeouts.Shutdown));
     }
 
+    [Fact]
+    public async Task A_host_sends_its_disks_after_the_stops_and_only_within_the_limit()
+    {
+        var stopped = new TaskCompletionSource<int>();
+        var shutdown = new HostShutdown(_node, (_, _) => Task.FromResult<object>(Status()), _guests, _time, _told.Add)
+        {
+            SendDisks = _ =>
+            {
+                stopped.SetResult(_guests.Stopped.Count);
+                return new TaskCompletionSource().Task;
+            },
+        }.AwaitAsync(LeaveKind.Shutdown, isArmed: false, _stopWithin, _migrations);
+
+        Assert.Equal(2, await stopped.Task);
+        Assert.False(shutdown.IsCompleted);
+        _time.Advance(HostShutdown.Limit);
+        await shutdown;
+    }
+
     private Task Begin(LeaveKind kind, bool isArmed, Func<object, object> answer) => new HostShutdown(
         _node,
         (question, _) =>

@@ -97,7 +97,10 @@ internal sealed class DefinitionSync(DriverContext node, string driver, IDefinit
             guest.Definition.Driver is { IsFollowed: true } its && its.Name == driver);
         store.Know(_guests.ConvertAll(guest => guest.Definition));
         (store as ISharedDefinitions)?.Know(
-            new FenceEvidence(_committed.Hosts, [.. _guests.Where(g => g.AwaySince is not null).Select(g => g.Id)]));
+            new FenceEvidence(_committed.Hosts, [.. _guests.Where(g => g.AwaySince is not null).Select(g => g.Id)])
+            {
+                Guests = _guests,
+            });
         foreach (var guest in _guests)
             _unreleased.GetOrAdd(guest.Id, _ => new(TaskCreationOptions.RunContinuationsAsynchronously));
         foreach (var gone in before.ExceptBy(_guests.Select(UuidOf), UuidOf))

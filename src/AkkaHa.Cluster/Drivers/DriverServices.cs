@@ -33,6 +33,7 @@ internal sealed class DriverServices : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
     private readonly List<DefinitionSync> _syncs;
+    private readonly List<ISharedDefinitions> _shared;
     private readonly List<PlatformMonitor> _platforms;
     private readonly ReadinessMonitor _readiness;
     private readonly FingerprintMonitor _disks;
@@ -43,11 +44,8 @@ internal sealed class DriverServices : IAsyncDisposable
     public DriverServices(DriverContext node, IHypervisor drivers, IVmHost host, DiskFingerprinter fingerprinter)
     {
         (_self, _reports) = (node.Self, [.. DriverSet.Members(drivers).OfType<IDriverReports>()]);
-        _platforms =
-        [
-            .. DriverSet.Members(drivers).Select(driver => driver.Definitions).OfType<ISharedDefinitions>()
-                .Select(platform => new PlatformMonitor(node, platform)),
-        ];
+        _shared = [.. DriverSet.Members(drivers).Select(driver => driver.Definitions).OfType<ISharedDefinitions>()];
+        _platforms = _shared.ConvertAll(platform => new PlatformMonitor(node, platform));
         _disks = new FingerprintMonitor(fingerprinter);
         _readiness = new ReadinessMonitor(
             node, host, _disks, DriverSet.Members(drivers).OfType<ILiveMoveCheck>().FirstOrDefault())
@@ -97,6 +95,10 @@ internal sealed class DriverServices : IAsyncDisposable
     private IEnumerable<PlatformProblem> PlatformProblems => _platforms.SelectMany(platform => platform.Problems);
 
     public Task AwaitReleaseAsync(ResourceId id) => Task.WhenAll(_syncs.Select(sync => sync.AwaitReleaseAsync(id)));
+
+    /// <inheritdoc cref="ISharedDefinitions.SendDisksAsync" />
+    public Task SendDisksAsync(Action<string> warn, CancellationToken cancellationToken) =>
+        Task.WhenAll(_shared.Select(platform => platform.SendDisksAsync(warn, cancellationToken)));
 
     public async ValueTask DisposeAsync()
     {

@@ -51,6 +51,8 @@ internal sealed class GuestSync(DriverContext node, IDefinitionStore store)
                 .ConfigureAwait(false);
         if ((store as IDefinitionRollback)?.TakeNotice(guest.Definition.Uuid) is { } notice)
             node.Record(new RecordEvent(EventKinds.GuestDefinition, guest.Id.ToString(), notice));
+        if ((store as ISharedDefinitions)?.TakeLoss(guest.Id) is { } loss)
+            node.Record(new RecordEvent(EventKinds.ReplicaUsed, guest.Id.ToString(), loss));
         if (mayChange && duty == DefinitionDuty.Drop)
             await TryAsync("a stale definition may be left", () => DropAsync(guest, stop)).ConfigureAwait(false);
         if (duty is DefinitionDuty.Keep or DefinitionDuty.Follow)

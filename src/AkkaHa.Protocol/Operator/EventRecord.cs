@@ -220,6 +220,9 @@ public static class EventKinds
     /// <summary>A node has defined a guest on its platform, undefined it, or handed it back.</summary>
     public const string GuestDefinition = "guest-definition";
 
+    /// <summary>A guest has failed over to a replica of its disks, and lost its latest writes.</summary>
+    internal const string ReplicaUsed = "replica-used";
+
     /// <summary>A drill started, entered its next phase, or passed.</summary>
     public const string Drill = "drill";
 
@@ -310,6 +313,7 @@ public static class EventKinds
             CertificateRenewed,
             NoFailover,
             GuestDefinition,
+            ReplicaUsed,
             Drill,
             DrillFailed,
             Incident,

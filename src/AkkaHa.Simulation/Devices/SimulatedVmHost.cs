@@ -32,6 +32,8 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
 
     public IEnumerable<ResourceId> MovedByHand => _outgoingMigrations.ByHand;
 
+    public IEnumerable<string> Drivers => World.Settings.Drivers;
+
     public SavedGuests Saved => field ??= new(machine, ReportExit);
 
     /// <summary>Whether a listing would show any guest.</summary>
@@ -87,6 +89,8 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
                 : new StartOutcome(StartVerdict.Failed, $"{definition.Id}: its process from before is still there.", Describe(known)));
         }
 
+        if (World.Replicated?.Fetch(definition.Id, machine) is { } wait)
+            return Task.FromResult(new StartOutcome(StartVerdict.Waiting, wait));
         if (World.Nfs?.IsLocked(definition.Id) == true)
             return Task.FromResult(new StartOutcome(StartVerdict.DiskLocked, $"{definition.Id}: its image is locked."));
         var start = process.Run(() => World.Settings.StartsByCommand

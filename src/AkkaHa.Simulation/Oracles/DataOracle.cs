@@ -19,7 +19,7 @@ internal sealed class DataOracle(OracleBoard board, SimulatedWorld world)
         }
 
         board.Checked();
-        guest.Content ??= machine.Mounted;
+        guest.Content ??= world.Replicated?.ContentOf(guest.Id, machine) ?? machine.Mounted;
         foreach (var disk in guest.Disks)
         {
             var lost = _newest.GetValueOrDefault(disk) - guest.Content.Disks.GetValueOrDefault(disk);
@@ -46,6 +46,15 @@ internal sealed class DataOracle(OracleBoard board, SimulatedWorld world)
         foreach (var guest in world.Machines.Values.SelectMany(machine => machine.Guests.Values))
             Writes(guest);
         return storage.Copy();
+    }
+
+    /// <summary>An RPO accepts the loss of that many writes, but only with the machine that has them.</summary>
+    public void FailsOver(ResourceDefinition guest, Machine holder, StorageContent replica)
+    {
+        var lost = guest.Disks.Select(disk => SharedDisks.Resolve(disk.Path))
+            .Max(disk => _newest.GetValueOrDefault(disk) - replica.Disks.GetValueOrDefault(disk));
+        if (holder is { IsOn: false } or { IsBooting: true } && lost <= guest.Rpo)
+            Accept(guest, replica);
     }
 
     /// <summary>The writes to a guest's disks that a copy lacks are given up.</summary>

@@ -211,6 +211,7 @@ internal sealed class Daemon
             NfsLocks = world.Nfs?.LocksOf(_machine, _devices),
             Ceph = world.Ceph?.HostOf(_machine, _devices),
             AwaitsCrashDump = () => _machine.HasCrashKernel,
+            Replicas = () => world.Replicated?.ReplicasOn(_machine),
             Uplinks = world.Settings.HasUplinks ? VmHost : null,
         };
         if (world.Settings.HasStorage)

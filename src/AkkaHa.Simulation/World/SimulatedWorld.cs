@@ -52,6 +52,8 @@ internal sealed class SimulatedWorld
 
     public StorageContent Share { get; } = new();
 
+    public ReplicatedDisks? Replicated { get; set; }
+
     public Dictionary<string, byte[]> HeartbeatAreas { get; } = [];
 
     /// <summary>Null unless the first storage keeps its heartbeat on a LUN.</summary>

@@ -53,6 +53,9 @@ internal sealed record WorldSettings
     /// <inheritdoc cref="NodeReport.TakesMovedGuests" />
     public bool HasManualTools { get; init; } = true;
 
+    /// <summary>The drivers that the nodes report. They decide which of the core's rules apply.</summary>
+    public IReadOnlyList<string> Drivers { get; init; } = [];
+
     /// <summary>The maximum difference between the machines' clock rates; 0.01 is one percent.</summary>
     public double ClockDrift { get; init; }
 

@@ -4,6 +4,7 @@
 Exit codes, files, locks and the order of steps are those observed with Proxmox 8 and 9 (docs/proxmox.md).
 VM backups and ZFS follow Proxmox's sources. hangfs.c adds the blocked writes of an isolated node.
 The files NODE/offline and NODE/no-corosync take a node out of corosync; the second since the start of its pmxcfs.
+NODE/stopping says that it is shutting down. The file 'calls' lists the runs of jobs and the rollbacks.
 """
 import contextlib, fcntl, json, os, socket, subprocess, sys, time, zlib
 from pathlib import Path
@@ -39,18 +40,20 @@ def publish():
 def pmxcfs():
     for name in 'ab':
         host = cluster / name
-        for tool in 'usr/sbin/qm', 'usr/sbin/pct', 'usr/bin/ssh', 'usr/bin/systemctl', 'sbin/zfs':
+        for tool in 'usr/sbin/qm', 'usr/sbin/pct', 'usr/bin/ssh', 'usr/bin/systemctl', 'usr/bin/pvesr', 'sbin/zfs':
             write(host / tool, program.read_text(), 0o755)
         for directory in f'nodes/{name}/qemu-server', f'nodes/{name}/lxc', f'{name}/run/qemu-server', f'{name}/etc/pve/ha':
             (cluster / directory).mkdir(parents=True)
         write(host / 'etc/pve/storage.cfg', 'nfs: nfs\n\nzfspool: zfs\n\tpool tank\n')
         write(host / 'etc/pve/corosync.conf', '')
-        write(host / 'etc/pve/replication.cfg', 'local: 200-0\n\ttarget b\n')
+        (host / 'etc/pve/replication.cfg').symlink_to(cluster / 'jobs')
+        (host / 'var/lock/pve-manager').mkdir(parents=True)
         write(host / 'var/lib/vz/snippets/own', f'#!/bin/sh\necho "$@" >>{cluster}/own.log\n', 0o755)
         write(host / 'var/log/pve/tasks/active', '')
         (host / 'etc/pve/nodes').symlink_to(cluster / 'nodes')
     write(cluster / 'nodes/a/qemu-server/100.conf', 'ide0: nfs:100/vm-100-disk-0.raw\n')
     write(cluster / 'nodes/a/lxc/200.conf', 'rootfs: zfs:subvol-200-disk-0\n')
+    write(cluster / 'jobs', 'local: 200-0\n\ttarget b\n\tsource a\n')
     parent = os.getppid()
     while os.getppid() == parent:
         with contextlib.suppress(FileNotFoundError):
@@ -89,25 +92,34 @@ def save(**changes):
     settle()
 
 
+def create_log(kind):
+    began = f'{int(time.time()):08X}'
+    upid = f'UPID:{root.name}:{os.getpid():08X}:{int(stat("self")[19]):08X}:{began}:{kind}:{vmid}:root@pam:'
+    log = root / 'var/log/pve/tasks' / began[-1] / upid
+    write(log, '')
+    return upid, log
+
+
 @contextlib.contextmanager
 def task(kind, is_bulk=False):
     """A task of a bulk action stays in the list as if it were running."""
     active = root / 'var/log/pve/tasks/active'
-    upid = f'UPID:{root.name}:{os.getpid():08X}:{int(stat("self")[19]):08X}:{int(time.time()):08X}:{kind}:{vmid}:root@pam:'
+    upid, log = create_log(kind)
     write(active, f'{upid} 0\n' + active.read_text())
     status = 'failed'
     try:
         yield
         status = 'OK'
     finally:
-        write(active.parent / upid.split(':')[4][-1] / upid, 'TASK OK\n' if status == 'OK' else 'TASK ERROR: failed\n')
+        write(log, 'TASK OK\n' if status == 'OK' else 'TASK ERROR: failed\n')
         if not is_bulk:
             write(active, active.read_text().replace(f'{upid} 0', f'{upid} 1 {int(time.time()):08X} {status}'))
 
 
 @contextlib.contextmanager
-def file_lock():
-    path = root / (f'var/lock/qemu-server/lock-{vmid}.conf' if is_vm else f'run/lock/lxc/pve-config-{vmid}.lock')
+def file_lock(name=None):
+    own = f'var/lock/qemu-server/lock-{vmid}.conf' if is_vm else f'run/lock/lxc/pve-config-{vmid}.lock'
+    path = root / (name or own)
     path.parent.mkdir(parents=True, exist_ok=True)
     end = time.monotonic() + LOCK_SECONDS
     with path.open('a') as handle:
@@ -161,9 +173,22 @@ def stop(command='system_powerdown'):
         time.sleep(STOP_POLL_SECONDS)
 
 
+def note_call():
+    with (cluster / 'calls').open('a') as calls:
+        print(program.name, *sys.argv[1:], file=calls)
+
+
+def is_job_unreversed():
+    return f'target {root.name}' in (cluster / 'jobs').read_text()
+
+
 def migrate(target):
     global file
     write(cluster / 'migrate-options', ' '.join(options))
+    if '--with-conntrack-state' in options and (root / 'stopping').exists():
+        die('failed to start DBus VMState service')
+    if f' {vmid}-' in (cluster / 'jobs').read_text() and is_job_unreversed():
+        die('volume already exists')
     with file_lock():
         save(lock='migrate')
     if is_live := is_running():
@@ -186,12 +211,25 @@ if program.suffix == '.py':
     sys.exit(pmxcfs())
 root = program.parents[1 if program.name == 'zfs' else 2]
 cluster = root.parent
+if program.name == 'zfs' and sys.argv[1] == 'rollback':
+    sys.exit(note_call())
 if program.name == 'zfs':
     os.execvp('cat', ['cat', cluster / 'snapshots'])
 if program.name == 'ssh':
-    os.execve('/bin/sh', ['sh', '-c', sys.argv[-1]], dict(PATH=f'{cluster}/{sys.argv[-2].split("@")[1]}/usr/sbin'))
+    peer = cluster / sys.argv[-2].split('@')[1]
+    script = sys.argv[-1].replace(f'{root}/var/', f'{peer}/var/')
+    os.execve('/bin/sh', ['sh', '-c', script], dict(PATH=f'{peer}/usr/sbin:{peer}/usr/bin:/usr/bin'))
+if program.name == 'pvesr':
+    if sys.argv[1] == 'run':
+        die('unable to sync to local node') if is_job_unreversed() else note_call()
+    elif is_job_unreversed():
+        job, peer_name = (cluster / 'jobs').read_text().split()[1::4]
+        write(cluster / 'jobs', f'local: {job}\n\ttarget {peer_name}\n\tsource {root.name}\n')
+    sys.exit()
 restart_job = root / 'restart-job'
 if program.name == 'systemctl':
+    if sys.argv[1] == 'list-jobs' and (root / 'stopping').exists():
+        print('1 reboot.target start waiting')
     if sys.argv[1] == 'stop':
         restart_job.unlink(missing_ok=True)
     print(f'Job={7 if restart_job.exists() else ""}\nActiveState=inactive')
@@ -249,7 +287,16 @@ elif verb == 'shutdown':
         die('VM quit/powerdown failed - got timeout') if options == ['--timeout', '0'] else stop()
 elif verb in ('migrate', 'migrateall'):
     with task('qmigrate' if is_vm else 'vzmigrate', is_bulk=verb == 'migrateall'):
-        migrate(cluster / options[0])
+        with file_lock(f'var/lock/pve-manager/pve-migrate-{vmid}'):
+            migrate(cluster / options[0])
+elif verb == 'unlisted-stop':  # qm stop, while another process has locked the list of tasks
+    create_log('qmstop')
+    with file_lock():
+        stop('quit')
+elif verb == 'replicate':  # a run of its job that outlasts a migration's wait for the lock
+    with file_lock(f'var/lock/pve-manager/pve-migrate-{vmid}'):
+        write(cluster / 'replicating', '')
+        time.sleep(STARTUP_SECONDS + 2 * LOCK_SECONDS)
 elif verb == 'reboot':
     with task('qmreboot'):
         run_file('reboot').touch()

@@ -104,7 +104,7 @@ internal static class Evacuation
         if (node.Name == home || !state.Nodes.TryGetValue(home, out var back) || !ClusterState.ReturnsAfterMaintenance(resource))
             return new ForgetReturn(resource.Id);
         if (!back.IsOnline || back.IsEvacuated || !moving.AllowsLeaving(node.Name) || round.WouldCutOff(resource, home)
-            || seen.DelaysMoveOf(resource.Id))
+            || seen.DelaysMoveOf(resource.Id) || !ReturnChecks.Allow(resource, home, seen))
             return null;
         // A drill that is stopped early cannot remove its fault at once, and the node is online until that is detected.
         if (state.OpenDrill is { EmptiesNode: true, Phase: DrillPhase.Struck or DrillPhase.Healing } drill

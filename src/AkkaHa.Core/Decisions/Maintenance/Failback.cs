@@ -15,7 +15,8 @@ internal static class Failback
     public static IEnumerable<MoveResource> Decide(ClusterState state, Observations seen, PlacementSettings settings)
     {
         bool IsReady(ResourceRecord guest, NodeName target, PlacementRound placement) =>
-            HasSettled(state.Nodes[target], seen, settings) && !placement.WouldCutOff(guest, target);
+            HasSettled(state.Nodes[target], seen, settings) && !placement.WouldCutOff(guest, target)
+            && ReturnChecks.Allow(guest, target, seen);
 
         PlacementRound? round = null;
         MoveLimit? limit = null;
@@ -49,7 +50,7 @@ internal static class Failback
             if (round.BestForUnit(members[0]) is not { } target
                 || Sum(state, members, target) >= Sum(state, members, members[0].Owner!.Value.Node))
                 continue;
-            if (!IsReady(members[0], target, round) || !limit.TryTake(target, members))
+            if (!members.TrueForAll(member => IsReady(member, target, round)) || !limit.TryTake(target, members))
                 continue;
             foreach (var member in members)
             {

@@ -43,11 +43,18 @@ internal sealed partial class PlacementRound
     /// <summary>Whether the node with the guest's current disks is gone. A move from it would lose no write.</summary>
     private bool NeedsReplica(ResourceRecord resource) =>
         resource.Definition.Driver is { AcceptsDataLoss: true, Source: { } source }
-        && _byName.GetValueOrDefault(source) is null or { Report.IsHypervisorDown: true }
+        && _byName.GetValueOrDefault(source) is null
             or { Obstacle: Obstacle.Lost or Obstacle.Offline or Obstacle.NotMember or Obstacle.Unreachable };
 
-    private string? ReplicaRefusal(ResourceRecord resource, NodeSlot slot) =>
-        NeedsReplica(resource) ? ReplicaLag.Refusal(resource, slot.Report, _seen.Clock) : null;
+    private string? ReplicaRefusal(ResourceRecord resource, NodeSlot slot)
+    {
+        if (NeedsReplica(resource))
+            return ReplicaLag.Refusal(resource, slot.Report, _seen.Clock);
+        return resource.Definition.Driver is { AcceptsDataLoss: true, Source: { } source } && source != slot.Name
+            && _byName[source].Report is { IsHypervisorDown: true }
+                ? ReplicaLag.AwaitsHolder(source.Value)
+                : null;
+    }
 
     /// <summary>Checks what a resource needs of a node, apart from capacity and affinity.</summary>
     private Obstacle CheckOwn(ResourceRecord resource, NodeSlot slot, ResourceGroup? group)

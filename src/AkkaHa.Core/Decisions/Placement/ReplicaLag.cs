@@ -2,8 +2,18 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Nodes;
 
 namespace AkkaHa.Core.Decisions.Placement;
+
+/// <summary>The time of the data in a node's replica of a guest, and when that replica is overdue.</summary>
+internal sealed record DiskReplica(DateTimeOffset SyncedAt, DateTimeOffset Deadline)
+{
+    public static DiskReplica? Of(ResourceId id, NodeReport? report) =>
+        report is not null && report.Replicas.TryGetValue(id, out var syncedAt)
+            ? new(syncedAt, report.ReplicaDeadlines.GetValueOrDefault(id, DateTimeOffset.MaxValue))
+            : null;
+}
 
 /// <summary>How much data a guest with replicated disks would lose in a failover, and how much it may lose.</summary>
 internal static class ReplicaLag
@@ -21,46 +31,69 @@ internal static class ReplicaLag
 
     /// <summary>The writes that a node's replica lacks; null if it has none, or the guest's own disks.</summary>
     public static TimeSpan? Of(ResourceRecord guest, NodeReport? report, DateTimeOffset now) =>
-        report is not null && report.Replicas.TryGetValue(guest.Id, out var syncedAt)
-            ? LastWrite(guest, now) - syncedAt
-            : null;
+        DiskReplica.Of(guest.Id, report) is { } replica ? Lag(guest, replica, now) : null;
 
     /// <summary>
     /// Why only a person may fail the guest over to a node's replica; null if AkkaHa may. Replication reverses
     /// afterwards, and overwrites the newer disks when their node returns.
     /// </summary>
     public static string? Refusal(ResourceRecord guest, NodeReport? report, DateTimeOffset now) =>
-        Excess(guest, report, now) is { } excess
-            ? $"its replica {excess}. To accept that loss: akkaha set {guest.Id} --rpo "
-                + FormattableString.Invariant($"{Math.Floor(Of(guest, report, now)!.Value.TotalHours) + 1}h")
-            : null;
+        DiskReplica.Of(guest.Id, report) is { } replica ? LimitRefusal(guest, replica, now) : null;
+
+    /// <summary>
+    /// Why a node must not give up the newer disks on <paramref name="holder"/> for its replica; null if it may. It
+    /// asks at that very step, because the holder may have left or returned since the guest was placed.
+    /// </summary>
+    public static string? TakeRefusal(
+        ResourceRecord guest, string holder, HostState proven, DiskReplica replica, DateTimeOffset now) =>
+        proven is HostState.Off or HostState.GuestsGone ? LimitRefusal(guest, replica, now) : AwaitsHolder(holder);
+
+    public static string AwaitsHolder(string holder) =>
+        $"its newest disks are on {holder}, which cannot send them and is not proven off. Repair {holder}, or give "
+        + $"up the writes since the last replication: akkaha fence off {holder}";
+
+    /// <summary>The event of a failover to a replica.</summary>
+    public static string Loss(ResourceRecord guest, string holder, DiskReplica replica, DateTimeOffset now) =>
+        FormattableString.Invariant($"{guest.Id} fails over to its replica of {replica.SyncedAt:u}, and loses ")
+        + $"the writes of up to {Text(Lag(guest, replica, now))} on {holder}";
 
     public static IEnumerable<Problem> Problems(ClusterState state, Observations seen) =>
         from report in seen.Reports.Values
         from id in report.Replicas.Keys
         let guest = state.Resources.GetValueOrDefault(id)
         where guest is { IsWanted: true, Owner: not null } && guest.Owner.Value.Node != report.Session.Node
-        let excess = Excess(guest, report, seen.Clock) ?? Overdue(guest, report, seen.Clock)
+        let replica = DiskReplica.Of(id, report)!
+        let excess = Excess(guest, replica, seen.Clock) ?? Overdue(guest, replica, seen.Clock)
         where excess is not null
         let text = $"{GuestTitles.Of(guest.Definition)}: its replica on {report.Session.Node} {excess}. "
             + $"Check the job on {guest.Owner!.Value.Node}: pvesr status"
         select new Problem(ProblemKinds.ReplicaOverdue, $"{id}", text) { Node = report.Session.Node };
 
-    private static string? Excess(ResourceRecord guest, NodeReport? report, DateTimeOffset now) =>
-        (Of(guest, report, now), guest.Definition.Rpo) switch
-        {
-            (null, _) => null,
-            (_, null) => Overdue(guest, report!, now),
-            ({ } lag, { } rpo) => lag > rpo ? $"lacks the writes of {Text(lag)}, and its RPO is {Text(rpo)}" : null,
-        };
-
-    private static string? Overdue(ResourceRecord guest, NodeReport report, DateTimeOffset now) =>
-        report.ReplicaDeadlines.TryGetValue(guest.Id, out var deadline) && LastWrite(guest, now) > deadline
-            ? $"is overdue, and lacks the writes of {Text(Of(guest, report, now)!.Value)}"
+    private static string? LimitRefusal(ResourceRecord guest, DiskReplica replica, DateTimeOffset now) =>
+        Excess(guest, replica, now) is { } excess
+            ? $"its replica {excess}. To accept that loss: akkaha set {guest.Id} --rpo "
+                + FormattableString.Invariant($"{Math.Floor(Lag(guest, replica, now).TotalHours) + 1}h")
             : null;
 
+    private static string? Excess(ResourceRecord guest, DiskReplica replica, DateTimeOffset now) =>
+        (Lag(guest, replica, now), guest.Definition.Rpo) switch
+        {
+            (_, null) => Overdue(guest, replica, now),
+            (var lag, { } rpo) => lag > rpo ? $"lacks the writes of {Text(lag)}, and its RPO is {Text(rpo)}" : null,
+        };
+
+    private static string? Overdue(ResourceRecord guest, DiskReplica replica, DateTimeOffset now) =>
+        LastWrite(guest, now) > replica.Deadline
+            ? $"is overdue, and lacks the writes of {Text(Lag(guest, replica, now))}"
+            : null;
+
+    private static TimeSpan Lag(ResourceRecord guest, DiskReplica replica, DateTimeOffset now) =>
+        LastWrite(guest, now) - replica.SyncedAt;
+
     private static DateTimeOffset LastWrite(ResourceRecord guest, DateTimeOffset now) =>
-        guest.Actual is ActualState.Fence or ActualState.Recovery ? guest.AwaySince ?? now : now;
+        guest.Actual is ActualState.Fence or ActualState.Recovery or ActualState.Starting
+            ? guest.AwaySince ?? now
+            : now;
 
     private static string Text(TimeSpan lag) => FormattableString.Invariant(lag.TotalHours switch
     {

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State.Nodes;
 using AkkaHa.Devices.Linux.Processes;
@@ -19,9 +20,13 @@ internal sealed class ConfigMover(ProxmoxCluster cluster)
 
     private readonly ConcurrentDictionary<ResourceId, bool> _migrating = new();
     private readonly ConcurrentDictionary<ResourceId, (long At, StartOutcome Outcome)> _refused = new();
+    private readonly ConcurrentDictionary<ResourceId, string> _losses = new();
 
     /// <summary>Null until a CRM has answered.</summary>
     public FenceEvidence? Evidence { get; set; }
+
+    /// <inheritdoc cref="ISharedDefinitions.TakeLoss" />
+    public string? TakeLoss(ResourceId id) => _losses.TryRemove(id, out var loss) ? loss : null;
 
     /// <summary>
     /// Fetches the configuration for a start. Returns null once it is here, without another node's lock.
@@ -43,10 +48,9 @@ internal sealed class ConfigMover(ProxmoxCluster cluster)
                 return ProxmoxOutcomes.Incomplete(config);
         }
 
-        // Unlock first: a lock that is moved here would count as one from this boot.
-        if (config.IsLocked)
-            await cluster.UnlockAsync(config).WaitAsync(stop).ConfigureAwait(false);
-        await cluster.MoveAsync(config, view.Self).WaitAsync(stop).ConfigureAwait(false);
+        if (new GuestSummary(config, view).Datasets.Count > 0)
+            return await TakeReplicaAsync(config, view, stop).ConfigureAwait(false);
+        await RenameAsync(config, view, stop).ConfigureAwait(false);
         return null;
     }
 
@@ -60,7 +64,8 @@ internal sealed class ConfigMover(ProxmoxCluster cluster)
         try
         {
             var migrate = $"{ProxmoxHost.ToolName(config.Id)} migrate {ProxmoxHost.Vmid(config.Id)} {view.Self}";
-            var command = ProxmoxSsh.Command(cluster.Host, view, config.Node, migrate + " || exit 1", TransferTimeout);
+            var script = $"{ProxmoxReplication.BeforeMigration(cluster.Host, config, view)}{migrate} || exit 1";
+            var command = ProxmoxSsh.Command(cluster.Host, view, config.Node, script, TransferTimeout);
             if (await RunWhileOnlineAsync(command, config.Node, stop).ConfigureAwait(false) is not { } result)
                 return ProxmoxOutcomes.Wait($"{config.Node} has left corosync");
             if ((await cluster.ReadAsync().ConfigureAwait(false)).Local(config.Id) is not null)
@@ -84,6 +89,32 @@ internal sealed class ConfigMover(ProxmoxCluster cluster)
         {
             _migrating.TryRemove(config.Id, out _);
         }
+    }
+
+    // The rename is final: the job then reverses, and overwrites the newer disks.
+    private async Task<StartOutcome?> TakeReplicaAsync(ProxmoxConfig config, ProxmoxView view, CancellationToken stop)
+    {
+        if (await ZfsReplica.ReadAsync(cluster, config, view, stop).ConfigureAwait(false) is not { } replica)
+            return ProxmoxOutcomes.Wait(ZfsReplica.Missing);
+        var (evidence, now) = (Evidence, cluster.Time.GetUtcNow());
+        if (evidence?.Guests.Find(each => each.Id == config.Id) is not { } guest)
+            return ProxmoxOutcomes.Wait("its RPO is not known yet");
+        var proven = ConfigRoutes.StateOf(config.Node, evidence);
+        if (ReplicaLag.TakeRefusal(guest, config.Node, proven, replica.Age, now) is { } refusal)
+            return ProxmoxOutcomes.Wait(refusal);
+        if (await replica.AlignAsync(cluster, stop).ConfigureAwait(false) is { } error)
+            return new(StartVerdict.HostLacks, $"{view.Self} cannot run {config.Id}: {error}");
+        await RenameAsync(config, view, stop).ConfigureAwait(false);
+        _losses[config.Id] = ReplicaLag.Loss(guest, config.Node, replica.Age, now);
+        return null;
+    }
+
+    private async Task RenameAsync(ProxmoxConfig config, ProxmoxView view, CancellationToken stop)
+    {
+        // Unlock first: a lock that is moved here would count as one from this boot.
+        if (config.IsLocked)
+            await cluster.UnlockAsync(config).WaitAsync(stop).ConfigureAwait(false);
+        await cluster.MoveAsync(config, view.Self).WaitAsync(stop).ConfigureAwait(false);
     }
 
     private async Task<ToolResult?> RunWhileOnlineAsync(ToolCommand command, string node, CancellationToken stop)

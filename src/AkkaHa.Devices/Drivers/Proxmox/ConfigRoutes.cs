@@ -8,7 +8,7 @@ internal enum ConfigRoute
     /// <summary>The other node migrates it, under Proxmox's own locks.</summary>
     Migrate,
 
-    /// <summary>Its lock is removed, and the file is renamed.</summary>
+    /// <summary>Its lock is removed, and the file is renamed. A replica has further conditions.</summary>
     Take,
 
     /// <summary>The start waits until the other node is back or proven off.</summary>

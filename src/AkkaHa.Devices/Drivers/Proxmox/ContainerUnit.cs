@@ -39,7 +39,7 @@ internal sealed class ContainerUnit(ProxmoxCluster cluster, ResourceId id)
             return null;
         try
         {
-            var command = new ToolCommand(cluster.Host.Root + "/usr/bin/systemctl", arguments, Timeout);
+            var command = new ToolCommand(cluster.Host.Systemctl, arguments, Timeout);
             return await cluster.Tools.RunAsync(command).ConfigureAwait(false);
         }
         catch (ToolMissingException)

@@ -176,7 +176,8 @@ internal sealed class GuestWatcher(ResourceId id, ProxmoxCluster cluster, Action
     {
         var now = run.ExitedAt ??= cluster.Time.GetUtcNow();
         var view = await cluster.TryReadAsync().ConfigureAwait(false);
-        var tasks = ProxmoxTask.Of(cluster.Host, id, view);
+        var tasks = ProxmoxTask.Of(cluster.Host, id, view)
+            .UnionBy(ProxmoxTask.JustBegun(cluster.Host, id, now), task => task.Upid).ToList();
         var holders = tasks.FindAll(task => task is { MayRestart: true, IsRunning: true });
         run.Backup ??= holders.Find(task => task.IsBackup);
         var isRebooting = id.Kind == ResourceKind.Vm

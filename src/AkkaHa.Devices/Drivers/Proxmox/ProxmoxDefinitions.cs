@@ -28,6 +28,11 @@ internal sealed class ProxmoxDefinitions(
 
     public void Know(FenceEvidence evidence) => mover.Evidence = evidence;
 
+    public string? TakeLoss(ResourceId id) => mover.TakeLoss(id);
+
+    public Task SendDisksAsync(Action<string> warn, CancellationToken cancellationToken) =>
+        new ProxmoxReplication(cluster).FinishAsync(() => mover.Evidence?.Guests ?? [], warn, cancellationToken);
+
     public async Task<IReadOnlyList<PlatformProblem>> InspectAsync(CancellationToken cancellationToken) =>
         ProxmoxProblems.Of(node, cluster.Host, await cluster.TryRecentAsync().ConfigureAwait(false), _committed);
 

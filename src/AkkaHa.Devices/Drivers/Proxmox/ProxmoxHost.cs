@@ -12,6 +12,8 @@ internal sealed record ProxmoxHost(string Root = "")
 
     internal string Tasks => Root + "/var/log/pve/tasks";
 
+    internal string Systemctl => Root + "/usr/bin/systemctl";
+
     public bool IsPresent => File.Exists(Tool("qm")) && Directory.Exists(Etc);
 
     public string Tool(string name) => $"{Root}/usr/sbin/{name}";
@@ -32,6 +34,9 @@ internal sealed record ProxmoxHost(string Root = "")
     internal string LockFile(ResourceId id) => id.Kind == ResourceKind.Vm
         ? $"{Root}/var/lock/qemu-server/lock-{Vmid(id)}.conf"
         : $"{Root}/run/lock/lxc/pve-config-{Vmid(id)}.lock";
+
+    /// <summary>The file that a replication or a migration of the guest locks on its node.</summary>
+    internal string MigrationLock(ResourceId id) => $"{Root}/var/lock/pve-manager/pve-migrate-{Vmid(id)}";
 
     internal string Rootfs(ResourceId id) => $"{Root}/var/lib/lxc/{Vmid(id)}/rootfs";
 

@@ -4,6 +4,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Drivers.Proxmox;
@@ -29,6 +30,9 @@ internal sealed class ProxmoxMigration(ProxmoxCluster cluster, ProxmoxLifecycle 
         _sent.TryRemove(id, out _);
         await lifecycle.AwaitTasksAsync(guest, rule => rule.DelaysMove, HasTime, CancellationToken.None)
             .ConfigureAwait(false);
+        if (await new ProxmoxReplication(cluster).PrepareMigrationAsync(id, HasTime, CancellationToken.None)
+            .ConfigureAwait(false) is { } error)
+            return new(MigrationStage.Failed, error);
         if (!HasTime())
             return new(MigrationStage.Failed, $"The migration of {id} was cancelled or timed out before it began.");
 
@@ -107,6 +111,9 @@ internal sealed class ProxmoxMigration(ProxmoxCluster cluster, ProxmoxLifecycle 
     {
         var host = cluster.Host;
         if (!File.Exists(host.ConntrackHelper) || cluster.Last is not { } view || !view.Online.ContainsKey(node))
+            return false;
+        // The helper is a unit, and systemd starts none during a shutdown.
+        if (await ServiceUnit.HostShutdownKindAsync(cluster.Tools, host.Systemctl).ConfigureAwait(false) is not null)
             return false;
         var query = ProxmoxSsh.Command(host, view, node, $"test -f {host.ConntrackHelper}", QueryTimeout);
         return await cluster.RunAsync(query, CancellationToken.None).ConfigureAwait(false) is null;

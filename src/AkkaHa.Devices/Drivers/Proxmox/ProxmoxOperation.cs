@@ -50,6 +50,9 @@ internal static class ProxmoxOperation
     public static bool HasStaleLock(ProxmoxCluster cluster, ResourceId id, ProxmoxView view) =>
         view.Local(id) is { IsLocked: true } && Find(cluster, id, view) is null;
 
+    /// <summary>Whether a replication or a migration is sending the guest's disks from this node.</summary>
+    public static bool IsSending(ProxmoxHost host, ResourceId id) => IsFileLocked(host.MigrationLock(id));
+
     private static GuestOperation Of(ProxmoxTask task, string? held) =>
         new(OperationKind.Task, $"the Proxmox task {task.Type}{(held is null ? "" : $" (lock '{held}')")}");
 

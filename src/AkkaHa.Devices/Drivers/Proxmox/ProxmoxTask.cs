@@ -10,6 +10,9 @@ namespace AkkaHa.Devices.Drivers.Proxmox;
 /// </summary>
 internal sealed record ProxmoxTask(int Pid, long StartTicks, string Type, string Vmid, long? EndedAt, bool IsOk)
 {
+    // Proxmox waits 10 s for the lock of its list.
+    private static readonly TimeSpan ListingDelay = TimeSpan.FromSeconds(30);
+
     public string Upid { get; init; } = "";
 
     public bool IsRunning =>
@@ -54,6 +57,24 @@ internal sealed record ProxmoxTask(int Pid, long StartTicks, string Type, string
                : task.Vmid == ProxmoxHost.Vmid(id) && !task.Type.EndsWith("proxy", StringComparison.Ordinal)
            select task,
     ];
+
+    /// <summary>
+    /// The guest's newest tasks, from their logs. Proxmox creates a log before its worker begins, and lists the task
+    /// only afterwards, when a stop may already be complete.
+    /// </summary>
+    public static List<ProxmoxTask> JustBegun(ProxmoxHost host, ResourceId id, DateTimeOffset now)
+    {
+        var (tasks, since) = (new DirectoryInfo(host.Tasks), now - ListingDelay);
+        return
+        [
+            .. from directory in tasks.Exists ? tasks.GetDirectories() : []
+               where directory.LastWriteTimeUtc >= since
+               from log in directory.EnumerateFiles($"UPID:*:{ProxmoxHost.Vmid(id)}:*")
+               let task = Parse(log.Name)
+               where task is { IsBackup: false } && task.Vmid == ProxmoxHost.Vmid(id) && log.LastWriteTimeUtc >= since
+               select task.IsRunning ? task : task.WithLoggedEnd(host),
+        ];
+    }
 
     /// <summary>The running task that holds the guest's lock.</summary>
     public static ProxmoxTask? Locking(ProxmoxHost host, ResourceId id, ProxmoxView? view) =>

@@ -83,6 +83,17 @@ internal sealed record ProxmoxView(
     internal IEnumerable<ProxmoxSection> JobsOf(ResourceId id) => Replications.Where(job =>
         job.Name.Split('-')[0] == ProxmoxHost.Vmid(id) && job.Property("remove_job") is null);
 
+    /// <summary>
+    /// Whether a job still points at the guest's own node, as after a failover. Proxmox reverses it when that node next
+    /// lists its jobs. Until then, a migration back fails, or copies the disks in full under new names.
+    /// </summary>
+    internal bool HasUnreversedJob(ProxmoxConfig config) =>
+        JobsOf(config.Id).Any(job => job.Property("target") == config.Node);
+
+    /// <summary>The job that replicates a guest to a node, or will once it is reversed.</summary>
+    internal ProxmoxSection? JobTo(string node, ProxmoxConfig config) => JobsOf(config.Id).FirstOrDefault(
+        job => job.Property(job.Property("target") == config.Node ? "source" : "target") == node);
+
     internal ProxmoxConfig? Local(ResourceId id) =>
         Guests.TryGetValue(id, out var config) && config.Node == Self ? config : null;
 

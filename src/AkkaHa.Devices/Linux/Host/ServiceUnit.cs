@@ -55,11 +55,11 @@ internal static class ServiceUnit
     /// Whether the host is shutting down or rebooting, which stops its guests; null if only the daemon is stopping.
     /// systemd has a job for the target that it is entering (systemd.special(7)).
     /// </summary>
-    public static async Task<LeaveKind?> HostShutdownKindAsync(IToolRunner tools)
+    public static async Task<LeaveKind?> HostShutdownKindAsync(IToolRunner tools, string systemctl = "systemctl")
     {
         try
         {
-            var listJobs = new ToolCommand("systemctl", ["list-jobs", "--full", "--no-legend"], Timeout);
+            var listJobs = new ToolCommand(systemctl, ["list-jobs", "--full", "--no-legend"], Timeout);
             var jobs = (await tools.RunAsync(listJobs).ConfigureAwait(false)).Output;
             var units = jobs.Split('\n').Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
                 .Where(job => job.Length > 1).Select(job => job[1]).ToHashSet(StringComparer.Ordinal);

@@ -1,5 +1,7 @@
+using AkkaHa.Core.Decisions.Maintenance;
 using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Tests.Decisions.Placement;
@@ -63,6 +65,40 @@ public sealed class ReplicaTests
 
         Assert.Contains("replica on pve2 is overdue", problem.Text, StringComparison.Ordinal);
         Assert.Null(_cluster.Refusal(new MoveResource(Cluster.Vm(1), Cluster.Node(2), MoveKind.Relocate, "a test")));
+    }
+
+    [Fact]
+    public void No_replica_is_chosen_while_the_node_with_the_newest_disks_is_online()
+    {
+        Replicate(10, 10, rpo: null);
+        var (seen, owner) = (_cluster.Seen(), Cluster.Node(1));
+        var report = seen.Reports[owner] with { Problems = [new(ProblemKinds.HypervisorDown, "pve1", "no quorum")] };
+        seen = seen with { Reports = seen.Reports.SetItem(owner, report) };
+
+        var refusal = new PlacementRound(_cluster.State, seen, _cluster.Settings).Refusal(_cluster[1], Cluster.Node(2));
+
+        Assert.Contains("akkaha fence off pve1", refusal, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(10, null, true)]
+    [InlineData(61, null, false)]
+    [InlineData(1, 5, false)]
+    [InlineData(30, 20, false)]
+    [InlineData(10, 20, true)]
+    public void A_guest_returns_only_while_its_replication_works(int syncedMinutes, int? failedMinutes, bool returns)
+    {
+        Replicate(syncedMinutes, 10, rpo: null);
+        var guest = _cluster[1] with
+        {
+            ReturnTo = Cluster.Node(2),
+            FailedNodes = failedMinutes is null ? [] : [Cluster.Node(2)],
+            FailedAt = _cluster.Clock.AddMinutes(-failedMinutes ?? 0),
+        };
+
+        var commands = Evacuation.Decide(_cluster.State.With(guest), _cluster.Seen(), _cluster.Settings);
+
+        Assert.Equal(returns, commands.Any());
     }
 
     private void Replicate(int secondMinutes, int thirdMinutes, int? rpo)

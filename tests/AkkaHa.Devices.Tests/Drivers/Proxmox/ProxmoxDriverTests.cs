@@ -109,6 +109,28 @@ public sealed class ProxmoxDriverTests : StandInCluster
     }
 
     [Fact]
+    public async Task A_stop_that_Proxmox_has_not_listed_yet_is_no_crash()
+    {
+        await Boot();
+
+        await _a.Qm("unlisted-stop 100");
+
+        Assert.Equal(GuestExitReason.GuestShutdown, await _a.NextExit());
+    }
+
+    [Fact]
+    public async Task A_host_that_shuts_down_migrates_without_the_connection_state()
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(_a.Host.ConntrackHelper)!);
+        await File.WriteAllTextAsync(_a.Host.ConntrackHelper, "");
+        _folder.Write("a/stopping", "");
+
+        var sent = await _a.Driver.CopyToSwitchOverAsync(_vm, "b", new MigrationLimits(), _ => { });
+
+        Assert.True(sent.Stage == MigrationStage.AtSwitchOver, sent.Detail);
+    }
+
+    [Fact]
     public async Task Ordered_and_manual_migrations_keep_the_guest_running()
     {
         await Boot();
