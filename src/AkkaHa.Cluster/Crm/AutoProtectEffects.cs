@@ -22,10 +22,10 @@ internal sealed class AutoProtectEffects(CrmContext crm, CrmLog log, CrmObserver
 
     public void OnTick()
     {
-        var options = log.Committed.Options;
-        if (!options.AutoProtect && _scannedAt is not null && !_isBusy)
+        var interval = AutoProtection.ScanInterval(log.Committed.Options, observer.Observed);
+        if (interval is null && _scannedAt is not null && !_isBusy)
             (Guests, _scannedAt) = (new(), null);
-        if (!options.AutoProtect || _isBusy || crm.Now - _scannedAt < AutoProtection.ScanInterval(options) || !MayAct)
+        if (interval is null || _isBusy || crm.Now - _scannedAt < interval || !MayAct)
             return;
 
         _scannedAt = crm.Now;
@@ -47,7 +47,7 @@ internal sealed class AutoProtectEffects(CrmContext crm, CrmLog log, CrmObserver
     public void OnChecked(Checked batch)
     {
         _isBusy = false;
-        if (!MayAct || batch is not ([var add, ..], { } report))
+        if (!MayAct || batch is not ([var add, ..], { } report) || !Guests.IsWanted(log.Projected, add))
             return;
 
         var checks = report.Nodes.Select(node => (node.Node, node.CannotRun.GetValueOrDefault(add.Definition.Id)));

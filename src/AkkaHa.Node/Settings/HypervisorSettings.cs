@@ -39,6 +39,8 @@ public sealed record HypervisorSettings(
     /// <summary>Whether Proxmox guests get the start guard as their hookscript.</summary>
     public bool ProxmoxHookscript { get; init; } = true;
 
+    private string ProxmoxTag { get; init; } = "";
+
     /// <summary>The limits of live migrations.</summary>
     public MigrationLimits Migration { get; init; } = new();
 
@@ -74,7 +76,7 @@ public sealed record HypervisorSettings(
         new QemuDriverOptions(
             Program, Accelerator, Machine, AllowHostCache, Cpu, QemuUser, QemuSandbox, MemoryOverheadBytes),
         new LibvirtOptions(LibvirtUri, LibvirtMigrationUri),
-        new ProxmoxOptions(ProxmoxHookscript),
+        new ProxmoxOptions(ProxmoxHookscript, ProxmoxTag),
         new CommandOptions(Command, Parameters, IsStartTimeoutAuto ? null : StartTimeout, MonitorInterval),
         .. OtherOptions,
     ];
@@ -96,7 +98,7 @@ public sealed record HypervisorSettings(
             MemoryOverheadBytes = qemu.MemoryOverheadBytes,
         },
         LibvirtOptions libvirt => this with { LibvirtUri = libvirt.Uri, LibvirtMigrationUri = libvirt.MigrationUri },
-        ProxmoxOptions proxmox => this with { ProxmoxHookscript = proxmox.Hookscript },
+        ProxmoxOptions proxmox => this with { ProxmoxHookscript = proxmox.Hookscript, ProxmoxTag = proxmox.Tag },
         CommandOptions commands => this with
         {
             Command = commands.Command,

@@ -1,5 +1,6 @@
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
 using AkkaHa.Core.Tests.Decisions.Placement;
 
 namespace AkkaHa.Core.Tests.Decisions;
@@ -14,6 +15,8 @@ public sealed class InstallerTests
         {
             HasId = true,
         };
+
+    public InstallerTests() => _cluster.Give(new SetOptions(AutoProtect: true));
 
     [Theory]
     [InlineData(true, 1)]

@@ -18,6 +18,9 @@ internal sealed record SkippedGuest(string Name, NodeName Node, SkipKind Kind, s
 /// </summary>
 internal sealed class AutoProtection
 {
+    // Someone who has set a tag is waiting for its effect.
+    private const int TagScanSeconds = 15;
+
     // An attempt changes the guest's autostart or hookscript, and then changes it back.
     private static readonly TimeSpan RetryPause = TimeSpan.FromMinutes(10);
 
@@ -54,11 +57,18 @@ internal sealed class AutoProtection
         let text = $"{entry.Title} on {entry.Node} cannot be protected. {entry.Status.Reason}"
         select new Problem(ProblemKinds.GuestUnprotected, entry.Subject, text) { Node = entry.Node };
 
-    public static bool IsActive(ClusterState state) =>
-        state is { Options.AutoProtect: true, IsArmed: true, Shutdown: null };
+    public static bool IsActive(ClusterState state) => state is { IsArmed: true, Shutdown: null };
 
-    public static TimeSpan ScanInterval(ClusterOptions options) =>
-        TimeSpan.FromSeconds(Math.Clamp(options.AutoProtectAfter.TotalSeconds / 5, 5, 60));
+    /// <summary>Null if neither the option nor a tag can add a guest.</summary>
+    public static TimeSpan? ScanInterval(ClusterOptions options, Observations seen)
+    {
+        var hasTags = seen.Reports.Values.Any(
+            report => report.Drivers.Exists(driver => DriverCapabilities.Of(new(driver)).HasTags));
+        var longest = hasTags ? TagScanSeconds : 60;
+        return options.AutoProtect
+            ? TimeSpan.FromSeconds(Math.Clamp(options.AutoProtectAfter.TotalSeconds / 5, 5, longest))
+            : hasTags ? TimeSpan.FromSeconds(TagScanSeconds) : null;
+    }
 
     /// <summary>Takes the result of a scan, and returns the guests that the other nodes should check now.</summary>
     public ImmutableList<AddResource> Scanned(
@@ -68,14 +78,15 @@ internal sealed class AutoProtection
             state.Resources.Values.Where(guest => !guest.Removed).Select(guest => guest.Definition.Uuid).ToHashSet();
         var (before, due) = (_running, new List<Entry>());
         _running = [];
-        var running = found.Where(each => !each.Guest.IsOff).GroupBy(each => each.Guest.Definition.Uuid);
+        var running = found.Where(each => !each.Guest.IsOff && (state.Options.AutoProtect || each.Guest.IsTagged))
+            .GroupBy(each => each.Guest.Definition.Uuid);
         foreach (var copies in running.Where(copies => !managed.Contains(copies.Key)))
         {
             var (node, guest) = copies.First();
             var entry = before.TryGetValue(copies.Key, out var known) && !known.IsExempt
                 ? known with { Node = node, Guest = guest }
                 : new Entry(node, guest, now);
-            var isDue = now - entry.Since >= state.Options.AutoProtectAfter && now >= entry.RetryAt;
+            var isDue = (guest.IsTagged || now - entry.Since >= state.Options.AutoProtectAfter) && now >= entry.RetryAt;
             var isInstalling = guest.IsInstaller && !WasRemoved(state, guest);
             if (Exemption(state, guest) is { } exemption)
                 entry = Exempted(entry, exemption, isInstalling ? known?.InstallingSince ?? now : null, now);
@@ -88,6 +99,10 @@ internal sealed class AutoProtection
 
         return Additions(state, due, found.Select(each => each.Guest));
     }
+
+    /// <summary>False if the option that chose the guest was switched off since the scan.</summary>
+    public bool IsWanted(ClusterState state, AddResource add) =>
+        state.Options.AutoProtect || _running.GetValueOrDefault(add.Definition.Uuid) is { Guest.IsTagged: true };
 
     /// <summary>Why a guest cannot be added after all, given what each host has found that it cannot run.</summary>
     public static string? Refusal(

@@ -6,15 +6,16 @@ namespace AkkaHa.Core.Model.Guests;
 /// The platform has one cluster-wide definition, and starts the guest only on the node that holds it.
 /// </param>
 /// <param name="Replicates">A guest can fail over to an asynchronous replica of its disks.</param>
+/// <param name="HasTags">A tag on the platform can ask for a guest's protection.</param>
 internal readonly record struct DriverCapabilities(
-    bool HasStartGuard, bool SharesDefinitions = false, bool Replicates = false)
+    bool HasStartGuard, bool SharesDefinitions = false, bool Replicates = false, bool HasTags = false)
 {
     // Stored state and the reports of older nodes carry only the name, and every replica must derive the same from
     // it, whichever drivers its own node has. Null stands for a node's default driver.
     public static DriverCapabilities Of(DriverDefinition? driver) => driver?.Name switch
     {
         null or "libvirt" => new(HasStartGuard: true),
-        DriverDefinition.Proxmox => new(HasStartGuard: true, SharesDefinitions: true, Replicates: true),
+        DriverDefinition.Proxmox => new(HasStartGuard: true, SharesDefinitions: true, Replicates: true, HasTags: true),
         _ => default,
     };
 }

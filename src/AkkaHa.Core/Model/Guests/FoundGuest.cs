@@ -31,6 +31,9 @@ public sealed record FoundGuest(string Name, ResourceDefinition Definition)
     /// <summary>Whether the <see cref="Exemption"/> is meant to end with the installation of its system.</summary>
     internal bool IsInstaller { get; init; }
 
+    /// <summary>Whether a tag on its platform asks for its protection.</summary>
+    internal bool IsTagged { get; init; }
+
     /// <summary>The lowest id whose number is not taken. It takes that number.</summary>
     internal static ResourceId TakeFreeId(HashSet<int> taken)
     {

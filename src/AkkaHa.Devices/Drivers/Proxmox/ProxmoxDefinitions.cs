@@ -18,6 +18,9 @@ internal sealed class ProxmoxDefinitions(
     private readonly DestroyedGuests _destroyed = new(cluster.Host, Path.Combine(hook.DataDirectory, "proxmox-guests"));
     private volatile HashSet<ResourceId> _committed = [];
 
+    /// <summary>The tag that asks for protection. It is only read, and only of guests that are not managed.</summary>
+    public string Tag { get; set; } = "";
+
     public void Know(IReadOnlyList<ResourceDefinition> committed)
     {
         _committed = [.. committed.Select(guest => guest.Id)];
@@ -219,6 +222,9 @@ internal sealed class ProxmoxDefinitions(
             Changes = [.. changes],
             Exemption = exemption?.Reason,
             IsInstaller = exemption is { IsInstaller: true },
+            // A switch from or to ha-manager has its guests 'ignored' there, and must not be overtaken.
+            IsTagged = ProxmoxFile.HasTag(config.Keys, Tag)
+                && !view.HaResources.Exists(each => each.Name == ProxmoxHost.Vmid(id)),
             Obstacle = view.IsHaManaged(id)
                 ? $"ha-manager manages it. Run 'akkaha proxmox switch-over', or first 'ha-manager remove {id}'."
                 : config.Lock is { } held ? $"Proxmox has locked it ({held}). Try again when that has ended."

@@ -6,7 +6,11 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>The keys below <c>akkaha.hypervisor.proxmox</c>.</summary>
-internal sealed record ProxmoxOptions(bool Hookscript);
+internal sealed record ProxmoxOptions(bool Hookscript, string Tag)
+{
+    public static ProxmoxOptions Read(ISettingsSection section) =>
+        new(section.Flag("hookscript"), section.IsOff("tag") ? "" : section.Text("tag"));
+}
 
 /// <summary>Proxmox VE's VMs and containers.</summary>
 internal sealed class ProxmoxDriverType : DriverType
@@ -31,12 +35,13 @@ internal sealed class ProxmoxDriverType : DriverType
     public override object Read(ISettingsSection section, IEnumerable<string> types) =>
         types.Contains(Name) && types.FirstOrDefault(type => type != Name && type != "qemu") is { } other
             ? throw section.Wrong("additional-types", $"combines proxmox with {other}; only qemu can run beside it")
-            : new ProxmoxOptions(section.Child("proxmox").Flag("hookscript"));
+            : ProxmoxOptions.Read(section.Child("proxmox"));
 
     public override IHypervisor Create(DriverNode node, DriverTools host) => new ProxmoxHypervisor(
         node.Name, node.RunDirectory, new ProxmoxHost(), Hook(node, host.Time), host.Tools, host.Time)
     {
         MigrationNetwork = node.MigrationNetwork,
+        Tag = node.Options<ProxmoxOptions>().Tag,
         Storages = host.Storages,
     };
 

@@ -7,8 +7,7 @@ internal static class ProxmoxExemptions
 
     public static Exemption? Of(IReadOnlyDictionary<string, string> config)
     {
-        if (ProxmoxFile.List(config.GetValueOrDefault("tags", ""))
-            .Contains(OptOutTag, StringComparer.OrdinalIgnoreCase))
+        if (ProxmoxFile.HasTag(config, OptOutTag))
             return new($"It has the tag {OptOutTag}.");
 
         // The GUI puts the CD after the disk, where it stays without effect once the system is installed.

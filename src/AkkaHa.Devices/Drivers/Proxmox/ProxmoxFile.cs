@@ -112,6 +112,9 @@ internal static partial class ProxmoxFile
     public static string[] List(string text) =>
         text.Split([',', ';', ' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
 
+    public static bool HasTag(IReadOnlyDictionary<string, string> guest, string tag) =>
+        List(guest.GetValueOrDefault("tags", "")).Contains(tag, StringComparer.OrdinalIgnoreCase);
+
     /// <summary>Whether Proxmox reads the text as true.</summary>
     public static bool IsOn(string? text) => text?.ToLowerInvariant() is "1" or "on" or "yes" or "true";
 

@@ -12,6 +12,19 @@ public sealed class ProxmoxPlatformTests : StandInCluster
     private const string Guard = "local:snippets/akkaha-guard";
 
     [Fact]
+    public async Task A_tag_asks_for_protection_unless_ha_manager_lists_the_guest()
+    {
+        async Task<IEnumerable<ResourceId>> Tagged() => (await _a.Driver.FindAsync(new HashSet<Guid>()))
+            .Where(guest => guest.IsTagged).Select(guest => guest.Definition.Id);
+        await Task.WhenAll(_a.Qm("set 100 --tags web;HA"), _a.Pct("set 200 --tags haproxy"));
+        Assert.Equal([_vm], await Tagged());
+
+        _folder.Write("a/etc/pve/ha/resources.cfg", "vm: 100\n\tstate ignored\n");
+
+        Assert.Empty(await Tagged());
+    }
+
+    [Fact]
     public async Task A_mounted_container_keeps_its_lock_and_its_node_until_it_is_unmounted()
     {
         var container = StandInNode.Container;

@@ -26,6 +26,7 @@ internal sealed class StandInNode : IAsyncDisposable
         Driver = new(new(name), Files.RunDirectory, Host, hook, Real.Tools, TimeProvider.System)
         {
             MigrationNetwork = network,
+            Tag = "ha",
         };
         Driver.Watch(exit => _exits.Writer.TryWrite(exit));
         Driver.Know([GuestTraits.Of(Vm), GuestTraits.Of(Container)]);
