@@ -49,6 +49,9 @@ public sealed record NodeContext
     /// <summary>Sends the writes that only this host has, before it goes down; null if no driver does that.</summary>
     internal Func<CancellationToken, Task>? SendDisks { get; init; }
 
+    /// <summary>Gets what this node has completed as the CRM. It must not block.</summary>
+    internal Action<Intervention>? OnIntervention { get; init; }
+
     /// <summary>This node.</summary>
     public required NodeName Self { get; init; }
 

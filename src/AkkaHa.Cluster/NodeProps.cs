@@ -71,7 +71,7 @@ internal sealed class NodeProps(NodeContext context)
     {
         var devices = new CrmDevices(
             context.StorageFence, context.DiskCheck, context.Canaries, new(context.NfsLocks, context.Ceph),
-            MeasuresLoad: context.LoadMeter is not null);
+            MeasuresLoad: context.LoadMeter is not null, context.OnIntervention);
         return Props.Create(() => new CrmActor(
             _node, _settings, context.Log, _guard, _fencing, _storages, devices, Status, replica, membership, events));
     }

@@ -256,6 +256,7 @@ public sealed class NodeDaemon
             _ = new PlatformStorageMonitor(platform, configStore, _time).RunAsync(stop);
         var report = new NodeDiagnostics(() => _settings, Gateway, _devices.Tools, _time);
         _ = credentials?.RenewWhenDueAsync(stop);
+        var history = DriverSet.Members(hypervisor).OfType<IPlatformHistory>().FirstOrDefault();
         var isFirst = true;
         while (!stop.IsCancellationRequested && !File.Exists(configHost.RemovalMarker))
         {
@@ -270,6 +271,8 @@ public sealed class NodeDaemon
                         ?? throw new InvalidOperationException("akkaha.tls is not set."),
                 AwaitRelease = drivers.AwaitReleaseAsync,
                 SendDisks = limit => drivers.SendDisksAsync(_log.Warn, limit),
+                OnIntervention =
+                    history is null ? null : done => history.Add(done, _settings.Api.PageOf(_settings.Self.Host)),
                 MigratesLive = capabilities.LiveMigration,
                 HasManualTools = hypervisor is not QmpHypervisor && !AreGuestsInProcess,
                 GuestDefaults = () => (capabilities.Machine, capabilities.Cpu),

@@ -77,7 +77,7 @@ internal sealed class CrmActor : TimedActor
         };
         _observer = new CrmObserver(crm, _log, fencing, guard, readsCanaries: devices.Canaries is not null, Advance);
         _problems = new ProblemMonitor(crm, _log, _observer, status.Concerns, Status);
-        _events = new CrmEvents(crm, _log, _observer, _problems, devices.DiskCheck);
+        _events = new CrmEvents(crm, _log, _observer, _problems, devices);
         _orders = new LrmOrders(crm, _log, _observer);
         _fencing = new FenceOperations(crm, _log, fencing, devices);
         _confirmations = new FenceConfirmations(crm, _log, _observer, fencing, this);

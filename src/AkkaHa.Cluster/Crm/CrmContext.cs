@@ -2,6 +2,7 @@ using Akka.Actor;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Canary;
 using AkkaHa.Devices.Storage;
 
@@ -10,7 +11,7 @@ namespace AkkaHa.Cluster.Crm;
 /// <summary>The devices that only the CRM uses; each is null if this node has none.</summary>
 internal sealed record CrmDevices(
     IStorageFence? StorageFence, IDiskCheck? DiskCheck, ICanaryReader? Canaries, StorageReleasers Releasers,
-    bool MeasuresLoad);
+    bool MeasuresLoad, Action<Intervention>? OnIntervention = null);
 
 /// <summary>The context shared by the parts of the CRM, which all run inside its actor.</summary>
 internal sealed record CrmContext(

@@ -5,15 +5,15 @@ using AkkaHa.Core.Decisions.Audit;
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
-using AkkaHa.Devices.Storage;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Crm;
 
 /// <summary>Records events for committed entries and for slow operations.</summary>
 internal sealed class CrmEvents(
-    CrmContext crm, CrmLog log, CrmObserver observer, ProblemMonitor problems, IDiskCheck? diskCheck)
+    CrmContext crm, CrmLog log, CrmObserver observer, ProblemMonitor problems, CrmDevices devices)
 {
+    private readonly Interventions _interventions = new();
     private OpenSplits _splits = new([]);
 
     public void OnElected() => _splits = OpenSplits.Of(log.Committed);
@@ -22,9 +22,14 @@ internal sealed class CrmEvents(
     {
         var entry = committed.Entry;
         (_splits, var resolved) = _splits.After(log.Committed, entry.Command);
+        var done = committed.IsApplied && devices.OnIntervention is not null
+            ? _interventions.Note(entry.Command, committed.Before, log.Committed)
+            : null;
         // A new CRM replays the entries of earlier ones, which have reported them.
         if (entry.Epoch != log.Epoch)
             return;
+        if (done is not null)
+            devices.OnIntervention!(done);
         var defined = (entry.Command as AddResource)?.Definition ?? (entry.Command as SetResource)?.Definition;
         if (committed.IsApplied && defined is { Name.Length: > 0 })
             crm.Events.Tell(new NameGuests([defined]));
@@ -55,7 +60,7 @@ internal sealed class CrmEvents(
 
     private void CheckDisks(ResourceDefinition guest, Epoch epoch)
     {
-        diskCheck?.CheckAsync(guest)
+        devices.DiskCheck?.CheckAsync(guest)
             .PipeTo(crm.Events, crm.Self, Found, cause => Found($"its disks could not be checked: {cause.Message}"));
 
         RecordEvent Found(string result) =>

@@ -1,5 +1,6 @@
 using System.Net;
 using AkkaHa.Devices.Fencing;
+using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Linux.Security;
 
 namespace AkkaHa.Node.Settings;
@@ -22,6 +23,12 @@ public sealed record ApiSettings(string? Socket)
 
     /// <summary>The site's own certificate for browsers; null for the node's.</summary>
     internal PemCertificate? Certificate { get; init; }
+
+    /// <summary>The URL of the web page of a node with that cluster address; null if it serves none.</summary>
+    internal string? PageOf(string host) => Listen is null ? null
+        : Listen.Address.Equals(IPAddress.Any) || Listen.Address.Equals(IPAddress.IPv6Any)
+            ? $"https://{HostText.WithPort(host, Listen.Port)}/"
+            : $"https://{Listen}/";
 
     internal static ApiSettings Read(Section section, TlsSettings? tls)
     {

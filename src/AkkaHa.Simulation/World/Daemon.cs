@@ -212,6 +212,7 @@ internal sealed class Daemon
             Ceph = world.Ceph?.HostOf(_machine, _devices),
             AwaitsCrashDump = () => _machine.HasCrashKernel,
             Replicas = () => world.Replicated?.ReplicasOn(_machine),
+            OnIntervention = world.Interventions.Add,
             Uplinks = world.Settings.HasUplinks ? VmHost : null,
         };
         if (world.Settings.HasStorage)

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Simulation.Devices;
 using AkkaHa.Simulation.Engine;
 using AkkaHa.Simulation.Network;
@@ -53,6 +54,8 @@ internal sealed class SimulatedWorld
     public StorageContent Share { get; } = new();
 
     public ReplicatedDisks? Replicated { get; set; }
+
+    public List<Intervention> Interventions { get; } = [];
 
     public Dictionary<string, byte[]> HeartbeatAreas { get; } = [];
 

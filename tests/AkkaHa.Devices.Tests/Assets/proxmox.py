@@ -40,7 +40,8 @@ def publish():
 def pmxcfs():
     for name in 'ab':
         host = cluster / name
-        for tool in 'usr/sbin/qm', 'usr/sbin/pct', 'usr/bin/ssh', 'usr/bin/systemctl', 'usr/bin/pvesr', 'sbin/zfs':
+        for tool in ('usr/sbin/qm', 'usr/sbin/pct', 'usr/bin/ssh', 'usr/bin/systemctl', 'usr/bin/pvesr', 'usr/bin/perl',
+                     'sbin/zfs'):
             write(host / tool, program.read_text(), 0o755)
         for directory in f'nodes/{name}/qemu-server', f'nodes/{name}/lxc', f'{name}/run/qemu-server', f'{name}/etc/pve/ha':
             (cluster / directory).mkdir(parents=True)
@@ -219,6 +220,8 @@ if program.name == 'ssh':
     peer = cluster / sys.argv[-2].split('@')[1]
     script = sys.argv[-1].replace(f'{root}/var/', f'{peer}/var/')
     os.execve('/bin/sh', ['sh', '-c', script], dict(PATH=f'{peer}/usr/sbin:{peer}/usr/bin:/usr/bin'))
+if program.name == 'perl':
+    sys.exit(write(cluster / 'written-tasks', '\n'.join(sys.argv[4:])))
 if program.name == 'pvesr':
     if sys.argv[1] == 'run':
         die('unable to sync to local node') if is_job_unreversed() else note_call()

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Drills;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Drivers.Proxmox.Copies;
 using AkkaHa.Devices.Drivers.Qmp;
 using AkkaHa.Devices.Drivers.Rehearsals;
@@ -16,7 +17,7 @@ namespace AkkaHa.Devices.Drivers.Proxmox;
 /// <summary>Runs the VMs and containers of Proxmox VE in place, through <c>qm</c> and <c>pct</c>.</summary>
 internal sealed class ProxmoxHypervisor
     : IHypervisor, ILiveMigration, IGuestControl, IGuestSearch, IGuestFinder, ICopyFinder, IDriverReports,
-        IDiskErrorRecovery, IRehearsalDriver
+        IDiskErrorRecovery, IRehearsalDriver, IPlatformHistory
 {
     /// <summary>A file in the run directory that holds the node's name, so that a canary knows where it runs.</summary>
     public const string NodeNameFile = "node-name";
@@ -33,6 +34,7 @@ internal sealed class ProxmoxHypervisor
     private readonly ProxmoxLifecycle _lifecycle;
     private readonly ProxmoxMigration _migration;
     private readonly ProxmoxDefinitions _definitions;
+    private readonly TaskWriter _tasks;
 
     public ProxmoxHypervisor(
         NodeName node, string runDirectory, ProxmoxHost host, ProxmoxHook hook, IToolRunner tools, TimeProvider time)
@@ -43,6 +45,8 @@ internal sealed class ProxmoxHypervisor
         _lifecycle = new(_cluster, _readiness, mover, hook);
         _migration = new(_cluster, _lifecycle, runDirectory);
         _definitions = new(node, _cluster, mover, hook, id => _guests.GetValueOrDefault(id));
+        _tasks = new(_cluster);
+        _ = _tasks.RunAsync(_stop.Token);
         Directory.CreateDirectory(runDirectory);
         AtomicFile.Write(
             Path.Combine(runDirectory, NodeNameFile), string.Concat(node.Value.Take(Devices.Drills.Canary.CanaryState.WriterLength)));
@@ -150,6 +154,8 @@ internal sealed class ProxmoxHypervisor
             ? new RunningGuest(operation.Text, Guid.Empty, 0, RunState.Running) { Operation = operation }
             : null;
     }
+
+    void IPlatformHistory.Add(Intervention done, string? page) => _tasks.Add(done, page);
 
     public IDisposable Watch(Action<GuestExit> onExit) => _exits.Add(onExit);
 

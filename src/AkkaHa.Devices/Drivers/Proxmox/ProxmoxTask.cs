@@ -35,6 +35,10 @@ internal sealed record ProxmoxTask(int Pid, long StartTicks, string Type, string
     /// <summary>Whether it may start the guest again, here or elsewhere, after the guest's process exits.</summary>
     public bool MayRestart => IsStart || IsMigration || IsRollback || IsBackup || Type is "qmreboot" or "vzreboot";
 
+    /// <summary>A console, or one of AkkaHa's own notes.</summary>
+    private bool IsHarmless => Type.EndsWith("proxy", StringComparison.Ordinal)
+        || Type.StartsWith(TaskWriter.TypePrefix, StringComparison.Ordinal);
+
     public bool MayBackUp(ResourceId id) => IsBackup && (Vmid.Length == 0 || Vmid == ProxmoxHost.Vmid(id));
 
     public static IEnumerable<ProxmoxTask> All(ProxmoxHost host) =>
@@ -48,13 +52,13 @@ internal sealed record ProxmoxTask(int Pid, long StartTicks, string Type, string
             .DistinctBy(task => (task.Pid, task.StartTicks)),
     ];
 
-    /// <summary>The tasks of a guest, except consoles. A backup job works on the guest that it has locked.</summary>
+    /// <summary>The tasks that work on a guest. A backup job works on the guest that it has locked.</summary>
     public static List<ProxmoxTask> Of(ProxmoxHost host, ResourceId id, ProxmoxView? view) =>
     [
         .. from task in All(host)
            where task.IsBackup
                ? task.MayBackUp(id) && view?.Local(id)?.Lock is "backup" or "snapshot" or "snapshot-delete"
-               : task.Vmid == ProxmoxHost.Vmid(id) && !task.Type.EndsWith("proxy", StringComparison.Ordinal)
+               : task.Vmid == ProxmoxHost.Vmid(id) && !task.IsHarmless
            select task,
     ];
 

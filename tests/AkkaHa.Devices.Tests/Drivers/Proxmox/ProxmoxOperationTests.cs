@@ -98,6 +98,7 @@ public sealed class ProxmoxOperationTests : IDisposable
 
     [Theory]
     [InlineData("a console", "vncproxy", null)]
+    [InlineData("a note of AkkaHa", "akkaha-restart", null)]
     [InlineData("qm disk import, which writes only a new volume", null, null)]
     [InlineData("a replication, which reads a snapshot", null, null)]
     [InlineData("a backup job that works on another guest", "vzdump", null)]

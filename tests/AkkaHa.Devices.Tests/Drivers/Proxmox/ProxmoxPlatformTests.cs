@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State.Nodes;
 using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Devices.Hypervisors;
@@ -10,6 +11,23 @@ namespace AkkaHa.Devices.Tests.Drivers.Proxmox;
 public sealed class ProxmoxPlatformTests : StandInCluster
 {
     private const string Guard = "local:snippets/akkaha-guard";
+
+    [Fact]
+    public async Task A_fence_and_its_failover_become_tasks_in_one_call()
+    {
+        var writer = new TaskWriter(new(_b.Host, Real.Tools, TimeProvider.System)) { QuietTime = TimeSpan.Zero };
+        writer.Add(new(InterventionKind.Fence, null, new("a"), "off"), page: null);
+        writer.Add(new(InterventionKind.Failover, _vm, new("b"), "moved"), "https://b/");
+        using var stop = new CancellationTokenSource();
+
+        _ = writer.RunAsync(stop.Token);
+        await Until(() => File.Exists(_folder["written-tasks"]));
+        await stop.CancelAsync();
+
+        Assert.Matches(
+            "^akkaha-fence\na\n.* off\n.*akkaha events a\nakkaha-failover\n100\n.* moved\n.*https://b/#/guest/vm:100$",
+            await File.ReadAllTextAsync(_folder["written-tasks"]));
+    }
 
     [Fact]
     public async Task A_tag_asks_for_protection_unless_ha_manager_lists_the_guest()
