@@ -15,7 +15,7 @@ from labs import HERE, NODES, Lab, until
 from proxmox_operations import FUNCTIONS, OPERATIONS_BY_TOOL
 from runner import TIMEOUT_SECONDS, BrokenTwin, Mismatch, check, in_parallel, table_keys
 
-MANUAL = HERE.parent.parent / "docs" / "proxmox.md"
+MANUAL = HERE.parent.parent / "docs" / "proxmox-work.md"
 INTENDED = {"hookscript", "restart"}
 FIRST_NUMBER = 1000
 TWIN_OFFSET, SPARE_OFFSET = 1000, 2000
