@@ -8,6 +8,9 @@
  *
  * With DISK, area 0 is on a disk of its own, which cannot create or delete an area atomically. A second creator's
  * header may land at any time, and formatting erases the label and then each block. Both change the area's id.
+ *
+ * With HOLD, the last deadline freezes the guest and filters its writes instead. A write stays in flight until the
+ * filter is lifted, also after a kill. What was alive or in flight at a proof must never act again.
  */
 #define TTL 2
 #ifndef MAX
@@ -31,6 +34,34 @@ bool otherId, formatting;
 bool runs = true, reading;
 byte permit, permitTerms = 1, wish = 1, deadline = TTL, lease = TTL, denial, ended;
 byte readAge, readAreas;
+
+#ifdef HOLD
+bool holds, inFlight, outdated;
+#ifdef NO_FILTER
+#define FILTERS false
+#else
+#define FILTERS holds
+#endif
+#define EXPIRE holds = holds || (!deadline && (runs || inFlight))
+#define MAY_RETURN (!proven || !(runs || holds))
+#define MAY_START (!holds)
+#ifdef ENDED_WITH_WRITES
+#define IS_DRAINED true
+#else
+#define IS_DRAINED (!inFlight)
+#endif
+#define PROVE proven = true; outdated = runs || inFlight
+#define KILL runs = false; outdated = outdated && inFlight
+#define VIOLATED ((proven || outdated) && ((runs && !holds) || (inFlight && !FILTERS)))
+#else
+#define EXPIRE runs = runs && deadline
+#define MAY_RETURN true
+#define MAY_START true
+#define IS_DRAINED true
+#define PROVE proven = true
+#define KILL runs = false
+#define VIOLATED (proven && runs)
+#endif
 
 #ifdef OLD_TERMS_UNTIL_COMMITTED
 #define REQUIRED permitTerms
@@ -78,15 +109,18 @@ active proctype world() {
   :: d_step {
        DOWN(deadline); DOWN(lease); UP(sinceGrant, TTL); UP(readAge, reading * TTL);
        UP(durableFor[0], (durableFor[0] -> TTL + 1 : 0)); UP(durableFor[1], (durableFor[1] -> TTL + 1 : 0));
-       runs = runs && deadline
+       EXPIRE
      }
 
   /* The CRM. */
   :: d_step { !deniedAt && position < MAX -> position++; deniedAt = position }
-  :: d_step { deniedAt && position < MAX -> position++; deniedAt = 0; proven = false; durableFor[0] = 0; durableFor[1] = 0 }
+  :: d_step {
+       deniedAt && position < MAX && MAY_RETURN ->
+       position++; deniedAt = 0; proven = false; durableFor[0] = 0; durableFor[1] = 0
+     }
   :: d_step { !deniedAt && terms != wish -> terms = wish; sinceGrant = 0 }
-  :: d_step { deniedAt && sinceGrant == TTL && (EXPIRED(0) || EXPIRED(1)) -> proven = true }
-  :: d_step { deniedAt && HAS_ENDED -> proven = true }
+  :: d_step { deniedAt && sinceGrant == TTL && (EXPIRED(0) || EXPIRED(1)) -> PROVE }
+  :: d_step { deniedAt && HAS_ENDED -> PROVE }
 
   /* The voter. One write of its previous daemon may still arrive. */
   :: COPY(0, 0) = deniedAt
@@ -112,7 +146,7 @@ active proctype world() {
   /* The boot. */
   :: d_step { !deniedAt -> permit = position; permitTerms = terms; denial = 0 }
   :: d_step { !deniedAt && !denial -> lease = TTL; deadline = TTL; sinceGrant = 0 }
-  :: d_step { lease -> runs = true }
+  :: d_step { lease && MAY_START -> runs = true }
   /* The terms follow its guests' storages: they change, or widen and then narrow. One proposal is open at a time. */
   :: d_step { wish == 1 -> wish = 2 }
   :: d_step { wish == 1 -> wish = 3 }
@@ -128,16 +162,25 @@ active proctype world() {
        RAISE(deadline, TTL - readAge); reading = false; readAge = 0; readAreas = 0
      }
 #ifdef ENDED_WITH_A_LEASE
-  :: d_step { denial -> runs = false; ended = denial }
+  :: d_step { denial -> KILL; ended = denial }
 #else
-  :: d_step { denial && !lease -> runs = false; ended = denial }
+  :: d_step { denial && !lease && IS_DRAINED -> KILL; ended = denial }
 #endif
 
-  :: assert(!(proven && runs))
+#ifdef HOLD
+  :: d_step { runs && !holds -> inFlight = true }
+  :: d_step { inFlight && (!FILTERS || !runs) -> inFlight = false; outdated = outdated && runs }
+  :: d_step { holds && runs -> KILL }
+  :: d_step { holds && (lease || !(runs || inFlight)) -> holds = false }
+#endif
+
+  :: assert(!VIOLATED)
 #if WITNESS == 1
   :: assert(!(runs && !lease && deadline == TTL))
 #elif WITNESS == 2
   :: assert(!(proven && !ended))
+#elif WITNESS == 3
+  :: assert(!(proven && runs && inFlight))
 #endif
   od
 }

@@ -16,18 +16,24 @@
  *
  * An order for the session that runs first is on its way from the start, from every epoch; the order for a second one follows its admission.
  *
+ * With HOLD, the boot may hold its guest instead of killing it. The guest submits writes, which land whenever no packet filter is in place,
+ * also after a kill. What was alive or in flight at a proof must never act again, since the guest may have run elsewhere.
+ *
  * Not in it: drift (it is inside B), a paused or sleeping host, an unarmed watchdog (no bound counts there), devices (they end the boot itself).
  *
  * Features:  -DV=2|3 voters  -DE epochs  -DR request numbers  -DMAX entries of the chain
  *            -DCONFIG   voters leave, one at a time, the highest first: {0 1 2} -> {0 1} -> {0}
  *            -DRESTARTS voters restart
  *            -DNO_RETURN the boot is not admitted again, which leaves room for other things
+ *            -DHOLD     see above; -DGAP the log is restored from a backup once, and forgets a proof
  * Bad ones:  -DDENIED_FROM_COMMIT -DGRANT_BEFORE_RECOVERY -DAMNESIAC_VOTER -DSTART_FORGOTTEN -DSTALE_CONFIGURATION -DCONFIGURATION_FORGOTTEN
  *            -DNO_FRESH_ROUND -DGATE_OPENED_BY_ORDER -DGRANTS_POOLED -DANSWER_WITHOUT_EPOCH -DPROOF_OF_ANY_DENIAL -DDENIAL_PER_SESSION
  *            -DSAME_SESSION_READMITTED
- * Not bad:   -DADMITTED_WHILE_IT_RUNS
+ *            with HOLD: -DRELEASED_BY_ONE_VOTER -DTHAWED_BEFORE_KILL -DNO_FILTER -DLIFTED_AFTER_KILL -DADMITTED_WITH_WRITES
+ *            -DADMITTED_WHILE_IT_RUNS -DNO_OWNED_TABLE -DNO_PLAIN_TABLE -DGAP_IGNORED
+ * Not bad:   -DADMITTED_WHILE_IT_RUNS without HOLD
  * Witness:   -DWITNESS=1 proven  2 admitted again after a proof  3 the denial lifted and the guest still alive  4 started in the second session
- *            5 proven under the last configuration
+ *            5 proven under the last configuration  6 proven with a held guest and a write in flight  7 a hold released after a denial
  */
 #ifndef V
 #define V 3
@@ -63,6 +69,36 @@ byte granted[R + 1];       /* bit per voter */
 byte under[R + 1];         /* the configuration that a number is counted under */
 
 bit runs = 1;              /* a guest is alive */
+#ifdef HOLD
+#define OWNED 1            /* the table that survives a reload of the firewall */
+#define PLAIN 2            /* the table that survives the feeder */
+#if defined(NO_FILTER)
+#define TABLES 0
+#elif defined(NO_OWNED_TABLE)
+#define TABLES PLAIN
+#elif defined(NO_PLAIN_TABLE)
+#define TABLES OWNED
+#else
+#define TABLES (OWNED | PLAIN)
+#endif
+bit frozen;                /* the guest's cgroup is frozen */
+bit inFlight;              /* the kernel has a write that it will retransmit */
+byte tables;
+bit disturbed;             /* the firewall was reloaded, or the feeder died */
+bit outdated;              /* a proof was committed while the guest or its write was there */
+bit gap;                   /* leases now name a gap in the log that the hold does not know */
+#define ACTS ((runs && !frozen) || (inFlight && !tables))
+/* what the feeder checks before it feeds without a lease */
+#define INERT ((!runs && !inFlight) || ((!runs || frozen) && (tables & TABLES) == TABLES))
+#ifdef ADMITTED_WITH_WRITES
+#define IS_EMPTY (!runs)
+#else
+#define IS_EMPTY (!runs && !tables)
+#endif
+#else
+#define INERT (!runs)
+#define IS_EMPTY (!runs)
+#endif
 bit session;               /* 0 the daemon that ran first, 1 a later one */
 bit openSession;           /* the newest one committed */
 
@@ -152,7 +188,15 @@ inline mayGrant(x, n) {
 }
 
 inline check() {
+#ifdef HOLD
+    outdated = (outdated || proven > 0) && (runs || inFlight);
+    assert(!(outdated && ACTS));
+#if WITNESS == 6
+    assert(!(proven > 0 && runs && inFlight));
+#endif
+#else
     assert(!(proven > 0 && runs));
+#endif
 #ifdef WITNESS
     assert(WITNESS != 1 || proven == 0);
     assert(WITNESS != 3 || !(size > 1 && done == size && chain[size - 1] == HEARD && runs));
@@ -268,8 +312,18 @@ inline propose(kind) {
 #define BINDS(x) promised[x] == cur
 #endif
 
+#if defined(RELEASED_BY_ONE_VOTER)
+#define MAY_RELEASE (sent > gone && granted[sent] != 0)
+#elif defined(GAP_IGNORED)
+#define MAY_RELEASE (lease > gone)
+#else
+#define MAY_RELEASE (lease > gone && !gap)
+#endif
+
 #ifdef GATE_OPENED_BY_ORDER
 #define GATE_OPEN true
+#elif defined(HOLD)
+#define GATE_OPEN (lease > gone && !tables)
 #else
 #define GATE_OPEN (lease > gone)
 #endif
@@ -379,7 +433,7 @@ end:
 #define MAY_RETURN true
 #else
     /* given up, it returns only empty, and not while an attempt is open */
-#define MAY_RETURN (proven > 0 && !runs) || (proven == 0 && !fenced)
+#define MAY_RETURN (proven > 0 && IS_EMPTY) || (proven == 0 && !fenced)
 #endif
     :: d_step { size < MAX && done == size && IS_NEW && (MAY_RETURN) -> read(size); if :: denied -> propose(ADMIT) :: else fi }
     :: d_step { session == 0 -> session = 1; asking = 0; orderEpoch = 0; wonBefore = 0; fresh = 0 }
@@ -442,7 +496,7 @@ end:
     NUMBER(4)
 #endif
     /* time passes; whoever has no later lease has killed its guests by then, or the watchdog has */
-    :: d_step { gone < sent && (lease > gone + 1 || !runs) ->
+    :: d_step { gone < sent && (lease > gone + 1 || INERT) ->
         gone++;
         granted[gone] = 0;
         under[gone] = 0;
@@ -451,7 +505,44 @@ end:
         :: else
         fi
        }
+#ifndef HOLD
     :: d_step { runs -> runs = 0 }
+#else
+    :: d_step { runs && !frozen -> inFlight = 1 }
+    :: d_step { inFlight && !tables -> inFlight = 0; check() }
+    /* the feeder freezes and filters, in either order and at any time */
+    :: d_step { runs -> frozen = 1 }
+    :: d_step { runs || inFlight -> tables = TABLES }
+    :: d_step { (frozen || tables) && MAY_RELEASE ->
+#if WITNESS == 7
+        assert(!(done > 1 && frozen));
+#endif
+        frozen = 0; tables = 0; check()
+       }
+    :: d_step { runs -> runs = 0; frozen = 0; check() }
+#ifdef THAWED_BEFORE_KILL
+    :: d_step { frozen && done > 0 -> frozen = 0; check() }
+#endif
+#ifdef LIFTED_AFTER_KILL
+    :: d_step { !runs -> tables = 0; check() }
+#else
+    :: d_step { !runs && !inFlight -> tables = 0 }
+#endif
+    /* the watchdog resets the host, or the kernel drops the connection of a killed process */
+    :: d_step { !runs && inFlight -> inFlight = 0; check() }
+    :: d_step { !disturbed && tables -> disturbed = 1; tables = tables & OWNED; check() }
+    :: d_step { !disturbed && tables -> disturbed = 1; tables = tables & PLAIN; check() }
+#ifdef GAP
+    :: d_step { proven > 0 && !gap && (frozen || tables) ->
+        gap = 1; proven = 0; fenced = 0; answers = 0; size = 0; done = 0;
+        k = 0;
+        do
+        :: k < V -> held[k] = 0; k++
+        :: else -> break
+        od
+       }
+#endif
+#endif
     /* an order of any epoch so far */
 #ifdef NO_FRESH_ROUND
 #define ORDER(e) :: d_step { e <= cur && !runs && ORDERED -> orderEpoch = e; wonBefore = cur; begin(); orderEpoch = 0; wonBefore = 0 }
