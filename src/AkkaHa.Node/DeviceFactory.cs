@@ -65,17 +65,18 @@ public sealed class DeviceFactory(
     internal async Task<bool> HasFeederAsync(NodeSettings settings) =>
         await Feeder(settings).TryStatusAsync(CancellationToken.None).ConfigureAwait(false) is not null;
 
-    private FeederClient Feeder(NodeSettings settings)
+    private FeederClient Feeder(NodeSettings settings) =>
+        new(FeederOf(settings) with { SecondDirectory = BootDirectoryOf(settings) }, watchdogFeeder ?? [], time);
+
+    internal static FeederSettings FeederOf(NodeSettings settings)
     {
         var (watchdog, directory) = (settings.Watchdog, settings.Hypervisor.RunDirectory);
         var feeder = new FeederSettings(watchdog.Device ?? "none", watchdog.Timeout, directory, directory)
         {
             LeaseLimit = settings.Lease.NodeTtl + settings.Lease.NodeTtl,
-            SecondDirectory = BootDirectoryOf(settings),
+            Name = settings.Node.Value,
         };
-        foreach (var driver in settings.Drivers)
-            feeder = driver.AddToFeeder(feeder, settings.Node);
-        return new(feeder, watchdogFeeder ?? [], time);
+        return settings.Drivers.Aggregate(feeder, (next, driver) => driver.AddToFeeder(next, settings.ForDrivers));
     }
 
     /// <summary>The faults that drills can inject on this node.</summary>

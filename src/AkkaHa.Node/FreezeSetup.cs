@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Fencing.Hold;
 using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Fencing.SelfFence.Disk;
 using AkkaHa.Devices.Linux.Host;
@@ -8,6 +9,7 @@ using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Storage.Ceph;
 using AkkaHa.Devices.Storage.San;
+using AkkaHa.Devices.Watchdog;
 using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Node;
@@ -31,12 +33,20 @@ internal static class FreezeSetup
         };
     }
 
-    public static FreezeKeeper Keeper(NodeSettings settings, Boot boot, LeaseTerms terms, TimeProvider time, Func<Guid> newId)
+    public static FreezeKeeper Keeper(
+        NodeSettings settings, Boot boot, LeaseTerms terms, FeederClient? feeder, TimeProvider time, Func<Guid> newId)
     {
+        var hold = new HoldFile(settings.Hypervisor.RunDirectory);
+        // A run directory on a disk may still have the hold of an earlier boot, and no feeder would replace it.
+        if (feeder is null)
+            hold.Write(null);
         var areas = Areas(settings).Select(area => area.Open(time));
         return new FreezeKeeper(
             Of(settings, boot, terms), new FreezeFile(settings.Hypervisor.RunDirectory),
-            new StorageHeartbeat(areas, HostClock.BootTime, newId), HostClock.BootTime);
+            new StorageHeartbeat(areas, HostClock.BootTime, newId), HostClock.BootTime)
+        {
+            Feeder = feeder is null ? null : new FeederHold(feeder, hold),
+        };
     }
 
     public static void Reconfigure(ILeaseGuard guard, NodeSettings before, NodeSettings after, TimeProvider time)

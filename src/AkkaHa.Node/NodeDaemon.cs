@@ -168,6 +168,7 @@ public sealed class NodeDaemon
         {
             PendingStarts = pendingStarts,
             Rehearsals = rehearsals,
+            Hold = new(_settings.Hypervisor.RunDirectory),
         };
         vmHost.Recall();
         // Awaited later: the query is slow on a busy host, and running guests are waiting for their lease.
@@ -193,7 +194,7 @@ public sealed class NodeDaemon
         }
 
         var terms = new LeaseTerms(_settings.Lease.NodeTtl, armed, feeder is not null && reason is null);
-        var freeze = FreezeSetup.Keeper(_settings, boot, terms, _time, NewUuid);
+        var freeze = FreezeSetup.Keeper(_settings, boot, terms, feeder, _time, NewUuid);
         using var guard = new LeaseGuard(
             boot, terms, vmHost, new LeaseFile(_settings.Hypervisor.RunDirectory, new LeaseCopy(bootDirectory, _time)),
             feeder, HostClock.BootTime, _time, _log.Warn, freeze);

@@ -108,7 +108,10 @@ internal static class Samples
     };
 
     private static readonly LeaseTerms _terms = new(TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(5), IsArmed: true) { RestartsAt = TimeSpan.FromSeconds(6) };
-    private static readonly FreezeTerms _freeze = new(3, true, TimeSpan.FromSeconds(7), [Guid.AllBitsSet]);
+    private static readonly FreezeTerms _freeze = new(3, true, TimeSpan.FromSeconds(7), [Guid.AllBitsSet])
+    {
+        HoldLimit = TimeSpan.FromMinutes(15),
+    };
 
     private static readonly NodeReport _report = new(
         _session, "machine-1", 9, 2048,
@@ -138,6 +141,7 @@ internal static class Samples
         Terms = _terms,
         Freeze = _freeze,
         VotersKnowFreeze = true,
+        IsHolding = true,
         LeaseFreeSince = 39,
         ArmedAt = 38,
         AuditRound = 37,
@@ -228,6 +232,7 @@ internal static class Samples
         Credentials = CredentialSamples.Book,
         ExemptsHosts = true,
         RecordedLevel = FeatureLevel.Release04,
+        GapEpoch = 2,
         Mutes = [new("node-down", "", DateTimeOffset.UnixEpoch)],
         NfsFailures = ClusterState.Empty.NfsFailures.Add("vms", "no answer"),
         Nodes = ImmutableSortedDictionary<NodeName, NodeRecord>.Empty.Add(_pve1, new NodeRecord(_pve1, "machine-1", NodeCondition.Lost)
@@ -502,13 +507,20 @@ internal static class Samples
             StorageRemaining = TimeSpan.FromSeconds(2),
             HasEnded = true,
         },
-        new LeaseAnswer(_voter, _boot, 79, LeaseRefusal.Denied, null, _epoch) { KnowsFreeze = true, DeniedAsOf = new(2, 9) },
+        new LeaseAnswer(_voter, _boot, 79, LeaseRefusal.Denied, null, _epoch)
+        {
+            KnowsFreeze = true,
+            DeniedAsOf = new(2, 9),
+            GapEpoch = 2,
+        },
         new CephMonitorLost(new("ceph", CephRole.Monitor, "pve1") { Endpoints = "10.0.0.1:3300" }, CallsElection: true),
         new RegisterStorageClients([new(_vm, _boot, _token, [new DiskDefinition("ceph", "rbd:vms/a")]) { NeedsGuard = true }]),
         new FreezePermit(_session, Guid.AllBitsSet, new(2, 8), _freeze, 2, [ResourceId.Vm(100)])
         {
             IsInMaintenance = true,
-            Storages = ["nfs"]
+            Storages = ["nfs"],
+            AllowsHold = true,
+            Migrating = [ResourceId.Vm(100)],
         },
         new Order.Start(_session, _definition, _token) { Epoch = _epoch, IsConfirmation = true, ClaimsDisks = true },
         new Order.Start(_session, _definition, _token),

@@ -306,7 +306,7 @@ internal sealed class GatewayActor : ReceiveActor
             VoteProblems.WayOut(
                 _node.Self, isRolledBack: replica.Learns == LearnerReason.RolledBack, bootstrap.Electorate.Voters,
                 bootstrap.Reachable, bootstrap.Voteless, _node.Voters),
-            FreezeActor.Describe(_node.Self, _guard),
+            FreezeActor.Describe(_node, _guard, now),
         ];
         var own = advice.OfType<string>()
             .Select(text => new Problem(ProblemKinds.QuorumAdvice, Problem.WholeCluster, text));

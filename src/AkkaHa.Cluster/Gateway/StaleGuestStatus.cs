@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Gateway;
@@ -16,7 +17,11 @@ internal static class StaleGuestStatus
     {
         var guest = localGuests?.GetValueOrDefault(lastKnown.Id);
         if (guest is { IsReleased: false, State: not GuestState.Incoming })
-            return lastKnown with { Actual = StateName(guest.State), Node = self, Reason = guest.Reason ?? "", Blockers = [] };
+        {
+            var reason = guest.Standstill == Standstill.Held ? PauseReasons.Text(guest.Standstill, self) : guest.Reason;
+            return lastKnown with { Actual = StateName(guest.State), Node = self, Reason = reason ?? "", Blockers = [] };
+        }
+
         var wasActive = lastKnown.Actual is "started" or "starting" or "stopping" or "migrating";
         if (lastKnown.Node == self && localGuests is not null && wasActive)
         {

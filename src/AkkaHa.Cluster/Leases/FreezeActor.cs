@@ -1,3 +1,4 @@
+using System.Globalization;
 using Akka.Actor;
 using Akka.Event;
 using AkkaHa.Cluster.Events;
@@ -8,7 +9,7 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Leases;
 
-/// <summary>Records as events that this node is frozen, that it has resumed, and which guests it had to kill.</summary>
+/// <summary>Records as events that this node is frozen or has resumed, and which guests it holds or has killed.</summary>
 internal sealed class FreezeActor : TimedActor
 {
     private sealed record PollDue;
@@ -26,14 +27,30 @@ internal sealed class FreezeActor : TimedActor
         Receive<PollDue>(_ => Poll());
     }
 
+    private static DateTimeOffset Clock => Context.System.Scheduler.Now;
+
     /// <summary>What the lack of quorum means for this node's guests; null if it has none to keep.</summary>
-    internal static string? Describe(NodeName self, ILeaseGuard guard) => guard switch
+    /// <param name="node">This node.</param>
+    /// <param name="guard">Its lease guard.</param>
+    /// <param name="now">The wall clock.</param>
+    internal static string? Describe(LocalNode node, ILeaseGuard guard, DateTimeOffset now) => guard switch
     {
         { LeaseFreeSince: not null } or { Freeze: null } or { Until.Ticks: 0 } => null,
-        { Freeze.KeepsGuests: true } =>
-            $"{self} is frozen: its guests keep running; nothing is started, moved or recovered without quorum",
-        { Freeze: var keeper } => $"{self} stops its guests without quorum: {keeper.StopReason}",
+        { Freeze: { Hold: { IsInPlace: true } hold, SparesGuests: true } } => Describe(node, hold, now),
+        { Freeze: { KeepsGuests: true, SparesGuests: true } } =>
+            $"{node.Self} is frozen: its guests keep running; nothing is started, moved or recovered without quorum",
+        { Freeze.SparesGuests: true } => $"{node.Self} is about to hold its guests until quorum returns",
+        { Freeze: var keeper } => $"{node.Self} stops its guests without quorum: {keeper.StopReason}",
     };
+
+    private static string Describe(LocalNode node, GuestHold hold, DateTimeOffset now)
+    {
+        string Clock(TimeSpan bootTime) =>
+            (now + (bootTime - node.BootTime())).UtcDateTime.ToString("HH:mm:ss 'UTC'", CultureInfo.InvariantCulture);
+        return $"{node.Self} has held {string.Join(", ", hold.Guests)} since {Clock(hold.Since)}. A held guest is paused, "
+            + "and continues when quorum returns. It is killed if the other nodes have taken it over, or else at "
+            + Clock(hold.Until);
+    }
 
     protected override void PreStart() => Timers.StartPeriodicTimer("poll", new PollDue(), FreezeKeeper.Interval);
 
@@ -47,6 +64,12 @@ internal sealed class FreezeActor : TimedActor
         var hasLease = _node.BootTime() < _guard.Until;
         var isExpiryExplained =
             _keeper.IsWakingUp || _keeper.IsJoining || notices.IsRetired || _keeper.State.DeniedAsOf is not null;
+        if (_keeper.Hold is { Phase: HoldPhase.Holding } hold && hold.Since != notices.ReportedHold)
+        {
+            notices.ReportedHold = hold.Since;
+            Record(EventKinds.GuestsHeld, _node.Self.Value, Describe(_node, hold, Clock));
+        }
+
         if (hasLease && notices.IsLossReported)
         {
             notices.IsLossReported = false;
@@ -69,10 +92,10 @@ internal sealed class FreezeActor : TimedActor
 
     private void ReportLoss()
     {
-        if (Describe(_node.Self, _guard) is not { } text)
+        if (Describe(_node, _guard, Clock) is not { } text)
             return;
         _keeper.Notices.IsLossReported = true;
-        if (_keeper.KeepsGuests)
+        if (_keeper is { KeepsGuests: true, Hold: not { IsInPlace: true } })
             Record(EventKinds.NodeFrozen, _node.Self.Value, text);
 
         var cutOff = _node.Nodes.Keys

@@ -54,6 +54,7 @@ internal sealed class LrmReporter(
             HasCheckedUplinks = DeadUplinks is not null,
             Terms = guard.Terms,
             Freeze = guard.Freeze?.State.Proposed,
+            IsHolding = guard.Freeze?.Hold is { IsInPlace: true },
             VotersKnowFreeze = guard.Freeze is { VotersKnowFreeze: true },
             LeaseFreeSince = guard.LeaseFreeSince,
             ArmedAt = guard.ArmedAt,

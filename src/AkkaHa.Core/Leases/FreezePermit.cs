@@ -19,8 +19,16 @@ public sealed record FreezePermit(
     /// <summary>The storages that the next terms should name, in order; empty for all.</summary>
     internal ImmutableList<string> Storages { get; init; } = [];
 
+    /// <summary>Whether all nodes understand a hold, so that the next terms may include one.</summary>
+    internal bool AllowsHold { get; init; }
+
+    /// <summary>The guests that are in a migration. They are not held, because they have a second copy.</summary>
+    internal ImmutableSortedSet<ResourceId> Migrating { get; init; } = [];
+
     /// <summary>Whether the other permit differs at most in its position.</summary>
     public bool SaysTheSameAs(FreezePermit other) =>
-        this with { AsOf = other.AsOf, Guests = other.Guests, Storages = other.Storages } == other
-        && Guests.SequenceEqual(other.Guests) && Storages.SequenceEqual(other.Storages);
+        this with { AsOf = other.AsOf, Guests = other.Guests, Storages = other.Storages, Migrating = other.Migrating }
+            == other
+        && Guests.SequenceEqual(other.Guests) && Storages.SequenceEqual(other.Storages)
+        && Migrating.SequenceEqual(other.Migrating);
 }

@@ -19,6 +19,12 @@ public sealed record FreezeState(FreezeTerms Proposed)
     /// <summary>Whether the guests can outlive the lease.</summary>
     public bool IsPermitted => DeniedAsOf is null && Permit is { Terms.KeepsGuests: true } && Proposed.KeepsGuests;
 
+    /// <summary>Whether guests that may no longer run are held instead of killed.</summary>
+    internal bool MayHold => DeniedAsOf is null && Permit is { Terms.Holds: true } && Proposed.Holds;
+
+    /// <summary>The highest <see cref="State.ClusterState.GapEpoch"/> that a voter has reported.</summary>
+    internal long GapEpoch { get; init; }
+
     // A node that is cut off cannot know whether its proposal was committed, so it obeys both sets of terms.
     private ImmutableSortedSet<Guid> RequiredAreas => Permit!.Terms.Areas.Union(Proposed.Areas);
 

@@ -59,6 +59,7 @@ internal sealed record GrantLedger(NodeName Node, TimeSpan StartedAt)
         {
             Earlier = Roster?.Earlier ?? [],
             KnowsFreeze = true,
+            GapEpoch = Roster?.GapEpoch ?? 0,
             NodeTtl = refusal == LeaseRefusal.None ? Roster!.Nodes[request.Boot.Node].Ttl : TimeSpan.Zero,
             RestartsAt = refusal == LeaseRefusal.None ? Roster!.Nodes[request.Boot.Node].RestartsAt : null,
         };

@@ -66,6 +66,9 @@ public sealed record LeaseAnswer(
     /// <summary>A committed position at which the node could no longer be admitted with its guests.</summary>
     public LogPosition? DeniedAsOf { get; init; }
 
+    /// <inheritdoc cref="State.ClusterState.GapEpoch" />
+    internal long GapEpoch { get; init; }
+
     /// <summary>Whether the voter grants the lease.</summary>
     public bool IsGranted => Refusal == LeaseRefusal.None;
 }

@@ -42,6 +42,9 @@ internal sealed record LeaseRoster(
     /// <summary>The earlier configurations, oldest first, from the last one known to be committed.</summary>
     public ImmutableArray<Configuration> Earlier { get; init; } = [];
 
+    /// <inheritdoc cref="ClusterState.GapEpoch" />
+    public long GapEpoch { get; init; }
+
     private (
         ImmutableSortedDictionary<NodeName, NodeRecord> Tail,
         ImmutableSortedDictionary<NodeName, NodeRecord> Committed)? Source
@@ -65,6 +68,7 @@ internal sealed record LeaseRoster(
                     : Entries(log))
             {
                 Earlier = replica.EarlierConfigurations,
+                GapEpoch = log.Tail.GapEpoch,
                 Source = (log.Tail.Nodes, log.Committed.Nodes),
             }
             : null;

@@ -27,6 +27,9 @@ public sealed record LeaseSettings(TimeSpan Renew, TimeSpan NodeTtl, TimeSpan Ro
     /// <summary>Whether guests may outlive the lease.</summary>
     public bool Freezes { get; init; } = true;
 
+    /// <inheritdoc cref="FreezeTerms.HoldLimit" />
+    internal TimeSpan HoldLimit { get; init; }
+
     /// <summary>
     /// The self-fence bound: this long after a voter's last grant, an armed boot on these terms is dead. The watchdog
     /// timeout counts twice: the feeder may see a valid lease, stall for almost a whole timeout, and then feed once

@@ -68,10 +68,12 @@ internal sealed record GuestHealth(TimeSpan Since)
 
     /// <summary>
     /// A check failed, and the hypervisor was queried (<paramref name="guest"/> is null without an answer). A healthy
-    /// guest that reboots gets a new grace period; one in a reboot loop gets it only once.
+    /// guest that reboots gets a new grace period; one in a reboot loop gets it only once. So does a guest that was held,
+    /// whose connections and storage need time to recover.
     /// </summary>
     public (GuestHealth Next, HealthStep? Step) Failed(HealthCheck check, RunningGuest? guest, TimeSpan now) =>
-        guest is not null && IsPausedExternally(guest) ? Paused(now)
+        guest is { Standstill: Standstill.Held } ? (this with { HasPassed = false }).Paused(now)
+        : guest is not null && IsPausedExternally(guest) ? Paused(now)
         : HasPassed && guest?.SinceReboot is { } since && since < check.Grace
             ? (new GuestHealth(now - since) { Resets = Resets }, HealthStep.Booting)
         : After(check, hasPassed: false, now);

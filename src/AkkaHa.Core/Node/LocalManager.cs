@@ -127,13 +127,13 @@ internal sealed partial record LocalManager(Session Session)
     }
 
     /// <summary>
-    /// A guest's state has changed. Regardless of the order, an incoming copy keeps waiting, and a source that a manual
-    /// migration has paused stays paused.
+    /// A guest's state has changed. Regardless of the order, an incoming copy keeps waiting, and a held guest or a
+    /// source that a manual migration has paused stays paused.
     /// </summary>
     public LocalStep Change(GuestReport guest)
     {
         var known = Guests.GetValueOrDefault(guest.Id);
-        var isLeaving = !guest.IsReleased && known?.Standstill == Standstill.Leaving;
+        var staysPaused = !guest.IsReleased && known?.Standstill is Standstill.Leaving or Standstill.Held;
         var isSameCopy = !guest.IsReleased && known is { IsReleased: false };
         var presumed = guest.State == GuestState.Running ? Presumed : Presumed.Remove(guest.Id);
         var gone = guest.IsReleased || guest.State == GuestState.Starting ? SeemingGone.Remove(guest.Id) : SeemingGone;
@@ -141,7 +141,7 @@ internal sealed partial record LocalManager(Session Session)
         return (this with { Arriving = arriving, Presumed = presumed, SeemingGone = gone })
             .With(guest with
             {
-                Standstill = isLeaving ? Standstill.Leaving : guest.Standstill,
+                Standstill = staysPaused ? known!.Standstill : guest.Standstill,
                 Operation = isSameCopy ? known!.Operation : null,
                 Writes = isSameCopy ? known!.Writes : WriteFailure.None,
                 KnowsNoCopy = guest.KnowsNoCopy || gone.Contains(guest.Id),

@@ -38,10 +38,11 @@ internal sealed record Survivor(RunningGuest Guest, MigrationStage? Stage = null
 
     /// <summary>
     /// The next step. Nothing would resume a copy that was only spawned, or complete an outgoing migration that is
-    /// still copying. A guest that is paused for another reason, such as an I/O error, is left as it is.
+    /// still copying. A guest that is paused for another reason, such as an I/O error, is left as it is. A held guest
+    /// cannot be asked.
     /// </summary>
     public SurvivorStep Next =>
-        Guest.Id is null || IsGone is not null ? SurvivorStep.None
+        Guest.Id is null || IsGone is not null || Guest.Standstill == Standstill.Held ? SurvivorStep.None
         : Guest.IsUnbegun || HasMigratedAway ? SurvivorStep.Kill
         : Stage is null && !Guest.IsWaiting ? SurvivorStep.AskStage
         : Stage == MigrationStage.Copying && !IsCancelled ? SurvivorStep.CancelMigration

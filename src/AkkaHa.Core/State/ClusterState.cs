@@ -56,6 +56,12 @@ public sealed record ClusterState : IStateSnapshot
     /// <summary>The level of the last <see cref="RaiseFeatureLevel"/>.</summary>
     internal FeatureLevel RecordedLevel { get; init; } = FeatureLevel.Release01;
 
+    /// <summary>
+    /// The epoch of the last restore or forced quorum, before which entries may be missing; 0 if there was none.
+    /// Replicas before 0.5.0 drop it, so no transition may depend on it.
+    /// </summary>
+    internal long GapEpoch { get; init; }
+
     /// <summary>The level that every configured node is known to have reached.</summary>
     internal FeatureLevel FeatureLevel => RequiredLevels.ReachedBy(this);
 

@@ -166,7 +166,7 @@ internal static class ClusterStateMachine
         // The missing entries may have withdrawn acknowledgements.
         state = GuardedHosts.Reset(state);
         // They may also have added a removed node again.
-        state = state with { Roster = state.Roster with { Removed = [], Joining = [] } };
+        state = state with { Roster = state.Roster with { Removed = [], Joining = [] }, GapEpoch = entry.Epoch.Number };
         var unverified = MayRunTransitions.AfterLogGap(voidsOrders ? StaleOrders.Void(state, entry, off) : state, entry.Index, off);
         if (!disarms)
             return unverified;

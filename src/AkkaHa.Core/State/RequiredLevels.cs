@@ -20,7 +20,8 @@ internal static class RequiredLevels
         AddResource add => Of(add.Definition),
         SetResource set => Of(set.Definition),
 
-        NoteBorrower or NoteData or ReleaseGuest { AwaitsWrites: true } => FeatureLevel.Release05,
+        NoteBorrower or NoteData or ReleaseGuest { AwaitsWrites: true } or SetFreezeTerms { Terms.Holds: true } =>
+            FeatureLevel.Release05,
 
         NoteCopy { AwaitsRun: true } or WithdrawStop or DismissRolling or LeaveStorage { AreWritesFailing: true } =>
             FeatureLevel.Release04,
@@ -33,7 +34,7 @@ internal static class RequiredLevels
         EnableExemptions or ConfirmStorageFence or CommitConfig or AddNode or RemoveNode
             or BeginRolling or AdvanceRolling or StopRolling => FeatureLevel.Release02,
 
-        // SetFreezeTerms follows the lease protocol, in which every voter has already confirmed that it can freeze.
+        // Other freeze terms follow the lease protocol, in which every voter has already confirmed that it can freeze.
         _ => FeatureLevel.Release01,
     };
 

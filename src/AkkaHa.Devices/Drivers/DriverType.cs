@@ -66,7 +66,7 @@ internal abstract class DriverType(string name)
     public virtual IGuardHook? StartGuard(DriverNode node, TimeProvider time) => null;
 
     /// <summary>Tells the watchdog feeder where to find guests that left no trace in the run directory.</summary>
-    public virtual FeederSettings AddToFeeder(FeederSettings feeder, NodeName node) => feeder;
+    public virtual FeederSettings AddToFeeder(FeederSettings feeder, DriverNode node) => feeder;
 
     /// <summary>The definition of a guest that the API adds; null unless its UUID identifies this driver.</summary>
     /// <exception cref="FormatException">The request does not suit the driver.</exception>

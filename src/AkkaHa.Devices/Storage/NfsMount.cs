@@ -21,13 +21,14 @@ internal sealed record NfsMount(string Version, bool HasServerLocks)
     /// <summary>The mount that a path is on; null if that is not NFS. It touches no storage.</summary>
     /// <param name="path">An absolute path. Links are not followed.</param>
     /// <param name="mounts">The lines of a mount table; null for that of this process.</param>
-    public static NfsMount? Of(string path, IEnumerable<string>? mounts = null)
+    public static NfsMount? Of(string path, IEnumerable<string>? mounts = null) =>
+        Mounts.EntryOf(path, mounts) is [_, _, "nfs" or "nfs4", var list, ..] ? Of(list.Split(',')) : null;
+
+    /// <summary>An NFS mount with these options.</summary>
+    public static NfsMount Of(IReadOnlyList<string> options)
     {
-        if (Mounts.EntryOf(path, mounts) is not [_, _, "nfs" or "nfs4", var list, ..])
-            return null;
-        var options = list.Split(',');
         string? Value(string key) =>
-            Array.Find(options, option => option.StartsWith($"{key}=", StringComparison.Ordinal))?[(key.Length + 1)..];
+            options.FirstOrDefault(option => option.StartsWith($"{key}=", StringComparison.Ordinal))?[(key.Length + 1)..];
         string? Unless(string key, params string[] supported) =>
             Value(key) is { } value && !supported.Contains(value) ? $"{key}={value}" : null;
         var port = ushort.TryParse(Value("port"), out var given) && given > 0 ? given : DefaultPort;

@@ -23,6 +23,9 @@ internal static class LeaseSettingsReader
         {
             RestartTtl = restart > lease.NodeTtl ? restart : lease.NodeTtl,
             Freezes = section.Choice("on-quorum-loss", "freeze", "stop") == "freeze",
+            HoldLimit = section.IsOff("hold")
+                ? TimeSpan.Zero
+                : section.Duration("hold", TimeSpan.FromSeconds(10), TimeSpan.FromHours(24)),
         };
     }
 

@@ -163,6 +163,9 @@ public static class EventKinds
     /// <summary>A node has no lease, and keeps its guests running.</summary>
     public const string NodeFrozen = "node-frozen";
 
+    /// <summary>A node has neither a lease nor its storage heartbeat, and has paused its guests.</summary>
+    public const string GuestsHeld = "guests-held";
+
     /// <summary>A node that had no quorum has a lease again.</summary>
     public const string NodeResumed = "node-resumed";
 
@@ -294,6 +297,7 @@ public static class EventKinds
             GuestKilled,
             QuorumLost,
             NodeFrozen,
+            GuestsHeld,
             NodeResumed,
             RecoverySlow,
             GuestUnchecked,

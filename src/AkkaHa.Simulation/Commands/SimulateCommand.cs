@@ -175,6 +175,7 @@ internal static class SimulateCommand
             HasRoutineWork = true,
             HasLeftovers = true,
             HasOldShares = true,
+            HasSwitchOutages = true,
             HasQuietDays = true,
         };
         if (parsed.GetValue(_seed) is { } seed)

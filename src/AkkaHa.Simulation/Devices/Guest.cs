@@ -45,8 +45,13 @@ internal sealed class Guest(VmDefinition definition, Token token, Boot boot, int
     /// <summary>Whether the files that this process holds open have stopped working.</summary>
     public bool HasStaleHandles { get; set; }
 
+    /// <summary>Whether its process is frozen. <see cref="State"/> is what it will be in after a release.</summary>
+    public bool IsHeld { get; set; }
+
+    public bool Executes => State == RunState.Running && !IsHeld;
+
     /// <summary>Whether it runs, and is not cut off from all of its disks.</summary>
-    public bool CanWrite => State == RunState.Running && !HasStaleHandles
+    public bool CanWrite => Executes && !HasStaleHandles
         && (BlockedDisks.Count == 0 || !definition.Disks.Concat(Attached).All(disk => BlockedDisks.Contains(disk.Path)));
 
     /// <summary>What has paused it outside any migration.</summary>

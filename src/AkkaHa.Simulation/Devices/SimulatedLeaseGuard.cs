@@ -1,5 +1,6 @@
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Fencing.Hold;
 using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.SelfFence;
@@ -21,6 +22,7 @@ internal sealed class SimulatedLeaseGuard : ILeaseGuard
     private readonly Machine _machine;
     private readonly SimulatedVmHost _vmHost;
     private readonly Coroutines _process;
+    private readonly UnheldGuests _unheld;
     private readonly TimeSpan _ttl;
     private readonly List<string> _killedBeforeFirstLease = [];
     private readonly TimeSpan? _expiredAtStart;
@@ -45,7 +47,11 @@ internal sealed class SimulatedLeaseGuard : ILeaseGuard
             : world.Settings.HasHeartbeatArea ? [SimulatedHeartbeatArea.First] : [];
         var areas = storages.Select(name => new SimulatedHeartbeatArea(machine, process, name));
         var settings = FreezeSetup.Of(world.Configuration.SettingsOf(machine.Name), Boot, terms) with { Directories = storages };
-        Freeze = new FreezeKeeper(settings, machine.FreezeStore, new(areas, () => Now, machine.Chance.NextGuid), () => Now);
+        Freeze = new FreezeKeeper(settings, machine.FreezeStore, new(areas, () => Now, machine.Chance.NextGuid), () => Now)
+        {
+            Feeder = machine.Watchdog.IsArmed ? machine.Watchdog : null,
+        };
+        _unheld = new UnheldGuests(Freeze, vmHost);
         process.Post(_ => Tick(new FrozenGuests(Freeze, this, vmHost, () => Now)), null);
     }
 
@@ -88,6 +94,8 @@ internal sealed class SimulatedLeaseGuard : ILeaseGuard
     {
         if (_retired || disarming < ArmedAt)
             return Task.FromResult<string?>($"{Boot.Node} was armed after that disarming.");
+        if (Freeze.Hold is { IsInPlace: true })
+            return Task.FromResult<string?>($"{Boot.Node} holds its guests.");
         _machine.LeaseFreeSince = disarming;
         return HoldAsync(Now + _ttl);
     }
@@ -200,8 +208,9 @@ internal sealed class SimulatedLeaseGuard : ILeaseGuard
             return;
         }
 
-        if (!_retired && Freeze.KeepsGuests)
+        if (!_retired && Freeze.SparesGuests)
         {
+            _ = _process.Run(_unheld.KillAsync);
             _process.After(FreezeCheckInterval, CheckLease);
             return;
         }

@@ -184,7 +184,7 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, IDirectHandOver,
 
     private async Task Copy(Guest guest, TimeSpan length, bool fails)
     {
-        for (var end = World.Elapsed + length; World.Elapsed < end || guest.IsCopyStalled;)
+        for (var end = World.Elapsed + length; World.Elapsed < end || guest.IsCopyStalled || guest.IsHeld;)
         {
             await World.Loop.Delay(Poll);
             if (!IsAlive(guest) || guest.Stage != MigrationStage.Copying)
@@ -233,6 +233,12 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, IDirectHandOver,
 
     private void HandOver(Guest guest)
     {
+        if (IsAlive(guest) && guest.IsHeld)
+        {
+            World.Loop.After(Poll, () => HandOver(guest));
+            return;
+        }
+
         guest.IsHandingOver = false;
         if (!IsAlive(guest) || guest.Stage != MigrationStage.AtSwitchOver)
             return;

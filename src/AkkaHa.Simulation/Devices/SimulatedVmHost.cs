@@ -157,6 +157,7 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
     {
         if (!machine.Guests.TryGetValue(id, out var guest))
             return WithoutProcess(id, "does not run here");
+        World.Oracles.Availability.Kills(machine, guest);
         await process.Delay(machine.Chance.Span(TimeSpan.FromMilliseconds(5), TimeSpan.FromMilliseconds(60)));
         if (!TryKill(guest))
             return new StopOutcome(StopVerdict.Failed, $"{id} cannot be killed: its process does not end.")
@@ -270,7 +271,7 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
     // A withdrawn stop cannot take the power button back.
     private void ObeyLate(Guest guest)
     {
-        if (IsAlive(guest) && guest.State == RunState.Running && machine is { IsPaused: false, KillsHang: false })
+        if (IsAlive(guest) && guest.Executes && machine is { IsPaused: false, KillsHang: false })
             machine.ExitGuest(guest, GuestExitReason.Stopped, "it shut down");
     }
 
@@ -403,10 +404,11 @@ internal sealed partial class SimulatedVmHost(Machine machine, Coroutines proces
 
     private RunningGuest Describe(Guest guest) => new(
         guest.Definition.GuestName, guest.Definition.Uuid, guest.ProcessId,
-        machine.IsHypervisorSilent ? RunState.Unknown : guest.State)
+        guest.IsHeld ? RunState.Paused : machine.IsHypervisorSilent ? RunState.Unknown : guest.State)
     {
         Token = guest.Operation?.Kind == OperationKind.PausedStart ? null : guest.Token,
-        Standstill = guest.IsLeftPaused ? Standstill.Leaving
+        Standstill = guest.IsHeld ? Standstill.Held
+            : guest.IsLeftPaused ? Standstill.Leaving
             : guest.MayHaveMigrated ? Standstill.MovedAway
             : guest.Pause,
         Operation = guest.Operation,

@@ -1,3 +1,5 @@
+using AkkaHa.Core.Leases;
+using AkkaHa.Devices.Fencing.Hold;
 using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Fencing.Watchdog;
 using AkkaHa.Devices.SelfFence;
@@ -10,7 +12,7 @@ namespace AkkaHa.Simulation.Devices;
 /// A machine's watchdog and its feeder, which both outlive the daemon. The feeder follows <see cref="FeedDecision"/> at
 /// regular ticks. Only the ticks at which the decision can change are simulated.
 /// </summary>
-internal sealed class SimulatedWatchdog(Machine machine, Coroutines loop)
+internal sealed class SimulatedWatchdog(Machine machine, Coroutines loop) : IHoldFeeder
 {
     private TimeSpan _timeout;
     private TimeSpan _interval;
@@ -19,11 +21,24 @@ internal sealed class SimulatedWatchdog(Machine machine, Coroutines loop)
     private TimeSpan _extension;
     private TimeSpan _lastDeadlineAt;
     private DaemonStandIn? _standIn;
+    private HoldKeeper? _hold;
     private bool _isUnfed;
     private int _resetGeneration;
     private int _checkGeneration;
 
     public bool IsArmed { get; private set; }
+
+    public SimulatedHoldHost HoldHost { get; private set; } = new(machine);
+
+    public GuestHold? Hold { get; private set; }
+
+    public bool? CanHold { get; set; } = true;
+
+    public Task ReportAsync(TimeSpan leaseUntil)
+    {
+        _hold?.Hear(leaseUntil);
+        return Task.CompletedTask;
+    }
 
     /// <summary>Arms it unless an earlier daemon of this boot has.</summary>
     public void Arm(TimeSpan timeout)
@@ -39,6 +54,7 @@ internal sealed class SimulatedWatchdog(Machine machine, Coroutines loop)
         StandIn(_standIn = new DaemonStandIn(
             machine.FreezeStore, name => new SimulatedHeartbeatArea(machine, loop, name), () => machine.BootTime,
             until => _extension = machine.Boot == boot && until > _extension ? until : _extension));
+        _hold = new HoldKeeper(HoldHost, _standIn.Load, hold => Hold = hold, () => machine.BootTime);
         _isUnfed = false;
         ScheduleCheck(_interval);
     }
@@ -49,6 +65,7 @@ internal sealed class SimulatedWatchdog(Machine machine, Coroutines loop)
         var isCut = until < _deadline;
         _deadline = until;
         _lastDeadlineAt = machine.BootTime;
+        _hold?.Hear();
         // The next check was scheduled for the expiry of the longer lease.
         if (isCut && IsArmed)
             ScheduleCheck(TimeSpan.Zero);
@@ -57,7 +74,7 @@ internal sealed class SimulatedWatchdog(Machine machine, Coroutines loop)
     /// <summary>Disarms it, unless the machine has guests.</summary>
     public void Disarm()
     {
-        if (machine.Guests.Count == 0)
+        if (HoldHost.IsEmpty())
             Stop();
     }
 
@@ -65,6 +82,7 @@ internal sealed class SimulatedWatchdog(Machine machine, Coroutines loop)
     public void Stop()
     {
         IsArmed = false;
+        (HoldHost, _hold, Hold) = (new(machine), null, null);
         _resetGeneration++;
         _checkGeneration++;
     }
@@ -94,8 +112,10 @@ internal sealed class SimulatedWatchdog(Machine machine, Coroutines loop)
         var now = machine.BootTime;
         if (machine.IsPaused)
             return;
-        var decision = FeedDecision.Of(
-            now.Ticks * 100, Math.Max(_deadline.Ticks, _extension.Ticks) * 100, () => machine.Guests.Count == 0);
+        var until = _deadline > _extension ? _deadline : _extension;
+        var isHeld = now >= until && _hold!.Enforce();
+        var decision = FeedDecision.Of(now.Ticks * 100, until.Ticks * 100, HoldHost.IsEmpty, isHeld);
+        _hold!.Follow(now < until);
         if (!decision.IsFed)
         {
             StopFeeding();
@@ -110,7 +130,7 @@ internal sealed class SimulatedWatchdog(Machine machine, Coroutines loop)
         }
 
         // The decision cannot change while the lease is valid.
-        ScheduleCheck(now < _deadline ? machine.InWorldTime(_deadline - now) : _interval);
+        ScheduleCheck(now < _deadline && Hold is null ? machine.InWorldTime(_deadline - now) : _interval);
     }
 
     private void StopFeeding()

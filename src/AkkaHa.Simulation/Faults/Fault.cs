@@ -141,6 +141,9 @@ public enum FaultKind
 
     /// <summary>The shared storage is copied, and half a minute later a machine reboots and mounts the copy.</summary>
     OldShare,
+
+    /// <summary>A machine is cut off from the other nodes and from the shared storage.</summary>
+    CableOut,
 }
 
 /// <summary>A fault to inject.</summary>

@@ -120,16 +120,9 @@ internal sealed class FaultInjector(SimulatedWorld world)
                 return machine.ResumeDaemon;
             case FaultKind.HostPause:
                 machine.Pause();
-                var reachable = CutAll(
-                    from other in world.Machines.Keys
-                    where other != nodes[0]
-                    from direction in Both(nodes[0], other)
-                    select direction);
-                return () =>
-                {
-                    reachable();
-                    machine.Resume();
-                };
+                return Isolate(nodes[0]) + machine.Resume;
+            case FaultKind.CableOut:
+                return Isolate(nodes[0]) + Storage(machine, StorageState.Hanging);
             case FaultKind.HostReboot:
                 if (machine.IsOn)
                     machine.Shutdown(isReboot: true);
@@ -242,6 +235,9 @@ internal sealed class FaultInjector(SimulatedWorld world)
     }
 
     private static IEnumerable<(NodeName From, NodeName To)> Both(NodeName one, NodeName other) => [(one, other), (other, one)];
+
+    private Action Isolate(NodeName node) =>
+        CutAll(world.Machines.Keys.Where(other => other != node).SelectMany(other => Both(node, other)));
 
     private Action CutAll(IEnumerable<(NodeName From, NodeName To)> directions)
     {

@@ -9,8 +9,8 @@ using AkkaHa.Simulation.World;
 namespace AkkaHa.Simulation.Oracles;
 
 /// <summary>
-/// A1: a node stops a healthy guest by itself only if it is denied, or cannot find out whether it is. It raises an
-/// alert for each. A node with power is not declared lost before its grace has passed.
+/// A1: a node stops a healthy guest by itself only if it is denied, or can neither find out whether it is nor hold the
+/// guest. It raises an alert for each. A node with power is not declared lost before its grace has passed.
 /// </summary>
 internal sealed class AvailabilityOracle(OracleBoard board, SimulatedWorld world)
 {
@@ -18,10 +18,14 @@ internal sealed class AvailabilityOracle(OracleBoard board, SimulatedWorld world
     private static readonly TimeSpan AlertTimeout = TimeSpan.FromSeconds(30);
     // A kill or a reset follows its cause by up to an extension and two watchdog timeouts.
     private static readonly TimeSpan Aftermath = TimeSpan.FromSeconds(16);
+    // The feeder also gives held guests time to exit.
+    private static readonly TimeSpan HoldAftermath = Aftermath + TimeSpan.FromSeconds(30);
 
     private sealed record Kill(Machine Machine, Daemon? Daemon, string Guest);
 
     private readonly Dictionary<NodeName, TimeSpan> _excusedAt = [];
+    private readonly Dictionary<NodeName, TimeSpan> _cannotHoldAt = [];
+    private readonly Dictionary<NodeName, TimeSpan> _nothingHeldAt = [];
     private readonly Dictionary<NodeName, TimeSpan> _daemonRanAt = [];
     private readonly Dictionary<Kill, TimeSpan> _unreported = [];
     private readonly HashSet<Boot> _denied = [];
@@ -49,15 +53,25 @@ internal sealed class AvailabilityOracle(OracleBoard board, SimulatedWorld world
 
     public void GateKills(Machine machine, Guest guest)
     {
-        Check(machine, guest, "kills");
+        Check(machine, guest, "kills", CouldHold(machine, guest));
         if (guest.State == RunState.Running && !machine.KillsHang)
             _unreported.TryAdd(new Kill(machine, machine.Daemon, guest.Id.ToString()), world.Elapsed);
     }
 
+    /// <summary>A single guest is killed. For one that is held, only an order from before the hold is a reason.</summary>
+    public void Kills(Machine machine, Guest guest)
+    {
+        var record = board.State.Resources.GetValueOrDefault(guest.Id);
+        if (guest.IsHeld && record is { IsWanted: true, Actual: ActualState.Started })
+            Check(machine, guest, "kills", CouldHold(machine, guest));
+    }
+
     public void WatchdogFires(Machine machine)
     {
+        // One guest that is neither held nor gone is reason enough.
+        var couldHoldAll = machine.Guests.Values.All(guest => CouldHold(machine, guest));
         foreach (var guest in machine.Guests.Values)
-            Check(machine, guest, "is reset by its watchdog under");
+            Check(machine, guest, "is reset by its watchdog under", couldHoldAll);
     }
 
     public void Lost(LoseNode loss)
@@ -69,7 +83,7 @@ internal sealed class AvailabilityOracle(OracleBoard board, SimulatedWorld world
         if (world.Elapsed - _firstFault < grace && !isOrdered && !mayReadOff)
         {
             foreach (var guest in machine.Guests.Values)
-                Check(machine, guest, "is declared lost before its grace has passed, with");
+                Check(machine, guest, "is declared lost before its grace has passed, with", couldHold: false);
         }
 
         _denied.Add(loss.Boot);
@@ -86,6 +100,10 @@ internal sealed class AvailabilityOracle(OracleBoard board, SimulatedWorld world
                 _daemonRanAt[machine.Name] = world.Elapsed;
             if (MustStop(machine))
                 _excusedAt[machine.Name] = world.Elapsed;
+            if (!machine.Guests.Values.Any(guest => guest.IsHeld))
+                _nothingHeldAt[machine.Name] = world.Elapsed;
+            if (CannotHold(machine))
+                _cannotHoldAt[machine.Name] = world.Elapsed;
         }
 
         foreach (var (kill, at) in _unreported.ToList())
@@ -98,23 +116,51 @@ internal sealed class AvailabilityOracle(OracleBoard board, SimulatedWorld world
         }
     }
 
-    private void Check(Machine machine, Guest guest, string act)
+    private void Check(Machine machine, Guest guest, string act, bool couldHold)
     {
         board.Checked();
         var isOwned = board.State.Resources.GetValueOrDefault(guest.Id)?.Owner?.Boot == machine.Boot;
         var isExcused = MustStop(machine) || world.Elapsed - _excusedAt.GetValueOrDefault(machine.Name) < Aftermath;
-        if (guest is { State: RunState.Running, IsKilled: false } && isOwned && !isExcused)
+        if (guest is { State: RunState.Running, IsKilled: false } && isOwned && (!isExcused || couldHold))
             board.Violated("A1", $"{machine.Name} {act} the healthy guest {guest.Id}, which no other node may run.");
+    }
+
+    private bool CouldHold(Machine machine, Guest guest) =>
+        !CannotHold(machine) && world.Elapsed - _cannotHoldAt.GetValueOrDefault(machine.Name) >= HoldAftermath
+        && (guest.IsHeld || (SimulatedHoldHost.CanHold(machine, guest) && IsPermitted(machine, guest)));
+
+    private static bool IsPermitted(Machine machine, Guest guest) =>
+        machine.FreezeStore.Load()?.State.Permit is { } permit
+        && permit.Guests.Contains(guest.Id) && !permit.Migrating.Contains(guest.Id);
+
+    private bool CannotHold(Machine machine)
+    {
+        var settings = world.Configuration.SettingsOf(machine.Name);
+        var hasTerms = machine.FreezeStore.Load()?.State is { Permit.Terms.Holds: true, Proposed.Holds: true };
+        var heldFor = world.Elapsed - _nothingHeldAt.GetValueOrDefault(machine.Name);
+        var daemonDownFor = world.Elapsed - _daemonRanAt.GetValueOrDefault(machine.Name);
+        return !hasTerms || IsDenied(machine) || machine.IsPaused || machine.Watchdog.HoldHost.IsFilterBroken
+            || board.State.GapEpoch > 0
+            || heldFor > settings.Lease.HoldLimit - ClockMargin(settings.Lease.HoldLimit)
+            || daemonDownFor > settings.ReturnGrace - ClockMargin(settings.ReturnGrace);
+    }
+
+    // Clocks drift, and a daemon's last sign of life may be a renewal period old.
+    private static TimeSpan ClockMargin(TimeSpan span) => (span / 50) + TimeSpan.FromSeconds(3);
+
+    private bool IsDenied(Machine machine)
+    {
+        var isOnline = board.State.Nodes.GetValueOrDefault(machine.Name) is { IsOnline: true }
+            && !board.State.LeftOut.Contains(machine.Name);
+        // It may have been readmitted without knowing it yet.
+        var knowsDenial = machine.FreezeStore.Load()?.State.DeniedAsOf is not null && _denied.Contains(machine.Boot);
+        return !isOnline || knowsDenial;
     }
 
     private bool MustStop(Machine machine)
     {
         var saved = machine.FreezeStore.Load()?.State;
-        var isOnline = board.State.Nodes.GetValueOrDefault(machine.Name) is { IsOnline: true }
-            && !board.State.LeftOut.Contains(machine.Name);
-        // It may have been readmitted without knowing it yet.
-        var knowsDenial = saved?.DeniedAsOf is not null && _denied.Contains(machine.Boot);
-        if (!isOnline || knowsDenial || saved is not { Permit.Terms.KeepsGuests: true, Proposed.KeepsGuests: true })
+        if (IsDenied(machine) || saved is not { Permit.Terms.KeepsGuests: true, Proposed.KeepsGuests: true })
             return true;
 
         var daemonGrace = world.Configuration.SettingsOf(machine.Name).ReturnGrace;

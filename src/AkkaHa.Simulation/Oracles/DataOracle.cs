@@ -31,10 +31,10 @@ internal sealed class DataOracle(OracleBoard board, SimulatedWorld world)
         Writes(guest);
     }
 
-    /// <summary>A guest that has run is taken to write all the time.</summary>
+    /// <summary>A guest that has run is taken to write all the time, unless it is held.</summary>
     public void Writes(Guest guest)
     {
-        if (guest.Content is not { } content)
+        if (guest is not { IsHeld: false, Content: { } content })
             return;
         foreach (var disk in guest.Disks)
             content.Disks[disk] = _newest[disk] = world.Elapsed;

@@ -37,6 +37,7 @@ internal sealed class OracleBoard
         _log = new LogOracle(this);
         Outages = new OutageRecord(world);
         Data = new DataOracle(this, world);
+        Holds = new HoldOracle(this, world);
         Stops = new StopOracle(this, world);
         Blockers = new BlockerOracle(this, world);
         Problems = new ProblemOracle(this, world);
@@ -57,6 +58,8 @@ internal sealed class OracleBoard
     public BlockerOracle Blockers { get; }
 
     public DataOracle Data { get; }
+
+    public HoldOracle Holds { get; }
 
     public StopOracle Stops { get; }
 
@@ -193,6 +196,7 @@ internal sealed class OracleBoard
         {
             case ProveBoot proven:
                 _writers.Proven(proven.Proof);
+                Holds.Proven(proven.Proof);
                 break;
             case DeclareSplit split when !IsPlausible(split):
                 Violated("L1",

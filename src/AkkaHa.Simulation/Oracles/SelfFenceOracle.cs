@@ -6,9 +6,9 @@ using AkkaHa.Simulation.World;
 namespace AkkaHa.Simulation.Oracles;
 
 /// <summary>
-/// The second half of S2: the guests of a node without a majority are killed when its lease expires, or by its
-/// watchdog. The oracle ignores the product's leases, and counts from the last moment at which the links allowed a
-/// renewal.
+/// The second half of S2: the guests of a node without a majority are killed or held when its lease expires, or
+/// reset by its watchdog. The oracle ignores the product's leases, and counts from the last moment at which the links
+/// allowed a renewal.
 /// </summary>
 internal sealed class SelfFenceOracle(OracleBoard board, SimulatedWorld world)
 {
@@ -56,7 +56,8 @@ internal sealed class SelfFenceOracle(OracleBoard board, SimulatedWorld world)
             var bound = settings.Lease.NodeTtl + (2 * settings.Watchdog.Timeout) + Margin;
             var alone = world.Elapsed - LastWithMajority(machine.Name);
             // A guest that was just started manually is killed only once the node finds it.
-            bool IsOverdue(Guest g) => !g.IsExiting && (g.Token != Token.None || world.Elapsed - g.SpawnedAt > bound);
+            bool IsOverdue(Guest g) =>
+                g is { IsExiting: false, IsHeld: false } && (g.Token != Token.None || world.Elapsed - g.SpawnedAt > bound);
             if (alone > bound && world.Elapsed - _excusedUntil.GetValueOrDefault(machine.Name) > bound
                 && machine.Guests.Values.Any(IsOverdue))
             {

@@ -227,7 +227,7 @@ internal sealed class ManualOperations(SimulatedWorld world, OperatorClient clie
     {
         var source = world.Machines.Values.FirstOrDefault(
             m => m.Guests.GetValueOrDefault(id)
-                is { State: RunState.Running, Stage: MigrationStage.None, Operation: null });
+                is { Executes: true, Stage: MigrationStage.None, Operation: null });
         if (source is null || (checksTarget && !CanHost(world.Machine(to), source.Guests[id])))
         {
             then();
@@ -244,7 +244,7 @@ internal sealed class ManualOperations(SimulatedWorld world, OperatorClient clie
         world.Loop.After(_chance.Span(TimeSpan.FromSeconds(0.5), TimeSpan.FromSeconds(5)), () =>
         {
             var canSwitchOver = IsAlive(source, guest) && IsAlive(target, copy)
-                && guest is { State: RunState.Running, Stage: MigrationStage.None, Operation: null };
+                && guest is { Executes: true, Stage: MigrationStage.None, Operation: null };
             if (canSwitchOver)
                 SwitchOver(source, guest, target, copy,
                     isReported: checksTarget && !world.Settings.StartsByCommand && _exitReports.Is(0.5));

@@ -73,6 +73,9 @@ public sealed class Run
                 SharesConfig = plan.Operator.Any(ConfigChanges.IsStep),
                 SourcesEndEarly = plan.SourcesEndEarly,
                 HasSlowGuests = plan.HasSlowGuests,
+                Unholdable = plan.HasUnholdableGuests
+                    ? [.. Enumerable.Range(FirstVm, plan.Vms).Where(n => n % 3 == 0).Select(n => ResourceId.Vm(n))]
+                    : [],
                 HasNfs = plan.HasNfs,
                 HasCeph = plan.HasCeph,
                 HasHeartbeatLun = plan.HasHeartbeatLun,
@@ -189,7 +192,7 @@ public sealed class Run
         // Indexed, because this runs ten times a second, with up to hundreds of VMs on dozens of nodes.
         var resources = status.Resources.ToDictionary(r => r.Id);
         var running = _world.Machines.Values
-            .SelectMany(m => m.Guests.Values.Where(g => g.State == RunState.Running), (m, g) => (g.Id, m.Name))
+            .SelectMany(m => m.Guests.Values.Where(g => g.Executes), (m, g) => (g.Id, m.Name))
             .ToLookup(g => g.Id, g => g.Name);
         foreach (var (id, requested) in _world.Oracles.Log.Requested)
         {

@@ -88,6 +88,9 @@ public sealed record RunPlan
     /// <summary>Whether the guests with odd numbers take long to start and to exit after a kill.</summary>
     public bool HasSlowGuests { get; init; }
 
+    /// <summary>Whether every third guest cannot be held, as with a passed-through device.</summary>
+    public bool HasUnholdableGuests { get; init; }
+
     /// <summary>Whether guests lock their images on an NFSv4 server.</summary>
     public bool HasNfs { get; init; }
 

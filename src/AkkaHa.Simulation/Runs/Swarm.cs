@@ -37,6 +37,9 @@ public sealed record SwarmOptions
     /// <summary>Whether in some runs a host mounts an old copy of the shared storage.</summary>
     public bool HasOldShares { get; init; }
 
+    /// <summary>Whether in some runs the only switch reboots, or a host is unplugged from it.</summary>
+    public bool HasSwitchOutages { get; init; }
+
     /// <summary>Whether some runs have no failure at all, only routine work and random settings.</summary>
     public bool HasQuietDays { get; init; }
 
@@ -109,7 +112,7 @@ public static class Swarm
     [
         .. Enum.GetValues<FaultKind>().Where(kind => kind is not (
             FaultKind.BmcsCrossed or FaultKind.HypervisorSilent or FaultKind.FencePathCut or FaultKind.BmcOfStranger))
-            .Except([.. PartialFailures.Kinds, FaultKind.OldShare]),
+            .Except([.. PartialFailures.Kinds, FaultKind.OldShare, FaultKind.CableOut]),
     ];
 
     /// <summary>The plan of a seed.</summary>
@@ -118,6 +121,8 @@ public static class Swarm
         var isUnconstrained = options is { Nodes: null, Vms: null, Faults.IsEmpty: true };
         if (options.HasQuietDays && isUnconstrained && new Chance(seed, "is quiet").Is(QuietDays.ShareOfSeeds))
             return QuietDays.Draw(seed);
+        if (options is { HasSwitchOutages: true, Faults.IsEmpty: true })
+            return SwitchOutages.AddTo(Draw(seed, options with { HasSwitchOutages = false }));
         if (options is { HasOldShares: true, Faults.IsEmpty: true })
             return OldShares.AddTo(Draw(seed, options with { HasOldShares = false }));
         if (options.HasLeftovers)

@@ -473,6 +473,8 @@ internal sealed class Machine
     public void Continue(Guest guest)
     {
         (guest.State, guest.IsLeftPaused, guest.Pause) = (RunState.Running, false, Standstill.None);
+        if (guest.IsHeld)
+            return;
         World.Trace.Add(Name.Value, $"{guest.Id} runs");
         // The real driver learns this from the guest's definition. It does not end what a daemon holds.
         foreach (var machine in World.Machines.Values)

@@ -145,7 +145,7 @@ internal sealed class SimulatedWorld
     }
 
     public ImmutableList<NodeName> RunningOn(ResourceId id) =>
-        [.. Machines.Values.Where(m => m.Guests.TryGetValue(id, out var g) && g.State == RunState.Running).Select(m => m.Name)];
+        [.. Machines.Values.Where(m => m.Guests.TryGetValue(id, out var g) && g.Executes).Select(m => m.Name)];
 
     private bool IsOver()
     {

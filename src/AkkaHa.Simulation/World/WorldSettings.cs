@@ -90,6 +90,9 @@ internal sealed record WorldSettings
     /// <summary>Whether odd-numbered guests are large, and slow to start and to exit after a kill.</summary>
     public bool HasSlowGuests { get; init; }
 
+    /// <summary>The guests that cannot be held.</summary>
+    public ImmutableSortedSet<ResourceId> Unholdable { get; init; } = [];
+
     /// <summary>Whether guests lock their images on an NFSv4 server.</summary>
     public bool HasNfs { get; init; }
 

@@ -95,6 +95,18 @@ public sealed class GuestHealthTests
     }
 
     [Fact]
+    public void A_healthy_guest_that_was_held_gets_its_grace_again()
+    {
+        var held = new RunningGuest("vm-101", Guid.Empty, 77, RunState.Paused) { Standstill = Standstill.Held };
+        var healthy = new GuestHealth(TimeSpan.Zero) { HasPassed = true };
+        var health = healthy.Failed(Check, held, TimeSpan.FromSeconds(100)).Next;
+
+        var resumed = health.After(Check, false, TimeSpan.FromSeconds(101)).Next;
+
+        Assert.Equal(HealthStep.Booting, resumed.After(Check, false, TimeSpan.FromSeconds(159)).Step);
+    }
+
+    [Fact]
     public void An_unavailable_check_is_reported_once_and_again_after_a_success()
     {
         var (excused, step) = new GuestHealth(TimeSpan.Zero).Skipped(isTransient: true);

@@ -372,6 +372,8 @@ public sealed class SettingsReaderTests : IDisposable
     [InlineData(
         "lease.node-ttl = 6s",
         "akkaha.lease.node-ttl is invalid: node-ttl is 6 s; expected at least 3 · renew + round-timeout = 7 s")]
+    [InlineData("lease.hold = 5s", "akkaha.lease.hold")]
+    [InlineData("lease.hold = on", "akkaha.lease.hold")]
     [InlineData("lease { renew = 500ms, round-timeout = 500ms, node-ttl = 2500ms }", "akkaha.lease.node-ttl is 2.5 s; expected at least timing.freeze-tolerance + renew + round-timeout = 3 s")]
     [InlineData(
         "watchdog { device = /dev/watchdog, timeout = 2s }",

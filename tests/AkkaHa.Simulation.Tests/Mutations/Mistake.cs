@@ -29,7 +29,7 @@ internal sealed class Mistake : IDisposable
         new[]
         {
             typeof(Mistakes), typeof(FreezeMistakes), typeof(ReleaseMistakes), typeof(CapacityMistakes),
-            typeof(QuietDayMistakes), typeof(WriterMistakes), typeof(DataMistakes),
+            typeof(QuietDayMistakes), typeof(WriterMistakes), typeof(DataMistakes), typeof(HoldMistakes),
         }.SelectMany(type => type.GetNestedTypes());
 
     /// <summary>Applies a mistake.</summary>

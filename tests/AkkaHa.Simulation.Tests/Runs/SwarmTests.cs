@@ -102,6 +102,7 @@ public sealed class SwarmTests(ITestOutputHelper output)
                 Automates = true,
                 HasLeftovers = true,
                 HasOldShares = true,
+                HasSwitchOutages = true,
             };
             var result = Run.Of(Swarm.Draw(seed, options with { HasQuietDays = seed > SeedsInARow }));
             summary.Add(result);

@@ -23,7 +23,8 @@ internal sealed class FreezeCluster
     private readonly Dictionary<Machine, Guest> _guests;
 
     public FreezeCluster(
-        Fencing fencing, string settings = "", bool hasStorage = true, bool usesBothStorages = true, bool hasLun = false)
+        Fencing fencing, string settings = "", bool hasStorage = true, bool usesBothStorages = true, bool hasLun = false,
+        Func<WorldSettings, WorldSettings>? shape = null)
     {
         ResourceDefinition Define(ResourceId id)
         {
@@ -36,7 +37,7 @@ internal sealed class FreezeCluster
             hasBmcs: fencing is Fencing.Bmcs or Fencing.Both,
             hasWatchdogs: fencing is Fencing.Watchdogs or Fencing.Both,
             guest: Define(OneGuestCluster.Vm),
-            shape: world => world with
+            shape: world => (shape?.Invoke(world) ?? world) with
             {
                 HasSecondStorage = hasStorage,
                 HasHeartbeatLun = hasLun,
@@ -56,6 +57,8 @@ internal sealed class FreezeCluster
 
     public Machine Third => World.Machine(_cluster.Third);
 
+    public Machine[] All => [Home, Second, Third];
+
     public IEnumerable<string> Alerts => World.Oracles.Availability.Alerts.Select(alert => alert.Kind);
 
     public NodeRecord HomeRecord => World.Oracles.State.Nodes[Home.Name];
@@ -64,9 +67,30 @@ internal sealed class FreezeCluster
 
     public void Run(double seconds) => World.RunFor(TimeSpan.FromSeconds(seconds));
 
+    /// <summary>Starts a second guest on each node.</summary>
+    public void DoubleGuests()
+    {
+        foreach (var id in Enumerable.Range(104, 3).Select(number => ResourceId.Vm(number)))
+            _cluster.Client.Submit(Home.Name, new AddResource(OperatorClient.Definition(id, 512), RequestedState.Started));
+        Run(15);
+    }
+
     public void CutOff(params Machine[] machines) => Array.ForEach(machines, m => _cluster.CutOff(m.Name));
 
     public void Reconnect(params Machine[] machines) => Array.ForEach(machines, m => _cluster.Reconnect(m.Name));
+
+    /// <summary>Cuts machines off from each other and from the storages, as the loss of their only switch does.</summary>
+    public void Unplug(params Machine[] machines)
+    {
+        CutOff(machines);
+        Array.ForEach(machines, machine => machine.Storage = machine.SecondStorage = StorageState.Hanging);
+    }
+
+    public void PlugIn(params Machine[] machines)
+    {
+        Reconnect(machines);
+        Array.ForEach(machines, machine => machine.Storage = machine.SecondStorage = StorageState.Healthy);
+    }
 
     public bool IsUntouched(Machine machine) => machine.Guests.ContainsValue(_guests[machine]);
 

@@ -193,7 +193,7 @@ public sealed class FreezeTests
         cluster.World.HeartbeatAreas.Clear();
         cluster.Run(10);
 
-        Assert.Empty(cluster.Home.Guests);
+        Assert.True(cluster.Home.Guests.Values.Single().IsHeld);
         cluster.Reconnect(cluster.Home, cluster.Second);
         cluster.Run(40);
         Assert.Equal(2, cluster.HomeRecord.Freeze!.Areas.Except(before).Count);
@@ -229,7 +229,7 @@ public sealed class FreezeTests
         cluster.World.HeartbeatAreas.Clear();
         cluster.Run(10);
 
-        Assert.Empty(cluster.Home.Guests);
+        Assert.True(cluster.Home.Guests.Values.Single().IsHeld);
         cluster.Reconnect(cluster.Home, cluster.Second);
         cluster.Run(60);
         Assert.NotEqual(before, Assert.Single(cluster.HomeRecord.Freeze!.Areas));

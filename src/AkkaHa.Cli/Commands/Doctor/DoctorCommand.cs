@@ -61,7 +61,8 @@ internal static class DoctorCommand
             .. spare,
             .. await ProblemCheck.Run(cluster).ConfigureAwait(false),
             .. await Drivers(settings, driver => driver.CheckPlatformAsync(host, cluster)).ConfigureAwait(false),
-            .. ToleranceCheck.Run(settings), .. await PanicCheck.RunAsync(settings).ConfigureAwait(false),
+            .. ToleranceCheck.Run(settings), .. HoldFindings.Run(settings),
+            .. await PanicCheck.RunAsync(settings).ConfigureAwait(false),
             .. StorageFailoverCheck.Run(settings), .. await SanCheck.RunAsync(settings).ConfigureAwait(false),
         ];
         foreach (var finding in findings.Distinct())

@@ -35,7 +35,7 @@ internal static class ToleranceCheck
 
         yield return QuorumLoss(settings, state);
         yield return new(false, $"A crashed daemon has {Text(daemon)} to return.");
-        if (freezes)
+        if (freezes || state is { MayHold: true })
             yield return new(false, $"After a loss of quorum, a late node has {Text(settings.ReturnGrace)} to return.");
         yield return new(false, hasWatchdog && watchdog.Timeout < silent
             ? $"This host may stall for {Text(watchdog.Timeout - watchdog.FeedInterval)}; then its watchdog resets it "
@@ -68,7 +68,8 @@ internal static class ToleranceCheck
         var hasWatchdog = settings.Watchdog.Device is not null;
         yield return !freezes ? $"Without quorum, this node kills its guests after {ttl} (akkaha.lease.on-quorum-loss)."
             : !hasWatchdog ? "Without quorum, guests keep running."
-            : $"Without quorum, guests keep running. If this node loses their storage too, it kills them after {ttl}.";
+            : $"Without quorum, guests keep running. If this node loses their storage too, it "
+                + $"{Ends(settings, holds: settings.Lease.HoldLimit > TimeSpan.Zero, "them")}.";
         if (!hasWatchdog)
             yield break;
         yield return $"Failover by watchdog starts about {Text(WatchdogFailover(settings, freezes))} after a power cut or "
@@ -87,19 +88,23 @@ internal static class ToleranceCheck
 
     private static Finding QuorumLoss(NodeSettings settings, FreezeState? state)
     {
-        var ttl = Text(settings.Lease.NodeTtl);
-        var kills = $"Without quorum, this node kills its guests after {ttl}";
+        var holds = state is { MayHold: true };
+        var stops = $"Without quorum, this node {Ends(settings, holds, "its guests")}";
         return state switch
         {
-            _ when !settings.Lease.Freezes => new(false, $"{kills} (akkaha.lease.on-quorum-loss)."),
+            _ when !settings.Lease.Freezes => new(false, $"{stops} (akkaha.lease.on-quorum-loss)."),
             { IsUnconditional: true } => new(false, "Without quorum, the guests of this node keep running."),
             { IsPermitted: true } => new(false, "Without quorum, the guests of this node keep running while it reaches "
-                + $"its shared storages. Without both, it kills them after {ttl} (akkaha.lease.node-ttl)."),
-            { DeniedAsOf: null } => Open($"{kills}: it has no storage heartbeat. Each shared storage needs files with "
+                + $"its shared storages. Without both, it {Ends(settings, holds, "them")} (akkaha.lease.node-ttl)."),
+            { DeniedAsOf: null } => Open($"{stops}: it has no storage heartbeat. Each shared storage needs files with "
                 + "direct I/O, a Ceph pool, records-in or a heartbeat disk, and a second node that uses it."),
-            _ => Open($"{kills}, until it has joined the cluster."),
+            _ => Open($"{stops}, until it has joined the cluster."),
         };
     }
+
+    private static string Ends(NodeSettings settings, bool holds, string guests) => holds
+        ? $"holds {guests} for up to {Text(settings.Lease.HoldLimit)}, starting after {Text(settings.Lease.NodeTtl)}"
+        : $"kills {guests} after {Text(settings.Lease.NodeTtl)}";
 
     private static Finding Open(string text) => new(false, text) { IsOpen = true };
 

@@ -88,6 +88,7 @@ internal static class Admissions
     /// </summary>
     private static bool HasProvenItself(ClusterState state, NodeRecord node, NodeReport report) =>
         node.Power is not { IsOn: false } && report.AsOf >= node.DenialIndex && report.Guests.Values.All(g => g.IsReleased)
+        && !report.IsHolding
         // For unwatched guests, only the answer to a later search counts.
         && GuestSearch.IsAnswered(state, report);
 

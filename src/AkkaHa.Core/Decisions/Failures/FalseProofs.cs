@@ -55,12 +55,12 @@ internal static class FalseProofs
     private static bool IsByReservation(Proof proof, ManagerSettings settings) =>
         proof.Kind == ProofKind.Device && settings.ReservationDevices.IsSupersetOf(proof.Devices);
 
-    // The self-fence bound proves only that the guests are dead; the host may stay up. A boot that was empty or left
-    // cleanly may run guests again later.
+    // The self-fence bound proves only that the guests are dead or held; the host may stay up. A boot that was empty or
+    // left cleanly may run guests again later.
     private static bool IsContradicted(Proof proof, NodeReport report) => proof.Kind switch
     {
         ProofKind.Device or ProofKind.Operator => true,
-        ProofKind.Bound => report.Guests.Values.Any(g => !g.IsReleased),
+        ProofKind.Bound => report.Guests.Values.Any(g => g.MayAct),
         ProofKind.NewBoot or ProofKind.EmptyBoot or ProofKind.CleanLeave => false,
         _ => throw new InvariantViolation($"{proof.Boot} is proven dead in the unknown way {proof.Kind}"),
     };

@@ -51,6 +51,10 @@ internal sealed class FreezePermits
         // The target of a migration resumes the guest before it owns it.
         var awaited = committed.Resources.Values.Where(r => r.Migration is not null)
             .ToLookup(r => (Boot?)r.Migration!.Target.Boot, r => r.Id);
+        var migrating = awaited.SelectMany(guests => guests).ToImmutableSortedSet();
+        // An older CRM takes a proof by time to mean that no process is left.
+        var allowsHold = committed.FeatureLevel >= FeatureLevel.Release05
+            && FeatureLevels.AllHave(committed, seen, FeatureLevel.Release05);
         return
             from node in committed.Nodes.Values
             where node is { IsOnline: true, Freeze: not null }
@@ -63,6 +67,8 @@ internal sealed class FreezePermits
                 report.Session, committed.ClusterId, position, node.Freeze!, node.HeartbeatSlot, guests)
             {
                 IsInMaintenance = node.Maintenance,
+                AllowsHold = allowsHold,
+                Migrating = migrating.Intersect(guests),
                 // An empty node keeps terms that suit the guests that it may get.
                 Storages = StoragesOf(committed, guests.IsEmpty ? committed.Resources.Keys : guests),
             };

@@ -13,7 +13,9 @@ internal static class NodeGrace
     {
         var absence = seen.Absences.GetValueOrDefault(node.Name);
         var signs = seen.LifeSigns.GetValueOrDefault(node.Name);
-        if (!KeepsGuests(node, seen))
+        // Held guests serve nobody, so they are worth waiting for only if all nodes have just lost quorum.
+        var isLateHolder = node.Freeze is { Holds: true } && (absence is null || seen.HasJustResumed);
+        if (!KeepsGuests(node, seen) && !isLateHolder)
             return false;
         if (node.Leaving is not null || absence is { IsWithoutPower: true })
             return false;

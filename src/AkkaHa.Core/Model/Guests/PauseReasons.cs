@@ -12,7 +12,8 @@ internal static class PauseReasons
 
     /// <summary>Whether the pause is unrelated to a migration, so the guest can resume in place.</summary>
     public static bool IsResumable(Standstill reason) =>
-        reason is Standstill.Paused or Standstill.Asleep or Standstill.DiskError or Standstill.Watchdog;
+        reason
+            is Standstill.Paused or Standstill.Asleep or Standstill.DiskError or Standstill.Watchdog or Standstill.Held;
 
     /// <summary>What paused a resumable guest, and how to resume it.</summary>
     public static string Text(Standstill reason, NodeName node) => reason switch
@@ -26,6 +27,7 @@ internal static class PauseReasons
             $"a manual migration paused it on {node}. If it has run on the other host, destroy this copy; "
             + "resume it only if it never has",
         Standstill.PlatformTask => $"a reboot, backup, rollback or migration is in progress on {node}",
+        Standstill.Held => $"it is held on {node}, and continues once that node has quorum and its storage again",
         _ => $"it is paused on {node}",
     };
 

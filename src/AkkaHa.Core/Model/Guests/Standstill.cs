@@ -38,4 +38,7 @@ public enum Standstill
 
     /// <summary>An operation of its platform has halted it, such as a restart, a backup or a save.</summary>
     PlatformTask,
+
+    /// <summary>Its node holds it until it has a lease again.</summary>
+    Held,
 }

@@ -12,9 +12,14 @@ public sealed record FreezeTerms(long Revision, bool NeedsStorage, TimeSpan Ttl,
     /// <summary>Whether guests can outlive the lease at all.</summary>
     public bool KeepsGuests => !NeedsStorage || !Areas.IsEmpty;
 
+    /// <summary>How long the node holds its guests when they may no longer run; zero if it kills them.</summary>
+    internal TimeSpan HoldLimit { get; init; }
+
+    internal bool Holds => HoldLimit > TimeSpan.Zero;
+
     /// <inheritdoc />
     public bool Equals(FreezeTerms? other) => other is not null
-        && (Revision, NeedsStorage, Ttl) == (other.Revision, other.NeedsStorage, other.Ttl)
+        && (Revision, NeedsStorage, Ttl, HoldLimit) == (other.Revision, other.NeedsStorage, other.Ttl, other.HoldLimit)
         && Areas.SequenceEqual(other.Areas);
 
     /// <inheritdoc />

@@ -149,6 +149,9 @@ public sealed record GuestReport(ResourceId Id, Guid Uuid, GuestState State, Tok
 
     /// <summary>Whether the node answers "not running, and I refuse every token up to <see cref="Token"/>".</summary>
     public bool IsReleased => State is GuestState.Stopped or GuestState.Failed or GuestState.Departed;
+
+    /// <summary>Whether it has a copy there that could run without a new lease of its node.</summary>
+    internal bool MayAct => !IsReleased && Standstill != Standstill.Held;
 }
 
 /// <summary>A second process on a guest's node that wrote the guest's disks.</summary>
@@ -296,6 +299,9 @@ public sealed record NodeReport(
 
     /// <summary>The freeze terms that the node proposes and already obeys; null from an earlier version.</summary>
     public FreezeTerms? Freeze { get; init; }
+
+    /// <summary>Whether the node holds guests, or holds back the last writes of guests that it has killed.</summary>
+    internal bool IsHolding { get; init; }
 
     /// <summary>Whether every voter has reported to this node that it can read freeze terms in the log.</summary>
     public bool VotersKnowFreeze { get; init; }

@@ -57,11 +57,14 @@ internal static class SessionReports
         return state;
     }
 
-    /// <summary>Each guest that an unadmitted boot reports waits for that boot's answer or a proof.</summary>
+    /// <summary>
+    /// Each guest that an unadmitted boot reports waits for that boot's answer or a proof. A held one need not: without
+    /// an admission, nothing releases it.
+    /// </summary>
     public static ClusterState ApplyUnadmitted(ClusterState state, LogEntry entry, NodeReport report)
     {
         var boot = report.Session.Boot;
-        foreach (var guest in report.Guests.Values.Where(guest => !guest.IsReleased))
+        foreach (var guest in report.Guests.Values.Where(guest => guest.MayAct))
         {
             if (state.Resources.TryGetValue(guest.Id, out var resource) && !resource.MayRun.Contains(boot))
                 state = state.With(Ask(state, resource, [boot], entry.Index));

@@ -287,7 +287,8 @@ internal static class NodeTransitions
             return $"{boot.Node}: it is being powered off; it is admitted afterwards if it is still running.";
         if (known.Admitted != boot)
             return null;
-        var runsSomething = report.Guests.Values.Any(g => !g.IsReleased);
+        // The lease that follows an admission would let through the writes that a hold keeps back.
+        var runsSomething = report.IsHolding || report.Guests.Values.Any(g => !g.IsReleased);
         if (known is { Condition: NodeCondition.Lost, Condemned: not null } && runsSomething)
             return $"{boot.Node}: this boot was denied because {known.Condemned.Id} could not be stopped there; "
                 + "it is admitted again only when it runs no guests.";

@@ -1,6 +1,7 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Drivers.Unmanaged;
+using AkkaHa.Devices.Fencing.Hold;
 using AkkaHa.Devices.Guard;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
@@ -13,6 +14,8 @@ internal sealed class GuestLister(IHypervisor hypervisor, GuestCatalog catalog, 
     private volatile int[] _incomingProcesses = [];
 
     public PendingStarts? PendingStarts { get; set; }
+
+    public HoldFile? Hold { get; set; }
 
     public HostMigration? Migration { get; } =
         hypervisor is ILiveMigration driver ? new HostMigration(driver, catalog.Unmanaged, outgoing) : null;
@@ -42,14 +45,21 @@ internal sealed class GuestLister(IHypervisor hypervisor, GuestCatalog catalog, 
         // Read first: a start that stops being pending has a process by then.
         var pending = PendingStarts?.List() ?? [];
         var found = outgoing.Look();
+        var wasHeld = Hold?.HeldNames();
         var guests = catalog.Unmanaged.Merge(await hypervisor.ListAsync(cancellationToken).ConfigureAwait(false), copies);
         await catalog.Unmanaged.ExitsHandledAsync().ConfigureAwait(false);
         found(guests);
         if (Migration is { } sender)
             guests = await sender.ReconcileAsync(guests, cancellationToken).ConfigureAwait(false);
+        // A hold may have begun or ended while the drivers were asked.
+        if (Hold?.HeldNames() is { } isHeld)
+            guests = [.. guests.Select(guest => isHeld(guest.Name) || wasHeld!(guest.Name) ? AsHeld(guest) : guest)];
         if (pending.Count > 0)
             guests = [.. guests, .. pending.ExceptBy(guests.Select(guest => guest.Id), start => start.Id)];
         _incomingProcesses = [.. guests.Where(guest => guest.State == RunState.Incoming).Select(g => g.ProcessId)];
         return guests.Count == 0 ? guests : catalog.NoteRunning(guests, [.. copies.Select(copy => copy.Guest.Id)]);
     }
+
+    private static RunningGuest AsHeld(RunningGuest guest) =>
+        guest with { State = RunState.Paused, Standstill = Standstill.Held };
 }

@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using AkkaHa.Devices.Drivers.Commands;
 using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Guard;
@@ -13,9 +14,13 @@ internal static class LiveGuests
     /// Read errors are thrown.
     /// </summary>
     public static bool AnyIn(string runDirectory, params string[] drivers) =>
+        AnyIn(runDirectory, FrozenSet<int>.Empty, drivers);
+
+    /// <summary>The same, apart from some processes.</summary>
+    public static bool AnyIn(string runDirectory, IReadOnlySet<int> except, string[] drivers) =>
         new PendingStarts(runDirectory).List().Count > 0
-        || HostInventory.GuestsIn(runDirectory).Count > 0
-        || Platforms.AnyGuestIn(runDirectory, drivers)
+        || HostInventory.GuestsIn(runDirectory, except).Count > 0
+        || Platforms.AnyGuestIn(runDirectory, drivers, except)
         || GuestRecords.HasAny(runDirectory);
 
     /// <summary>

@@ -36,8 +36,8 @@ internal static partial class UnsentWrites
     /// <summary>Whether the hypervisor itself may reach a disk over the network.</summary>
     public static bool IsOnNetwork(string disk) => !disk.StartsWith('/');
 
-    // NFS, iSCSI, Ceph's monitors and OSDs, NBD.
-    private static bool IsOfStorage(int port) => port is 2049 or 3260 or 3300 or 6789 or (>= 6800 and <= 7568) or 10809;
+    /// <summary>Whether it is a standard port of NFS, iSCSI, Ceph's monitors and OSDs, or NBD.</summary>
+    public static bool IsOfStorage(int port) => port is 2049 or 3260 or 3300 or 6789 or (>= 6800 and <= 7568) or 10809;
 
     // Gluster assigns the ports of its bricks dynamically.
     private static bool MayUse(string disk, int port) =>

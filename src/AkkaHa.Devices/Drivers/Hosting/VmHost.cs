@@ -8,6 +8,7 @@ using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Drivers.Migration;
 using AkkaHa.Devices.Drivers.Rehearsals;
 using AkkaHa.Devices.Fencing;
+using AkkaHa.Devices.Fencing.Hold;
 using AkkaHa.Devices.Guard;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Hypervisors.Volumes;
@@ -60,6 +61,8 @@ public sealed class VmHost
     public PendingStarts? PendingStarts { get => _lister.PendingStarts; init => _lister.PendingStarts = value; }
 
     internal RehearsalHost? Rehearsals { get => _starter.Rehearsals; init => _starter.Rehearsals = value; }
+
+    internal HoldFile? Hold { init => _lister.Hold = value; }
 
     internal Unfencing? Unfencing { set => _starter.Unfencing = value; }
 

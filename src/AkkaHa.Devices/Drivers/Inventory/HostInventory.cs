@@ -21,15 +21,15 @@ internal static class HostInventory
     public static IEnumerable<HostProcess> Qemus() =>
         Processes().Where(process => process.IsQemu && !process.IsOfAnotherMachine);
 
-    public static bool AnyCopyOf(GuestMatcher guests) =>
-        !guests.IsEmpty && Processes().Any(process => guests.Of(process) is not null);
+    public static bool AnyCopyOf(GuestMatcher guests, IReadOnlySet<int>? except = null) =>
+        !guests.IsEmpty && Processes(except).Any(process => guests.Of(process) is not null);
 
     /// <summary>
     /// Whether a QEMU is alive whose guest cannot be identified. A killed QEMU loses its command line, but may still be
     /// writing.
     /// </summary>
-    public static bool AnyUnidentifiedQemu() =>
-        Processes().Any(process => process.CommandLine.IsNameAlone && process.IsQemu);
+    public static bool AnyUnidentifiedQemu(IReadOnlySet<int>? except = null) =>
+        Processes(except).Any(process => process.CommandLine.IsNameAlone && process.IsQemu);
 
     /// <summary>The processes that run one of these commands.</summary>
     public static List<HostProcess> CallsOf(params IReadOnlyList<ToolCommand> commands) =>
@@ -42,7 +42,7 @@ internal static class HostInventory
     public static IReadOnlyList<GuestProcess> GuestsIn(string runDirectory, IReadOnlySet<int>? except = null)
     {
         var directory = Normalized(runDirectory);
-        return [.. Processes().Where(process => except?.Contains(process.Id) != true).Select(Guest).OfType<GuestProcess>()];
+        return [.. Processes(except).Select(Guest).OfType<GuestProcess>()];
 
         GuestProcess? Guest(HostProcess process) =>
             process.CommandLine.ExactValueOf("-pidfile") is { } pidFile && Path.GetDirectoryName(pidFile) == directory
@@ -65,6 +65,9 @@ internal static class HostInventory
                 && process.Variable(MachineMark.Variable) == Environment.GetEnvironmentVariable(MachineMark.Variable)
             select other).FirstOrDefault();
     }
+
+    private static IEnumerable<HostProcess> Processes(IReadOnlySet<int>? except) =>
+        Processes().Where(process => except?.Contains(process.Id) != true);
 
     // A running guest that is not found because of a path's spelling would be treated as dead.
     private static string Normalized(string path) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));

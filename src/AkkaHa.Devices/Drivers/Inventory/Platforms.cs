@@ -1,7 +1,11 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Libvirt;
 using AkkaHa.Devices.Drivers.Proxmox;
+using AkkaHa.Devices.Drivers.Qmp;
+using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Linux.Processes;
+using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Drivers.Inventory;
 
@@ -17,12 +21,42 @@ internal static class Platforms
     /// Whether a platform runs a guest of a run directory, including one from another node. If libvirt is among
     /// the <paramref name="drivers"/>, its guests count even if the directory has lost its marker.
     /// </summary>
-    public static bool AnyGuestIn(string runDirectory, string[] drivers)
+    public static bool AnyGuestIn(string runDirectory, string[] drivers, IReadOnlySet<int> except)
     {
         var known = new TraitFile(runDirectory);
         var usesLibvirt = File.Exists(LibvirtMarker(runDirectory)) || drivers.Contains("libvirt");
-        return (usesLibvirt && LibvirtGuests(known.Names()).Count > 0)
-            || new ProxmoxProcesses(new ProxmoxHost()).AnyManaged(known);
+        return (usesLibvirt && LibvirtGuests(known.Names()).Any(guest => !except.Contains(guest.Id)))
+            || new ProxmoxProcesses(new ProxmoxHost()).AnyManaged(known, except);
+    }
+
+    /// <summary>The VMs that the drivers of a run directory run, each with the way to its monitor.</summary>
+    /// <param name="runDirectory">The run directory.</param>
+    /// <param name="libvirtUri">The node's libvirt; null if it uses none.</param>
+    /// <param name="time">The clock.</param>
+    /// <exception cref="IOException">The list of guests cannot be read.</exception>
+    public static IEnumerable<HostVm> VmsIn(string runDirectory, string? libvirtUri, TimeProvider time)
+    {
+        var (known, proxmox) = (new TraitFile(runDirectory), new ProxmoxHost());
+        var own =
+            from guest in HostInventory.GuestsIn(runDirectory)
+            let files = new GuestFiles(runDirectory, guest.Name)
+            select Vm(guest.Name, guest.Id, new QmpMonitor(files.SecondSocket, files.Agent, time));
+        var ofLibvirt =
+            from guest in libvirtUri is null ? [] : LibvirtGuests(known.Names())
+            where !guest.Process.IsOfAnotherMachine
+            select Vm(guest.Name, guest.Id, new DomainMonitor(guest, new Virsh(libvirtUri!, new ToolRunner(time))));
+        var ofProxmox =
+            from id in new ProxmoxProcesses(proxmox).Managed(known)
+            where id.Kind == ResourceKind.Vm
+            let monitor = new QmpMonitor(proxmox.RunFile(id, "qmp"), proxmox.RunFile(id, "qga"), time)
+            select Vm(VmDefinition.NameOf(id), new ProxmoxProcesses(proxmox).Find(id)?.Id, monitor);
+        return own.Concat(ofLibvirt).Concat(ofProxmox).OfType<HostVm>();
+
+        static HostVm? Vm(string name, int? pid, IGuestMonitor monitor) =>
+            ResourceId.TryParse(name.Replace('-', ':'), out var id)
+            && pid is not null && HostInventory.Find(pid.Value) is { } process
+                ? new HostVm(id, process, monitor)
+                : null;
     }
 
     /// <summary>
@@ -105,6 +139,9 @@ internal static class Platforms
             ? file
             : null;
 }
+
+/// <summary>A managed VM's process on this host.</summary>
+internal sealed record HostVm(ResourceId Id, HostProcess Process, IGuestMonitor Monitor);
 
 /// <summary>
 /// A libvirt guest in the process table. <c>Domain</c> is its name in libvirt, which differs for an adopted domain.

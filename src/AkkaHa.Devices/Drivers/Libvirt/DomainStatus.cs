@@ -40,6 +40,9 @@ internal sealed partial class DomainStatus : IDisposable
     /// <summary>Whether the domain is the destination of a migration that has not resumed it.</summary>
     public bool IsIncoming() => IsPaused() && HasLine(IncomingJob().IsMatch, within: int.MaxValue);
 
+    /// <summary>Whether a migration, a snapshot or a save is under way, which pauses and resumes the domain.</summary>
+    public bool HasJobThatPauses() => HasLine(PausingJob().IsMatch, within: int.MaxValue);
+
     public bool IsPausedBySnapshot() =>
         HasLine(line => line.StartsWith("<domstatus state='paused' reason='from snapshot'", StringComparison.Ordinal));
 
@@ -72,4 +75,7 @@ internal sealed partial class DomainStatus : IDisposable
     // The indentation excludes the domain's own metadata.
     [GeneratedRegex("^  <job [^>]*async='migration in'")]
     private static partial Regex IncomingJob();
+
+    [GeneratedRegex("^  <job [^>]*async='(?!none|backup)")]
+    private static partial Regex PausingJob();
 }

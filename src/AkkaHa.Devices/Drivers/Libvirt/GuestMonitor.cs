@@ -4,6 +4,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Drivers.Libvirt.Operations;
 using AkkaHa.Devices.Drivers.Qmp;
+using AkkaHa.Devices.Fencing.Hold;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Libvirt;
 using AkkaHa.Devices.Processes;
@@ -22,6 +23,7 @@ internal sealed class GuestMonitor(
     private const int Dump = 8;
 
     private readonly PausedStartMarks _pausedStarts = new(settings.RunDirectory);
+    private readonly HoldFile _hold = new(settings.RunDirectory);
 
     public async Task<IReadOnlyList<RunningGuest>> ListAsync(CancellationToken cancellationToken)
     {
@@ -41,6 +43,8 @@ internal sealed class GuestMonitor(
     {
         if (table.Find(id) is not { } guest)
             return AgentAnswer.NoChannel;
+        if (_hold.HeldNames()(guest.Name))
+            return AgentAnswer.Silent;
         var answer = await virsh.RunAsync(timeout, cancellationToken, "qemu-agent-command", $"{guest.Uuid}",
             """{"execute":"guest-ping"}""").ConfigureAwait(false);
         return answer.Problem is null
@@ -65,7 +69,7 @@ internal sealed class GuestMonitor(
     public async Task<bool> IsPausedByManualMigrationAsync(LibvirtGuest guest, TimeSpan timeout)
     {
         if (guest is { WasSeenRunning: true, PauseReason: not Standstill.Leaving, Process.HasExited: false }
-            && !marks.IsSending(guest.Name))
+            && !marks.IsSending(guest.Name) && !_hold.HeldNames()(guest.Name))
         {
             var stats = await virsh.RunAsync(timeout, CancellationToken.None, "domstats", "--state", $"{guest.Uuid}")
                 .ConfigureAwait(false);
@@ -90,7 +94,10 @@ internal sealed class GuestMonitor(
             return [];
         var domains = table.Guests.Values.Select(guest => guest.Uuid).Concat(arrived.Select(guest => guest.Uuid))
             .ToHashSet();
-        var stats = await StatesAsync(domains, cancellationToken).ConfigureAwait(false);
+        // The calls that pause held guests may occupy all of libvirt's workers.
+        var isHeld = _hold.HeldNames();
+        var unheld = domains.Except(table.Guests.Values.Where(guest => isHeld(guest.Name)).Select(g => g.Uuid)).ToList();
+        var stats = unheld.Count == 0 ? new("", null) : await StatesAsync(unheld, cancellationToken).ConfigureAwait(false);
         var states = DomainStates.OfActive(stats.Output);
         // Lab nodes may share a process table, so guests of another libvirt are skipped. While this libvirt does not
         // answer, all are tracked.
@@ -105,6 +112,8 @@ internal sealed class GuestMonitor(
 
         async Task<RunningGuest> ReportAsync(LibvirtGuest guest)
         {
+            if (isHeld(guest.Name))
+                return guest.Report(RunState.Unknown);
             var job = operations.Read(guest.Domain);
             var state = states.GetValueOrDefault(guest.Domain) switch
             {

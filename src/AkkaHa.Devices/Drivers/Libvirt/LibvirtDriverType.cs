@@ -93,6 +93,6 @@ internal sealed class LibvirtDriverType : DriverType
 
     public override IGuardHook? StartGuard(DriverNode node, TimeProvider time) => Hook(node, time);
 
-    public override FeederSettings AddToFeeder(FeederSettings feeder, NodeName node) =>
-        feeder with { LibvirtNode = node };
+    public override FeederSettings AddToFeeder(FeederSettings feeder, DriverNode node) =>
+        feeder with { LibvirtNode = node.Name, LibvirtUri = node.Options<LibvirtOptions>().Uri };
 }

@@ -10,10 +10,13 @@ namespace AkkaHa.Devices.Drivers.Proxmox;
 /// <summary>Finds and kills guests by pidfile and cgroup. Unlike qm and pct, that works without pmxcfs.</summary>
 internal sealed class ProxmoxProcesses(ProxmoxHost host)
 {
-    public bool AnyManaged(TraitFile known) => File.Exists(host.Tool("qm")) && known.WrittenAt is not null
-        && known.Read().Any(guest =>
-            guest is { Driver: DriverDefinition.Proxmox, IsRemoved: false }
-            && (Find(guest.Id) is not null || ContainerUnit.IsActive(host, guest.Id)));
+    public IEnumerable<ResourceId> Managed(TraitFile known) =>
+        from guest in File.Exists(host.Tool("qm")) && known.WrittenAt is not null ? known.Read() : []
+        where guest is { Driver: DriverDefinition.Proxmox, IsRemoved: false }
+        select guest.Id;
+
+    public bool AnyManaged(TraitFile known, IReadOnlySet<int>? except = null) => Managed(known).Any(id =>
+        (Find(id) is { } process && except?.Contains(process.Id) != true) || ContainerUnit.IsActive(host, id));
 
     /// <summary>A VM's QEMU, or the oldest process of a container.</summary>
     public ProcessStat? Find(ResourceId id) => id.Kind == ResourceKind.Vm

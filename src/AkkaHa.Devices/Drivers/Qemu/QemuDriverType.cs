@@ -63,6 +63,6 @@ internal sealed class QemuDriverType : DriverType
 
     public override string Program(DriverNode node) => node.Options<QemuDriverOptions>().Program;
 
-    public override FeederSettings AddToFeeder(FeederSettings feeder, NodeName node) =>
+    public override FeederSettings AddToFeeder(FeederSettings feeder, DriverNode node) =>
         feeder with { Cgroups = GuestGroup.ParentDirectories };
 }

@@ -3,6 +3,7 @@ using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Drivers.Inventory;
+using AkkaHa.Devices.Fencing.Hold;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Qmp;
 using AkkaHa.Devices.Linux.Host;
@@ -216,8 +217,10 @@ internal abstract class QmpHypervisor : IHypervisor, IGuestControl, IDiskErrorRe
         Discover();
         foreach (var guest in _guests.Values)
             guest.Files.TruncateLogs();
-        var reports = await Task.WhenAll(_guests.Values.Select(async guest =>
-            guest.Report(await guest.StateAsync(_timeouts.Command, cancellationToken).ConfigureAwait(false))))
+        var isHeld = new HoldFile(_runDirectory).HeldNames();
+        var reports = await Task.WhenAll(_guests.Values.Select(async guest => guest.Report(isHeld(guest.Name)
+            ? RunState.Unknown
+            : await guest.StateAsync(_timeouts.Command, cancellationToken).ConfigureAwait(false))))
             .ConfigureAwait(false);
         return [.. reports.Where(report => _guests.TryGetValue(report.Name, out var guest) && !guest.Process.HasExited)
             .OrderBy(report => report.Name, StringComparer.Ordinal)];

@@ -21,6 +21,14 @@ internal sealed class DaemonStandIn(
     private readonly Dictionary<string, AreaChannel> _channels = [];
     private readonly Dictionary<Guid, (HeartbeatImage Image, TimeSpan At)> _reads = [];
 
+    /// <summary>What the daemon has saved, with the denials that were read in its place.</summary>
+    public SavedFreeze? Load()
+    {
+        var saved = store.Load();
+        lock (_lock)
+            return saved is null ? null : saved with { State = WithReads(saved.State) };
+    }
+
     /// <summary>Called about once a second.</summary>
     /// <param name="daemonHeardAt">When the daemon last sent a deadline.</param>
     public void Tick(TimeSpan daemonHeardAt)
@@ -58,10 +66,13 @@ internal sealed class DaemonStandIn(
 
     private void Extend(FreezeState state, TimeSpan loadedAt)
     {
-        state = _reads.Values.Aggregate(state, (next, read) => next.Read(read.Image));
+        state = WithReads(state);
         if (state.Extension(ReadAt, loadedAt) is { } until)
             extend(until < loadedAt + state.Proposed.Ttl ? until : loadedAt + state.Proposed.Ttl);
     }
+
+    private FreezeState WithReads(FreezeState state) =>
+        _reads.Values.Aggregate(state, (next, read) => next.Read(read.Image));
 
     private TimeSpan? ReadAt(Guid area) => _reads.TryGetValue(area, out var read) ? read.At : null;
 }

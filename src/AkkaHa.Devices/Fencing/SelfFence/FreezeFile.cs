@@ -79,6 +79,12 @@ internal sealed class FreezeFile(string directory) : IFreezeStore
         writer.PutOptional(saved.State.DeniedAsOf);
         writer.Write(saved.DaemonGrace.Ticks);
         writer.PutAll(saved.Directories, writer.Write);
+        // A feeder of 0.4.0 may still be running, and stops reading here.
+        writer.Write(permit.Terms.HoldLimit.Ticks);
+        writer.Write(permit.AllowsHold);
+        writer.PutAll(permit.Migrating, id => writer.Write(id.ToString()));
+        writer.Write(saved.State.Proposed.HoldLimit.Ticks);
+        writer.Write(saved.State.GapEpoch);
     }
 
     private static SavedFreeze Read(BinaryReader reader)
@@ -87,8 +93,22 @@ internal sealed class FreezeFile(string directory) : IFreezeStore
             new Session(reader.GetBoot(), reader.ReadInt64()), reader.GetGuid(), reader.GetPosition(),
             ReadTerms(reader), reader.ReadInt32(), [.. reader.GetAll(() => ResourceId.Parse(reader.ReadString()))]);
         var state = new FreezeState(ReadTerms(reader)) { Permit = permit, DeniedAsOf = reader.GetOptionalPosition() };
-        return new SavedFreeze(state, new TimeSpan(reader.ReadInt64()), [.. reader.GetAll(reader.ReadString)]);
+        var saved = new SavedFreeze(state, new TimeSpan(reader.ReadInt64()), [.. reader.GetAll(reader.ReadString)]);
+        var isOfEarlierVersion = reader.BaseStream.Position == reader.BaseStream.Length;
+        return isOfEarlierVersion ? saved : saved with { State = ReadHold(reader, state, permit) };
     }
+
+    private static FreezeState ReadHold(BinaryReader reader, FreezeState state, FreezePermit permit) => state with
+    {
+        Permit = permit with
+        {
+            Terms = permit.Terms with { HoldLimit = new(reader.ReadInt64()) },
+            AllowsHold = reader.ReadBoolean(),
+            Migrating = [.. reader.GetAll(() => ResourceId.Parse(reader.ReadString()))],
+        },
+        Proposed = state.Proposed with { HoldLimit = new(reader.ReadInt64()) },
+        GapEpoch = reader.ReadInt64(),
+    };
 
     private static void Write(BinaryWriter writer, FreezeTerms terms)
     {

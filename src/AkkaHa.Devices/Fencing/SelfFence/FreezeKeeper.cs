@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Fencing.Hold;
 
 namespace AkkaHa.Devices.SelfFence;
 
@@ -88,10 +89,26 @@ public sealed class FreezeKeeper
         }
     }
 
+    /// <summary>The watchdog feeder that can hold the guests; null without a watchdog.</summary>
+    internal IHoldFeeder? Feeder { get; init; }
+
+    /// <inheritdoc cref="IHoldFeeder.Hold" />
+    internal GuestHold? Hold => Feeder?.Hold;
+
+    /// <summary>Whether guests that have no lease stay alive: they may run, are held, or are about to be held.</summary>
+    internal bool SparesGuests => Hold switch
+    {
+        { IsInPlace: true } hold => hold.WhyEnds(_state, _bootTime()) is null,
+        { Phase: HoldPhase.Over } => KeepsGuests,
+        // The watchdog limits the wait for the feeder.
+        _ => KeepsGuests || (_state.MayHold && Feeder is not null),
+    };
+
     /// <summary>Why guests do not outlive the lease, as a phrase.</summary>
     public string StopReason => _state switch
     {
         { DeniedAsOf: not null } => "the other nodes have declared it lost, and take over its guests",
+        _ when Hold is { } hold && hold.Describe(hold.WhyEnds(_state, _bootTime())) is { } why => why,
         _ when !_settings.Lease.Freezes => "akkaha.lease.on-quorum-loss is stop",
         { Permit: null } => "no CRM has given it a permit to freeze yet",
         _ => string.Join("; ", Heartbeat.Problems().Prepend("it has no working storage heartbeat")),
@@ -139,6 +156,8 @@ public sealed class FreezeKeeper
             _ = answer.KnowsFreeze ? _capableVoters.Add(answer.From.Node) : _capableVoters.Remove(answer.From.Node);
             if (answer.DeniedAsOf is { } asOf && answer.Configuration?.ClusterId == _state.Permit?.Cluster)
                 Set(_state.Deny(asOf));
+            if (answer.GapEpoch > _state.GapEpoch)
+                Set(_state with { GapEpoch = answer.GapEpoch });
         }
     }
 
@@ -150,6 +169,7 @@ public sealed class FreezeKeeper
     }
 
     /// <summary>Whether a lease may be used. A late grant must not start guests after a known denial.</summary>
+    /// <remarks>Nor may any grant release a hold whose guests are to be killed.</remarks>
     public bool AllowsLease(TimeSpan until, Guid cluster)
     {
         lock (_lock)
@@ -160,7 +180,7 @@ public sealed class FreezeKeeper
                 _endedAsOf = null;
             }
 
-            if (_state.DeniedAsOf is not null)
+            if (_state.DeniedAsOf is not null || (Hold is { IsInPlace: true } && !SparesGuests))
                 return false;
             _leaseUntil = until > _leaseUntil ? until : _leaseUntil;
             return true;
@@ -178,6 +198,8 @@ public sealed class FreezeKeeper
             hasQuorum = !IsLeaseLate;
         }
 
+        if (Feeder is { } feeder && (!hasQuorum || feeder.CanHold is null || Hold is not null))
+            _ = feeder.ReportAsync(guard.Until);
         if (_state.Permit is not { } permit)
             return;
         if (_state.IsUnconditional)
@@ -251,11 +273,19 @@ public sealed class FreezeKeeper
             var used = (_state.Permit?.Storages ?? [])
                 .ConvertAll(name => _settings.RecordKeepers.GetValueOrDefault(name, name));
             var areas = usesAreas ? Heartbeat.UsableAreas(_settings.Boot.Node, _state.Proposed.Areas, used) : [];
-            var next = _state.Propose(Initial().Proposed with { Areas = areas });
+            var next = _state.Propose(Initial().Proposed with { Areas = areas, HoldLimit = HoldLimit() });
             // The feeder and the next daemon must obey the terms before the CRM can commit them.
             if (!ReferenceEquals(next, _state) && Save(next))
                 _state = next;
         }
+    }
+
+    private TimeSpan HoldLimit()
+    {
+        var isWanted = _settings is { NeedsStorage: true, Lease.Freezes: true } && _state.Permit is { AllowsHold: true };
+        return !isWanted || Feeder is null or { CanHold: false } ? TimeSpan.Zero
+            : Feeder.CanHold is null ? _state.Proposed.HoldLimit
+            : _settings.Lease.HoldLimit;
     }
 
     // The clock puts the revision above those of earlier daemons whose state was lost.

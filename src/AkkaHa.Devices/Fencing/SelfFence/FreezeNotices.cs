@@ -17,6 +17,9 @@ public sealed class FreezeNotices
     /// <summary>Whether this node has raised the alert for that loss, and so owes the one for its end.</summary>
     internal bool HasAlerted { get; set; }
 
+    /// <summary>When the last hold began that was reported, on CLOCK_BOOTTIME.</summary>
+    internal TimeSpan? ReportedHold { get; set; }
+
     /// <summary>Whether the node has given up its lease to leave, so that its expiry is no loss of quorum.</summary>
     internal bool IsRetired { get; set; }
 

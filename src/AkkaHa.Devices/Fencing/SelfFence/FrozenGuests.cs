@@ -5,8 +5,9 @@ using AkkaHa.Devices.SelfFence;
 namespace AkkaHa.Devices.Fencing.SelfFence;
 
 /// <summary>
-/// Checks the guests of a node without a lease: kills the copies that its permit does not cover, and acknowledges a
-/// denial once nothing runs. Awaits keep their context, because the simulation runs this code on its own loop.
+/// Checks the guests of a node without a lease: kills the copies that its permit or its hold does not cover, and
+/// acknowledges a denial once nothing runs. Awaits keep their context, because the simulation runs this code on its
+/// own loop.
 /// </summary>
 /// <param name="keeper">The node's freeze state.</param>
 /// <param name="guard">Its lease guard, which kills all guests when they may no longer run.</param>
@@ -33,7 +34,7 @@ internal sealed class FrozenGuests(FreezeKeeper keeper, ILeaseGuard guard, IVmHo
             return;
         try
         {
-            if (keeper.KeepsGuests)
+            if (keeper.SparesGuests)
                 await KillUnownedAsync().ConfigureAwait(true);
             else if (keeper.OpenDenial() is { } denial && await IsEmptyAsync().ConfigureAwait(true))
                 keeper.Acknowledge(denial);
@@ -59,7 +60,7 @@ internal sealed class FrozenGuests(FreezeKeeper keeper, ILeaseGuard guard, IVmHo
                 continue;
             if (isBeforeFirstLease && !guest.IsWaiting)
                 keeper.Notices.KilledAtStart.Enqueue(guest.Name);
-            else
+            else if (!IsPermitted(id))
                 keeper.Notices.Killed.Enqueue((guest.Name, "this copy does not belong to the node"));
         }
 
@@ -67,7 +68,11 @@ internal sealed class FrozenGuests(FreezeKeeper keeper, ILeaseGuard guard, IVmHo
         await host.FindStrangersAsync().ConfigureAwait(true);
     }
 
-    private bool IsOwned(ResourceId id) => keeper.State.Permit?.Guests.Contains(id) == true;
+    private bool IsOwned(ResourceId id) =>
+        keeper.Hold is { IsInPlace: true } hold ? hold.Guests.Contains(id) : IsPermitted(id);
+
+    // Such a guest is killed only because it is not held, which UnheldGuests reports.
+    private bool IsPermitted(ResourceId id) => keeper.State.Permit?.Guests.Contains(id) == true;
 
     private async Task<bool> IsEmptyAsync() =>
         (await host.FindStrangersAsync().ConfigureAwait(true)).Count == 0

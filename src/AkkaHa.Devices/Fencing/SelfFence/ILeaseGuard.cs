@@ -9,8 +9,8 @@ namespace AkkaHa.Devices.SelfFence;
 /// restarting.
 /// </summary>
 /// <remarks>
-/// <see cref="FreezeKeeper"/> can postpone the expiry. The other nodes rely on this guard and the watchdog when they
-/// prove the boot dead by elapsed time (<c>BoundProof</c>).
+/// <see cref="FreezeKeeper"/> can postpone the expiry, or leave the guests to a hold. The other nodes rely on this
+/// guard and the watchdog when they prove the boot dead by elapsed time (<c>BoundProof</c>).
 /// </remarks>
 public interface ILeaseGuard
 {

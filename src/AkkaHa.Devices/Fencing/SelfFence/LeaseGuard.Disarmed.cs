@@ -36,6 +36,8 @@ public sealed partial class LeaseGuard
                 return Task.FromResult<string?>($"{Boot.Node} has released its lease because its daemon is stopping.");
             if (_otherClusterRefusal is { } why)
                 return Task.FromResult<string?>(why);
+            if (Freeze?.Hold is { IsInPlace: true })
+                return Task.FromResult<string?>($"{Boot.Node} holds its guests until the voters grant it a lease.");
             if (disarming < _armedAt)
                 return Task.FromResult<string?>($"{Boot.Node} ignores that disarm command: it has been armed since.");
             if (_leaseFree is not { } known || known < disarming)

@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Fencing.Hold;
 using AkkaHa.Devices.Hypervisors;
 
 namespace AkkaHa.Devices.SelfFence;
@@ -16,6 +17,7 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
     // Serializes changes of the expiry. Otherwise a longer lease in progress could undo a shortening.
     private readonly SemaphoreSlim _expiryLock = new(1, 1);
     private readonly IVmHost _vmHost;
+    private readonly UnheldGuests? _unheld;
     private readonly LeaseFile _file;
     private readonly IDeadlineFeeder? _feeder;
     private readonly Func<TimeSpan> _bootTime;
@@ -55,6 +57,7 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
         _terms = terms;
         _ttl = terms.NodeTtl;
         _vmHost = vmHost;
+        _unheld = freeze is null ? null : new UnheldGuests(freeze, vmHost);
         _file = file;
         _feeder = feeder;
         _bootTime = bootTime;
@@ -294,10 +297,14 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
                 return;
             }
 
-            if (!_retired && Freeze is { KeepsGuests: true })
-                _timer.Change(FrozenSleep, Timeout.InfiniteTimeSpan);
-            else
+            if (_retired || Freeze is not { SparesGuests: true })
+            {
                 _ = Enforce();
+                return;
+            }
+
+            _ = _unheld!.KillAsync();
+            _timer.Change(FrozenSleep, Timeout.InfiniteTimeSpan);
         }
     }
 

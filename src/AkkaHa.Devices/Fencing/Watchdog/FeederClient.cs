@@ -10,7 +10,7 @@ namespace AkkaHa.Devices.Watchdog;
 
 /// <summary>The status that the feeder reports.</summary>
 /// <param name="IsFed">Whether the watchdog is being fed.</param>
-/// <param name="Reason"><c>lease</c>, <c>no-guests</c> or <c>lease-ended</c>.</param>
+/// <param name="Reason"><c>lease</c>, <c>held</c>, <c>no-guests</c> or <c>lease-ended</c>.</param>
 /// <param name="DeadlineNanos">The last lease expiry that it received (CLOCK_BOOTTIME).</param>
 /// <param name="Timeout">The watchdog's timeout, as read back from its driver.</param>
 /// <param name="Identity">The name that the driver reports.</param>
@@ -87,6 +87,14 @@ public sealed class FeederClient(FeederSettings settings, IReadOnlyList<string> 
     public async Task<bool> AllowAsync(TimeSpan ahead, CancellationToken cancellationToken = default) =>
         await AskAsync(string.Create(CultureInfo.InvariantCulture, $"limit {ahead.TotalSeconds}"), cancellationToken)
             .ConfigureAwait(false) == "ok";
+
+    /// <summary>Sends the expiry of the lease itself. Unlike a deadline, it can release a hold.</summary>
+    /// <returns>Whether the feeder knows holds; null if it does not answer.</returns>
+    internal async Task<bool?> SendLeaseAsync(TimeSpan until)
+    {
+        var request = string.Create(CultureInfo.InvariantCulture, $"lease {until.Ticks * TimeSpan.NanosecondsPerTick}");
+        return await AskAsync(request, CancellationToken.None).ConfigureAwait(false) is { } answer ? answer == "ok" : null;
+    }
 
     /// <summary>The feeder's status; null if no feeder is running.</summary>
     public async Task<FeederStatus?> TryStatusAsync(CancellationToken cancellationToken = default) =>

@@ -22,6 +22,12 @@ public sealed record FeederSettings(string Device, TimeSpan Timeout, string Fold
     /// <summary>The node's name, which identifies its libvirt guests; null if it does not use libvirt.</summary>
     public NodeName? LibvirtNode { get; init; }
 
+    /// <summary>The node's libvirt, through which a hold pauses its guests; null if it uses none.</summary>
+    internal string? LibvirtUri { get; init; }
+
+    /// <summary>The node's name, for the tables of a hold's packet filter.</summary>
+    internal string Name { get; init; } = "node";
+
     /// <summary>
     /// Deadlines further ahead are refused, so that a faulty daemon cannot keep the watchdog fed forever.
     /// </summary>
@@ -52,6 +58,8 @@ public sealed record FeederSettings(string Device, TimeSpan Timeout, string Fold
         "--lease-limit", Seconds(LeaseLimit),
         "--second-directory", SecondDirectory ?? "",
         "--libvirt-node", LibvirtNode?.Value ?? "",
+        "--libvirt-uri", LibvirtUri ?? "",
+        "--name", Name,
     ];
 
     internal static FeederSettings? FromArguments(IReadOnlyList<string> arguments)
@@ -68,6 +76,8 @@ public sealed record FeederSettings(string Device, TimeSpan Timeout, string Fold
             Cgroups = Of("--cgroup").Split(':', StringSplitOptions.RemoveEmptyEntries),
             SecondDirectory = Of("--second-directory") is { Length: > 0 } second ? second : null,
             LibvirtNode = Of("--libvirt-node") is { Length: > 0 } node ? new NodeName(node) : null,
+            LibvirtUri = Of("--libvirt-uri") is { Length: > 0 } uri ? uri : null,
+            Name = NodeName.IsValid(Of("--name")) ? Of("--name") : "node",
             LeaseLimit = TimeSpan.FromSeconds(limit),
         };
     }

@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Hypervisors.ByHand;
 
@@ -49,6 +50,7 @@ internal sealed class KnownCopies(TraitFile file)
             _mayRespawn = isAlive;
     }
 
-    /// <summary>Whether any copy may be alive on this node.</summary>
-    public bool MayAnyBeAlive() => _isStale || _mayRespawn || HostInventory.AnyCopyOf(_fingerprints);
+    /// <summary>Whether any copy may be alive on this node, apart from some processes.</summary>
+    public bool MayAnyBeAlive(IReadOnlySet<int>? except = null) =>
+        _isStale || _mayRespawn || HostInventory.AnyCopyOf(_fingerprints, except ?? FrozenSet<int>.Empty);
 }

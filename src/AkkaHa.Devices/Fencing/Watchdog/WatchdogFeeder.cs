@@ -1,8 +1,9 @@
 using System.Globalization;
 using System.Net.Sockets;
 using System.Text;
-using AkkaHa.Devices.Drivers.Hosting;
+using AkkaHa.Core.Leases;
 using AkkaHa.Devices.Drivers.Inventory;
+using AkkaHa.Devices.Fencing.Hold;
 using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Linux.Host;
@@ -15,13 +16,19 @@ namespace AkkaHa.Devices.Fencing.Watchdog;
 
 /// <summary>
 /// The feeder process. It holds the watchdog for the whole boot, and feeds it until the last lease deadline, or while
-/// no guest is alive. A hung, dead or crash-looping daemon sends no deadlines, so the watchdog fires.
+/// no guest can act. A hung, dead or crash-looping daemon sends no deadlines, so the watchdog fires.
 /// </summary>
 internal sealed class WatchdogFeeder : IDisposable
 {
     private const int RequestLimitBytes = 256;
     private const long NanosPerSecond = 1_000_000_000;
     private static readonly TimeSpan LongestLimit = TimeSpan.FromHours(1);
+    private static readonly TimeSpan HoldInterval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan ShortestPause = TimeSpan.FromMilliseconds(1);
+
+#pragma warning disable RS0030 // The feeder is a process of its own, and is never simulated.
+    private static readonly TimeProvider Time = TimeProvider.System;
+#pragma warning restore RS0030
 
     private readonly FeederSettings _settings;
     private readonly IWatchdog _watchdog;
@@ -29,11 +36,16 @@ internal sealed class WatchdogFeeder : IDisposable
     private readonly Lock _feeding = new();
     private readonly KnownCopies _copies;
     private readonly KnownRecords _records;
+    private readonly HostGuests _guests;
+    private readonly DaemonStandIn _standIn;
+    private readonly HoldHost _holdHost;
+    private readonly HoldKeeper _hold;
     private TimeSpan _leaseLimit;
     private long _deadlineNanos;
     private long _extensionNanos;
     private TimeSpan? _daemonHeardAt;
     private FeedDecision _last;
+    private GuestHold? _loggedHold;
     private LockFile? _lock;
     private CancellationTokenSource? _listening;
 
@@ -44,6 +56,12 @@ internal sealed class WatchdogFeeder : IDisposable
         _leaseLimit = settings.LeaseLimit;
         _copies = new KnownCopies(new TraitFile(settings.RunDirectory));
         _records = new KnownRecords(settings.RunDirectory, settings.SecondDirectory);
+        _guests = new HostGuests(settings, _copies, _records);
+        _standIn = new DaemonStandIn(
+            new FreezeFile(settings.RunDirectory), location => HeartbeatLocation.Open(location, Time),
+            HostClock.BootTime, Extend);
+        _holdHost = new HoldHost(settings, _guests, Time, Log);
+        _hold = new HoldKeeper(_holdHost, _standIn.Load, new HoldFile(settings.RunDirectory).Write, HostClock.BootTime);
     }
 
     /// <summary>
@@ -64,6 +82,7 @@ internal sealed class WatchdogFeeder : IDisposable
         try
         {
             using var feederLock = Lock(settings);
+            RefuseOrphanedHold(settings);
             ProtectFromMemoryShortage();
             GuestGroup.Enter("feeder", Environment.ProcessId);
             using var watchdog = Watchdogs.Open(settings.Device, settings.Timeout);
@@ -81,11 +100,23 @@ internal sealed class WatchdogFeeder : IDisposable
     public void Dispose()
     {
         _lock?.Dispose();
+        _holdHost.Dispose();
         _stopping.Dispose();
     }
 
     private static LockFile Lock(FeederSettings settings) =>
         LockFile.TryTake(settings.LockFile) ?? throw new IOException($"Another feeder holds {settings.LockFile}.");
+
+    // Opening the watchdog would feed it, and only its reset ends what the feeder of such a hold has left behind.
+    private static void RefuseOrphanedHold(FeederSettings settings)
+    {
+        // A run directory on a disk may have the file of an earlier boot.
+        if (new HoldFile(settings.RunDirectory).Read() is not { IsInPlace: true } hold)
+            return;
+        var vms = Platforms.VmsIn(settings.RunDirectory, settings.LibvirtUri, Time);
+        if (vms.Any(vm => hold.Guests.Contains(vm.Id)) || StorageFilter.IsLeftOver(settings.Name))
+            throw new IOException("The last feeder died while it held guests, so the watchdog will reset this host.");
+    }
 
     private static void ProtectFromMemoryShortage()
     {
@@ -129,27 +160,21 @@ internal sealed class WatchdogFeeder : IDisposable
 
     private async Task StandInAsync()
     {
-#pragma warning disable RS0030 // The feeder is a process of its own, and is never simulated.
-        var time = TimeProvider.System;
-#pragma warning restore RS0030
-        var standIn = new DaemonStandIn(
-            new FreezeFile(_settings.RunDirectory),
-            location => HeartbeatLocation.Open(location, time),
-            HostClock.BootTime,
-            until =>
-            {
-                lock (_feeding)
-                    _extensionNanos = Math.Max(_extensionNanos, until.Ticks * TimeSpan.NanosecondsPerTick);
-            });
         while (true)
         {
-            await Task.Delay(FreezeKeeper.Interval, time, _stopping.Token).ConfigureAwait(false);
+            await Task.Delay(FreezeKeeper.Interval, Time, _stopping.Token).ConfigureAwait(false);
             TimeSpan? heardAt;
             lock (_feeding)
                 heardAt = _daemonHeardAt;
             if (heardAt is not null)
-                standIn.Tick(heardAt.Value);
+                _standIn.Tick(heardAt.Value);
         }
+    }
+
+    private void Extend(TimeSpan until)
+    {
+        lock (_feeding)
+            _extensionNanos = Math.Max(_extensionNanos, until.Ticks * TimeSpan.NanosecondsPerTick);
     }
 
     private Socket Listen()
@@ -182,9 +207,10 @@ internal sealed class WatchdogFeeder : IDisposable
 
     private void FeedForEver()
     {
-        while (!_stopping.Token.WaitHandle.WaitOne(_settings.FeedInterval))
+        while (!_stopping.Token.WaitHandle.WaitOne(Pause()))
         {
             FeedOnce();
+            FollowHold();
             // These follow the feed, so that a hung directory does not delay it on a node with a valid lease.
             _copies.Reload();
             _copies.TrackRespawning(HasLease);
@@ -194,11 +220,38 @@ internal sealed class WatchdogFeeder : IDisposable
         }
     }
 
-    private bool HasLease()
+    // A hold begins at the deadline itself, because it has to be in place before the watchdog fires.
+    private TimeSpan Pause()
+    {
+        var left = TimeLeft();
+        TimeSpan[] limits =
+        [
+            _settings.FeedInterval,
+            left > TimeSpan.Zero ? left + ShortestPause : TimeSpan.MaxValue,
+            _hold.Current is { Phase: not HoldPhase.Over } ? HoldInterval : TimeSpan.MaxValue,
+        ];
+        return limits.Min();
+    }
+
+    private void FollowHold()
+    {
+        _hold.Follow(HasLease());
+        var (hold, logged) = (_hold.Current, _loggedHold);
+        _loggedHold = hold;
+        if (hold?.Phase == logged?.Phase || (hold?.IsInPlace != true && logged?.IsInPlace != true))
+            return;
+        Log(hold is null ? "hold: released" : $"hold: {hold.Phase} {string.Join(' ', hold.Guests)} {hold.End} {hold.Error}");
+    }
+
+    private bool HasLease() => TimeLeft() > TimeSpan.Zero;
+
+    private TimeSpan TimeLeft()
     {
         lock (_feeding)
-            return HostClock.BoottimeNanos() < Math.Max(_deadlineNanos, _extensionNanos);
+            return Span(Math.Max(_deadlineNanos, _extensionNanos) - HostClock.BoottimeNanos());
     }
+
+    private static TimeSpan Span(long nanos) => TimeSpan.FromTicks(nanos / TimeSpan.NanosecondsPerTick);
 
     private void StopListening()
     {
@@ -215,17 +268,19 @@ internal sealed class WatchdogFeeder : IDisposable
 
     private void FeedOnce()
     {
+        // Outside the lock, so that the daemon gets its answers meanwhile. Only this thread releases a hold.
+        var isHeld = !HasLease() && _hold.Enforce();
         lock (_feeding)
         {
             if (_stopping.IsCancellationRequested)
                 return;
-            var decision = FeedDecision.Of(HostClock.BoottimeNanos(), Math.Max(_deadlineNanos, _extensionNanos), NoGuests);
+            var decision = FeedDecision.Of(
+                HostClock.BoottimeNanos(), Math.Max(_deadlineNanos, _extensionNanos), _guests.AreGone, isHeld);
             // Feed before logging, so that a hung log cannot separate the decision from the feed.
             if (decision.IsFed)
                 _watchdog.Feed();
             if (decision != _last)
-                Log(FormattableString.Invariant(
-                    $"{HostClock.BoottimeNanos() / 1e9:0.000} {(decision.IsFed ? "feeding" : "not feeding")} ({decision.Reason})"));
+                Log($"{(decision.IsFed ? "feeding" : "not feeding")} ({decision.Reason})");
             _last = decision;
         }
     }
@@ -234,31 +289,12 @@ internal sealed class WatchdogFeeder : IDisposable
     {
         try
         {
-            Console.Error.WriteLine(line);
+            var seconds = HostClock.BoottimeNanos() / 1e9;
+            Console.Error.WriteLine(FormattableString.Invariant($"{seconds:0.000} {line.TrimEnd()}"));
         }
         catch (IOException)
         {
             // A full disk must not stop the feeder.
-        }
-    }
-
-    private bool NoGuests()
-    {
-        try
-        {
-            // Records come first: they must remember a guest that prevents feeding, because its directories may be
-            // deleted before the next scan.
-            return !_records.MayAnyBeAlive()
-                && !LiveGuests.AnyIn(_settings.RunDirectory, _settings.LibvirtNode is null ? [] : ["libvirt"])
-                && !GuestGroup.IsAnyAliveIn(_settings.Cgroups)
-                && !_copies.MayAnyBeAlive()
-                && !HostInventory.AnyUnidentifiedQemu()
-                && LiveGuests.AreWritesOver(_copies.Guests);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // An unreadable directory may contain guests.
-            return false;
         }
     }
 
@@ -293,6 +329,11 @@ internal sealed class WatchdogFeeder : IDisposable
                 lock (_feeding)
                     (_deadlineNanos, _daemonHeardAt) = (deadline, HostClock.BootTime());
                 _records.OnDeadline();
+                _hold.Hear();
+                return "ok";
+            case ["lease", var text]
+                when long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var lease):
+                _hold.Hear(Span(lease));
                 return "ok";
             case ["limit", var text]
                 when double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds)
@@ -322,7 +363,7 @@ internal sealed class WatchdogFeeder : IDisposable
         _copies.TrackRespawning(HasLease);
         lock (_feeding)
         {
-            if (!NoGuests())
+            if (!_guests.AreGone())
                 return "refused: guests live here";
             if (!_watchdog.CanDisarm)
                 return "refused: the driver cannot be disarmed (nowayout)";

@@ -36,12 +36,13 @@ internal static class GuestGroup
 
     /// <summary>Whether a guest is alive in any group below these directories.</summary>
     /// <exception cref="IOException">A group cannot be read.</exception>
-    public static bool IsAnyAliveIn(IEnumerable<string> parents) =>
+    public static bool IsAnyAliveIn(IEnumerable<string> parents, IReadOnlySet<int>? except = null) =>
         parents.Where(Directory.Exists).SelectMany(Directory.EnumerateDirectories)
             .Where(group => !_nonGuestGroups.Contains(Path.GetFileName(group)))
             .SelectMany(group => Directory.EnumerateFiles(group, "cgroup.procs", SearchOption.AllDirectories))
             .SelectMany(File.ReadLines)
             .Any(line => int.TryParse(line, NumberStyles.None, CultureInfo.InvariantCulture, out var pid)
+                && except?.Contains(pid) != true
                 && ProcessStat.Read(pid) is { IsDead: false }
                 && !MachineMark.IsOfAnother(pid));
 

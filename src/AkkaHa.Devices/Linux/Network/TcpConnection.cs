@@ -66,7 +66,8 @@ internal sealed class TcpConnection
         LibC.Close(kernel);
     }
 
-    private static IEnumerable<TcpConnection> Where(Func<TcpSocket, bool> matches) =>
+    /// <exception cref="IOException">The kernel's tables cannot be read.</exception>
+    public static IEnumerable<TcpConnection> Where(Func<TcpSocket, bool> matches) =>
         from name in TcpSocket.Tables
         let table = "/proc/thread-self/net/" + name
         where File.Exists(table)

@@ -18,6 +18,9 @@ internal sealed record OpenFile(string Path, string Link, FileAccess Access)
         "/dev/pts/", "/dev/tty", "/dev/hugepages", "/dev/dri/",
     ];
 
+    /// <summary>The id of its mount in the kernel's mount tables; null if it has been closed since.</summary>
+    public string? MountId => FieldOf(Link.Replace("/fd/", "/fdinfo/", StringComparison.Ordinal), "mnt_id:");
+
     public bool IsWritten => Access != FileAccess.Read;
 
     /// <summary>Whether it may be a writable disk. Logs and pid files are opened write-only.</summary>
@@ -86,21 +89,16 @@ internal sealed record OpenFile(string Path, string Link, FileAccess Access)
 
     private static FileAccess? AccessOf(string info)
     {
-        const string Flags = "flags:";
         const int AccessMode = 3;
-        try
+        return FieldOf(info, "flags:") is not { } flags ? null : (Convert.ToInt32(flags, 8) & AccessMode) switch
         {
-            var flags = File.ReadLines(info).FirstOrDefault(line => line.StartsWith(Flags, StringComparison.Ordinal));
-            return flags is null ? null : (Convert.ToInt32(flags[Flags.Length..].Trim(), 8) & AccessMode) switch
-            {
-                0 => FileAccess.Read,
-                1 => FileAccess.Write,
-                _ => FileAccess.ReadWrite,
-            };
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or FormatException && !FileShortage.IsCauseOf(e))
-        {
-            return null;
-        }
+            0 => FileAccess.Read,
+            1 => FileAccess.Write,
+            _ => FileAccess.ReadWrite,
+        };
     }
+
+    private static string? FieldOf(string info, string name) => ProcFs.OrDefault(
+        () => File.ReadLines(info).FirstOrDefault(line => line.StartsWith(name, StringComparison.Ordinal)))
+        ?[name.Length..].Trim();
 }

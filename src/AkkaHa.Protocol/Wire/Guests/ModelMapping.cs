@@ -148,6 +148,7 @@ internal static class ModelMapping
             Terms = report.Terms.ToWire(),
             Freeze = report.Freeze?.ToWire(),
             VotersKnowFreeze = report.VotersKnowFreeze,
+            Holding = report.IsHolding,
             Leaving = report.IsLeaving,
             Foreign = new ForeignLoadPb
             {
@@ -258,6 +259,7 @@ internal static class ModelMapping
                 Terms = wire.Terms.FromWire(),
                 Freeze = wire.Freeze?.FromWire(),
                 VotersKnowFreeze = wire.VotersKnowFreeze,
+                IsHolding = wire.Holding,
                 IsLeaving = wire.Leaving,
                 Storages = wire.Storages.ToImmutableSortedDictionary(
                     s => s.Name,

@@ -16,11 +16,15 @@ internal static class FreezeMapping
         NeedsStorage = terms.NeedsStorage,
         TtlTicks = terms.Ttl.Ticks,
         Areas = { terms.Areas.Select(area => area.ToWire()) },
+        HoldLimitTicks = terms.HoldLimit.Ticks,
     };
 
     public static FreezeTerms FromWire(this FreezeTermsPb? wire) => wire is null
         ? throw ModelMapping.Missing("freeze terms")
-        : new(wire.Revision, wire.NeedsStorage, new TimeSpan(wire.TtlTicks), [.. wire.Areas.Select(ModelMapping.Uuid)]);
+        : new(wire.Revision, wire.NeedsStorage, new TimeSpan(wire.TtlTicks), [.. wire.Areas.Select(ModelMapping.Uuid)])
+        {
+            HoldLimit = new TimeSpan(wire.HoldLimitTicks),
+        };
 
     public static LogPositionPb ToWire(this LogPosition at) => new() { Epoch = at.Epoch, Index = at.Index };
 
@@ -43,6 +47,8 @@ internal static class FreezeMapping
         Guests = { permit.Guests.Select(id => id.ToString()) },
         InMaintenance = permit.IsInMaintenance,
         Storages = { permit.Storages },
+        AllowsHold = permit.AllowsHold,
+        Migrating = { permit.Migrating.Select(id => id.ToString()) },
     };
 
     private static FreezePermit FromWire(FreezePermitPb wire) => new(
@@ -51,5 +57,7 @@ internal static class FreezeMapping
     {
         IsInMaintenance = wire.InMaintenance,
         Storages = [.. wire.Storages],
+        AllowsHold = wire.AllowsHold,
+        Migrating = [.. wire.Migrating.Select(ResourceId.Parse)],
     };
 }

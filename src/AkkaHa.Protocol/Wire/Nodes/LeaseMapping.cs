@@ -55,6 +55,7 @@ internal static class LeaseMapping
             Promised = m.Promised.ToWire(),
             NodeTtlTicks = m.NodeTtl.Ticks,
             KnowsFreeze = m.KnowsFreeze,
+            GapEpoch = m.GapEpoch,
             DeniedAsOf = m.DeniedAsOf?.ToWire(),
         };
         wire.Earlier.AddRange(m.Earlier.Select(c => c.ToWire()));
@@ -74,6 +75,7 @@ internal static class LeaseMapping
         Earlier = [.. w.Earlier.Select(c => c.FromWire())],
         NodeTtl = TimeSpan.FromTicks(w.NodeTtlTicks),
         KnowsFreeze = w.KnowsFreeze,
+        GapEpoch = w.GapEpoch,
         DeniedAsOf = w.DeniedAsOf?.FromWire(),
         RestartsAt = w.HasRestartsAtTicks ? TimeSpan.FromTicks(w.RestartsAtTicks) : null,
     };

@@ -61,11 +61,13 @@ public sealed class HeartbeatFileTests : IDisposable
         var bytes = File.ReadAllBytes(path);
         Assert.True(saved.Permit!.SaysTheSameAs(file.Load()!.State.Permit!));
 
+        // Version 0.4.0 wrote no terms of a hold, which take this many bytes at the end.
+        var earlierLength = bytes.Length - 29;
         var random = new Random(1);
         for (var at = 0; at < bytes.Length; at++)
         {
             File.WriteAllBytes(path, bytes[..at]);
-            Assert.Null(file.Load());
+            Assert.Equal(at == earlierLength ? false : null, file.Load()?.State.MayHold);
             File.WriteAllBytes(path, [.. bytes[..at], (byte)random.Next(256), .. bytes[(at + 1)..]]);
             Assert.Null(Record.Exception(file.Load));
         }
@@ -102,7 +104,10 @@ public sealed class HeartbeatFileTests : IDisposable
 
     private (FreezeFile File, FreezeState State) Saved(bool needsStorage)
     {
-        var terms = new FreezeTerms(1, needsStorage, LeaseSettings.Default.NodeTtl, [_id]);
+        var terms = new FreezeTerms(1, needsStorage, LeaseSettings.Default.NodeTtl, [_id])
+        {
+            HoldLimit = LeaseSettings.Default.HoldLimit,
+        };
         var state = new FreezeState(terms).Accept(new(new(_boot, 1), _id, new(2, 3), terms, 1, [ResourceId.Vm(100)]));
         var file = new FreezeFile(_directory);
         Assert.True(file.Save(new SavedFreeze(state, TimeSpan.FromMinutes(1), [_directory])));

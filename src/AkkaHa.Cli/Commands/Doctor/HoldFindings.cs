@@ -1,0 +1,72 @@
+using AkkaHa.Core.Leases;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Inventory;
+using AkkaHa.Devices.Fencing.Hold;
+using AkkaHa.Devices.Linux.Network;
+using AkkaHa.Devices.SelfFence;
+using AkkaHa.Devices.Storage;
+using AkkaHa.Node;
+using AkkaHa.Node.Settings;
+using AkkaHa.Operator;
+
+namespace AkkaHa.Cli.Commands.Doctor;
+
+/// <summary>Names the guests that a reboot of the only switch would kill, because they cannot be held.</summary>
+internal static class HoldFindings
+{
+    private const string LockRecovery = "/sys/module/nfs/parameters/recover_lost_locks";
+
+    public static IEnumerable<Finding> Run(NodeSettings settings)
+    {
+        var state = new FreezeFile(settings.Hypervisor.RunDirectory).Load()?.State;
+        if (settings.Watchdog.Device is null || !settings.Lease.Freezes || settings.Lease.HoldLimit == TimeSpan.Zero
+            || state is not { Permit: not null, DeniedAsOf: null, Proposed.NeedsStorage: true })
+            return [];
+        var feeder = DeviceFactory.FeederOf(settings);
+        var checks = Platforms.VmsIn(feeder.RunDirectory, feeder.LibvirtUri, SystemClock.Instance)
+            .DistinctBy(vm => vm.Id).ToDictionary(vm => vm.Id, vm => HoldCheck.Of(vm.Process));
+        var findings = Of(state, checks, StorageFilter.Problem());
+        return state.MayHold && LosesLocks(settings) ? findings.Append(OfLostLocks()) : findings;
+    }
+
+    /// <param name="state">The state that the daemon has saved.</param>
+    /// <param name="checks">The VMs that run here.</param>
+    /// <param name="filterProblem">Why no packet filter can be installed; null if it can.</param>
+    public static IEnumerable<Finding> Of(
+        FreezeState state, IReadOnlyDictionary<ResourceId, HoldCheck> checks, string? filterProblem)
+    {
+        if (!state.MayHold)
+        {
+            yield return Open(state.Permit!.AllowsHold
+                ? "This node holds no guests until its next reboot: its watchdog feeder is of an earlier version."
+                : $"No node holds guests until all of them run {FeatureLevel.Release05.Version()} or later.");
+            yield break;
+        }
+
+        if (filterProblem is not null)
+            yield return Open($"This node cannot hold guests on NFS or Ceph, and would kill all: {filterProblem}.");
+        var guests = state.Permit!.Guests.Except(state.Permit.Migrating);
+        var obstacles = guests.Select(id => (Id: id, Why: Obstacle(id, checks.GetValueOrDefault(id))))
+            .Where(guest => guest.Why is not null).ToList();
+        foreach (var (id, why) in obstacles)
+            yield return Open($"{id} cannot be held, and is killed without quorum and storage heartbeat: {why}.");
+        if (obstacles.Count == 0 && filterProblem is null && !guests.IsEmpty)
+            yield return new(false, "All guests of this node can be held.");
+    }
+
+    private static string? Obstacle(ResourceId id, HoldCheck? check) =>
+        id.Kind != ResourceKind.Vm ? "only virtual machines can be held"
+        : check is null ? "it has no process of the qemu, libvirt or proxmox driver"
+        : check.Obstacle;
+
+    private static bool LosesLocks(NodeSettings settings) =>
+        File.Exists(LockRecovery) && File.ReadAllText(LockRecovery).Trim() == "N"
+        && settings.OwnStorages.Any(storage => NfsMount.Of(storage.Path) is { Version: ['4', ..] });
+
+    private static Finding OfLostLocks() => Open(
+        "An NFSv4 server may drop this host's locks during a long hold, and the guests then get I/O errors. To let the "
+        + $"kernel take them again: echo 1 > {LockRecovery}; "
+        + "echo 'options nfs recover_lost_locks=1' > /etc/modprobe.d/akkaha-nfs.conf");
+
+    private static Finding Open(string text) => new(false, text) { IsOpen = true };
+}

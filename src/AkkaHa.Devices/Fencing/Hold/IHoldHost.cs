@@ -1,0 +1,36 @@
+using System.Collections.Immutable;
+using AkkaHa.Core.Model;
+
+namespace AkkaHa.Devices.Fencing.Hold;
+
+/// <summary>The processes and the packet filter on which a <see cref="HoldKeeper"/> acts.</summary>
+internal interface IHoldHost
+{
+    /// <summary>The released guests that are still paused.</summary>
+    ImmutableSortedSet<ResourceId> Resuming { get; }
+
+    /// <summary>Whether a held guest still has its process.</summary>
+    bool IsAnyAlive { get; }
+
+    /// <summary>Selects those of the guests that run here and can be held. It does nothing to them yet.</summary>
+    /// <exception cref="IOException">The processes cannot be read.</exception>
+    ImmutableSortedSet<ResourceId> Choose(IReadOnlySet<ResourceId> permitted);
+
+    /// <summary>Pauses and freezes the chosen guests, and filters their writes.</summary>
+    /// <exception cref="IOException">A step has failed. The others stay in place.</exception>
+    void Hold();
+
+    /// <summary>Checks that the guests are still frozen and their writes still filtered.</summary>
+    /// <exception cref="IOException">They are not.</exception>
+    void Verify();
+
+    /// <summary>Whether no other guest is alive, and all pending writes are filtered.</summary>
+    bool IsAllElseGone();
+
+    /// <summary>Whether no guest is alive, and no write is pending.</summary>
+    bool IsEmpty();
+
+    /// <summary>Lifts the filter, and lets the guests that still exist continue.</summary>
+    /// <exception cref="IOException">It must be called again.</exception>
+    void Release();
+}

@@ -1,0 +1,32 @@
+using AkkaHa.Core.Leases;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.SelfFence;
+
+namespace AkkaHa.Devices.Fencing.Hold;
+
+/// <summary>
+/// Kills the guests that a hold leaves out, before the watchdog fires. Awaits keep their context, because the simulation
+/// runs this code on its own loop.
+/// </summary>
+internal sealed class UnheldGuests(FreezeKeeper keeper, IVmHost host)
+{
+    public const string Reason = "it cannot be held; 'akkaha doctor' names such guests";
+
+    private TimeSpan? _killedFor;
+
+    /// <summary>Acts once for each hold. It asks for no list first, since held guests may keep a hypervisor busy.</summary>
+    public Task KillAsync()
+    {
+        if (keeper.Hold is not { Phase: HoldPhase.Holding } hold || hold.Since == _killedFor)
+            return Task.CompletedTask;
+        _killedFor = hold.Since;
+        return Task.WhenAll((keeper.State.Permit?.Guests ?? []).Except(hold.Guests).Select(KillAsync));
+    }
+
+    private async Task KillAsync(ResourceId id)
+    {
+        if ((await host.KillAsync(id).ConfigureAwait(true)).Verdict != StopVerdict.NotRunning)
+            keeper.Notices.Killed.Enqueue((VmDefinition.NameOf(id), Reason));
+    }
+}

@@ -1,0 +1,82 @@
+using System.Collections.Immutable;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Fencing.Hold;
+using AkkaHa.Simulation.World;
+
+namespace AkkaHa.Simulation.Devices;
+
+/// <summary>
+/// The freezer and the packet filter of one boot. On NFS, the kernel keeps a held guest's last writes, also after a
+/// kill, and sends them when the filter is lifted.
+/// </summary>
+internal sealed class SimulatedHoldHost(Machine machine) : IHoldHost
+{
+    private readonly List<Guest> _withWritesInFlight = [];
+    private List<Guest> _chosen = [];
+
+    // A simulated guest resumes at once.
+    public ImmutableSortedSet<ResourceId> Resuming => [];
+
+    public bool IsAnyAlive => _chosen.Exists(IsAlive);
+
+    /// <summary>Whether a firewall has removed the rules, or the kernel refuses them.</summary>
+    public bool IsFilterBroken { get; set; }
+
+    private SimulatedWorld World => machine.World;
+
+    public static bool CanHold(Machine machine, Guest guest) =>
+        guest is { IsExiting: false, IsForgotten: false }
+        && !machine.World.Settings.StartsByCommand && !machine.World.Settings.Unholdable.Contains(guest.Id);
+
+    public ImmutableSortedSet<ResourceId> Choose(IReadOnlySet<ResourceId> permitted)
+    {
+        _chosen = [.. machine.Guests.Values.Where(guest => permitted.Contains(guest.Id) && CanHold(machine, guest))];
+        return [.. _chosen.Select(guest => guest.Id)];
+    }
+
+    public void Hold()
+    {
+        foreach (var guest in _chosen)
+        {
+            if (World.Nfs is not null && machine.Storage == StorageState.Hanging && guest.CanWrite)
+                _withWritesInFlight.Add(guest);
+            World.Oracles.Data.Writes(guest);
+            guest.IsHeld = true;
+            World.Trace.Add(machine.Name.Value, $"{guest.Id} is held");
+        }
+
+        Verify();
+    }
+
+    public void Verify()
+    {
+        if (IsFilterBroken)
+            throw new IOException("the packet filter is not in place");
+    }
+
+    public bool IsAllElseGone() => machine.Guests.Values.All(guest => guest.IsHeld);
+
+    public bool IsEmpty() => machine.Guests.Count == 0 && _withWritesInFlight.Count == 0;
+
+    public void Release()
+    {
+        World.Trace.Add(machine.Name.Value, "lifts its packet filter");
+        foreach (var guest in _chosen.Where(IsAlive).Union(_withWritesInFlight))
+            World.Oracles.Holds.Acts(machine, guest);
+        foreach (var guest in _chosen.Where(IsAlive))
+        {
+            guest.IsHeld = false;
+            if (guest.CanWrite)
+                machine.Continue(guest);
+        }
+
+        _withWritesInFlight.Clear();
+        _chosen = [];
+    }
+
+    /// <summary>The guests that are held, or whose writes are.</summary>
+    public IEnumerable<Guest> Pending() =>
+        _chosen.Where(guest => guest.IsHeld && IsAlive(guest)).Union(_withWritesInFlight);
+
+    private bool IsAlive(Guest guest) => machine.Guests.GetValueOrDefault(guest.Id) == guest;
+}
