@@ -28,6 +28,14 @@ internal sealed class HoldHost(FeederSettings settings, HostGuests guests, TimeP
 
     public bool IsAnyAlive => _chosen.Exists(guest => guest.IsAlive);
 
+    /// <summary>Runs the steps of a hold that change nothing. This alone may be called from any thread.</summary>
+    public void WarmUp()
+    {
+        _ = StorageFilter.Problem();
+        foreach (var vm in Platforms.VmsIn(settings.RunDirectory, settings.LibvirtUri, time).Take(1))
+            _ = (HoldCheck.Of(vm.Process), ProcessSockets.OutgoingConnections(vm.Process.Id).ToList());
+    }
+
     public ImmutableSortedSet<ResourceId> Choose(IReadOnlySet<ResourceId> permitted)
     {
         List<Chosen> chosen = [];

@@ -21,9 +21,11 @@ namespace AkkaHa.Devices.Fencing.Watchdog;
 internal sealed class WatchdogFeeder : IDisposable
 {
     private const int RequestLimitBytes = 256;
+    private const int Nice = -15;
     private const long NanosPerSecond = 1_000_000_000;
     private static readonly TimeSpan LongestLimit = TimeSpan.FromHours(1);
     private static readonly TimeSpan HoldInterval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan WarmUpInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ShortestPause = TimeSpan.FromMilliseconds(1);
 
 #pragma warning disable RS0030 // The feeder is a process of its own, and is never simulated.
@@ -135,10 +137,11 @@ internal sealed class WatchdogFeeder : IDisposable
         _records.Mark();
         FeedOnce();
 #pragma warning disable RS0030 // Feeding must not wait for a thread of the pool, and the driver may block.
-        var thread = new Thread(FeedForEver) { IsBackground = true, Name = "watchdog", Priority = ThreadPriority.Highest };
+        var thread = new Thread(FeedForEver) { IsBackground = true, Name = "watchdog" };
 #pragma warning restore RS0030
         thread.Start();
         _ = StandInAsync();
+        _ = WarmUpAsync();
         await ListenAsync(Listen()).ConfigureAwait(false);
         while (!_stopping.IsCancellationRequested)
         {
@@ -169,6 +172,18 @@ internal sealed class WatchdogFeeder : IDisposable
             if (heardAt is not null)
                 _standIn.Tick(heardAt.Value);
         }
+    }
+
+    // A hold must be in place before the watchdog fires, which leaves no time to load and compile its code.
+    private async Task WarmUpAsync()
+    {
+        Task PauseAsync() => Task.Delay(WarmUpInterval, Time, _stopping.Token);
+        do
+            await PauseAsync().ConfigureAwait(false);
+        while (_standIn.Load()?.State is not { MayHold: true, Permit.Guests.IsEmpty: false });
+        // The permit names a guest before it has a process.
+        await PauseAsync().ConfigureAwait(false);
+        _holdHost.WarmUp();
     }
 
     private void Extend(TimeSpan until)
@@ -207,6 +222,8 @@ internal sealed class WatchdogFeeder : IDisposable
 
     private void FeedForEver()
     {
+        // A hold begins while the daemon is at its busiest. Without the privilege, the priority stays.
+        _ = LibC.SetPriority(0, 0, Nice);
         while (!_stopping.Token.WaitHandle.WaitOne(Pause()))
         {
             FeedOnce();
