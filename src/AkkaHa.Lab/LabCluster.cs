@@ -88,6 +88,7 @@ internal sealed class LabCluster : IAsyncDisposable
             MigrationBandwidth = options.MigrationBandwidth,
             HasFenceDevices = options.Power != "none",
             UsesRedfish = options.Power == "redfish",
+            UsesPlugs = options.Power == "plugs",
             HasWatchdogs = options.HasWatchdogs,
             NetworkName = options.HasNamespaces ? $"ah{Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(3))}" : null,
             UsesCeph = options.UsesCeph,
@@ -105,6 +106,8 @@ internal sealed class LabCluster : IAsyncDisposable
             IssueCertificates(plan, time);
         foreach (var bmc in plan.UsesRedfish ? plan.Nodes.Select(plan.Bmc) : [])
             RedfishSimulator.CreateFiles(bmc.DirectoryPath, bmc.Password, time);
+        foreach (var plug in plan.UsesPlugs ? plan.Nodes.Select(plan.Bmc) : [])
+            PlugSimulator.CreatePassword(plug);
         plan.Save();
         return await OpenNew(plan, time, stop).ConfigureAwait(false);
     }
@@ -191,6 +194,8 @@ internal sealed class LabCluster : IAsyncDisposable
             await bmc.StartAsync(stop).ConfigureAwait(false);
         if (Plan.UsesRedfish)
             StartHelper(Plan.ControllerPidFile, LabProgram.RedfishName, Plan.DirectoryPath);
+        else if (Plan.UsesPlugs)
+            StartHelper(Plan.ControllerPidFile, LabProgram.PlugsName, Plan.DirectoryPath);
         else if (!Plan.UsesIpmi)
             StartHelper(Plan.ControllerPidFile, LabProgram.PowerControllerName, Plan.ControllerSocket, Plan.MachinesDirectory);
         if (Plan.UsesCeph)

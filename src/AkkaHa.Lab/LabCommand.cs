@@ -57,7 +57,7 @@ internal static class LabCommand
     };
 
     private static readonly Option<string> _power = Choice(
-        "--power", "The fence device type.", "auto", "ipmi", "redfish", "controller", "none");
+        "--power", "The fence device type.", "auto", "ipmi", "redfish", "plugs", "controller", "none");
 
     private static readonly Option<bool> _namespaces = new("--namespaces")
     {

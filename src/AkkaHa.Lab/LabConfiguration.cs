@@ -100,10 +100,11 @@ internal static class LabConfiguration
 
     private static string Device(LabPlan plan, NodeName node, IReadOnlyList<string> powerClient)
     {
-        if (plan.UsesIpmi || plan.UsesRedfish)
+        if (plan.UsesIpmi || plan.UsesRedfish || plan.UsesPlugs)
         {
-            var type = plan.UsesIpmi
-                ? "ipmi"
+            var plug = PlugSimulator.FirmwareOf(LabPlan.Number(node)) == PlugFirmware.Tasmota ? "tasmota" : "shelly";
+            var type = plan.UsesIpmi ? "ipmi"
+                : plan.UsesPlugs ? plug
                 : $"redfish, fingerprint = \"{RedfishSimulator.FingerprintOf(plan.BmcDirectory(node))}\"";
             return string.Create(
                 CultureInfo.InvariantCulture,

@@ -3,7 +3,7 @@ namespace AkkaHa.Lab;
 /// <summary>
 /// The command-line options for a new lab; see <see cref="LabPlan"/>. <paramref name="Hypervisor"/> is <c>auto</c>,
 /// <c>qemu</c> or <c>embedded</c>. <paramref name="Power"/> is <c>auto</c>, <c>ipmi</c>, <c>redfish</c>,
-/// <c>controller</c> or <c>none</c>.
+/// <c>plugs</c>, <c>controller</c> or <c>none</c>.
 /// </summary>
 internal sealed record LabOptions(string DirectoryPath, int Nodes, int Vms, bool HasArbiter, string Hypervisor, string Power)
 {

@@ -29,6 +29,9 @@ internal sealed record LabPlan(
     /// <summary>Whether simulated Redfish BMCs replace the power controller.</summary>
     public bool UsesRedfish { get; init; }
 
+    /// <summary>Whether simulated smart plugs replace the power controller.</summary>
+    public bool UsesPlugs { get; init; }
+
     /// <summary>Whether each machine that runs VMs has an emulated watchdog.</summary>
     public bool HasWatchdogs { get; init; }
 
@@ -92,7 +95,10 @@ internal sealed record LabPlan(
     };
 
     private string PowerDevice =>
-        UsesIpmi ? "ipmi (ipmi_sim)" : UsesRedfish ? "redfish (simulated)" : "exec (power controller)";
+        UsesIpmi ? "ipmi (ipmi_sim)"
+        : UsesRedfish ? "redfish (simulated)"
+        : UsesPlugs ? "shelly and tasmota (simulated)"
+        : "exec (power controller)";
 
     public string Address(NodeName node) => $"{AddressPrefix}.{node.Value[3..]}";
 
@@ -177,6 +183,7 @@ internal sealed record LabPlan(
         ["qemu"] = UsesQemu,
         ["ipmi"] = UsesIpmi,
         ["redfish"] = UsesRedfish,
+        ["plugs"] = UsesPlugs,
         ["migrationBandwidth"] = MigrationBandwidth,
         ["fenceDevices"] = HasFenceDevices,
         ["watchdogs"] = HasWatchdogs,
@@ -201,6 +208,7 @@ internal sealed record LabPlan(
                 HasWatchdogs = (bool)json["watchdogs"]!,
                 NetworkName = (string?)json["network"],
                 UsesRedfish = (bool?)json["redfish"] ?? false,
+                UsesPlugs = (bool?)json["plugs"] ?? false,
                 UsesCeph = (bool?)json["ceph"] ?? false,
                 HasTls = (bool?)json["tls"] ?? false,
                 HasQuarantine = (bool?)json["quarantine"] ?? true,

@@ -10,6 +10,7 @@ namespace AkkaHa.Lab;
 internal static class LabProgram
 {
     public const string EmulatedWatchdogName = "emulated-watchdog";
+    public const string PlugsName = "smart-plugs";
     public const string PowerControllerName = "power-controller";
     public const string RedfishName = "redfish-bmcs";
 
@@ -47,6 +48,9 @@ internal static class LabProgram
         yield return HiddenCommand.Create(
             RedfishName, "the Redfish services of a lab's machines",
             (arguments, stop) => RedfishSimulator.RunAsync(arguments[0], SystemClock.Instance, stop));
+        yield return HiddenCommand.Create(
+            PlugsName, "the smart plugs of a lab's machines",
+            (arguments, stop) => PlugSimulator.RunAsync(arguments[0], SystemClock.Instance, stop));
         yield return HiddenCommand.Create(
             PowerClientName, "a client of the lab's power controller",
             (arguments, _) => PowerControllerClient.RunAsync(arguments, SystemClock.Instance));

@@ -26,6 +26,10 @@ public sealed class DrillTests : IDisposable
         AssertFailover(await Drill("power-off", "--hypervisor", "embedded", "--power", "redfish"), "power-cut");
 
     [Fact]
+    public async Task A_power_cut_is_survived_with_smart_plugs() =>
+        AssertFailover(await Drill("power-off", "--hypervisor", "embedded", "--power", "plugs"), "power-cut");
+
+    [Fact]
     [Trait("Tier", "Quick")]
     public async Task The_power_cut_of_the_CRMs_node_is_survived_with_the_labs_own_hypervisor_and_power_controller()
     {

@@ -12,6 +12,7 @@ using AkkaHa.Devices.Fencing.Agents;
 using AkkaHa.Devices.Fencing.Exec;
 using AkkaHa.Devices.Fencing.Ipmi;
 using AkkaHa.Devices.Fencing.Manual;
+using AkkaHa.Devices.Fencing.Plugs;
 using AkkaHa.Devices.Fencing.Redfish;
 using AkkaHa.Devices.Fencing.Sbd;
 using AkkaHa.Devices.Fencing.Ssh;
@@ -43,6 +44,8 @@ internal sealed record Plugins
         SshSettings.DeviceType,
         ExecSettings.DeviceType,
         ManualSettings.DeviceType,
+        PlugSettings.Shelly,
+        PlugSettings.Tasmota,
     ];
 
     public ImmutableList<Action<ActorSystem, IServiceProvider>> ActorStarters { get; init; } = [];

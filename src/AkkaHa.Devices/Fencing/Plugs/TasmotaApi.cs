@@ -1,0 +1,65 @@
+using System.Globalization;
+
+namespace AkkaHa.Devices.Fencing.Plugs;
+
+/// <summary>Tasmota's commands, sent as web requests.</summary>
+internal sealed class TasmotaApi(PlugClient client, string user, int relay) : IPlugApi
+{
+    private const int StaysOff = 0;
+    private const int RestoresState = 3;
+
+    private static readonly string[] Rules = ["Rule1", "Rule2", "Rule3"];
+
+    private string Id => relay.ToString(CultureInfo.InvariantCulture);
+
+    public async Task<bool> IsOnAsync(CancellationToken stop)
+    {
+        var reply = await CommandAsync($"Power{Id}", stop).ConfigureAwait(false);
+        // A plug with one relay omits its number.
+        return (reply[$"POWER{Id}"].Text ?? (relay == 1 ? reply["POWER"].Text : null)) switch
+        {
+            "ON" => true,
+            "OFF" => false,
+            null => throw new PlugException($"reports no state of relay {Id}"),
+            _ => throw new PlugException("has other words for its states. Set StateText1 to OFF and StateText2 to ON"),
+        };
+    }
+
+    public Task SwitchAsync(bool on, CancellationToken stop) => CommandAsync($"Power{Id} {(on ? 1 : 0)}", stop);
+
+    public async Task<IReadOnlyList<string>> AutomationsAsync(CancellationToken stop)
+    {
+        async Task<PlugReply> ReadAsync(string name) => (await CommandAsync(name, stop).ConfigureAwait(false))[name];
+
+        List<string> found = [];
+        if ((await ReadAsync("PowerOnState").ConfigureAwait(false)).Number is not (null or StaysOff or RestoresState))
+            found.Add("it may switch on when the plug restarts (set PowerOnState 3)");
+        if ((await ReadAsync($"PulseTime{Id}").ConfigureAwait(false))["Set"].Number > 0)
+            found.Add($"PulseTime{Id} switches it");
+        var timers = await CommandAsync("Timers", stop).ConfigureAwait(false);
+        if (timers["Timers"].Text == "ON")
+            found.AddRange(timers.Properties.Where(t => SwitchesRelay(t.Value)).Select(t => $"{t.Name} switches it"));
+        foreach (var name in Rules)
+        {
+            var rule = await ReadAsync(name).ConfigureAwait(false);
+            if (rule["State"].Text == "ON" && SetsPower(rule["Rules"].Text ?? ""))
+                found.Add($"{name} may switch it");
+        }
+
+        return found;
+    }
+
+    // A trigger has the form Power1#State.
+    private static bool SetsPower(string rule) => rule.Split(' ', ';').Any(word =>
+        word.StartsWith("Power", StringComparison.OrdinalIgnoreCase) && word["Power".Length..].All(char.IsAsciiDigit));
+
+    private bool SwitchesRelay(PlugReply timer) => timer["Enable"].Number == 1 && timer["Output"].Number == relay;
+
+    private async Task<PlugReply> CommandAsync(string command, CancellationToken stop)
+    {
+        var login = $"user={Uri.EscapeDataString(user)}&password={Uri.EscapeDataString(client.Password)}";
+        var reply = await client.GetAsync($"/cm?{login}&cmnd={Uri.EscapeDataString(command)}", stop).ConfigureAwait(false);
+        // Older versions refuse a login with status 200.
+        return reply["WARNING"].Text is null ? reply : throw client.Refusal();
+    }
+}
