@@ -152,6 +152,14 @@ class ProxmoxCluster(Containers):
     def down(self) -> None:
         """They are the caller's."""
 
+    def reboot(self, host: str) -> None:
+        init = Path(f"/proc/{self.inits[host]}/exe")
+        self.run(host, "systemctl reboot")
+        del self.inits[host]
+        # A container stays down after its reboot. A paused VM takes its whole stop timeout before that.
+        until(lambda: not init.exists(), f"{host} to shut down")
+        self.switch_on(host)
+
 
 class Namespaces(Lab):
     """This host's libvirt and a build of the source tree. The caller has a mount and network namespace of its own."""

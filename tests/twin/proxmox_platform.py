@@ -11,12 +11,14 @@ from collections import Counter
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from labs import HERE, NODES, Lab, until
+from labs import HERE, NODES, ProxmoxCluster, until
 from proxmox_operations import FUNCTIONS, OPERATIONS_BY_TOOL
 from runner import TIMEOUT_SECONDS, BrokenTwin, Mismatch, check, in_parallel, table_keys
 
 MANUAL = HERE.parent.parent / "docs" / "proxmox-work.md"
-INTENDED = {"hookscript", "restart"}
+INTENDED = {"hookscript", "restart", "host reboot"}
+# Its restart is a reboot of each host that has guests.
+HOST = "host"
 FIRST_NUMBER = 1000
 TWIN_OFFSET, SPARE_OFFSET = 1000, 2000
 
@@ -61,11 +63,12 @@ class Observation:
 
 
 class ProxmoxPlatform:
-    daemons = ("akkaha", "pve-cluster")
+    daemons = ("akkaha", "pve-cluster", HOST)
 
-    def __init__(self, lab: Lab, tool: str) -> None:
+    def __init__(self, lab: ProxmoxCluster, tool: str) -> None:
         self.lab, self.tool, self.table = lab, tool, OPERATIONS_BY_TOOL[tool]
         self.created = 0
+        self.pairs: list[ProxmoxPair] = []
         self.differences: Counter[str] = Counter()
         self.operations: Counter[str] = Counter()
         # Each of Proxmox's commands takes seconds of CPU time to load.
@@ -85,15 +88,20 @@ class ProxmoxPlatform:
         return f"Proxmox's {self.tool}"
 
     def create(self, count: int) -> list["ProxmoxPair"]:
-        pairs = [ProxmoxPair(self, FIRST_NUMBER + self.created + n) for n in range(count)]
+        self.pairs = [ProxmoxPair(self, FIRST_NUMBER + self.created + n) for n in range(count)]
         self.created += count
-        in_parallel(ProxmoxPair.create, pairs)
-        return pairs
+        in_parallel(ProxmoxPair.create, self.pairs)
+        return self.pairs
 
     def restart(self, daemon: str) -> None:
         for node in NODES:
-            self.lab.restart(node, daemon)
-            self.lab.await_ready(node)
+            if daemon != HOST:
+                self.lab.restart(node, daemon)
+                self.lab.await_ready(node)
+            elif residents := [pair for pair in self.pairs if not pair.is_removed and pair.host() == node]:
+                self.lab.reboot(node)
+                self.lab.await_ready(node)
+                in_parallel(ProxmoxPair.follow_reboot, residents)
 
     def cut_power(self, host: str) -> None:
         self.lab.switch_off(host)
@@ -178,6 +186,13 @@ class ProxmoxPair:
 
     def host(self) -> str:
         return self.twin.node
+
+    def follow_reboot(self) -> None:
+        if self.is_wanted:
+            self.platform.differences["host reboot"] += 1
+            start = f"{self.tool} unlock $G; {self.tool} start $G"
+            until(lambda: self._run(self.plain, start).returncode == 0, "the twin's start")
+            self._settle_twin(boots=self.twin.boots + 1)
 
     def follow_power_cut(self) -> None:
         # The twin has died too, and nothing starts it. The managed guest comes back as the twin would have.
