@@ -83,8 +83,20 @@ internal sealed class GuardService : IAsyncDisposable
                     }
 
                     _files.WriteSharedDirectories(_sharedDirectories());
-                    await ProbeAsync().ConfigureAwait(false);
-                    reply = await ReportAsync(scans: reply is { IsSettled: false }).ConfigureAwait(false);
+                    var list = StoredList();
+                    // Only a list that the hook covers may be acknowledged.
+                    var failure = await _hook.CoverAsync(list ?? [], _stop.Token).ConfigureAwait(false);
+                    if (failure is not null)
+                    {
+                        _hasFired = false;
+                        Warn(failure);
+                    }
+                    else
+                    {
+                        await ProbeAsync().ConfigureAwait(false);
+                    }
+
+                    reply = await ReportAsync(list, scans: reply is { IsSettled: false }).ConfigureAwait(false);
                     if (_lastList is not null)
                         _delayed.Poll(_lastList, _stop.Token);
                 }
@@ -125,9 +137,9 @@ internal sealed class GuardService : IAsyncDisposable
             Warn(answer);
     }
 
-    private async Task<GuardReply?> ReportAsync(bool scans)
+    private async Task<GuardReply?> ReportAsync(ImmutableList<GuardEntry>? stored, bool scans)
     {
-        var digest = StoredDigest();
+        long? digest = stored is null ? null : GuardEntry.Digest(stored);
         var guests = scans ? await _vmHost.ListAsync(_stop.Token).ConfigureAwait(false) : null;
         var copies = guests?.Select(guest => guest.Id).OfType<ResourceId>().ToImmutableSortedSet();
         // Only a reply with the list shows that it is current, so the first one is asked for even if nothing changed.
@@ -148,11 +160,11 @@ internal sealed class GuardService : IAsyncDisposable
     }
 
     // Read each time, so that a deleted or damaged list is replaced.
-    private long? StoredDigest()
+    private ImmutableList<GuardEntry>? StoredList()
     {
         try
         {
-            return File.Exists(_files.List) ? GuardEntry.Digest(_files.ReadList()) : null;
+            return File.Exists(_files.List) ? _files.ReadList() : null;
         }
         catch (FormatException)
         {

@@ -36,10 +36,12 @@ public sealed record HypervisorSettings(
     /// <summary>Whether QEMU runs under its seccomp filter.</summary>
     public bool QemuSandbox { get; init; }
 
-    /// <summary>Whether Proxmox guests get the start guard as their hookscript.</summary>
+    /// <summary>Whether Proxmox guests get the start guard.</summary>
     public bool ProxmoxHookscript { get; init; } = true;
 
     private string ProxmoxTag { get; init; } = "";
+
+    private bool ProxmoxUsesScopes { get; init; }
 
     /// <summary>The limits of live migrations.</summary>
     public MigrationLimits Migration { get; init; } = new();
@@ -76,7 +78,7 @@ public sealed record HypervisorSettings(
         new QemuDriverOptions(
             Program, Accelerator, Machine, AllowHostCache, Cpu, QemuUser, QemuSandbox, MemoryOverheadBytes),
         new LibvirtOptions(LibvirtUri, LibvirtMigrationUri),
-        new ProxmoxOptions(ProxmoxHookscript, ProxmoxTag),
+        new ProxmoxOptions(ProxmoxHookscript, ProxmoxTag, ProxmoxUsesScopes),
         new CommandOptions(Command, Parameters, IsStartTimeoutAuto ? null : StartTimeout, MonitorInterval),
         .. OtherOptions,
     ];
@@ -98,7 +100,12 @@ public sealed record HypervisorSettings(
             MemoryOverheadBytes = qemu.MemoryOverheadBytes,
         },
         LibvirtOptions libvirt => this with { LibvirtUri = libvirt.Uri, LibvirtMigrationUri = libvirt.MigrationUri },
-        ProxmoxOptions proxmox => this with { ProxmoxHookscript = proxmox.Hookscript, ProxmoxTag = proxmox.Tag },
+        ProxmoxOptions proxmox => this with
+        {
+            ProxmoxHookscript = proxmox.Hookscript,
+            ProxmoxTag = proxmox.Tag,
+            ProxmoxUsesScopes = proxmox.UsesScopes,
+        },
         CommandOptions commands => this with
         {
             Command = commands.Command,

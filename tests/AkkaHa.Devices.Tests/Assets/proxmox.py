@@ -6,7 +6,7 @@ VM backups and ZFS follow Proxmox's sources. hangfs.c adds the blocked writes of
 The files NODE/offline and NODE/no-corosync take a node out of corosync; the second since the start of its pmxcfs.
 NODE/stopping says that it is shutting down. The file 'calls' lists the runs of jobs and the rollbacks.
 """
-import contextlib, fcntl, json, os, socket, subprocess, sys, time, zlib
+import contextlib, fcntl, json, os, re, socket, subprocess, sys, time, zlib
 from pathlib import Path
 
 STARTUP_SECONDS = 1.5
@@ -41,7 +41,7 @@ def pmxcfs():
     for name in 'ab':
         host = cluster / name
         for tool in ('usr/sbin/qm', 'usr/sbin/pct', 'usr/bin/ssh', 'usr/bin/systemctl', 'usr/bin/pvesr', 'usr/bin/perl',
-                     'sbin/zfs'):
+                     'usr/bin/lxc-start', 'usr/bin/systemd-run', 'sbin/zfs'):
             write(host / tool, program.read_text(), 0o755)
         for directory in f'nodes/{name}/qemu-server', f'nodes/{name}/lxc', f'{name}/run/qemu-server', f'{name}/etc/pve/ha':
             (cluster / directory).mkdir(parents=True)
@@ -154,14 +154,41 @@ def hook(phase, host):
         die(f'hookscript error for {vmid} on {phase}')
 
 
+def unit_call(command, **environment):
+    """Whether a command succeeds. It has neither the environment nor the output of the user's task."""
+    quiet = dict(stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+    return subprocess.call(['/bin/sh', '-c', f'exec {command}'], env=dict(PATH='/usr/bin', **environment), **quiet) == 0
+
+
+def lxc_hooks(phase, host, name, *defined):
+    files = sorted(host.glob('usr/share/lxc/config/common.conf.d/*.conf'))
+    for line in [line for each in files for line in each.read_text().splitlines()] + list(defined):
+        key, _, command = map(str.strip, line.partition('='))
+        if key == f'lxc.hook.{phase}' and not unit_call(f'{command} {name} lxc {phase}', LXC_NAME=name):
+            die(f"startup for container '{name}' failed")
+
+
+def enter_scope(host, name):
+    """systemd knows only the drop-ins that existed at its last reload."""
+    units, loaded = host / 'etc/systemd/system', host / 'loaded-units'
+    drop_ins = units.glob(f'{name}.scope.d/*.conf') if loaded.exists() and f'{name}.scope.d' in loaded.read_text().split() else []
+    for template in re.findall(r'^Requires=(.*)@%N.service', ''.join(each.read_text() for each in drop_ins), re.M):
+        command = re.search(r'^ExecStart=(.*)', (units / f'{template}@.service').read_text(), re.M)[1]
+        if not unit_call(command.replace('%i', name)):
+            die('start failed: systemd job failed')
+
+
 def start(host, *extra):
     hook('pre-start', host)
     if is_vm:
+        enter_scope(host, vmid)
         subprocess.check_call([
             'qemu-system-x86_64', '-accel', 'tcg', '-m', '16', '-nodefaults', '-display', 'none', '-daemonize',
             '-pidfile', run_file('pid', host), '-qmp', f'unix:{run_file("qmp", host)},server=on,wait=off',
             '-fw_cfg', f'name=opt/i,string={host.name}', '-drive', f'file={cluster}/disk,format=raw,file.locking=off', *extra])
     else:
+        lxc_hooks('pre-start', host, vmid)
+        lxc_hooks('start-host', host, vmid)
         init = subprocess.Popen(['sleep', '120'], start_new_session=True, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         write(host / f'sys/fs/cgroup/lxc/{vmid}/ns/cgroup.procs', f'{init.pid}\n')
     hook('post-start', host)
@@ -212,7 +239,7 @@ if program.suffix == '.py':
     sys.exit(pmxcfs())
 root = program.parents[1 if program.name == 'zfs' else 2]
 cluster = root.parent
-if program.name == 'zfs' and sys.argv[1] == 'rollback':
+if program.name == 'zfs' and sys.argv[1] in ('rollback', 'unmount'):
     sys.exit(note_call())
 if program.name == 'zfs':
     os.execvp('cat', ['cat', cluster / 'snapshots'])
@@ -229,8 +256,16 @@ if program.name == 'pvesr':
         job, peer_name = (cluster / 'jobs').read_text().split()[1::4]
         write(cluster / 'jobs', f'local: {job}\n\ttarget {peer_name}\n\tsource {root.name}\n')
     sys.exit()
+if program.name == 'lxc-start':
+    sys.exit(lxc_hooks('pre-start', root, sys.argv[sys.argv.index('--name') + 1], sys.argv[sys.argv.index('--define') + 1]))
+if program.name == 'systemd-run':
+    sys.exit(enter_scope(root, sys.argv[sys.argv.index('--unit') + 1]))
 restart_job = root / 'restart-job'
 if program.name == 'systemctl':
+    if sys.argv[1] == 'daemon-reload':
+        if (root / 'reload-fails').exists():
+            die('Failed to reload daemon: Connection timed out', 1)
+        write(root / 'loaded-units', ' '.join(each.name for each in root.glob('etc/systemd/system/*')))
     if sys.argv[1] == 'list-jobs' and (root / 'stopping').exists():
         print('1 reboot.target start waiting')
     if sys.argv[1] == 'stop':
@@ -244,6 +279,12 @@ is_vm = program.name == 'qm'
 file = cluster / 'nodes' / root.name / ('qemu-server' if is_vm else 'lxc') / f'{vmid}.conf'
 if verb == 'start' and (cluster / 'no-quorum').exists():
     die('no quorum', 2)
+if '--migratedfrom' in options:  # the target's half of a migration, in a worker that qm forks
+    file = cluster / 'nodes' / options[1] / 'qemu-server' / file.name
+    if os.fork():
+        sys.exit(os.waitstatus_to_exitcode(os.wait()[1]))
+if '--at-boot' in options:  # as pve-guests does
+    write(root / 'sys/fs/cgroup/system.slice/pve-guests.service/cgroup.procs', f'{os.getpid()}\n')
 if not file.exists():
     die(f'{file} does not exist')
 config = dict(line.split(': ', 1) for line in file.read_text().splitlines())
@@ -312,7 +353,8 @@ elif verb == 'long-backup':  # vzdump, until the file 'backup-done' exists
     with task('vzdump'):
         save(lock='backup')
         if is_off := not is_running():
-            start(root, '-S')
+            with file_lock():
+                start(root, '-S')
         await_file('backup-done')
         if is_off:
             stop('quit')

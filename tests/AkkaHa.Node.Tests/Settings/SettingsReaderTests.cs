@@ -1,5 +1,6 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Node;
+using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Node.Hocon;
 using AkkaHa.Node.Settings;
 
@@ -29,6 +30,16 @@ public sealed class SettingsReaderTests : IDisposable
     private readonly string _folder = Directory.CreateTempSubdirectory("akkaha-settings").FullName;
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Theory]
+    [InlineData("on", true, false)]
+    [InlineData("true", true, false)]
+    [InlineData("scope", true, true)]
+    [InlineData("off", false, false)]
+    public void The_guard_for_Proxmox_is_a_hookscript_a_scope_or_off(string value, bool isOn, bool usesScopes) =>
+        Assert.Equal(
+            new ProxmoxOptions(isOn, "ha", usesScopes),
+            Read($"{Good}\nakkaha.hypervisor.proxmox.hookscript = {value}").ForDrivers.Options<ProxmoxOptions>());
 
     [Fact]
     public void A_complete_file_is_read_with_the_defaults_for_the_rest()

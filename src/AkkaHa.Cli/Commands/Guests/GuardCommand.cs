@@ -70,7 +70,7 @@ internal static class GuardCommand
             + "guests on qemu:///system, with hypervisor.type libvirt or qemu.");
 
     private static InvalidOperationException SetPerGuest() =>
-        new("On Proxmox, 'akkaha add' and 'akkaha remove' set each guest's guard.");
+        new("On Proxmox, the daemon installs and removes the guard. See the setting hypervisor.proxmox.hookscript.");
 
     private static Command OnThisHost(string name, string help, Func<NodeSettings, CancellationToken, Task<int>> run)
     {
@@ -97,8 +97,7 @@ internal static class GuardCommand
                 Environment.GetEnvironmentVariable).ConfigureAwait(false);
             if (refusal is null)
                 return ExitCodes.Ok;
-            await Console.Error.WriteLineAsync(ProxmoxHook.Line(refusal, Environment.GetEnvironmentVariable))
-                .ConfigureAwait(false);
+            await Console.Error.WriteLineAsync(refusal).ConfigureAwait(false);
             return ExitCodes.Failed;
         }));
         return command;

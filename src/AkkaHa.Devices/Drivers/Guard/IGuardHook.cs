@@ -1,3 +1,4 @@
+using AkkaHa.Core.Model.Starts;
 using AkkaHa.Devices.Linux.Network;
 
 namespace AkkaHa.Devices.Drivers.Guard;
@@ -19,6 +20,10 @@ internal interface IGuardHook
     void Upgrade()
     {
     }
+
+    /// <summary>Keeps the hook's files in line with the settings and the list. Returns why it cannot, or null.</summary>
+    Task<HookAnswer?> CoverAsync(IReadOnlyList<GuardEntry> list, CancellationToken cancellationToken) =>
+        Task.FromResult<HookAnswer?>(null);
 
     /// <summary>Makes the platform run the hook, which sends <see cref="GuardSocket.Probe"/> to the daemon.</summary>
     /// <returns>What the platform answered, to explain a probe that did not arrive.</returns>

@@ -82,6 +82,7 @@ internal sealed class GuestSummary
         var unaccepted = Datasets.Count > 0 && !acceptsDataLoss
             ? $"It has a replicated disk now. Remove it from HA, then run: akkaha add {id} --replicated"
             : null;
+        var isGuarded = ProxmoxHook.IsGuard(_config.Hookscript) || _view.GuardedKinds.Contains(id.Kind);
         return new(id, ProxmoxHost.UuidOf(id), name, MemoryMib(_config), cpus, [.. _disks])
         {
             OnShutdown = GuestShutdownPolicy.Stop,
@@ -91,7 +92,7 @@ internal sealed class GuestSummary
                 Content = acceptsDataLoss ? DriverDefinition.Replicated : "",
                 BoundBecause = _hostTies.FirstOrDefault() ?? unaccepted,
                 Startup = Startup(),
-                Platform = new(name, IsOnLibrbd && ProxmoxHook.IsGuard(_config.Hookscript), _view.Corosync.Delay)
+                Platform = new(name, IsOnLibrbd && isGuarded, _view.Corosync.Delay)
                 {
                     BlockDevices = string.Join('\n', Volumes.Select(volume => volume.DirectDevice).OfType<string>()),
                 },

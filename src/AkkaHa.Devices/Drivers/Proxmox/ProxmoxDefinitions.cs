@@ -45,7 +45,8 @@ internal sealed class ProxmoxDefinitions(
         if (requested != RequestedState.Stopped)
             watcher(id)?.AcknowledgeStart();
         var view = await cluster.RecentAsync().ConfigureAwait(false);
-        hook.Provide(view.Guests.GetValueOrDefault(id)?.Hookscript, view);
+        if (view.Guests.TryGetValue(id, out var config))
+            hook.Provide(config, view);
         // Only this node can tell that the lock is from its earlier boot, and Proxmox migrates no locked guest.
         if (requested == RequestedState.Started && view.IsQuorate && view.Local(id) is { MayBeIncomplete: false }
             && ProxmoxOperation.HasStaleLock(cluster, id, view))
@@ -79,7 +80,7 @@ internal sealed class ProxmoxDefinitions(
         // A rollback, a restore or the user may have replaced the hookscript.
         if (config.Node == view.Self)
         {
-            var volume = hook.Provide(config.Hookscript, view);
+            var volume = hook.Provide(config, view);
             if (volume != config.Hookscript && IsIdle(config, view))
                 await SetHookAsync(config, volume, cancellationToken).ConfigureAwait(false);
         }
@@ -163,7 +164,7 @@ internal sealed class ProxmoxDefinitions(
         if (offer.Obstacle is { } obstacle)
             return new(obstacle.TrimEnd('.'));
         _adding[id] = cluster.Time.GetTimestamp();
-        await SetHookAsync(config, hook.Provide(config.Hookscript, view), cancellationToken).ConfigureAwait(false);
+        await SetHookAsync(config, hook.Provide(config, view), cancellationToken).ConfigureAwait(false);
         return new(null, WasAutomatic: true) { Guest = offer.Definition };
     }
 
@@ -199,7 +200,8 @@ internal sealed class ProxmoxDefinitions(
         var (id, summary) = (config.Id, new GuestSummary(config, view));
         var definition = summary.Describe(node, acceptsDataLoss: summary.Datasets.Count > 0);
         var own = ProxmoxHook.Unwrap(config.Hookscript) is { } script ? $", which also calls {script}" : "";
-        List<string> changes = hook.IsInstalled ? [$"Its hookscript becomes AkkaHa's start guard{own}."] : [];
+        List<string> changes =
+            hook.NeedsHookscript(id, view) ? [$"Its hookscript becomes AkkaHa's start guard{own}."] : [];
         if (definition.Driver!.Startup is { } startup)
         {
             changes.Add($"AkkaHa follows its startup setting: {config.Keys["startup"]}.");

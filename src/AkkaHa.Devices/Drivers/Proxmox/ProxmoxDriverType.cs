@@ -6,10 +6,16 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>The keys below <c>akkaha.hypervisor.proxmox</c>.</summary>
-internal sealed record ProxmoxOptions(bool Hookscript, string Tag)
+internal sealed record ProxmoxOptions(bool Hookscript, string Tag, bool UsesScopes)
 {
-    public static ProxmoxOptions Read(ISettingsSection section) =>
-        new(section.Flag("hookscript"), section.IsOff("tag") ? "" : section.Text("tag"));
+    public static ProxmoxOptions Read(ISettingsSection section)
+    {
+        var value = section.Text("hookscript").ToLowerInvariant();
+        var isOn = value is "on" or "true" or "yes" or "scope";
+        return isOn || section.IsOff("hookscript")
+            ? new(isOn, section.IsOff("tag") ? "" : section.Text("tag"), UsesScopes: value == "scope")
+            : throw section.Wrong("hookscript", $"is '{value}'; expected on, scope or off");
+    }
 }
 
 /// <summary>Proxmox VE's VMs and containers.</summary>
@@ -29,6 +35,7 @@ internal sealed class ProxmoxDriverType : DriverType
         new(new ProxmoxHost(), node.GuardFiles, Path.Combine(AppContext.BaseDirectory, "akkaha"), new ToolRunner(time))
         {
             IsInstalled = node.Options<ProxmoxOptions>().Hookscript,
+            UsesScopes = node.Options<ProxmoxOptions>().UsesScopes,
         };
 
     // A node has one start guard, and Proxmox's would not see the manual starts of another platform.

@@ -3,69 +3,121 @@ using AkkaHa.Core.Model.Starts;
 using AkkaHa.Devices.Drivers.Guard;
 using AkkaHa.Devices.Guard;
 using AkkaHa.Devices.Linux.Network;
-using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>
-/// The start guard as a hookscript, which runs <c>akkaha</c> (<paramref name="program"/>). A guest can have only one,
-/// so the guard calls the user's hookscript and includes that script's name in its own. Snapshots, backups and clones
-/// thus keep both.
+/// The start guard, which runs <c>akkaha</c> (<paramref name="program"/>): the <see cref="NodeGuard"/>, and a hookscript
+/// for the guests that it does not cover on all nodes. A guest can have only one hookscript, so the guard calls the
+/// user's and includes that script's name in its own. Snapshots, backups and clones thus keep both.
 /// </summary>
 internal sealed class ProxmoxHook(ProxmoxHost host, GuardFiles files, string program, IToolRunner tools) : IGuardHook
 {
     private const string Snippets = ":snippets/";
     private const string Plain = "local" + Snippets + "akkaha-guard";
-    private const UnixFileMode Executable = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+    private const string Remedy = "systemctl daemon-reload && systemctl restart akkaha";
 
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(30);
-    private static readonly Lock _writing = new();
+
+    private readonly NodeGuard _node = new(host, files, program, tools);
+    private readonly GuardMarks _marks = new(host);
+    private bool? _isProven;
 
     /// <summary>False if the settings disable the guard. Otherwise the driver writes and assigns the scripts.</summary>
     public bool IsInstalled { get; init; } = true;
 
-    public async Task<Finding> StatusAsync() => IsInstalled
-        ? await files.VerifyAsync().ConfigureAwait(false)
-        : new(false, "The start guard is off (akkaha.hypervisor.proxmox.hookscript).") { IsOpen = true };
+    /// <summary>Whether the settings ask for a drop-in in place of each VM's hookscript.</summary>
+    public bool UsesScopes { get; init; }
 
     public string DataDirectory => files.DataDirectory;
 
     public bool StartsPaused => false;
 
+    private HashSet<ResourceKind> Kinds =>
+        !IsInstalled ? [] : UsesScopes ? [ResourceKind.Ct, ResourceKind.Vm] : [ResourceKind.Ct];
+
     /// <summary>
-    /// The <c>pre-start</c> phase, run by the process <paramref name="worker"/>. Returns why the guest must not start,
-    /// or null if it may. <paramref name="variable"/> reads the environment.
+    /// A hook's check of a start by the process <paramref name="starter"/>. Returns why the guest must not start, as
+    /// the hook must print it, or null if it may. <paramref name="variable"/> reads the environment.
     /// </summary>
-    public static Task<string?> CheckAsync(
-        ProxmoxHost host, GuardFiles files, string vmid, int worker, Func<string, string?> variable)
+    public static async Task<string?> CheckAsync(
+        ProxmoxHost host, GuardFiles files, string vmid, int starter, Func<string, string?> variable)
     {
         if (vmid == GuardSocket.Probe)
-            return GuardSocket.AskAsync(files.Socket, GuardSocket.Probe);
+            return await GuardSocket.AskAsync(files.Socket, GuardSocket.Probe).ConfigureAwait(false);
         bool Matches(GuardEntry entry) => ProxmoxHost.Vmid(entry.Id) == vmid && entry.Uuid == ProxmoxHost.UuidOf(entry.Id);
         if (files.ReadList().Find(Matches) is not { } guest)
-            return Task.FromResult<string?>(null);
-        if (variable("PVE_LOG_ID") == "pve-guests")
-            return Task.FromResult<string?>($"AkkaHa decides when {guest.Id} starts. Switch off its 'Start at boot'.");
-        var isMigration = !string.IsNullOrEmpty(variable("PVE_MIGRATED_FROM"));
-        return StartGuard.CheckAsync(files, new(vmid, guest.Uuid, [], worker, isMigration)
+            return null;
+        if (GuardedStart.Find(host, guest.Id, starter, variable) is not { } start)
+            return $"AkkaHa manages {guest.Id}, and finds no Proxmox task that starts it. Run: qm start {vmid}";
+        if (start.IsAtBoot)
+            return start.Report($"AkkaHa decides when {guest.Id} starts. Switch off its 'Start at boot'.");
+        var attempt = new StartAttempt(vmid, guest.Uuid, [], start.Starter, start.IsMigration)
         {
-            IsBackup = guest.Id.Kind == ResourceKind.Vm
-                && ProxmoxTask.All(host).Any(task => task.Pid == worker && task is { IsBackup: true, IsRunning: true }),
-        });
+            IsBackup = guest.Id.Kind == ResourceKind.Vm && ProxmoxTask.All(host)
+                .Any(task => task.Pid == start.Worker && task is { IsBackup: true, IsRunning: true }),
+        };
+        return await StartGuard.CheckAsync(files, attempt).ConfigureAwait(false) is { } refusal
+            ? start.Report(refusal)
+            : null;
+    }
+
+    public async Task<Finding> StatusAsync()
+    {
+        if (!IsInstalled)
+            return new(false, "The start guard is off (akkaha.hypervisor.proxmox.hookscript).") { IsOpen = true };
+        var finding = await files.VerifyAsync().ConfigureAwait(false);
+        if (finding.IsOpen)
+            return finding;
+        return await _node.ProveAsync(Kinds, CancellationToken.None).ConfigureAwait(false) is { } failure
+            ? new(true, $"The start guard does not work: {failure.TrimEnd('.')}. Run: {Remedy}")
+            : new(false, $"{finding.Text} It has refused a probe through LXC{(UsesScopes ? " and a scope" : "")}.");
+    }
+
+    public async Task<HookAnswer?> CoverAsync(IReadOnlyList<GuardEntry> list, CancellationToken cancellationToken)
+    {
+        HookAnswer? failure = null;
+        try
+        {
+            var guests = list.Where(entry => entry.Uuid == ProxmoxHost.UuidOf(entry.Id)).Select(entry => entry.Id);
+            await _node.CoverAsync(Kinds, guests, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            failure = new(e.Message, Remedy);
+        }
+
+        // Until the first probe, the mark stays as it is: a restart must not change every guest's configuration.
+        if (failure is not null || _isProven is not null || !IsInstalled)
+            _marks.Publish(failure is null && _isProven == true ? Kinds : []);
+        return failure;
     }
 
     public async Task<HookAnswer> FireAsync(CancellationToken cancellationToken)
     {
+        var failure = await _node.ProveAsync(Kinds, cancellationToken).ConfigureAwait(false);
+        _isProven = failure is null;
+        if (failure is not null)
+            return new(failure, Remedy);
         string[] arguments = ["guard", "proxmox-hook", files.DataDirectory, files.RunDirectory, GuardSocket.Probe, "0"];
         var run = await tools.RunAsync(new(program, arguments, ProbeTimeout), cancellationToken).ConfigureAwait(false);
-        return new(run.LastWords);
+        return new(run.LastWords, Remedy);
     }
 
-    /// <summary>A refusal as the hookscript prints it, so that it reaches the log of the user's task.</summary>
-    /// <remarks>Of the output of a migration's target, Proxmox relays only the lines with this prefix.</remarks>
-    public static string Line(string refusal, Func<string, string?> variable) =>
-        string.IsNullOrEmpty(variable("PVE_MIGRATED_FROM")) ? refusal : $"QEMU: {refusal}";
+    /// <summary>Whether a managed guest must have the guard as its hookscript.</summary>
+    internal bool NeedsHookscript(ResourceId id, ProxmoxView view) =>
+        IsInstalled && !(Kinds.Contains(id.Kind) && view.GuardedKinds.Contains(id.Kind));
+
+    /// <summary>Writes the script that guards a guest, and returns the hookscript that the guest must have.</summary>
+    internal string? Provide(ProxmoxConfig config, ProxmoxView view)
+    {
+        // Also if it is not needed now: a rollback may bring the setting back, and so may a node that joins.
+        var volume = WriteHookscript(config.Hookscript, view);
+        if (!UsesScopes && IsGuard(config.Hookscript))
+            _node.Release(config.Id);
+        return NeedsHookscript(config.Id, view) ? volume : Unwrap(config.Hookscript);
+    }
 
     internal static bool IsGuard(string? hookscript) => Unwrap(hookscript) != hookscript;
 
@@ -77,37 +129,24 @@ internal sealed class ProxmoxHook(ProxmoxHost host, GuardFiles files, string pro
         _ => hookscript,
     };
 
-    /// <summary>Writes the script that guards a guest with this setting, and returns the guest's new setting.</summary>
-    internal string? Provide(string? hookscript, ProxmoxView view)
+    internal static string PathOf(ProxmoxHost host, string volume, ProxmoxView view) =>
+        volume.Split(Snippets) is [var name, var file] && !file.Contains('/', StringComparison.Ordinal)
+        && view.Storages.TryGetValue(name, out var storage)
+            ? $"{host.Root}{storage.DirectoryOf("snippets", "snippets")}/{file}"
+            : throw new IOException($"its hookscript {volume} is no snippet on a known storage");
+
+    private string? WriteHookscript(string? hookscript, ProxmoxView view)
     {
         var own = Unwrap(hookscript);
         if (!IsInstalled && own == hookscript)
             return own;
         // Proxmox refuses a start whose script is missing, so a pass-through script stays until the setting is removed.
         var last = own is null ? "exit 0" : $"exec {Quoted(PathOf(host, own, view))} \"$@\"";
-        var script = IsInstalled ? Script(last) : $"#!/bin/sh\n{last}\n";
         var volume = own is null ? Plain : $"{Plain}+{own.Replace(Snippets, "+", StringComparison.Ordinal)}";
-        var path = PathOf(host, volume, view);
-        lock (_writing)
-        {
-            if (!File.Exists(path) || File.ReadAllText(path) != script)
-            {
-                Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-                DurableFile.Replace(path, script);
-            }
-
-            if (!OperatingSystem.IsWindows() && File.GetUnixFileMode(path) != Executable)
-                File.SetUnixFileMode(path, Executable);
-        }
-
-        return IsInstalled ? volume : own;
+        var script = IsInstalled ? Script(last) : $"#!/bin/sh\n{last}\n";
+        HookFile.Write(PathOf(host, volume, view), script, isExecutable: true);
+        return volume;
     }
-
-    internal static string PathOf(ProxmoxHost host, string volume, ProxmoxView view) =>
-        volume.Split(Snippets) is [var name, var file] && !file.Contains('/', StringComparison.Ordinal)
-        && view.Storages.TryGetValue(name, out var storage)
-            ? $"{host.Root}{storage.DirectoryOf("snippets", "snippets")}/{file}"
-            : throw new IOException($"its hookscript {volume} is no snippet on a known storage");
 
     private string Script(string last) => $"""
         #!/bin/sh

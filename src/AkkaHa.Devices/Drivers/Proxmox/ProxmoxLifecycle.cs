@@ -133,7 +133,7 @@ internal sealed class ProxmoxLifecycle(
         if (await readiness.ProblemAsync(id, view, cancellationToken).ConfigureAwait(false) is { } problem)
             return view.IsQuorate ? new(StartVerdict.HostLacks, $"{view.Self} cannot run {id}: {problem}.") : Wait(problem);
         var config = view.Guests[id];
-        hook.Provide(config.Hookscript, view);
+        hook.Provide(config, view);
         if (config.Node != view.Self)
             return await mover.TakeAsync(config, view, cancellationToken).ConfigureAwait(false);
         if (config.MayBeIncomplete)

@@ -36,6 +36,9 @@ internal sealed class ProxmoxProcesses(ProxmoxHost host)
             LibC.Kill(process.Id, LibC.SigKill);
     }
 
+    public bool IsOfUnit(ProcessStat process, string unit) =>
+        Members($"system.slice/{unit}").Any(member => member.Id == process.Id);
+
     private static string Cgroup(ResourceId id) =>
         id.Kind == ResourceKind.Vm ? $"qemu.slice/{ProxmoxHost.Vmid(id)}.scope" : $"lxc/{ProxmoxHost.Vmid(id)}";
 

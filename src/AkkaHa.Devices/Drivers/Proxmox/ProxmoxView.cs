@@ -46,6 +46,9 @@ internal sealed record ProxmoxView(
 {
     public CorosyncTiming Corosync { get; init; } = CorosyncTiming.Parse([]);
 
+    /// <summary>The kinds of guests that every node, online or not, guards without a hookscript.</summary>
+    public IReadOnlySet<ResourceKind> GuardedKinds { get; init; } = new HashSet<ResourceKind>();
+
     /// <summary>Reads pmxcfs, and reuses unchanged configurations from an earlier view.</summary>
     /// <exception cref="IOException">It is not mounted.</exception>
     public static ProxmoxView Read(ProxmoxHost host, ProxmoxView? earlier = null)
@@ -54,8 +57,9 @@ internal sealed record ProxmoxView(
         {
             using var members = JsonDocument.Parse(File.ReadAllText(host.Etc + "/.members"));
             var root = members.RootElement;
+            var self = root.GetProperty("nodename").ToString();
             return new(
-                root.GetProperty("nodename").ToString(),
+                self,
                 // The key is also missing on a cluster node whose pmxcfs has not reached corosync since its start.
                 root.TryGetProperty("cluster", out var cluster)
                     ? cluster.GetProperty("quorate").GetInt32() == 1
@@ -69,6 +73,7 @@ internal sealed record ProxmoxView(
                 ProxmoxFile.Sections(ProxmoxHost.Lines(host.Etc + "/ha/resources.cfg")))
             {
                 Corosync = CorosyncTiming.Parse(ProxmoxHost.Lines(host.Etc + "/corosync.conf")),
+                GuardedKinds = GuardMarks.OfAll(host, Entries(root, "nodelist").Select(n => n.Name).Union([self])),
             };
         }
         catch (Exception e) when (e is IOException or JsonException or UnauthorizedAccessException)

@@ -8,7 +8,7 @@ namespace AkkaHa.Devices.Linux.Processes;
 /// </summary>
 internal static class DurableFile
 {
-    public static void Replace(string path, string text)
+    public static void Replace(string path, string text, UnixFileMode? mode = null)
     {
         var fresh = path + ".new";
         using (var file = new FileStream(fresh, FileMode.Create, FileAccess.Write, FileShare.None, 4096, FileOptions.WriteThrough))
@@ -17,6 +17,8 @@ internal static class DurableFile
             file.Flush(flushToDisk: true);
         }
 
+        if (mode is not null && !OperatingSystem.IsWindows())
+            File.SetUnixFileMode(fresh, mode.Value);
         File.Move(fresh, path, overwrite: true);
         SyncDirectoryOf(path);
     }

@@ -35,6 +35,12 @@ public sealed class ProxmoxFactsTests
     public void Ceph_fences_only_a_guarded_VM_that_writes_through_librbd(string id, string keys, bool isFenceable) =>
         Assert.Equal(isFenceable, Driver(id, keys).Platform!.IsFenceable);
 
+    [Theory]
+    [InlineData(ResourceKind.Vm, true)]
+    [InlineData(ResourceKind.Ct, false)]
+    public void A_VM_without_a_hookscript_is_guarded_if_all_nodes_guard_VMs(ResourceKind guarded, bool isFenceable) =>
+        Assert.Equal(isFenceable, Driver("vm:100", "scsi0: ceph:a", guarded).Platform!.IsFenceable);
+
     [Fact]
     public void Direct_LUNs_are_watched_for_pending_writes()
     {
@@ -91,7 +97,10 @@ public sealed class ProxmoxFactsTests
     [InlineData(null, "No.")]
     [InlineData("pve1", "QEMU: No.")]
     public void The_refusal_of_a_migration_has_the_prefix_that_Proxmox_relays(string? source, string line) =>
-        Assert.Equal(line, ProxmoxHook.Line("No.", name => name == "PVE_MIGRATED_FROM" ? source : null));
+        Assert.Equal(
+            line,
+            GuardedStart.Find(new(), ResourceId.Vm(100), 1, name => name == "PVE_MIGRATED_FROM" ? source : null)!
+                .Report("No."));
 
     [Fact]
     public void A_copy_keeps_the_machine_and_nothing_that_reaches_the_real_guest()
@@ -124,13 +133,14 @@ public sealed class ProxmoxFactsTests
     private static ProxmoxConfig Config(string id, string keys) =>
         new(ResourceId.Parse(id), "a", 1, ProxmoxFile.Guest(keys.Split('|')));
 
-    private static DriverDefinition Driver(string id, string keys)
+    private static DriverDefinition Driver(string id, string keys, params ResourceKind[] guarded)
     {
         var storages = ProxmoxFile.Storages(
             "dir: local|rbd: ceph|rbd: mapped|\tkrbd 1|drbd: linstor|other: plugin|\tshared 1|lvmthin: thin"
                 .Split('|').Append("iscsi: san").ToArray());
         var view = new ProxmoxView(
             "a", true, new Dictionary<string, string>(), new Dictionary<ResourceId, ProxmoxConfig>(), storages, [], []);
-        return new GuestSummary(Config(id, keys), view).Describe(new("a"), acceptsDataLoss: false).Driver!;
+        return new GuestSummary(Config(id, keys), view with { GuardedKinds = guarded.ToHashSet() })
+            .Describe(new("a"), acceptsDataLoss: false).Driver!;
     }
 }

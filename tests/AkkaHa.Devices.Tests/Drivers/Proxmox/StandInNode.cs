@@ -18,12 +18,14 @@ internal sealed class StandInNode : IAsyncDisposable
 
     private readonly Channel<GuestExit> _exits = Channel.CreateUnbounded<GuestExit>();
 
-    public StandInNode(string cluster, string name, bool hasHookscript = true, string? network = null)
+    public StandInNode(
+        string cluster, string name, bool hasHookscript = true, string? network = null, bool usesScopes = false,
+        string program = "/bin/false")
     {
         Host = new($"{cluster}/{name}");
         Files = new(Host.Root, Host.Root + "/run");
-        var hook = new ProxmoxHook(Host, Files, "/bin/false", Real.Tools) { IsInstalled = hasHookscript };
-        Driver = new(new(name), Files.RunDirectory, Host, hook, Real.Tools, TimeProvider.System)
+        Hook = new(Host, Files, program, Real.Tools) { IsInstalled = hasHookscript, UsesScopes = usesScopes };
+        Driver = new(new(name), Files.RunDirectory, Host, Hook, Real.Tools, TimeProvider.System)
         {
             MigrationNetwork = network,
             Tag = "ha",
@@ -35,6 +37,8 @@ internal sealed class StandInNode : IAsyncDisposable
     public ProxmoxHost Host { get; }
 
     public GuardFiles Files { get; }
+
+    public ProxmoxHook Hook { get; }
 
     public ProxmoxHypervisor Driver { get; }
 
@@ -50,9 +54,9 @@ internal sealed class StandInNode : IAsyncDisposable
 
     public Task<RunningGuest?> Search(VmDefinition guest) => Driver.SearchAsync(guest, isPlaced: false);
 
-    public Task Qm(string line, int code = 0) => Run("qm", line, code);
+    public Task<string> Qm(string line, int code = 0) => Run("qm", line, code);
 
-    public Task Pct(string line) => Run("pct", line, 0);
+    public Task<string> Pct(string line, int code = 0) => Run("pct", line, code);
 
     public ValueTask DisposeAsync()
     {
@@ -61,10 +65,11 @@ internal sealed class StandInNode : IAsyncDisposable
         return Driver.DisposeAsync();
     }
 
-    private async Task Run(string tool, string line, int code)
+    private async Task<string> Run(string tool, string line, int code)
     {
         var result = await Real.Tools.RunAsync(new ToolCommand(Host.Tool(tool), line.Split(' '), Timeout));
         Assert.True(result.Exit.Code == code, $"{result.Exit}: {result.Error}");
+        return result.Error;
     }
 
     private static VmDefinition Guest(string id) => new(ResourceId.Parse(id), ProxmoxHost.UuidOf(ResourceId.Parse(id)), []);

@@ -1,0 +1,59 @@
+using AkkaHa.Core.Model;
+
+namespace AkkaHa.Devices.Drivers.Proxmox;
+
+/// <summary>
+/// Each node's file in pmxcfs that lists the kinds of guests that its <see cref="NodeGuard"/> covers. A node with an
+/// older AkkaHa, or without one, has none, and so all guests keep their hookscripts.
+/// </summary>
+internal sealed class GuardMarks(ProxmoxHost host)
+{
+    private Task<string?> _writing = Task.FromResult<string?>(null);
+
+    /// <summary>The kinds that all these nodes guard.</summary>
+    public static HashSet<ResourceKind> OfAll(ProxmoxHost host, IEnumerable<string> nodes)
+    {
+        HashSet<ResourceKind> kinds = [ResourceKind.Vm, ResourceKind.Ct];
+        foreach (var words in nodes.Select(node => ProxmoxHost.Lines(PathOf(host, node))))
+            kinds.RemoveWhere(kind => !words.Contains(Word(kind)));
+        return kinds;
+    }
+
+    /// <summary>Begins to write this node's file, unless that is done. Call it again: pmxcfs may block or refuse.</summary>
+    public void Publish(IEnumerable<ResourceKind> kinds)
+    {
+        var text = string.Concat(kinds.Order().Select(kind => Word(kind) + "\n"));
+        if (_writing.IsCompleted && !(_writing.IsCompletedSuccessfully && _writing.Result == text))
+        {
+            _writing = Task.Factory.StartNew(
+                () => Write(text), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        }
+    }
+
+    private string? Write(string text)
+    {
+        try
+        {
+            var path = PathOf(host, ProxmoxView.Read(host).Self);
+            if (string.Concat(ProxmoxHost.Lines(path).Select(line => line + "\n")) == text)
+                return text;
+            if (text.Length == 0)
+            {
+                File.Delete(path);
+                return text;
+            }
+
+            File.WriteAllText(path + ".tmp", text);
+            File.Move(path + ".tmp", path, overwrite: true);
+            return text;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    private static string PathOf(ProxmoxHost host, string node) => $"{host.Etc}/nodes/{node}/akkaha-guard";
+
+    private static string Word(ResourceKind kind) => kind == ResourceKind.Vm ? "vm" : "ct";
+}
