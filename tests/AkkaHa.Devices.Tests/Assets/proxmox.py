@@ -2,7 +2,7 @@
 """A stand-in for two Proxmox nodes, a and b. 'proxmox.py DIRECTORY' plays pmxcfs; its copies play the tools.
 
 Exit codes, files, locks and the order of steps are those observed with Proxmox 8 and 9 (docs/proxmox.md).
-VM backups and ZFS follow Proxmox's sources. hangfs.c adds the blocked writes of an isolated node.
+VM backups follow its sources. hangfs.c adds the blocked writes of an isolated node.
 The files NODE/offline and NODE/no-corosync take a node out of corosync; the second since the start of its pmxcfs.
 NODE/stopping says that it is shutting down. The file 'calls' lists the runs of jobs and the rollbacks.
 """
@@ -242,7 +242,11 @@ cluster = root.parent
 if program.name == 'zfs' and sys.argv[1] in ('rollback', 'unmount'):
     sys.exit(note_call())
 if program.name == 'zfs':
-    os.execvp('cat', ['cat', cluster / 'snapshots'])
+    datasets = sys.argv[sys.argv.index('-d') + 2:]
+    listed = [name for name in (cluster / 'snapshots').read_text().split() if name.split('@')[0] in datasets]
+    print(*listed, sep='\n')
+    missing = set(datasets) - {name.split('@')[0] for name in listed}
+    sys.exit(missing and f"cannot open '{missing.pop()}': dataset does not exist" or 0)
 if program.name == 'ssh':
     peer = cluster / sys.argv[-2].split('@')[1]
     script = sys.argv[-1].replace(f'{root}/var/', f'{peer}/var/')

@@ -7,7 +7,7 @@ namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>This node's replica of a guest: the newest replication snapshot that all its disks have.</summary>
 /// <param name="Age">The time of that snapshot, and when it is overdue.</param>
-/// <param name="Rollbacks">That snapshot of each disk that an interrupted run has taken further.</param>
+/// <param name="Rollbacks">That snapshot of each disk, if an interrupted run has taken some further.</param>
 internal sealed partial record ZfsReplica(DiskReplica Age, List<string> Rollbacks)
 {
     public const string Missing = "it has no replica of all disks (see: pvesr status)";
@@ -31,10 +31,13 @@ internal sealed partial record ZfsReplica(DiskReplica Age, List<string> Rollback
         if (!result.Succeeded || common.OrderBy(one => one.At).ToList() is not [.., var newest])
             return null;
         var syncedAt = DateTimeOffset.FromUnixTimeSeconds(newest.At);
-        var ahead = datasets.FindAll(disk => snapshots[disk].Any(one => one.At > newest.At));
+        // The other disks are rolled back too: on the guest's former node, they still have that node's later writes.
+        // They go first, so that a repeated attempt still finds the disks that are ahead.
+        var isAhead = datasets.ToLookup(disk => snapshots[disk].Any(one => one.At > newest.At));
+        var rolledBack = isAhead.Contains(true) ? isAhead[false].Concat(isAhead[true]) : [];
         return new(
             new(syncedAt, ReplicationSchedule.Deadline(job.Property("schedule"), syncedAt, cluster.Time.LocalTimeZone)),
-            ahead.ConvertAll(disk => $"{disk}@{newest.Name}"));
+            [.. rolledBack.Select(disk => $"{disk}@{newest.Name}")]);
     }
 
     /// <summary>Gives all disks the same age. A guest recovers from a crash, but not from disks that differ.</summary>
@@ -47,6 +50,12 @@ internal sealed partial record ZfsReplica(DiskReplica Age, List<string> Rollback
             if (await cluster.RunAsync(new(Program(cluster), rollback, ProxmoxCluster.ToolTimeout), stop)
                 .ConfigureAwait(false) is { } error)
                 return $"its replicated disks differ in age, and 'zfs {string.Join(' ', rollback)}' failed: {error}";
+            // As in Proxmox's own rollback: the kernel may still cache the later content. The start mounts it again.
+            if (snapshot.Split('@')[0] is var dataset && dataset.Contains("/subvol-", StringComparison.Ordinal))
+            {
+                await cluster.RunAsync(new(Program(cluster), ["unmount", dataset], ListTimeout), stop)
+                    .ConfigureAwait(false);
+            }
         }
 
         return null;

@@ -40,7 +40,12 @@ public sealed class ProxmoxReplicaTests : StandInCluster
 
         Assert.True((await _b.Start(StandInNode.Container)).Runs);
 
-        Assert.Equal([$"zfs rollback -r {Snapshot(0, 250)}"], Calls);
+        Assert.Equal(
+            [
+                $"zfs rollback -r {Snapshot(1, 250)}", "zfs unmount tank/subvol-200-disk-1",
+                $"zfs rollback -r {Snapshot(0, 250)}", "zfs unmount tank/subvol-200-disk-0",
+            ],
+            Calls);
         Assert.Contains("up to 5 min on a", _b.Platform.TakeLoss(_ct), StringComparison.Ordinal);
         Assert.Null(_b.Platform.TakeLoss(_ct));
     }
