@@ -21,7 +21,7 @@ internal interface IGuardHook
     {
     }
 
-    /// <summary>Keeps the hook's files in line with the settings and the list. Returns why it cannot, or null.</summary>
+    /// <summary>Writes the files that the settings and the list call for. Returns why it cannot, or null.</summary>
     Task<HookAnswer?> CoverAsync(IReadOnlyList<GuardEntry> list, CancellationToken cancellationToken) =>
         Task.FromResult<HookAnswer?>(null);
 

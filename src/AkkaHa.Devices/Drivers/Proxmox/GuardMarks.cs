@@ -19,7 +19,7 @@ internal sealed class GuardMarks(ProxmoxHost host)
         return kinds;
     }
 
-    /// <summary>Begins to write this node's file, unless that is done. Call it again: pmxcfs may block or refuse.</summary>
+    /// <summary>Writes this node's file in the background. Keep calling it: pmxcfs may block or refuse.</summary>
     public void Publish(IEnumerable<ResourceKind> kinds)
     {
         var text = string.Concat(kinds.Order().Select(kind => Word(kind) + "\n"));

@@ -86,9 +86,10 @@ internal sealed class NodeGuard(ProxmoxHost host, GuardFiles files, string progr
 
         """;
 
-    /// <summary>Guards these kinds of guests. Without VMs among them, each keeps its drop-in until it is released.</summary>
+    /// <summary>Guards these kinds of guests. If VMs are not among them, a drop-in stays until its release.</summary>
     /// <exception cref="IOException">A file cannot be written, or systemd does not reload.</exception>
-    public async Task CoverAsync(IReadOnlySet<ResourceKind> kinds, IEnumerable<ResourceId> guests, CancellationToken stop)
+    public async Task CoverAsync(
+        IReadOnlySet<ResourceKind> kinds, IEnumerable<ResourceId> guests, CancellationToken stop)
     {
         var present = Scopes();
         var listed = guests.Where(id => id.Kind == ResourceKind.Vm).Select(ProxmoxHost.Vmid).ToImmutableSortedSet();

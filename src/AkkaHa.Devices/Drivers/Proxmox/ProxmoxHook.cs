@@ -8,9 +8,9 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>
-/// The start guard, which runs <c>akkaha</c> (<paramref name="program"/>): the <see cref="NodeGuard"/>, and a hookscript
-/// for the guests that it does not cover on all nodes. A guest can have only one hookscript, so the guard calls the
-/// user's and includes that script's name in its own. Snapshots, backups and clones thus keep both.
+/// The start guard, which runs <c>akkaha</c> (<paramref name="program"/>): the <see cref="NodeGuard"/>, and a
+/// hookscript for the guests that it does not cover on all nodes. A guest has only one hookscript, so the guard calls
+/// the user's and includes that script's name in its own. Snapshots, backups and clones thus keep both.
 /// </summary>
 internal sealed class ProxmoxHook(ProxmoxHost host, GuardFiles files, string program, IToolRunner tools) : IGuardHook
 {

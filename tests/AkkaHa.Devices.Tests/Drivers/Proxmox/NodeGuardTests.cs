@@ -10,7 +10,7 @@ using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Tests.Drivers.Proxmox;
 
-/// <summary>The start guard outside the guests' configurations. The test plays the daemon and the hook's program.</summary>
+/// <summary>The guard outside the guests' configurations. The test plays the daemon and the hook's program.</summary>
 [Requires("python3", "qemu-system-x86_64")]
 public sealed class NodeGuardTests : StandInCluster
 {
@@ -154,7 +154,8 @@ public sealed class NodeGuardTests : StandInCluster
             .Replace("nft delete", "true", StringComparison.Ordinal);
         Assert.NotEmpty(GuardFilesOf(node));
 
-        var removal = await Real.Tools.RunAsync(new ToolCommand("sh", ["-c", script, "-", "remove"], StandInNode.Timeout));
+        var removal = await Real.Tools.RunAsync(
+            new ToolCommand("sh", ["-c", script, "-", "remove"], StandInNode.Timeout));
 
         Assert.True(removal.Succeeded, removal.Error);
         Assert.Empty(GuardFilesOf(node));
@@ -188,7 +189,7 @@ public sealed class NodeGuardTests : StandInCluster
         File.Delete(_folder["a/reload-fails"]);
         await Install(node);
 
-        Assert.Contains("100.scope.d", await File.ReadAllTextAsync(_folder["a/loaded-units"]), StringComparison.Ordinal);
+        Assert.Contains("100.scope.d", (await File.ReadAllTextAsync(_folder["a/loaded-units"])).Split(' '));
     }
 
     private static HashSet<ResourceKind> Marks(StandInNode node) =>
