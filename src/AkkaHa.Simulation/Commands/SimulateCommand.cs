@@ -176,6 +176,7 @@ internal static class SimulateCommand
             HasLeftovers = true,
             HasOldShares = true,
             HasSwitchOutages = true,
+            HasReplicas = true,
             HasQuietDays = true,
         };
         if (parsed.GetValue(_seed) is { } seed)

@@ -77,6 +77,7 @@ public sealed class Run
                     ? [.. Enumerable.Range(FirstVm, plan.Vms).Where(n => n % 3 == 0).Select(n => ResourceId.Vm(n))]
                     : [],
                 HasNfs = plan.HasNfs,
+                Drivers = plan.HasReplicas ? ["qemu", DriverDefinition.Proxmox] : [],
                 HasCeph = plan.HasCeph,
                 HasHeartbeatLun = plan.HasHeartbeatLun,
                 HasEventLogs = plan.HasEventLogs,
@@ -131,6 +132,9 @@ public sealed class Run
                 () => _world.Oracles.Log.Groups.ContainsKey(Restricted.Name));
         for (var n = 1; n <= _plan.Vms; n++)
             Add(ResourceId.Vm(FirstVm + n));
+        if (_plan.HasReplicas && ReplicaSteps.Begin(_world, VmMemoryMib) is var container)
+            SubmitUntilDone(() => new AddResource(container, RequestedState.Started), FirstAdd,
+                () => _world.Oracles.Log.Requested.ContainsKey(container.Id));
         Supervise();
         _world.PowerOn();
         double? settled = null;
@@ -280,6 +284,7 @@ public sealed class Run
             "lend-disks" => () => _manual.LendDisks(node, Id(), To()),
             LeftoverSteps.MoveDiskVerb => () => _leftovers.MoveDisk(node, Id()),
             LeftoverSteps.AddWhileOffVerb => () => _leftovers.AddWhileOff(node, Definition(Id()), To()),
+            ReplicaSteps.LeavePlatformVerb => () => ReplicaSteps.LeavePlatform(_world, _world.Machine(To())),
             "back-up" => () => _routine.BackUp(Id()),
             "back-up-stopped" => () => _routine.BackUpStopped(node, Id()),
             "snapshot" => () => _routine.Snapshot(Id()),

@@ -100,6 +100,9 @@ public sealed record RunPlan
     /// <summary>Whether the first storage keeps its heartbeat on a LUN instead of in a file.</summary>
     public bool HasHeartbeatLun { get; init; }
 
+    /// <summary>Whether there is also a container on a replicated local disk.</summary>
+    public bool HasReplicas { get; init; }
+
     /// <summary>Whether kernels log their panics in the BMCs' event logs.</summary>
     public bool HasEventLogs { get; init; }
 

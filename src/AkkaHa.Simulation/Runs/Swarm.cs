@@ -40,6 +40,9 @@ public sealed record SwarmOptions
     /// <summary>Whether in some runs the only switch reboots, or a host is unplugged from it.</summary>
     public bool HasSwitchOutages { get; init; }
 
+    /// <summary>Whether some runs also have a container on a replicated local disk.</summary>
+    public bool HasReplicas { get; init; }
+
     /// <summary>Whether some runs have no failure at all, only routine work and random settings.</summary>
     public bool HasQuietDays { get; init; }
 
@@ -123,6 +126,8 @@ public static class Swarm
             return QuietDays.Draw(seed);
         if (options is { HasSwitchOutages: true, Faults.IsEmpty: true })
             return SwitchOutages.AddTo(Draw(seed, options with { HasSwitchOutages = false }));
+        if (options is { HasReplicas: true, Faults.IsEmpty: true, Vms: null })
+            return ReplicaSteps.AddTo(Draw(seed, options with { HasReplicas = false }));
         if (options is { HasOldShares: true, Faults.IsEmpty: true })
             return OldShares.AddTo(Draw(seed, options with { HasOldShares = false }));
         if (options.HasLeftovers)

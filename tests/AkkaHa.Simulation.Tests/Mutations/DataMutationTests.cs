@@ -1,5 +1,7 @@
+using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model.Disks;
 using AkkaHa.Core.Node;
+using AkkaHa.Simulation.Runs;
 using AkkaHa.Simulation.Tests.Workers;
 using AkkaHa.Simulation.Tests.World;
 using HarmonyLib;
@@ -22,6 +24,13 @@ internal static class DataMistakes
     {
         public static void Prefix(ref MarkSeries? advanced) => advanced = null;
     }
+
+    /// <summary>A replica is used whenever the newest disk cannot be fetched.</summary>
+    [HarmonyPatch(typeof(ReplicaLag), nameof(ReplicaLag.TakeRefusal))]
+    public static class AnyReplicaWillDo
+    {
+        public static void Postfix(ref string? __result) => __result = null;
+    }
 }
 
 [ChangesCode]
@@ -37,6 +46,14 @@ public sealed class DataMutationTests
             Assert.Equal("D1", BrokenRule());
 
         Assert.Null(BrokenRule());
+    }
+
+    [SimulatedFact]
+    public void Random_seeds_find_a_replica_that_is_used_without_need()
+    {
+        using var mistake = Mistake.Make(nameof(DataMistakes.AnyReplicaWillDo));
+
+        Assert.Contains(ReplicatedDiskTests.RandomPlans(20), plan => Run.Of(plan).Violation?.Rule == "D1");
     }
 
     private static string? BrokenRule()

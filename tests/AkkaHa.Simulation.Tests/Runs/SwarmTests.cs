@@ -103,6 +103,7 @@ public sealed class SwarmTests(ITestOutputHelper output)
                 HasLeftovers = true,
                 HasOldShares = true,
                 HasSwitchOutages = true,
+                HasReplicas = true,
             };
             var result = Run.Of(Swarm.Draw(seed, options with { HasQuietDays = seed > SeedsInARow }));
             summary.Add(result);

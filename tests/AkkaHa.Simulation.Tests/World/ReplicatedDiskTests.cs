@@ -1,6 +1,7 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Simulation.Devices;
+using AkkaHa.Simulation.Runs;
 using AkkaHa.Simulation.Tests.Workers;
 using AkkaHa.Simulation.World;
 
@@ -59,6 +60,15 @@ public sealed class ReplicatedDiskTests
         Cluster.Commit(new SetResource(Cluster.State.Resources[Id].Definition with { Rpo = TimeSpan.FromHours(1) }));
         AwaitGuest();
     }
+
+    [SimulatedFact]
+    public void The_rules_hold_in_random_seeds_with_replicas() => Assert.All(
+        RandomPlans(6).Select(plan => Run.Of(plan)),
+        run => Assert.True(run.Violation is null, $"{run.Plan.Seed}: {run.Violation}\n{string.Join('\n', run.Tail)}"));
+
+    internal static IEnumerable<RunPlan> RandomPlans(int count) => Enumerable.Range(1, int.MaxValue)
+        .Select(seed => Swarm.Draw(seed, new SwarmOptions { SafetySeconds = 120, Nodes = 3, HasReplicas = true }))
+        .Where(plan => plan.HasReplicas).Take(count);
 
     private static ScriptedCluster Start()
     {
