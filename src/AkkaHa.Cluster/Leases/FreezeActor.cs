@@ -3,7 +3,6 @@ using Akka.Actor;
 using Akka.Event;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Leases;
-using AkkaHa.Core.Model;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Protocol.Operator;
 

@@ -1,4 +1,3 @@
-using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Guard;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
 using AkkaHa.Devices.Drivers.Qemu;

@@ -1,4 +1,3 @@
-using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Qmp;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Linux.Host;
