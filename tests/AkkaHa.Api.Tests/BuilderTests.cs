@@ -64,7 +64,7 @@ public sealed class BuilderTests : IDisposable
     }
 
     [Theory]
-    [InlineData("fencing.devices.p.type = plgu", "or manual or plug")]
+    [InlineData("fencing.devices.p.type = plgu", "or tasmota or plug")]
     [InlineData("fencing.devices.p.outlet = 9", "akkaha.fencing.devices.p.outlet is 9; expected")]
     [InlineData("fencing.devices.p.outlte = 2", "did you mean akkaha.fencing.devices.p.outlet?")]
     [InlineData("fencing.devices.p.host = pdu", "akkaha.fencing.devices.p.host is not a setting")]

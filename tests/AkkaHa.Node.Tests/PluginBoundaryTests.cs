@@ -24,6 +24,8 @@ public sealed class PluginBoundaryTests
         "Cli/Commands/Proxmox/", "Cli/Import/",
         // The option that selects the lab's BMCs.
         "Lab/LabCluster.cs",
+        // They create a guest of the one driver that has replicas.
+        "Simulation/Runs/ReplicaSteps.cs", "Simulation/Runs/Run.cs",
         // The same words with other meanings: QEMU's ssh block driver, its program, and libvirt's URI scheme.
         "Core/Model/Disks/", "Devices/Drivers/Hosting/UnsentWrites.cs", "Devices/Drivers/Inventory/HostProcess.cs",
         "Devices/Drivers/Libvirt/LibvirtSettings.cs",

@@ -30,7 +30,8 @@ public sealed class SelfFenceTests
 
         Assert.True(result.Violation is null, result.Violation?.ToString());
         Assert.Contains(result.Tail, line => line.Contains("is proven dead by the self-fence bound (Bound)", StringComparison.Ordinal));
-        Assert.Equal(fault != FaultKind.Partition, result.Tail.Any(line => line.Contains("its watchdog was not fed", StringComparison.Ordinal)));
+        // The feeder holds the guests of a suspended daemon, which kills them when it resumes.
+        Assert.Equal(fault == FaultKind.HostPause, result.Tail.Any(line => line.Contains("its watchdog was not fed", StringComparison.Ordinal)));
     }
 
     [SimulatedFact]
