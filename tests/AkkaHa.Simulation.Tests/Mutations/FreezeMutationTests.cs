@@ -27,7 +27,9 @@ public sealed class FreezeMutationTests
 
     private static string? BrokenRule(string mistake)
     {
-        var cluster = new FreezeCluster(mistake == nameof(FreezeMistakes.EndedTooEarly) ? Fencing.None : Fencing.Watchdogs);
+        var fencing = mistake == nameof(FreezeMistakes.EndedTooEarly) ? Fencing.None : Fencing.Watchdogs;
+        // A hold would save the guests that some of these mistakes cost.
+        var cluster = new FreezeCluster(fencing, "lease.hold = off");
         var (home, second, third) = (cluster.Home, cluster.Second, cluster.Third);
         cluster.CutOff(home);
         switch (mistake)

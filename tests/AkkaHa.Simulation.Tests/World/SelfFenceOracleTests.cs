@@ -8,8 +8,8 @@ using Xunit.Abstractions;
 namespace AkkaHa.Simulation.Tests.World;
 
 /// <summary>
-/// S2: a node without a majority kills its guests in time. The oracle must notice if it does not, even when no majority
-/// elsewhere could find the node alive.
+/// S2: a node without a majority kills or holds its guests in time. The oracle must notice if it does not, even when no
+/// majority elsewhere could find the node alive.
 /// </summary>
 public sealed class SelfFenceOracleTests(ITestOutputHelper output)
 {
@@ -31,22 +31,26 @@ public sealed class SelfFenceOracleTests(ITestOutputHelper output)
         Assert.Contains($"{alone.Name} runs vm:101", world.Oracles.Violation!.Text, StringComparison.Ordinal);
     }
 
-    [SimulatedFact]
-    public void The_oracle_accepts_an_isolated_node_that_kills_its_guests()
+    [SimulatedTheory]
+    [InlineData("off", 0)]
+    [InlineData("15m", 1)]
+    public void The_oracle_accepts_an_isolated_node_that_kills_or_holds_its_guests(string hold, int guests)
     {
-        var (world, alone) = WithLonelyNode();
+        var (world, alone) = WithLonelyNode(hold);
 
         world.RunFor(TimeSpan.FromSeconds(60));
 
         Assert.Null(world.Oracles.Violation);
-        Assert.Empty(alone.Guests);
+        Assert.Equal(guests, alone.Guests.Count);
+        Assert.All(alone.Guests.Values, guest => Assert.True(guest.IsHeld));
     }
 
     /// <summary>All nodes are then isolated, and none can power another off.</summary>
-    private (SimulatedWorld World, Machine Alone) WithLonelyNode()
+    private (SimulatedWorld World, Machine Alone) WithLonelyNode(string hold = "15m")
     {
+        var settings = $"watchdog.device = simulated, lease.hold = {hold}";
         var world = new SimulatedWorld(
-            new WorldSettings { Seed = 5, Nodes = [_n1, _n2, _n3], HasBmcs = false, NodeConfiguration = "watchdog.device = simulated" }, output.WriteLine);
+            new WorldSettings { Seed = 5, Nodes = [_n1, _n2, _n3], HasBmcs = false, NodeConfiguration = settings }, output.WriteLine);
         world.PowerOn();
         var client = new OperatorClient(world);
         Assert.True(world.RunUntil(() => client.Status(_n1) is { IsStale: false }, TimeSpan.FromSeconds(60)));
