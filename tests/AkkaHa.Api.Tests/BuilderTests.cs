@@ -42,6 +42,9 @@ public sealed class BuilderTests : IDisposable
             await host.StartAsync(stop);
             Assert.Equal("42", await _log.Reader.ReadAsync(stop));
             await events.OfType<ClusterEvent.NodeAdmitted>().FirstAsync(stop);
+            // The proxy for commands may find the CRM after the admission. A fresh status shows that it has.
+            while ((await cluster.GetStatusAsync(stop)).Stale)
+                await Task.Delay(50, stop);
             var resource = new NewResource { Id = "ct:1", Guest = new Guest(), DriverConfiguration = "world" };
 
             var refused = await Assert.ThrowsAsync<AkkaHaException>(() => cluster.AddResourceAsync(resource, stop));

@@ -44,7 +44,11 @@ public sealed class HostShutdownTests
         var shutdown = Begin(LeaveKind.Reboot, isArmed: true, question => question is Submit ? new CommandAccepted(7) : Status());
         _time.Advance(HostShutdown.Limit - _stopWithin - TimeSpan.FromSeconds(2));
         Assert.False(shutdown.IsCompleted);
+        Assert.Empty(_guests.Stopped);
+        Assert.True(_migrations.HasExpired);
+
         _time.Advance(TimeSpan.FromSeconds(3));
+        Assert.True(shutdown.IsCompleted);
         await shutdown;
         Assert.Equal([_web, _ignored], _guests.Stopped);
     }

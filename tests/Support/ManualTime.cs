@@ -1,6 +1,9 @@
 namespace AkkaHa.TestSupport;
 
-/// <summary>Time that passes only when the test advances it. Timers fire in order meanwhile.</summary>
+/// <summary>
+/// Time that passes only when the test advances it. Timers fire in order meanwhile, and code that awaited one with
+/// <c>ConfigureAwait(false)</c> runs up to its next wait before the time moves on.
+/// </summary>
 internal sealed class ManualTime : TimeProvider
 {
     private readonly List<ManualTimer> _timers = [];
@@ -14,8 +17,34 @@ internal sealed class ManualTime : TimeProvider
 
     public void Advance(TimeSpan by)
     {
-        var end = _now + by.Ticks;
-        while (_timers.Where(t => t.Due <= end).MinBy(t => t.Due) is { } next)
+        // Under xUnit's context or task scheduler, continuations would go to the thread pool. One that set its next
+        // timer after the test's last advance would wait forever.
+        var context = SynchronizationContext.Current;
+        SynchronizationContext.SetSynchronizationContext(null);
+        try
+        {
+            var firing = new Task(() => FireUntil(_now + by.Ticks));
+            firing.RunSynchronously(TaskScheduler.Default);
+            firing.GetAwaiter().GetResult();
+        }
+        finally
+        {
+            SynchronizationContext.SetSynchronizationContext(context);
+        }
+    }
+
+    public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+    {
+        var timer = new ManualTimer(this, () => callback(state));
+        timer.Change(dueTime, period);
+        lock (_timers)
+            _timers.Add(timer);
+        return timer;
+    }
+
+    private void FireUntil(long end)
+    {
+        while (NextDue(end) is { } next)
         {
             _now = Math.Max(_now, next.Due);
             next.Fire();
@@ -24,12 +53,10 @@ internal sealed class ManualTime : TimeProvider
         _now = end;
     }
 
-    public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+    private ManualTimer? NextDue(long end)
     {
-        var timer = new ManualTimer(this, () => callback(state));
-        timer.Change(dueTime, period);
-        _timers.Add(timer);
-        return timer;
+        lock (_timers)
+            return _timers.Where(t => t.Due <= end).MinBy(t => t.Due);
     }
 
     private sealed class ManualTimer(ManualTime time, Action callback) : ITimer
@@ -51,7 +78,11 @@ internal sealed class ManualTime : TimeProvider
             return true;
         }
 
-        public void Dispose() => time._timers.Remove(this);
+        public void Dispose()
+        {
+            lock (time._timers)
+                time._timers.Remove(this);
+        }
 
         public ValueTask DisposeAsync()
         {
