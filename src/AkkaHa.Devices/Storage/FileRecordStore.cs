@@ -31,6 +31,7 @@ internal sealed class FileRecordStore(StorageDefinition storage) : IRecordStore
         {
             if (LockedFile(name) is { } locked)
                 return locked.Read();
+            SharedFile.RevalidateName(PathOf(name));
             using var reader = new StreamReader(new FileStream(SharedFile.Open(PathOf(name)), FileAccess.Read));
             return reader.ReadToEnd();
         }
@@ -83,8 +84,6 @@ internal sealed class FileRecordStore(StorageDefinition storage) : IRecordStore
         {
             foreach (var other in Directory.GetFiles(_drafts, $"{name}.*").Where(other => other != draft))
                 File.Delete(other);
-            // Opening the directory makes an NFS client revalidate the names that it has cached.
-            DurableFile.SyncDirectoryOf(PathOf(name));
             if (update(Read(name)) is not { } text)
                 return;
             SharedFile.Write(draft, 0, Encoding.UTF8.GetBytes(text));

@@ -16,7 +16,7 @@ internal static class PathAccess
     public const string WriteRecord = "record";
 
     /// <summary>
-    /// The last argument of <see cref="WriteRecord"/>, for a shared directory that names no mount point.
+    /// The marker argument of <see cref="WriteRecord"/>, for a shared directory that names no mount point.
     /// </summary>
     public const string MarkerIsNew = "new", MarkerWasSeen = "seen";
 
@@ -32,7 +32,11 @@ internal static class PathAccess
             {
                 [Exists, var path] => Result(FileNumbers.OwnerOf(path) is null ? $"{path} does not exist" : null),
                 [ReadDevices, var path] => Result(DeviceProblem(path)),
-                [WriteRecord, var path, var node, var text, var marker] => WriteAndRead(path, node, text, marker),
+                // A daemon of 0.4.0 names no storage, and runs this program between an upgrade and its restart.
+                [WriteRecord, var path, var node, var text, var marker] =>
+                    WriteAndRead(path, node, text, marker, storage: ""),
+                [WriteRecord, var path, var node, var text, var marker, var storage] =>
+                    WriteAndRead(path, node, text, marker, storage),
                 _ => throw new ArgumentException(
                     $"'{string.Join(' ', request)}' is no storage probe.", nameof(request)),
             };
@@ -74,7 +78,7 @@ internal static class PathAccess
         return problem;
     }
 
-    private static ProbeResult WriteAndRead(string path, string node, string text, string marker)
+    private static ProbeResult WriteAndRead(string path, string node, string text, string marker, string storage)
     {
         using var owner = ShareOwner.ForRecords(path);
         var (directory, mark) = (Path.Combine(path, ".akkaha"), Path.Combine(path, ".akkaha", "mounted"));
@@ -87,18 +91,24 @@ internal static class PathAccess
 
         var file = Path.Combine(directory, $"probe-{node}");
         var record = Encoding.ASCII.GetBytes(text.PadRight(BlockSize, '.'));
-        bool isIntact;
+
+        // Another storage in this directory may have written in between. A file of its own is only the second choice,
+        // since a full share could not create it.
+        var isIntact = IsReadBack(file, record) || IsReadBack($"{file}.{Uri.EscapeDataString(storage)}", record);
+        return isIntact ? WithSpace(path) : Result($"the data read back from {file} differs from the data written");
+    }
+
+    private static bool IsReadBack(string file, byte[] record)
+    {
         try
         {
-            isIntact = IsReadBack(flags => SharedFile.OpenDirect(file, flags), record);
+            return IsReadBack(flags => SharedFile.OpenDirect(file, flags), record);
         }
         catch (IOException e) when (e.HResult == LibC.EInval)
         {
             // Some file systems do not support direct I/O.
-            isIntact = IsReadBack(flags => SharedFile.Open(file, flags), record);
+            return IsReadBack(flags => SharedFile.Open(file, flags), record);
         }
-
-        return isIntact ? WithSpace(path) : Result($"the data read back from {file} differs from the data written");
     }
 
     private static bool IsReadBack(Func<int, SafeFileHandle> open, byte[] record)

@@ -32,6 +32,13 @@ internal static unsafe class SharedFile
     /// <exception cref="IOException">It cannot be opened; the errno is the exception's HResult.</exception>
     public static SafeFileHandle OpenDirect(string path, int flags) => OpenAsAsked(path, flags | LibC.ODirect);
 
+    /// <summary>
+    /// Makes an NFS client notice that the file was replaced, by opening its directory. Otherwise the cached name leads
+    /// to the old file for as long as the server keeps that.
+    /// </summary>
+    /// <exception cref="IOException">The directory cannot be opened.</exception>
+    public static void RevalidateName(string path) => OpenAsAsked(Path.GetDirectoryName(path)!, LibC.OReadOnly).Dispose();
+
     /// <summary>Durably writes the start of a file.</summary>
     public static void Write(string path, int flags, ReadOnlySpan<byte> bytes)
     {

@@ -66,7 +66,7 @@ internal sealed class StorageProbe(StorageDefinition storage, NodeName node, ITo
         if (storage.HasFiles)
         {
             var text = string.Create(CultureInfo.InvariantCulture, $"{node} {++_count} {time.GetTimestamp()}");
-            string[] request = [PathAccess.WriteRecord, storage.Path, node.Value, text, Marker];
+            string[] request = [PathAccess.WriteRecord, storage.Path, node.Value, text, Marker, storage.Name];
             return await Access.RunAsync(request, deadline, cancellationToken).ConfigureAwait(false);
         }
 

@@ -32,6 +32,18 @@ public sealed class MarkStoreTests : IDisposable
     }
 
     [Fact]
+    public async Task Two_storages_in_one_directory_do_not_overwrite_each_others_marks()
+    {
+        Directory.CreateDirectory(_folder[".akkaha"]);
+        var first = await WriteAsync();
+
+        await AccessAsync("../other", new MarkLedger());
+
+        Assert.Equal(first with { Count = 2 }, await WriteAsync());
+        Assert.Equal(2, Directory.GetDirectories(_folder[".akkaha"]).Length);
+    }
+
+    [Fact]
     public async Task An_empty_mount_point_gets_no_marks()
     {
         await Assert.ThrowsAsync<IOException>(WriteAsync);
@@ -82,10 +94,13 @@ public sealed class MarkStoreTests : IDisposable
 
     private async Task<Mark> WriteAsync()
     {
-        var reading = await new MarkStore(_folder["memory"], Real.Time).AccessAsync(
-            new StorageDefinition("vms", StorageType.Dir, _folder.Path, true),
-            new MarkAccess(Guid.Empty, Node, [Node], own => _ledger.Advance(own, Node, DateTimeOffset.UnixEpoch)));
+        var reading = await AccessAsync("vms", _ledger);
         _ledger = _ledger.After(reading);
         return reading.Written!;
     }
+
+    private Task<MarkReading> AccessAsync(string storage, MarkLedger ledger) =>
+        new MarkStore(_folder["memory"], Real.Time).AccessAsync(
+            new StorageDefinition(storage, StorageType.Dir, _folder.Path, true),
+            new MarkAccess(Guid.Empty, Node, [Node], own => ledger.Advance(own, Node, DateTimeOffset.UnixEpoch)));
 }

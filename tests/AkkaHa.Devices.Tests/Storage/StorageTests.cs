@@ -97,6 +97,20 @@ public sealed class StorageTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_probes_of_several_storages_in_one_directory_do_not_fail_each_other()
+    {
+        Directory.CreateDirectory(_folder["s"]);
+        string[] names = ["vms", "isos", "backups"];
+        var probes = Array.ConvertAll(
+            names, name => Probe(new(name, StorageType.Dir, _folder["s"], true), inProcess: true, Real.Tools));
+        for (var round = 0; round < 50; round++)
+        {
+            var results = await Task.WhenAll(probes.Select(probe => probe.ProbeAsync(Real.Patience)));
+            Assert.All(results, result => Assert.True(result.Succeeded, result.Error));
+        }
+    }
+
+    [Fact]
     public async Task A_missing_or_full_storage_fails_with_the_system_error_message()
     {
         var refused = await Probe("/proc", inProcess: true).ProbeAsync(Real.Patience);

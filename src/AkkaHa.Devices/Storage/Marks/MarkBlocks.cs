@@ -20,14 +20,14 @@ internal interface IMarkBlocks
 /// <summary>A file for each node. It is overwritten in place, so that none vanishes under a backup.</summary>
 internal sealed class FileMarkBlocks(string directory) : IMarkBlocks
 {
-    public static FileMarkBlocks Open(StorageDefinition storage, Guid cluster)
+    public static FileMarkBlocks Open(StorageDefinition storage, string name)
     {
         if (Mounts.Problem(storage) is { } problem)
             throw new IOException(problem);
         // The probe creates this directory, once it knows that the path is no empty mount point.
         var parent = Path.Combine(storage.Path, ".akkaha");
         return Directory.Exists(parent)
-            ? new FileMarkBlocks(Path.Combine(parent, $"marks-{cluster}"))
+            ? new FileMarkBlocks(Path.Combine(parent, name))
             : throw new IOException($"{parent} does not exist");
     }
 
@@ -93,7 +93,7 @@ internal sealed class FileMarkBlocks(string directory) : IMarkBlocks
 }
 
 /// <summary>An object for each node.</summary>
-internal sealed class CephMarkBlocks(CephAccess access, Guid cluster) : IMarkBlocks
+internal sealed class CephMarkBlocks(CephAccess access, string prefix) : IMarkBlocks
 {
     private readonly CephPool _pool = CephPool.Of(access);
 
@@ -107,5 +107,5 @@ internal sealed class CephMarkBlocks(CephAccess access, Guid cluster) : IMarkBlo
             throw new IOException($"another write has changed {_pool.Describe(name)}");
     }
 
-    private string ObjectOf(NodeName node) => $"akkaha.marks-{cluster}.{node}";
+    private string ObjectOf(NodeName node) => $"akkaha.{prefix}/{node}";
 }

@@ -47,9 +47,11 @@ internal sealed class MarkStore(string memoryFile, TimeProvider time) : IMarkSto
     private static MarkReading Access(StorageDefinition storage, MarkAccess access)
     {
         using var owner = storage.Ceph is null ? ShareOwner.ForRecords(storage.Path) : null;
+        // Several storages may share a directory or a pool, and each has its own series.
+        var name = $"marks-{access.Cluster}.{Uri.EscapeDataString(storage.Name)}";
         IMarkBlocks blocks = storage.Ceph is { } pool
-            ? new CephMarkBlocks(pool, access.Cluster)
-            : FileMarkBlocks.Open(storage, access.Cluster);
+            ? new CephMarkBlocks(pool, name)
+            : FileMarkBlocks.Open(storage, name);
         ImmutableList<Mark>? own = null;
         var error = "";
         try
