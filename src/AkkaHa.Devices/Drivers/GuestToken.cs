@@ -1,6 +1,6 @@
 using System.Globalization;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Linux.Processes;
+using AkkaHa.Devices.Drivers.Inventory;
 
 namespace AkkaHa.Devices.Drivers;
 
@@ -12,7 +12,7 @@ internal static class GuestToken
 {
     public const string Variable = "AKKAHA_TOKEN";
 
-    public static Token? OfProcess(int pid) => ProcFs.VariableOf(pid, Variable) is { } text ? Parse(text) : null;
+    public static Token? OfProcess(int pid) => KnownQemus.VariableOf(pid, Variable) is { } text ? Parse(text) : null;
 
     public static string Format(Token token) => string.Create(
         CultureInfo.InvariantCulture,

@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Drivers;
-using AkkaHa.Devices.Drivers.Libvirt;
 
 namespace AkkaHa.Devices.Tests.Drivers;
 
@@ -38,11 +37,6 @@ public sealed class FailedWritesTests
         Assert.False(writes.IsSuspected);
         Assert.Equal(WriteFailure.Persistent, Note(writes, "50 4 0"));
     }
-
-    [Fact]
-    public void An_error_event_of_libvirt_names_its_domain() => Assert.Equal(
-        new LifecycleEvent("web", LifecycleEvent.IoError, ""),
-        LifecycleEvent.Parse("event 'io-error' for domain 'web': /mnt/vm/a': b.raw (virtio-disk0) report"));
 
     private static WriteFailure Note(FailedWrites writes, string poll)
     {

@@ -206,7 +206,8 @@ public abstract class HypervisorContract : IAsyncLifetime
         await cancel.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => starting);
         Assert.Empty(await _hypervisor.ListAsync());
-        Assert.Empty(_exits.Seen);
+        // libvirt may have got the order first. The process that is then killed must not count as a crash.
+        Assert.All(_exits.Seen, exit => Assert.Equal(GuestExitReason.Killed, exit.Reason));
     }
 
     [Fact]

@@ -148,12 +148,12 @@ internal sealed class GuestCatalog
         }
 
         var disks = fingerprints.SelectMany(guest => guest.Disks).Select(path => new VmDisk(path));
-        await ScanAliasesAsync(disks).ConfigureAwait(false);
+        await ScanAliasesAsync(disks, new OpenFileTable()).ConfigureAwait(false);
     }
 
-    public async Task ScanAliasesAsync(IEnumerable<VmDisk> disks)
+    public async Task ScanAliasesAsync(IEnumerable<VmDisk> disks, OpenFileTable files)
     {
-        if (await _aliases.ScanAsync(disks).ConfigureAwait(false))
+        if (await _aliases.ScanAsync(disks, files).ConfigureAwait(false))
             Publish();
     }
 
@@ -163,12 +163,12 @@ internal sealed class GuestCatalog
         Shares.Note(guest.Disks.Concat(guest.Aliases).Select(file => (guest.Id, file)));
     }
 
-    public void NoteOpenDisks(IReadOnlyList<GuestCopy> copies, int[] incoming)
+    public void NoteOpenDisks(IReadOnlyList<GuestCopy> copies, int[] incoming, OpenFileTable files)
     {
         var isNewPort = false;
         foreach (var guest in copies.GroupBy(copy => copy.Guest, copy => copy.Process))
         {
-            var closed = OpenDisks.Closed(guest.Key, [.. guest], _aliases.WithAliases);
+            var closed = OpenDisks.Closed(guest.Key, [.. guest], _aliases.WithAliases, files);
             if (closed is [])
                 _moves.TryRemove(guest.Key.Id, out _);
             if (closed is null or [])
@@ -180,7 +180,7 @@ internal sealed class GuestCatalog
         }
 
         // A waiting migration target has its disks open for writing. Once it has arrived, the listing records them.
-        Shares.Note(OpenDisks.WrittenOnShares(Fingerprints(), incoming));
+        Shares.Note(OpenDisks.WrittenOnShares(Fingerprints(), incoming, files));
         if (isNewPort)
             Publish();
     }

@@ -27,17 +27,21 @@ internal sealed class GuestLister(IHypervisor hypervisor, GuestCatalog catalog, 
     /// Records the files that are open for writing here, and waits briefly for the last writes to all other files that
     /// are marked as written.
     /// </summary>
+    /// <param name="scan">Finds the guests' processes. Its table is newer than every mark that may be removed.</param>
+    /// <param name="cancellationToken">Cancels the listing.</param>
     /// <returns>The live guests on this host.</returns>
     public Task<IReadOnlyList<RunningGuest>> SettleSharesAsync(
-        IReadOnlyList<GuestCopy> copies, CancellationToken cancellationToken) =>
-        catalog.Shares.SettleAsync(() =>
+        Func<OpenFileTable, Task<IReadOnlyList<GuestCopy>>> scan, CancellationToken cancellationToken) =>
+        catalog.Shares.SettleAsync(async () =>
         {
-            NoteOpenDisks(copies);
-            return ListAsync(copies, cancellationToken);
+            var files = new OpenFileTable();
+            var copies = await scan(files).ConfigureAwait(false);
+            catalog.NoteOpenDisks(copies, _incomingProcesses, files);
+            return await ListAsync(copies, cancellationToken).ConfigureAwait(false);
         });
 
     public void NoteOpenDisks(IReadOnlyList<GuestCopy> copies) =>
-        catalog.NoteOpenDisks(copies, _incomingProcesses);
+        catalog.NoteOpenDisks(copies, _incomingProcesses, new OpenFileTable());
 
     private async Task<IReadOnlyList<RunningGuest>> ListAsync(
         IReadOnlyList<GuestCopy> copies, CancellationToken cancellationToken)

@@ -48,9 +48,15 @@ internal sealed class GuestScanner(
         await catalog.ScanAliasesAsync().ConfigureAwait(false);
         catalog.RetryPublish();
         if (catalog.Shares.IsAnyWritten)
-            await lister.SettleSharesAsync(catalog.Copies.Scan(), cancellationToken).ConfigureAwait(false);
+        {
+            await lister.SettleSharesAsync(_ => Task.FromResult(catalog.Copies.Scan()), cancellationToken)
+                .ConfigureAwait(false);
+        }
         else
+        {
             lister.NoteOpenDisks(catalog.Copies.Scan());
+        }
+
         catalog.ForgetRemoved();
         if (hypervisor is not IGuestSearch { HidesStrangers: true } search)
             return [];
@@ -133,9 +139,8 @@ internal sealed class GuestScanner(
 
         async Task<Scan> ScanAsync(List<VmDisk> disks)
         {
-            await catalog.ScanAliasesAsync(disks).ConfigureAwait(false);
-            var writers = catalog.Copies.Writers(out var copies);
-            var guests = await lister.SettleSharesAsync(copies, CancellationToken.None).ConfigureAwait(false);
+            IReadOnlyList<DiskWriter> writers = [];
+            var guests = await lister.SettleSharesAsync(FindCopiesAsync, CancellationToken.None).ConfigureAwait(false);
             // After the listing: a guest that is not listed can queue no further writes.
             var isSent = !disks.Exists(disk => UnsentWrites.IsOnNetwork(disk.Path))
                 || UnsentWrites.Drop(catalog.Fingerprints());
@@ -143,6 +148,13 @@ internal sealed class GuestScanner(
             var paths = disks.Select(disk => disk.Path).ToHashSet();
             var others = OpenDisks.OtherWriters(catalog.Fingerprints().Where(guest => paths.Overlaps(guest.Disks)));
             return new Scan(guests, [.. writers, .. others, kernel]);
+
+            async Task<IReadOnlyList<GuestCopy>> FindCopiesAsync(OpenFileTable files)
+            {
+                await catalog.ScanAliasesAsync(disks, files).ConfigureAwait(false);
+                writers = catalog.Copies.Writers(files, out var copies);
+                return copies;
+            }
 
             bool KernelHoldsWrites(GuestTraits guest) => catalog.Shares.AnyOf(guest)
                 || QueuedWrites.AnyOf(guest)

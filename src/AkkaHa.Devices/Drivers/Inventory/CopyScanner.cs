@@ -63,8 +63,9 @@ internal sealed class CopyScanner(TimeProvider time)
     }
 
     /// <summary>All QEMU processes as writers. An unmatched one gets a name that is no resource's.</summary>
+    /// <param name="files">The scan's open files.</param>
     /// <param name="copies">The result of a fresh <see cref="Scan"/>.</param>
-    public IReadOnlyList<DiskWriter> Writers(out IReadOnlyList<GuestCopy> copies)
+    public IReadOnlyList<DiskWriter> Writers(OpenFileTable files, out IReadOnlyList<GuestCopy> copies)
     {
         // Under one lock, because new fingerprints clear the scan results.
         lock (_scanning)
@@ -79,7 +80,7 @@ internal sealed class CopyScanner(TimeProvider time)
                    let name = scanned.Value.Guest is { } guest
                        ? VmDefinition.NameOf(guest.Id)
                        : FormattableString.Invariant($"the QEMU process {qemu.Id}")
-                   select new DiskWriter(name, qemu.Id, qemu.Disks.Holds()),
+                   select new DiskWriter(name, qemu.Id, files.DisksOf(qemu).Holds()),
             ];
         }
     }

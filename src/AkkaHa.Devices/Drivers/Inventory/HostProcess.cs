@@ -18,7 +18,7 @@ internal sealed class HostProcess(ProcessStat stat)
 
     public int Id => stat.Id;
 
-    public CommandLine CommandLine { get => field ??= new(ProcFs.OrDefault(ReadArguments) ?? []); init; }
+    public CommandLine CommandLine { get => field ??= KnownQemus.Find(stat)?.CommandLine ?? ReadCommandLine(); init; }
 
     /// <summary>
     /// The file name of its executable, with links resolved; null if it has none or is unreadable. After an upgrade,
@@ -29,6 +29,9 @@ internal sealed class HostProcess(ProcessStat stat)
     /// <summary>Whether it is QEMU, by its first argument or by its executable.</summary>
     public bool IsQemu => CommandLine.Arguments is [var first, ..]
         && (IsQemuProgram(Path.GetFileName(first)) || (Program is { } program && IsQemuProgram(program)));
+
+    /// <summary>Whether an earlier scan has found it to be QEMU. This reads nothing.</summary>
+    public bool IsKnownQemu => KnownQemus.Find(stat) is not null;
 
     public bool IsShell => Program is "sh" or "dash" or "bash" or "zsh" or "ksh" or "busybox";
 
@@ -47,12 +50,12 @@ internal sealed class HostProcess(ProcessStat stat)
     /// <summary>False if it has exited or is inaccessible, and only appears to have no files open.</summary>
     public bool HasReadableFiles => OpenFile.Descriptors(Id).Any();
 
-    public QemuDisks Disks => new(Id, CommandLine);
+    public QemuDisks Disks => new(Id, CommandLine, OpenFile.Of(Id));
 
     public IEnumerable<OpenFile> WrittenFiles(Func<string, bool>? filter = null) =>
         OpenFile.Of(Id, filter).Where(file => file.IsWritten);
 
-    public string? Variable(string name) => ProcFs.VariableOf(Id, name);
+    public string? Variable(string name) => KnownQemus.VariableOf(Id, name);
 
     public string? Link(string name) => ProcFs.LinkTarget(ProcFs.PathOf(Id, name));
 
@@ -65,6 +68,14 @@ internal sealed class HostProcess(ProcessStat stat)
         && arguments.TakeLast(command.Arguments.Count).SequenceEqual(command.Arguments)
         && ProcFs.Entries(Id, "environ") is { } environment
         && command.Environment.All(variable => environment.Contains($"{variable.Key}={variable.Value}"));
+
+    private CommandLine ReadCommandLine()
+    {
+        var read = new CommandLine(ProcFs.OrDefault(ReadArguments) ?? []);
+        if (read.IsComplete && IsQemuProgram(Path.GetFileName(read.Arguments[0])))
+            KnownQemus.Add(stat, read);
+        return read;
+    }
 
     private string[] ReadArguments() =>
         stat.HasMemory && ProcessMemory.Read(stat.ProcDirectory + "cmdline") is { Length: > 0 } text

@@ -26,6 +26,7 @@ internal static class OpenDisks
             .ToLookup(Path.GetFileName);
         return
             from process in HostInventory.Processes()
+            where !process.IsKnownQemu
             let written = process.WrittenFiles(reported => Named(reported).Any())
                 .SelectMany(file => Named(file.Path).Where(disk =>
                     disk == OpenFile.WithoutDeletedSuffix(file.Path) || process.CommandLine.Mentions(disk)))
@@ -44,7 +45,7 @@ internal static class OpenDisks
 
     /// <summary>The disks of guests on mounted shares that any process of this node writes.</summary>
     public static IEnumerable<(ResourceId Guest, string File)> WrittenOnShares(
-        IEnumerable<GuestTraits> guests, int[] exceptProcesses)
+        IEnumerable<GuestTraits> guests, int[] exceptProcesses, OpenFileTable files)
     {
         var isOnShare = ShareWrites.OnShares();
         var owners = guests.Where(guest => !guest.IsRemoved)
@@ -54,11 +55,13 @@ internal static class OpenDisks
             from stat in owners.Count > 0 ? ProcessStat.ReadAll() : []
             where !exceptProcesses.Contains(stat.Id)
             let process = new HostProcess(stat)
-            from file in process.WrittenFiles(reported => owners.Contains(OpenFile.WithoutDeletedSuffix(reported)))
-            where process.WritesForThisNode
+            from file in process.IsKnownQemu ? files.Of(process) : OpenFile.Of(process.Id, IsDisk)
+            where file.IsWritten && IsDisk(file.Path) && process.WritesForThisNode
             let path = OpenFile.WithoutDeletedSuffix(file.Path)
             from guest in owners[path]
             select (guest, path);
+
+        bool IsDisk(string reported) => owners.Contains(OpenFile.WithoutDeletedSuffix(reported));
     }
 
     /// <summary>The disks that a QEMU may write.</summary>
@@ -92,14 +95,12 @@ internal static class OpenDisks
     /// All paths of a guest's files and devices that its processes have closed, as after a mirror and a pivot.
     /// </summary>
     /// <returns>Null if the open files of a process cannot be read.</returns>
-    public static string[]? Closed(GuestTraits guest, List<int> pids, Func<GuestTraits, GuestTraits> complete)
+    public static string[]? Closed(
+        GuestTraits guest, List<int> pids, Func<GuestTraits, GuestTraits> complete, OpenFileTable files)
     {
         var processes = pids.Select(HostInventory.Find).OfType<HostProcess>().ToList();
-        var hasOpen = processes.ConvertAll(process => process.Disks.HasOpen());
-        // Checked afterwards: a process that has exited meanwhile appears to have nothing open.
-        if (processes.Count < pids.Count || !processes.TrueForAll(process => process.HasReadableFiles))
-            return null;
-        return
+        var hasOpen = processes.ConvertAll(process => files.DisksOf(process).HasOpen());
+        string[] closed =
         [
             .. from disk in guest.Disks
                where !UnsentWrites.IsOnNetwork(disk)
@@ -108,6 +109,10 @@ internal static class OpenDisks
                from path in alone.Aliases.Prepend(disk)
                select path,
         ];
+        // Checked afterwards: a process that has exited meanwhile appears to have nothing open.
+        var isReliable = processes.Count == pids.Count
+            && (closed is [] || processes.TrueForAll(process => process.HasReadableFiles));
+        return isReliable ? closed : null;
     }
 }
 

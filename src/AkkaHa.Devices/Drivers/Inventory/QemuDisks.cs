@@ -6,26 +6,26 @@ using AkkaHa.Devices.Linux.Processes;
 namespace AkkaHa.Devices.Drivers.Inventory;
 
 /// <summary>
-/// The disks that a QEMU process uses, whichever guest it runs. Each call reads its descriptors once. A returned test
-/// can then be applied to many guests.
+/// The disks that a QEMU process uses, whichever guest it runs. Each call enumerates its open files once. A returned
+/// test can then be applied to many guests.
 /// </summary>
-internal sealed class QemuDisks(int pid, CommandLine commandLine)
+internal sealed class QemuDisks(int pid, CommandLine commandLine, IEnumerable<OpenFile> openFiles)
 {
     /// <summary>An alias that is valid for only one process.</summary>
     public static string AsOpenedBy(int pid, string path) => ProcFs.PathOf(pid, "root" + path);
 
     /// <summary>The open files that may be disks that it writes.</summary>
-    public IEnumerable<string> Written() => OpenFile.Of(pid).Where(IsWrittenDisk).Select(file => file.Path);
+    public IEnumerable<string> Written() => openFiles.Where(IsWrittenDisk).Select(file => file.Path);
 
     /// <summary>Whether it writes a disk that is not among a guest's known paths.</summary>
     public bool WritesOtherThan(GuestTraits guest) =>
         Written().Any(disk => !guest.Paths().Any(known => known == disk || known == AsOpenedBy(pid, disk)));
 
     /// <summary>A test of whether it writes a guest's disk. A backing file, which many guests read, is none.</summary>
-    public Func<GuestTraits, bool> Writes() => Uses(OpenFile.Of(pid).Where(file => file.IsWritten));
+    public Func<GuestTraits, bool> Writes() => Uses(openFiles.Where(file => file.IsWritten));
 
     /// <summary>A test of whether it has a guest's disk open, for reading or writing.</summary>
-    public Func<GuestTraits, bool> HasOpen() => Uses(OpenFile.Of(pid));
+    public Func<GuestTraits, bool> HasOpen() => Uses(openFiles);
 
     /// <summary>
     /// A test of whether it writes a guest's disk, or may write an overlay on it: it reads that disk and writes
@@ -33,7 +33,7 @@ internal sealed class QemuDisks(int pid, CommandLine commandLine)
     /// </summary>
     public Func<GuestTraits, bool> Holds()
     {
-        var open = OpenFile.Of(pid).ToList();
+        var open = openFiles.ToList();
         var hasOverlay = open.Exists(file => file.MayBeWrittenDisk);
         // At either end of a migration, QEMU has its writable disks open read-only.
         var isToWrite = commandLine.WrittenPaths.Any();
@@ -46,7 +46,7 @@ internal sealed class QemuDisks(int pid, CommandLine commandLine)
     /// </summary>
     public bool HasReleased(GuestTraits guest)
     {
-        var open = OpenFile.Of(pid).ToList();
+        var open = openFiles.ToList();
         return !open.Exists(IsWrittenDisk) && !UsesPaths([])(guest) && Uses(open)(guest);
     }
 
@@ -59,7 +59,7 @@ internal sealed class QemuDisks(int pid, CommandLine commandLine)
     {
         HashSet<string> named = [.. commandLine.WrittenPaths.Select(OpenFile.Resolved)];
         if (commandLine.IsIncoming)
-            written = [.. written, .. OpenFile.Of(pid).Select(file => file.Path).Where(named.Contains)];
+            written = [.. written, .. openFiles.Select(file => file.Path).Where(named.Contains)];
         // File names are compared, not paths: the command line may reach a disk through a symlinked directory.
         var names = named.Select(Path.GetFileName).ToList();
         var booted = written.Where(file => names.Contains(Path.GetFileName(file))).ToList();

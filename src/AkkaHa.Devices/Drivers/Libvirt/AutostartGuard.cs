@@ -1,3 +1,4 @@
+using AkkaHa.Devices.Drivers.Libvirt.Rpc;
 using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Drivers.Libvirt;
@@ -6,7 +7,7 @@ namespace AkkaHa.Devices.Drivers.Libvirt;
 /// Keeps autostart off for all managed guests. A node may still have a definition from before a guest was added, and
 /// libvirt would start a second instance from it at boot.
 /// </summary>
-internal sealed class AutostartGuard(Virsh virsh, Func<Guid, bool> isReleased, TimeSpan timeout, TimeProvider time)
+internal sealed class AutostartGuard(LibvirtApi libvirt, Func<Guid, bool> isReleased, TimeProvider time)
 {
     private static readonly TimeSpan _interval = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan _retry = TimeSpan.FromSeconds(10);
@@ -37,18 +38,15 @@ internal sealed class AutostartGuard(Virsh virsh, Func<Guid, bool> isReleased, T
     {
         while (!_isStopped)
         {
-            var automatic = await VirshAsync("list", "--all", "--autostart", "--uuid").ConfigureAwait(false);
-            foreach (var domain in automatic.Output.Split('\n', StringSplitOptions.TrimEntries))
+            var automatic = await libvirt.ListAutostartedAsync().ConfigureAwait(false);
+            foreach (var (_, uuid, _) in automatic.Value ?? [])
             {
-                if (Guid.TryParse(domain, out var uuid) && _guests!.Contains(uuid) && !isReleased(uuid))
-                    await VirshAsync("autostart", "--disable", domain).ConfigureAwait(false);
+                if (_guests!.Contains(uuid) && !isReleased(uuid))
+                    await libvirt.SetAutostartAsync(uuid, isOn: false).ConfigureAwait(false);
             }
 
             await Task.Delay(_pause, time).ConfigureAwait(false);
             await _due.WaitAsync((automatic.Problem is null ? _interval : _retry) - _pause, time).ConfigureAwait(false);
         }
     }
-
-    private Task<VirshAnswer> VirshAsync(params string[] command) =>
-        virsh.RunAsync(timeout, CancellationToken.None, command);
 }

@@ -1,7 +1,7 @@
-using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
+using AkkaHa.Devices.Drivers.Libvirt.Rpc;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Libvirt;
 using AkkaHa.Devices.Linux.Processes;
@@ -10,8 +10,8 @@ namespace AkkaHa.Devices.Drivers.Libvirt;
 
 /// <summary>Starts, resets, stops and kills guests. A kill uses a signal, because libvirt may hang.</summary>
 internal sealed class GuestLifecycle(
-    LibvirtSettings settings, Virsh virsh, GuestTable table, GuestMonitor monitor, MigrationMarks marks,
-    UnansweredStarts starts, DomainStore store, TimeProvider time) : IDisposable
+    LibvirtSettings settings, LibvirtApi libvirt, GuestTable table, GuestMonitor monitor, MigrationMarks marks,
+    UnansweredStarts starts, DomainStore store, TimeProvider time)
 {
     private static readonly TimeSpan _poll = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan _killPoll = TimeSpan.FromMilliseconds(250);
@@ -19,23 +19,8 @@ internal sealed class GuestLifecycle(
     // When a lease expires, there is no more time than this to wait for a hung libvirt.
     private static readonly TimeSpan _queryBeforeKillTimeout = TimeSpan.FromMilliseconds(300);
 
-    private readonly SlowCalls _slow = new(virsh, settings.Timeouts, time);
-    private readonly LibvirtRefusals _refusals = new(settings, virsh);
-    private readonly ConcurrentDictionary<ResourceId, VirshSession> _sessions = new();
-
-    /// <summary>Connects to libvirt in advance, so that connecting adds nothing to a migration's downtime.</summary>
-    public void PrepareResume(ResourceId id)
-    {
-        TakeSession(id)?.Dispose();
-        if (VirshSession.Open(settings) is { } session)
-            _sessions[id] = session;
-    }
-
-    public void Dispose()
-    {
-        foreach (var id in _sessions.Keys)
-            TakeSession(id)?.Dispose();
-    }
+    private readonly SlowCalls _slow = new(libvirt, settings.Timeouts, time);
+    private readonly LibvirtRefusals _refusals = new(settings, libvirt);
 
     public async Task<StartOutcome> SpawnPausedAsync(
         VmDefinition definition, Token token, CancellationToken cancellationToken = default)
@@ -73,40 +58,26 @@ internal sealed class GuestLifecycle(
             return new(StartVerdict.AlreadyRunning, $"{definition.Id} waits for {held.Operation.Text}.", held.Report());
         if (!isGenerated)
             return null;
-        // A list of all domains would wait for each one that is in a slow hook.
-        var sameNamed = await virsh.RunAsync(
-            settings.Timeouts.Spawn, cancellationToken, $"dominfo {definition.GuestName}; dominfo {definition.Uuid}")
-            .ConfigureAwait(false);
-        if (!sameNamed.IsAnswered)
-            return Failed(sameNamed.Problem + ".") with { Verdict = StartVerdict.Unreachable };
-        var info = DomainClient.Info(sameNamed.Output);
-        return info["Autostart"].ToList().IndexOf("enable") is >= 0 and var automatic
-            ? Failed(
+        return await FindAutostartedAsync(definition, cancellationToken).ConfigureAwait(false) switch
+        {
+            { IsAnswered: false } silence => Failed(silence.Problem + ".") with { Verdict = StartVerdict.Unreachable },
+            { Value: { } domain } => Failed(
                 $"libvirt autostarts it when this host boots. Run 'virsh -c {settings.Uri} autostart --disable "
-                + $"{ArgumentAt(automatic)}'.")
-            : null;
-
-        string ArgumentAt(int index) =>
-            DomainArgument.ForOperator(info["Name"].ElementAt(index), Guid.Parse(info["UUID"].ElementAt(index)));
+                + $"{DomainArgument.ForOperator(domain.Name, domain.Uuid)}'."),
+            _ => null,
+        };
     }
 
     public async Task<StartOutcome> ContinueAsync(ResourceId id, CancellationToken cancellationToken = default)
     {
-        using var session = TakeSession(id);
         if (table.Find(id) is not { } guest)
             return new StartOutcome(StartVerdict.Failed, $"{id} cannot be resumed: it is not active on this node.");
         starts.Claim(guest);
         try
         {
-            if (session is not null)
-            {
-                await session.RunAsync($"resume {guest.Uuid}", settings.Timeouts.Command, time, cancellationToken)
-                    .ConfigureAwait(false);
-            }
-
-            var limit = GuestTimeouts.Start(memoryMib: 0);
-            var resumed = await _slow.RunAsync(["resume", $"{guest.Uuid}"], "", limit, cancellationToken)
-                .ConfigureAwait(false);
+            var resumed = await _slow.RunAsync(
+                (limit, stop) => libvirt.Within(limit, stop).ResumeAsync(guest.Uuid), GuestTimeouts.Start(memoryMib: 0),
+                cancellationToken).ConfigureAwait(false);
             var verdict = resumed.Problem is null || IsRunning(guest)
                 ? StartVerdict.Started
                 : await _refusals.OfResumeAsync(guest.Uuid, resumed, cancellationToken).ConfigureAwait(false);
@@ -130,13 +101,11 @@ internal sealed class GuestLifecycle(
     public async Task<StopOutcome> StopAsync(
         ResourceId id, TimeSpan timeout, CancellationToken cancellationToken = default)
     {
-        TakeSession(id)?.Dispose();
         await AwaitOperationAsync(id, timeout, cancellationToken).ConfigureAwait(false);
         if (table.Find(id) is not { } guest)
             return WithoutProcess(id);
         // A guest that ignores the power button is killed after the timeout.
-        Task Press(TimeSpan within) =>
-            virsh.RunAsync(within, cancellationToken, "shutdown", $"{guest.Uuid}", "--mode", "acpi");
+        Task Press(TimeSpan within) => libvirt.Within(within, cancellationToken).PressPowerButtonAsync(guest.Uuid);
         if (await guest.ShutDownAsync(timeout, settings.Timeouts, Press, time, cancellationToken).ConfigureAwait(false))
         {
             await table.AwaitInactiveAsync(guest, cancellationToken).ConfigureAwait(false);
@@ -154,7 +123,6 @@ internal sealed class GuestLifecycle(
     public async Task<StopOutcome> KillAsync(ResourceId id, CancellationToken cancellationToken = default)
     {
         marks.RefuseArrival(id);
-        TakeSession(id)?.Dispose();
         return table.Find(id) is { } guest
             ? await KillAsync(guest, cancellationToken).ConfigureAwait(false)
             : WithoutProcess(id);
@@ -165,8 +133,8 @@ internal sealed class GuestLifecycle(
         // A reset would hide the migration from the next daemon.
         : await monitor.IsPausedByManualMigrationAsync(guest, settings.Timeouts.Command).ConfigureAwait(false)
             ? $"{id} was not reset: it is paused by a manual migration"
-        : (await virsh.RunAsync(settings.Timeouts.Command, cancellationToken, "reset", $"{guest.Uuid}")
-            .ConfigureAwait(false)).Problem is { } problem ? $"{id} cannot be reset: {problem}"
+        : (await libvirt.Until(cancellationToken).ResetAsync(guest.Uuid).ConfigureAwait(false)).Problem is { } problem
+            ? $"{id} cannot be reset: {problem}"
         : null;
 
     public async Task<string?> RetryIoAsync(ResourceId id, CancellationToken cancellationToken)
@@ -174,8 +142,26 @@ internal sealed class GuestLifecycle(
         if (table.Find(id) is not { } guest
             || !await monitor.IsPausedByDiskErrorAsync(guest, cancellationToken).ConfigureAwait(false))
             return null;
-        var resumed = virsh.RunAsync(settings.Timeouts.Command, cancellationToken, "resume", $"{guest.Uuid}");
-        return (await resumed.ConfigureAwait(false)).Problem;
+        return (await libvirt.Until(cancellationToken).ResumeAsync(guest.Uuid).ConfigureAwait(false)).Problem;
+    }
+
+    // A list of all domains would wait for each one that is in a slow hook.
+    private async Task<LibvirtAnswer<DomainIdentity>> FindAutostartedAsync(
+        VmDefinition definition, CancellationToken cancellationToken)
+    {
+        var patient = libvirt.Within(settings.Timeouts.Spawn, cancellationToken);
+        var lookups = await Task.WhenAll(patient.FindAsync(definition.GuestName), patient.FindAsync(definition.Uuid))
+            .ConfigureAwait(false);
+        foreach (var found in lookups.Where(lookup => lookup.Value is not null || !lookup.IsAnswered))
+        {
+            if (found.Value is not { } domain)
+                return found;
+            var autostart = await patient.HasAutostartAsync(domain.Uuid).ConfigureAwait(false);
+            if (autostart.Value || !autostart.IsAnswered)
+                return new(domain, autostart.Problem) { IsAnswered = autostart.IsAnswered };
+        }
+
+        return new(null, null);
     }
 
     private StopOutcome WithoutProcess(ResourceId id) => table.Release(id)
@@ -193,8 +179,6 @@ internal sealed class GuestLifecycle(
             table.EndAbandoned();
         }
     }
-
-    private VirshSession? TakeSession(ResourceId id) => _sessions.TryRemove(id, out var session) ? session : null;
 
     // libvirt may have become unreachable just after it resumed the guest.
     private static bool IsRunning(LibvirtGuest guest)
@@ -214,7 +198,7 @@ internal sealed class GuestLifecycle(
             Directory.CreateDirectory(settings.RunDirectory);
             marks.ForgetArrival(definition.GuestName);
             marks.ForgetSending(definition.GuestName);
-            Task<VirshAnswer> Create(string xml) => CreateAsync(definition, xml, cancellationToken);
+            Task<LibvirtAnswer> Create(string xml) => CreateAsync(definition, xml, cancellationToken);
             var created = definition.Driver is { IsFollowed: true }
                 ? await store.StartAsync(definition, token, Create, cancellationToken).ConfigureAwait(false)
                 : await Create(DomainXml.Of(definition, token, settings)).ConfigureAwait(false);
@@ -238,7 +222,7 @@ internal sealed class GuestLifecycle(
     }
 
     /// <summary>Creates the domain. Retries while libvirt still lists a previous run as active.</summary>
-    private async Task<VirshAnswer> CreateAsync(VmDefinition definition, string xml, CancellationToken cancellationToken)
+    private async Task<LibvirtAnswer> CreateAsync(VmDefinition definition, string xml, CancellationToken cancellationToken)
     {
         var limit = definition.StartLimit(hasHostDevices: xml.Contains("hostdev", StringComparison.Ordinal));
         var started = time.GetTimestamp();
@@ -258,12 +242,13 @@ internal sealed class GuestLifecycle(
         }
     }
 
-    // libvirt continues a start after its client has exited. Killing the process is the only way to cancel it.
-    private async Task<VirshAnswer> CreateOnceAsync(
+    // libvirt continues a start after its client has disconnected. Killing the process is the only way to cancel it.
+    private async Task<LibvirtAnswer> CreateOnceAsync(
         ResourceId id, string xml, TimeSpan limit, CancellationToken cancellationToken)
     {
         using var abandon = new CancellationTokenSource();
-        var creating = _slow.RunAsync(["create", "/dev/stdin", "--paused"], xml, limit, abandon.Token);
+        var creating = _slow.RunAsync(
+            (within, stop) => libvirt.Within(within, stop).CreatePausedAsync(xml), limit, abandon.Token);
         await ((Task)creating.WaitAsync(cancellationToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var cancelled = time.GetTimestamp();
         while (!await creating.IsCompletedWithinAsync(_killPoll, time, CancellationToken.None).ConfigureAwait(false))
@@ -277,14 +262,14 @@ internal sealed class GuestLifecycle(
             if (time.GetElapsedTime(cancelled) >= settings.Timeouts.Spawn)
             {
                 await abandon.CancelAsync().ConfigureAwait(false);
-                return new VirshAnswer("", "it was cancelled") { IsAnswered = false };
+                return new LibvirtAnswer("it was cancelled") { IsAnswered = false };
             }
         }
 
         return await creating.ConfigureAwait(false);
     }
 
-    private async Task<StartOutcome> NotSpawnedAsync(VmDefinition definition, VirshAnswer created)
+    private async Task<StartOutcome> NotSpawnedAsync(VmDefinition definition, LibvirtAnswer created)
     {
         var problem = created.Problem ?? "its process exited immediately";
         // A timeout proves nothing: libvirt may have spawned the guest anyway.

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Drivers.Libvirt.Operations;
+using AkkaHa.Devices.Drivers.Libvirt.Rpc;
 using AkkaHa.Devices.Drivers.Qmp;
 using AkkaHa.Devices.Fencing.Hold;
 using AkkaHa.Devices.Hypervisors;
@@ -13,15 +14,9 @@ namespace AkkaHa.Devices.Drivers.Libvirt;
 
 /// <summary>Determines the guests' states from libvirt, QEMU and libvirt's status files.</summary>
 internal sealed class GuestMonitor(
-    LibvirtSettings settings, Virsh virsh, GuestTable table, MigrationMarks marks, UnansweredStarts starts,
+    LibvirtSettings settings, LibvirtApi libvirt, GuestTable table, MigrationMarks marks, UnansweredStarts starts,
     LibvirtMigration migration, DomainOperations operations, SavedMemory saved)
 {
-    // Values of virDomainJobOperation.
-    private const int Save = 2;
-    private const int MigrationOut = 5;
-    private const int Snapshot = 6;
-    private const int Dump = 8;
-
     private readonly PausedStartMarks _pausedStarts = new(settings.RunDirectory);
     private readonly HoldFile _hold = new(settings.RunDirectory);
 
@@ -45,11 +40,11 @@ internal sealed class GuestMonitor(
             return AgentAnswer.NoChannel;
         if (_hold.HeldNames()(guest.Name))
             return AgentAnswer.Silent;
-        var answer = await virsh.RunAsync(timeout, cancellationToken, "qemu-agent-command", $"{guest.Uuid}",
-            """{"execute":"guest-ping"}""").ConfigureAwait(false);
+        var answer = await libvirt.Within(timeout, cancellationToken)
+            .AskAgentAsync(guest.Uuid, """{"execute":"guest-ping"}""").ConfigureAwait(false);
         return answer.Problem is null
             ? AgentAnswer.Answers
-            : await new LibvirtRefusals(settings, virsh).OfAgentPingAsync(guest.Uuid, cancellationToken)
+            : await new LibvirtRefusals(settings, libvirt).OfAgentPingAsync(guest.Uuid, cancellationToken)
                 .ConfigureAwait(false);
     }
 
@@ -71,9 +66,7 @@ internal sealed class GuestMonitor(
         if (guest is { WasSeenRunning: true, PauseReason: not Standstill.Leaving, Process.HasExited: false }
             && !marks.IsSending(guest.Name) && !_hold.HeldNames()(guest.Name))
         {
-            var stats = await virsh.RunAsync(timeout, CancellationToken.None, "domstats", "--state", $"{guest.Uuid}")
-                .ConfigureAwait(false);
-            var state = DomainStates.OfOne(stats.Output);
+            var state = (await libvirt.Within(timeout).StateAsync(guest.Uuid).ConfigureAwait(false)).Value?.RunState;
             if (state == RunState.Incoming)
                 guest.PauseReason = Standstill.Leaving;
             else if (state == RunState.Paused)
@@ -97,11 +90,12 @@ internal sealed class GuestMonitor(
         // The calls that pause held guests may occupy all of libvirt's workers.
         var isHeld = _hold.HeldNames();
         var unheld = domains.Except(table.Guests.Values.Where(guest => isHeld(guest.Name)).Select(g => g.Uuid)).ToList();
-        var stats = unheld.Count == 0 ? new("", null) : await StatesAsync(unheld, cancellationToken).ConfigureAwait(false);
-        var states = DomainStates.OfActive(stats.Output);
+        var stats = await libvirt.Until(cancellationToken).StatesAsync(unheld).ConfigureAwait(false);
+        var states = (stats.Value ?? []).Where(state => !state.IsShutOff)
+            .ToDictionary(state => state.Domain.Uuid, state => state.RunState);
         // Lab nodes may share a process table, so guests of another libvirt are skipped. While this libvirt does not
         // answer, all are tracked.
-        foreach (var guest in arrived.Where(guest => stats.Problem is not null || states.ContainsKey(guest.Domain)))
+        foreach (var guest in arrived.Where(guest => stats.Problem is not null || states.ContainsKey(guest.Uuid)))
             table.Track(guest);
         // A guest that has appeared since has no state in the answer, and would count as running.
         var asked = table.Guests.Values.Where(guest => domains.Contains(guest.Uuid));
@@ -115,7 +109,7 @@ internal sealed class GuestMonitor(
             if (isHeld(guest.Name))
                 return guest.Report(RunState.Unknown);
             var job = operations.Read(guest.Domain);
-            var state = states.GetValueOrDefault(guest.Domain) switch
+            var state = states.GetValueOrDefault(guest.Uuid) switch
             {
                 // libvirt reports the last state that it knows, and a suspended process sends no updates.
                 _ when ProcessStat.IsStopped(guest.Process.Id) => RunState.Unknown,
@@ -138,11 +132,11 @@ internal sealed class GuestMonitor(
     // libvirt's own statistics have no failed requests.
     private async Task ReadCountersAsync(LibvirtGuest guest, CancellationToken cancellationToken)
     {
-        var answer = await virsh.RunAsync(settings.Timeouts.Command, cancellationToken, "qemu-monitor-command",
-            $"{guest.Uuid}", $$"""{"execute":"{{FailedWrites.Query}}"}""").ConfigureAwait(false);
+        var answer = await libvirt.Until(cancellationToken)
+            .AskQemuAsync(guest.Uuid, $$"""{"execute":"{{FailedWrites.Query}}"}""").ConfigureAwait(false);
         try
         {
-            guest.FailedWrites.Note(answer.Problem is null ? JsonNode.Parse(answer.Output)?["return"] : null);
+            guest.FailedWrites.Note(answer.Value is { } json ? JsonNode.Parse(json)?["return"] : null);
         }
         catch (JsonException)
         {
@@ -186,29 +180,18 @@ internal sealed class GuestMonitor(
         await AskQemuAsync(guest, settings.Timeouts.Command, cancellationToken).ConfigureAwait(false) == RunState.Paused
         && guest.PauseReason == Standstill.DiskError;
 
-    // A list of all domains waits for each one that is in a slow hook, but a list by UUID fails if one is unknown.
-    private async Task<VirshAnswer> StatesAsync(IEnumerable<Guid> domains, CancellationToken cancellationToken)
-    {
-        string[] all = ["domstats", "--state", "--list-active"];
-        string[] named = ["domstats", "--state", .. domains.Select(uuid => $"{uuid}")];
-        var stats = await virsh.RunAsync(settings.Timeouts.Command, cancellationToken, named).ConfigureAwait(false);
-        return stats is { IsAnswered: true, Problem: not null }
-            ? await virsh.RunAsync(settings.Timeouts.Command, cancellationToken, all).ConfigureAwait(false)
-            : stats;
-    }
-
     /// <summary>
     /// libvirt reports a guest that never ran as paused, and a panicked one as stopped. QEMU is more precise.
     /// </summary>
     private async Task<RunState> AskQemuAsync(
         LibvirtGuest guest, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var answer = await virsh.RunAsync(timeout, cancellationToken, "qemu-monitor-command", $"{guest.Uuid}",
-            """{"execute":"query-status"}""").ConfigureAwait(false);
+        var answer = await libvirt.Within(timeout, cancellationToken)
+            .AskQemuAsync(guest.Uuid, """{"execute":"query-status"}""").ConfigureAwait(false);
         try
         {
-            var (state, pauseReason) = QemuStatus.Of(answer.Problem is null
-                ? (string?)JsonNode.Parse(answer.Output)?["return"]?["status"]
+            var (state, pauseReason) = QemuStatus.Of(answer.Value is { } json
+                ? (string?)JsonNode.Parse(json)?["return"]?["status"]
                 : null);
             var hasSentMemory = pauseReason == Standstill.MovedAway && !marks.IsSending(guest.Name);
             // The guest counts as a migration source until it runs again, whatever is done to it.
@@ -243,13 +226,12 @@ internal sealed class GuestMonitor(
     {
         if (operations.IsMigratingAway(guest.Domain))
             return true;
-        string[] lastJob = ["domjobinfo", $"{guest.Uuid}", "--completed", "--keep-completed", "--rawstats"];
-        var job = await virsh.RunAsync(timeout, CancellationToken.None, lastJob).ConfigureAwait(false);
+        var job = await libvirt.Within(timeout).LastJobAsync(guest.Uuid).ConfigureAwait(false);
         using var log = new DomainLog(guest.Process.Id, guest.Domain, settings.Uri);
-        return LibvirtMigration.Number(job.Output, "operation") switch
+        return job.Value?.Operation switch
         {
-            MigrationOut => true,
-            Save or Snapshot or Dump => false,
+            JobOperation.MigrationOut => true,
+            JobOperation.Save or JobOperation.Snapshot or JobOperation.Dump => false,
             _ => !log.RulesOutMigration(),
         };
     }

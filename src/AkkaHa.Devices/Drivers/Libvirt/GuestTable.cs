@@ -4,6 +4,7 @@ using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
 using AkkaHa.Devices.Drivers.Libvirt.Operations;
+using AkkaHa.Devices.Drivers.Libvirt.Rpc;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Libvirt;
 using AkkaHa.Devices.Linux.Processes;
@@ -13,7 +14,7 @@ namespace AkkaHa.Devices.Drivers.Libvirt;
 
 /// <summary>Tracks the QEMU processes of managed guests, and reports why each one exits.</summary>
 internal sealed class GuestTable(
-    LibvirtSettings settings, Virsh virsh, LibvirtFiles files, MigrationMarks marks, DomainStore store,
+    LibvirtSettings settings, LibvirtApi libvirt, LibvirtFiles files, MigrationMarks marks, DomainStore store,
     SavedMemory saved, TimeProvider time) : IDisposable
 {
     private static readonly TimeSpan _poll = TimeSpan.FromMilliseconds(50);
@@ -41,7 +42,7 @@ internal sealed class GuestTable(
     public HeldGuests Held => LazyInitializer.EnsureInitialized(ref _held, () => new HeldGuests(files, Watchers, time));
 
     private LifecycleEvents Events =>
-        LazyInitializer.EnsureInitialized(ref _events, () => new LifecycleEvents(settings.Uri, OnEvent, time));
+        LazyInitializer.EnsureInitialized(ref _events, () => new LifecycleEvents(libvirt.Transport, OnEvent, time));
 
     public void Listen() => Events.Start();
 
@@ -98,11 +99,11 @@ internal sealed class GuestTable(
         // It may be placed here again after a run on another node.
         if (guest.Driver is { IsFollowed: true } driver && driver.Source != settings.Node)
             return null;
-        string[] query = ["domstats", "--state", $"{guest.Uuid}"];
-        var stats = await virsh.RunAsync(settings.Timeouts.Command, cancellationToken, query).ConfigureAwait(false);
-        var (domain, reason) = DomainStates.OfShutOff(stats.Output) ?? (guest.GuestName, ShutOffReason.Unknown);
+        var state = (await libvirt.Until(cancellationToken).StateAsync(guest.Uuid).ConfigureAwait(false)).Value;
+        var domain = state is { IsShutOff: true } ? state.Domain.Name : guest.GuestName;
         var isRecorded = saved.IsCurrent(guest.Uuid) || Held.HasManagedSave(domain) == true;
-        var isSaved = reason == ShutOffReason.Saved || (reason == ShutOffReason.Unknown && isRecorded);
+        var isReasonKnown = state is { IsShutOff: true, IsShutOffWithoutReason: false };
+        var isSaved = isReasonKnown ? state!.IsSaved : isRecorded;
         if (isSaved && Find(guest.Id) is null && Held.Find(guest.Id) is null)
         {
             saved.Note(guest.Uuid, guest.Driver is { IsFollowed: true });
@@ -187,10 +188,9 @@ internal sealed class GuestTable(
         var started = time.GetTimestamp();
         while (time.GetElapsedTime(started) < settings.Timeouts.Command)
         {
-            // An inactive domain has the id "-", and a transient one is no longer found.
-            var answer = await virsh.RunAsync(settings.Timeouts.Command, cancellationToken, "domid", $"{guest.Uuid}")
-                .ConfigureAwait(false);
-            if (answer.Problem is not null || answer.Output.Trim() == "-")
+            // A transient domain is no longer found.
+            var answer = await libvirt.Until(cancellationToken).FindAsync(guest.Uuid).ConfigureAwait(false);
+            if (answer.Value is not { IsActive: true })
                 return answer.IsAnswered;
             await Task.Delay(_poll, time, cancellationToken).ConfigureAwait(false);
         }
@@ -276,29 +276,29 @@ internal sealed class GuestTable(
 
     private void OnEvent(LifecycleEvent lifecycleEvent)
     {
-        if (lifecycleEvent.Kind == LifecycleEvent.IoError)
+        var (domain, change) = lifecycleEvent;
+        if (change == DomainChange.IoError)
         {
-            _guests.Values.FirstOrDefault(guest => guest.Domain == lifecycleEvent.Domain)?.FailedWrites.OnError();
+            _guests.Values.FirstOrDefault(guest => guest.Uuid == domain)?.FailedWrites.OnError();
             return;
         }
 
         // Finds the process before the migration's downtime, and kills a refused guest before the copy completes.
         // A restored guest must be tracked before it can exit again, or it would still count as saved.
         var mayBeRestored = Held.All.Count > 0 || saved.Guests.Any();
-        if (lifecycleEvent.Kind == "Started" && (lifecycleEvent.Detail == "Migrated" || mayBeRestored))
+        if (change == DomainChange.StartedByMigration || (change == DomainChange.Started && mayBeRestored))
             Discover();
-        foreach (var guest in _unreported.Keys.Where(guest => guest.Domain == lifecycleEvent.Domain))
+        foreach (var guest in _unreported.Keys.Where(guest => guest.Uuid == domain))
         {
-            guest.OnEvent(lifecycleEvent);
+            guest.OnEvent(change);
             var isInOperation = guest is { Operation: not null } or { Predecessor: not null, WasSeenRunning: false };
-            var isManualPause = lifecycleEvent is { Kind: "Suspended" or "Resumed", Detail: "Paused" or "Unpaused" };
-            if (isInOperation || (isManualPause && guest.WasSeenRunning))
+            if (isInOperation || (change == DomainChange.PausedOrResumedManually && guest.WasSeenRunning))
                 OperationChanged?.Invoke();
         }
 
         // Its next process has run and ended before it could be tracked.
-        if (lifecycleEvent is { Kind: "Stopped", Detail: "Destroyed" or "Shutdown" or "Crashed" }
-            && Held.All.FirstOrDefault(guest => guest.Domain == lifecycleEvent.Domain) is { } held)
+        if (change is DomainChange.StoppedByDestroyOrCrash or DomainChange.StoppedAfterShutdown
+            && Held.All.FirstOrDefault(guest => guest.Uuid == domain) is { } held)
         {
             saved.Forget(held.Uuid);
             Held.End(held, GuestExitReason.Crashed, "it was restored, and has exited since");

@@ -40,7 +40,6 @@ internal sealed class GuestTransfer(
         }
 
         table.Listen();
-        lifecycle.PrepareResume(definition.Id);
         var here = LibvirtDestination.Here(settings, uri, listen, token) with { KeepsDomain = keepsDomain };
         return new IncomingOutcome(
             new StartOutcome(StartVerdict.Started, $"Waiting for the incoming migration of {definition.Id}."),
@@ -77,7 +76,7 @@ internal sealed class GuestTransfer(
             // A later daemon must know that the guest may be paused with nobody left to resume it.
             marks.NoteSending(guest.Name, address);
             var outcome = await migration.SendAsync(
-                guest, id, described.Output, target, limits, onProgress, cancellationToken).ConfigureAwait(false);
+                guest, id, described.Value!, target, limits, onProgress, cancellationToken).ConfigureAwait(false);
             hasMigrated = outcome.Stage == MigrationStage.AtSwitchOver;
             if (hasMigrated)
                 marks.MigratedAway[guest.Name] = true;

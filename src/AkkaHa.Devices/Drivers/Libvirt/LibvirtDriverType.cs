@@ -1,5 +1,6 @@
 using AkkaHa.Devices.Drivers.Guard;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
+using AkkaHa.Devices.Drivers.Libvirt.Rpc;
 using AkkaHa.Devices.Drivers.Qemu;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Libvirt;
@@ -81,13 +82,19 @@ internal sealed class LibvirtDriverType : DriverType
         if (ToolPath.Find("virsh") is null)
             return null;
         var uri = node.Options<LibvirtOptions>().Uri;
-        var answer = await tools
-            .RunAsync(new ToolCommand("virsh", ["--quiet", "--connect", uri, "uri"], ConnectTimeout))
-            .ConfigureAwait(false);
-        return answer.Succeeded
-            ? null
-            : $"akkaha.hypervisor.libvirt.uri is {uri}, but libvirt is not responding there ({answer.LastWords}), "
+        using var connections = new LibvirtConnections(uri, new Virsh(uri, tools));
+        using var timeout = new CancellationTokenSource(ConnectTimeout);
+        try
+        {
+            await connections.CallAsync(Procedure.GetLibraryVersion, [], timeout.Token).ConfigureAwait(false);
+            return null;
+        }
+        catch (Exception e) when (e is IOException or OperationCanceledException)
+        {
+            var reason = e is IOException ? e.Message : "it does not answer";
+            return $"akkaha.hypervisor.libvirt.uri is {uri}, but libvirt is not responding there ({reason}), "
                 + "so guests cannot start here. Start libvirt, or correct the URI.";
+        }
     }
 
     public override IGuardHook? StartGuard(DriverNode node, TimeProvider time) => Hook(node, time);

@@ -2,6 +2,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
 using AkkaHa.Devices.Drivers.Libvirt.Operations;
+using AkkaHa.Devices.Drivers.Libvirt.Rpc;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Drivers.Libvirt;
@@ -10,13 +11,14 @@ internal sealed class LibvirtGuest(string name, string domain, Guid uuid, Watche
     : ProcessGuest(name, uuid, process)
 {
     private readonly TaskCompletionSource<ExitCause> _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private string? _shutdown;
+    private bool _wasSignaled;
+    private bool _hasNoTokenInStatus;
 
     /// <summary>Its name in libvirt's files and output. It is no <see cref="DomainArgument"/>.</summary>
     public string Domain => domain;
 
     /// <summary>A generated domain has its token in the environment, a managed one in its live metadata.</summary>
-    public override Token? Token => (field ??= TokenInStatusFile()) ?? base.Token;
+    public override Token? Token => (field ??= _hasNoTokenInStatus ? null : TokenInStatusFile()) ?? base.Token;
 
     /// <summary>Whether it has run or is about to be resumed, and so is no leftover of a failed start.</summary>
     public bool IsClaimed { get; set; }
@@ -49,29 +51,34 @@ internal sealed class LibvirtGuest(string name, string domain, Guid uuid, Watche
     /// <summary>Completes when libvirt's events have reported why its process exited.</summary>
     public Task<ExitCause> Stopped => _stopped.Task;
 
-    public void OnEvent(LifecycleEvent lifecycleEvent)
+    public void OnEvent(DomainChange change)
     {
-        if (lifecycleEvent.Kind == "Shutdown")
-            _shutdown = lifecycleEvent.Detail;
-        // While the process is alive, the event is a late one from the domain's previous run.
-        if (lifecycleEvent.Kind != "Stopped" || (!Process.HasExited && ProcessStat.Read(Process.Id) is { IsDead: false }))
-            return;
-        _stopped.TrySetResult(lifecycleEvent.Detail switch
+        if (change is DomainChange.ShutDownByHost or DomainChange.ShutDownByGuest)
+            _wasSignaled = change == DomainChange.ShutDownByHost;
+        ExitCause? cause = change switch
         {
-            "Migrated" => ExitCause.Migration,
-            "Saved" => ExitCause.Save,
-            "Snapshot" => ExitCause.Revert,
+            DomainChange.StoppedByMigration => ExitCause.Migration,
+            DomainChange.StoppedBySave => ExitCause.Save,
+            DomainChange.StoppedByRevert => ExitCause.Revert,
             // libvirt also reports anyone else's SIGTERM as a shutdown.
-            "Shutdown" when _shutdown != "Finished after host request" => ExitCause.Shutdown,
-            _ => ExitCause.Failure,
-        });
+            DomainChange.StoppedAfterShutdown => _wasSignaled ? ExitCause.Failure : ExitCause.Shutdown,
+            DomainChange.StoppedByDestroyOrCrash or DomainChange.StoppedByFailure => ExitCause.Failure,
+            _ => null,
+        };
+        // While the process is alive, the event is a late one from the domain's previous run.
+        if (cause is not null && (Process.HasExited || ProcessStat.Read(Process.Id) is not { IsDead: false }))
+            _stopped.TrySetResult(cause.Value);
     }
 
     private Token? TokenInStatusFile()
     {
         try
         {
-            return DomainMarker.TokenIn(File.ReadAllText(files.Local(files.Status(domain))));
+            // Until the guest runs, the file may be incomplete or that of its previous run.
+            var isFinal = WasSeenRunning;
+            var token = DomainMarker.TokenIn(File.ReadAllText(files.Local(files.Status(domain))));
+            _hasNoTokenInStatus = isFinal && token is null;
+            return token;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

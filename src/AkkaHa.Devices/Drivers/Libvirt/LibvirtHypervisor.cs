@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Xml.Linq;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Drills;
@@ -10,6 +11,7 @@ using AkkaHa.Devices.Drivers.Libvirt.Checks;
 using AkkaHa.Devices.Drivers.Libvirt.Copies;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
 using AkkaHa.Devices.Drivers.Libvirt.Operations;
+using AkkaHa.Devices.Drivers.Libvirt.Rpc;
 using AkkaHa.Devices.Drivers.Migration;
 using AkkaHa.Devices.Drivers.Qemu;
 using AkkaHa.Devices.Drivers.Rehearsals;
@@ -19,15 +21,17 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Hypervisors.Libvirt;
 
 /// <summary>
-/// Runs guests through libvirt (<c>virsh</c>). An adopted domain keeps its own definition. A guest that has only a
+/// Runs guests through libvirt. An adopted domain keeps its own definition. A guest that has only a
 /// hardware record runs as a transient domain that is generated from that record.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LibvirtHypervisor
     : IHypervisor, IGuestControl, ILiveMigration, ILiveMoveCheck, IGuestFinder, ICopyFinder, IDiskErrorRecovery,
         IDriverReports, IRehearsalDriver, IGuestSearch, IOperationEvents, IOperationAbort, IRestoreCheck
 {
     private readonly LibvirtSettings _settings;
     private readonly Virsh _virsh;
+    private readonly LibvirtApi _libvirt;
     private readonly GuestTable _table;
     private readonly GuestMonitor _monitor;
     private readonly GuestLifecycle _lifecycle;
@@ -43,26 +47,33 @@ public sealed class LibvirtHypervisor
 
     /// <summary>Creates the driver. It finds the guests of an earlier daemon in the process table.</summary>
     public LibvirtHypervisor(LibvirtSettings settings, IToolRunner tools, TimeProvider time)
+        : this(settings, tools, new LibvirtConnections(settings.Uri, new Virsh(settings.Uri, tools)), time)
+    {
+    }
+
+    internal LibvirtHypervisor(
+        LibvirtSettings settings, IToolRunner tools, ILibvirtTransport transport, TimeProvider time)
     {
         _settings = settings;
         _health = new LibvirtHealth(settings.Node, time);
         _virsh = new Virsh(settings.Uri, tools, _health);
-        var client = _client = new DomainClient(_virsh, settings.Timeouts.Spawn);
+        _libvirt = new LibvirtApi(settings.Uri, transport, settings.Timeouts.Command, time) { Health = _health };
+        var client = _client = new DomainClient(_libvirt, _virsh, settings.Timeouts.Spawn);
         var files = new LibvirtFiles(settings);
         var saved = new SavedMemory(settings);
         var operations = new DomainOperations(files);
         var store = new DomainStore(settings, client, files, saved, time);
         var marks = new MigrationMarks(settings.RunDirectory);
         var starts = new UnansweredStarts(marks);
-        var migration = new LibvirtMigration(settings, _virsh, files, time);
-        _table = new GuestTable(settings, _virsh, files, marks, store, saved, time);
-        _monitor = new GuestMonitor(settings, _virsh, _table, marks, starts, migration, operations, saved);
+        var migration = new LibvirtMigration(settings, _libvirt, _virsh, files, time);
+        _table = new GuestTable(settings, _libvirt, files, marks, store, saved, time);
+        _monitor = new GuestMonitor(settings, _libvirt, _table, marks, starts, migration, operations, saved);
         _newWatch = onChange => new OperationWatch(_table, operations, onChange, time);
-        _lifecycle = new GuestLifecycle(settings, _virsh, _table, _monitor, marks, starts, store, time);
+        _lifecycle = new GuestLifecycle(settings, _libvirt, _table, _monitor, marks, starts, store, time);
         _transfer = new GuestTransfer(settings, _table, _monitor, _lifecycle, marks, migration, store, time);
         _abort = new JobAbort(_virsh, _table, operations, settings.Timeouts.Command);
         _finder = new DomainFinder(client, files, new DomainSummary(settings.Node, client, files), store);
-        _autostart = new AutostartGuard(_virsh, store.IsReleased, settings.Timeouts.Command, time);
+        _autostart = new AutostartGuard(_libvirt, store.IsReleased, time);
         _check = new(settings, client, files, tools, guest => _table.Guests.ContainsKey(guest.GuestName), time);
         _rehearsals = new LibvirtRehearsals(settings, files, client, _check, time);
         Definitions = store;
@@ -87,10 +98,9 @@ public sealed class LibvirtHypervisor
     {
         var version = await _virsh.RunAsync(_settings.Timeouts.Command, cancellationToken, "version")
             .ConfigureAwait(false);
-        var asked =
-            await _virsh.RunAsync(_settings.Timeouts.Command, cancellationToken, "domcapabilities", "--machine",
-                _settings.Machine, "--virttype", _settings.Accelerator == "kvm" ? "kvm" : "qemu").ConfigureAwait(false);
-        var emulator = asked.Problem is null ? XElement.Parse(asked.Output) : null;
+        var machine = new MachineQuery(null, null, _settings.Machine, _settings.Accelerator == "kvm" ? "kvm" : "qemu");
+        var asked = await _libvirt.Until(cancellationToken).CapabilitiesAsync(machine).ConfigureAwait(false);
+        var emulator = asked.Value is { } xml ? XElement.Parse(xml) : null;
         var running = version.Output.Split('\n')
             .FirstOrDefault(line => line.StartsWith("Running hypervisor:", StringComparison.Ordinal));
         var qemuVersion = running?.Split(':')[1].Trim() ?? version.Problem ?? "unknown version";
@@ -225,8 +235,8 @@ public sealed class LibvirtHypervisor
     public ValueTask DisposeAsync()
     {
         _table.Dispose();
-        _lifecycle.Dispose();
         _autostart.Stop();
+        _libvirt.Transport.Dispose();
         return ValueTask.CompletedTask;
     }
 }

@@ -1,6 +1,6 @@
-using System.Globalization;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
+using AkkaHa.Devices.Drivers.Libvirt.Rpc;
 using AkkaHa.Devices.Drivers.Migration;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Libvirt;
@@ -14,11 +14,9 @@ namespace AkkaHa.Devices.Drivers.Libvirt;
 /// would run both instances if the destination's last reply is lost. The source's process exits as soon as the whole
 /// guest has arrived. Until then the source can resume.
 /// </summary>
-internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, LibvirtFiles files, TimeProvider time)
+internal sealed class LibvirtMigration(
+    LibvirtSettings settings, LibvirtApi libvirt, Virsh virsh, LibvirtFiles files, TimeProvider time)
 {
-    // A value of virDomainJobOperation.
-    private const int MigrationOut = 5;
-
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan AbortInterval = TimeSpan.FromMilliseconds(100);
 
@@ -29,12 +27,10 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Li
     /// Returns the guest's XML if it can be migrated. It cannot while someone else migrates it: that destination may be
     /// running already, so this instance must be neither migrated again nor resumed after a failure.
     /// </summary>
-    public async Task<VirshAnswer> PrepareAsync(LibvirtGuest guest, MigrationLimits limits)
+    public async Task<LibvirtAnswer<string>> PrepareAsync(LibvirtGuest guest, MigrationLimits limits)
     {
-        var described = await virsh.RunAsync(
-            settings.Timeouts.Spawn, CancellationToken.None, "dumpxml", $"{guest.Uuid}", "--migratable")
+        var described = await libvirt.Within(settings.Timeouts.Spawn).XmlAsync(guest.Uuid, XmlForm.Migratable)
             .ConfigureAwait(false);
-        var downtime = Math.Max(1, (long)limits.Downtime.TotalMilliseconds).ToString(CultureInfo.InvariantCulture);
         return described with
         {
             Problem = described.Problem
@@ -46,19 +42,19 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Li
                     || await StateAsync(guest).ConfigureAwait(false) is null or RunState.Incoming
                     ? "a manual migration may have left it paused, and it may be running on another host"
                     : null)
-                ?? (await AskAsync("migrate-setmaxdowntime", $"{guest.Uuid}", downtime).ConfigureAwait(false)).Problem,
+                ?? (await libvirt.SetMaxDowntimeAsync(guest.Uuid, limits.Downtime).ConfigureAwait(false)).Problem,
         };
     }
 
     /// <summary>The guest's current job. libvirt reports a migration only on the source.</summary>
-    public async Task<DomainJob> JobAsync(LibvirtGuest guest)
-    {
-        var job = await AskAsync("domjobinfo", $"{guest.Uuid}", "--rawstats").ConfigureAwait(false);
-        return job.Problem is not null ? DomainJob.Unknown
-            : Number(job.Output, "Job type") is not > 0 ? DomainJob.None
-            : Number(job.Output, "operation") == MigrationOut ? DomainJob.Sending
-            : DomainJob.Other;
-    }
+    public async Task<DomainJob> JobAsync(LibvirtGuest guest) =>
+        (await libvirt.JobAsync(guest.Uuid).ConfigureAwait(false)).Value switch
+        {
+            null => DomainJob.Unknown,
+            { Exists: false } => DomainJob.None,
+            { Operation: JobOperation.MigrationOut } => DomainJob.Sending,
+            _ => DomainJob.Other,
+        };
 
     /// <summary>Whether the guest has no job, and is running when queried after that.</summary>
     public async Task<bool> HasEndedAsync(LibvirtGuest guest) =>
@@ -80,7 +76,7 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Li
         var sending = Task.WhenAny(migrating, source.MigratedAway);
         var started = time.GetTimestamp();
         var tuner = new MigrationTuner(id, limits);
-        var tuning = new LibvirtTuning(virsh, guest.Uuid, tuner, settings.Timeouts.Command);
+        var tuning = new LibvirtTuning(libvirt, guest.Uuid, tuner);
         string? Overdue() => tuner.ReasonToAbort(time.GetElapsedTime(started));
         while (!sending.IsCompleted && !cancellationToken.IsCancellationRequested && Overdue() is null)
         {
@@ -98,7 +94,7 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Li
             : Overdue();
         // libvirt does not accept an abort in every phase, so it is repeated.
         while (!await sending.IsCompletedWithinAsync(AbortInterval, time, CancellationToken.None).ConfigureAwait(false))
-            await AskAsync("domjobabort", $"{guest.Uuid}").ConfigureAwait(false);
+            await libvirt.AbortJobAsync(guest.Uuid).ConfigureAwait(false);
         var problem = migrating.IsCompleted ? (await migrating.ConfigureAwait(false)).Problem : null;
         if (problem is null)
             source.Confirm();
@@ -125,19 +121,16 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Li
             if (job != DomainJob.None && time.GetElapsedTime(started) >= limit)
                 break;
             if (job is DomainJob.Sending or DomainJob.Other)
-                await AskAsync("domjobabort", $"{guest.Uuid}").ConfigureAwait(false);
+                await libvirt.AbortJobAsync(guest.Uuid).ConfigureAwait(false);
             else if (job == DomainJob.None && await StateAsync(guest).ConfigureAwait(false) is { } state)
             {
                 if (state != RunState.Incoming)
                     return new MigrationOutcome(
                         MigrationStage.Failed, $"{id} was not migrated: {reason}. It keeps running here.");
                 // The copy is complete. If the destination ever ran, this instance's memory is older than its disks.
-                var isDestinationPaused = target is not null
-                    && await StateAsync(guest, virsh.At(target.Uri)).ConfigureAwait(false)
-                        is RunState.Paused or RunState.Incoming;
-                if (isDestinationPaused)
+                if (target is not null && await IsPausedOnAsync(target, guest).ConfigureAwait(false))
                 {
-                    await AskAsync("resume", $"{guest.Uuid}").ConfigureAwait(false);
+                    await libvirt.ResumeAsync(guest.Uuid).ConfigureAwait(false);
                 }
                 else
                 {
@@ -154,23 +147,14 @@ internal sealed class LibvirtMigration(LibvirtSettings settings, Virsh virsh, Li
             : $"The migration state of {id} is unknown: {reason}.");
     }
 
-    private async Task<RunState?> StateAsync(LibvirtGuest guest, Virsh? libvirt = null)
+    private async Task<RunState?> StateAsync(LibvirtGuest guest) =>
+        (await libvirt.StateAsync(guest.Uuid).ConfigureAwait(false)).Value?.RunState;
+
+    private async Task<bool> IsPausedOnAsync(LibvirtDestination target, LibvirtGuest guest)
     {
-        var stats = await (libvirt ?? virsh)
-            .RunAsync(settings.Timeouts.Command, CancellationToken.None, "domstats", "--state", $"{guest.Uuid}")
+        var state = await virsh.At(target.Uri)
+            .RunAsync(settings.Timeouts.Command, CancellationToken.None, "domstate", $"{guest.Uuid}")
             .ConfigureAwait(false);
-        return DomainStates.OfOne(stats.Output);
+        return state.Output.Trim() is "paused" or "pmsuspended";
     }
-
-    // These commands run to completion even if the caller cancels.
-    private Task<VirshAnswer> AskAsync(params IReadOnlyList<string> arguments) =>
-        virsh.RunAsync(settings.Timeouts.Command, CancellationToken.None, arguments);
-
-    /// <summary>A value in the output of <c>domjobinfo --rawstats</c>.</summary>
-    public static long? Number(string output, string name) =>
-        output.Split('\n').FirstOrDefault(line => line.StartsWith(name + ":", StringComparison.Ordinal)) is { } line
-        && long.TryParse(
-            line.AsSpan(name.Length + 1).Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-            ? number
-            : null;
 }

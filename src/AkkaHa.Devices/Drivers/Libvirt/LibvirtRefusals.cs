@@ -3,33 +3,29 @@ using System.Xml.Linq;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Libvirt.Copies;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
+using AkkaHa.Devices.Drivers.Libvirt.Rpc;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Libvirt;
 
 namespace AkkaHa.Devices.Drivers.Libvirt;
 
 /// <summary>
-/// Finds out why libvirt has refused a command. Its daemons write errors in their own language, and <c>virsh</c> prints
-/// no error code. So the cause is taken from the state of the domain and the host, and from the names in the error.
-/// Only the lines that libvirt quotes from QEMU are always English.
+/// Finds out why libvirt has refused a command. Its daemons write errors in their own language, and one error
+/// number covers many causes. So the cause is taken from the state of the domain and the host, and from the names in
+/// the error. Only the lines that libvirt quotes from QEMU are always English.
 /// </summary>
-internal sealed partial class LibvirtRefusals(LibvirtSettings settings, Virsh virsh)
+internal sealed partial class LibvirtRefusals(LibvirtSettings settings, LibvirtApi libvirt)
 {
     private const long FullBelowBytes = 64 * 1024;
-
-    // Values of virDomainState and virDomainPausedReason.
-    private const string Running = "state.state=1";
-    private const string Paused = "state.state=3";
-    private const string PausedByDiskError = "state.reason=5";
 
     private readonly LibvirtFiles _files = new(settings);
 
     /// <summary>A ping fails in the same way without a channel, without an agent, and without libvirt.</summary>
     public async Task<AgentAnswer> OfAgentPingAsync(Guid uuid, CancellationToken cancellationToken)
     {
-        var live = await AskAsync(["dumpxml", $"{uuid}"], cancellationToken).ConfigureAwait(false);
-        return live.Problem is not null ? AgentAnswer.NotAsked
-            : CopyDomain.Agent(DomainElements.Parse(live.Output)) is null ? AgentAnswer.NoChannel
+        var live = await libvirt.Until(cancellationToken).XmlAsync(uuid).ConfigureAwait(false);
+        return live.Value is null ? AgentAnswer.NotAsked
+            : CopyDomain.Agent(DomainElements.Parse(live.Value)) is null ? AgentAnswer.NoChannel
             : AgentAnswer.Silent;
     }
 
@@ -37,16 +33,16 @@ internal sealed partial class LibvirtRefusals(LibvirtSettings settings, Virsh vi
     /// <c>Started</c> if the guest had been resumed already. virtlockd and sanlock take a domain's locks when it is
     /// resumed, so with one of them a guest that stays paused waits for a lock.
     /// </summary>
-    public async Task<StartVerdict> OfResumeAsync(Guid uuid, VirshAnswer refusal, CancellationToken cancellationToken)
+    public async Task<StartVerdict> OfResumeAsync(Guid uuid, LibvirtAnswer refusal, CancellationToken cancellationToken)
     {
         if (!refusal.IsAnswered)
             return StartVerdict.Failed;
-        var stats = await AskAsync(["domstats", "--state", $"{uuid}"], cancellationToken).ConfigureAwait(false);
-        var state = stats.Output.Split('\n', StringSplitOptions.TrimEntries);
-        var isPaused = state.Contains(Paused);
-        return state.Contains(Running) || (isPaused && state.Contains(PausedByDiskError)) ? StartVerdict.Started
-            : isPaused && HasLockManager() ? StartVerdict.DiskLocked
-            : StartVerdict.Failed;
+        return (await libvirt.Until(cancellationToken).StateAsync(uuid).ConfigureAwait(false)).Value switch
+        {
+            { IsRunning: true } or { IsPausedByDiskError: true } => StartVerdict.Started,
+            { IsPaused: true } when HasLockManager() => StartVerdict.DiskLocked,
+            _ => StartVerdict.Failed,
+        };
     }
 
     /// <summary>Whether libvirt has the status file of a run of the domain. It costs no call.</summary>
@@ -54,8 +50,7 @@ internal sealed partial class LibvirtRefusals(LibvirtSettings settings, Virsh vi
         OrFalse(() => File.Exists(_files.Local(_files.Status(DomainElements.Parse(domainXml).DomainName()))));
 
     public async Task<bool> IsActiveAsync(Guid uuid, CancellationToken cancellationToken) =>
-        await AskAsync(["domid", $"{uuid}"], cancellationToken).ConfigureAwait(false) is { Problem: null } id
-        && id.Output.Trim() != "-";
+        await libvirt.Until(cancellationToken).FindAsync(uuid).ConfigureAwait(false) is { Value.IsActive: true };
 
     /// <summary>Whether a disk, the host or the guest itself has failed the creation of a domain.</summary>
     public StartVerdict OfCreate(string domainXml, string problem)
@@ -84,9 +79,6 @@ internal sealed partial class LibvirtRefusals(LibvirtSettings settings, Virsh vi
 
     private bool HasLockManager() =>
         OrFalse(() => LockManager().IsMatch(File.ReadAllText(_files.Local(_files.DriverSettings))));
-
-    private Task<VirshAnswer> AskAsync(string[] command, CancellationToken cancellationToken) =>
-        virsh.RunAsync(settings.Timeouts.Command, cancellationToken, command);
 
     private static bool OrFalse(Func<bool> read)
     {

@@ -1,24 +1,25 @@
+using AkkaHa.Devices.Drivers.Libvirt.Rpc;
 using AkkaHa.Devices.Hypervisors.Qmp;
 using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Drivers.Libvirt;
 
 /// <summary>
-/// Runs commands whose duration depends on the guest. libvirt reports no progress for them, so a command counts as in
+/// Makes calls whose duration depends on the guest. libvirt reports no progress for them, so a call counts as in
 /// progress while libvirt answers a probe.
 /// </summary>
-internal sealed class SlowCalls(Virsh virsh, QmpTimeouts timeouts, TimeProvider time)
+internal sealed class SlowCalls(LibvirtApi libvirt, QmpTimeouts timeouts, TimeProvider time)
 {
     private readonly Lock _probing = new();
-    private Task<VirshAnswer>? _probe;
+    private Task<LibvirtAnswer>? _probe;
 
-    /// <summary>Runs a command until it ends, libvirt stops answering, or the limit is reached.</summary>
-    public async Task<VirshAnswer> RunAsync(
-        IReadOnlyList<string> command, string input, TimeSpan limit, CancellationToken cancellationToken)
+    /// <summary>Runs a call until it ends, libvirt stops answering, or the limit is reached.</summary>
+    public async Task<LibvirtAnswer> RunAsync(
+        Func<TimeSpan, CancellationToken, Task<LibvirtAnswer>> begin, TimeSpan limit, CancellationToken cancellationToken)
     {
         using var abandon = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var started = time.GetTimestamp();
-        var call = virsh.RunAsync(input, limit, abandon.Token, command);
+        var call = begin(limit, abandon.Token);
         while (!await call.IsCompletedWithinAsync(timeouts.Command, time, cancellationToken).ConfigureAwait(false))
         {
             var probe = ProbeAsync();
@@ -26,7 +27,7 @@ internal sealed class SlowCalls(Virsh virsh, QmpTimeouts timeouts, TimeProvider 
                 && await probe.ConfigureAwait(false) is { IsAnswered: false } silence)
             {
                 await abandon.CancelAsync().ConfigureAwait(false);
-                return silence with { Problem = $"{silence.Problem}, during 'virsh {command[0]}'" };
+                return silence;
             }
         }
 
@@ -34,14 +35,10 @@ internal sealed class SlowCalls(Virsh virsh, QmpTimeouts timeouts, TimeProvider 
         return answer with { IsOverdue = !answer.IsAnswered && time.GetElapsedTime(started) >= limit };
     }
 
-    // All waiting calls share one probe. libvirt answers it with a priority worker, even if the others are all busy.
-    private Task<VirshAnswer> ProbeAsync()
+    // All waiting calls share one probe.
+    private Task<LibvirtAnswer> ProbeAsync()
     {
         lock (_probing)
-        {
-            return _probe is { IsCompleted: false }
-                ? _probe
-                : _probe = virsh.RunAsync(2 * timeouts.Spawn, CancellationToken.None, "hostname");
-        }
+            return _probe is { IsCompleted: false } ? _probe : _probe = libvirt.Within(2 * timeouts.Spawn).PingAsync();
     }
 }

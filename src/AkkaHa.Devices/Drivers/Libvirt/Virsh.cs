@@ -1,22 +1,11 @@
 using System.ComponentModel;
-using AkkaHa.Core.Model;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Drivers.Libvirt;
 
-/// <summary>The result of a <c>virsh</c> command. <c>Problem</c> is null on success.</summary>
-internal sealed record VirshAnswer(string Output, string? Problem)
-{
-    /// <summary>Whether libvirt answered at all, if only with a refusal.</summary>
-    public bool IsAnswered { get; init; } = true;
+internal sealed record VirshAnswer(string Output, string? Problem) : LibvirtAnswer(Problem);
 
-    /// <summary>Whether libvirt answered other commands, but did not finish this one within its limit.</summary>
-    public bool IsOverdue { get; init; }
-
-    /// <summary>The cause of a refused start, once <see cref="LibvirtRefusals"/> has found it.</summary>
-    public StartVerdict Cause { get; init; } = StartVerdict.Failed;
-}
-
+/// <summary>Runs migrations, calls to other hosts and rare commands. The rest uses <see cref="Rpc.LibvirtApi"/>.</summary>
 internal sealed class Virsh(string uri, IToolRunner tools, LibvirtHealth? health = null)
 {
     // For what virsh itself prints. The errors of libvirt's daemon stay in the daemon's language.

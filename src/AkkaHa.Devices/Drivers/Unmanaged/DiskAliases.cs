@@ -39,12 +39,12 @@ internal sealed class DiskAliases(TimeProvider time)
 
     /// <summary>Scans disks for aliases. A disk that does not respond in time keeps its known aliases.</summary>
     /// <returns>Whether any alias has changed.</returns>
-    public async Task<bool> ScanAsync(IEnumerable<VmDisk> disks)
+    public async Task<bool> ScanAsync(IEnumerable<VmDisk> disks, OpenFileTable files)
     {
         var storages = disks.Where(disk => disk.Path.StartsWith('/')).ToLookup(disk => disk.Storage);
         if (storages.Count == 0)
             return false;
-        var open = await WithinAsync(_processes, OpenFiles).ConfigureAwait(false)
+        var open = await WithinAsync(_processes, () => OpenFiles(files)).ConfigureAwait(false)
             ?? Enumerable.Empty<(int, string Path)>().ToLookup(none => none.Path);
         var found = await Task.WhenAll(storages.Select(storage => WithinAsync(
             _threads.GetOrAdd(storage.Key, name => new DeviceThread($"disks of {name}", MaxCalls)),
@@ -65,9 +65,10 @@ internal sealed class DiskAliases(TimeProvider time)
     }
 
     /// <summary>The paths that QEMU processes write, keyed by the identity of the file or device.</summary>
-    private static ILookup<string, (int Process, string Path)> OpenFiles() =>
+    private static ILookup<string, (int Process, string Path)> OpenFiles(OpenFileTable files) =>
         (from qemu in HostInventory.Qemus()
-         from file in qemu.WrittenFiles()
+         from file in files.Of(qemu)
+         where file.IsWritten
          from path in qemu.Disks.PathsTo(file)
          from identity in DiskSight.Identify(path, isImage: false)
          where !identity.IsBelow

@@ -1,4 +1,4 @@
-using AkkaHa.Devices.Linux.Processes;
+using AkkaHa.Devices.Drivers.Inventory;
 
 namespace AkkaHa.Devices.Linux.Host;
 
@@ -9,5 +9,6 @@ internal static class MachineMark
     public const string Variable = "AKKAHA_MACHINE";
 
     internal static bool IsOfAnother(int pid) =>
-        ProcFs.VariableOf(pid, Variable) is { } machine && machine != Environment.GetEnvironmentVariable(Variable);
+        KnownQemus.VariableOf(pid, Variable) is { } machine
+        && machine != Environment.GetEnvironmentVariable(Variable);
 }

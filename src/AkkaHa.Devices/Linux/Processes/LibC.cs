@@ -27,6 +27,7 @@ internal static unsafe partial class LibC
     public const int OCreate = 0x40;
     public const int OAppend = 0x400;
     public const int OCloseOnExec = 0x80000;
+    public const int OPath = 0x200000;
     public const int OSync = 0x101000;
 
     /// <summary>O_DIRECT differs between architectures.</summary>
@@ -120,6 +121,9 @@ internal static unsafe partial class LibC
     [LibraryImport(Library, EntryPoint = "pipe2", SetLastError = true)]
     public static partial int Pipe2(int* ends, int flags);
 
+    [LibraryImport(Library, EntryPoint = "dup3")]
+    public static partial int Duplicate(SafeHandle from, SafeHandle to, int flags);
+
     [LibraryImport(Library, EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     public static partial int Open(string path, int flags, int mode);
 
@@ -170,6 +174,9 @@ internal static unsafe partial class LibC
     /// <summary>A path with all symbolic links resolved, in every component; null if there is no such file.</summary>
     [LibraryImport(Library, EntryPoint = "canonicalize_file_name", StringMarshalling = StringMarshalling.Utf8)]
     public static partial string? RealPath(string path);
+
+    [LibraryImport(Library, EntryPoint = "readlink", StringMarshalling = StringMarshalling.Utf8)]
+    public static partial nint ReadLink(string path, out byte first, nuint count);
 
     [LibraryImport(Library, EntryPoint = "pread", SetLastError = true)]
     public static partial nint Pread(int descriptor, void* buffer, nuint count, long offset);

@@ -99,6 +99,6 @@ internal sealed record OpenFile(string Path, string Link, FileAccess Access)
     }
 
     private static string? FieldOf(string info, string name) => ProcFs.OrDefault(
-        () => File.ReadLines(info).FirstOrDefault(line => line.StartsWith(name, StringComparison.Ordinal)))
+        () => ProcFs.ReadText(info).Split('\n').FirstOrDefault(line => line.StartsWith(name, StringComparison.Ordinal)))
         ?[name.Length..].Trim();
 }

@@ -29,15 +29,19 @@ internal static class ProcFs
         }
     }
 
-    public static string? LinkTarget(string link) => OrDefault(() => new FileInfo(link).LinkTarget);
+    /// <summary>Null if the process or its descriptor is gone. Each scan reads one for every open file.</summary>
+    public static string? LinkTarget(string link)
+    {
+        // The kernel builds these targets in one page, plus " (deleted)".
+        const int MaxBytes = 4096 + 16;
+        Span<byte> buffer = stackalloc byte[MaxBytes];
+        var length = (int)LibC.ReadLink(link, out buffer[0], MaxBytes);
+        return length < 0 ? null : Encoding.UTF8.GetString(buffer[..length]);
+    }
 
     /// <summary>The non-empty entries of <c>cmdline</c> or <c>environ</c>; null if the read fails or hangs.</summary>
     public static string[]? Entries(int pid, string file) =>
         OrDefault(() => ProcessMemory.Read(PathOf(pid, file)))?.Split('\0', StringSplitOptions.RemoveEmptyEntries);
-
-    /// <summary>A variable that a process was started with; null if it has none or cannot be read.</summary>
-    public static string? VariableOf(int pid, string name) => Entries(pid, "environ")
-        ?.FirstOrDefault(variable => variable.StartsWith(name + "=", StringComparison.Ordinal))?[(name.Length + 1)..];
 
     /// <summary>
     /// Like <see cref="File.ReadAllText(string)"/>, but a short file needs no lock and no buffers. Each scan reads one

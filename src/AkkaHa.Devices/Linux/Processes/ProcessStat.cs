@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using AkkaHa.Devices.Linux.Processes;
 
@@ -9,6 +10,7 @@ namespace AkkaHa.Devices.Processes;
 /// <param name="ParentId">The parent's id.</param>
 /// <param name="SessionId">The session.</param>
 /// <param name="StartTicks">The start time in clock ticks since boot. With the id, it identifies the process.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ProcessStat(int Id, char State, int ParentId, int SessionId, long StartTicks)
 {
     /// <summary>Clock ticks in a second; the kernel's interface has fixed it at 100.</summary>
@@ -31,6 +33,12 @@ public sealed record ProcessStat(int Id, char State, int ParentId, int SessionId
 
     /// <summary>Its directory in <c>/proc</c>, or that of a surviving thread if the main thread has exited.</summary>
     internal string ProcDirectory => FormattableString.Invariant($"/proc/{Id}/{Thread}");
+
+    /// <summary>
+    /// Where its stack, arguments and environment lie, which each exec changes. It is null during an exec, and if the
+    /// process has no memory or is inaccessible.
+    /// </summary>
+    internal string? MemoryLayout { get; private init; }
 
     private string Thread { get; init; } = "";
 
@@ -56,7 +64,7 @@ public sealed record ProcessStat(int Id, char State, int ParentId, int SessionId
 
     private static IEnumerable<string> Tasks(int pid) => Directory.EnumerateDirectories(ProcFs.PathOf(pid, "task"));
 
-    private static ProcessStat? ReadThread(string task) => Parse(File.ReadAllText(task + "/stat"));
+    private static ProcessStat? ReadThread(string task) => Parse(ProcFs.ReadText(task + "/stat"));
 
     /// <summary>Reads all current processes.</summary>
     public static IReadOnlyList<ProcessStat> ReadAll() => [.. ProcFs.ProcessIds().Select(Read).OfType<ProcessStat>()];
@@ -64,7 +72,7 @@ public sealed record ProcessStat(int Id, char State, int ParentId, int SessionId
     /// <summary>How long the process has been running, by the kernel's clock.</summary>
     public TimeSpan Uptime()
     {
-        var sinceBoot = File.ReadAllText("/proc/uptime").Split(' ')[0];
+        var sinceBoot = ProcFs.ReadText("/proc/uptime").Split(' ')[0];
         var uptime = double.Parse(sinceBoot, CultureInfo.InvariantCulture) - ((double)StartTicks / TicksPerSecond);
         return TimeSpan.FromSeconds(Math.Max(0, uptime));
     }
@@ -104,6 +112,7 @@ public sealed record ProcessStat(int Id, char State, int ParentId, int SessionId
         {
             Name = text[(nameStart + 1)..nameEnd],
             HasMemory = fields[20] != "0",
+            MemoryLayout = fields.Length > 48 && fields[48] != "0" ? $"{fields[25]} {fields[45]} {fields[48]}" : null,
         };
     }
 }

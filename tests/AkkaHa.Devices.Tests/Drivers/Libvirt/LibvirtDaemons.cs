@@ -48,6 +48,20 @@ public sealed class LibvirtDaemons : IDisposable
         Assert.False(_daemons[node].Process.HasExited, File.ReadAllText(Path.Combine(_folder[node], "log")));
     }
 
+    /// <summary>Kills a node's daemon, and starts one with empty directories on the same socket.</summary>
+    public async Task RestartAsync(string node, Func<Task>? meanwhile = null)
+    {
+        _daemons.Remove(node, out var old);
+        using (old)
+        {
+            old!.Process.Kill();
+            await old.Process.Exited.WaitAsync(Real.Patience);
+        }
+
+        await (meanwhile?.Invoke() ?? Task.CompletedTask);
+        await ReadyAsync(node);
+    }
+
     /// <summary>
     /// Kills what a test has left on a node. A driver does not know a manually created domain until it has listed it.
     /// </summary>

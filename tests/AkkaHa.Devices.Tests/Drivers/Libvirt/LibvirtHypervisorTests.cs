@@ -1,6 +1,7 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drills.Canary;
 using AkkaHa.Devices.Drivers.Hosting;
+using AkkaHa.Devices.Drivers.Libvirt.Rpc;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Hypervisors.Libvirt;
@@ -266,7 +267,7 @@ public sealed class LibvirtHypervisorTests(LibvirtDaemons daemons) : HypervisorC
         var xml = await Real.Tools.RunAsync(new ToolCommand("virsh", ["-c", daemons.UriOf("pve1"), "dumpxml", "vm-102"], Real.Patience));
         await hypervisor.KillAsync(Id);
 
-        foreach (var part in new[] { "<topology sockets='2' dies='1' cores='2' threads='1'/>", "<serial>DATA01</serial>", "<readonly/>", "discard='unmap'", "model='lsilogic'", "<link state='down'/>", "slot='0x12'", "<boot order='2'/>", "type='vga'", "offset='localtime'", "<genid>" })
+        foreach (var part in new[] { "<topology sockets='2' dies='1' ", " cores='2' threads='1'/>", "<serial>DATA01</serial>", "<readonly/>", "discard='unmap'", "model='lsilogic'", "<link state='down'/>", "slot='0x12'", "<boot order='2'/>", "type='vga'", "offset='localtime'", "<genid>" })
             Assert.Contains(part, xml.Output, StringComparison.Ordinal);
         var refused = await hypervisor.SpawnPausedAsync(canary with { Disks = [canary.Disks[0] with { Options = "throttling.iops-total=300" }] }, Real.Token(2));
         Assert.Contains(
@@ -303,18 +304,18 @@ public sealed class LibvirtHypervisorTests(LibvirtDaemons daemons) : HypervisorC
     /// <summary>
     /// A paused domain whose <c>create</c> reached the real libvirt only after the driver had given it up.
     /// </summary>
-    private sealed class LateCopy : IToolRunner, IAsyncDisposable
+    private sealed class LateCopy : IAsyncDisposable
     {
         private readonly TempFolder _folder = new();
         private readonly LibvirtSettings _settings;
-        private ToolCommand? _create;
+        private byte[]? _create;
         private bool _isSilent;
 
         private LateCopy(string uri)
         {
             _settings = new LibvirtSettings(Real.Pve1, uri, _folder["run"]) { Timeouts = new() { Command = Real.Patience } };
             Definition = Canary(_folder);
-            Hypervisor = new LibvirtHypervisor(_settings, this, Real.Time);
+            Hypervisor = NewDriver();
         }
 
         public VmDefinition Definition { get; }
@@ -326,17 +327,10 @@ public sealed class LibvirtHypervisorTests(LibvirtDaemons daemons) : HypervisorC
             await daemons.ReadyAsync("pve1");
             var late = new LateCopy(daemons.UriOf("pve1"));
             Assert.Equal(StartVerdict.Unreachable, (await late.Hypervisor.SpawnPausedAsync(late.Definition, Real.Token(1))).Verdict);
-            await Real.EventuallyAsync(() => Real.Tools.RunAsync(late._create!), created => created.Succeeded, "the late copy");
+            using var calls = new EditedCalls(late._settings.Uri);
+            await Real.EventuallyAsync(
+                () => calls.CallAsync(Procedure.Create, late._create!, default), reply => !reply.IsError, "the late copy");
             return late;
-        }
-
-        public Task<ToolResult> RunAsync(ToolCommand command, CancellationToken cancellationToken = default)
-        {
-            if (command.Arguments.Contains("create"))
-                _create = command;
-            else if (!_isSilent)
-                return Real.Tools.RunAsync(command, cancellationToken);
-            return Task.FromResult(new ToolResult(new ProcessExit(1, null), TimedOut: true, "", "", command.Timeout));
         }
 
         public async Task<RunState?> StateAsync(bool isSilent)
@@ -352,7 +346,7 @@ public sealed class LibvirtHypervisorTests(LibvirtDaemons daemons) : HypervisorC
         public async Task RestartDaemonAsync()
         {
             await Hypervisor.DisposeAsync();
-            Hypervisor = new LibvirtHypervisor(_settings, this, Real.Time);
+            Hypervisor = NewDriver();
         }
 
         public async ValueTask DisposeAsync()
@@ -361,5 +355,14 @@ public sealed class LibvirtHypervisorTests(LibvirtDaemons daemons) : HypervisorC
             await Hypervisor.DisposeAsync();
             _folder.Dispose();
         }
+
+        private LibvirtHypervisor NewDriver() => new(_settings, Real.Tools, new EditedCalls(_settings.Uri, call =>
+        {
+            if (call.Procedure == Procedure.Create)
+                _create = call.Arguments;
+            else if (!_isSilent)
+                return call.SendAsync();
+            throw new IOException("it is silent");
+        }), Real.Time);
     }
 }

@@ -5,6 +5,7 @@ using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Drivers.Commands;
 using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Drivers.Libvirt;
+using AkkaHa.Devices.Drivers.Libvirt.Rpc;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Hypervisors.Libvirt;
@@ -28,6 +29,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
 
     private readonly TempFolder _folder = new();
     private readonly LibvirtDaemons _daemons;
+    private readonly Dictionary<string, EditedCalls> _calls = [];
     private VmDefinition _guest;
     private readonly ChildProcess _server;
     private LibvirtHypervisor _source = null!;
@@ -346,17 +348,13 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
         using var watch = _source.Watch(told => exit.TrySetResult(told));
         if (isLogFull)
             await FillLogAsync();
-        var listen = new ToolCommand(
-            "virsh", [_daemons.UriOf("pve1"), "event", "--loop", "--all"], Real.Patience);
-        var listeners = await Real.EventuallyAsync(
-            () => HostInventory.CallsOf(listen), found => found.Count == 1, "the driver's event listener");
-        await Real.FreezeAsync(listeners[0].Id);
+        await _calls["pve1"].Listening.WaitAsync(Real.Patience);
+        _calls["pve1"].LosesEvents = true;
 
         await Real.RunAsync("kill", "-KILL", Assert.Single(await _source.ListAsync()).ProcessId.ToString(CultureInfo.InvariantCulture));
 
         var ended = await exit.Task.WaitAsync(Real.Patience);
         File.Delete(Log);
-        WatchedProcess.Open(listeners[0].Id)?.Kill();
         Assert.Equal(reason, ended.Reason);
     }
 
@@ -506,7 +504,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     [InlineData(12)]
     [InlineData(13)]
     public void The_source_of_a_post_copy_migration_is_paused_like_any_other(int reason) =>
-        Assert.Equal(RunState.Incoming, DomainStates.Of(FormattableString.Invariant($"Domain: 'vm-103'\n  state.state=3\n  state.reason={reason}\n"))["vm-103"]);
+        Assert.Equal(RunState.Incoming, new DomainState(new("vm-103", Guid.Empty, 1), State: 3, reason).RunState);
 
     private string Log => $"/proc/{_daemons.ProcessOf("pve1")}/root/var/log/libvirt/qemu/vm-103.log";
 
@@ -516,7 +514,7 @@ public sealed class LibvirtMigrationTests : IAsyncLifetime
     {
         await _daemons.ReadyAsync(node);
         var settings = new LibvirtSettings(new NodeName(node), _daemons.UriOf(node), _folder[node]) { MigrationUri = _daemons.UriOf(node), Timeouts = new() { Command = answersWithin ?? Real.Patience } };
-        return new LibvirtHypervisor(settings, Real.Tools, Real.Time);
+        return new LibvirtHypervisor(settings, Real.Tools, _calls[node] = new EditedCalls(settings.Uri), Real.Time);
     }
 
     private async Task RunsAsync(int memoryMib = 16)

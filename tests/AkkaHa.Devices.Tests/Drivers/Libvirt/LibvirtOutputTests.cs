@@ -9,21 +9,6 @@ namespace AkkaHa.Devices.Tests.Drivers.Libvirt;
 public sealed class LibvirtOutputTests
 {
     [Theory]
-    [InlineData("event 'lifecycle' for domain 'web': Stopped Migrated", "web", "Stopped", "Migrated")]
-    [InlineData("event 'lifecycle' for domain 'a': b': Resumed Post-copy Error", "a': b", "Resumed", "Post-copy Error")]
-    public void An_event_is_read_whatever_its_domain_is_called(string line, string domain, string kind, string detail) =>
-        Assert.Equal(new LifecycleEvent(domain, kind, detail), LifecycleEvent.Parse(line));
-
-    [Fact]
-    public void No_part_of_a_line_breaks_the_reader()
-    {
-        const string Line = "event 'lifecycle' for domain '': Stopped Failed";
-        var read = Enumerable.Range(0, Line.Length).SelectMany(cut => new[] { Line[..cut], Line[cut..], Line.Remove(cut, 1) });
-
-        Assert.All(read.Select(LifecycleEvent.Parse).OfType<LifecycleEvent>(), found => Assert.Equal("", found.Domain));
-    }
-
-    [Theory]
     [InlineData("  <job type='none' async='migration out' phase='confirm3' flags='0x43' asyncStarted='1'>", true)]
     [InlineData("  <job type='none' async='migration out' phase='confirm3_cancelled' flags='0x43'>", false)]
     [InlineData("  <job type='none' async='migration out' phase='perform3_done' flags='0x43'>", false)]

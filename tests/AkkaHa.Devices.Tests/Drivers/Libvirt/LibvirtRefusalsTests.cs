@@ -5,6 +5,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drills.Canary;
 using AkkaHa.Devices.Drivers.Libvirt;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
+using AkkaHa.Devices.Drivers.Libvirt.Rpc;
 using AkkaHa.Devices.Drivers.Migration;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
@@ -75,11 +76,11 @@ public sealed class LibvirtRefusalsTests(LibvirtDaemons daemons) : IAsyncLifetim
     {
         var guest = await AddAsync();
         await StartAsync(guest);
-        var virsh = new Virsh(_settings.Uri, Real.Tools);
-        var refusal = await virsh.RunAsync(Real.Patience, default, "resume", Name);
+        using var calls = new EditedCalls(_settings.Uri);
+        var refusal = await calls.Api.ResumeAsync(_uuid);
 
         Assert.DoesNotContain("already running", refusal.Problem!, StringComparison.Ordinal);
-        var refusals = new LibvirtRefusals(_settings, virsh);
+        var refusals = new LibvirtRefusals(_settings, calls.Api);
         Assert.Equal(StartVerdict.Started, await refusals.OfResumeAsync(_uuid, refusal, default));
         Assert.Equal(StartVerdict.Started, (await _driver.ContinueAsync(guest.Id)).Verdict);
     }
@@ -93,9 +94,10 @@ public sealed class LibvirtRefusalsTests(LibvirtDaemons daemons) : IAsyncLifetim
 
         // The run ends only after libvirt has refused the first attempt.
         await _driver.DisposeAsync();
-        _driver = new(_settings, new EditedTools(async (command, result) =>
+        _driver = new(_settings, Real.Tools, new EditedCalls(_settings.Uri, async call =>
         {
-            if (command.Arguments.Contains("create") && ++attempts == 1)
+            var result = await call.SendAsync();
+            if (call.Procedure == Procedure.Create && ++attempts == 1)
                 await Real.RunAsync("virsh", "-c", _settings.Uri, "destroy", Name);
             return result;
         }), Real.Time);

@@ -101,7 +101,8 @@ public sealed class LibvirtSlowGuestTests : IAsyncLifetime, IDisposable
             </domain>
             """);
         await Real.RunAsync("virsh", "-c", _daemons.UriOf(Node), "create", _folder["domain.xml"], "--paused");
-        var client = new DomainClient(new Virsh(_daemons.UriOf(Node), Real.Tools), Real.Patience);
+        using var calls = new EditedCalls(_daemons.UriOf(Node));
+        var client = new DomainClient(calls.Api, new Virsh(_daemons.UriOf(Node), Real.Tools), Real.Patience);
         var own = (await client.ReadAsync(uuid))!.Cpu!;
         // QEMU does not emulate AVX-512.
         var better = own.Replace("</cpu>", "<feature policy='require' name='avx512f'/></cpu>", StringComparison.Ordinal);

@@ -26,7 +26,7 @@ public sealed class UnequalHostsTests(LibvirtDaemons daemons) : IAsyncLifetime
     {
         await daemons.ReadyAsync("pve1");
         await daemons.ReadyAsync("pve2");
-        _confined = new(Settings("pve1"), EditedTools.WithAppArmor, Real.Time);
+        _confined = new(Settings("pve1"), Real.Tools, EditedCalls.WithAppArmor(daemons.UriOf("pve1")), Real.Time);
         _plain = new(Settings("pve2"), Real.Tools, Real.Time);
     }
 

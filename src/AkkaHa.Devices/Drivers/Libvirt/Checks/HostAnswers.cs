@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
+using AkkaHa.Devices.Drivers.Libvirt.Rpc;
 using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Checks;
@@ -16,6 +17,7 @@ internal sealed partial class HostAnswers(DomainClient client, LibvirtFiles file
 
     private readonly Dictionary<string, Task<VirshAnswer>> _answers = [];
     private readonly Dictionary<string, Task<ILookup<string, XElement>>> _definitions = [];
+    private readonly Dictionary<MachineQuery, Task<LibvirtAnswer<string>>> _machines = [];
     private readonly Dictionary<string, XElement> _capabilities = [];
     private Task<Dictionary<Guid, string>>? _domains;
     private bool? _hasHook;
@@ -32,14 +34,27 @@ internal sealed partial class HostAnswers(DomainClient client, LibvirtFiles file
 
     public Task<Dictionary<Guid, string>> DomainsAsync() => _domains ??= ListDomainsAsync();
 
+    /// <summary>The active domains; null if libvirt refuses to list them.</summary>
+    public async Task<List<DomainIdentity>?> ActiveDomainsAsync() =>
+        (await DomainClient.AnsweredAsync(client.Api.ListActiveAsync()).ConfigureAwait(false)).Value;
+
+    /// <inheritdoc cref="DomainClient.CapabilitiesAsync" />
+    public Task<LibvirtAnswer<string>> AskCapabilitiesAsync(XElement domain)
+    {
+        var machine = RunningCpu.MachineOf(domain);
+        return _machines.TryGetValue(machine, out var answer)
+            ? answer
+            : _machines[machine] = client.CapabilitiesAsync(machine);
+    }
+
     /// <summary>What this host offers a domain's machine type.</summary>
     /// <exception cref="IOException">It does not have that type.</exception>
     public async Task<XElement> CapabilitiesAsync(XElement domain)
     {
-        var answer = await AskAsync(RunningCpu.Capabilities(domain)).ConfigureAwait(false);
-        return answer.Problem is { } refusal ? throw new IOException(refusal)
-            : _capabilities.TryGetValue(answer.Output, out var parsed) ? parsed
-            : _capabilities[answer.Output] = DomainElements.Parse(answer.Output);
+        var answer = await AskCapabilitiesAsync(domain).ConfigureAwait(false);
+        return answer.Value is not { } xml ? throw new IOException(answer.Problem)
+            : _capabilities.TryGetValue(xml, out var parsed) ? parsed
+            : _capabilities[xml] = DomainElements.Parse(xml);
     }
 
     /// <summary>The row of a <c>virsh</c> list that has this value in any column, or why there is no list.</summary>

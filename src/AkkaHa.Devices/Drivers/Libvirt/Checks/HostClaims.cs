@@ -32,13 +32,12 @@ internal sealed class HostClaims(HostAnswers host)
     {
         try
         {
-            if (_suspects.Count == 0
-                || await host.AskAsync(["list", "--uuid"]).ConfigureAwait(false) is not { Problem: null } active)
+            if (_suspects.Count == 0 || await host.ActiveDomainsAsync().ConfigureAwait(false) is not { } active)
                 return [];
             return
             [
                 .. from suspect in _suspects
-                   where !active.Output.Contains($"{suspect.Guest.Uuid}", StringComparison.Ordinal)
+                   where !active.Exists(domain => domain.Uuid == suspect.Guest.Uuid)
                    from conflict in Conflicts(suspect.Domain)
                    select (suspect.Guest.Id, conflict),
             ];

@@ -30,7 +30,7 @@ internal sealed class MachineCheck(HostAnswers host)
     private async Task<List<string>> EmulatorAsync(XElement domain)
     {
         var os = domain.Element("os");
-        var answer = await host.AskAsync(RunningCpu.Capabilities(domain)).ConfigureAwait(false);
+        var answer = await host.AskCapabilitiesAsync(domain).ConfigureAwait(false);
         if (answer.Problem is not null && domain.Get("type") == "kvm" && !HostFacts.HasKvm)
             return ["<domain type='kvm'> finds no /dev/kvm (enable virtualization in the firmware, and load KVM)"];
         if (answer.Problem is { } refusal)
@@ -93,5 +93,5 @@ internal sealed class MachineCheck(HostAnswers host)
             : null;
 
     private async Task<string?> OwnCpuAsync(XElement domain) =>
-        RunningCpu.OfHost(await host.AskAsync(RunningCpu.Capabilities(domain)).ConfigureAwait(false), domain);
+        RunningCpu.OfHost(await host.AskCapabilitiesAsync(domain).ConfigureAwait(false), domain);
 }

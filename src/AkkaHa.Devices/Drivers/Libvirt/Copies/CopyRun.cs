@@ -3,6 +3,7 @@ using System.Xml.Linq;
 using AkkaHa.Core.Model.Drills;
 using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
+using AkkaHa.Devices.Drivers.Libvirt.Rpc;
 using AkkaHa.Devices.Drivers.Rehearsals;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Libvirt;
@@ -12,13 +13,14 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Drivers.Libvirt.Copies;
 
 /// <summary>Creates a guest's copy as a transient domain. The workspace's undo script destroys it.</summary>
-internal sealed class CopyRun(LibvirtSettings settings, LibvirtFiles files, Workspace workspace, TimeProvider time)
+internal sealed class CopyRun(
+    LibvirtSettings settings, LibvirtApi libvirt, LibvirtFiles files, Workspace workspace, TimeProvider time)
 {
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan ShareTimeout = TimeSpan.FromSeconds(30);
     private static readonly DeviceThread Shares = new("rehearsal");
 
-    private readonly RehearsalVirsh _virsh = new(settings, files, workspace);
+    private readonly RehearsalVirsh _virsh = new(settings, libvirt, files, workspace);
     private readonly string _name = RehearsalCopy.NameOn(settings.Node);
     private readonly Guid _uuid = RehearsalCopy.UuidOn(settings.Node);
 
@@ -93,8 +95,8 @@ internal sealed class CopyRun(LibvirtSettings settings, LibvirtFiles files, Work
     private async Task<RehearsalOutcome> CreateAsync(XElement copy, VmDefinition guest)
     {
         var began = time.GetTimestamp();
-        var creating = new SlowCalls(_virsh.Raw, settings.Timeouts, time)
-            .RunAsync(["create", "/dev/stdin", "--paused"], copy.Text(), guest.StartLimit(), CancellationToken.None);
+        var creating = new SlowCalls(libvirt, settings.Timeouts, time)
+            .RunAsync(RunVirshAsync, guest.StartLimit(), CancellationToken.None);
         _ = SuperviseAsync();
         var answer = await creating.ConfigureAwait(false);
         return answer switch
@@ -106,6 +108,9 @@ internal sealed class CopyRun(LibvirtSettings settings, LibvirtFiles files, Work
                 RehearsalOutcome.Skipped(answer.Problem),
             _ => RehearsalOutcome.Failure(answer.Problem),
         };
+
+        async Task<LibvirtAnswer> RunVirshAsync(TimeSpan limit, CancellationToken stop) => await _virsh.Raw
+            .RunAsync(copy.Text(), limit, stop, ["create", "/dev/stdin", "--paused"]).ConfigureAwait(false);
     }
 
     // Only a signal interrupts a start, and it frees the memory even if libvirt hangs.

@@ -21,16 +21,16 @@ internal sealed class LibvirtRehearsals(
         // The check covers what the copy does without: the real disks, networks, secrets and host devices.
         var problems = await check.RunAsync([guest], workspace.Ended).ConfigureAwait(false);
         // A libvirt that is down is the node's problem, and not a failure of each guest.
-        await client.RunAsync(["uri"]).ConfigureAwait(false);
+        await DomainClient.RequireAsync(client.Api.PingAsync()).ConfigureAwait(false);
         return problems.TryGetValue(guest.Id, out var problem)
             ? RehearsalOutcome.Failure(problem)
-            : await new CopyRun(settings, files, workspace, time).RunAsync(guest, boot).ConfigureAwait(false);
+            : await new CopyRun(settings, client.Api, files, workspace, time).RunAsync(guest, boot).ConfigureAwait(false);
     }
 
     public Task<LocalExport> ExportAsync(VmDefinition guest, Workspace workspace)
     {
         _last = new(guest.Id, workspace);
-        return new PullBackup(settings, files, workspace).BeginAsync(guest.Uuid);
+        return new PullBackup(settings, client.Api, files, workspace).BeginAsync(guest.Uuid);
     }
 
     /// <summary>Ends a guest's export: libvirt runs one job on a domain at a time.</summary>

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using System.Xml.Linq;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
+using AkkaHa.Devices.Drivers.Libvirt.Rpc;
 using AkkaHa.Devices.Drivers.Rehearsals;
 using AkkaHa.Devices.Hypervisors.Libvirt;
 
@@ -11,13 +13,13 @@ namespace AkkaHa.Devices.Drivers.Libvirt.Copies;
 /// block to a scratch file before the guest overwrites it. The guest's write would fail if that file could not grow, so
 /// its space is allocated in advance, and the export ends when half of it is used.
 /// </summary>
-internal sealed class PullBackup(LibvirtSettings settings, LibvirtFiles files, Workspace workspace)
+internal sealed class PullBackup(LibvirtSettings settings, LibvirtApi libvirt, LibvirtFiles files, Workspace workspace)
 {
     public const string SocketName = "rehearsal.nbd";
 
     private const long HeaderBytes = 16L << 20;
 
-    private readonly RehearsalVirsh _virsh = new(settings, files, workspace);
+    private readonly RehearsalVirsh _virsh = new(settings, libvirt, files, workspace);
 
     public async Task<LocalExport> BeginAsync(Guid uuid)
     {
@@ -41,8 +43,8 @@ internal sealed class PullBackup(LibvirtSettings settings, LibvirtFiles files, W
             disks.Add(new XElement("disk", new XAttribute("name", target), new XAttribute("type", "file"), scratch));
         }
 
-        var job = await _virsh.Client.RunAsync(["domjobinfo", $"{uuid}", "--rawstats"]).ConfigureAwait(false);
-        if (LibvirtMigration.Number(job, "Job type") > 0)
+        var job = await DomainClient.RequireAsync(_virsh.Client.Api.JobAsync(uuid)).ConfigureAwait(false);
+        if (job.Value!.Exists)
             throw new IOException("libvirt is running another job on it, such as a backup");
         var server = CopyDomain.Element("server", "transport", "unix", "socket", socket);
         var backup = new XElement("domainbackup", new XAttribute("mode", "pull"), server, disks);
@@ -70,10 +72,13 @@ internal sealed class PullBackup(LibvirtSettings settings, LibvirtFiles files, W
         rm -f {{_virsh.InShellPaths(socket)}}
         """;
 
-    private async Task<long> CapacityAsync(Guid uuid, string target) =>
-        LibvirtMigration.Number(
-            await _virsh.Client.RunAsync(["domblkinfo", $"{uuid}", target]).ConfigureAwait(false), "Capacity")
-        ?? throw new IOException($"libvirt does not report the size of {target}");
+    private async Task<long> CapacityAsync(Guid uuid, string target)
+    {
+        var rows = await _virsh.Client.RunAsync(["domblkinfo", $"{uuid}", target]).ConfigureAwait(false);
+        return long.TryParse(DomainClient.Info(rows)["Capacity"].FirstOrDefault(), CultureInfo.InvariantCulture, out var bytes)
+            ? bytes
+            : throw new IOException($"libvirt does not report the size of {target}");
+    }
 
     private Task ReserveAsync(string file, string target, long diskBytes)
     {

@@ -18,7 +18,7 @@ internal sealed class DomainCheckpoints(
     private Dictionary<string, (string Stamp, DomainCheckpoint Checkpoint)> _read = [];
     private IReadOnlyList<DomainCheckpoint> _all = [];
     private string? _stamp;
-    private string? _prunedRun;
+    private int? _prunedRun;
 
     /// <summary>Whether libvirt may lack committed checkpoints. That must not count as their deletion.</summary>
     public bool ArePending => File.Exists(PendingFile);

@@ -1,6 +1,6 @@
-using System.Security.Cryptography;
 using System.Xml.Linq;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Libvirt.Rpc;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 
@@ -11,7 +11,7 @@ internal sealed class LibvirtUnreachableException(string message) : IOException(
 /// <param name="Id">libvirt's number for it.</param>
 /// <param name="IsRunning">Whether its CPUs run.</param>
 /// <param name="Disks">The target names of its disks.</param>
-internal sealed record DomainRun(string Id, bool IsRunning, IReadOnlyList<string> Disks);
+internal sealed record DomainRun(int Id, bool IsRunning, IReadOnlyList<string> Disks);
 
 /// <summary>A domain as this host's libvirt reports it.</summary>
 /// <param name="Xml">Its persistent XML without AkkaHa's metadata; for a transient domain, its live XML.</param>
@@ -42,79 +42,95 @@ internal sealed record LocalDomain(string Xml, DomainMarker? Marker, IReadOnlyLi
     public bool IsActive => LiveDevices is not null;
 }
 
-/// <summary>Reads and writes definitions with <c>virsh</c>. A failure is an <see cref="IOException"/>.</summary>
-internal sealed class DomainClient(Virsh virsh, TimeSpan timeout)
+/// <summary>Reads and writes definitions. A failure is an <see cref="IOException"/>.</summary>
+internal sealed class DomainClient(LibvirtApi libvirt, Virsh virsh, TimeSpan timeout)
 {
-    // Random, because a domain's XML can hold any text.
-    private static readonly string Separator = RandomNumberGenerator.GetHexString(32);
+    // libvirt completes a call whether or not its client waits, so none is cancelled.
+    public LibvirtApi Api { get; } = libvirt.Within(timeout);
 
-    /// <summary>Runs a command. Throws only if libvirt does not answer; a refusal is returned.</summary>
-    public async Task<VirshAnswer> TryAsync(IReadOnlyList<string> command, string input = "")
+    /// <summary>Throws only if libvirt does not answer; a refusal is returned.</summary>
+    public static async Task<T> AnsweredAsync<T>(Task<T> call)
+        where T : LibvirtAnswer
     {
-        // libvirt completes a command whether or not its client waits, so none is cancelled.
-        var answer = await virsh.RunAsync(input, timeout, CancellationToken.None, command).ConfigureAwait(false);
+        var answer = await call.ConfigureAwait(false);
         return answer.IsAnswered ? answer : throw new LibvirtUnreachableException(answer.Problem!);
     }
 
-    public async Task<string> RunAsync(IReadOnlyList<string> command, string input = "")
+    /// <summary>Throws if libvirt does not answer, or refuses.</summary>
+    public static async Task<T> RequireAsync<T>(Task<T> call)
+        where T : LibvirtAnswer
     {
-        var answer = await TryAsync(command, input).ConfigureAwait(false);
-        return answer.Problem is { } problem ? throw new IOException(problem) : answer.Output;
+        var answer = await AnsweredAsync(call).ConfigureAwait(false);
+        return answer.Problem is { } problem ? throw new IOException(problem) : answer;
     }
+
+    /// <summary>Runs <c>virsh</c>. Throws only if libvirt does not answer; a refusal is returned.</summary>
+    public Task<VirshAnswer> TryAsync(IReadOnlyList<string> command, string input = "") =>
+        AnsweredAsync(virsh.RunAsync(input, timeout, CancellationToken.None, command));
+
+    public async Task<string> RunAsync(IReadOnlyList<string> command, string input = "") =>
+        (await RequireAsync(TryAsync(command, input)).ConfigureAwait(false)).Output;
 
     public async Task<string[]> LinesAsync(params IReadOnlyList<string> command) =>
         (await RunAsync(command).ConfigureAwait(false)).Split('\n', StringSplitOptions.RemoveEmptyEntries);
 
     public async Task<Dictionary<Guid, string>> ListAsync() =>
-        (await LinesAsync("list", "--all", "--uuid", "--name").ConfigureAwait(false))
-        .Select(line => line.Split(' ', 2, StringSplitOptions.TrimEntries))
-        .ToDictionary(columns => Guid.Parse(columns[0]), columns => columns[^1]);
+        (await RequireAsync(Api.ListAsync()).ConfigureAwait(false)).Value!
+        .ToDictionary(domain => domain.Uuid, domain => domain.Name);
 
     /// <summary>The domain; null if libvirt does not have it.</summary>
     public async Task<LocalDomain?> ReadAsync(Guid uuid)
     {
-        // dominfo is last, so that a guest that has just crashed does not seem to run without its hot-plugged devices.
-        var dump = $"dumpxml {uuid} --security-info";
-        var (outputs, problem) = await BatchAsync($"{dump} --inactive", $"{dump} --migratable", $"dominfo {uuid}")
-            .ConfigureAwait(false);
-        if (outputs is not [var persistent, var live, var rows])
-            return await IsUnknownAsync(uuid).ConfigureAwait(false) ? null : throw new IOException(problem);
-        var info = Info(rows);
-        // virsh falls back to a domain that has the UUID as its name, as a restored copy may.
-        if (!info["UUID"].Contains($"{uuid}"))
+        var isGone = false;
+        async Task<T?> AskAsync<T>(Func<Guid, Task<LibvirtAnswer<T>>> query)
+        {
+            if (isGone)
+                return default;
+            var answer = await AnsweredAsync(query(uuid)).ConfigureAwait(false);
+            isGone = answer.IsUnknownDomain;
+            return answer.Problem is null || isGone ? answer.Value : throw new IOException(answer.Problem);
+        }
+
+        Task<string?> XmlAsync(XmlForm form) => AskAsync(_ => Api.XmlAsync(uuid, form | XmlForm.WithSecrets));
+
+        var persistent = await XmlAsync(XmlForm.Inactive).ConfigureAwait(false);
+        var live = await XmlAsync(XmlForm.Migratable).ConfigureAwait(false);
+        var isPersistent = await AskAsync(Api.IsPersistentAsync).ConfigureAwait(false);
+        var hasAutostart = await AskAsync(Api.HasAutostartAsync).ConfigureAwait(false);
+        var hasManagedSave = await AskAsync(Api.HasManagedSaveAsync).ConfigureAwait(false);
+        // The state is last, so that a guest that has just crashed does not seem to run without its hot-plugged devices.
+        if (await AskAsync(Api.StateAsync).ConfigureAwait(false) is not { } state)
             return null;
-        var domain = DomainElements.Parse(persistent);
-        var running = info["Id"].Contains("-") ? null : DomainElements.Parse(live);
+        var domain = DomainElements.Parse(persistent!);
+        var running = state.Domain.IsActive ? DomainElements.Parse(live!) : null;
         var devices = running is null ? null : LiveChanges.Between(domain, running);
-        var (isPersistent, isRunning) = (info["Persistent"].Contains("yes"), info["State"].Contains("running"));
-        return new LocalDomain(DomainMarker.Strip(persistent), DomainMarker.Of(domain), devices)
+        return new LocalDomain(DomainMarker.Strip(persistent!), DomainMarker.Of(domain), devices)
         {
             Name = domain.DomainName(),
             Cpu = running is null ? null : await RunningCpu.ReadAsync(domain, running, this).ConfigureAwait(false),
             Security = running is null ? null : SecurityModels.NamedBy(running),
-            Run = running is null ? null : new(info["Id"].First(), isRunning, [.. Targets(running)]),
+            Run = running is null ? null : new(state.Domain.Id, state.IsRunning, [.. Targets(running)]),
             IsPersistent = isPersistent,
-            Exemption = running is null ? null : DomainExemptions.Of(domain, running, isPersistent, isRunning),
-            HasAutostart = info["Autostart"].Contains("enable"),
-            HasManagedSave = info["Managed save"].Contains("yes"),
+            Exemption = running is null ? null : DomainExemptions.Of(domain, running, isPersistent, state.IsRunning),
+            HasAutostart = hasAutostart,
+            HasManagedSave = hasManagedSave,
         };
     }
 
-    public Task DefineAsync(string xml) => RunAsync(["define", "/dev/stdin"], xml);
+    /// <summary>What this host offers a domain's machine type, or libvirt's refusal.</summary>
+    public Task<LibvirtAnswer<string>> CapabilitiesAsync(MachineQuery machine) =>
+        AnsweredAsync(Api.CapabilitiesAsync(machine));
 
-    public Task MarkAsync(Guid uuid, DomainMarker marker) => RunAsync(
-        ["metadata", $"{uuid}", DomainMarker.Uri, "--config", "--key", DomainMarker.Prefix, "--set",
-            $"{marker.ToXml()}"]);
+    public Task DefineAsync(string xml) => RequireAsync(Api.DefineAsync(xml));
 
-    public Task SetAutostartAsync(Guid uuid, bool isOn) =>
-        RunAsync(isOn ? ["autostart", $"{uuid}"] : ["autostart", "--disable", $"{uuid}"]);
+    public Task MarkAsync(Guid uuid, DomainMarker marker) =>
+        RequireAsync(Api.SetMetadataAsync(uuid, $"{marker.ToXml()}", DomainMarker.Prefix, DomainMarker.Uri));
+
+    public Task SetAutostartAsync(Guid uuid, bool isOn) => RequireAsync(Api.SetAutostartAsync(uuid, isOn));
 
     /// <summary>Removes a definition. UEFI variables and TPM state stay: they may be on shared storage.</summary>
-    public Task UndefineAsync(Guid uuid, LocalDomain domain) => RunAsync(
-    [
-        "undefine", $"{uuid}", "--managed-save", "--snapshots-metadata", "--checkpoints-metadata", "--keep-nvram",
-        .. FirmwareState.TpmEmulators(DomainElements.Parse(domain.Xml)).Take(1).Select(_ => "--keep-tpm"),
-    ]);
+    public Task UndefineAsync(Guid uuid, LocalDomain domain) =>
+        RequireAsync(Api.UndefineAsync(uuid, FirmwareState.TpmEmulators(DomainElements.Parse(domain.Xml)).Any()));
 
     public async Task<IReadOnlyList<DomainSnapshot>> SnapshotsAsync(Guid uuid)
     {
@@ -162,34 +178,12 @@ internal sealed class DomainClient(Virsh virsh, TimeSpan timeout)
         return path.Problem is null ? path.Output.TrimEnd('\n') : null;
     }
 
-    /// <summary>The rows that <c>dominfo</c> prints, by name.</summary>
+    /// <summary>The rows of a table such as that of <c>domblkinfo</c>, by name.</summary>
     public static ILookup<string, string> Info(string output) => output.Split('\n')
         .Select(line => line.Split(':', 2, StringSplitOptions.TrimEntries)).ToLookup(row => row[0], row => row[^1]);
 
     private static IEnumerable<string> Targets(XElement domain) =>
         domain.Devices("disk").Select(disk => disk.Get("target", "dev")).OfType<string>();
-
-    /// <summary>
-    /// The outputs of several queries, or none and the problem. They share one virsh, whose start costs more than they
-    /// do.
-    /// </summary>
-    private async Task<(string[] Outputs, string Problem)> BatchAsync(params string[] queries)
-    {
-        var answer = await TryAsync([string.Join($"; echo {Separator}; ", queries)]).ConfigureAwait(false);
-        var outputs = answer.Output.Split(Separator);
-        // virsh goes on after an error, and its exit code is that of the last query.
-        var failed = Array.FindIndex(outputs, string.IsNullOrWhiteSpace);
-        if (answer.Problem is null && failed < 0 && outputs.Length == queries.Length)
-            return ([.. outputs.Select(output => output.TrimStart('\n'))], "");
-        return ([], answer.Problem
-            ?? (await TryAsync(queries[Math.Max(0, failed)].Split(' ')).ConfigureAwait(false)).Problem
-            ?? "the domain changed while it was read");
-    }
-
-    // A list of all domains would wait for each one that is in a slow hook.
-    private async Task<bool> IsUnknownAsync(Guid uuid) =>
-        (await TryAsync(["domname", $"{uuid}"]).ConfigureAwait(false)).Problem is { } problem
-        && problem.Contains("failed to get domain", StringComparison.Ordinal);
 
     private async Task<string?> CurrentSnapshotAsync(Guid uuid)
     {

@@ -122,8 +122,8 @@ internal sealed class DomainStore(
         WithAsync(uuid, domain => domain.CaptureAsync(name), cancellationToken);
 
     /// <summary>Defines and creates the domain under one lock, so that nothing undefines it in between.</summary>
-    public async Task<VirshAnswer> StartAsync(
-        VmDefinition guest, Token token, Func<string, Task<VirshAnswer>> create, CancellationToken cancellationToken)
+    public async Task<LibvirtAnswer> StartAsync(
+        VmDefinition guest, Token token, Func<string, Task<LibvirtAnswer>> create, CancellationToken cancellationToken)
     {
         try
         {
@@ -131,10 +131,10 @@ internal sealed class DomainStore(
         }
         catch (IOException e)
         {
-            return new VirshAnswer("", e.Message) { IsAnswered = e is not LibvirtUnreachableException };
+            return new LibvirtAnswer(e.Message) { IsAnswered = e is not LibvirtUnreachableException };
         }
 
-        async Task<VirshAnswer> CreateAsync(ManagedDomain domain)
+        async Task<LibvirtAnswer> CreateAsync(ManagedDomain domain)
         {
             var xml = await domain.PrepareStartAsync(guest.Id, Newest(guest), token).ConfigureAwait(false);
             cancellationToken.ThrowIfCancellationRequested();

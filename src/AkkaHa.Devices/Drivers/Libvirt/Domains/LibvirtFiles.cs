@@ -115,7 +115,7 @@ internal sealed class LibvirtFiles(LibvirtSettings settings)
         }
     }
 
-    private static string Xdg(string variable, string fallback) =>
+    public static string Xdg(string variable, string fallback) =>
         Environment.GetEnvironmentVariable(variable) is { Length: > 0 } directory
             ? directory
             : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), fallback);

@@ -112,7 +112,7 @@ internal sealed class ManagedDomain(
         return local;
     }
 
-    /// <summary>Prepares a start, and returns the XML for <c>virsh create</c>.</summary>
+    /// <summary>Prepares a start, and returns the XML to create the domain from.</summary>
     public async Task<string> PrepareStartAsync(ResourceId id, DriverDefinition committed, Token token)
     {
         var local = await InstallAsync(id, committed).ConfigureAwait(false);

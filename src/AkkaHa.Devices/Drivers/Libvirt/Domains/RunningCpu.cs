@@ -1,4 +1,5 @@
 using System.Xml.Linq;
+using AkkaHa.Devices.Drivers.Libvirt.Rpc;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 
@@ -10,12 +11,19 @@ internal static class RunningCpu
 {
     private const string InvariantTsc = "invtsc";
 
-    /// <summary>The command that prints this host's capabilities for a domain's machine type.</summary>
-    public static string[] Capabilities(XElement domain) => ["domcapabilities", .. Machine(domain, "--emulatorbin")];
+    /// <summary>A domain's machine. A generated domain leaves the emulator and the architecture to libvirt.</summary>
+    public static MachineQuery MachineOf(XElement domain) => new(
+        domain.Devices("emulator").FirstOrDefault()?.Value, domain.Element("os").Get("type", "arch"),
+        domain.Element("os").Get("type", "machine"), domain.Get("type"));
 
     /// <summary>The command that compares the CPU on its input with what this host offers the domain.</summary>
-    public static string[] Compare(XElement domain) =>
-        ["hypervisor-cpu-compare", "/dev/stdin", .. Machine(domain, "--emulator")];
+    public static string[] Compare(XElement domain)
+    {
+        var (emulator, architecture, machine, accelerator) = MachineOf(domain);
+        string[] options =
+            [$"--emulator={emulator}", $"--virttype={accelerator}", $"--arch={architecture}", $"--machine={machine}"];
+        return ["hypervisor-cpu-compare", "/dev/stdin", .. options.Where(option => !option.EndsWith('='))];
+    }
 
     /// <summary>The CPU as a custom model; null if the definition names one itself, or libvirt cannot tell.</summary>
     public static async Task<string?> ReadAsync(XElement defined, XElement live, DomainClient client)
@@ -23,15 +31,13 @@ internal static class RunningCpu
         var cpu = live.Element("cpu");
         if (cpu.Get("mode") is not ("host-passthrough" or "maximum"))
             return cpu?.Element("model") is not null && defined.Get("cpu", "mode") != "custom" ? Custom(cpu, []) : null;
-        return OfHost(await client.TryAsync(Capabilities(live)).ConfigureAwait(false), live);
+        return OfHost(await client.CapabilitiesAsync(MachineOf(live)).ConfigureAwait(false), live);
     }
 
     /// <summary>The CPU that a host would pass through to a domain; null if its capabilities omit it.</summary>
-    public static string? OfHost(VirshAnswer capabilities, XElement domain)
+    public static string? OfHost(LibvirtAnswer<string> capabilities, XElement domain)
     {
-        var modes = capabilities.Problem is null
-            ? DomainElements.Parse(capabilities.Output).Elements("cpu").Elements("mode")
-            : [];
+        var modes = capabilities.Value is { } xml ? DomainElements.Parse(xml).Elements("cpu").Elements("mode") : [];
         var model = modes.FirstOrDefault(mode => mode.Get("name") == "host-model" && mode.Element("model") is not null);
         var disabled = domain.Elements("cpu").Elements("feature")
             .Where(feature => feature.Get("policy") is "disable" or "forbid");
@@ -47,15 +53,6 @@ internal static class RunningCpu
             .Any(feature => feature.Get("name") == InvariantTsc && feature.Get("policy") is "require" or "force")
             ? "<cpu> has invtsc without a fixed frequency (add <timer name='tsc' frequency='HZ'/> to <clock>)"
             : null;
-
-    // A generated domain leaves the emulator and the architecture to libvirt.
-    private static IEnumerable<string> Machine(XElement domain, string emulatorOption) => new[]
-    {
-        $"{emulatorOption}={domain.Devices("emulator").FirstOrDefault()?.Value}",
-        $"--virttype={domain.Get("type")}",
-        $"--arch={domain.Element("os").Get("type", "arch")}",
-        $"--machine={domain.Element("os").Get("type", "machine")}",
-    }.Where(option => !option.EndsWith('='));
 
     // A guest gets invtsc only if it asks for it, and then only the TSC frequency matters.
     private static string Custom(XElement cpu, HashSet<string?> disabled) => new XElement(

@@ -4,6 +4,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Libvirt;
 using AkkaHa.Devices.Drivers.Libvirt.Checks;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
+using AkkaHa.Devices.Drivers.Libvirt.Rpc;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Libvirt;
 using AkkaHa.Devices.Processes;
@@ -20,6 +21,9 @@ public sealed class HostCheckTests(LibvirtDaemons daemons) : IClassFixture<Libvi
     private readonly TempFolder _folder = new();
     private readonly List<ToolCommand> _commands = [];
     private Func<ToolCommand, ToolResult, ToolResult> _edit = (_, result) => result;
+    private readonly List<PendingCall> _calls = [];
+    private Func<RpcMessage, RpcMessage> _editActiveList = reply => reply;
+    private EditedCalls? _libvirt;
     private HostCheck _check = null!;
     private LibvirtFiles _files = null!;
     private int _guests;
@@ -33,13 +37,21 @@ public sealed class HostCheckTests(LibvirtDaemons daemons) : IClassFixture<Libvi
             _commands.Add(command);
             return Task.FromResult(_edit(command, result));
         });
-        var client = new DomainClient(new Virsh(settings.Uri, tools), Real.Patience);
+        _libvirt?.Dispose();
+        _libvirt = new EditedCalls(settings.Uri, async call =>
+        {
+            _calls.Add(call);
+            var reply = await call.SendAsync();
+            return IsActiveList(call) ? _editActiveList(reply) : reply;
+        });
+        var client = new DomainClient(_libvirt.Api, new Virsh(settings.Uri, tools), Real.Patience);
         _files = new LibvirtFiles(settings);
         _check = new HostCheck(settings, client, _files, tools, _ => false, Real.Time);
     }
 
     public Task DisposeAsync()
     {
+        _libvirt?.Dispose();
         _folder.Dispose();
         return Task.CompletedTask;
     }
@@ -85,7 +97,7 @@ public sealed class HostCheckTests(LibvirtDaemons daemons) : IClassFixture<Libvi
         Assert.Contains($"the port 127.0.0.1:{port}", problem);
         Assert.Contains("the name lo", problem);
         Assert.Null(await ProblemAsync($"<graphics type='vnc' port='{port}' listen='127.0.0.2'/>"));
-        _edit = (command, result) => IsActiveList(command) ? result with { Output = $"{guest.Uuid}\n" } : result;
+        _editActiveList = reply => reply with { Body = new XdrWriter().Int(1).Domain(guest.Uuid).ToArray() };
         Assert.Empty(await _check.RunAsync([guest], default));
     }
 
@@ -95,15 +107,14 @@ public sealed class HostCheckTests(LibvirtDaemons daemons) : IClassFixture<Libvi
         var port = Ports.Free();
         using var guest = new TcpListener(IPAddress.Loopback, port);
         guest.Start();
-        _edit = (command, result) =>
+        _editActiveList = reply =>
         {
-            if (IsActiveList(command))
-                guest.Stop();
-            return result;
+            guest.Stop();
+            return reply;
         };
 
         Assert.Null(await ProblemAsync($"<graphics type='vnc' port='{port}'/>"));
-        Assert.Contains(_commands, IsActiveList);
+        Assert.Contains(_calls, IsActiveList);
     }
 
     [Fact]
@@ -159,8 +170,9 @@ public sealed class HostCheckTests(LibvirtDaemons daemons) : IClassFixture<Libvi
         async Task<(int All, int DryRuns)> CostAsync(int count)
         {
             _commands.Clear();
+            _calls.Clear();
             Assert.Empty(await _check.RunAsync(guests.Take(count), default));
-            return (_commands.Count, _commands.Count(IsDryRun));
+            return (_commands.Count + _calls.Count, _commands.Count(IsDryRun));
         }
 
         Assert.Equal(1, (await CostAsync(guests.Count)).DryRuns);
@@ -189,7 +201,7 @@ public sealed class HostCheckTests(LibvirtDaemons daemons) : IClassFixture<Libvi
 
     private static bool IsDryRun(ToolCommand command) => command.Arguments.Contains("domxml-to-native");
 
-    private static bool IsActiveList(ToolCommand command) => command.Arguments is [.., "list", "--uuid"];
+    private static bool IsActiveList(PendingCall call) => call.Procedure == Procedure.ListDomains && call.Flags == 1;
 
     private static string Nic(string source) => $"<interface type='network'><source {source}/></interface>";
 
