@@ -25,7 +25,7 @@ internal sealed class AreaChannel(IHeartbeatArea area, Func<TimeSpan> bootTime)
     /// <param name="onRead">Called only after a successful read.</param>
     public async Task ReadAsync(Guid cluster, Func<Guid>? newId, Action<HeartbeatImage, TimeSpan> onRead)
     {
-        if (Interlocked.Exchange(ref _reading, 1) == 1)
+        if (!TryBegin(ref _reading))
             return;
         try
         {
@@ -52,7 +52,7 @@ internal sealed class AreaChannel(IHeartbeatArea area, Func<TimeSpan> bootTime)
 
     public async Task WriteAsync(FreezePermit permit, HeartbeatRecord record)
     {
-        if (Interlocked.Exchange(ref _writing, 1) == 1)
+        if (!TryBegin(ref _writing))
             return;
         var isFeeder = record.Pulse == Pulse.DaemonDown;
         try
@@ -75,6 +75,14 @@ internal sealed class AreaChannel(IHeartbeatArea area, Func<TimeSpan> bootTime)
         }
     }
 
+    private bool TryBegin(ref int running)
+    {
+        var isFree = Interlocked.Exchange(ref running, 1) == 0;
+        if (!isFree)
+            area.OnStall();
+        return isFree;
+    }
+
     private static bool IsStorageError(Exception e) =>
-        e is IOException or UnauthorizedAccessException or TimeoutException;
+        e is IOException or UnauthorizedAccessException or TimeoutException or ObjectDisposedException;
 }

@@ -2,14 +2,19 @@ using System.Runtime.InteropServices;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Storage;
+using Microsoft.Win32.SafeHandles;
 
 namespace AkkaHa.Devices.Fencing.SelfFence;
 
 /// <summary>A heartbeat area in a file under <c>.akkaha</c> on a shared file system.</summary>
 internal sealed class FileHeartbeatArea(StorageDefinition storage, TimeProvider time) : IHeartbeatArea
 {
+    private static readonly TimeSpan HungRead = TimeSpan.FromSeconds(5);
+
     private readonly DeviceThread _thread = new($"heartbeat {storage.Name}");
-    private IDisposable? _held;
+    private SafeFileHandle? _held;
+    private SafeFileHandle? _reading;
+    private long _readSince;
 
     public string Storage => storage.Name;
 
@@ -52,9 +57,29 @@ internal sealed class FileHeartbeatArea(StorageDefinition storage, TimeProvider 
         return true;
     });
 
+    // A process that exits with an open NFS file waits for the server, and no signal ends that wait. The next daemon
+    // could then not start, and only a daemon can end a hold, which blocks the server. A thread's wait can be killed.
+    public void OnStall()
+    {
+        Detach(Interlocked.Exchange(ref _held, null));
+        // A detached read fails, so one that is only slow is left alone.
+        if (time.GetElapsedTime(Volatile.Read(ref _readSince)) > HungRead)
+            Detach(Interlocked.Exchange(ref _reading, null));
+    }
+
+    // Disposing closes no descriptor that a call still uses. Its number stays taken, by one that refuses all I/O.
+    private void Detach(SafeFileHandle? file) => _ = file is null ? Task.CompletedTask : RunAsync(() =>
+    {
+        using var inert = new SafeFileHandle(LibC.Open("/", LibC.OPath | LibC.OCloseOnExec, 0), ownsHandle: true);
+        using (file)
+            return !file.IsClosed && LibC.Duplicate(inert, file, LibC.OCloseOnExec) >= 0;
+    });
+
     private byte[] Read(Guid cluster)
     {
         using var file = Open(cluster, LibC.OReadOnly);
+        Volatile.Write(ref _readSince, time.GetTimestamp());
+        Volatile.Write(ref _reading, file);
         // The file's length may come from a cache, so only a short read shows its end.
         for (var size = 16 * HeartbeatFormat.BlockSize; size <= HeartbeatFormat.MaxSize; size *= 4)
         {
@@ -72,7 +97,7 @@ internal sealed class FileHeartbeatArea(StorageDefinition storage, TimeProvider 
     }
 
     // Opened for each call: a descriptor would keep reading a file that was deleted or replaced.
-    private Microsoft.Win32.SafeHandles.SafeFileHandle Open(Guid cluster, int access)
+    private SafeFileHandle Open(Guid cluster, int access)
     {
         var descriptor = LibC.Open(PathOf(cluster), access | LibC.ODirect | LibC.OSync | LibC.OCloseOnExec, 0);
         return descriptor >= 0 ? new(descriptor, ownsHandle: true) : throw new IOException(

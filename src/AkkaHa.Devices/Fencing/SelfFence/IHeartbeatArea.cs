@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace AkkaHa.Devices.SelfFence;
 
 /// <summary>
@@ -5,6 +7,7 @@ namespace AkkaHa.Devices.SelfFence;
 /// storage. They may hang with the storage, and fail with <see cref="IOException"/>. At most one read and one write are
 /// in progress at a time.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IHeartbeatArea
 {
     /// <summary>The name of the storage.</summary>
@@ -21,4 +24,9 @@ public interface IHeartbeatArea
 
     /// <summary>Releases what is kept open between calls, without blocking. The next call opens it again.</summary>
     void Close();
+
+    /// <summary>A call has not returned by the time of the next one. Must not block.</summary>
+    void OnStall()
+    {
+    }
 }

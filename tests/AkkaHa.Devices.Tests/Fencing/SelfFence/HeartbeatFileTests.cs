@@ -37,6 +37,22 @@ public sealed class HeartbeatFileTests : IDisposable
     }
 
     [Fact]
+    public async Task A_stalled_area_leaves_no_file_open_that_would_block_the_exit_of_the_process()
+    {
+        var records = Directory.CreateDirectory(Path.Combine(_directory, ".akkaha"));
+        var area = new FileHeartbeatArea(new StorageDefinition("nfs", StorageType.Dir, _directory, true), Real.Time);
+        await area.CreateAsync(_id, HeartbeatFormat.Header(_id));
+        await area.WriteAsync(_id, HeartbeatFormat.Offset(1, 0), _record);
+        var file = Assert.Single(records.GetFiles()).FullName;
+        bool IsOpen() => new DirectoryInfo("/proc/self/fd").GetFiles().Any(descriptor => descriptor.LinkTarget == file);
+        Assert.True(IsOpen());
+
+        area.OnStall();
+
+        Assert.True(SpinWait.SpinUntil(() => !IsOpen(), TimeSpan.FromSeconds(30)));
+    }
+
+    [Fact]
     public void Damage_never_hides_a_denial()
     {
         var random = new Random(1);
