@@ -57,25 +57,27 @@ internal static class NetworkCheck
                 var shared = underlyingDevices(cluster.Device!).Intersect(underlyingDevices(other.Device!)).ToList();
                 if (shared.Count > 0)
                     findings.Add(new Finding(
-                        true,
+                        other.Use == NetworkUses.SecondLink,
                         $"{other.Use} ({other.Where}) and cluster share {string.Join(" and ", shared)}: {Consequence(other.Use)}")
                     {
+                        IsOpen = true,
                         Network = other.Use,
                     });
             }
 
             if (uses.Any(u => SharesAddress(u.Use, u.Where)))
-                findings.Add(new Finding(
-                    true,
+                findings.Add(Warning(
                     "migration and cluster share one address: migration traffic can delay heartbeats. Set akkaha.network.migration, or limit akkaha.hypervisor.migration.bandwidth."));
         }
 
         if (!hasSecondLink)
-            findings.Add(new Finding(
-                true,
+            findings.Add(Warning(
                 "There is only one cluster link, so a switch failure loses quorum. Give every node a second-address on another switch."));
         return findings;
     }
+
+    // A site with one network works, so that is no failure.
+    private static Finding Warning(string text) => new(false, text) { IsOpen = true };
 
     private static string Consequence(string use) => use switch
     {

@@ -30,6 +30,8 @@ internal sealed record NetworkMount(string MountPoint, string Server)
 
     private static NetworkMount? Of(string[] fields) => fields[2] switch
     {
+        // A volume file names the servers.
+        "glusterfs" or "fuse.glusterfs" when fields[0].StartsWith('/') => new(Mounts.Unescape(fields[1]), ""),
         // server:/export or [2001:db8::1]:/export. Ceph separates several servers by commas; the first is used.
         "nfs" or "nfs4" or "ceph" or "glusterfs" or "fuse.glusterfs"
             when ServerOf(fields[0].Split(',')[0]) is { } server => new(Mounts.Unescape(fields[1]), server),
