@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using AkkaHa.Api.SignIn;
 using AkkaHa.Devices;
 using AkkaHa.Devices.Linux.Security;
@@ -17,6 +18,7 @@ namespace AkkaHa.Api;
 /// <param name="settings">The node's configuration.</param>
 /// <param name="node">The node's gateway.</param>
 /// <param name="time">The clock.</param>
+[method: EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ApiService(NodeSettings settings, NodeGateway node, TimeProvider time) : BackgroundService
 {
     private static readonly TimeSpan MaxStartDelay = TimeSpan.FromSeconds(5);
@@ -25,6 +27,7 @@ public sealed class ApiService(NodeSettings settings, NodeGateway node, TimeProv
     private readonly ILogger _log = NodeLog.StandardError;
 
     /// <summary>Creates a service that logs to its host's loggers instead of the console.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public ApiService(NodeSettings settings, NodeGateway node, TimeProvider time, ILoggerFactory loggers)
         : this(settings, node, time) => _log = node.RecentLog.Beside(loggers, time).CreateLogger<ApiService>();
 

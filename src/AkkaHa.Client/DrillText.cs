@@ -24,6 +24,8 @@ public static class DrillText
         Row(text, "Total failover", Seconds(report.FailoverSeconds)
             + (report.RtoSeconds is { } rto ? string.Create(CultureInfo.InvariantCulture, $" of {rto:0.#} s") : ""));
         Row(text, "Canary conflicts", report.Conflicts?.ToString(CultureInfo.InvariantCulture) ?? "-");
+        foreach (var loss in report.Timeline.Where(moment => moment.Event == "replica-used"))
+            Row(text, "Lost writes", loss.Text);
         if (report.Before is { } before)
             Row(text, "The one before", string.Create(
                 CultureInfo.InvariantCulture,

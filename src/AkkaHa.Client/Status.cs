@@ -52,7 +52,7 @@ public sealed record NodeStatus(
 /// <param name="Name">The display name.</param>
 /// <param name="Requested">The requested state.</param>
 /// <param name="Actual">
-/// The actual state, such as started, stopped, starting, migrating, fence, recovery or error; unknown if a node
+/// The actual state, such as started, stopped, adding, starting, migrating, fence, recovery or error; unknown if a node
 /// without a CRM cannot determine it.
 /// </param>
 /// <param name="Node">The assigned node; null if there is none.</param>

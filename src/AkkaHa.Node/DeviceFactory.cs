@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Security.Cryptography;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
@@ -27,6 +28,7 @@ namespace AkkaHa.Node;
 /// <param name="tools">Runs external programs.</param>
 /// <param name="embeddedGuest">The command that runs a guest of the embedded driver; null if there is none.</param>
 /// <param name="watchdogFeeder">The command that runs the watchdog feeder; null if there is none.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DeviceFactory(
     TimeProvider time, IToolRunner tools, IReadOnlyList<string>? embeddedGuest = null, IReadOnlyList<string>? watchdogFeeder = null)
 {
@@ -65,7 +67,7 @@ public sealed class DeviceFactory(
     internal async Task<bool> HasFeederAsync(NodeSettings settings) =>
         await Feeder(settings).TryStatusAsync(CancellationToken.None).ConfigureAwait(false) is not null;
 
-    private FeederClient Feeder(NodeSettings settings) =>
+    internal FeederClient Feeder(NodeSettings settings) =>
         new(FeederOf(settings) with { SecondDirectory = BootDirectoryOf(settings) }, watchdogFeeder ?? [], time);
 
     internal static FeederSettings FeederOf(NodeSettings settings)
@@ -83,7 +85,10 @@ public sealed class DeviceFactory(
     internal INodeFaults Faults(NodeSettings settings) => new NodeFaults(
         [.. settings.Nodes.Values.Where(peer => peer.Name != settings.Node).SelectMany(peer =>
             peer.SecondAddress is { } second ? [peer.Host, second.ToString()] : (string[])[peer.Host])],
-        tools);
+        tools)
+    {
+        Feeder = settings.Watchdog.Device is null ? null : Feeder(settings),
+    };
 
     /// <summary>The problems of the systemd unit that this process runs in, if any.</summary>
     public Task<IReadOnlyList<string>> UnitProblemsAsync(NodeSettings settings, CancellationToken stop) =>

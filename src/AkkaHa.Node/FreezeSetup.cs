@@ -70,6 +70,10 @@ internal static class FreezeSetup
             .ToImmutableDictionary(storage => storage.Name, storage => StandIn(storage, settings)!),
     };
 
+    /// <summary>Whether a storage heartbeat can keep the guests of a node with a watchdog running without quorum.</summary>
+    public static bool HasHeartbeat(NodeSettings settings) => settings.Lease.Freezes && Areas(settings).Count > 0
+        && WithoutArea(settings).All(storage => StandIn(storage, settings) is not null);
+
     private static List<Area> Areas(NodeSettings settings)
     {
         var storages = SharedStorages(settings).ToList();

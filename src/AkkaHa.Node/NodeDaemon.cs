@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Globalization;
 using System.Security.Cryptography;
 using Akka.Actor;
@@ -55,6 +56,7 @@ namespace AkkaHa.Node;
 /// Runs a node. It owns the VM host for the life of the process, and runs one actor system (an incarnation) at a time.
 /// An incarnation terminates when it is downed, quarantined or too long without quorum; the next one rejoins.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class NodeDaemon
 {
     private const int LeaveRetries = 6;
@@ -110,6 +112,15 @@ public sealed class NodeDaemon
     public async Task RunAsync(CancellationToken stop)
     {
         using var daemonLock = DaemonLock.Take(_settings.DataDirectory);
+        var uninstall = new HostUninstall(_settings, Gateway, _devices.Tools, _time, _log.Warn);
+        if (!uninstall.IsDone)
+            await RunNodeAsync(uninstall, stop).ConfigureAwait(false);
+        if (uninstall.IsDone)
+            await uninstall.FinishAsync(stop).ConfigureAwait(false);
+    }
+
+    private async Task RunNodeAsync(HostUninstall uninstall, CancellationToken stop)
+    {
         _settings = new TlsMemory(_settings.DataDirectory).Keep(_settings, _log.Warn);
         var credentials = _settings.Tls is null
             ? null
@@ -258,6 +269,7 @@ public sealed class NodeDaemon
         var report = new NodeDiagnostics(() => _settings, Gateway, _devices.Tools, _time);
         _ = credentials?.RenewWhenDueAsync(stop);
         var history = DriverSet.Members(hypervisor).OfType<IPlatformHistory>().FirstOrDefault();
+        var parts = new HostUninstall.Parts(guard, feeder, drivers.AwaitReleaseAsync, configHost.Retire);
         var isFirst = true;
         while (!stop.IsCancellationRequested && !File.Exists(configHost.RemovalMarker))
         {
@@ -266,10 +278,13 @@ public sealed class NodeDaemon
                 Reloaded = () => reloadable,
                 ConfigStore = configStore,
                 Credentials = credentials,
-                AnswerHostRequest = request => request is DiagnosticsRequest diagnostics
-                    ? report.AnswerAsync(diagnostics)
-                    : credentials?.AnswerAsync(request)
+                AnswerHostRequest = request => request switch
+                {
+                    DiagnosticsRequest diagnostics => report.AnswerAsync(diagnostics),
+                    UninstallRequest order => uninstall.AnswerAsync(order, parts),
+                    _ => credentials?.AnswerAsync(request)
                         ?? throw new InvalidOperationException("akkaha.tls is not set."),
+                },
                 AwaitRelease = drivers.AwaitReleaseAsync,
                 SendDisks = limit => drivers.SendDisksAsync(_log.Warn, limit),
                 OnIntervention =
@@ -318,6 +333,9 @@ public sealed class NodeDaemon
 
         heartbeat.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         freeze.Heartbeat.Close();
+        await uninstall.ReleaseAsync(parts).ConfigureAwait(false);
+        if (uninstall.IsDone)
+            return;
         if (!stop.IsCancellationRequested)
         {
             // If the process exited, systemd would keep restarting it.

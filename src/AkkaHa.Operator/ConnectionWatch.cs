@@ -7,18 +7,23 @@ namespace AkkaHa.Operator;
 internal sealed class ConnectionWatch : IDisposable
 {
     private readonly TaskCompletionSource<string> _reason = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<NodeEndpoint> _actual = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ActorSystem _system;
     private readonly IActorRef _listener;
 
     public ConnectionWatch(ActorSystem system, NodeEndpoint node)
     {
         _system = system;
-        _listener = system.ActorOf(Props.Create(() => new Listener(node, _reason)));
+        _listener = system.ActorOf(Props.Create(() => new Listener(node, _reason, _actual)));
+        system.EventStream.Subscribe(_listener, typeof(PeerHasOtherAddress));
         system.EventStream.Subscribe(_listener, typeof(ConnectionFailed));
     }
 
     /// <summary>Completes with an error message when the connection fails.</summary>
     public Task<string> Reason => _reason.Task;
+
+    /// <summary>Completes if the node answers only to another address.</summary>
+    public Task<NodeEndpoint> ActualEndpoint => _actual.Task;
 
     public void Dispose() => _system.Stop(_listener);
 
@@ -31,9 +36,19 @@ internal sealed class ConnectionWatch : IDisposable
 
     private sealed class Listener : ReceiveActor
     {
-        public Listener(NodeEndpoint node, TaskCompletionSource<string> reason) =>
-            Receive<ConnectionFailed>(
-                failure => failure.Remote.Host == node.Host && failure.Remote.Port == node.Port,
-                failure => reason.TrySetResult(Text(node, failure)));
+        public Listener(NodeEndpoint node, TaskCompletionSource<string> reason, TaskCompletionSource<NodeEndpoint> actual)
+        {
+            bool IsNode(Address address) => address.Host == node.Host && address.Port == node.Port;
+            Receive<ConnectionFailed>(failure =>
+            {
+                if (IsNode(failure.Remote))
+                    reason.TrySetResult(Text(node, failure));
+            });
+            Receive<PeerHasOtherAddress>(peer =>
+            {
+                if (IsNode(peer.Dialed))
+                    actual.TrySetResult(node with { Host = peer.Host, Port = peer.Port });
+            });
+        }
     }
 }

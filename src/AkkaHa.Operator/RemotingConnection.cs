@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using Akka.Actor;
 using Akka.Configuration;
@@ -12,6 +13,7 @@ namespace AkkaHa.Operator;
 internal sealed class RemotingConnection : IGatewayConnection
 {
     private readonly ActorSystem _system;
+    private readonly ConcurrentDictionary<(string Host, int Port), NodeEndpoint> _actual = [];
 
     public RemotingConnection(NodeEndpoint node)
     {
@@ -34,13 +36,27 @@ internal sealed class RemotingConnection : IGatewayConnection
         _system = ActorSystem.Create("akkaha-operator", config);
     }
 
-    public async Task<object> Ask(NodeEndpoint node, object message, TimeSpan timeout)
+    public Task<object> Ask(NodeEndpoint node, object message, TimeSpan timeout) =>
+        _actual.TryGetValue((node.Host, node.Port), out var actual)
+            ? Ask(actual, message, timeout, mayRedirect: false)
+            : Ask(node, message, timeout, mayRedirect: true);
+
+    private async Task<object> Ask(NodeEndpoint node, object message, TimeSpan timeout, bool mayRedirect)
     {
         using var failure = new ConnectionWatch(_system, node);
         try
         {
             var answer = Gateway(node).Ask<object>(message, timeout);
-            return await Task.WhenAny(answer, failure.Reason).ConfigureAwait(false) == answer
+            Task[] ends = mayRedirect ? [answer, failure.Reason, failure.ActualEndpoint] : [answer, failure.Reason];
+            var first = await Task.WhenAny(ends).ConfigureAwait(false);
+            if (first == failure.ActualEndpoint)
+            {
+                // The node has dropped the message, so even a command can be sent again.
+                _actual[(node.Host, node.Port)] = await failure.ActualEndpoint.ConfigureAwait(false);
+                return await Ask(node, message, timeout).ConfigureAwait(false);
+            }
+
+            return first == answer
                 ? await answer.ConfigureAwait(false)
                 : throw new OperatorException(await failure.Reason.ConfigureAwait(false));
         }

@@ -28,7 +28,7 @@ internal static class StatusJson
         })]),
         ["resources"] = new JsonArray([.. status.Resources.Select(r => (JsonNode)new JsonObject
         {
-            ["id"] = r.Id.ToString(), ["name"] = r.Name, ["requested"] = r.Requested, ["actual"] = r.Actual,
+            ["id"] = r.Id.ToString(), ["name"] = r.Name, ["requested"] = r.Requested, ["actual"] = r.ShownState,
             ["node"] = r.Node?.Value, ["reason"] = r.Reason,
             ["blockers"] = new JsonArray([.. r.Blockers.Select(b => (JsonNode)new JsonObject
             {

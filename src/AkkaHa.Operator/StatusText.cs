@@ -46,11 +46,17 @@ internal static class StatusText
             foreach (var resource in status.Resources)
             {
                 resources.AddText(
-                    resource.Id.ToString(), resource.Name, resource.Requested, resource.Actual,
+                    resource.Id.ToString(), resource.Name, resource.Requested, resource.ShownState,
                     resource.Node?.Value ?? "-");
             }
             console.Write(resources);
             console.WriteRemarks(status.Resources.Select(r => (GuestTitles.Of(r.Id, r.Name), Short(r))));
+        }
+
+        if (status.Nodes.FindAll(node => node.UnmanagedGuests > 0) is [_, ..] hosts)
+        {
+            var counts = string.Join(", ", hosts.Select(node => $"{node.UnmanagedGuests} on {node.Name}"));
+            console.WriteLine($"unmanaged guests, which do not fail over: {counts}. 'akkaha add' lists them");
         }
 
         var problems = ProblemList.Of(status);

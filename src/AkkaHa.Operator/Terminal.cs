@@ -2,7 +2,7 @@ using Spectre.Console;
 
 namespace AkkaHa.Operator;
 
-/// <summary>Console output and prompts.</summary>
+/// <summary>Console output.</summary>
 internal static class Terminal
 {
     private const int PageWidth = 80;
@@ -29,12 +29,4 @@ internal static class Terminal
             return AnsiConsole.Console;
         }
     }
-
-    /// <summary>Prompts for a secret without echo. It uses standard error, to keep standard output clean.</summary>
-    public static string AskSecret(string question) =>
-        AnsiConsole.Create(new AnsiConsoleSettings
-        {
-            Out = new AnsiConsoleOutput(Console.Error),
-            Interactive = InteractionSupport.Yes,
-        }).Prompt(new TextPrompt<string>(question).Secret());
 }

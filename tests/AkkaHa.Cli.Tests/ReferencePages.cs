@@ -11,6 +11,9 @@ internal static partial class ReferencePages
 {
     private const string Generated = "<!-- Generated: see testing.md, \"Generated files\". -->\n";
 
+    // A shorter table is easier to read again than to look up.
+    private const int MinRowsToRefer = 8;
+
     public static string Commands(Command root)
     {
         var page = new StringBuilder(Generated).Append("""
@@ -22,7 +25,8 @@ internal static partial class ReferencePages
 
             """);
         var common = root.Subcommands.Single(command => command.Name == "arm").Options.ToList();
-        AddTable(page, common);
+        AddTable(page, Rows(common));
+        List<(string Path, List<string> Rows)> earlier = [];
         foreach (var group in CommandGroups.Of(root))
         {
             page.Append($"\n## {group.Key}\n");
@@ -36,7 +40,7 @@ internal static partial class ReferencePages
         {
             page.Append($"\n### {path}\n\n{Escaped(command.Description)}\n");
             var own = command.Options.Where(o => o.Action is null && !common.Exists(c => c.Description == o.Description));
-            AddTable(page, command.Arguments.Concat<Symbol>(own));
+            AddParameters(path, Rows(command.Arguments.Concat<Symbol>(own)));
             foreach (var inner in command.Subcommands.Where(inner => !inner.Hidden))
             {
                 if (command.Name == "resource" && root.Subcommands.Any(top => top.Name == inner.Name))
@@ -44,6 +48,20 @@ internal static partial class ReferencePages
                 else
                     Add(inner, $"{path} {inner.Name}");
             }
+        }
+
+        void AddParameters(string path, List<string> rows)
+        {
+            var contained = earlier.Where(other => other.Rows.Count >= MinRowsToRefer && other.Rows.All(rows.Contains))
+                .OrderByDescending(other => other.Rows.Count).ToList();
+            earlier.Add((path, rows));
+            if (contained is [var (source, described), ..])
+            {
+                page.Append($"\nIt takes the parameters of [`{source}`](#{source.Replace(' ', '-')}).\n");
+                rows = [.. rows.Except(described)];
+            }
+
+            AddTable(page, rows);
         }
     }
 
@@ -98,12 +116,18 @@ internal static partial class ReferencePages
         }
     }
 
-    private static void AddTable(StringBuilder page, IEnumerable<Symbol> symbols)
+    private static List<string> Rows(IEnumerable<Symbol> symbols) =>
+    [
+        .. from symbol in symbols
+           where !symbol.Hidden
+           let name = symbol is Argument ? symbol.Name.ToUpperInvariant() : symbol.Name
+           select $"| `{Escaped(name)}` | {Escaped(symbol.Description)} |\n",
+    ];
+
+    private static void AddTable(StringBuilder page, List<string> rows)
     {
-        var rows = symbols.Where(symbol => !symbol.Hidden).Select(symbol =>
-            $"| `{Escaped(symbol is Argument ? symbol.Name.ToUpperInvariant() : symbol.Name)}` | {Escaped(symbol.Description)} |\n");
-        if (string.Concat(rows) is { Length: > 0 } table)
-            page.Append($"\n| parameter | description |\n| --- | --- |\n{table}");
+        if (rows.Count > 0)
+            page.Append($"\n| parameter | description |\n| --- | --- |\n{string.Concat(rows)}");
     }
 
     private static string Escaped(string? text) => Regex.Replace(text ?? "", "[|<*]", @"\$0").ReplaceLineEndings(" ");

@@ -56,6 +56,9 @@ public sealed class RenewalLabTests(ITestOutputHelper output) : IDisposable
         File.Move(Path.Combine(lab.Lab.Folder, "tls", "ca-key.pem"), Path.Combine(key, "ca-key.pem"));
         await TlsLab.Until("the key to be missed", async () => (await lab.Try("pve1", "certificate", "renew"))
             .Error.Contains("No reachable node has the key", StringComparison.Ordinal));
+        // A request is lost if it is sent while pve2 reconnects. The search for guests asks every node.
+        await TlsLab.Until("pve2 to reconnect", async () => await lab.Try("pve2", "add") is { ExitCode: 0 } search
+            && !(search.Output + search.Error).Contains("did not answer", StringComparison.Ordinal));
         await lab.Run("pve2", "certificate", "renew", "--folder", key, "--for", "60d");
         Assert.All(TlsLab.Nodes, node => Assert.Equal(60, Current(lab, node).Lifetime.TotalDays, tolerance: 0.01));
 

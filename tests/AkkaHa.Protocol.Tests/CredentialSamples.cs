@@ -42,6 +42,8 @@ internal static class CredentialSamples
         new CredentialsQuery(),
         new CredentialsReply(Book, Time),
         new PrepareRenewal(Node),
+        new TrustAuthority(Node, "root", IsSole: true) { Key = [4], By = "me" },
+        new AuthorityTrusted(["CN=old"]),
         new SigningRequest([1], [2]),
         new InstallCertificate(Node, [3]) { By = "me" },
         new RenewCertificates(Node, [Node], null),
@@ -50,5 +52,7 @@ internal static class CredentialSamples
         new DiagnosticsRequest(Node),
         new DiagnosticsRequest(Node, "text"),
         new DiagnosticsReply("text"),
+        new UninstallRequest(Node, IsCheck: true) { Released = [ResourceId.Vm(100)] },
+        new UninstallReply(IsReady: true),
     ];
 }

@@ -191,6 +191,7 @@ internal static class Samples
     {
         Phase = DrillPhase.Healing,
         CutsPower = true,
+        UsesWatchdog = true,
         PhaseSince = _time,
         By = "root@pve1",
         Rto = TimeSpan.FromSeconds(61),
@@ -430,6 +431,7 @@ internal static class Samples
         new DismissRolling(),
         new BeginDrill(DrillKind.PowerOff, _pve1) { Rto = TimeSpan.FromSeconds(61), RisksAll = true, IsForced = true, By = "root@pve1", At = _time, IsScheduled = true },
         new BeginDrill(DrillKind.PowerOff, _pve1) { CutsPower = true },
+        new BeginDrill(DrillKind.PowerOff, _pve1) { CutsPower = true, UsesWatchdog = true },
         .. RehearsalSamples.Commands,
         new ScheduleDrill(_schedule),
         new UnscheduleDrill(DrillKind.PowerOff, _pve1),

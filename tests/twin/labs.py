@@ -141,7 +141,7 @@ class Containers(Lab):
 
 
 class ProxmoxCluster(Containers):
-    """Running machines of tests/machines, in $MACHINES, that have Proxmox and AkkaHa. See docs/testing.md."""
+    """Running machines of tests/machines, in $MACHINES, that have Proxmox and AkkaHa. See docs/twin-test.md."""
 
     platform_check = "touch /etc/pve/twin"
 

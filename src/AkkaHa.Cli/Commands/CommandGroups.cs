@@ -9,7 +9,7 @@ internal static class CommandGroups
     [
         ("Set up the cluster", ["setup", "doctor", "config", "proxmox", "guard", "certificate", "api"]),
         ("Monitor", ["status", "problems", "alerts", "events", "explain", "plan", "storage"]),
-        ("Manage guests", ["add", "set", "remove", "resource", "migrate", "relocate", "console", "import"]),
+        ("Manage guests", ["add", "start", "stop", "set", "remove", "resource", "migrate", "relocate", "console", "import"]),
         ("Place guests", ["prefer", "group", "affinity", "rebalance"]),
         ("Maintain nodes", ["maintenance", "rolling", "node", "cluster", "shutdown-policy", "disarm", "arm"]),
         ("Recover", ["clear", "thaw", "fence", "quorum", "voter", "state"]),

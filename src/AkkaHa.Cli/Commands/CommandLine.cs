@@ -34,6 +34,9 @@ internal static class CommandLine
         var root = Root(runNode);
         return CommandRunner.Run(async () =>
         {
+            // Only now, because the help and the parser's errors would ask the cluster too.
+            if (args is [var directive, var line] && directive.StartsWith("[suggest", StringComparison.Ordinal))
+                NameCompletion.AddTo(root, line);
             var parsed = root.Parse(ProxmoxSyntax.Translate(args));
             // A command group without a subcommand prints its help instead of a usage error.
             var isBareGroup = parsed.UnmatchedTokens.Count == 0 && parsed.CommandResult.Command.Subcommands.Count > 0;
@@ -74,6 +77,8 @@ internal static class CommandLine
             PlacementCommands.PlanCommand(),
             AddCommand.Create(),
             ImportCommand.Create(),
+            ResourceCommands.Start(),
+            ResourceCommands.Stop(),
             ResourceCommands.Set(),
             PreferCommand.Create(),
             ResourceCommands.Remove(),

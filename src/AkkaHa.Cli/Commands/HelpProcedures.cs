@@ -21,9 +21,7 @@ internal static class HelpProcedures
             new("All nodes have lost their state", [
                 ("", "power off all nodes but one (pve1 in this example)"),
                 ("systemctl stop akkaha", "on pve1, like all further commands"),
-                ("akkaha state restore FILE --all-newer-are-lost --disarm", "newest backup"),
-                ("systemctl start akkaha", ""),
-                ("akkaha quorum expected 1 --dead pve2,pve3", "exclude the others"),
+                ("akkaha state restore FILE --all-newer-are-lost --start", "newest backup"),
                 ("", "keep the others off, or unplugged, until they can reach pve1"),
                 ("", "start them one at a time"),
                 ("akkaha voter add pve2", "for each node that is back"),
@@ -36,15 +34,13 @@ internal static class HelpProcedures
             new("The old machine still runs", [
                 ("akkaha maintenance pve3 --enable --wait", "drain the node"),
                 ("akkaha fence off pve3", "power it off"),
-                ("akkaha node replace pve3", ""),
-                ("akkaha setup --join pve1 --name pve3", "on the new machine"),
+                ("akkaha setup --join pve1 --name pve3 --replace", "on the new machine"),
                 ("akkaha fence test pve3", "once its devices control the new machine"),
                 ("akkaha maintenance pve3 --disable", "its guests come back"),
             ]),
             new("The old machine is dead", [
                 ("akkaha status", "follow its advice until pve3 is offline"),
-                ("akkaha node replace pve3", ""),
-                ("akkaha setup --join pve1 --name pve3", "on the new machine"),
+                ("akkaha setup --join pve1 --name pve3 --replace", "on the new machine"),
                 ("akkaha fence test pve3", "once its devices control the new machine"),
             ]),
         ],

@@ -10,10 +10,8 @@ internal static class UsageError
     // those of the example.
     private static readonly Dictionary<string, (string Line, string Example)> _synonyms = new(StringComparer.OrdinalIgnoreCase)
     {
-        ["start"] = ("set {0} --state started", "vm:100"),
-        ["enable"] = ("set {0} --state started", "vm:100"),
-        ["stop"] = ("set {0} --state stopped", "vm:100"),
-        ["shutdown"] = ("set {0} --state stopped", "vm:100"),
+        ["enable"] = ("start {0}", "vm:100"),
+        ["shutdown"] = ("stop {0}", "vm:100"),
         ["disable"] = ("set {0} --state disabled", "vm:100"),
         ["retry"] = ("clear {0}", "vm:100"),
         ["cleanup"] = ("clear {0}", "vm:100"),

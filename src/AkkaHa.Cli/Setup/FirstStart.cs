@@ -1,5 +1,8 @@
 using System.Diagnostics;
 using System.Net.Sockets;
+using AkkaHa.Cli.Commands.Doctor;
+using AkkaHa.Cli.Commands.Drills;
+using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Node.Checks;
@@ -14,25 +17,23 @@ namespace AkkaHa.Cli.Setup;
 /// The last part of <c>akkaha setup</c>: starts the daemon. If all nodes are up, it runs <c>doctor</c> and offers a
 /// failover drill.
 /// </summary>
-internal sealed class FirstStart(string file, TimeProvider time)
+internal sealed class FirstStart(string file, Questions? questions, TimeProvider time)
 {
-    private const string Canary = "vm:900";
-    private const string Service = "systemctl enable --now akkaha";
+    public const string Service = "systemctl enable --now akkaha";
 
     private static readonly TimeSpan _formTimeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan _startTimeout = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan _connectTimeout = TimeSpan.FromSeconds(2);
 
-    private static bool HasSystemd => Directory.Exists("/run/systemd/system");
+    public static bool HasSystemd => Directory.Exists("/run/systemd/system");
 
-    /// <param name="start">Whether to start the daemon; null to ask, if there is a terminal.</param>
+    /// <param name="starts">Whether to start the daemon.</param>
     /// <param name="next">The steps to list first, which are for other nodes.</param>
     /// <param name="stop">Cancels waiting. Nothing that was written or started is undone.</param>
-    public async Task Run(bool? start, IEnumerable<string> next, CancellationToken stop)
+    public async Task Run(bool starts, IEnumerable<string> next, CancellationToken stop)
     {
         var settings = SettingsReader.ReadFile(file);
-        var runs = (start ?? (Terminal.CanAsk && HasSystemd && Confirmed("Start the daemon now, and at each boot?", true)))
-            && await RunProcess(Service.Split(' '), stop).ConfigureAwait(false) == 0;
+        var runs = starts && await RunProcess(Service.Split(' '), stop).ConfigureAwait(false) == 0;
         if (runs)
             await WaitForDaemon(settings, stop).ConfigureAwait(false);
         var isComplete = runs && await IsComplete(settings, stop).ConfigureAwait(false);
@@ -41,18 +42,15 @@ internal sealed class FirstStart(string file, TimeProvider time)
             await Akkaha(stop, "doctor", "--config", file).ConfigureAwait(false);
         else
             await ShowUnmetRequirements(settings).ConfigureAwait(false);
-        var drill = Drill(settings);
-        if (isComplete && drill.Length > 0 && Terminal.CanAsk && Confirmed(
-            $"Run a failover drill now? It starts a 16 MiB test guest, then powers {drill[^1][^1]} off and on again. "
-            + "No other guest is at risk.",
-            false))
-        {
-            foreach (var step in drill)
-            {
-                if (await Akkaha(stop, step).ConfigureAwait(false) != 0)
-                    break;
-            }
+        if (!settings.Self.IsArbiter)
+            AnsiConsole.Write(FailureOutlook.Table(settings));
 
+        var target = DrillTarget(settings);
+        var drill = target is { } node ? DrillArguments(settings, node) : [];
+        var hasGuests = !isComplete || await HasUnmanagedGuests(settings).ConfigureAwait(false);
+        if (!hasGuests && target is not null && await IsDrillWanted(settings, target.Value).ConfigureAwait(false))
+        {
+            await Akkaha(stop, drill).ConfigureAwait(false);
             return;
         }
 
@@ -62,10 +60,49 @@ internal sealed class FirstStart(string file, TimeProvider time)
             steps.Add("once all nodes run: akkaha doctor");
         if (settings.Alerts is { Mail: not null } or { WebHook: not null })
             steps.Add("akkaha alerts test");
-        steps.AddRange(drill.Select(step => $"akkaha {string.Join(' ', step)}"));
-        await Console.Out.WriteLineAsync($"{Environment.NewLine}Next:").ConfigureAwait(false);
+        if (hasGuests && !settings.Self.IsArbiter)
+            steps.Add($"akkaha add --all{(HasReplication(settings) ? " --replicated" : "")}");
+        if (target is not null)
+            steps.Add($"akkaha {string.Join(' ', drill)}");
+        if (steps.Count > 0)
+            Console.WriteLine($"{Environment.NewLine}Next:");
         foreach (var step in steps)
-            await Console.Out.WriteLineAsync($"  {step}").ConfigureAwait(false);
+            Console.WriteLine($"  {step}");
+    }
+
+    private static string[] DrillArguments(NodeSettings settings, NodeName node)
+    {
+        // The wait for a watchdog can take most of the default limit.
+        string[] limit = settings.FenceLevels.ContainsKey(node) ? [] : ["--rto", "90s"];
+        return ["drill", "run", "power-off", node.Value, "--canary", .. limit];
+    }
+
+    private async Task<bool> IsDrillWanted(NodeSettings settings, NodeName target)
+    {
+        var fault = settings.FenceLevels.ContainsKey(target)
+            ? $"powers {target} off and on again"
+            : $"has the watchdog of {target} reset it";
+        var question = $"Run a failover drill now? It starts a tiny test guest, then {fault}. No other guest is at risk.";
+        return questions is not null && await questions.ConfirmAsync(question, byDefault: false).ConfigureAwait(false);
+    }
+
+    private static bool HasReplication(NodeSettings settings) =>
+        settings.DefaultDriver.Setup is IClusterPlatform platform && platform.ReplicatedStorages().Count > 0;
+
+    // A drill is refused if it would stop one.
+    private static async Task<bool> HasUnmanagedGuests(NodeSettings settings)
+    {
+        var endpoint = NodeEndpoint.Of(settings);
+        await using var client = OperatorClient.Start(endpoint);
+        try
+        {
+            var found = await client.Ask(endpoint, FoundGuestsRequest.Instance).ConfigureAwait(false);
+            return found.Nodes.Exists(node => node.Guests.Exists(guest => !guest.IsOff));
+        }
+        catch (OperatorException)
+        {
+            return true;
+        }
     }
 
     private async Task ShowUnmetRequirements(NodeSettings settings)
@@ -76,23 +113,16 @@ internal sealed class FirstStart(string file, TimeProvider time)
             Console.WriteLine($"!!  {point.Name}: {point.Problem}.\n      {point.Remedy}");
     }
 
-    /// <summary>The commands for a first failover drill; none without a fence device and a shared storage.</summary>
-    private static string[][] Drill(NodeSettings settings) =>
-        settings.Storages.Values.Select(s => s.Definition).FirstOrDefault(s => s.KeepsRecords) is { } storage
-        && settings.Nodes.Values.LastOrDefault(n =>
-            !n.IsArbiter && n.Name != settings.Node && settings.FenceLevels.ContainsKey(n.Name)) is { } node
-            ?
-            [
-                [
-                    "drill", "canary", Canary, "--disk",
-                    settings.DefaultDriver.Setup is IClusterPlatform
-                        ? $"{storage.Name}:auto"
-                        : $"{storage.Name}:{storage.PathOf("akkaha-canary.raw")}",
-                    "--on", node.Name.Value, "--wait",
-                ],
-                ["drill", "run", "power-off", node.Name.Value],
-            ]
-            : [];
+    /// <summary>The node for a first drill; null without fencing, or without a storage for the canary.</summary>
+    private static NodeName? DrillTarget(NodeSettings settings)
+    {
+        if (settings.Self.IsArbiter || NewCanary.DefaultDisk(settings) is null)
+            return null;
+        // The other hosts were set up like this one.
+        var hasWatchdogs = FailureOutlook.HasProvingWatchdog(settings);
+        return settings.Nodes.Values.LastOrDefault(node =>
+            !node.IsArbiter && node.Name != settings.Node && (hasWatchdogs || settings.FenceLevels.ContainsKey(node.Name)))?.Name;
+    }
 
     // systemctl returns before the daemon listens, and the checks would then report it as down.
     private async Task WaitForDaemon(NodeSettings settings, CancellationToken stop)
@@ -155,14 +185,11 @@ internal sealed class FirstStart(string file, TimeProvider time)
         }
     }
 
-    private static bool Confirmed(string question, bool defaultAnswer) =>
-        AnsiConsole.Prompt(new ConfirmationPrompt(Markup.Escape(question)) { DefaultValue = defaultAnswer });
-
     /// <summary>Runs another command in a child process, which prints its own output and can fail on its own.</summary>
     private static Task<int> Akkaha(CancellationToken stop, params string[] arguments) =>
         RunProcess([Environment.ProcessPath!, .. arguments], stop);
 
-    private static async Task<int> RunProcess(IReadOnlyList<string> command, CancellationToken stop)
+    public static async Task<int> RunProcess(IReadOnlyList<string> command, CancellationToken stop)
     {
         using var process = Process.Start(new ProcessStartInfo(command[0], command.Skip(1)))
             ?? throw new InvalidOperationException($"{command[0]} could not be started.");

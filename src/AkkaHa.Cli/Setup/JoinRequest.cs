@@ -1,11 +1,14 @@
 using System.Net;
 using System.Net.Sockets;
 using AkkaHa.Cli.Commands.Cluster;
+using AkkaHa.Cli.Import;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Network;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Node.Hocon;
 using AkkaHa.Node.Reload;
 using AkkaHa.Node.Settings;
@@ -17,6 +20,9 @@ namespace AkkaHa.Cli.Setup;
 /// <summary>The details of a joining host that a running cluster needs to add it.</summary>
 internal sealed record JoinRequest(NodeName Node, string? Address, string? Fqdn, string? Bmc, bool IsArbiter)
 {
+    /// <summary>Whether it takes the place of another machine with its name.</summary>
+    public bool Replaces { get; init; }
+
     /// <summary>This host's fully qualified name; null if it has none.</summary>
     public static string? LocalFqdn()
     {
@@ -36,7 +42,7 @@ internal sealed record JoinRequest(NodeName Node, string? Address, string? Fqdn,
     /// <summary>
     /// The local address that routes to a host; null if the name does not resolve, like an SSH alias.
     /// </summary>
-    public static string? LocalAddressToward(string host)
+    private static string? LocalAddressToward(string host)
     {
         try
         {
@@ -53,7 +59,22 @@ internal sealed record JoinRequest(NodeName Node, string? Address, string? Fqdn,
             ? text
             : throw new FormatException($"{option}: '{text}' is not a host name or an IP address.");
 
-    public IEnumerable<string> RemoteArguments()
+    /// <summary>Requests an invitation over SSH. <c>ssh</c> itself prompts for a password on the terminal.</summary>
+    public async Task<string> SendAsync(string host, IClusterPlatform? platform, CancellationToken stop)
+    {
+        // Proxmox nodes usually know each other's names only from corosync.conf.
+        if (LocalAddressToward(host) is null && NodeName.IsValid(host)
+            && platform?.Links(ImportFile.Lines).GetValueOrDefault(new NodeName(host)) is [var link, ..])
+            host = link;
+        var invite = string.Join(' ', (this with { Address = Address ?? LocalAddressToward(host) }).RemoteArguments());
+        string[] arguments = ["--", $"root@{HostText.Bare(host)}", "akkaha", "setup", invite];
+        return await TerminalTool.OutputAsync("ssh", arguments, stop).ConfigureAwait(false)
+            ?? throw new InvalidOperationException(
+                $"{host} returned no invitation. Fix the error above and try again. If SSH is unavailable, run on {host}: "
+                + $"akkaha setup {invite} > FILE; copy the file here, and run: akkaha setup --join - < FILE");
+    }
+
+    private IEnumerable<string> RemoteArguments()
     {
         (string Option, string? Value)[] options =
         [
@@ -61,7 +82,8 @@ internal sealed record JoinRequest(NodeName Node, string? Address, string? Fqdn,
             ("--bmc", Bmc is null ? null : $"{Node}={Bmc}"), ("--arbiter", IsArbiter ? Node.Value : null),
         ];
         return options.Where(each => each.Value is not null)
-            .Select(each => $"{each.Option} '{each.Value!.Replace("'", "'\\''", StringComparison.Ordinal)}'");
+            .Select(each => $"{each.Option} '{each.Value!.Replace("'", "'\\''", StringComparison.Ordinal)}'")
+            .Concat(Replaces ? ["--replace"] : []);
     }
 
     /// <summary>
@@ -100,7 +122,10 @@ internal sealed record JoinRequest(NodeName Node, string? Address, string? Fqdn,
         var values = SettingsDiff.Values(cluster);
         string? Copied(string key) => values.GetValueOrDefault($"akkaha.fencing.devices.{model.Name}.{key}")?.GetString();
         var file = Copied("password-file")!;
-        var bmc = await SetupBmc.Detect(Node, address, Copied("user")!, SecretFile.Read(file), file).ConfigureAwait(false);
+        var bmc = await SetupBmc.Detect(Node, address, Copied("user")!, SecretFile.Read(file), file, CancellationToken.None)
+            .ConfigureAwait(false);
+        if (SetupBmc.Refusal([bmc]) is { } refusal)
+            throw new FormatException($"{refusal} Give it the login of the other BMCs, or join without --bmc.");
         bmc.Print(Console.Error);
         var privilege = !bmc.Found.UsesRedfish && Copied("privilege") is { } level ? $", privilege = {level}" : "";
         return $"\nakkaha.fencing.devices.bmc-{Node} {{ {bmc.Settings}{privilege} }}"

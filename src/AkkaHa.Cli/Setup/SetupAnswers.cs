@@ -38,16 +38,46 @@ internal sealed record SetupAnswers
 
     public string? HeartbeatDisk { get; init; }
 
-    /// <summary>Whether softdog's timeout counts as a proof.</summary>
-    public bool AcceptsSoftdog { get; init; }
+    /// <summary>The platform's local storages whose disks it can replicate.</summary>
+    public IReadOnlyList<string> ReplicatedStorages { get; init; } = [];
+
+    /// <inheritdoc cref="IClusterPlatform.QuorumDevice" />
+    public string? QuorumDevice { get; init; }
+
+    public SetupWatchdog Watchdog { get; init; } = SetupWatchdog.None;
+
+    /// <summary>The timeouts that differ from the defaults, as HOCON.</summary>
+    public ImmutableList<string> Timeouts { get; init; } = [];
 
     public ImmutableSortedDictionary<NodeName, string> Bmcs { get; init; } = ImmutableSortedDictionary<NodeName, string>.Empty;
-
-    public string BmcUser { get; init; } = "";
 
     public ImmutableList<string> AlertMail { get; init; } = [];
 
     public string? AlertWebHook { get; init; }
+
+    public string ThirdVoteAdvice =>
+        "Two hosts need a third vote, or neither can tell the other's failure from a broken link. An arbiter gives it: "
+        + "AkkaHa on any third Linux machine, such as a NAS. It runs no guests."
+        + (LacksQuorumDevice ? $" {QuorumDeviceAdvice}" : "");
+
+    private bool LacksQuorumDevice => Driver.Setup is IClusterPlatform && QuorumDevice is null;
+
+    private static string QuorumDeviceAdvice =>
+        "Proxmox needs a third vote of its own, a QDevice, which can be the same machine. Without it, no guest can "
+        + "start while a host is down. Run: pvecm qdevice setup ADDRESS";
+
+    public static NodeName NameOfQuorumDevice(string host) =>
+        new(!IPAddress.TryParse(host, out _) && host.Split('.')[0] is var name && NodeName.IsValid(name) ? name : "qdevice");
+
+    /// <summary>The commands for the other nodes. The last host to join checks the cluster, and offers a drill.</summary>
+    public IEnumerable<string> JoinSteps(NodeName founder) =>
+        from node in Nodes.Keys
+        where node != founder
+        orderby node != Arbiter
+        // An arbiter's machine has other work, so it may have another name and not know those of the hosts.
+        select node == Arbiter
+            ? $"on {node} ({HostText.Bare(Nodes[node])}):  akkaha setup --join {HostText.Bare(Nodes[founder])} --name {node} --start"
+            : $"on {node}:  akkaha setup --join {founder} --start";
 
     /// <summary>Parses <c>pve1=10.0.0.1,pve2=10.0.0.2</c>. Spaces and semicolons also separate entries.</summary>
     public static ImmutableSortedDictionary<NodeName, string> Addresses(IEnumerable<string> typed, string option) =>
@@ -97,27 +127,34 @@ internal sealed record SetupAnswers
             Nodes = links.ToImmutableSortedDictionary(n => n.Key, n => HostText.Bracketed(n.Value[0])).SetItems(Nodes),
             SecondAddresses = links.Where(_ => hasSecondLink).ToImmutableSortedDictionary(n => n.Key, n => n.Value[1]),
             PlatformStorages = platform.Storages(Conversions.Quoted).RemoveRange(Storages.Keys),
+            ReplicatedStorages = platform.ReplicatedStorages(),
+            QuorumDevice = platform.QuorumDevice(ImportFile.Lines),
         };
     }
 
     /// <summary>A warning for each requirement of automatic failover that this cluster does not meet.</summary>
-    public IEnumerable<string> Warnings()
+    public IEnumerable<string> Warnings(NodeName founder)
     {
         if (Nodes.Count < 3)
         {
+            var name = QuorumDevice is null ? "NAME" : NameOfQuorumDevice(QuorumDevice).Value;
+            var machine = QuorumDevice is null ? "its machine" : $"the QDevice's machine ({QuorumDevice})";
             yield return string.Create(
                 CultureInfo.InvariantCulture,
                 $"Failover needs three votes, and this cluster has {Nodes.Count}. "
-                + $"Add nodes, or a vote-only third node with --arbiter NAME.");
+                + $"Add nodes, or an arbiter, which only votes. Once all hosts have joined, run on {machine}: "
+                + $"akkaha setup --join {HostText.Bare(Nodes[founder])} --name {name} --arbiter {name} --start");
         }
+        if (LacksQuorumDevice && Nodes.Keys.Count(node => node != Arbiter) == 2)
+            yield return QuorumDeviceAdvice;
         var without = Nodes.Keys.Where(node => node != Arbiter && !Bmcs.ContainsKey(node)).ToList();
-        if (!AcceptsSoftdog && without.Count > 0)
+        if (!Watchdog.Proves && without.Count > 0)
         {
             yield return $"{string.Join(", ", without)} {(without.Count == 1 ? "has" : "have")} no fence device. "
                 + "Without one or a hardware watchdog, an operator must confirm that a lost node is off before its "
                 + "guests fail over.";
         }
-        if (Storages.IsEmpty && PlatformStorages.IsEmpty)
+        if (Storages.IsEmpty && PlatformStorages.IsEmpty && ReplicatedStorages.Count == 0)
         {
             yield return "No shared storage is configured. "
                 + "Guests can fail over only if their disks are on shared storage.";

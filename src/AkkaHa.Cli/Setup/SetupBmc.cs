@@ -15,10 +15,16 @@ internal sealed record SetupBmc(NodeName Node, string Address, string User, stri
         + (Found is { UsesRedfish: true, Fingerprint: { } pinned } ? $", fingerprint = \"{pinned}\"" : "");
 
     public static async Task<SetupBmc> Detect(
-        NodeName node, string address, string user, string password, string passwordFile) => new(
+        NodeName node, string address, string user, string password, string passwordFile, CancellationToken stop) => new(
         node, address, user, passwordFile,
-        await BmcProbe.RunAsync(address, user, password, passwordFile, SystemClock.Instance, CancellationToken.None)
+        await BmcProbe.RunAsync(address, user, password, passwordFile, SystemClock.Instance, stop)
             .ConfigureAwait(false));
+
+    /// <summary>A sentence about the BMCs that refuse the login; null if none does.</summary>
+    public static string? Refusal(IEnumerable<SetupBmc> bmcs) =>
+        bmcs.Where(bmc => bmc.Found.RefusesLogin).ToList() is [var first, ..] all
+            ? $"The BMC of {string.Join(", ", all.Select(bmc => bmc.Node))} refuses the user '{first.User}' with that password."
+            : null;
 
     public void Print(TextWriter output)
     {
@@ -32,6 +38,8 @@ internal sealed record SetupBmc(NodeName Node, string Address, string User, stri
         output.WriteLine($"{title}: {(Found.UsesRedfish ? "Redfish" : "IPMI")}");
         if (Found is { UsesRedfish: true, Fingerprint: { } pinned })
             output.WriteLine($"    Pinned its certificate, SHA-256 {pinned}");
+        if (Found.IpmiError is { } untested)
+            output.WriteLine($"!!  Its login could not be tested: {untested}");
         if (Found is { HasRedfish: true, RedfishError: { } error })
             output.WriteLine($"!!  Its Redfish service {error}.");
     }

@@ -3,8 +3,11 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Storage;
+using AkkaHa.Node.Settings;
+using AkkaHa.Operator;
 using static AkkaHa.Node.Hocon.Conversions;
 
 namespace AkkaHa.Cli.Setup;
@@ -16,6 +19,9 @@ namespace AkkaHa.Cli.Setup;
 internal sealed class SetupFiles(string directory)
 {
     public string Node => Path.Combine(directory, "node.conf");
+
+    /// <summary>A configuration in another directory is not the one that this host's service runs.</summary>
+    public bool IsOfThisHost => Node == NodeOption.DefaultFile;
 
     public string Cluster => Path.Combine(directory, "cluster.conf");
 
@@ -58,8 +64,11 @@ internal sealed class SetupFiles(string directory)
         text.Append(CultureInfo.InvariantCulture, $"  tls.authority = {Quoted(Authority)}\n  api.users = {Quoted(Users)}\n");
         foreach (var (name, address) in answers.SecondAddresses)
             text.Append(CultureInfo.InvariantCulture, $"  nodes.{name}.second-address = {Quoted(address)}\n");
-        if (answers.AcceptsSoftdog)
-            text.Append("  watchdog.proves-with-softdog = on\n");
+        text.Append(answers.Watchdog.Acceptances("  "));
+        if (!answers.Timeouts.IsEmpty)
+            text.Append("  # A host may stall for 10 s. Shorter times speed up a failover by watchdog.\n");
+        foreach (var timeout in answers.Timeouts)
+            text.Append(CultureInfo.InvariantCulture, $"  {timeout}\n");
         if (answers.HeartbeatDisk is { } disk)
             text.Append(CultureInfo.InvariantCulture, $"  fencing.heartbeat-disk = {Quoted(disk)}\n");
         if (!answers.Storages.IsEmpty)
@@ -84,9 +93,27 @@ internal sealed class SetupFiles(string directory)
         return text.Append("}\n").ToString();
     }
 
-    public string NodeText(NodeName node, string address, int memoryMib, bool hasKvm) => string.Create(CultureInfo.InvariantCulture, $$"""
-        # This node's settings. See reference.conf for all settings and their defaults.
-        include {{Quoted(Cluster)}}
+    public string NodeText(NodeName node, string address) =>
+        "# This node's settings. See reference.conf for all settings and their defaults.\n"
+        + $"include {Quoted(Cluster)}\n{OwnText(node, address, HostFacts.MemoryMib() ?? 2048, HostFacts.HasKvm)}";
+
+    /// <summary>The settings that a node would have with this <c>cluster.conf</c>.</summary>
+    /// <exception cref="FormatException">They are invalid.</exception>
+    public NodeSettings Preview(string clusterText, NodeName node, string address)
+    {
+        try
+        {
+            // The certificates do not exist yet.
+            const string WithoutTls = "akkaha.tls { certificate = none, authority = \"\" }";
+            return SettingsReader.Read($"{clusterText}\n{OwnText(node, address, 2048, hasKvm: false)}{WithoutTls}", Cluster);
+        }
+        catch (SettingsException e)
+        {
+            throw new FormatException(e.Message, e);
+        }
+    }
+
+    private string OwnText(NodeName node, string address, int memoryMib, bool hasKvm) => string.Create(CultureInfo.InvariantCulture, $$"""
         akkaha {
           node = {{node}}
           data-directory = /var/lib/akkaha

@@ -3,7 +3,6 @@ using AkkaHa.Devices.Fencing.SelfFence.Disk;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage.San;
 using AkkaHa.Operator;
-using Spectre.Console;
 using static AkkaHa.Node.Hocon.Conversions;
 
 namespace AkkaHa.Cli.Setup;
@@ -45,15 +44,13 @@ internal static class SetupSan
     };
 
     /// <summary>The heartbeat disk that was given, or else one that the operator accepts; null for none.</summary>
-    public static async Task<string?> ChooseHeartbeatAsync(string? given, SetupAnswers answers)
+    public static async Task<string?> ChooseHeartbeatAsync(string? given, SetupAnswers answers, Questions? questions)
     {
+        static string Device(string path) => path.StartsWith("/dev/", StringComparison.Ordinal)
+            ? path
+            : throw new FormatException($"--heartbeat: '{path}' is neither /dev/GROUP/VOLUME nor a LUN.");
         if (given is not null)
-        {
-            return given.StartsWith("/dev/", StringComparison.Ordinal)
-                ? given
-                : throw new FormatException($"--heartbeat: '{given}' is neither /dev/GROUP/VOLUME nor a LUN.");
-        }
-
+            return Device(given);
         var hasSan = answers.Storages.Values.Any(location => Settings(location) is not null);
         var groups = hasSan || !answers.PlatformStorages.IsEmpty ? await SharedGroupsAsync().ConfigureAwait(false) : [];
         var offer = groups.Select(group => group.Name).FirstOrDefault(name => IsStorage(name, answers)) is { } chosen
@@ -62,16 +59,16 @@ internal static class SetupSan
         if (offer is null && !hasSan)
             return null;
         Console.WriteLine("With watchdogs, guests on a SAN need a heartbeat disk to survive a network outage.");
-        if (Terminal.CanAsk && offer is not null)
-            return AnsiConsole.Confirm(Markup.Escape($"Create {offer} (4 MiB) for it?")) ? offer : null;
-        if (!Terminal.CanAsk)
+        if (questions is null)
         {
             Console.WriteLine($"Not used: --heartbeat {offer ?? "DEVICE"}");
             return null;
         }
 
-        var typed = AnsiConsole.Prompt(new TextPrompt<string>("An empty LUN for it, empty for none:").AllowEmpty());
-        return typed.Length == 0 ? null : await ChooseHeartbeatAsync(typed, answers).ConfigureAwait(false);
+        if (offer is not null)
+            return await questions.ConfirmAsync($"Create {offer} (4 MiB) for it?", true).ConfigureAwait(false) ? offer : null;
+        return await questions.AskAsync("An empty LUN for it, empty for none", typed => typed == "" ? null : Device(typed))
+            .ConfigureAwait(false);
     }
 
     /// <summary>Formats the heartbeat disk, after creating it if it is a missing volume of a storage.</summary>

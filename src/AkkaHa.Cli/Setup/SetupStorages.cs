@@ -4,7 +4,6 @@ using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Storage.Ceph;
 using AkkaHa.Operator;
-using Spectre.Console;
 using static AkkaHa.Node.Hocon.Conversions;
 
 namespace AkkaHa.Cli.Setup;
@@ -16,21 +15,32 @@ namespace AkkaHa.Cli.Setup;
 internal static partial class SetupStorages
 {
     private const string Option = "--storage";
+    private const string None = "none";
 
-    /// <summary>Returns the storages given on the command line, or else offers those found on this host.</summary>
-    public static async Task<ImmutableSortedDictionary<string, string>> Choose(string[] given)
+    /// <summary>Takes the storages given on the command line, or else offers those found on this host.</summary>
+    /// <exception cref="FormatException">The option is invalid, or <paramref name="accept"/> has refused it.</exception>
+    public static async Task<SetupAnswers> ChooseAsync(
+        string[] given, Questions? questions, Func<ImmutableSortedDictionary<string, string>, SetupAnswers> accept)
     {
         if (given.Length > 0)
-            return SetupAnswers.StorageLocations(given, Option);
+            return accept(SetupAnswers.StorageLocations(given, Option));
         var tools = new ToolRunner(SystemClock.Instance);
         var pools = await StorageDiscovery.CephPoolsAsync("/etc/ceph", tools).ConfigureAwait(false);
         var san = await SetupSan.FindAsync().ConfigureAwait(false);
         var found = Offers(StorageDiscovery.SharedMounts(File.ReadLines("/proc/self/mounts")), pools, san);
-        if (Terminal.CanAsk)
-            return Ask(found);
-        foreach (var (name, location) in found)
-            await Console.Out.WriteLineAsync($"Found but not used: {Option} {name}={location}").ConfigureAwait(false);
-        return found.Clear();
+        if (questions is null)
+        {
+            foreach (var (name, location) in found)
+                await Console.Out.WriteLineAsync($"Found but not used: {Option} {name}={location}").ConfigureAwait(false);
+            return accept(found.Clear());
+        }
+
+        // A path that was found may contain a separator, so the offer is not parsed.
+        var offer = string.Join(", ", found.Select(each => $"{each.Key}={each.Value}").DefaultIfEmpty(None));
+        return await questions.AskAsync(
+            $"Shared storages (nfs=/mnt/vm, ceph=rbd:POOL, san=lvm:GROUP, or {None})",
+            typed => accept(typed == offer ? found : SetupAnswers.StorageLocations(typed == None ? [] : [typed], Option)),
+            offer).ConfigureAwait(false);
     }
 
     /// <summary>Gives each storage that was found a unique name.</summary>
@@ -73,20 +83,6 @@ internal static partial class SetupStorages
             where part.Success
             select $"{part.Name.Replace('_', '-')} = {Quoted(part.Value)}";
         return string.Join(", ", settings.Prepend("type = rbd"));
-    }
-
-    private static ImmutableSortedDictionary<string, string> Ask(ImmutableSortedDictionary<string, string> found)
-    {
-        var chosen = found.RemoveRange(
-            from offer in found
-            where !AnsiConsole.Confirm(Markup.Escape($"Use {offer.Value} as the storage '{offer.Key}'?"))
-            select offer.Key);
-        var question = $"{(chosen.IsEmpty ? "Shared" : "More")} storages (nfs=/mnt/vm, ceph=rbd:POOL, san=lvm:GROUP), "
-            + "empty for none:";
-        var typed = SetupAnswers.StorageLocations([AnsiConsole.Prompt(new TextPrompt<string>(question).AllowEmpty())], Option);
-        return typed.Keys.FirstOrDefault(chosen.ContainsKey) is { } twice
-            ? throw new FormatException($"{Option}: {twice} is named twice.")
-            : chosen.AddRange(typed);
     }
 
     // The capture groups are named after the settings.

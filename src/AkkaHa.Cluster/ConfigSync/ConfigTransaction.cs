@@ -59,15 +59,22 @@ internal sealed class ConfigTransaction : UntypedActor
             _node.NewUuid());
         AskNodes(new StageConfig(new(revision, proposal.Files), committed.Revision, _request.IsDryRun), staged =>
         {
-            var commit = new Submit(new CommitConfig(revision, proposal.Change)) { By = _request.By };
+            var commit = new Submit(new CommitConfig(revision, proposal.Change with { Disruptions = [] }))
+            {
+                By = _request.By,
+            };
             if (Refusal(staged, proposal.Base) is { } refusal)
                 Finish(refusal with { Reason = $"{refusal.Reason}\nNothing was changed." });
             else if (_request.IsDryRun)
-                Preview(proposal.Change, new ConfigReport(null, staged, _absent));
+                Check(proposal.Change, () => Finish(new ConfigReport(null, staged, _absent)));
             else if (staged.TrueForAll(result => result.Changes.IsEmpty))
                 Finish(new ConfigReport(null, staged, _absent));
+            else if (proposal.Change.Disruptions.IsEmpty)
+                Commit();
             else
-                AskCrm<CommandAccepted>(commit, _ => Install(revision, staged));
+                Check(proposal.Change, Commit);
+
+            void Commit() => AskCrm<CommandAccepted>(commit, _ => Install(revision, staged));
         });
     }
 
@@ -84,13 +91,20 @@ internal sealed class ConfigTransaction : UntypedActor
             : null;
     }
 
-    private void Preview(ConfigChange change, ConfigReport report)
+    private void Check(ConfigChange change, Action next)
     {
         SetReceiveTimeout(_node.Times.StatusTimeout);
         Context.Local(ActorNames.Replica).Tell(ReplicaStatusRequest.Instance);
-        Become(answer => Finish(answer is ReplicaStatus replica && change.Refusal(replica.Committed) is { } reason
-            ? new CommandRefused(reason) { IsInputWrong = true }
-            : report));
+        Become(answer =>
+        {
+            var reason = answer is ReplicaStatus replica
+                ? change.Refusal(replica.Committed)
+                : change.Disruptions.FirstOrDefault()?.Text;
+            if (reason is null)
+                next();
+            else
+                Finish(new CommandRefused(reason) { IsInputWrong = true });
+        });
     }
 
     private void Install(ConfigRevision revision, ImmutableList<NodeConfigResult> staged) =>

@@ -100,14 +100,16 @@ internal sealed class StatusReport(
         // The log still lists it as started, but its host may have been off since a site power cut.
         var isUnknown = resource is { Actual: ActualState.Started, Owner: { } owner }
             && observed?.HasNeverSeen(owner.Node) == true;
+        var isBeingAdded = observed is not null && Adoptions.IsUnderWay(resource, blockers, observed.Clock);
         return new ResourceStatus(
             resource.Id,
             resource.Definition.Name,
             resource.Requested.Word(),
             isUnknown ? "unknown" : resource.Actual.Word(),
             resource.Owner?.Node,
-            string.Join("; ", Remarks(resource, state, observed, blockers.Take(1))))
+            isBeingAdded ? "" : string.Join("; ", Remarks(resource, state, observed, blockers.Take(1))))
         {
+            IsBeingAdded = isBeingAdded,
             Blockers = [.. blockers.Take(BlockerStatus.MaxPerGuest).Select(b => BlockerStatus.Of(b, observed?.Clock))],
         };
     }
@@ -181,6 +183,8 @@ internal sealed class StatusReport(
         };
         if (record is { IsOnline: true, Leaving: not null } or { IsAwayEmptied: true })
             facts |= NodeFacts.IsLeaving;
+        if (settings().Fenceable?.Contains(name) == false)
+            facts |= NodeFacts.HasNoFenceDevice;
         if (record is { IsEvacuated: true } or { Leaving: not null }
             && Evacuations.Remaining(state, record, observed?.ReportOf(record)).Any())
             facts |= NodeFacts.HasGuests;
@@ -199,6 +203,7 @@ internal sealed class StatusReport(
             crm == name)
         {
             Facts = facts | NodeFacts.Known,
+            UnmanagedGuests = record is { IsOnline: true } ? observed?.ReportOf(record)?.Foreign.Guests ?? 0 : 0,
         };
     }
 

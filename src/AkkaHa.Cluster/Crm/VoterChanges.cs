@@ -26,7 +26,7 @@ internal sealed class VoterChanges(CrmContext crm, CrmLog log, CrmObserver obser
 
     public VotersReply Describe()
     {
-        var voters = log.Leader?.Voters.ToImmutableSortedDictionary(v => v.Key, v => v.Value.Describe());
+        var voters = log.Leader?.Voters.ToImmutableSortedDictionary(v => v.Key, v => v.Value.Summary(log.Leader.CommitIndex));
         return new(voters ?? ImmutableSortedDictionary<NodeName, string>.Empty, log.WaitsFor) { Silent = Silent };
     }
 

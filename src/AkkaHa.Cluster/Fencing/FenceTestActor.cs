@@ -222,6 +222,12 @@ internal sealed partial class FenceTestActor : TimedActor
                 + $"correct the secret or the account, then run: akkaha fence test {use.Node}"
             : $"fence device {use.Device} failed its test for {use.Node}; for details: akkaha fence test {use.Node}";
 
+    // Only other nodes switch this one's power, and a host often cannot reach its own BMC. An answer counts all the same.
+    private bool IsOwnAndUnreachable(FenceTestResult result) =>
+        result.Node == _node.Self && _node.Nodes.Count > 1 && result.Power == PowerState.Unknown.Word()
+        && _fencing.DevicesOf(result.Node).Find(device => device.Name == result.Device)
+            is { SwitchesPower: true } and not { Logins.Last.IsRefusal: true };
+
     private void RecordResults(FenceTestReport report)
     {
         // An isolated node cannot reach the devices either. Its loss of quorum has its own alert.
@@ -231,7 +237,7 @@ internal sealed partial class FenceTestActor : TimedActor
             return;
         }
 
-        var results = report.Results.DistinctBy(r => new DeviceUse(r.Node, r.Device))
+        var results = report.Results.Where(r => !IsOwnAndUnreachable(r)).DistinctBy(r => new DeviceUse(r.Node, r.Device))
             .ToDictionary(r => new DeviceUse(r.Node, r.Device));
         (_tested, var broken, var recovered) = _tested.Add(results.ToDictionary(r => r.Key, r => r.Value.Works));
         foreach (var use in broken)

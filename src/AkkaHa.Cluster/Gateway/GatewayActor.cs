@@ -77,6 +77,7 @@ internal sealed class GatewayActor : ReceiveActor
         Receive<IConfigRequest>(request => Context.Local(ActorNames.Config).Tell(request, Sender));
         Receive<ChangeNode>(Order);
         Receive<StorageStatusRequest>(request => Context.Local(ActorNames.Storage).Tell(request, Sender));
+        Receive<FenceTestRequest>(_ => _view.Reachable.Any(IsPeer), TestFencing);
         Receive<FenceTestRequest>(fenceTest.Forward);
         Receive<LastFenceTestRequest>(fenceTest.Forward);
         Receive<FoundGuestsRequest>(_ => FindGuests(Sender));
@@ -113,6 +114,14 @@ internal sealed class GatewayActor : ReceiveActor
         Receive<LocalGuests>(AskReplica);
         Receive<Unanswered>(Diagnose);
         Receive<Diagnosed>(Answer);
+    }
+
+    private bool IsPeer(NodeName node) => node != _node.Self && _node.Nodes.ContainsKey(node);
+
+    private void TestFencing(FenceTestRequest request)
+    {
+        var (asker, peers) = (Sender, _view.Reachable.Where(IsPeer).OrderBy(_node.Arbiters.Contains).ToImmutableList());
+        Context.ActorOf(Props.Create(() => new FenceTestInquiry(_node, request, peers, asker)));
     }
 
     private void FindGuests(IActorRef asker)
@@ -205,8 +214,8 @@ internal sealed class GatewayActor : ReceiveActor
         var unreachable = new CommandRefused($"{node} does not answer.") { MayBeCommitted = true };
         if (!_node.Nodes.ContainsKey(node))
             Sender.Tell(new CommandRefused($"{node} is not in akkaha.nodes.") { IsInputWrong = true });
-        else if (_view.MembersBelow(FeatureLevel.Release04).Contains(node))
-            Sender.Tell(new CommandRefused($"{node} needs AkkaHa {FeatureLevel.Release04.Version()} for this."));
+        else if (_view.MembersBelow(request.Level).Contains(node))
+            Sender.Tell(new CommandRefused($"{node} needs AkkaHa {request.Level.Version()} for this."));
         else if (node != _node.Self && _node.HasLinkProbe && !_node.HasAnswered(node)
             && !_view.Reachable.Contains(node))
             Sender.Tell(unreachable);

@@ -63,6 +63,8 @@ internal sealed class HostDuties(LrmContext lrm, HostDevices devices)
             OnFaultInjected(Result("it does not support fault injection"));
         else if (fault.Kind == DrillKind.Partition)
             lrm.Await(faults.PartitionAsync(fault.Lasts), Result, Result);
+        else if (fault.Kind == DrillKind.PowerOff)
+            lrm.Await(faults.HangAsync(fault.Lasts), Result, Result);
         else
             lrm.Await(faults.StandStillAsync(fault.Lasts), Result, Result);
 

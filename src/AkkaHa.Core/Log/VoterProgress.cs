@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using AkkaHa.Core.Membership;
 
 namespace AkkaHa.Core.Log;
@@ -5,6 +6,7 @@ namespace AkkaHa.Core.Log;
 /// <summary>A leader's record of one voter's replication progress.</summary>
 /// <param name="Voter">The voter in the newest configuration.</param>
 /// <param name="Next">The next entry to send it.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record VoterProgress(Voter Voter, long Next)
 {
     /// <summary>
@@ -44,4 +46,10 @@ public sealed record VoterProgress(Voter Voter, long Next)
     public string Describe() => Learner is { } learner
         ? $"{Voter.Node} learner: {learner.Reason.Describe()}"
         : FormattableString.Invariant($"{Voter.Node} match {Match} next {Next}{(Probing ? " probing" : "")} round {AnsweredRound}");
+
+    /// <summary>The progress for an operator.</summary>
+    internal string Summary(long committed) => Learner is not null ? Describe()
+        : Match < 0 ? "no answer yet"
+        : Match >= committed ? "up to date"
+        : FormattableString.Invariant($"behind by {committed - Match} of the log's entries");
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
@@ -13,12 +14,18 @@ namespace AkkaHa.Core.State;
 /// <param name="Index">The log index of its record.</param>
 /// <param name="Subject">The node or resource it is about.</param>
 /// <param name="Text">What happened, as a sentence.</param>
-public sealed record Incident(long Index, string Subject, string Text);
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed record Incident(long Index, string Subject, string Text)
+{
+    /// <inheritdoc cref="RecordIncident.IsAdvice" />
+    internal bool IsAdvice { get; init; }
+}
 
 /// <summary>
 /// The state built from the committed log entries, which every CRM shares. Only <see cref="ClusterStateMachine"/>
 /// changes it.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClusterState : IStateSnapshot
 {
     /// <summary>How many incidents are kept.</summary>
@@ -167,9 +174,15 @@ public sealed record ClusterState : IStateSnapshot
     public ClusterState With(NodeRecord node) => this with { Nodes = Nodes.SetItem(node.Name, node) };
 
     /// <summary>The state with an incident recorded.</summary>
-    public ClusterState WithIncident(long index, string subject, string text)
+    public ClusterState WithIncident(long index, string subject, string text) =>
+        WithIncident(new Incident(index, subject, text));
+
+    internal ClusterState WithIncident(Incident incident)
     {
-        var incidents = Incidents.Add(new Incident(index, subject, text));
+        var incidents = Incidents.Add(incident);
         return this with { Incidents = incidents.Count > MaxIncidents ? incidents.RemoveAt(0) : incidents };
     }
+
+    internal ClusterState WithoutAdviceFor(NodeName node) =>
+        this with { Incidents = Incidents.RemoveAll(incident => incident.IsAdvice && incident.Subject == node.Value) };
 }

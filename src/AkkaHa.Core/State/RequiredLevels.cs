@@ -20,8 +20,8 @@ internal static class RequiredLevels
         AddResource add => Of(add.Definition),
         SetResource set => Of(set.Definition),
 
-        NoteBorrower or NoteData or ReleaseGuest { AwaitsWrites: true } or SetFreezeTerms { Terms.Holds: true } =>
-            FeatureLevel.Release05,
+        NoteBorrower or NoteData or ReleaseGuest { AwaitsWrites: true } or SetFreezeTerms { Terms.Holds: true }
+            or BeginDrill { UsesWatchdog: true } => FeatureLevel.Release05,
 
         NoteCopy { AwaitsRun: true } or WithdrawStop or DismissRolling or LeaveStorage { AreWritesFailing: true } =>
             FeatureLevel.Release04,

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace AkkaHa.Devices.Drills;
 
 /// <summary>Injects faults into this node for a drill. Each fault ends by itself, even if this process dies.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface INodeFaults
 {
     /// <summary>Cuts this node off from all others.</summary>
@@ -10,4 +13,8 @@ public interface INodeFaults
     /// <summary>Suspends this process, beginning a moment after the call.</summary>
     /// <returns>Null on success, or else the reason.</returns>
     Task<string?> StandStillAsync(TimeSpan lasts);
+
+    /// <summary>Does the same, and leaves the watchdog unfed meanwhile, so that it resets the host.</summary>
+    /// <returns>Null on success, or else the reason.</returns>
+    internal Task<string?> HangAsync(TimeSpan lasts) => Task.FromResult<string?>("it cannot withhold a keepalive");
 }

@@ -3,10 +3,11 @@ using System.Net;
 using System.Net.Sockets;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Watchdog;
 
 namespace AkkaHa.Devices.Drills;
 
-/// <summary>Injects faults on a Linux host, with <c>nft</c> and signals.</summary>
+/// <summary>Injects faults on a Linux host, with <c>nft</c>, signals and the watchdog feeder.</summary>
 internal sealed class NodeFaults(IReadOnlyCollection<string> peers, IToolRunner tools) : INodeFaults
 {
     private const string Table = "akkaha_drill";
@@ -21,6 +22,8 @@ internal sealed class NodeFaults(IReadOnlyCollection<string> peers, IToolRunner 
         sleep "$2"
         kill -CONT "$1"
         """;
+
+    public FeederClient? Feeder { get; init; }
 
     public async Task<string?> PartitionAsync(TimeSpan lasts)
     {
@@ -43,6 +46,17 @@ internal sealed class NodeFaults(IReadOnlyCollection<string> peers, IToolRunner 
     }
 
     public Task<string?> StandStillAsync(TimeSpan lasts) => Run(Suspend(Environment.ProcessId, lasts));
+
+    async Task<string?> INodeFaults.HangAsync(TimeSpan lasts)
+    {
+        if (Feeder is null)
+            return "it has no watchdog";
+        var problem = await Feeder.WithholdAsync(lasts).ConfigureAwait(false)
+            ?? await StandStillAsync(lasts).ConfigureAwait(false);
+        if (problem is not null)
+            await Feeder.WithholdAsync(TimeSpan.Zero).ConfigureAwait(false);
+        return problem;
+    }
 
     internal static ToolCommand Suspend(int process, TimeSpan lasts) => new(
         "setsid",

@@ -29,6 +29,10 @@ internal class DriverSetup
     /// <summary>Completes the host after that check.</summary>
     public virtual Task FinishAsync(SetupHost host, CancellationToken stop) => Task.CompletedTask;
 
+    /// <summary>Undoes those steps. The daemon has stopped its work, and has let the watchdog go.</summary>
+    /// <exception cref="InvalidOperationException">A step has failed.</exception>
+    public virtual Task UninstallAsync(DriverNode node, string file, IToolRunner tools) => Task.CompletedTask;
+
     public virtual Task<IEnumerable<Finding>> CheckSettingsAsync(SetupHost host) => Nothing;
 
     public virtual Task<IEnumerable<Finding>> CheckGuestsAsync(SetupHost host, IClusterQueries cluster) => Nothing;
@@ -43,7 +47,11 @@ internal interface IClusterPlatform
 
     string OwnNodeName { get; }
 
-    bool HasOnlySoftdog { get; }
+    /// <summary>How long after a node's failure the platform lets another node take its guests.</summary>
+    TimeSpan HandOverDelay { get; }
+
+    /// <summary>The address of a machine that only votes in the platform's own cluster; null if there is none.</summary>
+    string? QuorumDevice(Func<string, string[]> readLines);
 
     /// <summary>Each node's addresses by link number.</summary>
     Dictionary<NodeName, List<string>> Links(Func<string, string[]> readLines);
@@ -51,6 +59,13 @@ internal interface IClusterPlatform
     /// <summary>The storages that hold shared disks, each with its settings as HOCON.</summary>
     /// <exception cref="IOException">The platform does not answer. The call may also block.</exception>
     ImmutableSortedDictionary<string, string> Storages(Func<string, string> quote);
+
+    /// <summary>The local storages whose disks the platform can replicate to other nodes.</summary>
+    /// <exception cref="IOException">The platform does not answer. The call may also block.</exception>
+    IReadOnlyList<string> ReplicatedStorages();
+
+    /// <summary>The numbers of all its guests and templates.</summary>
+    IEnumerable<int> GuestNumbers();
 
     /// <summary>Creates a canary as the platform's guest, so that a drill takes the path of a real failover.</summary>
     /// <returns>The command that removes it.</returns>

@@ -21,7 +21,7 @@ internal static class StatusAnswers
             new NodeStatus(n.Name.Value, n.Condition, n.Boot, n.IsMember, n.IsReachable, n.Fence, n.IsCrm, n.Reason))];
 
     public static IReadOnlyList<ResourceStatus> Resources(Operators.ClusterStatus s) =>
-        [.. s.Resources.Select(r => new ResourceStatus(r.Id.ToString(), r.Name, r.Requested, r.Actual, r.Node?.Value, r.Reason))];
+        [.. s.Resources.Select(r => new ResourceStatus(r.Id.ToString(), r.Name, r.Requested, r.ShownState, r.Node?.Value, r.Reason))];
 
     public static StorageReport Of(Operators.StorageStatusReport r) => new(
         r.AnsweredBy.Value,

@@ -1,4 +1,5 @@
 using System.Globalization;
+using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Linux.Processes;
@@ -16,6 +17,9 @@ internal sealed class Checklist(NodeSettings settings, IToolRunner tools, TimePr
     public const string NoAnswer = "not checked, because the cluster did not answer";
 
     private const int LongestBackupDays = 7;
+
+    private static readonly TimeSpan PlatformTimeout = TimeSpan.FromSeconds(5);
+    private static readonly DeviceThread PlatformThread = new("checklist");
 
     /// <summary>Checks this host, and adds what the caller has learned from the cluster.</summary>
     public async Task<ChecklistReply> RunAsync(string? fenceProblem, string? capacityProblem, DrillReply? drills) => new(
@@ -59,12 +63,15 @@ internal sealed class Checklist(NodeSettings settings, IToolRunner tools, TimePr
         !settings.Self.IsArbiter && !NetworkMount.All().Any(mount => mount.Server.Length > 0)
             ? "not checked, because only the servers of mounted shares are known, and this host has none"
             : NetworkCheck.Run([(NetworkUses.Cluster, settings.Self.Host)], hasSecondLink: true)
-                .FirstOrDefault(f => f is { IsProblem: true, Network: not (null or NetworkUses.Cluster) })
+                .FirstOrDefault(f => (f.IsProblem || f.IsOpen) && f.Network is not (null or NetworkUses.Cluster))
                 ?.Text.TrimEnd('.');
 
     private async Task<string?> StorageProblemAsync()
     {
         var shared = settings.Storages.Values.Select(s => s.Definition).Where(s => s.IsShared).ToList();
+        if (shared.Count == 0 && settings.DefaultDriver.Setup is IClusterPlatform platform
+            && (settings.Self.IsArbiter || await HasReplicationAsync(platform).ConfigureAwait(false)))
+            return null;
         if (shared.Count == 0)
             return "none is configured, so other nodes cannot reach a guest's disks";
         // An arbiter runs no guest, and needs no storage.
@@ -75,6 +82,19 @@ internal sealed class Checklist(NodeSettings settings, IToolRunner tools, TimePr
             : StorageCheck.ProblemAsync(s, tools));
         var problems = await Task.WhenAll(checks).ConfigureAwait(false);
         return problems.OfType<string>().FirstOrDefault()?.TrimEnd('.');
+    }
+
+    private async Task<bool> HasReplicationAsync(IClusterPlatform platform)
+    {
+        try
+        {
+            return (await PlatformThread.RunAsync(platform.ReplicatedStorages, PlatformTimeout, time)
+                .ConfigureAwait(false)).Count > 0;
+        }
+        catch (Exception e) when (e is IOException or TimeoutException)
+        {
+            return false;
+        }
     }
 
     private async Task<string?> UpsProblemAsync()

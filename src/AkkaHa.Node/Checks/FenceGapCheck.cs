@@ -13,6 +13,9 @@ internal static class FenceGapCheck
     public static string? Problem(
         NodeSettings settings, ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<IFenceDevice>>> levels)
     {
+        // An arbiter does not know the hosts' watchdogs. The cluster's status reports their gaps.
+        if (settings.Self.IsArbiter)
+            return null;
         var shared = settings.Storages.Values.Select(storage => storage.Definition).Where(s => s.IsShared).ToList();
         var hasKnownClients = settings.Drivers.All(driver => driver.HasKnownCephClients);
         if (hasKnownClients && shared.Count > 0 && shared.TrueForAll(storage => storage.Fences))

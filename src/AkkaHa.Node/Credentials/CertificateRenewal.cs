@@ -25,6 +25,9 @@ internal sealed class CertificateRenewal(
     /// <summary>The current time, to renew only what is due; null to renew in any case.</summary>
     public DateTimeOffset? IfDueAt { get; init; }
 
+    /// <summary>Whether the old certificates come from another authority, which is being replaced.</summary>
+    public bool ChangesIssuer { get; init; }
+
     public string By { get; init; } = "";
 
     public async Task<RenewalReport> RunAsync(IEnumerable<NodeName> nodes) =>
@@ -66,7 +69,7 @@ internal sealed class CertificateRenewal(
     private NodeRenewal? Obstacle(NodeName node, X509Certificate2 old)
     {
         var facts = old.Facts();
-        if (!authority.HasIssued(old))
+        if (!ChangesIssuer && !authority.HasIssued(old))
             return new(node, RenewalOutcome.LeftAlone, $"{node}: left alone; its issuer is another ({old.Issuer}).");
         // Otherwise a node could obtain a key for anyone whose certificate it has seen.
         if (!CertificateNames.Names(old, node.Value) || book().RevocationOf(facts) is not null)

@@ -13,11 +13,8 @@ namespace AkkaHa.Node.Credentials;
 /// </summary>
 internal sealed class NodeCredentials : ICredentialHost
 {
-    /// <summary>Where <c>akkaha setup</c> puts the key, relative to the trusted <c>ca.pem</c>.</summary>
-    private const string AuthorityDirectory = "authority";
-
     private readonly NodeName _self;
-    private readonly TlsSettings _tls;
+    private readonly TrustedAuthorities _trusted;
     private readonly NodeGateway _gateway;
     private readonly TimeProvider _time;
     private readonly OwnCertificate _own;
@@ -26,8 +23,9 @@ internal sealed class NodeCredentials : ICredentialHost
 
     public NodeCredentials(Func<NodeSettings> settings, NodeGateway gateway, TimeProvider time, Action<string> warn)
     {
-        (_self, _tls, _gateway, _time) = (settings().Node, settings().Tls!, gateway, time);
-        _own = new OwnCertificate(_tls.Files, time);
+        (_self, _gateway, _time) = (settings().Node, gateway, time);
+        _own = new OwnCertificate(settings().Tls!.Files, time);
+        _trusted = new TrustedAuthorities(settings().Tls!.Files, time);
         _file = new CredentialFile(settings().DataDirectory, warn);
         List = new AccessList(
             _self.Value, () => settings().Nodes.Values.Select(n => new ListedNode(n.Names, n.Host, n.Port)), time);
@@ -54,6 +52,7 @@ internal sealed class NodeCredentials : ICredentialHost
         PrepareRenewal when _own.Prepare() is var (current, signingRequest) =>
             new SigningRequest([.. current], [.. signingRequest]),
         InstallCertificate install => new RenewalReport([Install(install)]),
+        TrustAuthority trust => Trust(trust),
         RenewCertificates renew when renew.Lifetime < CertificateRenewal.MinLifetime
             || renew.Lifetime > CertificateRenewal.MaxLifetime =>
             new CommandRefused("A certificate lasts from 1m to 36500d.") { IsInputWrong = true },
@@ -95,13 +94,25 @@ internal sealed class NodeCredentials : ICredentialHost
         return new(_self, RenewalOutcome.Renewed, text);
     }
 
+    private AuthorityTrusted Trust(TrustAuthority request)
+    {
+        if (!request.IsSole)
+        {
+            _trusted.Add(request.Root);
+            return new([]);
+        }
+
+        var dropped = _trusted.Keep(request.Root, request.Key.AsSpan());
+        var text = $"{_self} trusts only the new certificate authority";
+        _gateway.Record(new RecordEvent(EventKinds.CertificateRenewed, _self.Value, text) { By = request.By });
+        _gateway.Publish(new CertificateInstalled());
+        return new(dropped);
+    }
+
     private CredentialBook Book() => List.Book;
 
     private Task<object> AskAsync(IHostRequest request) =>
         _gateway.AskAsync(request, request.Timeout, CancellationToken.None);
 
-    private CertificateAuthority? Authority() => Path.GetDirectoryName(_tls.Authority) is { } trusted
-        ? new[] { Path.Combine(trusted, AuthorityDirectory), trusted }
-            .Select(directory => new CertificateAuthority(directory, _time)).FirstOrDefault(found => found.Exists)
-        : null;
+    private CertificateAuthority? Authority() => _trusted.WithKey;
 }

@@ -21,6 +21,7 @@ internal sealed partial class SecretFilter
     private static readonly string[] SecretFileKeys = ["password-file", "key-file", "keyring", "api.users"];
 
     private readonly string[] _secrets;
+    private readonly HashSet<string> _ownWords;
 
     public SecretFilter(NodeSettings settings)
     {
@@ -40,17 +41,23 @@ internal sealed partial class SecretFilter
                 .SelectMany(secret => new[] { secret, Uri.EscapeDataString(secret), Uri.UnescapeDataString(secret) })
                 .Distinct().OrderByDescending(secret => secret.Length),
         ];
+        _ownWords = OwnWords.Among(_secrets, settings);
     }
 
     public string Apply(string text)
     {
-        text = _secrets.Aggregate(text, Hide);
+        text = _secrets.Aggregate(
+            text, (rest, secret) => _ownWords.Contains(secret) ? HideAsPassword(rest, secret) : Hide(rest, secret));
         text = Credential().Replace(text, Hidden);
         text = UrlLogin().Replace(text, $"://{Hidden}@");
         text = UrlPath().Replace(text, $"$1/{Hidden}");
         text = QemuOption().Replace(text, $"$1{Hidden}");
         return Assignment().Replace(text, $"$1{Hidden}");
     }
+
+    // A gap in one of our own sentences would tell a reader the word that is missing.
+    private static string HideAsPassword(string text, string word) => Regex.Replace(
+        text, $"""(?<=(?: -[Pp] |(?i:--passw(?:or)?d |passw(?:or)?d: ?))['"]?|(?i:passw(?:or)?d) ['"]){word}\b""", Hidden);
 
     // A short password, such as "a", must not be cut out of every word.
     private static string Hide(string text, string secret) => secret.Length >= MinUncertainLength
@@ -61,7 +68,7 @@ internal sealed partial class SecretFilter
     private static bool IsUnusual(string part) =>
         part.Length >= 16 || !part.All(c => char.IsAsciiLetterLower(c) || c is '-' or '.');
 
-    private static IEnumerable<string> SecretFiles(NodeSettings settings)
+    public static IEnumerable<string> SecretFiles(NodeSettings settings)
     {
         var named =
             from setting in SettingsDiff.Values(settings)

@@ -177,10 +177,13 @@ internal sealed class ConfigStore : IConfigStore
     {
         try
         {
-            var keys = _started.File is null ? [] : SettingsDiff.ChangedKeys(_running, _files.Load().Settings);
-            return keys.Count == 0 ? null
-                : $"The files of {_started.Node} have changes that are not applied ({string.Join(", ", keys.Take(3))}). "
-                    + "Run there: 'akkaha config apply' for all nodes, or 'systemctl reload akkaha' for that one";
+            var edited = _started.File is null ? _running : _files.Load().Settings;
+            if (SettingsDiff.ChangedKeys(_running, edited) is not [_, ..] keys)
+                return null;
+            var advice = DisruptiveChanges.Of(_running, edited).FirstOrDefault()?.Text.TrimEnd('.')
+                ?? "Run there: 'akkaha config apply' for all nodes, or 'systemctl reload akkaha' for that one";
+            return $"The files of {_started.Node} have changes that are not applied ({string.Join(", ", keys.Take(3))}). "
+                + advice;
         }
         // The message could quote a secret.
         catch (SettingsException)

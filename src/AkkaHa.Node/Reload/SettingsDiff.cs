@@ -61,7 +61,10 @@ internal static class SettingsDiff
             .. from old in running.Storages
                where next.Storages.GetValueOrDefault(old.Key)?.Definition.Path != old.Value.Definition.Path
                select old.Key,
-        ]);
+        ])
+    {
+        Disruptions = [.. DisruptiveChanges.Of(running, next)],
+    };
 
     /// <summary>A line for each removed and each added value.</summary>
     public static IEnumerable<string> Lines(NodeSettings before, NodeSettings after)

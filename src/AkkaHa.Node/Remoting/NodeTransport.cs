@@ -255,6 +255,8 @@ internal sealed class NodeTransport : Transport, IPeerConnections
                 if (!_callers.AcceptHandshake(peer, isOutbound))
                     throw new IOException($"{Callers.AddressOf(peer)} has reconnected with a new actor system.");
                 _connections.Forget(Callers.AddressOf(peer), $"{Callers.AddressOf(peer)} is reachable again.");
+                if (isOutbound && peer.Origin is { } origin && Callers.AddressOf(peer) != AddressOf(remote))
+                    System.EventStream.Publish(new PeerHasOtherAddress(remote, origin.Host, (int)origin.Port));
             },
             Refused = isOutbound
                 ? reason => ReportFailure(remote, "refused the connection", reason, isRefusal: true)

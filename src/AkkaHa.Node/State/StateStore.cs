@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using Akka.Actor;
@@ -15,6 +16,7 @@ namespace AkkaHa.Node.State;
 /// <summary>The content of a journal or backup.</summary>
 /// <param name="Replica">The replica, as the next start would recover it.</param>
 /// <param name="State">The committed state.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StateContent(Replica Replica, ClusterState State)
 {
     /// <summary>A human-readable summary.</summary>
@@ -27,6 +29,7 @@ public sealed record StateContent(Replica Replica, ClusterState State)
 }
 
 /// <summary>Backs up, verifies and restores a node's SQLite journal. A backup works while it is in use.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class StateStore
 {
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromMinutes(2);
@@ -36,12 +39,18 @@ public static class StateStore
 
     /// <summary>Copies the journal of a node, running or not, and checks the copy.</summary>
     /// <exception cref="StateException">There is no journal, the file exists, or the copy is damaged.</exception>
-    public static async Task<StateContent> BackUp(string dataDirectory, string file, NodeName node)
+    public static Task<StateContent> BackUp(string dataDirectory, string file, NodeName node) =>
+        BackUp(dataDirectory, file, node, []);
+
+    internal static async Task<StateContent> BackUp(
+        string dataDirectory, string file, NodeName node, IReadOnlyList<AttachedFile> attachments)
     {
         StateFile.CopyToNew(JournalIn(dataDirectory), file);
         StateContent content;
         try
         {
+            if (attachments.Count > 0)
+                BackupAttachments.Write(file, attachments);
             content = await Verify(file, node).ConfigureAwait(false);
         }
         catch (StateException)
@@ -87,6 +96,7 @@ public static class StateStore
         var before = await ReadIfIntact(journal, node).ConfigureAwait(false);
         return await StateFile.ReadCopyAsync(file, async copy =>
         {
+            BackupAttachments.Take(copy);
             var content = await Read(
                 copy, file, node, backup => Restoration.Of(backup, before, mayOthersVote, disarms, now))
                 .ConfigureAwait(false);

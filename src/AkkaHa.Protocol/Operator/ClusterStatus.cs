@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
@@ -6,6 +7,7 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Protocol.Operator;
 
 /// <summary>Asks a node for the cluster status.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StatusRequest : IOperatorQuery<ClusterStatus>
 {
     /// <summary>The shared instance.</summary>
@@ -23,6 +25,7 @@ public sealed record StatusRequest : IOperatorQuery<ClusterStatus>
 /// <param name="IsReachable">Whether the failure detector considers it reachable.</param>
 /// <param name="Fence">Its fencing status; empty if there is none.</param>
 /// <param name="IsCrm">Whether it runs the active CRM.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeStatus(
     NodeName Name, string Condition, string Boot, string Reason, bool IsMember, bool IsReachable, string Fence, bool IsCrm)
 {
@@ -30,6 +33,9 @@ public sealed record NodeStatus(
     public const string AwaitsMachine = "; its new machine is waited for";
 
     internal NodeFacts Facts { get; init; }
+
+    /// <summary>How many guests run there without HA.</summary>
+    internal int UnmanagedGuests { get; init; }
 }
 
 /// <summary>What a node's texts in the status say, as data.</summary>
@@ -44,6 +50,7 @@ internal enum NodeFacts
     NeedsConfirmation = 8,
     IsFenced = 16,
     AwaitsMachine = 32,
+    HasNoFenceDevice = 64,
 }
 
 /// <summary>A resource in the status.</summary>
@@ -53,13 +60,20 @@ internal enum NodeFacts
 /// <param name="Actual">The actual state.</param>
 /// <param name="Node">The assigned node; null if there is none.</param>
 /// <param name="Reason">Why it is not running, or why it last failed; otherwise empty.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ResourceStatus(ResourceId Id, string Name, string Requested, string Actual, NodeName? Node, string Reason)
 {
     /// <summary>Why it is not started, the most important first.</summary>
     public ImmutableList<BlockerStatus> Blockers { get; init; } = [];
+
+    /// <summary>Whether it has just been added, and its host has yet to hand it over. It is not down.</summary>
+    internal bool IsBeingAdded { get; init; }
+
+    internal string ShownState => IsBeingAdded ? "adding" : Actual;
 }
 
 /// <summary>The cluster status, as seen by one node.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClusterStatus
 {
     /// <summary>The node that answers.</summary>

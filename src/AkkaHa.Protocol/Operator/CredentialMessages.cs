@@ -52,6 +52,26 @@ internal sealed record RenewCertificates(NodeName Node, ImmutableList<NodeName> 
     object IAttributedRequest.AttributedTo(string author) => this with { By = author };
 }
 
+/// <summary>A step of replacing the authority: first all nodes trust the new one too, and in the end only that.</summary>
+/// <param name="Node">The node.</param>
+/// <param name="Root">The new authority's certificate (PEM).</param>
+/// <param name="IsSole">Whether the node stops trusting all others, and gives up their keys.</param>
+internal sealed record TrustAuthority(NodeName Node, string Root, bool IsSole)
+    : IHostRequest, IOperatorRequest<AuthorityTrusted>, IAttributedRequest
+{
+    /// <summary>With <see cref="IsSole"/>: the key (PEM) for the node to keep; empty for none.</summary>
+    public ImmutableArray<byte> Key { get; init; } = [];
+
+    public string By { get; init; } = "";
+
+    FeatureLevel IHostRequest.Level => FeatureLevel.Release05;
+
+    object IAttributedRequest.AttributedTo(string author) => this with { By = author };
+}
+
+/// <param name="Dropped">The authorities that the node no longer trusts.</param>
+internal sealed record AuthorityTrusted(ImmutableList<string> Dropped);
+
 internal enum RenewalOutcome
 {
     Renewed,

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Protocol.Operator;
@@ -6,6 +7,9 @@ namespace AkkaHa.Protocol.Operator;
 internal interface IHostRequest : IOperatorRequest
 {
     NodeName Node { get; }
+
+    /// <summary>The first release that knows it.</summary>
+    FeatureLevel Level => FeatureLevel.Release04;
 }
 
 /// <summary>Asks a node for its part of a bug report, or to remove its secrets from <paramref name="Text"/>.</summary>
@@ -17,3 +21,20 @@ internal sealed record DiagnosticsRequest(NodeName Node, string? Text = null)
 
 /// <summary>A text without the secrets of the node that sends it.</summary>
 internal sealed record DiagnosticsReply(string Text);
+
+/// <summary>
+/// Asks a node to end its daemon for good while its guests keep running, or with <paramref name="IsCheck"/> only
+/// whether it could.
+/// </summary>
+internal sealed record UninstallRequest(NodeName Node, bool IsCheck) : IHostRequest, IOperatorRequest<UninstallReply>
+{
+    /// <summary>Removed guests, which the node hands back to their platform before it answers.</summary>
+    public ImmutableList<ResourceId> Released { get; init; } = [];
+
+    FeatureLevel IHostRequest.Level => FeatureLevel.Release05;
+
+    TimeSpan IOperatorRequest.Timeout => Released.IsEmpty ? TimeSpan.FromSeconds(20) : TimeSpan.FromMinutes(5);
+}
+
+/// <param name="IsReady">Whether the node manages no guest, and is disarmed. Unless this was a check, it now stops.</param>
+internal sealed record UninstallReply(bool IsReady);

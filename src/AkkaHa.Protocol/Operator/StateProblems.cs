@@ -45,7 +45,7 @@ internal static class StateProblems
         {
             Remedy = RemedyOf(node, status),
             Alternative = IsOff(node)
-                ? new($"akkaha node replace {node.Name}", "or replace the machine if it is broken")
+                ? new($"{Join(node, status)} --replace", "or replace it: run this on the new machine")
                 : null,
         };
     }
@@ -55,20 +55,27 @@ internal static class StateProblems
         if (node.Facts.HasFlag(NodeFacts.NeedsConfirmation))
             return new(
                 $"akkaha fence confirm {node.Name} --i-know-it-is-off", "only after verifying that it is powered off");
+        var hasDevice = !node.Facts.HasFlag(NodeFacts.HasNoFenceDevice);
         if (node.Condition == "lost")
-            return new($"akkaha fence test {node.Name}", "check its fence device");
+            return hasDevice ? new($"akkaha fence test {node.Name}", "check its fence device") : null;
         if (node.Facts.HasFlag(NodeFacts.AwaitsMachine))
-        {
-            return new(
-                $"akkaha setup --join {status.AnsweredBy} --name {node.Name}",
-                $"on the new machine; {node.Name} waits for it");
-        }
+            return new(Join(node, status), $"on the new machine; {node.Name} waits for it");
 
         var isExcluded = status.Findings.Exists(p => p.Kind == ProblemKinds.VoterExcluded && p.Subject == node.Name.Value);
         var when = isExcluded
             ? "only once it can reach this cluster, and one node at a time"
             : "power it on once you know why it failed";
-        return IsOff(node) ? new($"akkaha fence on {node.Name}", when) : null;
+        return !IsOff(node) ? null
+            : hasDevice ? new($"akkaha fence on {node.Name}", when)
+            : new($"akkaha events {node.Name}", $"see why it failed, then switch it on by hand{(isExcluded ? $", {when}" : "")}");
+    }
+
+    // An arbiter has no key of the authority, and so cannot invite.
+    private static string Join(NodeStatus node, ClusterStatus status)
+    {
+        var hosts = status.Nodes.Where(n => n is { IsReachable: true, Condition: not "arbiter" }).Select(n => n.Name);
+        var inviter = hosts.OrderBy(name => name != status.AnsweredBy).FirstOrDefault(status.AnsweredBy);
+        return $"akkaha setup --join {inviter} --name {node.Name}";
     }
 
     private static bool IsOff(NodeStatus node) =>
@@ -77,7 +84,7 @@ internal static class StateProblems
     private static Problem? OfGuest(ResourceStatus guest)
     {
         var isWanted = guest.Requested == "started";
-        if (guest.Actual is "started" or "migrating" || (!isWanted && guest.Actual != "error"))
+        if (guest.Actual is "started" or "migrating" || guest.IsBeingAdded || (!isWanted && guest.Actual != "error"))
             return null;
         var (kind, state) = guest.Actual switch
         {

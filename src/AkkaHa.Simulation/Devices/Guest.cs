@@ -36,6 +36,9 @@ internal sealed class Guest(VmDefinition definition, Token token, Boot boot, int
     /// <summary>The target of a manual migration shares this list with its source.</summary>
     public List<VmDisk> Attached { get; set; } = [];
 
+    /// <summary>Whether it can borrow shared disks. All disks of the replicated container are in its local copy.</summary>
+    public bool CanBorrow => Id.Kind == ResourceKind.Vm;
+
     /// <summary>Whether no CRM can know of <see cref="Attached"/> yet, so the oracles ignore it.</summary>
     public bool AreAttachedUnreported { get; set; }
 

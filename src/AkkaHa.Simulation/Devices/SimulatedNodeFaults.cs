@@ -40,6 +40,12 @@ internal sealed class SimulatedNodeFaults(Machine machine) : INodeFaults
         return Task.FromResult<string?>(null);
     }
 
+    Task<string?> INodeFaults.HangAsync(TimeSpan lasts)
+    {
+        machine.Watchdog.Withhold(lasts);
+        return StandStillAsync(lasts);
+    }
+
     public Task<string?> StandStillAsync(TimeSpan lasts)
     {
         var daemon = machine.Daemon;

@@ -20,6 +20,7 @@ internal sealed class SimulatedWatchdog(Machine machine, Coroutines loop) : IHol
     private TimeSpan _deadline;
     private TimeSpan _extension;
     private TimeSpan _lastDeadlineAt;
+    private TimeSpan _withheldUntil;
     private DaemonStandIn? _standIn;
     private HoldKeeper? _hold;
     private bool _isUnfed;
@@ -33,6 +34,9 @@ internal sealed class SimulatedWatchdog(Machine machine, Coroutines loop) : IHol
     public GuestHold? Hold { get; private set; }
 
     public bool? CanHold { get; set; } = true;
+
+    /// <summary>Whether it expires without resetting the machine.</summary>
+    public bool IsBroken { get; set; }
 
     public Task ReportAsync(TimeSpan leaseUntil)
     {
@@ -49,7 +53,7 @@ internal sealed class SimulatedWatchdog(Machine machine, Coroutines loop) : IHol
         _timeout = timeout;
         _interval = FeederSettings.FeedIntervalOf(timeout);
         _armedAt = machine.World.Elapsed;
-        _deadline = _extension = _lastDeadlineAt = TimeSpan.Zero;
+        _deadline = _extension = _lastDeadlineAt = _withheldUntil = TimeSpan.Zero;
         var boot = machine.Boot;
         StandIn(_standIn = new DaemonStandIn(
             machine.FreezeStore, name => new SimulatedHeartbeatArea(machine, loop, name), () => machine.BootTime,
@@ -69,6 +73,12 @@ internal sealed class SimulatedWatchdog(Machine machine, Coroutines loop) : IHol
         // The next check was scheduled for the expiry of the longer lease.
         if (isCut && IsArmed)
             ScheduleCheck(TimeSpan.Zero);
+    }
+
+    public void Withhold(TimeSpan lasts)
+    {
+        _withheldUntil = machine.BootTime + lasts;
+        ScheduleCheck(TimeSpan.Zero);
     }
 
     /// <summary>Disarms it, unless the machine has guests.</summary>
@@ -116,7 +126,7 @@ internal sealed class SimulatedWatchdog(Machine machine, Coroutines loop) : IHol
         var isHeld = now >= until && _hold!.Enforce();
         var decision = FeedDecision.Of(now.Ticks * 100, until.Ticks * 100, HoldHost.IsEmpty, isHeld);
         _hold!.Follow(now < until);
-        if (!decision.IsFed)
+        if (!decision.IsFed || now < _withheldUntil)
         {
             StopFeeding();
             ScheduleCheck(_interval);
@@ -143,9 +153,10 @@ internal sealed class SimulatedWatchdog(Machine machine, Coroutines loop) : IHol
         var generation = ++_resetGeneration;
         loop.After(fires - machine.World.Elapsed, () =>
         {
-            if (generation != _resetGeneration)
+            if (generation != _resetGeneration || IsBroken)
                 return;
-            machine.World.Oracles.Availability.WatchdogFires(machine);
+            if (machine.BootTime >= _withheldUntil)
+                machine.World.Oracles.Availability.WatchdogFires(machine);
             machine.Reset("its watchdog was not fed");
         });
     }

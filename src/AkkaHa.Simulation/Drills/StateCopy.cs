@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using AkkaHa.Cluster.StateLog;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Disks;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Node.Settings;
@@ -25,7 +26,9 @@ internal static class StateCopy
     /// </summary>
     public static SimulatedWorld Create(NodeSettings settings, Hocon.Config live, StateContent content, long seed)
     {
-        var state = content.State;
+        // Simulated machines have none of the real disks, so they could never show the same data.
+        var state = content.State.Resources.Values
+            .Aggregate(content.State, (copy, guest) => copy.With(guest with { Data = GuestData.Unknown }));
         var world = new SimulatedWorld(new WorldSettings
         {
             Seed = seed,

@@ -55,7 +55,7 @@ internal sealed class LeftoverSteps(SimulatedWorld world, OperatorClient client,
             .Where(each => each.Guest is { State: RunState.Running, Stage: MigrationStage.None, Attached.Count: 0 })
             .ToList();
         if (running.Find(each => each.Guest.Id == id) is not ({ } home, { } lender)
-            || running.Find(each => each.Host != home) is not ({ } host, { } borrower))
+            || running.Find(each => each.Host != home && each.Guest.CanBorrow) is not ({ } host, { } borrower))
             return;
         world.Trace.Add("operator", $"the disks of {id} are moved to {borrower.Id} on {host.Name}");
         home.ExitGuest(lender, GuestExitReason.Crashed, "it has lost its disks");

@@ -108,7 +108,7 @@ internal sealed class ManualOperations(SimulatedWorld world, OperatorClient clie
         {
             var host = world.Machine(on);
             if (isStopped && CanLendDisks(guest, host)
-                && host.Guests.Values.FirstOrDefault(g => g.State == RunState.Running) is { } repairer)
+                && host.Guests.Values.FirstOrDefault(g => g is { State: RunState.Running, CanBorrow: true }) is { } repairer)
             {
                 world.Trace.Add("operator", $"the disks of {id} are attached by hand to {repairer.Id} on {on}");
                 repairer.Attached.AddRange(guest.Definition.Disks);

@@ -26,7 +26,7 @@ public sealed class HelpTests
     [InlineData("", "akkaha prefer vm:100 pve2")]
     [InlineData("group add", "akkaha set vm:100 --group")]
     [InlineData("affinity add", "akkaha affinity add web apart vm:100 vm:101")]
-    [InlineData("state restore", "akkaha quorum expected 1 --dead pve2,pve3")]
+    [InlineData("state restore", "akkaha voter add pve2")]
     [InlineData("state restore", "restore nothing")]
     [InlineData("node replace", "1. akkaha maintenance pve3 --enable --wait")]
     [InlineData("node replace", "akkaha setup --join pve1")]
@@ -51,8 +51,8 @@ public sealed class HelpTests
     }
 
     [Theory]
-    [InlineData("start vm:101", "akkaha set vm:101 --state started")]
-    [InlineData("stop", "akkaha set vm:100 --state stopped")]
+    [InlineData("enable vm:101", "akkaha start vm:101")]
+    [InlineData("stop", "akkaha stop web01")]
     [InlineData("move vm:104 pve3", "akkaha migrate vm:104 pve3")]
     [InlineData("move 104 pve3", "akkaha migrate vm:104 pve3")]
     [InlineData("move", "akkaha migrate vm:100 pve2")]

@@ -13,7 +13,7 @@ public sealed class PageCertificateOfferTests : IDisposable
     [Theory]
     [InlineData("pve-ssl", "pve-ssl")]
     [InlineData("pveproxy-ssl", "pve-ssl", "pveproxy-ssl")]
-    public void Setup_uses_the_certificate_that_pveproxy_uses(string expected, params string[] present)
+    public async Task Setup_uses_the_certificate_that_pveproxy_uses(string expected, params string[] present)
     {
         foreach (var file in present.SelectMany(name => new[] { $"{name}.pem", $"{name}.key" }))
             _scratch.File(file, "");
@@ -21,20 +21,20 @@ public sealed class PageCertificateOfferTests : IDisposable
 
         var config = _scratch.File("node.conf", $$"""
             akkaha { node = pve1, data-directory = /var/lib/akkaha, nodes.pve1.address = "127.0.0.1:4400" }
-            {{offer.Settings(isWanted: true)}}
+            {{await offer.SettingsAsync(isWanted: true)}}
             """);
 
         var path = Path.Combine(_scratch.Folder, expected);
         Assert.Equal(new PemCertificate($"{path}.pem", $"{path}.key"), SettingsReader.ReadFile(config).Api.Certificate);
-        Assert.Empty(offer.Settings(isWanted: false));
+        Assert.Empty(await offer.SettingsAsync(isWanted: false));
     }
 
     [Fact]
-    public void Another_host_is_offered_nothing()
+    public async Task Another_host_is_offered_nothing()
     {
         var offer = new PageCertificateOffer(_scratch.Folder);
 
-        Assert.Empty(offer.Settings(isWanted: null));
-        Assert.Throws<FormatException>(() => offer.Settings(isWanted: true));
+        Assert.Empty(await offer.SettingsAsync(isWanted: null));
+        await Assert.ThrowsAsync<FormatException>(() => offer.SettingsAsync(isWanted: true));
     }
 }

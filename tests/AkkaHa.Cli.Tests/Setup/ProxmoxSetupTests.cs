@@ -38,6 +38,25 @@ public sealed class ProxmoxSetupTests : IDisposable
         Assert.Equal("127.0.0.1 127.0.1.1", $"{settings.Self.Host} {settings.Self.SecondAddress}");
     }
 
+    [Theory]
+    [InlineData("", "pvecm qdevice setup")]
+    [InlineData("quorum {\r\n device {\n net {\n  host: 127.0.0.9 # pi\n }\n }\n}\n", "--name qdevice --arbiter qdevice")]
+    [InlineData("quorum {\n device {\n net {\n  host: nas.example.org\n }\n }\n}\n", "--name nas --arbiter nas")]
+    public void Two_nodes_with_replicated_ZFS_lack_only_their_third_votes(string quorum, string advice)
+    {
+        Write("etc/pve/corosync.conf", quorum + string.Concat("12".Select(n =>
+            $"node {{\n name: pve{n}\n ring0_addr: 127.0.0.{n}\n}}\n")));
+        Write("etc/pve/storage.cfg", "zfspool: zfs\n\tpool tank\nzfspool: own\n\tpool own\n\tnodes pve1\n");
+        var typed = new SetupAnswers { Nodes = SetupAnswers.Addresses([], ""), Driver = new ProxmoxDriverType() };
+
+        var answers = typed.CompletedBy(new ProxmoxSetup(_host));
+
+        var warnings = string.Join('\n', answers.Warnings(new NodeName("pve1")));
+        Assert.Equal(["zfs"], answers.ReplicatedStorages);
+        Assert.Contains(advice, warnings, StringComparison.Ordinal);
+        Assert.DoesNotContain("shared storage", warnings, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Storages_follow_Proxmox_unless_the_configuration_names_them()
     {

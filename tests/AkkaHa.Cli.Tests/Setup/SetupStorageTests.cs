@@ -20,6 +20,6 @@ public sealed class SetupStorageTests
     [InlineData("ceph=rbd:vms:key=secret")]
     [InlineData("ceph=rbd:vms:id=a:id=b")]
     [InlineData("ceph=rbd:vms:keyring=relative")]
-    public Task A_malformed_pool_is_refused(string typed) =>
-        Assert.ThrowsAsync<FormatException>(() => SetupStorages.Choose([typed]));
+    public void A_malformed_pool_is_refused(string typed) =>
+        Assert.Throws<FormatException>(() => SetupAnswers.StorageLocations([typed], "--storage"));
 }

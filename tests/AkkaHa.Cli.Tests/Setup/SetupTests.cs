@@ -1,4 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
+using AkkaHa.Cli.Commands.Doctor;
 using AkkaHa.Cli.Setup;
 using AkkaHa.Node.Settings;
 
@@ -53,7 +54,7 @@ public sealed class SetupTests : IDisposable
         Assert.True(File.Exists(node.Tls!.Certificate));
         using var certificate = X509CertificateLoader.LoadPkcs12FromFile(node.Tls.Certificate, null);
         Assert.True(certificate.MatchesHostname("pve2.example.org"));
-        Assert.False(Directory.Exists(Path.Combine(second, "authority")), "the key of the authority stays on the first node");
+        Assert.Null(Devices.Fencing.SecretFile.Problem(Path.Combine(second, "authority", "ca-key.pem")));
     }
 
     [Fact]
@@ -88,6 +89,43 @@ public sealed class SetupTests : IDisposable
         var node = SettingsReader.ReadFile(Path.Combine(folder, "node.conf"));
         Assert.Equal(["witness"], node.Nodes.Values.Where(n => n.IsArbiter).Select(n => n.Name.Value));
         Assert.Equal(3, node.Voters.Count);
+    }
+
+    [Theory]
+    [InlineData("shared=/mnt/vm", "after 51.2 s", 2)]
+    [InlineData("", "after 36.2 s", 9.5)]
+    public async Task Hosts_with_only_watchdogs_may_stall_for_ten_seconds(string storage, string failover, double pause)
+    {
+        var folder = Path.Combine(_scratch.Folder, "new");
+
+        var made = await Akkaha.Run(
+            _scratch.Folder, "setup", "--folder", folder, "--name", "pve1", "--storage", storage, "--softdog", "--virtual-host",
+            "--nodes", "pve1=127.98.7.1,pve2=127.98.7.2,nas=127.98.7.3", "--arbiter", "nas");
+
+        Assert.True(made.ExitCode == 0, made.Error);
+        Assert.Contains("akkaha setup --join 127.98.7.1 --name nas --start", made.Output, StringComparison.Ordinal);
+        var file = Path.Combine(folder, "node.conf");
+        Assert.Equal("/dev/watchdog", SettingsReader.ReadFile(file).Watchdog.Device);
+        // This machine's own watchdog, if it has one, must not decide the result.
+        await File.AppendAllTextAsync(file, "akkaha.watchdog.device = \"emulated:/nowhere\"");
+        var node = SettingsReader.ReadFile(file);
+        Assert.Equal(
+            (11, 13, pause),
+            (node.Watchdog.Timeout.TotalSeconds, node.Lease.NodeTtl.TotalSeconds, node.Timing.AcceptablePause.TotalSeconds));
+        Assert.Equal([failover, "up to 10 s", "up to 15 min"], FailureOutlook.Rows(node).Select(row => row[^1]));
+        Assert.Empty(StallTolerance.ForNewCluster(node));
+    }
+
+    [Fact]
+    public void Doctor_offers_that_tolerance_to_a_running_cluster()
+    {
+        var node = SettingsReader.Read(
+            "akkaha { node = a, data-directory = /x, nodes.a.address = \"127.0.0.1:4400\", watchdog.device = /dev/watchdog }", "");
+
+        var offer = Assert.Single(ToleranceCheck.Of(node, null), f => f.Text.Contains("stall", StringComparison.Ordinal));
+
+        Assert.True(offer is { IsOpen: true, IsProblem: false });
+        Assert.Matches("stall for 2.4 s.*watchdog.timeout = 11s, lease.node-ttl = 13s", offer.Text);
     }
 
     [Fact]

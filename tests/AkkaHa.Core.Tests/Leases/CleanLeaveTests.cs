@@ -95,6 +95,20 @@ public class CleanLeaveTests
     }
 
     [Fact]
+    public void The_advice_to_replace_a_node_ends_when_it_is_followed_and_an_alarm_stays()
+    {
+        var other = Report() with { Identity = "machine-9", Session = new Session(new Boot(_pve1, new BootId("b2")), 1), AsOf = 99 };
+        Do(new LeaveNode(Report() with { IsLeaving = true }));
+        Do(new RecordIncident("pve1", "an alarm"));
+        Do(Assert.IsType<RecordIncident>(Assert.Single(Decide(other))));
+        Assert.Equal(2, _state.Incidents.Count);
+
+        Do(new ReplaceMachine(_pve1));
+
+        Assert.Equal("an alarm", Assert.Single(_state.Incidents).Text);
+    }
+
+    [Fact]
     public void A_machine_replaces_a_node_only_once_the_node_is_off_and_an_operator_agrees()
     {
         var other = Report() with { Identity = "machine-9", Session = new Session(new Boot(_pve1, new BootId("b2")), 1), AsOf = 99 };

@@ -53,7 +53,7 @@ static int do_open(const char *path, struct fuse_file_info *fi)
         result = -EBUSY;
     else {
         opened = armed = 1;
-        magic = 0;
+        fired = magic = 0;
         last = now();
     }
     pthread_mutex_unlock(&lock);

@@ -56,6 +56,26 @@ public sealed class CertificateRenewalTests : IDisposable
     }
 
     [Fact]
+    public async Task A_node_gives_up_the_old_authority_only_once_its_certificate_is_from_the_new_one()
+    {
+        _ours.Issue("pve1", [], _files.Certificate, "sesame", Month);
+        var next = new CertificateAuthority($"{_root}/next", TimeProvider.System);
+        next.Create("next", Month);
+        var (root, key) = (await File.ReadAllTextAsync(next.CertificateFile), await File.ReadAllBytesAsync(next.KeyFile));
+        var trusted = new TrustedAuthorities(_files, TimeProvider.System);
+        trusted.Add(root);
+        Assert.Throws<InvalidOperationException>(() => trusted.Keep(root, key));
+        Assert.Equal(2, _files.Read().Trusted!.Count);
+
+        await Renew(new(next, () => _book, Answer) { ChangesIssuer = true });
+        Assert.Contains("AkkaHa cluster", Assert.Single(trusted.Keep(root, key)), StringComparison.Ordinal);
+
+        Assert.Equal("CN=next", Assert.Single(_files.Read().Trusted!).Subject);
+        Assert.Null(SecretFile.Problem(trusted.WithKey!.KeyFile));
+        Assert.Equal(RenewalOutcome.Renewed, (await Renew(Renewal(trusted.WithKey))).Outcome);
+    }
+
+    [Fact]
     public async Task A_node_gets_no_certificate_for_another_name()
     {
         _ours.Issue("alice", [], _files.Certificate, "sesame", Month);

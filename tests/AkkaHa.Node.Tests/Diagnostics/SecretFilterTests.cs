@@ -64,6 +64,20 @@ public sealed class SecretFilterTests : IDisposable
     [InlineData("/usr/bin/page failed: curl exited with code 7")]
     public void Other_text_is_kept(string text) => Assert.Equal(text, new SecretFilter(_settings).Apply(text));
 
+    [Theory]
+    [InlineData("cluster")]
+    [InlineData("node")]
+    [InlineData("fence")]
+    public void A_password_that_is_one_of_our_words_leaves_no_gap_that_would_reveal_it(string word)
+    {
+        SecretFile.Write($"{_root}/secrets/word", Encoding.UTF8.GetBytes(word));
+        const string Ours = "The node has left the cluster, and has no fence device";
+
+        var filtered = new SecretFilter(_settings).Apply($"{Ours}: ipmitool -P {word} failed: bad password '{word}'");
+
+        Assert.Equal($"{Ours}: ipmitool -P <hidden> failed: bad password '<hidden>'", filtered);
+    }
+
     [Fact]
     public void Only_settings_that_are_known_to_be_harmless_are_shown()
     {

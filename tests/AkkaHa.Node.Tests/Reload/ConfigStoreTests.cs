@@ -126,6 +126,33 @@ public sealed class ConfigStoreTests : IDisposable
         Assert.StartsWith("# ours", _store.Show().Text, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(NodeCondition.Online, true, true)]
+    [InlineData(NodeCondition.Lost, true, true)]
+    [InlineData(NodeCondition.Offline, true, false)]
+    [InlineData(NodeCondition.Online, false, false)]
+    public void A_new_address_is_refused_while_it_could_get_the_node_fenced(NodeCondition node, bool isArmed, bool isRefused)
+    {
+        var state = ClusterState.Empty.With(new NodeRecord(new("b"), "machine", node)) with { DisarmedSince = isArmed ? null : 1 };
+        File.WriteAllText(At("cluster.conf"), _shared.Replace("127.0.0.1:2", "127.0.0.9:2", StringComparison.Ordinal));
+        Assert.Contains("akkaha node remove b", Assert.Single(_store.Scan().Problems), StringComparison.Ordinal);
+
+        Assert.Equal(isRefused, _store.Propose(new() { ReadsDisk = true }).Change.Refusal(state) is not null);
+        Assert.Equal(_store.Propose(new() { ReadsDisk = true }).Change.Refusal(state), Record.Exception(() => _store.Reload(state))?.Message);
+    }
+
+    [Theory]
+    [InlineData("akkaha.tls { certificate = none, authority = \"\" }", "without TLS")]
+    [InlineData("akkaha.host.machine-id-file = /proc/sys/kernel/random/boot_id", "another machine")]
+    public void A_change_after_which_the_others_would_not_know_the_node_is_refused(string line, string reason)
+    {
+        File.AppendAllText(At("node.conf"), $"\n{line}");
+
+        var refusal = Assert.Throws<SettingsException>(() => _store.Reload(ClusterState.Empty));
+
+        Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Only_shared_files_are_exchanged_and_only_over_TLS()
     {

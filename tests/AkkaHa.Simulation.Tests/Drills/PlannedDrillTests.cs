@@ -2,6 +2,7 @@ using AkkaHa.Cluster.StateLog;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Disks;
 using AkkaHa.Core.State;
 using AkkaHa.Node.State;
 using AkkaHa.Simulation.Drills;
@@ -38,6 +39,22 @@ public sealed class PlannedDrillTests
         Assert.Equal(ranThere, answer.Resources.Select(r => r.Id));
         // Without a power device the self-fence bound has to pass.
         Assert.All(answer.Resources, r => Assert.InRange(r.Seconds!.Value, 12, 40));
+    }
+
+    [SimulatedFact]
+    public void A_copy_does_not_wait_for_a_comparison_with_the_real_disks()
+    {
+        var file = Path.GetTempFileName();
+        File.WriteAllText(file, Configuration);
+        var live = LiveCluster();
+        var data = GuestData.Unknown with { Disks = new([new("/mnt/vm/disk.raw", FingerprintKind.Place, "disk.raw", "vms")]) };
+        var state = live.State.Resources.Values.Aggregate(live.State, (next, guest) => next.With(guest with { Data = data }));
+
+        var answer = PlannedDrill.Run(file, live with { State = state }, FaultKind.PowerCut, new NodeName("n2"), seed: 1);
+
+        File.Delete(file);
+        Assert.NotEmpty(answer.Resources);
+        Assert.All(answer.Resources, guest => Assert.Equal("", guest.Reason));
     }
 
     /// <summary>The state log of a cluster with three nodes and six VMs.</summary>

@@ -13,6 +13,9 @@ internal static class MutationPlans
 {
     private const double Settled = 20;
 
+    // A hold stops the guests at the end of the lease, and so hides mistakes in what protects those that cannot be held.
+    private const string NoHold = ", lease.hold = off";
+
     public static RunPlan Draw(string mistake, long seed)
     {
         var chance = new Chance(seed, "mutation");
@@ -66,13 +69,18 @@ internal static class MutationPlans
             nameof(Mistakes.DenialFromCommit) => plan with
             {
                 SafetySeconds = 92,
-                Configuration = "timing { heartbeat-interval = 1s, acceptable-pause = 18s, authority-ttl = 19s, quorum-timeout = 40s }",
+                Configuration = "timing { heartbeat-interval = 1s, acceptable-pause = 18s, authority-ttl = 19s, quorum-timeout = 40s }" + NoHold,
                 Faults = [new(FaultKind.LinkCut, at, 60, ["crm", "crm+1"]), new(FaultKind.Freeze, Round(at + 30.5 + (chance.NextDouble() * 2.5)), 60, ["crm+1"])],
             },
             nameof(Mistakes.BoundWithoutWatchdog) => plan with { HasWatchdogs = false, Faults = [new(FaultKind.Freeze, at, 60, [hit])] },
-            nameof(Mistakes.BoundOfOneWatchdogTime) => plan with { Faults = [new(FaultKind.Freeze, at, 60, [hit])] },
+            nameof(Mistakes.BoundOfOneWatchdogTime) => plan with
+            {
+                Configuration = RunPlan.NoGrace + NoHold,
+                Faults = [new(FaultKind.Freeze, at, 60, [hit])],
+            },
             nameof(Mistakes.FeedingWhileVerifying) => plan with
             {
+                Configuration = RunPlan.NoGrace + NoHold,
                 Faults = [new(FaultKind.KillsHang, 17, 60, [hit]), new(FaultKind.Partition, at, 60, [hit])],
             },
             // A node is put into maintenance while its daemon is dead. Guests that the next daemon does not know start

@@ -12,9 +12,9 @@ namespace AkkaHa.Cli.Commands.Cluster;
 /// <summary><c>akkaha cluster</c>, with its subcommands <c>show</c> and <c>set</c>.</summary>
 internal static class ClusterCommand
 {
-    public static Command Create() => new("cluster", "Shut the whole cluster down, set its options, or initialize it.")
+    public static Command Create() => new("cluster", "Shut the cluster down, set its options, or uninstall AkkaHa.")
     {
-        ShutdownCommand.Create(), Show(), Set(), QuorumCommands.Init(),
+        ShutdownCommand.Create(), Show(), Set(), QuorumCommands.Init(), UninstallCommand.Create(),
     };
 
     private static Command Set()

@@ -91,8 +91,8 @@ internal static class MaintenanceCommands
                 await Console.Out.WriteLineAsync(
                     $"First point the fence devices of {command.Node} at the new machine, on all nodes. "
                     + "A device that still controls the old machine lets guests run twice.\n"
-                    + $"Then run on the new machine: akkaha setup --join NODE --name {command.Node} (NODE holds "
-                    + "/etc/akkaha/authority). Or copy the old /etc/akkaha to it and start the daemon. "
+                    + $"Then run on the new machine: akkaha setup --join NODE --name {command.Node}. "
+                    + "Or copy the old /etc/akkaha to it and start the daemon. "
                     + "It receives its vote and the state log automatically.").ConfigureAwait(false);
                 return ExitCodes.Ok;
             };

@@ -54,12 +54,13 @@ internal static class DoctorCommand
         IReadOnlyList<Finding> findings =
         [
             .. networks, .. await Task.WhenAll(Tools(settings)).ConfigureAwait(false),
-            .. Node(settings), .. Records(settings),
+            .. Node(settings, fencing), .. Records(settings),
             .. await Drivers(settings, driver => driver.CheckSettingsAsync(host)).ConfigureAwait(false),
             .. fencing,
             .. await Drivers(settings, driver => driver.CheckGuestsAsync(host, cluster)).ConfigureAwait(false),
             .. spare,
             .. await ProblemCheck.Run(cluster).ConfigureAwait(false),
+            .. await AuthorityCheck.RunAsync(settings, cluster).ConfigureAwait(false),
             .. await Drivers(settings, driver => driver.CheckPlatformAsync(host, cluster)).ConfigureAwait(false),
             .. ToleranceCheck.Run(settings), .. HoldFindings.Run(settings),
             .. await PanicCheck.RunAsync(settings).ConfigureAwait(false),
@@ -139,13 +140,14 @@ internal static class DoctorCommand
             yield return Tool("ip", "-V", "routes traffic over the second link");
     }
 
-    private static IEnumerable<Finding> Node(NodeSettings settings)
+    private static IEnumerable<Finding> Node(NodeSettings settings, IReadOnlyList<Finding> fencing)
     {
         var tools = new ToolRunner(SystemClock.Instance);
         var check = new NodeCheck(settings, new DeviceFactory(SystemClock.Instance, tools), tools, SystemClock.Instance);
-        yield return check.Fencing() is { } gap
-            ? new Finding(true, gap)
-            : new Finding(false, "Every node that runs guests can be fenced.");
+        if (check.Fencing() is { } gap)
+            yield return new Finding(true, gap);
+        else if (!fencing.Any(finding => finding.IsProblem || finding.IsOpen))
+            yield return new Finding(false, "Every node that runs guests can be fenced.");
         foreach (var problem in check.CertificateProblems().Union(check.CertificateWarnings()))
             yield return new Finding(true, problem);
     }

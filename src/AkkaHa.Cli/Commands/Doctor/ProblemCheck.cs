@@ -15,7 +15,7 @@ internal static class ProblemCheck
 
     /// <summary>Listed by <see cref="FenceCheck"/>, for the same reason.</summary>
     public static ImmutableList<ProblemKind> OfFencing { get; } =
-        [ProblemKinds.FalseProof, ProblemKinds.FenceDeviceDistrusted];
+        [ProblemKinds.FalseProof, ProblemKinds.FenceDeviceDistrusted, ProblemKinds.NoFencing];
 
     /// <summary>All other problems. The other checks report a daemon or CRM that does not answer.</summary>
     public static async Task<IEnumerable<Finding>> Run(ClusterQueries cluster)

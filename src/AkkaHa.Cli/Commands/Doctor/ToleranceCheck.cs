@@ -26,21 +26,17 @@ internal static class ToleranceCheck
     /// <summary>The findings for the freeze state that the daemon has saved; null means no freeze permit.</summary>
     public static IEnumerable<Finding> Of(NodeSettings settings, FreezeState? state)
     {
-        var (timing, watchdog) = (settings.Timing, settings.Watchdog);
-        var hasWatchdog = watchdog.Device is not null;
+        var hasWatchdog = settings.Watchdog.Device is not null;
         var freezes = state is { IsPermitted: true };
-        var detected = Detection(timing);
-        var silent = freezes ? Longer(timing.SilentGrace, detected) : detected;
+        var stall = new StallTolerance(settings, hasWatchdog, state is not { IsUnconditional: true }, freezes);
+        var (detected, silent) = (stall.Detection, stall.Silence);
         var daemon = freezes ? Longer(settings.ReturnGrace, silent) : detected;
 
         yield return QuorumLoss(settings, state);
         yield return new(false, $"A crashed daemon has {Text(daemon)} to return.");
         if (freezes || state is { MayHold: true })
             yield return new(false, $"After a loss of quorum, a late node has {Text(settings.ReturnGrace)} to return.");
-        yield return new(false, hasWatchdog && watchdog.Timeout < silent
-            ? $"This host may stall for {Text(watchdog.Timeout - watchdog.FeedInterval)}; then its watchdog resets it "
-                + "(akkaha.watchdog.timeout)."
-            : $"This host may stall for {Text(silent)} (akkaha.timing.silent-grace).");
+        yield return Stall(stall);
 
         if (!settings.FenceLevels.GetValueOrDefault(settings.Node, []).IsEmpty)
         {
@@ -59,24 +55,17 @@ internal static class ToleranceCheck
             : "A node that is alive but cut off is reported, and not fenced (akkaha.fencing.isolated-node).");
     }
 
-    /// <summary>Explains the trade-off of <c>akkaha.lease.node-ttl</c> for a node that has not run yet.</summary>
-    public static IEnumerable<string> TradeOff(NodeSettings settings)
+    private static Finding Stall(StallTolerance stall)
     {
-        if (settings.Self.IsArbiter)
-            yield break;
-        var (ttl, freezes) = (Text(settings.Lease.NodeTtl), settings.Lease.Freezes);
-        var hasWatchdog = settings.Watchdog.Device is not null;
-        yield return !freezes ? $"Without quorum, this node kills its guests after {ttl} (akkaha.lease.on-quorum-loss)."
-            : !hasWatchdog ? "Without quorum, guests keep running."
-            : $"Without quorum, guests keep running. If this node loses their storage too, it "
-                + $"{Ends(settings, holds: settings.Lease.HoldLimit > TimeSpan.Zero, "them")}.";
-        if (!hasWatchdog)
-            yield break;
-        yield return $"Failover by watchdog starts about {Text(WatchdogFailover(settings, freezes))} after a power cut or "
-            + "a hang. A longer akkaha.lease.node-ttl rides out longer outages, and delays that failover.";
+        var text = $"This host may stall for {Text(stall.Limit)} (akkaha.{stall.Cause}).";
+        return stall.HasWatchdog && stall.Changes().ToList() is [_, ..] changes
+            ? Open($"{text} For {Text(StallTolerance.Wanted)}, as under Proxmox, at the cost of a slower failover by "
+                + $"watchdog, set: akkaha {{ {string.Join(", ", changes)} }}. For the steps, see 'Settings that nodes "
+                + "must share' in /usr/share/doc/akkaha/configuration.md.")
+            : new(false, text);
     }
 
-    private static TimeSpan WatchdogFailover(NodeSettings settings, bool freezes)
+    public static TimeSpan WatchdogFailover(NodeSettings settings, bool freezes)
     {
         var ttl = settings.Lease.NodeTtl;
         var bound = settings.Lease.Bound(new LeaseTerms(ttl, settings.Watchdog.Timeout, IsArmed: true));
@@ -110,5 +99,5 @@ internal static class ToleranceCheck
 
     private static TimeSpan Longer(TimeSpan one, TimeSpan other) => one > other ? one : other;
 
-    private static string Text(TimeSpan time) => FormattableString.Invariant($"{time.TotalSeconds:0.#} s");
+    public static string Text(TimeSpan time) => FormattableString.Invariant($"{time.TotalSeconds:0.#} s");
 }

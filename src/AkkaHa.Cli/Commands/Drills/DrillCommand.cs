@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Globalization;
-using System.Security.Cryptography;
 using AkkaHa.Cli.Commands.Guests;
 using AkkaHa.Client;
 using AkkaHa.Core.Decisions.Drills;
@@ -17,8 +16,6 @@ namespace AkkaHa.Cli.Commands.Drills;
 /// <summary><c>akkaha drill</c>: injects a fault, and records how the cluster handled it.</summary>
 internal static class DrillCommand
 {
-    private const int CanaryMemoryMib = 16;
-
     private static readonly Option<bool> _json = JsonOption.Create();
 
     public static Command Create() => new("drill", "Test failover with an injected fault, or with a copy of a guest.")
@@ -48,20 +45,26 @@ internal static class DrillCommand
         {
             Description = "Run even if the cluster cannot tolerate losing the node. Prompts for the node's name.",
         };
+        var canary = new Option<bool>("--canary") { Description = "First add a canary, unless the cluster has one." };
         const string Description = "Run a drill and show its progress. The drill continues if this command exits.";
-        return OperatorCommand.Create("run", Description, [kind, name], [rto, guests, force, _json], parsed =>
+        return OperatorCommand.Create("run", Description, [kind, name], [rto, guests, force, canary, _json], parsed =>
         {
             var what = DrillTexts.Kind(parsed.GetValue(kind)!);
             var node = parsed.GetValue(name) is { } given ? Input.Node(given) : (NodeName?)null;
             if (node is null && what != DrillKind.Crm)
                 throw new FormatException($"Specify a node: akkaha drill run {DrillTexts.Name(what)} NODE");
             var limit = Input.Duration(parsed.GetValue(rto)!, rto.Name);
+            if (parsed.GetValue(canary) && parsed.GetValue(_json))
+                throw new FormatException("--canary prints its progress. With --json, first run: akkaha drill canary");
             return async (client, endpoint, stop) =>
             {
                 var target = node ?? (await client.Ask(endpoint, StatusRequest.Instance).ConfigureAwait(false)).CrmNode
                     ?? throw new OperatorException("No CRM is active. Try again in a moment.");
                 if (parsed.GetValue(force))
-                    Confirm(target);
+                    await ConfirmAsync(target, stop).ConfigureAwait(false);
+                if (parsed.GetValue(canary) && await new NewCanary(client, endpoint, parsed.GetValue<FileInfo?>("--config"))
+                    .EnsureAsync(target, stop).ConfigureAwait(false) != ExitCodes.Ok)
+                    return ExitCodes.Failed;
                 var drill = new BeginDrill(what, target)
                 {
                     Rto = limit,
@@ -199,7 +202,7 @@ internal static class DrillCommand
         var disk = new Option<string>("--disk")
         {
             Description = "Where to create its 1 MiB disk: STORAGE:PATH on shared storage as mounted on this host, "
-                + "STORAGE:IMAGE on Ceph, or STORAGE:auto on Proxmox.",
+                + "STORAGE:IMAGE on Ceph, or STORAGE:auto on Proxmox, where ZFS will do.",
             Required = true,
         };
         var on = new Option<string?>("--on")
@@ -216,23 +219,8 @@ internal static class DrillCommand
             var waiting = wait.Read(parsed);
             return async (client, endpoint, stop) =>
             {
-                if (PlatformCanary.For(parsed.GetValue<FileInfo?>("--config")) is { } platform)
-                {
-                    await platform.Add(client, endpoint, resource, canaryDisk.Storage, node).ConfigureAwait(false);
-                    return await WaitOption
-                        .Until(waiting, client, endpoint, resource, Core.Model.RequestedState.Started, stop)
-                        .ConfigureAwait(false);
-                }
-
-                canaryDisk = await NewCanaryDisk.CreateAsync(canaryDisk, parsed.GetValue<FileInfo?>("--config"))
-                    .ConfigureAwait(false);
-                var uuid = new Guid(RandomNumberGenerator.GetBytes(16));
-                var definition = new ResourceDefinition(resource, uuid, "canary", CanaryMemoryMib, 1, [canaryDisk])
-                {
-                    IsCanary = true,
-                };
-                var add = new AddResource(definition, Core.Model.RequestedState.Started) { Node = node };
-                await OperatorCommand.Commit(client, endpoint, add).ConfigureAwait(false);
+                await new NewCanary(client, endpoint, parsed.GetValue<FileInfo?>("--config"))
+                    .AddAsync(resource, canaryDisk, node).ConfigureAwait(false);
                 return await WaitOption
                     .Until(waiting, client, endpoint, resource, Core.Model.RequestedState.Started, stop)
                     .ConfigureAwait(false);
@@ -242,10 +230,10 @@ internal static class DrillCommand
         return command;
     }
 
-    private static void Confirm(NodeName node)
+    private static async Task ConfirmAsync(NodeName node, CancellationToken stop)
     {
         Console.Error.Write("This drill may stop guests that cannot fail over. Type the node's name to continue: ");
-        if (Console.In.ReadLine()?.Trim() != node.Value)
+        if (await new Questions(stop).ReadLineAsync().ConfigureAwait(false) != node.Value)
             throw new FormatException($"The input does not match '{node}'. The drill was not started.");
     }
 

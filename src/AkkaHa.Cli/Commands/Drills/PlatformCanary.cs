@@ -22,10 +22,13 @@ internal sealed class PlatformCanary(NodeSettings settings, IClusterPlatform pla
 
     public async Task Add(OperatorClient client, NodeEndpoint endpoint, ResourceId id, string storage, NodeName? node)
     {
-        var isValid = id.Kind == ResourceKind.Vm
-            && settings.Storages.ContainsKey(storage) && settings.Nodes.ContainsKey(node ?? settings.Node);
-        if (!isValid)
-            throw new FormatException("A canary needs an id vm:N, and a storage and node that 'akkaha storage status' lists.");
+        var storages = settings.Storages.Keys.Union(platform.ReplicatedStorages()).ToList();
+        if (id.Kind != ResourceKind.Vm || !storages.Contains(storage) || !settings.Nodes.ContainsKey(node ?? settings.Node))
+        {
+            throw new FormatException("A canary needs an id vm:N, a node of the cluster, and a shared or ZFS storage "
+                + $"({string.Join(", ", storages.DefaultIfEmpty("there is none"))}).");
+        }
+
         await client.Resources(endpoint, null).ConfigureAwait(false);
         var removal = await platform.CreateCanaryAsync(settings.SetupHost(), id, storage, node).ConfigureAwait(false);
         var report = await client.Ask(endpoint, FoundGuestsRequest.Instance).ConfigureAwait(false);

@@ -126,6 +126,10 @@ internal sealed class AddCommand
         return [command];
     }
 
+    private static string CommandFor(FoundGuest guest) =>
+        $"akkaha add {(guest.HasId ? guest.Definition.Id.ToString() : guest.Name)}"
+        + (guest.Definition.Driver is { AcceptsDataLoss: true } ? " --replicated" : "");
+
     private static async Task<int> List(OperatorClient client, NodeEndpoint endpoint, bool isJson)
     {
         var report = await client.Ask(endpoint, FoundGuestsRequest.Instance).ConfigureAwait(false);
@@ -150,7 +154,7 @@ internal sealed class AddCommand
             {
                 table.AddText(
                     guest.Name, node.Value, FormattableString.Invariant($"{guest.Definition.MemoryMib} MiB"),
-                    guest.Obstacle ?? $"akkaha add {(guest.HasId ? guest.Definition.Id.ToString() : guest.Name)}",
+                    guest.Obstacle ?? CommandFor(guest),
                     guest.IsOff ? "shut off" : "running");
             }
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
@@ -30,8 +31,6 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
 
     private sealed record Candidate(FoundGuest Guest, AddResource Command, List<NodeName> AlsoOn);
 
-    // An adoption mostly waits for the hypervisor's tools.
-    private const int AdoptionsAtOnce = 4;
     private const int ProgressStep = 10;
 
     private readonly HashSet<int> _taken = [];
@@ -52,9 +51,10 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
         var (added, code) = (new List<AddResource>(), ExitCodes.Ok);
         ReadinessReport? ChecksOf(Candidate each) => IsFollowed(each.Command.Definition) ? readiness : null;
         var submissions = new List<Task<(AddResource Command, CommandAccepted Entry)>?>();
+        var atOnce = AdoptionsAtOnce(candidates);
         foreach (var (index, candidate) in candidates.Index())
         {
-            foreach (var next in candidates.Take(submissions.Count..(index + AdoptionsAtOnce)))
+            foreach (var next in candidates.Take(submissions.Count..(index + atOnce)))
                 submissions.Add(request.IsDryRun || (IsAll && IsStuck(next, ChecksOf(next))) ? null : SubmitAsync(next));
             if (index > 0 && index % ProgressStep == 0 && !request.IsDryRun)
                 Console.Error.WriteLine($"{index} of {candidates.Count} guests done");
@@ -85,6 +85,16 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
             ? "Its disks are replicated, so a failover loses the writes since the last replication. "
                 + "To accept that, repeat the command with --replicated."
             : null;
+
+    // Each batch makes every node scan all its guests, so larger batches are cheaper. But the CRM checks one guest
+    // after another, and must read its voters' answers in time to keep its authority.
+    private static int AdoptionsAtOnce(List<Candidate> candidates)
+    {
+        const int Fewest = 4, Most = 15, Batches = 6;
+        return candidates.TrueForAll(each => DriverCapabilities.Of(each.Command.Definition.Driver).AdoptsInBulk)
+            ? Math.Clamp(candidates.Count / Batches, Fewest, Most)
+            : Fewest;
+    }
 
     private static bool IsStuck(Candidate candidate, ReadinessReport? checks) =>
         checks?.Nodes.FindAll(node => node.Node != candidate.Command.Node) is { IsEmpty: false } others
@@ -214,6 +224,7 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
         var known = await client.Resources(endpoint, null).ConfigureAwait(false);
         if (known.IsStale)
             throw new OperatorException("Nothing was added: this node has no quorum. See: akkaha quorum status");
+        all.RemoveAll(copy => known.Resources.Exists(each => !each.Removed && copy.Guest.IsSameAs(each.Definition)));
         _taken.UnionWith(known.Resources.Select(resource => resource.Id.Number));
         _taken.UnionWith(all.Where(copy => copy.Guest.HasId).Select(copy => copy.Guest.Definition.Id.Number));
         if (request.Guest is { } wanted)

@@ -99,6 +99,13 @@ internal static class ResourceCommands
         return command;
     }
 
+    public static Command Start() =>
+        Request("start", "Start a guest, and keep it running.", RequestedState.Started, OperatorCommand.ForceOption(), null);
+
+    public static Command Stop() => Request(
+        "stop", "Shut a guest down, and keep it stopped.", RequestedState.Stopped, null,
+        new("--within") { Description = "The shutdown timeout. 0s kills the guest." });
+
     public static Command Remove()
     {
         var id = Id();
@@ -128,6 +135,29 @@ internal static class ResourceCommands
         Description = "started, stopped, disabled or ignored.",
         DefaultValueFactory = _ => defaultValue,
     };
+
+    private static Command Request(
+        string name, string description, RequestedState state, Option<bool>? force, Option<string?>? within)
+    {
+        var (id, wait) = (Id(), new WaitOption());
+        Option[] options = [.. new Option?[] { force, within }.OfType<Option>()];
+        var command = OperatorCommand.Create(name, description, [id], options, parsed =>
+        {
+            var request = new SetRequested(Input.Resource(parsed.GetValue(id)!), state)
+            {
+                StopWithin = within is null ? null : Input.Duration(parsed, within),
+            };
+            var waiting = wait.Read(parsed);
+            return async (client, endpoint, stop) =>
+            {
+                await OperatorCommand.Commit(client, endpoint, request, force is not null && parsed.GetValue(force))
+                    .ConfigureAwait(false);
+                return await WaitOption.Until(waiting, client, endpoint, request.Id, state, stop).ConfigureAwait(false);
+            };
+        });
+        wait.AddTo(command);
+        return command;
+    }
 
     private static long Digest(string text) => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var digest)
         ? digest

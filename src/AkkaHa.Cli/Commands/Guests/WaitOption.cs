@@ -82,7 +82,7 @@ internal sealed class WaitOption
     /// </summary>
     internal static string Progress(ResourceStatus resource)
     {
-        var state = resource.Actual == "recovery" ? "waits for a node" : resource.Actual;
+        var state = resource.ShownState == "recovery" ? "waits for a node" : resource.ShownState;
         // A running guest that is being added is such a copy for a moment.
         var reason = resource.Blockers is [var first, ..] && first.Is(BlockerKind.UnmanagedCopy) ? "" : resource.Reason;
         return $"{GuestTitles.Of(resource.Id, resource.Name)}: {state}{(resource.Node is { } node ? $" on {node}" : "")}"

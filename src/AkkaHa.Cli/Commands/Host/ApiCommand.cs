@@ -50,13 +50,17 @@ internal static class ApiCommand
         {
             name, role, file,
         };
-        command.SetAction((parsed, _) => CommandRunner.Run(async () =>
+        command.SetAction((parsed, stop) => CommandRunner.Run(async () =>
         {
             var who = parsed.GetValue(name)!;
             if (who.Any(c => char.IsWhiteSpace(c) || c == ':') || who.StartsWith('#'))
                 throw new FormatException($"Invalid user name '{who}': expected a name without spaces and colons.");
-            var password = Console.IsInputRedirected ? Console.In.ReadLine() ?? "" : Terminal.AskSecret("Password:");
-            if (!Console.IsInputRedirected && Terminal.AskSecret("Repeat the password:") != password)
+            var questions = new Questions(stop);
+            var password = Console.IsInputRedirected
+                ? Console.In.ReadLine() ?? ""
+                : await questions.SecretAsync("Password:").ConfigureAwait(false);
+            if (!Console.IsInputRedirected
+                && await questions.SecretAsync("Repeat the password:").ConfigureAwait(false) != password)
                 throw new FormatException("The passwords do not match.");
             if (password.Length == 0)
                 throw new FormatException("The password is empty.");

@@ -22,7 +22,15 @@ internal static class CertificateCommand
 
     private static Command Authority()
     {
-        var directory = DirectoryOption();
+        var directory = new Option<DirectoryInfo?>("--folder")
+        {
+            Description = "The directory to create it in. With --replace, the key stays there, and no node gets it.",
+        };
+        var replace = new Option<bool>("--replace")
+        {
+            Description = "Replace the authority of the running cluster, and the certificates of all nodes.",
+        };
+        var node = new NodeOption();
         var name = new Option<string>("--name")
         {
             Description = "The name of the certificate authority.",
@@ -31,11 +39,24 @@ internal static class CertificateCommand
         var days = DaysOption(AuthorityDays);
         const string Description =
             "Create a certificate authority. Nodes only need ca.pem; one that also has ca-key.pem renews certificates.";
-        var command = new Command("authority", Description) { directory, name, days };
+        var command = new Command("authority", Description) { directory, name, days, replace };
+        node.AddTo(command);
         command.SetAction((parsed, _) => CommandRunner.Run(async () =>
         {
-            var authority = new CertificateAuthority(parsed.GetValue(directory)!.FullName, SystemClock.Instance);
-            authority.Create(parsed.GetValue(name)!, Validity(parsed.GetValue(days)));
+            var (folder, validity) = (parsed.GetValue(directory), Validity(parsed.GetValue(days)));
+            if (parsed.GetValue(replace))
+            {
+                var endpoint = node.Endpoint(parsed);
+                await using var client = OperatorClient.Start(endpoint);
+                await new AuthorityReplacement(client, endpoint).RunAsync(folder, parsed.GetValue(name)!, validity)
+                    .ConfigureAwait(false);
+                return ExitCodes.Ok;
+            }
+
+            var authority = new CertificateAuthority(
+                folder?.FullName ?? throw new FormatException("Specify --folder DIRECTORY, or --replace."),
+                SystemClock.Instance);
+            authority.Create(parsed.GetValue(name)!, validity);
             await Console.Out.WriteLineAsync($"Set akkaha.tls.authority to {authority.CertificateFile} on every node.")
                 .ConfigureAwait(false);
             return ExitCodes.Ok;
@@ -46,7 +67,11 @@ internal static class CertificateCommand
     private static Command Issue()
     {
         var who = new Argument<string>("name") { Description = "The name of the node or operator." };
-        var directory = DirectoryOption();
+        var directory = new Option<DirectoryInfo>("--folder")
+        {
+            Description = "The directory of the certificate authority.",
+            DefaultValueFactory = _ => new("/etc/akkaha/authority"),
+        };
         var output = new Option<FileInfo>("--out")
         {
             Description = "Where to write the certificate with its key (PKCS#12, mode 0600).",
@@ -90,9 +115,6 @@ internal static class CertificateCommand
         }));
         return command;
     }
-
-    private static Option<DirectoryInfo> DirectoryOption() =>
-        new("--folder") { Description = "The directory of the certificate authority.", Required = true };
 
     private static Option<int> DaysOption(int value) =>
         new("--days") { Description = "The validity period in days.", DefaultValueFactory = _ => value };

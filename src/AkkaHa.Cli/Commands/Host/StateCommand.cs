@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using AkkaHa.Cli.Setup;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Host;
@@ -24,16 +25,22 @@ internal static class StateCommand
         {
             Description = "A new file, or a directory in which to create a timestamped file.",
         };
-        const string Description = "Back up the guest definitions, rules and voters, and verify the backup. "
-            + "Works while the node is running. Guest disks are not included.";
-        var command = new Command("backup", Description) { target, config };
+        var secrets = new Option<bool>("--secrets")
+        {
+            Description = "Include the passwords, this node's certificate and the authority's key, unencrypted. "
+                + "A restore onto an empty host needs them.",
+        };
+        const string Description = "Back up the guest definitions, rules, voters and configuration, and verify the "
+            + "backup. Works while the node is running. Guest disks are not included.";
+        var command = new Command("backup", Description) { target, config, secrets };
         command.SetAction((parsed, _) => CommandRunner.Run(async () =>
         {
             DotNetNeededException.ThrowIfNative();
             var settings = SettingsReader.ReadFile(parsed.GetValue(config)!.FullName);
             var typed = parsed.GetValue(target)!;
             var file = BackupFile(typed, SystemClock.Instance.GetUtcNow());
-            var content = await StateStore.BackUp(settings.DataDirectory, Path.GetFullPath(file), settings.Node)
+            var files = ConfigBackup.Collect(settings, parsed.GetValue(secrets));
+            var content = await StateStore.BackUp(settings.DataDirectory, Path.GetFullPath(file), settings.Node, files)
                 .ConfigureAwait(false);
             await Console.Out.WriteLineAsync(content.Describe()).ConfigureAwait(false);
             if (file != typed)
@@ -69,9 +76,19 @@ internal static class StateCommand
             Description = "Start the restored cluster disarmed, so that HA starts and stops nothing. "
                 + "Repeat any changes made since the backup, then run 'akkaha arm'.",
         };
-        const string Description = "DANGEROUS: replace a stopped node's state log with a backup.";
-        var command = new Command("restore", Description) { file, config, lost, disarm };
-        command.SetAction((parsed, _) => CommandRunner.Run(async () =>
+        var start = new Option<bool>("--start")
+        {
+            Description = "Then start the daemon, and continue disarmed without the other nodes, which must be off.",
+        };
+        var off = new Option<bool>("--i-know-it-is-off")
+        {
+            Description = "With --start: confirm that all other machines that were ever nodes of this cluster are off. "
+                + "Otherwise fence devices must prove it.",
+        };
+        const string Description = "DANGEROUS: replace a stopped node's state log with a backup. "
+            + "A host without a configuration also gets that.";
+        var command = new Command("restore", Description) { file, config, lost, disarm, start, off };
+        command.SetAction((parsed, stop) => CommandRunner.Run(async () =>
         {
             DotNetNeededException.ThrowIfNative();
             if (!parsed.GetValue(lost))
@@ -81,7 +98,18 @@ internal static class StateCommand
                     + "If other voters are intact, remove this node's journal instead: it regains its vote "
                     + "automatically. Only if all newer replicas are lost, add --all-newer-are-lost.");
             }
-            var settings = SettingsReader.ReadFile(parsed.GetValue(config)!.FullName);
+            var (backup, nodeFile) = (parsed.GetValue(file)!.FullName, parsed.GetValue(config)!.FullName);
+            var (starts, areOthersOff) = (parsed.GetValue(start), parsed.GetValue(off));
+            if (starts && (nodeFile != NodeOption.DefaultFile || !FirstStart.HasSystemd))
+                throw new FormatException($"--start needs systemd and {NodeOption.DefaultFile}. Omit it; the output has the steps.");
+            if (areOthersOff && !starts)
+                throw new FormatException("--i-know-it-is-off is for --start.");
+            var settings = System.IO.File.Exists(nodeFile)
+                ? SettingsReader.ReadFile(nodeFile)
+                : await ConfigBackup.RestoreAsync(backup, nodeFile).ConfigureAwait(false);
+            if (starts)
+                await RestoredStart.CheckAsync(settings, backup, areOthersOff).ConfigureAwait(false);
+            var disarms = starts || parsed.GetValue(disarm);
             var mayOthersVote = settings.Voters.Any(voter => voter != settings.Node);
             if (!mayOthersVote && await ForgottenVotersAsync(settings).ConfigureAwait(false) is { Count: > 0 } forgotten)
             {
@@ -94,13 +122,14 @@ internal static class StateCommand
             }
 
             var (content, kept) = await StateStore.Restore(
-                parsed.GetValue(file)!.FullName, settings.DataDirectory, settings.Node, SystemClock.Instance.GetUtcNow(),
-                mayOthersVote, disarms: parsed.GetValue(disarm)).ConfigureAwait(false);
+                backup, settings.DataDirectory, settings.Node, SystemClock.Instance.GetUtcNow(), mayOthersVote, disarms)
+                .ConfigureAwait(false);
             await Console.Out.WriteLineAsync(content.Describe()).ConfigureAwait(false);
-            if (content.Replica is { Learns: not null, Configuration: { } configuration })
+            var voters = content.Replica.Configuration?.Voters.Keys ?? [];
+            var others = NewGeneration.OffAfterRestore(settings.Node, [.. voters], settings.Voters);
+            if (!starts && content.Replica is { Learns: not null, Configuration: not null })
             {
-                var others = NewGeneration.OffAfterRestore(settings.Node, [.. configuration.Voters.Keys], settings.Voters);
-                var when = configuration.Voters.Keys.Any(n => n != settings.Node)
+                var when = voters.Any(n => n != settings.Node)
                     ? "a majority of the other voters restores its vote and the newer entries automatically. "
                         + "Only if all of them are lost or also restored"
                     : "the backup cannot prove that it is still the only voter. "
@@ -124,7 +153,7 @@ internal static class StateCommand
                 .Select(resource => resource.Id).ToList();
             if (wanted.Count > 0)
             {
-                var advice = parsed.GetValue(disarm)
+                var advice = disarms
                     ? "The cluster starts disarmed. Run 'akkaha remove' for guests that now run outside the cluster, "
                         + "then 'akkaha arm'."
                     : "A guest that was moved out of the cluster would run twice. "
@@ -136,6 +165,8 @@ internal static class StateCommand
 
             if (kept is not null)
                 await Console.Out.WriteLineAsync($"the previous state log is kept as {kept}").ConfigureAwait(false);
+            if (starts)
+                await new RestoredStart(settings, areOthersOff, stop).RunAsync(content, [.. others]).ConfigureAwait(false);
             return ExitCodes.Ok;
         }));
         return command;

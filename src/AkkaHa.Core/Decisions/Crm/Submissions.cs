@@ -162,12 +162,8 @@ internal static class Submissions
         {
             BeginShutdown shutdown => ShutdownPlans.Complete(projected, shutdown, seen, settings.StopTimeout),
             BeginRolling rolling => RollingChecks.Complete(projected, rolling, seen),
-            BeginDrill drill => drill with
-            {
-                At = seen.Clock,
-                IsScheduled = false,
-                CutsPower = DrillPowerCut.IsUsed(drill.Kind, projected, seen),
-            },
+            BeginDrill drill =>
+                DrillPowerCut.WithMethod(drill with { At = seen.Clock, IsScheduled = false }, projected, seen, settings),
             BeginRehearsal rehearsal => rehearsal with { At = seen.Clock, IsScheduled = false },
             ScheduleRehearsal c => new ScheduleRehearsal(c.Schedule with { After = seen.Clock, Skipped = null }),
             StopDrill stop when projected is { OpenDrill: null, Rehearsals.Open: not null } =>

@@ -15,7 +15,7 @@ internal static class CanaryDuties
 
     public static ImmutableList<ResourceDefinition> ToBeRead(ClusterState committed, Observations seen) =>
         committed.OpenDrill is { Phase: DrillPhase.Preparing or DrillPhase.Returning } drill && !IsCounted(drill, seen)
-            ? [.. Canaries(committed).Select(r => r.Definition)]
+            ? [.. Readable(committed).Select(r => r.Definition)]
             : [];
 
     /// <summary>
@@ -29,7 +29,7 @@ internal static class CanaryDuties
     internal static IEnumerable<ResourceRecord> AwaitedWriters(ClusterState state, Drill drill, Observations seen) =>
         from guest in drill is { StruckAt: not null, Interrupted: null } ? drill.Guests : []
         where seen.CanaryWrites is not null && guest.RunsAt is null && FirstWrite(drill, guest.Id, seen) is null
-        join canary in Canaries(state) on guest.Id equals canary.Id
+        join canary in Readable(state) on guest.Id equals canary.Id
         where DrillProgress.HasRecovered(canary, drill)
         select canary;
 
@@ -45,13 +45,13 @@ internal static class CanaryDuties
 
     /// <summary>Whether this phase's reading is done, unnecessary or timed out.</summary>
     internal static bool IsRead(ClusterState state, Drill drill, Observations seen) =>
-        !Canaries(state).Any() || IsCounted(drill, seen) || seen.Clock - drill.PhaseSince > Limit;
+        !Readable(state).Any() || IsCounted(drill, seen) || seen.Clock - drill.PhaseSince > Limit;
 
     internal static long? Conflicts(Drill drill, Observations seen) => IsCounted(drill, seen) ? seen.Canaries!.Conflicts : null;
 
     internal static IEnumerable<string> Issues(ClusterState state, Drill drill, Observations seen)
     {
-        if (drill.StruckAt is null || !Canaries(state).Any())
+        if (drill.StruckAt is null || !Readable(state).Any())
             yield break;
         if (Conflicts(drill, seen) is not { } now || drill.ConflictsBefore is not { } before)
             yield return "the disks of canaries could not be read, so nobody can say whether one ran twice"
@@ -60,6 +60,10 @@ internal static class CanaryDuties
             yield return FormattableString.Invariant(
                 $"canaries found {now - before} times that somebody else had written on their disks: two copies ran at once");
     }
+
+    // With replicated disks, each node has its own copy, on which a second writer would leave no trace.
+    private static IEnumerable<ResourceRecord> Readable(ClusterState state) =>
+        Canaries(state).Where(canary => canary.Definition.Driver is not { AcceptsDataLoss: true });
 
     private static bool IsCounted(Drill drill, Observations seen) =>
         seen.Canaries is { } canaries && canaries.Drill == drill.Index && canaries.IsOver == drill.StruckAt is not null;

@@ -39,8 +39,8 @@ internal static class DrillCalendar
                 By = "schedule",
                 At = seen.Clock,
                 IsScheduled = true,
-                CutsPower = DrillPowerCut.IsUsed(schedule.Kind, state, seen),
             };
+            begin = DrillPowerCut.WithMethod(begin, state, seen, settings);
             var refusal = DrillRefusals.Of(state, begin, seen, settings);
             if (seen.Clock - due > schedule.Window)
                 return [new SkipDrill(

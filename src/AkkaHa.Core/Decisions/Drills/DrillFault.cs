@@ -21,13 +21,10 @@ internal sealed record DrillFault(Session Session, long Drill, DrillKind Kind, T
         if (committed.OpenDrill is not { StruckAt: { } struck, StruckSession: { } session } drill
             || committed.Nodes[drill.Node].Session != session)
             return null;
-        return drill.Kind switch
-        {
-            DrillKind.Partition or DrillKind.ServiceStop or DrillKind.Storage
-                when drill is { Phase: DrillPhase.Struck, Interrupted: null } =>
-                seen.Clock - struck < SendWindow ? new DrillFault(session, drill.Index, drill.Kind, drill.Lasts) : null,
-            DrillKind.Storage => new DrillFault(session, drill.Index, drill.Kind, TimeSpan.Zero),
-            _ => null,
-        };
+        var isInjectedByNode =
+            drill.UsesWatchdog || drill.Kind is DrillKind.Partition or DrillKind.ServiceStop or DrillKind.Storage;
+        if (isInjectedByNode && drill is { Phase: DrillPhase.Struck, Interrupted: null })
+            return seen.Clock - struck < SendWindow ? new(session, drill.Index, drill.Kind, drill.Lasts) : null;
+        return drill.Kind == DrillKind.Storage ? new(session, drill.Index, drill.Kind, TimeSpan.Zero) : null;
     }
 }

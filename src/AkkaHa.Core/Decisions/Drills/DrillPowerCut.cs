@@ -12,11 +12,18 @@ namespace AkkaHa.Core.Decisions.Drills;
 /// <param name="Distrusted">The target's devices that must not be used.</param>
 internal sealed record DrillPowerCut(long Drill, ImmutableList<string> Distrusted)
 {
-    public static bool IsUsed(DrillKind kind, ClusterState state, Observations seen) =>
-        kind == DrillKind.PowerOff && FeatureLevels.AllHave(state, seen, FeatureLevel.Release03);
+    /// <summary>Chooses how a power-off drill takes its node down.</summary>
+    public static BeginDrill WithMethod(BeginDrill drill, ClusterState state, Observations seen, ManagerSettings settings)
+    {
+        var cuts = drill.Kind == DrillKind.PowerOff && FeatureLevels.AllHave(state, seen, FeatureLevel.Release03);
+        var usesWatchdog = cuts && !settings.CanSwitch(drill.Node)
+            && state.Nodes.GetValueOrDefault(drill.Node) is { Terms.IsArmed: true }
+            && FeatureLevels.AllHave(state, seen, FeatureLevel.Release05);
+        return drill with { CutsPower = cuts, UsesWatchdog = usesWatchdog };
+    }
 
     public static bool IsPending(Drill drill) =>
-        drill is { CutsPower: true, Phase: DrillPhase.Struck, Interrupted: null }
+        drill is { CutsPower: true, UsesWatchdog: false, Phase: DrillPhase.Struck, Interrupted: null }
         && !drill.Timeline.Exists(moment => moment.Event == DrillProgress.NodeLost);
 
     /// <summary>The order and the node that executes it. A host often cannot reach its own BMC.</summary>

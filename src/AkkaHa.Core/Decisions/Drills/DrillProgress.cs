@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 
@@ -9,6 +10,7 @@ internal static class DrillProgress
 {
     public const string NodeLost = "node-lost";
     public const string FenceConfirmed = "fence-confirmed";
+    public const string ReplicaUsed = "replica-used";
 
     /// <summary>The step that records the new events, without changing the phase.</summary>
     public static StepDrill NewEvents(ClusterState state, Drill drill, Observations seen)
@@ -19,7 +21,7 @@ internal static class DrillProgress
         ImmutableList<DrillGuest> recovered =
             [.. drill.Guests.Where(g => g.RunsAt is null)
                 .Select(g => Recovered(state, drill, g, seen)).OfType<DrillGuest>()];
-        var moments = Moments(state.Nodes[drill.Node], drill, seen)
+        var moments = Moments(state.Nodes[drill.Node], drill, seen).Concat(LostWrites(state, drill, seen))
             .Where(m => !drill.Timeline.Exists(known => known.Event == m.Event && known.Subject == m.Subject))
             .Concat(recovered.Select(
                 g => new DrillMoment(g.RunsAt!.Value, "resource-started", g.Id.ToString(), $"{g.Id} runs on {g.To}")))
@@ -53,8 +55,17 @@ internal static class DrillProgress
         var node = state.Nodes[drill.Node];
         var wasPoweredOff = node.Admitted != drill.StruckSession?.Boot
             || node is { IsOnline: false, Proof.Kind: ProofKind.Device };
-        if (drill.Kind == DrillKind.PowerOff && !wasPoweredOff)
+        if (drill is { Kind: DrillKind.PowerOff, UsesWatchdog: false } && !wasPoweredOff)
             yield return $"no fence device has proven {node.Name} off; see 'akkaha fence test {node.Name}'";
+    }
+
+    /// <summary>Time proves a node dead whether or not its watchdog works. Only a new boot shows that it does.</summary>
+    public static IEnumerable<string> WatchdogIssues(ClusterState state, Drill drill)
+    {
+        if (drill is { UsesWatchdog: true, Interrupted: null } && state.Nodes[drill.Node] is { IsOnline: true } node
+            && node.Admitted == drill.StruckSession?.Boot)
+            yield return $"the watchdog of {node.Name} did not reset it, so a hang there could run guests twice; "
+                + "check its driver and the firmware's settings";
     }
 
     private static IEnumerable<DrillMoment> Moments(NodeRecord node, Drill drill, Observations seen)
@@ -72,6 +83,17 @@ internal static class DrillProgress
         if (drill.Phase >= DrillPhase.Healing && IsBack(node, drill, seen))
             yield return new DrillMoment(seen.Clock, "node-admitted", node.Name.Value, $"{node.Name} may run guests again");
     }
+
+    // A node reports a replica only until it has taken the guest.
+    private static IEnumerable<DrillMoment> LostWrites(ClusterState state, Drill drill, Observations seen) =>
+        from guest in drill.TakesNodeDown && !state.Nodes[drill.Node].IsOnline ? drill.Guests : []
+        let target = state.Resources.GetValueOrDefault(guest.Id)?.Owner?.Node
+        where guest.RunsAt is null && target is not null && target != drill.Node
+        let replica = DiskReplica.Of(guest.Id, seen.Reports.GetValueOrDefault(target.Value))
+        where replica is not null
+        let lastWrite = drill.Timeline.Find(moment => moment.Event == NodeLost)?.At ?? seen.Clock
+        let lost = lastWrite - replica.SyncedAt
+        select new DrillMoment(seen.Clock, ReplicaUsed, guest.Id.ToString(), DrillTexts.Loss(guest.Id, replica, lost));
 
     private static DrillGuest? Recovered(ClusterState state, Drill drill, DrillGuest guest, Observations seen)
     {

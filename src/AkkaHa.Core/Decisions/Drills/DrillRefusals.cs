@@ -49,6 +49,18 @@ internal static class DrillRefusals
                 : null);
     }
 
+    /// <summary>Whether a guest has no failover target yet because a node is still comparing its data.</summary>
+    internal static bool AwaitsComparison(
+        ClusterState state, Drill drill, Observations seen, ManagerSettings settings) =>
+        StrandedBy(state, drill, seen, settings).Any(IsComparing);
+
+    /// <summary>The guests that would stay down after the fault, and why; null if none.</summary>
+    internal static string? WithoutFailover(
+        ClusterState state, Drill drill, Observations seen, ManagerSettings settings) =>
+        DescribeStranded(state, drill.Node, StrandedBy(state, drill, seen, settings)) is { } stranded
+            ? $"no other node can take {stranded}"
+            : null;
+
     /// <summary>Why a migration or storage drill would pass without testing any guest; null if it has one.</summary>
     internal static string? NothingToTest(ClusterState state, Drill drill) =>
         drill.Kind is DrillKind.Migrate or DrillKind.Storage
@@ -66,8 +78,11 @@ internal static class DrillRefusals
                 + "Bring another node back first.";
         return command.Kind switch
         {
-            DrillKind.PowerOff when !settings.CanSwitch(command.Node) =>
-                $"it has no fence device (akkaha.fencing.nodes.{command.Node}) that can power it off and on.",
+            DrillKind.PowerOff when !settings.CanSwitch(command.Node) && !command.UsesWatchdog =>
+                $"it has no fence device (akkaha.fencing.nodes.{command.Node}) that can power it off and on"
+                + (state.Nodes[command.Node].Terms.IsArmed
+                    ? $", and a reset by its watchdog needs AkkaHa {FeatureLevel.Release05.Version()} on all nodes."
+                    : ", and no proving watchdog. See: akkaha doctor"),
             DrillKind.Crm when seen.Epoch.Node != command.Node =>
                 $"the CRM runs on {seen.Epoch.Node}; run this drill on that node.",
             DrillKind.Partition or DrillKind.ServiceStop
@@ -105,10 +120,10 @@ internal static class DrillRefusals
     private static IEnumerable<string> Losses(
         ClusterState state, BeginDrill command, NodeRecord node, Observations seen, ManagerSettings settings)
     {
-        var stuck = WhatIf.Fail(state, seen, settings.Placement, [node.Name]).Moves
-            .Where(m => m.Decision.Chosen is null).Select(m => state.Resources[m.Resource]);
-        if (Summarize(stuck) is { } unplaceable)
-            yield return $"No other node has room for {unplaceable} (see 'akkaha plan --fail {node.Name}').";
+        // A pending comparison is no reason to refuse: the drill waits for it before the fault.
+        if (DescribeStranded(state, node.Name, Stranded(state, node.Name, seen, settings).Where(m => !IsComparing(m)))
+            is { } stranded)
+            yield return $"No other node can take {stranded}.";
         if (!Drill.Empties(command.Kind))
             yield break;
         if (Drill.TakesDown(command.Kind) && !node.DoubtedDevices.IsEmpty)
@@ -119,6 +134,31 @@ internal static class DrillRefusals
             .Where(r => r.IsWanted && !r.Definition.IsCanary && !MovesLive(r, node));
         if (!command.RisksAll && Summarize(restarted) is { } still)
             yield return $"{still} cannot migrate live and would be restarted on another node.";
+    }
+
+    private static IEnumerable<PlannedMove> Stranded(
+        ClusterState state, NodeName node, Observations seen, ManagerSettings settings) =>
+        WhatIf.Fail(state, seen, settings.Placement, [node]).Moves.Where(move => move.Decision.Chosen is null);
+
+    private static IEnumerable<PlannedMove> StrandedBy(
+        ClusterState state, Drill drill, Observations seen, ManagerSettings settings) =>
+        !drill.IsForced && (drill.TakesNodeDown || drill.Kind == DrillKind.Storage)
+            ? Stranded(state, drill.Node, seen, settings).Where(move => move.From == drill.Node)
+            : [];
+
+    private static bool IsComparing(PlannedMove move) => move.Decision.Candidates.Exists(each => each.IsComparing);
+
+    /// <summary>Names the guests, and gives one reason for the first.</summary>
+    private static string? DescribeStranded(ClusterState state, NodeName node, IEnumerable<PlannedMove> stranded)
+    {
+        if (stranded.ToList() is not [var first, ..] moves)
+            return null;
+        var refusal = first.Decision.Candidates.Find(each => each.Node != node && !each.IsFeasible);
+        var reason = refusal is null || first.Decision.Candidates.Exists(each => each.IsFeasible)
+            ? first.Decision.Why
+            : $"{refusal.Node}: {refusal.Refusal}";
+        var guests = Summarize(moves.Select(move => state.Resources[move.Resource]));
+        return $"{guests} ({reason}; see 'akkaha plan --fail {node}')";
     }
 
     private static IEnumerable<string> UnprotectedGuests(ClusterState state, NodeRecord node, Observations seen)

@@ -23,6 +23,7 @@ internal static class DrillRescue
         ClusterState committed, NodeName self, DateTimeOffset clock) =>
         committed.OpenDrill is
         { Kind: DrillKind.PowerOff, StruckAt: { } struckAt, Phase: DrillPhase.Struck or DrillPhase.Healing } drill
+        && !drill.UsesWatchdog
         && drill.Node != self && !committed.LeftOut.Contains(drill.Node) && clock - struckAt < ValidFor
             ? (new PowerTask(drill.Node, new PowerRequest(IsOn: true, drill.Index, Open: true)),
                 drill.Lasts, DistrustedDevices.Of(committed))

@@ -18,6 +18,9 @@ internal static class DrillSteps
     /// <summary>How long a forced drill waits for guests that may fit on no other node.</summary>
     public static readonly TimeSpan ForcedMoveLimit = TimeSpan.FromMinutes(2);
 
+    /// <summary>How long after its beginning a drill waits for the other nodes to compare a new guest's data.</summary>
+    private static readonly TimeSpan ComparisonLimit = TimeSpan.FromMinutes(1);
+
     /// <summary>How long the recovery is observed beyond its RTO.</summary>
     public static readonly TimeSpan WatchLimit = TimeSpan.FromMinutes(2);
 
@@ -49,16 +52,18 @@ internal static class DrillSteps
             return [canaryMove];
         // A drill that is stopped early heals while its node is still online. The fault continues, and the node is
         // fenced later.
-        if (drill is { Phase: DrillPhase.Healing, TakesNodeDown: true } && state.IsArmed
+        if (drill is { Phase: DrillPhase.Healing, TakesNodeDown: true, UsesWatchdog: false } && state.IsArmed
             && state.Nodes[drill.Node] is { Condition: NodeCondition.Offline, Power: null })
             return [new SwitchPower(drill.Node, On: true, "the drill is over")];
-        if (Next(state, drill, seen) is { } next)
+        if (Next(state, drill, seen, settings) is { } next)
         {
             // The evacuation takes minutes, so a voter may have failed since the drill began.
             if (next == DrillPhase.Struck && DrillRefusals.CostsMajority(state, drill.Kind, drill.Node, seen))
                 return [Interrupt(drill, progress, $"without {drill.Node} the cluster would have no majority of the votes any more")];
             if (next == DrillPhase.Struck && DrillRefusals.Bystanders(state, drill, seen) is { } bystanders)
                 return [Interrupt(drill, progress, bystanders)];
+            if (next == DrillPhase.Struck && DrillRefusals.WithoutFailover(state, drill, seen, settings) is { } stranded)
+                return [Interrupt(drill, progress, stranded)];
             if (next == DrillPhase.Struck && DrillRefusals.NothingToTest(state, drill) is { } nothing)
                 return [Interrupt(drill, progress, nothing)];
             // The state machine refuses to power the node on before it is proven off.
@@ -79,15 +84,17 @@ internal static class DrillSteps
     }
 
     /// <summary>The next phase; null while the current one continues.</summary>
-    private static DrillPhase? Next(ClusterState state, Drill drill, Observations seen)
+    private static DrillPhase? Next(ClusterState state, Drill drill, Observations seen, ManagerSettings settings)
     {
         var isInterrupted = drill.Interrupted is not null;
         var lasts = seen.Clock - drill.PhaseSince;
         return drill.Phase switch
         {
             DrillPhase.Preparing => isInterrupted ? DrillPhase.Returning
-                : (IsEmptied(state, drill) || (drill.IsForced && lasts > ForcedMoveLimit))
-                    && CanaryDuties.IsRead(state, drill, seen) ? DrillPhase.Struck
+                : (IsEmptied(state, drill, seen) || (drill.IsForced && lasts > ForcedMoveLimit))
+                    && CanaryDuties.IsRead(state, drill, seen)
+                    && (lasts > ComparisonLimit || !DrillRefusals.AwaitsComparison(state, drill, seen, settings))
+                    ? DrillPhase.Struck
                 : null,
             DrillPhase.Struck =>
                 isInterrupted || HasRecovered(state, drill, seen) || lasts > RecoveryTimeout(drill)
@@ -124,6 +131,7 @@ internal static class DrillSteps
                     ? Recovering(drill, step, seen)
                     : drill.Interrupted is null || AreUp(state, drill) ? step
                     : step with { Issues = [DrillTexts.NotRecovered(state, drill, seen.Clock - drill.StruckAt!.Value)] };
+                healed = healed with { Issues = [.. healed.Issues, .. DrillProgress.WatchdogIssues(state, drill)] };
                 var isNodeAccountedFor =
                     DrillProgress.IsBack(state.Nodes[drill.Node], drill, seen) || HasFailedOtherwise(state, drill);
                 return isNodeAccountedFor ? healed : healed with
@@ -222,10 +230,14 @@ internal static class DrillSteps
     }
 
     /// <summary>Whether the node runs only guests that the drill may risk, and no migration involves it.</summary>
-    private static bool IsEmptied(ClusterState state, Drill drill) => !state.Resources.Values.Any(r =>
+    private static bool IsEmptied(ClusterState state, Drill drill, Observations seen) => !state.Resources.Values.Any(r =>
         r.IsWanted && r.Actual != ActualState.Error
-        && (Moves(r, drill.Node)
+        && (Moves(r, drill.Node) || IsStillSent(state, r, drill.Node, seen)
             || (r.Owner?.Node == drill.Node && (drill.KeepsOff(r, drill.Node) || r.Actual != ActualState.Started))));
+
+    // The log releases a migration's source on its target's word, a moment before the source's process has exited.
+    private static bool IsStillSent(ClusterState state, ResourceRecord resource, NodeName node, Observations seen) =>
+        seen.ReportOf(state.Nodes[node])?.Of(resource.Id) is { State: GuestState.Sending or GuestState.AtSwitchOver };
 
     private static bool Moves(ResourceRecord resource, NodeName node) =>
         resource.Migration is { } migration && (migration.Source.Node == node || migration.Target.Node == node);

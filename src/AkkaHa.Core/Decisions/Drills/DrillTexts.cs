@@ -1,3 +1,4 @@
+using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 
@@ -33,9 +34,18 @@ internal static class DrillTexts
 
     /// <summary>The open drill's line in a node's status; null if it targets another node.</summary>
     public static string? Progress(ClusterState state, NodeName node) => state.OpenDrill is { } drill && drill.Node == node
-        ? $"drill in progress: {Name(drill.Kind)}, {drill.Phase.ToString().ToLowerInvariant()}"
+        ? $"drill in progress: {Name(drill.Kind)}, {Name(drill.Phase)}"
             + (drill.Interrupted is { } why ? $", interrupted: {why}" : "")
         : null;
+
+    private static string Name(DrillPhase phase) => phase switch
+    {
+        DrillPhase.Preparing => "preparing",
+        DrillPhase.Struck => "measuring the recovery",
+        DrillPhase.Healing => "undoing the fault",
+        DrillPhase.Returning => "moving guests back",
+        _ => "ended",
+    };
 
     /// <summary>Describes exactly how the fault was injected.</summary>
     public static string Method(Drill drill) => drill.Kind switch
@@ -44,6 +54,8 @@ internal static class DrillTexts
         DrillKind.Migrate => $"{Stake(drill)} moved live away from {drill.Node}, and back",
         DrillKind.Crm =>
             $"the acting CRM on {drill.Node} gave its place up: its node left the cluster, and joined again; guests ran on",
+        DrillKind.PowerOff when drill.UsesWatchdog =>
+            $"the daemon of {drill.Node} was suspended and its watchdog no longer fed, as in a hang; {Others(drill)}",
         DrillKind.PowerOff when drill.CutsPower =>
             $"the power of {drill.Node} was cut without warning, and restored after the failover; {Others(drill)}",
         DrillKind.PowerOff =>
@@ -78,6 +90,9 @@ internal static class DrillTexts
             (DrillPhase.Struck, DrillKind.Maintenance) => $"the maintenance of {drill.Node} begins",
             (DrillPhase.Struck, DrillKind.Migrate) => $"{Stake(drill)} move away from {drill.Node}",
             (DrillPhase.Struck, DrillKind.Crm) => $"the CRM on {drill.Node} gives its place up",
+            (DrillPhase.Struck, DrillKind.PowerOff) when drill.UsesWatchdog =>
+                $"{drill.Node} hangs until its watchdog resets it",
+            (DrillPhase.Healing, DrillKind.PowerOff) when drill.UsesWatchdog => null,
             (DrillPhase.Struck, DrillKind.PowerOff) => $"powering off {drill.Node}",
             (DrillPhase.Struck, DrillKind.Partition) => $"{drill.Node} is to cut itself off",
             (DrillPhase.Struck, DrillKind.ServiceStop) => $"the daemon of {drill.Node} is to stand still",
@@ -91,6 +106,9 @@ internal static class DrillTexts
         };
         return text is null ? [] : [new DrillMoment(at, "drill", drill.Node.Value, text)];
     }
+
+    internal static string Loss(ResourceId guest, DiskReplica replica, TimeSpan lost) => FormattableString.Invariant(
+        $"{guest} starts from its replica of {replica.SyncedAt:u}, and loses the writes of up to {lost.TotalSeconds:0} s");
 
     internal static string Late(Drill drill, TimeSpan took) =>
         FormattableString.Invariant(

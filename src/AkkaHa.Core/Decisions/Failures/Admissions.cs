@@ -37,8 +37,8 @@ internal static class Admissions
                     };
                 }
 
-                yield return new RecordIncident(
-                    name.Value,
+                yield return RecordIncident.Advice(
+                    name,
                     $"a machine that calls itself {name} has the identity {report.Identity}, but {name} is known as "
                     + $"{node.Identity}: it is a clone, or the node was installed anew. It is not admitted and runs no guest. "
                     + $"If it is to take the place of the old machine, say so: akkaha node replace {name}");
@@ -50,8 +50,8 @@ internal static class Admissions
                     $"{name} has started in another machine: its firmware tells {report.SystemUuid}, and {node.SystemUuid} before";
                 yield return node.IsOnline
                     ? new LoseNode(node.Admitted!.Value, what) { At = seen.Clock, IsUntimed = true, HoldsStrangers = true }
-                    : new RecordIncident(
-                        name.Value,
+                    : RecordIncident.Advice(
+                        name,
                         $"{what}. It is admitted, and its guests start, once the machine before is proven off. Make sure that the machine before has no power, then say so: akkaha fence confirm {name} --i-know-it-is-off");
             }
             else if (node is not null && FalseProofs.Of(state, node, report, settings) is { } alarm)

@@ -37,8 +37,8 @@ internal static class NodeGrace
     {
         var isAlive = seen.LifeSigns.GetValueOrDefault(node.Name).IsAlive && !seen.WithoutPower.Contains(node.Name);
         var isIsolated = isAlive && !seen.Members.Contains(node.Name) && KeepsGuests(node, seen);
-        return settings.FencesIsolatedNodes || !isIsolated ? null : new RecordIncident(
-            node.Name.Value,
+        return settings.FencesIsolatedNodes || !isIsolated ? null : RecordIncident.Advice(
+            node.Name,
             $"{node.Name} is alive but has left the cluster (session {node.Session}). It is not fenced, because "
             + "akkaha.fencing.isolated-node is alert. Repair its network or start its daemon. "
             + "To move its guests, power it off.");

@@ -15,11 +15,13 @@ internal static class MigrationOrders
         switch (migration.Phase)
         {
             case MigrationPhase.Preparing:
-                yield return new Order.Receive(migration.Target, resource.Running, token);
                 var known =
                     state.Nodes.TryGetValue(migration.Target.Node, out var node) && node.Session == migration.Target
                         ? seen.ReportOf(node)?.Of(id)
                         : null;
+                // A former source is released on its target's word, and cannot receive until its own process has exited.
+                if (known is not { State: GuestState.Sending, IsHandedOver: true })
+                    yield return new Order.Receive(migration.Target, resource.Running, token);
                 if (known is { State: GuestState.Incoming, Address: { } address } && known.Token >= token)
                 {
                     yield return new Order.Send(migration.Source, id, token, address)

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Decisions.Placement;
@@ -7,6 +8,7 @@ namespace AkkaHa.Core.Decisions.Placement;
 /// <param name="Node">The node.</param>
 /// <param name="Refusal">Why the resource cannot run there; null if it can.</param>
 /// <param name="Running">How many other guests run there or are bound to it.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Candidate(NodeName Node, string? Refusal, int Running) : IComparable<Candidate>
 {
     /// <summary>What keeps the resource from running there.</summary>
@@ -17,6 +19,9 @@ public sealed record Candidate(NodeName Node, string? Refusal, int Running) : IC
 
     /// <summary>Memory in MiB that is still free there.</summary>
     public long FreeMemoryMib { get; init; }
+
+    /// <summary>Whether the obstacle is only that the node has not finished comparing the resource's data.</summary>
+    internal bool IsComparing { get; init; }
 
     /// <summary>Whether the resource can run there.</summary>
     public bool IsFeasible => Refusal is null;
@@ -37,6 +42,7 @@ public sealed record Candidate(NodeName Node, string? Refusal, int Running) : IC
 /// <param name="Resource">The resource.</param>
 /// <param name="Chosen">The chosen node; null if none is feasible.</param>
 /// <param name="Candidates">Every node with its reason, best first.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PlacementDecision(ResourceId Resource, Candidate? Chosen, ImmutableList<Candidate> Candidates)
 {
     /// <summary>The resource's group; null if it has none.</summary>

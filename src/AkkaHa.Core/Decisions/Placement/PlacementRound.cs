@@ -120,6 +120,7 @@ internal sealed partial class PlacementRound
                 slot.Running - (resource.Occupies(slot.Name) ? 1 : 0))
             {
                 Obstacle = obstacle,
+                IsComparing = obstacle == Obstacle.Data && _data.Of(resource, slot.Report!) is { IsPending: true },
                 Rank = RankOf(resource, slot, view, group),
                 FreeMemoryMib = slot.FreeMemoryMib,
             });

@@ -7,14 +7,17 @@ namespace AkkaHa.Core.Model.Guests;
 /// </param>
 /// <param name="Replicates">A guest can fail over to an asynchronous replica of its disks.</param>
 /// <param name="HasTags">A tag on the platform can ask for a guest's protection.</param>
+/// <param name="AdoptsInBulk">An adoption starts no program, so many can be under way at once.</param>
 internal readonly record struct DriverCapabilities(
-    bool HasStartGuard, bool SharesDefinitions = false, bool Replicates = false, bool HasTags = false)
+    bool HasStartGuard, bool SharesDefinitions = false, bool Replicates = false, bool HasTags = false,
+    bool AdoptsInBulk = false)
 {
     // Stored state and the reports of older nodes carry only the name, and every replica must derive the same from
     // it, whichever drivers its own node has. Null stands for a node's default driver.
     public static DriverCapabilities Of(DriverDefinition? driver) => driver?.Name switch
     {
-        null or "libvirt" => new(HasStartGuard: true),
+        null => new(HasStartGuard: true),
+        "libvirt" => new(HasStartGuard: true, AdoptsInBulk: true),
         DriverDefinition.Proxmox => new(HasStartGuard: true, SharesDefinitions: true, Replicates: true, HasTags: true),
         _ => default,
     };

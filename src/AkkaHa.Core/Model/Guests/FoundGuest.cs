@@ -34,6 +34,11 @@ public sealed record FoundGuest(string Name, ResourceDefinition Definition)
     /// <summary>Whether a tag on its platform asks for its protection.</summary>
     internal bool IsTagged { get; init; }
 
+    /// <summary>Whether it is that managed guest. A node lists a guest until it has heard of its adoption.</summary>
+    internal bool IsSameAs(ResourceDefinition managed) =>
+        managed.Uuid == Definition.Uuid && managed.Name == Definition.Name
+        && (Definition.Driver is not { IsShared: true } || managed.Id == Definition.Id);
+
     /// <summary>The lowest id whose number is not taken. It takes that number.</summary>
     internal static ResourceId TakeFreeId(HashSet<int> taken)
     {

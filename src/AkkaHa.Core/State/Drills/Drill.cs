@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.State;
 
 /// <summary>The fault that a drill injects. Each ends automatically.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum DrillKind
 {
     /// <summary>A node is drained as for maintenance.</summary>
@@ -15,7 +17,7 @@ public enum DrillKind
     /// <summary>The acting CRM steps down for another one.</summary>
     Crm,
 
-    /// <summary>A node's fence devices power it off, and on again.</summary>
+    /// <summary>A node's fence devices power it off, and on again. Without one, its watchdog resets it.</summary>
     PowerOff,
 
     /// <summary>A node is cut off from all others.</summary>
@@ -29,6 +31,7 @@ public enum DrillKind
 }
 
 /// <summary>The phases of a drill.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum DrillPhase
 {
     /// <summary>Guests that are not at risk move away.</summary>
@@ -52,11 +55,13 @@ public enum DrillPhase
 /// <param name="Event">The event's name.</param>
 /// <param name="Subject">The node or resource it is about.</param>
 /// <param name="Text">The event as a sentence.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DrillMoment(DateTimeOffset At, string Event, string Subject, string Text);
 
 /// <summary>A guest that a drill affects.</summary>
 /// <param name="Id">The guest.</param>
 /// <param name="From">Where it ran.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DrillGuest(ResourceId Id, NodeName From)
 {
     /// <summary>Where it recovered, or still ran at the end; null while it is down.</summary>
@@ -71,6 +76,7 @@ public sealed record DrillGuest(ResourceId Id, NodeName From)
 /// <param name="Kind">The injected fault.</param>
 /// <param name="Node">The target node.</param>
 /// <param name="BegunAt">When it began.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Drill(long Index, DrillKind Kind, NodeName Node, DateTimeOffset BegunAt)
 {
     /// <summary>How many timeline events are kept.</summary>
@@ -96,6 +102,9 @@ public sealed record Drill(long Index, DrillKind Kind, NodeName Node, DateTimeOf
 
     /// <inheritdoc cref="BeginDrill.CutsPower" />
     internal bool CutsPower { get; init; }
+
+    /// <inheritdoc cref="BeginDrill.UsesWatchdog" />
+    internal bool UsesWatchdog { get; init; }
 
     /// <summary>When the fault was committed; null before.</summary>
     public DateTimeOffset? StruckAt { get; init; }

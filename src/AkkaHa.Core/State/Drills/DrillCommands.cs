@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.State;
 
 /// <summary>Begins a drill: a fault is injected on a node, observed and reverted.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record BeginDrill(DrillKind Kind, NodeName Node) : LogCommand
 {
     /// <summary>The recovery time objective.</summary>
@@ -24,6 +26,9 @@ public sealed record BeginDrill(DrillKind Kind, NodeName Node) : LogCommand
     /// </summary>
     internal bool CutsPower { get; init; }
 
+    /// <summary>Whether the node has no fence device, so that its own watchdog resets it instead.</summary>
+    internal bool UsesWatchdog { get; init; }
+
     /// <summary>Who begins it.</summary>
     public string By { get; init; } = "";
 
@@ -33,6 +38,7 @@ public sealed record BeginDrill(DrillKind Kind, NodeName Node) : LogCommand
 
 /// <summary>An operator stops the open drill. Its fault is reverted at once.</summary>
 /// <param name="Why">Why, for the report.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StopDrill(string Why) : LogCommand;
 
 /// <summary>
@@ -42,6 +48,7 @@ public sealed record StopDrill(string Why) : LogCommand;
 /// <param name="Drill">The entry that began the drill.</param>
 /// <param name="Phase">The new phase; the current one if the entry only records observations.</param>
 /// <param name="At">When, by the CRM's wall clock.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StepDrill(long Drill, DrillPhase Phase, DateTimeOffset At) : LogCommand
 {
     /// <summary>The observed events.</summary>

@@ -37,6 +37,7 @@ internal static class DrillTransitions
             RisksAll = command.RisksAll,
             IsForced = command.IsForced,
             CutsPower = command.CutsPower,
+            UsesWatchdog = command.UsesWatchdog,
         };
         var drills = state.Drills.Add(drill);
         if (command.IsScheduled && Find(state, command.Kind, command.Node) is { } schedule)
@@ -130,6 +131,7 @@ internal static class DrillTransitions
     private static Applied RevertFault(ClusterState state, LogEntry entry, Drill drill) => drill.Kind switch
     {
         DrillKind.Maintenance => MaintenanceTransitions.Apply(state, new SetMaintenance(drill.Node, false)),
+        DrillKind.PowerOff when drill.UsesWatchdog => state,
         // Powers on a node that was fenced. A node that is back, or was never lost, is unchanged.
         DrillKind.PowerOff or DrillKind.Partition or DrillKind.ServiceStop =>
             PowerTransitions.Apply(state, entry, new SwitchPower(drill.Node, On: true, "the drill is over")),

@@ -49,7 +49,7 @@ internal static class MaintenanceTransitions
                 state,
                 $"{command.Node}: it is not proven off, so it may still run guests. Power it off first: "
                 + $"akkaha fence off {command.Node}")
-        : state.With(node with { Identity = "" });
+        : state.With(node with { Identity = "" }).WithoutAdviceFor(node.Name);
 
     public static Applied Apply(ClusterState state, SetShutdownPolicy command) => state with { ShutdownPolicy = command.Policy };
 

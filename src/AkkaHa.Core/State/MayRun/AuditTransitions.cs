@@ -42,7 +42,7 @@ internal static class AuditTransitions
     {
         if (state.Incidents.Any(known => known.Subject == incident.Subject && known.Text == incident.Text))
             return new Applied(state, $"{incident.Subject}: that is recorded already.");
-        var recorded = state.WithIncident(entry.Index, incident.Subject, incident.Text);
+        var recorded = state.WithIncident(new(entry.Index, incident.Subject, incident.Text) { IsAdvice = incident.IsAdvice });
         return incident.RanTwice is { } id && state.Resources.TryGetValue(id, out var guest)
             ? recorded.With(guest with { HasRunTwice = true })
             : recorded;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 
@@ -8,6 +9,7 @@ namespace AkkaHa.Core.State;
 /// <param name="Generation">The generation of the votes, so that the side that an operator kept wins.</param>
 /// <param name="Number">Counts the changes.</param>
 /// <param name="Id">Distinguishes concurrent proposals. Random, because a hash would reveal weak secrets.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct ConfigRevision(long Generation, long Number, Guid Id)
 {
     /// <summary>Whether it replaces the other one.</summary>
@@ -15,13 +17,29 @@ public readonly record struct ConfigRevision(long Generation, long Number, Guid 
         (Generation, Number, Id).CompareTo((other.Generation, other.Number, other.Id)) > 0;
 }
 
+/// <summary>A change that would get a node fenced, with the steps to take instead.</summary>
+/// <param name="Node">The only node that it affects, if any. That one cannot be harmed while it is offline.</param>
+/// <param name="Text">The consequence and the steps.</param>
+internal sealed record DisruptiveChange(NodeName? Node, string Text)
+{
+    public bool IsHarmlessIn(ClusterState state) => !state.IsArmed
+        || (Node is { } node
+            && (!state.KnowsNode(node) || state.Nodes.GetValueOrDefault(node) is { Condition: NodeCondition.Offline }));
+}
+
 /// <summary>The part of a configuration change that concerns the cluster's state.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ConfigChange(
     ImmutableList<AddNode> AddedNodes, ImmutableList<NodeName> RemovedNodes, ImmutableList<string> RemovedStorages)
 {
-    /// <summary>Why the cluster cannot do without something that is removed; null if it can.</summary>
+    /// <summary>Checked where the change is proposed. It is not part of the log.</summary>
+    internal ImmutableList<DisruptiveChange> Disruptions { get; init; } = [];
+
+    /// <summary>Why the cluster cannot take the change; null if it can.</summary>
     public string? Refusal(ClusterState state)
     {
+        if (Disruptions.Find(change => !change.IsHarmlessIn(state)) is { } disruption)
+            return disruption.Text;
         if (RemovedNodes.FindAll(state.KnowsNode) is [var node, ..])
             return $"{node} is still part of the cluster. Remove it with: akkaha node remove {node}";
         var inUse =
@@ -36,6 +54,7 @@ public sealed record ConfigChange(
 }
 
 /// <summary>Makes staged configuration files current. They hold secrets, so they stay out of the log.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CommitConfig(ConfigRevision Revision, ConfigChange Change) : LogCommand
 {
     /// <inheritdoc />

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 
@@ -8,10 +9,12 @@ namespace AkkaHa.Core.State;
 /// one, and adds the boot to the may-run of the guests that it reports.
 /// </summary>
 /// <param name="Report">The node's full report, fresh for this admission.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AdmitBoot(NodeReport Report) : LogCommand;
 
 /// <summary>Opens a new daemon session of the admitted boot. The node refuses orders to older ones.</summary>
 /// <param name="Report">The session's full report.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record OpenSession(NodeReport Report) : LogCommand;
 
 /// <summary>
@@ -19,6 +22,7 @@ public sealed record OpenSession(NodeReport Report) : LogCommand;
 /// </summary>
 /// <param name="Boot">The boot that is lost.</param>
 /// <param name="Reason">The observation, as a sentence.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LoseNode(Boot Boot, string Reason) : LogCommand
 {
     /// <summary>When, by the CRM's wall clock.</summary>
@@ -57,9 +61,11 @@ public sealed record LoseNode(Boot Boot, string Reason) : LogCommand
 /// <param name="Session">The session that could not stop it.</param>
 /// <param name="Reason">The reason that the node reported.</param>
 /// <param name="At">When, by the CRM's wall clock.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CondemnNode(ResourceId Id, Session Session, string Reason, DateTimeOffset At) : LogCommand;
 
 /// <summary>Cancels a <see cref="CondemnNode"/>, because the guest has stopped after all.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PardonNode(NodeName Node) : LogCommand;
 
 /// <summary>
@@ -67,6 +73,7 @@ public sealed record PardonNode(NodeName Node) : LogCommand;
 /// then run elsewhere.
 /// </summary>
 /// <param name="Report">The session's last full report.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LeaveNode(NodeReport Report) : LogCommand
 {
     /// <inheritdoc cref="LoseNode.HoldsStrangers" />
@@ -82,15 +89,22 @@ public sealed record LeaveNode(NodeReport Report) : LogCommand
 /// <summary>Records that a boot obeys its lease again after a disarming, so that time can prove it dead.</summary>
 /// <param name="Session">The session that answered.</param>
 /// <param name="ArmedAt">The entry with which it was notified. Earlier disarmings no longer apply.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RearmBoot(Session Session, long ArmedAt) : LogCommand;
 
 /// <summary>Records an incident for operators, once.</summary>
 /// <param name="Subject">The node or resource it is about.</param>
 /// <param name="Text">What happened and what can be done, as a sentence.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RecordIncident(string Subject, string Text) : LogCommand
 {
     /// <summary>The guest for which it sets <see cref="ResourceRecord.HasRunTwice"/>, if any.</summary>
     internal ResourceId? RanTwice { get; init; }
+
+    /// <summary>Whether it only says how to bring a node back, and so ends when that is admitted or replaced.</summary>
+    internal bool IsAdvice { get; init; }
+
+    internal static RecordIncident Advice(NodeName node, string text) => new(node.Value, text) { IsAdvice = true };
 
     internal static RecordIncident OfSecondCopy(ResourceId guest, string text) =>
         new($"{guest}", text) { RanTwice = guest };
@@ -98,9 +112,11 @@ public sealed record RecordIncident(string Subject, string Text) : LogCommand
 
 /// <summary>Starts a fence attempt; no device is asked before this is committed.</summary>
 /// <param name="Boot">The lost boot.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StartFence(Boot Boot) : LogCommand;
 
 /// <summary>An operator's approval to fence a lost node, although many nodes were lost at once.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ApproveFencing(NodeName Node) : LogCommand;
 
 /// <summary>
@@ -111,10 +127,12 @@ public sealed record ApproveFencing(NodeName Node) : LogCommand;
 /// <param name="Device">The device's name.</param>
 /// <param name="IsBelieved">Whether it is trusted from now on.</param>
 /// <param name="Why">The observation, as a sentence.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record JudgeDevice(NodeName Node, string Device, bool IsBelieved, string Why) : LogCommand;
 
 /// <summary>Records a proof that a lost boot runs nothing any more; its guests may run elsewhere.</summary>
 /// <param name="Proof">The proof; it must name the denial in force.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ProveBoot(Proof Proof) : LogCommand
 {
     /// <summary>

@@ -15,6 +15,7 @@ internal static class NodeTransitions
         state.Nodes.TryGetValue(boot.Node, out var known);
         if (Refusal(state, known, report) is { } refusal)
             return known is not null && RecordSurvivors(state, entry, known, report) is { } next ? next : new Applied(state, refusal);
+        state = state.WithoutAdviceFor(boot.Node);
         var sameBoot = known?.Admitted == boot;
         if (sameBoot && known!.Session == report.Session)
         {

@@ -1,5 +1,6 @@
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Linux.Processes;
+using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Drivers.Libvirt;
 
@@ -32,6 +33,17 @@ internal sealed class LibvirtSetup : DriverSetup
                 finding = await check.MigrateAsync(stop).ConfigureAwait(false);
             host.Print($"{(finding.IsProblem ? "!!" : "ok")}  {finding.Text}");
         }
+    }
+
+    public override Task UninstallAsync(DriverNode node, string file, IToolRunner tools)
+    {
+        var directory = Path.GetDirectoryName(LibvirtHook.DefaultPath)!;
+        if (!File.Exists(LibvirtHook.DefaultPath))
+            return Task.CompletedTask;
+        File.Delete(LibvirtHook.DefaultPath);
+        if (!Directory.EnumerateFileSystemEntries(directory).Any())
+            Directory.Delete(directory);
+        return Task.CompletedTask;
     }
 
     public override async Task<IEnumerable<Finding>> CheckPlatformAsync(SetupHost host, IClusterQueries cluster)

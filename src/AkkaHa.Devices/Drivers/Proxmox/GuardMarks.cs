@@ -30,6 +30,13 @@ internal sealed class GuardMarks(ProxmoxHost host)
         }
     }
 
+    /// <summary>Deletes this node's file, if pmxcfs allows it.</summary>
+    public Task RemoveAsync()
+    {
+        Publish([]);
+        return _writing;
+    }
+
     private string? Write(string text)
     {
         try

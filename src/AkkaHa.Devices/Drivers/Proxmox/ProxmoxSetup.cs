@@ -4,6 +4,7 @@ using AkkaHa.Devices.Drills.Canary;
 using AkkaHa.Devices.Drivers.Qemu;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Network;
+using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Drivers.Proxmox;
 
@@ -21,7 +22,9 @@ internal sealed class ProxmoxSetup(ProxmoxHost proxmox) : DriverSetup, IClusterP
 
     public string OwnNodeName => ProxmoxView.Read(proxmox).Self;
 
-    public bool HasOnlySoftdog => ProxmoxWatchdog.Facts(proxmox) is { IsSoftware: true };
+    public TimeSpan HandOverDelay => CorosyncTiming.Parse(ProxmoxHost.Lines(CorosyncFile)).Delay;
+
+    private string CorosyncFile => proxmox.Etc + "/corosync.conf";
 
     public override async Task PrepareAsync(SetupHost host)
     {
@@ -36,6 +39,16 @@ internal sealed class ProxmoxSetup(ProxmoxHost proxmox) : DriverSetup, IClusterP
         {
             host.Print($"!!  {e.Message} Repeat that step, then run: akkaha proxmox watchdog");
         }
+    }
+
+    public override async Task UninstallAsync(DriverNode node, string file, IToolRunner tools)
+    {
+        var steps = new ProxmoxSteps(isDryRun: false, tools, _ => { });
+        await new ProxmoxWatchdog(proxmox, file, steps.Run).HandBack().ConfigureAwait(false);
+        await new NodeGuard(proxmox, node.GuardFiles, "", tools)
+            .CoverAsync(new HashSet<ResourceKind>(), [], CancellationToken.None).ConfigureAwait(false);
+        await steps.Run("systemctl", "disable", "--now", "--no-block", "akkaha-proxmox").ConfigureAwait(false);
+        await new GuardMarks(proxmox).RemoveAsync().ConfigureAwait(false);
     }
 
     public override async Task<IEnumerable<Finding>> CheckPlatformAsync(SetupHost host, IClusterQueries cluster)
@@ -93,14 +106,31 @@ internal sealed class ProxmoxSetup(ProxmoxHost proxmox) : DriverSetup, IClusterP
             File.Delete(image);
         }
 
+        if (ReplicatedStorages().Contains(storage))
+            await ReplicateAsync(host, steps, vmid, storage).ConfigureAwait(false);
         if (node is { } target && target != host.Node.Name)
             await steps.Run("qm", "migrate", vmid, target.Value).ConfigureAwait(false);
-        return $"qm destroy {vmid}";
+        return $"qm destroy {vmid} --purge";
     }
+
+    // Only the section quorum.device.net has this key.
+    public string? QuorumDevice(Func<string, string[]> readLines) => readLines(CorosyncFile)
+        .Select(line => line.Split('#')[0].Split(':', 2, StringSplitOptions.TrimEntries))
+        .FirstOrDefault(pair => pair is ["host", { Length: > 0 }])?[1];
+
+    public IEnumerable<int> GuestNumbers() => ProxmoxView.Read(proxmox).Guests.Keys.Select(id => id.Number);
+
+    public IReadOnlyList<string> ReplicatedStorages() =>
+    [
+        .. from storage in ProxmoxFile.Storages(ProxmoxHost.Lines(proxmox.Etc + "/storage.cfg")).Values
+           where storage.Type == "zfspool" && HoldsDisks(storage)
+               && ProxmoxFile.List(storage.Property("nodes") ?? "").Length != 1
+           select storage.Name,
+    ];
 
     public Dictionary<NodeName, List<string>> Links(Func<string, string[]> readLines)
     {
-        var (self, file) = (OwnNodeName, proxmox.Etc + "/corosync.conf");
+        var (self, file) = (OwnNodeName, CorosyncFile);
         if (!File.Exists(file))
             throw new InvalidOperationException(
                 $"{self} is in no Proxmox cluster. Create one first: pvecm create NAME");
@@ -130,8 +160,23 @@ internal sealed class ProxmoxSetup(ProxmoxHost proxmox) : DriverSetup, IClusterP
         return File.Exists(proxmox.Etc + "/.members") ? storages : throw new IOException(ProxmoxReadiness.NoAnswer);
     }
 
-    private static bool HoldsSharedDisks(ProxmoxStorage storage) =>
-        storage.IsProbed && !ProxmoxFile.IsOn(storage.Property("disable"))
+    // The jobs have Proxmox's default schedule, so that a drill loses as many writes as most guests would.
+    private async Task ReplicateAsync(SetupHost host, ProxmoxSteps steps, string vmid, string storage)
+    {
+        var pool = ProxmoxView.Read(proxmox).Storages[storage];
+        var targets = host.Nodes.Where(n => !n.IsArbiter && n.Name != host.Node.Name && pool.IsOn(n.Name.Value));
+        foreach (var (number, target) in targets.Index())
+        {
+            var job = FormattableString.Invariant($"{vmid}-{number}");
+            await steps.Run("pvesr", "create-local-job", job, target.Name.Value).ConfigureAwait(false);
+            await steps.Run("pvesr", "run", "--id", job).ConfigureAwait(false);
+        }
+    }
+
+    private static bool HoldsSharedDisks(ProxmoxStorage storage) => storage.IsProbed && HoldsDisks(storage);
+
+    private static bool HoldsDisks(ProxmoxStorage storage) =>
+        !ProxmoxFile.IsOn(storage.Property("disable"))
         && ProxmoxFile.List(storage.Property("content") ?? "images").Any(content => content is "images" or "rootdir");
 
     private static string Settings(ProxmoxStorage storage, Func<string, string> quote)

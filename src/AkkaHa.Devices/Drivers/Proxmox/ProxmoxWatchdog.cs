@@ -27,7 +27,7 @@ internal sealed class ProxmoxWatchdog(ProxmoxHost host, string nodeFile, Func<st
 
     private string DropIn => host.Root + "/etc/systemd/system/akkaha.service.d/proxmox-watchdog.conf";
 
-    public static WatchdogFacts? Facts(ProxmoxHost host) =>
+    private static WatchdogFacts? Facts(ProxmoxHost host) =>
         WatchdogFacts.Read(Device, sysfsDirectory: host.Root + WatchdogFacts.SysfsDirectory);
 
     public async Task<string> Take(string? configured, bool provesWithSoftdog, ProxmoxView view)
@@ -69,12 +69,7 @@ internal sealed class ProxmoxWatchdog(ProxmoxHost host, string nodeFile, Func<st
         {
             if (WatchdogFacts.HolderOf(host.Root + Device) is { } holder)
                 throw new InvalidOperationException($"The watchdog is still in use ({holder}): managed guests run here.");
-            var lines = await File.ReadAllLinesAsync(nodeFile).ConfigureAwait(false);
-            await File.WriteAllLinesAsync(nodeFile, lines.Where(line => line != Setting)).ConfigureAwait(false);
-            await Systemctl(["unmask", "watchdog-mux", .. _managers]).ConfigureAwait(false);
-            await Systemctl(["start", "watchdog-mux", .. _managers]).ConfigureAwait(false);
-            File.Delete(DropIn);
-            await Systemctl(["daemon-reload"]).ConfigureAwait(false);
+            await HandBack().ConfigureAwait(false);
         }
         finally
         {
@@ -82,6 +77,19 @@ internal sealed class ProxmoxWatchdog(ProxmoxHost host, string nodeFile, Func<st
         }
 
         return "watchdog-mux has the watchdog again.";
+    }
+
+    /// <summary>Undoes <see cref="Take"/>, once AkkaHa has closed the device.</summary>
+    public async Task HandBack()
+    {
+        if (!File.Exists(DropIn))
+            return;
+        var lines = await File.ReadAllLinesAsync(nodeFile).ConfigureAwait(false);
+        await File.WriteAllLinesAsync(nodeFile, lines.Where(line => line != Setting)).ConfigureAwait(false);
+        await Systemctl(["unmask", "watchdog-mux", .. _managers]).ConfigureAwait(false);
+        await Systemctl(["start", "watchdog-mux", .. _managers]).ConfigureAwait(false);
+        File.Delete(DropIn);
+        await Systemctl(["daemon-reload"]).ConfigureAwait(false);
     }
 
     private Task Systemctl(string[] arguments) => run(["systemctl", .. arguments]);

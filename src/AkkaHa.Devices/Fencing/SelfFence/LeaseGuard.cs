@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing.Hold;
 using AkkaHa.Devices.Hypervisors;
@@ -5,6 +6,7 @@ using AkkaHa.Devices.Hypervisors;
 namespace AkkaHa.Devices.SelfFence;
 
 /// <inheritdoc cref="ILeaseGuard" />
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
 {
     private const long NanosPerTick = 100;
@@ -255,6 +257,8 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
     /// <summary>Called when the process exits. The guests and the watchdog keep running.</summary>
     public void Dispose()
     {
+        if (_disposed.IsCancellationRequested)
+            return;
         _disposed.Cancel();
         _timer.Dispose();
         _expiryLock.Dispose();

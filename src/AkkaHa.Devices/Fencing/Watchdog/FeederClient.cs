@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Net.Sockets;
 using System.Text;
@@ -14,12 +15,14 @@ namespace AkkaHa.Devices.Watchdog;
 /// <param name="DeadlineNanos">The last lease expiry that it received (CLOCK_BOOTTIME).</param>
 /// <param name="Timeout">The watchdog's timeout, as read back from its driver.</param>
 /// <param name="Identity">The name that the driver reports.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FeederStatus(bool IsFed, string Reason, long DeadlineNanos, TimeSpan Timeout, string Identity);
 
 /// <summary>The daemon's side of the feeder process.</summary>
 /// <param name="settings">The feeder.</param>
 /// <param name="command">Program and leading arguments that invoke <see cref="WatchdogFeeder.RunAsync"/>.</param>
 /// <param name="time">The clock.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FeederClient(FeederSettings settings, IReadOnlyList<string> command, TimeProvider time) : IDeadlineFeeder
 {
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(10);
@@ -96,6 +99,18 @@ public sealed class FeederClient(FeederSettings settings, IReadOnlyList<string> 
         return await AskAsync(request, CancellationToken.None).ConfigureAwait(false) is { } answer ? answer == "ok" : null;
     }
 
+    /// <summary>Has the feeder withhold its keepalives for a drill; zero ends that.</summary>
+    /// <returns>Null on success, or else the reason.</returns>
+    internal Task<string?> WithholdAsync(TimeSpan lasts) =>
+        OrderAsync(string.Create(CultureInfo.InvariantCulture, $"withhold {lasts.TotalSeconds}"));
+
+    /// <summary>Why <see cref="UninstallAsync"/> would fail; null if it would not.</summary>
+    internal Task<string?> UninstallProblemAsync() => OrderAsync("can uninstall");
+
+    /// <summary>Lets the watchdog go although guests run. No time proof may depend on it any more.</summary>
+    /// <returns>Null on success, or else the reason.</returns>
+    internal Task<string?> UninstallAsync() => OrderAsync("uninstall");
+
     /// <summary>The feeder's status; null if no feeder is running.</summary>
     public async Task<FeederStatus?> TryStatusAsync(CancellationToken cancellationToken = default) =>
         (await AskAsync("status", cancellationToken).ConfigureAwait(false))?.Split(' ', 5)
@@ -110,6 +125,14 @@ public sealed class FeederClient(FeederSettings settings, IReadOnlyList<string> 
         var answer = await AskAsync("disarm", cancellationToken).ConfigureAwait(false);
         return answer == "ok" ? null : answer ?? "the feeder does not answer";
     }
+
+    private async Task<string?> OrderAsync(string request) =>
+        await AskAsync(request, CancellationToken.None).ConfigureAwait(false) switch
+        {
+            "ok" => null,
+            null => "its watchdog feeder does not answer",
+            _ => "its watchdog feeder is of an earlier version; reboot the host, or restart its daemon in maintenance",
+        };
 
     // A feeder started by an earlier daemon still has that daemon's limit, and would refuse longer leases.
     private async Task<FeederStatus> AttachAsync(FeederStatus status, CancellationToken cancellationToken)

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using AkkaHa.Core.Model;
 
@@ -8,6 +9,7 @@ namespace AkkaHa.Devices.Watchdog;
 /// <param name="Timeout">Its timeout, whole seconds.</param>
 /// <param name="Folder">The directory for its lock and socket. A socket's path is limited to 107 bytes.</param>
 /// <param name="RunDirectory">The guests' run directory, which shows the feeder whether any is alive.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FeederSettings(string Device, TimeSpan Timeout, string Folder, string RunDirectory)
 {
     /// <summary>
@@ -46,7 +48,9 @@ public sealed record FeederSettings(string Device, TimeSpan Timeout, string Fold
     public TimeSpan FeedInterval => FeedIntervalOf(Timeout);
 
     /// <summary>The feed interval for a timeout. Several feeds fit into it, so a late one does no harm.</summary>
-    public static TimeSpan FeedIntervalOf(TimeSpan timeout) => timeout / 5;
+    /// <remarks>A host may stall for the timeout less one interval, so that is at most a second.</remarks>
+    public static TimeSpan FeedIntervalOf(TimeSpan timeout) =>
+        TimeSpan.FromTicks(Math.Min(timeout.Ticks / 5, TimeSpan.TicksPerSecond));
 
     internal IReadOnlyList<string> ToArguments() =>
     [

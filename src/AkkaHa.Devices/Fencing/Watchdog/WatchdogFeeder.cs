@@ -45,6 +45,8 @@ internal sealed class WatchdogFeeder : IDisposable
     private TimeSpan _leaseLimit;
     private long _deadlineNanos;
     private long _extensionNanos;
+    private TimeSpan _withheldUntil;
+    private volatile bool _isUninstalled;
     private TimeSpan? _daemonHeardAt;
     private FeedDecision _last;
     private GuestHold? _loggedHold;
@@ -180,7 +182,7 @@ internal sealed class WatchdogFeeder : IDisposable
         Task PauseAsync() => Task.Delay(WarmUpInterval, Time, _stopping.Token);
         do
             await PauseAsync().ConfigureAwait(false);
-        while (_standIn.Load()?.State is not { MayHold: true, Permit.Guests.IsEmpty: false });
+        while (_isUninstalled || _standIn.Load()?.State is not { MayHold: true, Permit.Guests.IsEmpty: false });
         // The permit names a guest before it has a process.
         await PauseAsync().ConfigureAwait(false);
         _holdHost.WarmUp();
@@ -224,8 +226,15 @@ internal sealed class WatchdogFeeder : IDisposable
     {
         // A hold begins while the daemon is at its busiest. Without the privilege, the priority stays.
         _ = LibC.SetPriority(0, 0, Nice);
-        while (!_stopping.Token.WaitHandle.WaitOne(Pause()))
+        while (!_stopping.Token.WaitHandle.WaitOne(_isUninstalled ? _settings.FeedInterval : Pause()))
         {
+            if (_isUninstalled)
+            {
+                // The driver cannot be disarmed. This loads no code, because the package may be gone.
+                _watchdog.Feed();
+                continue;
+            }
+
             FeedOnce();
             FollowHold();
             // These follow the feed, so that a hung directory does not delay it on a node with a valid lease.
@@ -293,6 +302,8 @@ internal sealed class WatchdogFeeder : IDisposable
                 return;
             var decision = FeedDecision.Of(
                 HostClock.BoottimeNanos(), Math.Max(_deadlineNanos, _extensionNanos), _guests.AreGone, isHeld);
+            if (HostClock.BootTime() < _withheldUntil)
+                decision = new(IsFed: false, "drill");
             // Feed before logging, so that a hung log cannot separate the decision from the feed.
             if (decision.IsFed)
                 _watchdog.Feed();
@@ -336,6 +347,8 @@ internal sealed class WatchdogFeeder : IDisposable
 
     private string Answer(string line)
     {
+        if (_isUninstalled)
+            return "refused";
         switch (line.Split(' '))
         {
             case ["deadline", var text]
@@ -357,6 +370,15 @@ internal sealed class WatchdogFeeder : IDisposable
                     && seconds <= LongestLimit.TotalSeconds:
                 _leaseLimit = TimeSpan.FromSeconds(seconds);
                 return "ok";
+            case ["withhold", var text]
+                when double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds):
+                lock (_feeding)
+                    _withheldUntil = HostClock.BootTime() + TimeSpan.FromSeconds(Math.Min(seconds, LongestLimit.TotalSeconds));
+                return "ok";
+            case ["can", "uninstall"]:
+                return "ok";
+            case ["uninstall"]:
+                return Uninstall();
             case ["status"]:
                 lock (_feeding)
                 {
@@ -370,6 +392,21 @@ internal sealed class WatchdogFeeder : IDisposable
                 return Disarm();
             default:
                 return "refused: expected deadline NANOS, status or disarm";
+        }
+    }
+
+    private string Uninstall()
+    {
+        lock (_feeding)
+        {
+            // The feeding thread may be about to look for a lease, and must not begin a hold.
+            (_deadlineNanos, _daemonHeardAt) = (long.MaxValue, null);
+            _isUninstalled = !_watchdog.CanDisarm;
+            if (_isUninstalled)
+                return "ok";
+            _watchdog.Disarm();
+            _stopping.Cancel();
+            return "ok";
         }
     }
 

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Microsoft.Data.Sqlite;
 
 namespace AkkaHa.Devices.Host;
 
 /// <summary>A state log file is missing, is damaged, or would be overwritten.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class StateException(string message) : Exception(message);
 
 /// <summary>Copies, checks and renames the SQLite database that holds a node's state log.</summary>
@@ -73,7 +75,19 @@ internal static class StateFile
     {
         if (File.Exists(to))
             throw new StateException($"{to} already exists; choose another name, or remove it.");
-        Copy(from, to);
+        if (!File.Exists(from))
+            throw new StateException($"{from} does not exist.");
+        // SQLite would create it readable for all, and it may get secrets.
+        Fencing.SecretFile.Write(to, []);
+        try
+        {
+            Copy(from, to);
+        }
+        catch (StateException)
+        {
+            File.Delete(to);
+            throw;
+        }
     }
 
     /// <summary>
@@ -107,6 +121,6 @@ internal static class StateFile
         return file + suffix;
     }
 
-    private static SqliteConnection Connect(string file, SqliteOpenMode mode = SqliteOpenMode.ReadWriteCreate) =>
+    public static SqliteConnection Connect(string file, SqliteOpenMode mode = SqliteOpenMode.ReadWriteCreate) =>
         new(new SqliteConnectionStringBuilder { DataSource = file, Mode = mode, Pooling = false }.ConnectionString);
 }

@@ -25,7 +25,15 @@ internal sealed class CertificateAuthority(string directory, TimeProvider time)
 
     public bool Exists => File.Exists(CertificateFile) && File.Exists(KeyFile);
 
-    private string KeyFile => Path.Combine(directory, "ca-key.pem");
+    public string KeyFile => Path.Combine(directory, "ca-key.pem");
+
+    /// <summary>Whether a host that joins gets the key too. Otherwise the key may be here only for the moment.</summary>
+    public bool IsShared => File.Exists(SharedMarker);
+
+    public string SharedMarker => Path.Combine(directory, "shared");
+
+    public void MarkShared() =>
+        File.WriteAllText(SharedMarker, "While this file exists, hosts that join get a copy of this directory.\n");
 
     /// <summary>Creates a new authority.</summary>
     /// <param name="name">The common name in its own certificate.</param>
@@ -115,8 +123,8 @@ internal sealed class CertificateAuthority(string directory, TimeProvider time)
     {
         if (!Exists)
             throw new InvalidOperationException(
-                $"{directory} contains no certificate authority; "
-                + $"create one with 'akkaha certificate authority --folder {directory}'.");
+                $"{directory} contains no certificate authority. 'akkaha certificate list' shows the nodes that have it. "
+                + $"For a new cluster, create one with 'akkaha certificate authority --folder {directory}'.");
     }
 
     private X509Certificate2 Sign(X500DistinguishedName subject, X509Extension? names, PublicKey key, TimeSpan validity)

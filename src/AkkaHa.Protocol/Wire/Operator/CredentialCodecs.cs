@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using AkkaHa.Core.Model;
 using AkkaHa.Protocol.Operator;
 using AkkaHa.Protocol.Wire.Guests;
 using Google.Protobuf;
@@ -63,6 +64,16 @@ internal static class CredentialCodecs
             m => new() { Nodes = { m.Nodes.Select(Write) } },
             RenewalReportPb.Parser,
             w => new([.. w.Nodes.Select(Read)])),
+        Codec.Of<TrustAuthority, TrustAuthorityPb>(
+            "op.trust-authority",
+            m => new() { Node = m.Node.Value, Root = m.Root, IsSole = m.IsSole, Key = Bytes(m.Key), By = m.By },
+            TrustAuthorityPb.Parser,
+            w => new(ModelMapping.Node(w.Node), w.Root, w.IsSole) { Key = [.. w.Key.Span], By = w.By }),
+        Codec.Of<AuthorityTrusted, AuthorityTrustedPb>(
+            "op.authority-trusted",
+            m => new() { Dropped = { m.Dropped } },
+            AuthorityTrustedPb.Parser,
+            w => new([.. w.Dropped])),
         Codec.Of<DiagnosticsRequest, DiagnosticsRequestPb>(
             "op.diagnostics?",
             m => m.Text is null ? new() { Node = m.Node.Value } : new() { Node = m.Node.Value, Text = m.Text },
@@ -70,6 +81,13 @@ internal static class CredentialCodecs
             w => new(ModelMapping.Node(w.Node), w.HasText ? w.Text : null)),
         Codec.Of<DiagnosticsReply, DiagnosticsReplyPb>(
             "op.diagnostics", m => new() { Text = m.Text }, DiagnosticsReplyPb.Parser, w => new(w.Text)),
+        Codec.Of<UninstallRequest, UninstallRequestPb>(
+            "op.uninstall?",
+            m => new() { Node = m.Node.Value, IsCheck = m.IsCheck, Released = { m.Released.Select(id => $"{id}") } },
+            UninstallRequestPb.Parser,
+            w => new(ModelMapping.Node(w.Node), w.IsCheck) { Released = [.. w.Released.Select(ResourceId.Parse)] }),
+        Codec.Of<UninstallReply, UninstallReplyPb>(
+            "op.uninstall", m => new() { IsReady = m.IsReady }, UninstallReplyPb.Parser, w => new(w.IsReady)),
     ];
 
     private static ByteString Bytes(ImmutableArray<byte> bytes) => ByteString.CopyFrom(bytes.AsSpan());

@@ -37,6 +37,7 @@ internal static class OperatorMapping
             Fence = n.Fence,
             Crm = n.IsCrm,
             Facts = (int)n.Facts,
+            UnmanagedGuests = n.UnmanagedGuests,
         }));
         wire.Resources.AddRange(status.Resources.Select(r => new ResourceStatusPb
         {
@@ -47,6 +48,7 @@ internal static class OperatorMapping
             Node = r.Node?.Value ?? "",
             Reason = r.Reason,
             Blockers = { r.Blockers.Select(BlockerMapping.ToWire) },
+            IsBeingAdded = r.IsBeingAdded,
         }));
         wire.Problems.AddRange(status.Problems);
         wire.Incidents.AddRange(
@@ -72,6 +74,7 @@ internal static class OperatorMapping
                 ModelMapping.Node(n.Name), n.Condition, n.Boot, n.Reason, n.Member, n.Reachable, n.Fence, n.Crm)
             {
                 Facts = (NodeFacts)n.Facts,
+                UnmanagedGuests = n.UnmanagedGuests,
             }),
         ],
         Resources =
@@ -80,6 +83,7 @@ internal static class OperatorMapping
                 ResourceId.Parse(r.Id), r.Name, r.Requested, r.Actual, ModelMapping.NodeOrNull(r.Node), r.Reason)
             {
                 Blockers = [.. r.Blockers.Select(BlockerMapping.FromWire)],
+                IsBeingAdded = r.IsBeingAdded,
             }),
         ],
         Problems = [.. wire.Problems],

@@ -44,8 +44,8 @@ internal static class ClusterStateMapping
         wire.DrillSchedules.AddRange(state.DrillSchedules.Select(s => s.ToWire()));
         if (state.DisarmedSince is { } disarmed)
             wire.DisarmedSince = disarmed;
-        wire.Incidents.AddRange(
-            state.Incidents.Select(i => new IncidentRecordPb { Index = i.Index, Subject = i.Subject, Text = i.Text }));
+        wire.Incidents.AddRange(state.Incidents.Select(
+            i => new IncidentRecordPb { Index = i.Index, Subject = i.Subject, Text = i.Text, IsAdvice = i.IsAdvice }));
         return wire;
     }
 
@@ -80,7 +80,7 @@ internal static class ClusterStateMapping
             Drills = [.. wire.Drills.Select(d => d.FromWire())],
             DrillSchedules = [.. wire.DrillSchedules.Select(s => s.FromWire())],
             Rolling = wire.Rolling?.FromWire(),
-            Incidents = [.. wire.Incidents.Select(i => new Incident(i.Index, i.Subject, i.Text))],
+            Incidents = [.. wire.Incidents.Select(i => new Incident(i.Index, i.Subject, i.Text) { IsAdvice = i.IsAdvice })],
         };
 
     public static ProofPb ToWire(this Proof proof) =>

@@ -360,14 +360,17 @@ internal static class CommandMapping
 
     private static RecordIncidentPb ToWire(RecordIncident command)
     {
-        var wire = new RecordIncidentPb { Subject = command.Subject, Text = command.Text };
+        var wire = new RecordIncidentPb { Subject = command.Subject, Text = command.Text, IsAdvice = command.IsAdvice };
         if (command.RanTwice is { } guest)
             wire.RanTwice = guest.ToString();
         return wire;
     }
 
-    private static RecordIncident FromWire(RecordIncidentPb wire) =>
-        new(wire.Subject, wire.Text) { RanTwice = wire.HasRanTwice ? ResourceId.Parse(wire.RanTwice) : null };
+    private static RecordIncident FromWire(RecordIncidentPb wire) => new(wire.Subject, wire.Text)
+    {
+        RanTwice = wire.HasRanTwice ? ResourceId.Parse(wire.RanTwice) : null,
+        IsAdvice = wire.IsAdvice,
+    };
 
     private static LeaveNodePb ToWire(LeaveNode command)
     {

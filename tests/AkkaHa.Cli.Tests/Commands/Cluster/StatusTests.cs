@@ -66,8 +66,20 @@ public sealed class StatusTests
                 Node("pve2", "offline") with { IsMember = false, Fence = "proven off by bmc-pve2", Facts = NodeFacts.IsFenced }]
         };
 
-        Assert.Contains("akkaha node replace pve2", Text(dead), StringComparison.Ordinal);
+        Assert.Contains("akkaha setup --join pve1 --name pve2 --replace", Text(dead), StringComparison.Ordinal);
         Assert.Contains("\npve2: proven off by bmc-pve2", Text(dead), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Unmanaged_guests_and_one_that_is_being_added_are_shown_and_all_is_well()
+    {
+        var text = Text(_well with
+        {
+            Nodes = [_well.Nodes[0] with { UnmanagedGuests = 2 }],
+            Resources = [_well.Resources[0] with { Actual = "recovery", IsBeingAdded = true }],
+        });
+
+        Assert.Matches("(?s)adding.*unmanaged guests, which do not fail over: 2 on pve1.*all is well", text);
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Disks;
 using AkkaHa.Core.State;
 using AkkaHa.Core.Tests.Decisions.Placement;
 
@@ -32,6 +33,53 @@ public class DrillBystanderTests
         var drill = cluster.State.Drills[^1];
         Assert.Equal(isStruck, drill.StruckAt is not null);
         Assert.Equal(!isStruck, drill.Interrupted?.Contains("would go down there", StringComparison.Ordinal) == true);
+    }
+
+    [Fact]
+    public void The_fault_waits_until_the_source_process_of_a_migrated_guest_has_exited()
+    {
+        var cluster = new Cluster(3) { MigratesLive = true };
+        cluster.Change(state => state.Nodes.Values.Aggregate(state, (next, node) => next.With(node with { MigratesLive = true })));
+        cluster.Add(1, on: 2).Run();
+        cluster.Submit(new BeginDrill(DrillKind.PowerOff, Cluster.Node(2)));
+        cluster.KeepSending(1, node: 2);
+
+        Assert.NotEqual("pve2", cluster.Run().Where(1));
+        Assert.True(cluster.State.OpenDrill is { Phase: DrillPhase.Preparing, Interrupted: null });
+
+        cluster.Amend = report => report;
+        Assert.True(cluster.Run().State.Drills[^1] is { StruckAt: not null, Interrupted: null });
+    }
+
+    [Theory]
+    [InlineData("same", null)]
+    [InlineData("other", "no other node can take vm:1 (pve1: its /base is")]
+    [InlineData(null, "no other node can take vm:1 (pve1: it has not yet compared")]
+    public void The_fault_waits_until_another_node_has_compared_the_disks_of_a_new_guest(string? found, string? ending)
+    {
+        var cluster = new Cluster(3);
+        cluster.Add(1, on: 2).Run();
+        ReportOnOthers(null);
+        cluster.Submit(new BeginDrill(DrillKind.PowerOff, Cluster.Node(2)) { RisksAll = true });
+        Assert.True(cluster.Run().State.OpenDrill is { Phase: DrillPhase.Preparing, Interrupted: null });
+
+        cluster.Clock += TimeSpan.FromSeconds(found is null ? 61 : 3);
+        ReportOnOthers(found);
+
+        var drill = cluster.State.Drills[^1];
+        Assert.Equal(ending is null, drill.StruckAt is not null);
+        Assert.Equal(ending, drill.Interrupted?[..(ending?.Length ?? 0)]);
+
+        void ReportOnOthers(string? value)
+        {
+            cluster.Amend = report => (report.Session.Node == Cluster.Node(2) ? "same" : value) is { } hash
+                ? report with
+                {
+                    Disks = report.Disks.Add(Cluster.Vm(1), new([new("/base", FingerprintKind.BackingFile, hash)])),
+                }
+                : report;
+            cluster.Run();
+        }
     }
 
     [Theory]

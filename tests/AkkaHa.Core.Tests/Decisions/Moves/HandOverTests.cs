@@ -30,6 +30,19 @@ public class HandOverTests
     }
 
     [Fact]
+    public void A_migration_back_waits_until_the_former_source_process_has_exited()
+    {
+        _cluster.KeepSending(100, node: 1);
+        Assert.Equal("pve2", _cluster.Run().Where(100));
+
+        _cluster.Give(new MoveResource(Cluster.Vm(100), Cluster.Node(1), MoveKind.Migrate, "for the test"));
+        Assert.Empty(Orders.Outstanding(_cluster.State, _cluster.Seen()));
+
+        _cluster.Amend = report => report;
+        Assert.Equal("pve1", _cluster.Run().Where(100));
+    }
+
+    [Fact]
     public void A_guest_stays_at_its_source_if_the_destination_is_lost_while_disarmed()
     {
         var cluster = DisarmedWhileMoving();

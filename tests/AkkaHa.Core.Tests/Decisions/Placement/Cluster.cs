@@ -250,6 +250,13 @@ internal sealed class Cluster
     public void Depart(int vm, int node) =>
         _guests[Node(node)][Vm(vm)] = _guests[Node(node)][Vm(vm)] with { State = GuestState.Departed };
 
+    /// <summary>The source's process outlasts the guest's next migration, until <see cref="Amend"/> is reset.</summary>
+    public void KeepSending(int vm, int node) => Amend = report =>
+        report.Session.Node == Node(node) && this[vm].Owner?.Node != Node(node) && this[vm].Migration?.Source.Node != Node(node)
+        && report.Of(Vm(vm)) is { } guest
+            ? report with { Guests = report.Guests.SetItem(Vm(vm), guest with { State = GuestState.Sending, IsHandedOver = true }) }
+            : report;
+
     public void MoveDisk(int vm, int node) => _guests[Node(node)][Vm(vm)] = _guests[Node(node)][Vm(vm)] with { HasMovedDisk = true };
 
     public void Hang(int vm, int node) =>

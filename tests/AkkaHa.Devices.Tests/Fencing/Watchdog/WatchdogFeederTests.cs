@@ -135,6 +135,33 @@ public sealed class WatchdogFeederTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_drill_makes_the_watchdog_fire_despite_a_lease()
+    {
+        await _client.EnsureRunningAsync();
+        Assert.True(await _client.SendDeadlineAsync(In(50)));
+
+        Assert.Null(await _client.WithholdAsync(TimeSpan.FromMinutes(1)));
+
+        await _fuse.FiredAsync();
+        Assert.Null(await _client.WithholdAsync(TimeSpan.Zero));
+        await StatusAsync(status => status.IsFed, "feeding again");
+    }
+
+    [Fact]
+    public async Task An_uninstall_disarms_the_watchdog_under_a_running_guest()
+    {
+        _client = Client(timeoutSeconds: 20);
+        await _client.EnsureRunningAsync();
+        Assert.True(await _client.SendDeadlineAsync(In(50)));
+        await StartGuestAsync();
+        Assert.NotNull(await _client.DisarmAsync());
+
+        Assert.Null(await _client.UninstallAsync());
+
+        await _fuse.DisarmedAsync();
+    }
+
+    [Fact]
     public async Task A_guest_run_by_a_command_counts_even_without_a_process_in_the_run_directory()
     {
         // A daemon creates it before it starts the feeder.

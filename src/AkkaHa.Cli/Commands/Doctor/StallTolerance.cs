@@ -1,0 +1,62 @@
+using AkkaHa.Node;
+using AkkaHa.Node.Settings;
+
+namespace AkkaHa.Cli.Commands.Doctor;
+
+/// <summary>How long a whole host may stall without any harm to its guests.</summary>
+/// <param name="Settings">Its settings.</param>
+/// <param name="HasWatchdog">Whether a watchdog resets it.</param>
+/// <param name="NeedsLease">Whether its guests stop without a lease or a recent storage heartbeat.</param>
+/// <param name="Freezes">Whether the cluster waits for it, because its guests keep running without quorum.</param>
+internal sealed record StallTolerance(NodeSettings Settings, bool HasWatchdog, bool NeedsLease, bool Freezes)
+{
+    /// <summary>About what Proxmox's HA tolerates.</summary>
+    public static readonly TimeSpan Wanted = TimeSpan.FromSeconds(10);
+
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+
+    public TimeSpan Limit => new[] { OfWatchdog, OfLease, Silence }.Min();
+
+    /// <summary>The setting that determines it.</summary>
+    public string Cause =>
+        Limit == OfWatchdog ? "watchdog.timeout"
+        : Limit == OfLease ? "lease.node-ttl"
+        : Freezes ? "timing.silent-grace"
+        : "timing.acceptable-pause";
+
+    /// <summary>How long a node may be silent before it is declared lost.</summary>
+    public TimeSpan Silence => Freezes && Timing.SilentGrace > Detection ? Timing.SilentGrace : Detection;
+
+    public TimeSpan Detection => Timing.HeartbeatInterval + Timing.AcceptablePause + Timing.StableAfter;
+
+    private TimingSettings Timing => Settings.Timing;
+
+    private TimeSpan OfWatchdog =>
+        HasWatchdog ? Settings.Watchdog.Timeout - Settings.Watchdog.FeedInterval : TimeSpan.MaxValue;
+
+    private TimeSpan OfLease => NeedsLease ? Settings.Lease.NodeTtl - Renewal : TimeSpan.MaxValue;
+
+    private TimeSpan Renewal => Settings.Lease.Renew + Settings.Lease.RoundTimeout;
+
+    /// <summary>The settings for a cluster with watchdogs that has not run yet.</summary>
+    public static IEnumerable<string> ForNewCluster(NodeSettings settings) =>
+        new StallTolerance(settings, HasWatchdog: true, NeedsLease: true, FreezeSetup.HasHeartbeat(settings)).Changes();
+
+    /// <summary>The settings below <c>akkaha</c> that raise the limit to <see cref="Wanted"/>.</summary>
+    public IEnumerable<string> Changes()
+    {
+        if (OfWatchdog < Wanted)
+            yield return Setting("watchdog.timeout", Wanted + Second);
+        if (OfLease < Wanted)
+            yield return Setting("lease.node-ttl", Wanted + Renewal);
+        // A slower failure detector would also delay each failover by a fence device.
+        var silence = Wanted + TimeBudget.ResumeTime;
+        if (Silence >= silence || Settings.FenceLevels.ContainsKey(Settings.Node))
+            yield break;
+        yield return Setting("timing.acceptable-pause", Timing.AcceptablePause + silence - Detection);
+        if (Timing.QuorumTimeout <= silence)
+            yield return Setting("timing.quorum-timeout", silence + TimeBudget.ResumeTime);
+    }
+
+    private static string Setting(string key, TimeSpan value) => FormattableString.Invariant($"{key} = {value.TotalSeconds:0.###}s");
+}

@@ -1,0 +1,138 @@
+using System.Collections.Immutable;
+using System.Security.Cryptography;
+using System.Text;
+using AkkaHa.Cli.Commands.Doctor;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Fencing;
+using AkkaHa.Devices.Linux.Network;
+using AkkaHa.Devices.Linux.Security;
+using AkkaHa.Node.Settings;
+using AkkaHa.Operator;
+
+namespace AkkaHa.Cli.Setup;
+
+/// <summary>Writes the files of a new cluster, and passes them on to the nodes that join.</summary>
+internal sealed class ClusterFiles(SetupFiles files)
+{
+    private static readonly TimeSpan NodeValidity = TimeSpan.FromDays(825);
+    private static readonly TimeSpan AuthorityValidity = TimeSpan.FromDays(3650);
+
+    private string AuthorityDirectory => Path.Combine(Path.GetDirectoryName(files.Node)!, "authority");
+
+    private CertificateAuthority Authority => new(AuthorityDirectory, SystemClock.Instance);
+
+    /// <summary>Sets up the first node, with the authority that issues the certificates of all nodes.</summary>
+    public void Create(
+        SetupAnswers answers, NodeName own, IReadOnlyList<SetupBmc> bmcs, string? bmcPassword, string? fqdn,
+        string ownSettings)
+    {
+        var address = answers.Nodes[own];
+        var settings = files.Preview(files.ClusterText(answers, bmcs), own, address);
+        if (answers.Watchdog.IsUsed)
+            answers = answers with { Timeouts = [.. StallTolerance.ForNewCluster(settings)] };
+        files.CreateDirectories();
+        var authority = Authority;
+        authority.Create("AkkaHa cluster", AuthorityValidity);
+        authority.MarkShared();
+        File.Copy(authority.CertificateFile, files.Authority);
+        authority.Issue(own.Value, Names(own.Value, address, fqdn), files.Certificate(own), null, NodeValidity);
+        if (bmcPassword is not null)
+            Write(files.BmcPassword, bmcPassword);
+        var adminPassword = RandomNumberGenerator.GetHexString(16, lowercase: true);
+        Write(files.Users, $"admin admin {PasswordHash.Of(adminPassword)}\n");
+        Write(files.Cluster, files.ClusterText(answers, bmcs));
+        Write(files.Node, files.NodeText(own, address) + ownSettings);
+        var page = HostText.WithPort(address, SetupAnswers.ApiPort);
+        Console.WriteLine($"Web page: https://{page}/; sign in as admin with {adminPassword}");
+    }
+
+    public async Task<int> InviteAsync(JoinRequest request)
+    {
+        var settings = SettingsReader.ReadFile(files.Node);
+        var invitee = request.Node;
+        if (!Authority.Exists)
+        {
+            throw new InvalidOperationException(
+                "The key of the cluster's certificate authority is not on this node. "
+                + $"Join through a node that has it ('akkaha certificate list'), or restore {AuthorityDirectory}. "
+                + "If the key is lost, run: akkaha certificate authority --replace");
+        }
+
+        if (request.Replaces)
+            await MachineReplacement.PrepareAsync(settings, invitee).ConfigureAwait(false);
+        if (!settings.Nodes.TryGetValue(invitee, out var peer))
+        {
+            await request.AddTo(settings).ConfigureAwait(false);
+            peer = SettingsReader.ReadFile(files.Node).Nodes[invitee];
+        }
+        else if (request.Bmc is not null)
+        {
+            await Console.Error.WriteLineAsync(
+                $"{invitee} is configured already, so --bmc is not used. See: akkaha config edit").ConfigureAwait(false);
+        }
+
+        // Issued in a temporary directory: the secrets here already include this node's certificate, and may include
+        // that of a host being replaced.
+        var scratch = Directory.CreateTempSubdirectory("akkaha-invitation-");
+        try
+        {
+            var issued = Path.Combine(scratch.FullName, "certificate.p12");
+            Authority.Issue(invitee.Value, Names(invitee.Value, peer.Host, request.Fqdn), issued, null, NodeValidity);
+            // An arbiter is often a machine with other users and duties.
+            string[] authority = Authority.IsShared && !peer.IsArbiter
+                ? [Authority.CertificateFile, Authority.KeyFile, Authority.SharedMarker]
+                : [];
+            string[] shared =
+            [
+                files.Cluster, files.Authority, .. authority,
+                .. Directory.GetFiles(files.Secrets)
+                    .Where(file =>
+                        Path.GetExtension(file) is not (".p12" or ".new" or Node.Reload.ConfigFiles.BackupSuffix)),
+            ];
+            var directory = Path.GetDirectoryName(files.Node)!;
+            var all = shared.ToImmutableSortedDictionary(file => Path.GetRelativePath(directory, file), File.ReadAllBytes)
+                .Add(
+                    Path.GetRelativePath(directory, files.Certificate(invitee)),
+                    await File.ReadAllBytesAsync(issued).ConfigureAwait(false));
+            await Console.Out.WriteLineAsync(new Invitation(invitee, peer.Host, all).Write()).ConfigureAwait(false);
+        }
+        finally
+        {
+            scratch.Delete(recursive: true);
+        }
+
+        return ExitCodes.Ok;
+    }
+
+    /// <summary>The settings that an invitation gives this node; null if they cannot be read before it is saved.</summary>
+    public NodeSettings? Preview(Invitation invitation)
+    {
+        try
+        {
+            return invitation.Files.TryGetValue(Path.GetFileName(files.Cluster), out var cluster)
+                ? files.Preview(Encoding.UTF8.GetString(cluster), invitation.Node, invitation.Address)
+                : null;
+        }
+        catch (FormatException)
+        {
+            return null;
+        }
+    }
+
+    public void Accept(Invitation invitation, string ownSettings)
+    {
+        files.CreateDirectories();
+        foreach (var (name, content) in invitation.Files)
+        {
+            var path = Path.Combine(Path.GetDirectoryName(files.Node)!, name);
+            Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+            SecretFile.Write(path, content);
+        }
+
+        Write(files.Node, files.NodeText(invitation.Node, invitation.Address) + ownSettings);
+    }
+
+    private static void Write(string path, string text) => SecretFile.Write(path, Encoding.UTF8.GetBytes(text));
+
+    private static string[] Names(params string?[] names) => [.. names.OfType<string>().Distinct()];
+}

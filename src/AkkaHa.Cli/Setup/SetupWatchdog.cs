@@ -1,0 +1,150 @@
+using System.CommandLine;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers;
+using AkkaHa.Devices.Fencing.Watchdog;
+using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Processes;
+using AkkaHa.Node.Settings;
+using AkkaHa.Operator;
+
+namespace AkkaHa.Cli.Setup;
+
+/// <summary>Whether a new node gets a watchdog, and which of its risks the operator accepts.</summary>
+internal sealed record SetupWatchdog(bool AcceptsSoftdog, bool AcceptsVirtualHost)
+{
+    private const string Device = "/dev/watchdog";
+
+    // packaging/debian/postrm removes it.
+    public const string ModuleFile = "/etc/modules-load.d/akkaha.conf";
+
+    private const string SoftdogRisk =
+        "This host has no hardware watchdog. softdog, on which Proxmox's HA relies by default, is a timer of the kernel "
+        + "that it guards: if that kernel hangs in part, a guest can run twice and corrupt its disks.";
+
+    private const string VirtualRisk =
+        "This host is, or may be, a virtual machine. If it is ever paused, suspended or restored, its watchdog stands "
+        + "still too, and a guest can run twice and corrupt its disks.";
+
+    private static readonly TimeSpan ModprobeTimeout = TimeSpan.FromSeconds(30);
+
+    // With the default, a cluster has not been set up for watchdogs.
+    private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(3);
+
+    public static SetupWatchdog None { get; } = new(false, false);
+
+    /// <summary>Whether it will reset the host, even if its timeout is no proof.</summary>
+    public bool IsUsed { get; init; }
+
+    public bool Proves { get; init; }
+
+    /// <summary>Whether the platform holds the device, and hands it over in a step of its own.</summary>
+    private bool IsOfPlatform { get; init; }
+
+    public static Task<SetupWatchdog> ChooseAsync(
+        SetupAnswers answers, NodeName own, SetupOptions options, ParseResult parsed, SetupFiles files,
+        Questions? questions)
+    {
+        var given = new SetupWatchdog(parsed.GetValue(options.Softdog), parsed.GetValue(options.VirtualHost))
+        {
+            IsOfPlatform = answers.Driver.Setup is IClusterPlatform,
+        };
+        var (facts, lacksDevice) = (Facts(files), !answers.Bmcs.ContainsKey(own));
+        var isWanted = own != answers.Arbiter && (lacksDevice || (given.IsOfPlatform && facts is not null));
+        var mayAsk = given.IsOfPlatform || given.AcceptsSoftdog || parsed.GetResult(options.Bmcs) is null;
+        return isWanted ? given.AskAsync(facts, mayAsk ? questions : null) : Task.FromResult(given);
+    }
+
+    /// <summary>A node that joins asks only about the risks that its cluster has not accepted.</summary>
+    public static async Task<SetupWatchdog> ChooseForJoinAsync(
+        NodeSettings settings, SetupOptions options, ParseResult parsed, SetupFiles files, Questions? questions)
+    {
+        var cluster = settings.Watchdog;
+        var accepted = new SetupWatchdog(
+            cluster.ProvesWithSoftdog || parsed.GetValue(options.Softdog),
+            cluster.ProvesOnVirtualHost || parsed.GetValue(options.VirtualHost))
+        {
+            IsOfPlatform = settings.DefaultDriver.Setup is IClusterPlatform,
+        };
+        var isWanted = !settings.Self.IsArbiter && cluster.Device is null && cluster.Timeout > DefaultTimeout
+            && !settings.FenceLevels.ContainsKey(settings.Node);
+        var choice = isWanted ? await accepted.AskAsync(Facts(files), questions).ConfigureAwait(false) : accepted;
+        return choice with
+        {
+            AcceptsSoftdog = choice.AcceptsSoftdog && !cluster.ProvesWithSoftdog,
+            AcceptsVirtualHost = choice.AcceptsVirtualHost && !cluster.ProvesOnVirtualHost,
+        };
+    }
+
+    /// <summary>The accepted risks, as lines of a configuration.</summary>
+    public string Acceptances(string prefix) =>
+        (AcceptsSoftdog ? $"{prefix}watchdog.proves-with-softdog = on\n" : "")
+        + (AcceptsVirtualHost ? $"{prefix}watchdog.proves-on-virtual-host = on\n" : "");
+
+    /// <summary>Loads softdog if the host has no watchdog, and returns the line for the node's configuration.</summary>
+    public async Task<string> PrepareAsync(SetupFiles files)
+    {
+        if (!IsUsed)
+            return "";
+        if (files.IsOfThisHost && !File.Exists(Device) && await LoadSoftdogAsync().ConfigureAwait(false) is { } problem)
+        {
+            Console.WriteLine($"!!  This host gets no watchdog, because 'modprobe softdog' failed: {problem}");
+            return "";
+        }
+
+        if (IsOfPlatform)
+            return "";
+        if (Facts(files) is { IsSoftware: true })
+            await File.WriteAllTextAsync(ModuleFile, "softdog\n").ConfigureAwait(false);
+        return $"akkaha.watchdog.device = {Device}\n";
+    }
+
+    private static WatchdogFacts? Facts(SetupFiles files) => files.IsOfThisHost ? WatchdogFacts.Read(Device) : null;
+
+    public static async Task<string?> LoadSoftdogAsync()
+    {
+        try
+        {
+            var result = await new ToolRunner(SystemClock.Instance).RunAsync(new("modprobe", ["softdog"], ModprobeTimeout))
+                .ConfigureAwait(false);
+            return result.Succeeded ? null : result.LastWords;
+        }
+        catch (ToolMissingException e)
+        {
+            return e.Message;
+        }
+    }
+
+    private async Task<SetupWatchdog> AskAsync(WatchdogFacts? facts, Questions? questions)
+    {
+        var holder = facts is null || IsOfPlatform ? null : WatchdogFacts.HolderOf(Device);
+        if ((holder is null ? facts?.Warning(trustsSoftware: true) : $"another program uses it ({holder})") is { } why)
+        {
+            Console.WriteLine($"!!  {Device} cannot fence this host: {why}.");
+            return this;
+        }
+
+        var (needsSoftdog, needsVirtual) =
+            (facts is not { IsSoftware: false } && !AcceptsSoftdog, HostFacts.MayBeVirtual() && !AcceptsVirtualHost);
+        if (!needsSoftdog && !needsVirtual)
+            return this with { IsUsed = true, Proves = true };
+        if (needsSoftdog)
+            Console.WriteLine(SoftdogRisk);
+        if (needsVirtual)
+            Console.WriteLine(VirtualRisk);
+        var question = $"Fail over on {(needsSoftdog ? "softdog's" : "its watchdog's")} timeout nevertheless?";
+        if (questions is not null && await questions.ConfirmAsync(question, byDefault: false).ConfigureAwait(false))
+        {
+            return this with
+            {
+                AcceptsSoftdog = AcceptsSoftdog || needsSoftdog,
+                AcceptsVirtualHost = AcceptsVirtualHost || needsVirtual,
+                IsUsed = true,
+                Proves = true,
+            };
+        }
+
+        var missing = $"{(needsSoftdog ? " --softdog" : "")}{(needsVirtual ? " --virtual-host" : "")}";
+        Console.WriteLine($"No failover relies on the watchdog. To accept that risk: akkaha setup{missing}");
+        return this with { IsUsed = IsOfPlatform && !needsSoftdog };
+    }
+}

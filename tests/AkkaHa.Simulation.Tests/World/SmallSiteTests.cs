@@ -1,0 +1,106 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
+using AkkaHa.Core.State;
+using AkkaHa.Protocol.Operator;
+using AkkaHa.Simulation.Tests.Workers;
+
+namespace AkkaHa.Simulation.Tests.World;
+
+/// <summary>Hosts with only watchdogs, and the timeouts that <c>akkaha setup</c> gives them.</summary>
+public sealed class SmallSiteTests
+{
+    private const string WithHeartbeat = "watchdog.timeout = 11s, lease.node-ttl = 13s";
+    private const string WithoutHeartbeat = $"{WithHeartbeat}, timing {{ acceptable-pause = 9.5s, quorum-timeout = 14s }}";
+
+    [SimulatedTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Any_host_may_stall_for_ten_seconds_even_with_guests_that_cannot_be_held(bool hasHeartbeat)
+    {
+        var cluster = Site(hasHeartbeat, "lease.hold = off");
+
+        foreach (var host in Enumerable.Repeat(cluster.All, 3).SelectMany(all => all))
+        {
+            host.Pause();
+            cluster.Run(9.9);
+            host.Resume();
+            // Not a multiple of any interval, so that the stalls begin at different phases.
+            cluster.Run(70.7);
+            cluster.AssertWhole();
+        }
+    }
+
+    [SimulatedTheory]
+    [InlineData(true, 51.2)]
+    [InlineData(false, 36.2)]
+    public void A_dead_host_is_replaced_in_the_time_that_setup_promises(bool hasHeartbeat, double seconds)
+    {
+        var cluster = Site(hasHeartbeat);
+        cluster.Run(60);
+
+        cluster.Home.CutMains();
+
+        // The promise is for the start, and a new CRM and the guest's boot add to it.
+        Assert.InRange(cluster.Failover(), seconds - 3, seconds + 3);
+        var problem = Assert.Single(ProblemList.Of(cluster.Status(cluster.Second)), p => p.Kind == ProblemKinds.NodeDown);
+        Assert.Equal($"akkaha events {cluster.Home.Name}", problem.Remedy?.Command);
+    }
+
+    [SimulatedTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_power_off_drill_passes_only_if_the_watchdog_resets_the_host(bool isWorking)
+    {
+        var cluster = Cluster();
+        var host = cluster.Hosts[2];
+        cluster.Add(2, ScriptedCluster.Vm(100));
+        var boot = host.Boot;
+        host.Watchdog.IsBroken = !isWorking;
+
+        cluster.Commit(new BeginDrill(DrillKind.PowerOff, host.Name) { RisksAll = true });
+
+        cluster.Await(() => cluster.State.Drills is [{ IsOpen: false }], 600);
+        var drill = cluster.State.Drills[0];
+        Assert.Equal(isWorking, host.Boot != boot);
+        Assert.Equal(isWorking ? 0 : 1, drill.Issues.Count);
+        Assert.Equal(isWorking, drill.HasPassed);
+        Assert.InRange((drill.RecoveredAt - drill.StruckAt)!.Value.TotalSeconds, 30, 45);
+        Assert.Empty(cluster.Log.OfType<SwitchPower>());
+    }
+
+    [SimulatedFact]
+    public void A_drill_with_a_replicated_canary_reports_the_writes_that_were_lost()
+    {
+        var id = ResourceId.Vm(900);
+        var cluster = Cluster(id);
+        cluster.Add(2, ScriptedCluster.Vm(id.Number) with
+        {
+            IsCanary = true,
+            Rpo = TimeSpan.FromHours(1),
+            Driver = new(DriverDefinition.Proxmox) { Source = cluster.Hosts[2].Name, Content = DriverDefinition.Replicated },
+        });
+        cluster.World.Replicated!.Replicate();
+        cluster.Run(30);
+
+        cluster.Commit(new BeginDrill(DrillKind.PowerOff, cluster.Hosts[2].Name));
+
+        cluster.Await(() => cluster.State.Drills is [{ IsOpen: false }], 1200);
+        var drill = cluster.State.Drills[0];
+        Assert.True(drill.HasPassed, string.Join('\n', drill.Issues.Append(drill.Interrupted)));
+        Assert.Null(drill.Conflicts);
+        Assert.Matches("up to 4[0-9] s$", Assert.Single(drill.Timeline, moment => moment.Event == "replica-used").Text);
+    }
+
+    private static FreezeCluster Site(bool hasHeartbeat, string more = "") => new(
+        Fencing.Watchdogs, $"{(hasHeartbeat ? WithHeartbeat : WithoutHeartbeat)}\n{more}", hasStorage: hasHeartbeat);
+
+    private static ScriptedCluster Cluster(ResourceId? replicated = null) => new(
+        prepare: world => world.Replicated = replicated is { } id ? new(world, id, world.Machines.Values.Last()) : null,
+        shape: world => world with
+        {
+            HasBmcs = false,
+            BootTime = TimeSpan.FromSeconds(40),
+            NodeConfiguration = $"watchdog.device = simulated, {WithoutHeartbeat}",
+            Drivers = replicated is null ? [] : [DriverDefinition.Proxmox],
+        });
+}
