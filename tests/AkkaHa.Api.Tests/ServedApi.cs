@@ -67,13 +67,21 @@ internal sealed class ServedApi : IAsyncDisposable
         authority.Issue("pve1", ["127.0.0.1"], api.File("pve1.p12"), null, TimeSpan.FromDays(1));
         authority.Issue("alice", [], api.File("alice.p12"), null, TimeSpan.FromDays(1));
         api.Write("users", string.Join('\n', Enum.GetNames<Role>().Select(role => $"{role.ToLowerInvariant()} {role.ToLowerInvariant()} {_hash}")));
-        api._network = await ApiServer.OnNetwork(
-            new IPEndPoint(IPAddress.Loopback, 0), new TlsSettings(api.File("pve1.p12"), null, authority.CertificateFile), api.File("users"), Nodes,
-            new Gateway(api.Ask, api.Recorded.Add) { AccessList = api.List }, TimeProvider.System,
-                CancellationToken.None, site);
+        api._network = await api.Serve(new IPEndPoint(IPAddress.Loopback, 0), "pve1.p12", site);
         if (isListConfirmed)
             api.List.Confirm(api.List.Timestamp());
         return api;
+    }
+
+    /// <summary>Serves the same fake node at another address, with another certificate.</summary>
+    public Task<ApiServer> Serve(IPEndPoint address, string certificate, SiteCertificate? site = null) => ApiServer.OnNetwork(
+        address, new TlsSettings(File(certificate), null, File("ca/ca.pem")), File("users"), Nodes,
+        new Gateway(Ask, Recorded.Add) { AccessList = List }, TimeProvider.System, CancellationToken.None, site);
+
+    public async Task StopNetwork()
+    {
+        await _network!.DisposeAsync();
+        _network = null;
     }
 
     /// <summary>Returns its secret.</summary>

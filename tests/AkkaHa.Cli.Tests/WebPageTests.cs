@@ -24,7 +24,7 @@ public sealed class WebPageTests : IDisposable
         var page = browser.Page;
 
         await browser.Sees("3 guests running on 3 nodes");
-        await browser.Sees("every running guest can fail over");
+        await browser.Sees("every managed guest that runs can fail over");
         await page.Locator(".card meter").Nth(5).WaitForAsync();
         if (Environment.GetEnvironmentVariable("AKKAHA_SCREENSHOT") is { } picture)
             await page.ScreenshotAsync(new() { Path = picture, FullPage = true });

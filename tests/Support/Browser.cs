@@ -27,13 +27,17 @@ internal sealed class Browser : IAsyncDisposable
 
     public IPage Page { get; }
 
-    /// <summary>Opens the page and signs in.</summary>
-    public static async Task<Browser> SignIn(string address, string name, string password)
+    /// <summary>
+    /// Opens the page and signs in. With <paramref name="acceptedKey"/>, the SHA-256 of a public key, the browser accepts
+    /// only that certificate, as after a click through one warning.
+    /// </summary>
+    public static async Task<Browser> SignIn(string address, string name, string password, string? acceptedKey = null)
     {
         var playwright = await Playwright.CreateAsync();
-        var chromium = await playwright.Chromium.LaunchAsync(new() { ExecutablePath = Path });
+        string[] arguments = acceptedKey is null ? [] : [$"--ignore-certificate-errors-spki-list={acceptedKey}"];
+        var chromium = await playwright.Chromium.LaunchAsync(new() { ExecutablePath = Path, Args = arguments });
         // The browser does not trust the cluster's private authority.
-        var context = await chromium.NewContextAsync(new() { IgnoreHTTPSErrors = true, ViewportSize = new() { Width = 1100, Height = 560 } });
+        var context = await chromium.NewContextAsync(new() { IgnoreHTTPSErrors = acceptedKey is null, ViewportSize = new() { Width = 1100, Height = 560 } });
         context.SetDefaultTimeout(Patience);
         var browser = new Browser(playwright, chromium, await context.NewPageAsync());
         await browser.Go(address);

@@ -26,6 +26,8 @@ export function remember(others) {
   sessionStorage.setItem('peers', JSON.stringify(others));
 }
 
+export const otherNodes = () => peers;
+
 // The base URL of the node in use; empty for the node that served this page.
 export const answering = () => base;
 

@@ -20,6 +20,7 @@ export function failoversIn(events) {
     // oldest event, assume that only soon after the proof.
     if (kind === 'resource-placed' && last && (isRunning.get(subject) ?? at(event) - at(last.proven) < minute)) {
       pending.set(subject, last);
+      last.placed.push(subject);
     }
     if (kind === 'resource-started') pending.get(subject)?.recovered.push(event);
     // A start that follows an operator's command does not count as a recovery.
@@ -41,7 +42,17 @@ function failure(events, lost, index) {
     .findLast(e => e.kind === kind && e.subject === node && at(lost) - at(e) < minute);
   // Versions before 0.4.0 record only the detection.
   const silent = last('node-silent') ?? last('node-unreachable');
-  return { node, isOrdered, began: at(silent ?? lost), lost, proven, recovered: [] };
+  const isOver = events.slice(index + 1).some(e => e.subject === node && e.kind === 'node-admitted');
+  return { node, isOrdered, isOver, began: at(silent ?? lost), lost, proven, placed: [], recovered: [] };
+}
+
+// Whether a drill has taken the node down: one had begun, and still had events afterwards.
+export function isDrill({ node, lost }, drills, events) {
+  const began = drill => new Date(drill.date).getTime();
+  const own = drills.filter(drill => drill.node === node).sort((a, b) => began(a) - began(b));
+  const [last, next] = [own.findLast(drill => began(drill) <= at(lost)), own.find(drill => began(drill) > at(lost))];
+  const isOfLast = event => event.kind.startsWith('drill') && event.subject === node && !(next && at(event) >= began(next));
+  return last !== undefined && (last.result === 'OPEN' || events.some(event => at(event) > at(lost) && isOfLast(event)));
 }
 
 // The end of each step, in milliseconds.

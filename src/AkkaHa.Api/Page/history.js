@@ -2,7 +2,7 @@
 
 import { get } from './api.js';
 import { count, h, pager, row, show, table, time } from './dom.js';
-import { failoversIn, timeline } from './failovers.js';
+import { failoversIn, isDrill, timeline } from './failovers.js';
 
 const mostEvents = 10000;
 
@@ -19,7 +19,8 @@ export function build(root) {
   async function load() {
     const loaded = await get(`/v1/history?limit=${limit}`).catch(() => null);
     if (!loaded || (loaded.length === events?.length && loaded.at(-1)?.at === events[0]?.at)) return;
-    show(failovers, failoversIn(loaded).reverse().slice(0, 5).map(drawn));
+    const drills = await get('/v1/drills').catch(() => []);
+    show(failovers, failoversIn(loaded).reverse().slice(0, 5).map(failover => drawn(failover, isDrill(failover, drills, loaded))));
     events = loaded.reverse();
     render();
   }
@@ -33,14 +34,15 @@ export function build(root) {
   }
 }
 
-function drawn(failover) {
+function drawn(failover, wasDrill) {
   const { node, isOrdered, began } = failover;
   const [steps, guests] = [timeline(failover), failover.proven && failover.recovered.length];
   const end = steps.at(-1)[1];
   const whole = Math.max(end - began, 1);
+  const what = wasDrill ? `Drill on ${node}` : `${node} ${isOrdered ? 'was powered off' : 'failed'}`;
   let last = began;
   return h('figure', { class: 'failover' },
-    h('figcaption', {}, `${node} ${isOrdered ? 'was powered off' : 'failed'} ${time(began)}: ${guests ? `${count(guests, 'guest')} recovered in` : guests === 0 ? 'fenced after' : 'so far'} ${((end - began) / 1000).toFixed(1)} s`),
+    h('figcaption', {}, `${what} ${time(began)}: ${guests ? `${count(guests, 'guest')} recovered in` : guests === 0 ? 'fenced after' : 'so far'} ${((end - began) / 1000).toFixed(1)} s`),
     steps.map(([name, at]) => {
       const bar = h('div', { class: 'step' }, h('span', { class: 'bar', left: `${60 * (last - began) / whole}%`, width: `${Math.max(60 * (at - last) / whole, 0.5)}%` }), h('span', {}, `${name} +${((at - last) / 1000).toFixed(1)} s`));
       last = at;

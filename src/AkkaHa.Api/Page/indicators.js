@@ -1,5 +1,6 @@
 // How several pages show load, migrations and protection.
 
+import { get, seldom } from './api.js';
 import { count, h } from './dom.js';
 
 export const runs = guest => guest.actual === 'started' || guest.actual === 'migrating';
@@ -10,6 +11,19 @@ export function runningByNode(status) {
   const counts = new Map();
   for (const { node } of status.resources.filter(runs)) counts.set(node, (counts.get(node) ?? 0) + 1);
   return counts;
+}
+
+// Returns a function that gives the running unmanaged guests, as last known. It does not wait, because all nodes are asked.
+export function unmanagedGuests() {
+  const isDue = seldom(30000);
+  let [known, managed] = [null, -1];
+  return (status, onNews) => {
+    if (isDue(managed !== status.resources.length)) {
+      get('/v1/unmanaged', 30000).then(all => { known = all.filter(each => each.running).map(each => each.found); onNews(); }, () => {});
+    }
+    managed = status.resources.length;
+    return known;
+  };
 }
 
 const meter = (name, value, total) => h('span', { class: 'gauge' }, h('small', {}, `${name} ${value} % of ${total}`),
@@ -32,6 +46,6 @@ export function verdict(forecast) {
   if (forecast === null) return line('warn', '? Protection is unknown: the CRM did not answer.');
   if (!forecast?.length) return null;
   const exposed = forecast.filter(guest => !guest.target).length;
-  return exposed === 0 ? line('good', '✓ Protected: every running guest can fail over.')
+  return exposed === 0 ? line('good', '✓ Protected: every managed guest that runs can fail over.')
     : line('bad', `✕ Not protected: ${exposed} of ${count(forecast.length, 'running guest')} cannot fail over.`);
 }

@@ -1,7 +1,7 @@
 // Routes to a page, and refreshes it while it is visible.
 
-import { answering, get, hasPassword, Refused, remember, signIn, signOut } from './api.js';
-import { field, h, show } from './dom.js';
+import { answering, get, hasPassword, otherNodes, Refused, remember, signIn, signOut } from './api.js';
+import { field, h, show, showNew } from './dom.js';
 import { prepare } from './orders.js';
 import * as add from './add.js';
 import * as drill from './drill.js';
@@ -17,14 +17,18 @@ import * as rules from './rules.js';
 import * as whatif from './whatif.js';
 
 const pause = 2000;
+const patience = 4000;
 const pages = {
   '': ['Overview', overview], protection: ['Protection', protection], nodes: ['Nodes', nodes],
   rules: ['Rules', rules], 'what-if': ['What if', whatif], drills: ['Drills', drills],
   rehearsals: ['Rehearsals', rehearsals], history: ['History', history],
 };
+const trust = 'Import /etc/akkaha/ca.pem of any node into your browser as a trusted authority. '
+  + 'It then shows no warning, and this page continues from another node when its own fails.';
 const hidden = { guest, add, edit, drill };
 const content = document.getElementById('content');
 const notice = document.getElementById('notice');
+const away = document.getElementById('away');
 let update = () => {};
 let timer;
 let dismissed;
@@ -35,6 +39,18 @@ function tell(text, isBad = false) {
   notice.className = isBad ? 'bad' : '';
   notice.hidden = false;
   if (!isBad) dismissed = setTimeout(() => { notice.hidden = true; }, 6000);
+}
+
+// Marks all that is shown as old. Without a reason, the cluster has answered again.
+function showAway(reason) {
+  document.body.classList.toggle('away', Boolean(reason));
+  away.hidden = !reason;
+  if (reason) document.title = '? AkkaHa';
+  const links = otherNodes().map(url => h('a', { class: 'button', href: `${url}/${location.hash}` }, new URL(url).hostname));
+  showNew(away, reason ?? '', () => reason && [
+    h('p', {}, h('strong', {}, reason), ' The state of the cluster is unknown.'),
+    links.length > 0 && [h('p', { class: 'row' }, 'Open another node:', links), h('small', {}, trust)],
+  ]);
 }
 
 function open() {
@@ -49,24 +65,28 @@ function open() {
 
 async function look(changed = false) {
   clearTimeout(timer);
-  // A hidden tab does not poll.
   if (document.hidden) return;
   try {
-    const status = await get('/v1/status');
+    const status = await getStatus();
     document.title = status.resources.some(r => r.actual === 'error') || !status.quorate ? '✕ AkkaHa' : 'AkkaHa';
-    document.body.classList.remove('away');
+    showAway(null);
     const current = update;
     await current({ status, changed });
     if (current === update) content.setAttribute('aria-busy', 'false');
     if (answering()) tell(`This node is unreachable. Showing data from ${status.answeredBy}.`);
   } catch (error) {
     if (error instanceof Refused && error.status === 401) return ask(hasPassword() ? error.message : '');
-    document.body.classList.add('away');
-    tell(error.message, true);
+    showAway(error.message);
   }
   // A second poll may have started meanwhile; only one may go on.
   clearTimeout(timer);
   timer = setTimeout(look, pause);
+}
+
+// Trying all nodes can take long, and a verdict must not outlive its node by that.
+function getStatus() {
+  const slow = setTimeout(() => away.hidden && showAway('The node does not answer.'), patience);
+  return get('/v1/status').finally(() => clearTimeout(slow));
 }
 
 async function begin() {
@@ -78,12 +98,13 @@ async function begin() {
     open();
   } catch (error) {
     if (error instanceof Refused && error.status === 401) ask(hasPassword() ? error.message : '');
-    else { tell(error.message, true); setTimeout(begin, pause); }
+    else { showAway(error.message); setTimeout(begin, pause); }
   }
 }
 
 function ask(reason) {
   clearTimeout(timer);
+  showAway(null);
   const form = h('form', {
     class: 'form sign-in', onsubmit: event => {
       event.preventDefault();
@@ -93,12 +114,17 @@ function ask(reason) {
   }, h('h1', {}, 'Sign in'), reason && h('p', { class: 'banner warn' }, reason),
   field('User name', h('input', { name: 'name', id: 'name', autocomplete: 'username', required: true, autofocus: true })),
   field('Password', h('input', { name: 'password', id: 'password', type: 'password', autocomplete: 'current-password', required: true })),
-  h('button', { class: 'primary' }, 'Sign in'));
+  h('button', { class: 'primary' }, 'Sign in'),
+  location.protocol === 'https:' && h('details', {}, h('summary', {}, 'Has your browser warned about the certificate?'), trust));
   show(content, form);
   form.elements.name.focus();
 }
 
 addEventListener('hashchange', () => { open(); content.focus({ preventScroll: true }); });
-document.addEventListener('visibilitychange', () => look());
+document.addEventListener('visibilitychange', () => {
+  // A hidden tab does not poll, so its verdict is old when it is shown again.
+  if (document.hidden) document.body.classList.add('away');
+  look();
+});
 document.addEventListener('changed', () => look(true));
 begin();

@@ -1,7 +1,7 @@
 // Sends commands, shows their results, and asks for confirmation before irreversible ones.
 
 import { Refused, send } from './api.js';
-import { field, h } from './dom.js';
+import { count, field, h } from './dom.js';
 
 const ranks = { viewer: 0, operator: 1, admin: 2 };
 let role = 'viewer';
@@ -26,6 +26,18 @@ export async function order(text, method, path, body) {
     tell(error instanceof Refused ? `Refused: ${error.message}` : error.message, true);
     return false;
   }
+}
+
+// Sends one command per guest. A refusal does not keep the others from being sent.
+export async function orderEach(text, ids, method, pathOf, body) {
+  const [number, refusals] = [++newest, []];
+  tell('Sending …');
+  for (const id of ids) await send(method, pathOf(id), body).catch(error => refusals.push({ id, reason: error.message }));
+  const accepted = `${text} of ${count(ids.length - refusals.length, 'guest')} requested.`;
+  if (refusals.length > 0) tell(`${accepted} Refused for ${refusals.map(r => r.id).join(', ')}: ${refusals[0].reason}`, true);
+  else if (number === newest) tell(accepted);
+  document.dispatchEvent(new Event('changed'));
+  return refusals.map(r => r.id);
 }
 
 // Returns a button, or null if the user lacks the needed role.

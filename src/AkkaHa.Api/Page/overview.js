@@ -1,65 +1,52 @@
 // The cluster's state, its problems, and whether each guest can fail over.
 
 import { cached } from './api.js';
-import { condition, count, h, pager, row, showNew, state, table } from './dom.js';
-import { failover, migration, runningByNode, runs, usage, verdict } from './indicators.js';
+import { condition, count, h, showNew } from './dom.js';
+import * as guests from './guests.js';
+import { hostsDown, incident, incidentsOf } from './incident.js';
+import { runningByNode, runs, unmanagedGuests, usage, verdict } from './indicators.js';
 import { may } from './orders.js';
 import { needsAttention, problemList } from './problems.js';
 
-const mostProblems = 10;
-let filter = '';
+const [mostProblems, mostNames] = [10, 3];
 
 export function build(root) {
-  const head = h('section', { 'aria-live': 'polite' });
+  const [head, others] = [h('section', { 'aria-live': 'polite' }), h('section', { id: 'unmanaged' })];
   const nodes = h('section', { class: 'cards', 'aria-label': 'Nodes' });
-  const list = h('section', { class: 'guests' });
-  const pages = pager(50, render);
-  const search = h('input', {
-    id: 'search', type: 'search', placeholder: 'ID, name, node, state, unprotected', 'aria-label': 'Filter guests', value: filter,
-    oninput: () => { filter = search.value; pages.go(0); },
-  });
-  const add = may('admin') && h('a', { class: 'button', href: '#/add' }, 'Add');
-  root.append(head, nodes, h('div', { class: 'row' }, h('h2', {}, 'Guests'), search, add), list);
+  root.append(head, others, nodes);
+  const showGuests = guests.build(root);
   const [getActivity, getProtection] = [cached('/v1/activity', 0), cached('/v1/protection', 10000)];
-  const getProblems = cached('/v1/problems', 0);
-  let status, problems, activity, protection;
+  const [getProblems, getHistory] = [cached('/v1/problems', 0), cached('/v1/history?limit=1000', 10000)];
+  const getUnmanaged = unmanagedGuests();
+  let status, problems, incidents, activity, protection;
 
   return async function update(news) {
-    problems = await getProblems(news.status);
-    status = news.status;
+    const found = await getProblems(news.status);
+    const hosts = hostsDown(news.status, found);
+    incidents = hosts.length > 0 ? incidentsOf(hosts, news.status, await getHistory(news.status)) : [];
+    [status, problems] = [news.status, found];
+    if (status.stale) protection = null;
     render();
     [activity, protection] = await Promise.all([getActivity(status), getProtection(status)]);
     render();
   };
 
   function render() {
-    if (!status) return;
-    const running = runningByNode(status);
+    const [running, unmanaged] = [runningByNode(status), getUnmanaged(status, render) ?? []];
     const total = status.resources.filter(runs).length;
-    const summary = verdict(protection);
-    showNew(head, [problems, total, status.nodes, status.waitsFor, summary?.textContent],
-      () => [headline(status, problems, total), summary]);
-    showNew(nodes, status.nodes.map(n => [n, running.get(n.name) ?? 0, activity?.nodes.find(u => u.node === n.name)]),
-      all => all.map(card));
-    renderGuests();
-  }
-
-  function renderGuests() {
-    const targets = new Map(protection?.map(p => [p.id, p]));
-    const words = filter.toLowerCase().split(/\s+/).filter(Boolean);
-    const text = r => `${r.id} ${r.name} ${r.node ?? ''} ${r.actual} ${targets.get(r.id)?.problem ? 'unprotected' : ''}`;
-    const matching = status.resources.filter(r => words.every(word => text(r).toLowerCase().includes(word)));
-    const visible = pages.slice(matching).map(r => [r, targets.get(r.id), activity?.migrations.find(m => m.id === r.id)]);
-    const columns = ['Guest', 'ID', 'State', 'Node', 'Failover', 'Details'];
-    const empty = status.resources.length > 0 ? 'No guest matches.' : 'No guests are managed yet.';
-    showNew(list, [visible, matching.length, status.stale, empty], () => matching.length === 0 ? h('p', {}, empty) : [
-      table('Guests', columns, visible.map(([r, target, move]) => row(columns, [
-        h('a', { id: `guest-${r.id}`, href: `#/guest/${r.id}` }, r.name || r.id), r.name && r.id,
-        state(r.actual, status.stale && r.node !== status.answeredBy), r.node ?? '–', failover(target),
-        move ? migration(move) : r.reason || target?.problem,
-      ])), 'brief'),
-      pages.controls(),
-    ]);
+    // While guests come back, a forecast says nothing about them.
+    const summary = incidents.every(each => each.back === each.guests) && verdict(protection);
+    showNew(head, [problems, total, status.nodes, status.waitsFor, summary?.textContent, incidents],
+      () => [incidents.length > 0 ? outage(incidents, problems) : headline(status, problems, total), summary]);
+    showNew(others, unmanaged.map(guest => guest.name), names => names.length > 0 && unmanagedLine(names));
+    others.hidden = incidents.length > 0;
+    nodes.classList.toggle('compact', incidents.length > 0);
+    const cards = status.nodes.map(node => ({
+      node, running: running.get(node.name) ?? 0, load: activity?.nodes.find(u => u.node === node.name),
+      unmanaged: unmanaged.filter(guest => guest.node === node.name).length,
+    }));
+    showNew(nodes, cards, all => all.map(card));
+    showGuests({ status, activity, protection });
   }
 }
 
@@ -71,16 +58,35 @@ function headline(status, problems, running) {
   return [
     status.stale && h('p', { class: 'banner warn' }, `Last known state from ${status.answeredBy}: ${status.waitsFor}.`),
     found.length === 0
-      ? h('h1', {}, `${count(running, 'guest')} running on ${count(online, 'node')}`)
+      ? h('h1', { class: 'claim' }, `${count(running, 'guest')} running on ${count(online, 'node')}`)
       : [h('h1', { class: 'bad' }, count(found.length, 'problem')), problemList(found.slice(0, mostProblems))],
-    more.length > 0 && h('details', {},
-      h('summary', {}, `${more.length} ${found.length > mostProblems ? 'more' : 'muted or minor'}`), problemList(more)),
+    more.length > 0 && folded(`${more.length} ${found.length > mostProblems ? 'more' : 'muted or minor'}`, more),
   ];
 }
 
-function card([node, running, load]) {
+// The incidents stand for the problems that a failover always brings.
+function outage(incidents, problems) {
+  const isApart = p => needsAttention(p) && p.severity === 'critical' && !['node-down', 'guest-down'].includes(p.kind);
+  const apart = problems.filter(isApart).slice(0, mostProblems);
+  const more = problems.filter(p => !apart.includes(p));
+  return [incidents.map(incident), apart.length > 0 && problemList(apart), folded(`Details: ${count(more.length, 'problem')}`, more)];
+}
+
+// Stays open while its problems change.
+let isOpen = false;
+const folded = (title, problems) => h('details', { open: isOpen, ontoggle: event => { isOpen = event.target.open; } },
+  h('summary', {}, title), problemList(problems));
+
+function unmanagedLine(names) {
+  const listed = names.slice(0, mostNames).join(', ') + (names.length > mostNames ? ', …' : '');
+  return h('p', { class: 'row' }, `${count(names.length, 'unmanaged guest')} will not fail over: ${listed}`,
+    may('admin') && h('a', { class: 'button', id: 'add-unmanaged', href: '#/add' }, 'Add to HA'));
+}
+
+function card({ node, running, load, unmanaged }) {
+  const facts = [count(running, 'guest'), unmanaged > 0 && `${unmanaged} unmanaged`, node.crm && 'CRM'];
   return h('a', { class: 'card', id: `node-${node.name}`, href: '#/nodes' },
     h('strong', {}, node.name), condition(node),
-    h('span', {}, node.condition === 'arbiter' ? 'votes only' : `${count(running, 'guest')}${node.crm ? ', CRM' : ''}`),
+    h('span', {}, node.condition === 'arbiter' ? 'votes only' : facts.filter(Boolean).join(', ')),
     node.reachable && load && usage(load), node.reason && h('small', {}, node.reason));
 }

@@ -125,14 +125,16 @@ public sealed class BrowserTests
     public async Task A_refused_drill_shows_the_reason_and_a_forced_one_asks_for_the_node_name()
     {
         await using var api = await ServedApi.StartWithNetwork();
-        api.Answer = message => message is Submit { Command: BeginDrill { IsForced: false } } ? new CommandRefused("pve1: No other node has room for vm:100.") : Answers.To(message);
+        api.Answer = message => message is Submit { Command: BeginDrill { IsForced: false } }
+            ? new CommandRefused("pve1: No other node can take vm:100.")
+            : Answers.To(message);
         await using var browser = await Browser.SignIn(api.Address, "admin", "secret");
         await browser.Open("Drills", "Failover times");
 
         await browser.Page.SelectOptionAsync("#run-kind", "power-off");
         await browser.Page.ClickAsync("#run");
         await browser.Page.ClickAsync("dialog button.danger");
-        await browser.Sees("No other node has room for vm:100.");
+        await browser.Sees("No other node can take vm:100.");
 
         await browser.Page.CheckAsync("#run-force");
         await browser.Page.ClickAsync("#run");

@@ -1,0 +1,89 @@
+// The list of guests: filtered, sorted, and with actions on several at once.
+
+import { count, field, h, pager, row, select, showNew, state, table } from './dom.js';
+import { failover, migration, runs } from './indicators.js';
+import { button, may, orderEach, sure } from './orders.js';
+
+const collator = new Intl.Collator(undefined, { numeric: true });
+const urgency = guest => guest.actual === 'error' ? 0 : guest.requested === 'started' && !runs(guest) ? 1 : runs(guest) ? 2 : 3;
+const orders = {
+  state: (a, b) => urgency(a) - urgency(b),
+  name: (a, b) => collator.compare(a.name || a.id, b.name || b.id),
+  node: (a, b) => collator.compare(a.node ?? '', b.node ?? ''),
+  ID: () => 0,
+};
+let [filter, sorting] = ['', 'state'];
+
+// Returns the function that shows new data.
+export function build(root) {
+  const [list, actions] = [h('section', { class: 'guests' }), h('div', { id: 'selection', class: 'row actions' })];
+  const pages = pager(50, render);
+  const chosen = new Set();
+  const search = h('input', {
+    id: 'search', type: 'search', placeholder: 'ID, name, node, state, unprotected', 'aria-label': 'Filter guests', value: filter,
+    oninput: () => { filter = search.value; pages.go(0); },
+  });
+  const sort = select('sort', Object.keys(orders).map(key => [key, `by ${key}`]), sorting);
+  Object.assign(sort, { ariaLabel: 'Sort guests', onchange: () => { sorting = sort.value; pages.go(0); } });
+  const add = may('admin') && h('a', { class: 'button', href: '#/add' }, 'Add');
+  root.append(h('div', { class: 'row' }, h('h2', {}, 'Guests'), search, sort, add), actions, list);
+  let status, activity, protection;
+
+  return news => {
+    ({ status, activity, protection } = news);
+    render();
+  };
+
+  function render() {
+    if (!status) return;
+    const targets = new Map(protection?.map(p => [p.id, p]));
+    const words = filter.toLowerCase().split(/\s+/).filter(Boolean);
+    const text = r => `${r.id} ${r.name} ${r.node ?? ''} ${r.actual} ${targets.get(r.id)?.problem ? 'unprotected' : ''}`;
+    const matching = status.resources.filter(r => words.every(word => text(r).toLowerCase().includes(word))).sort(orders[sorting]);
+    const visible = pages.slice(matching)
+      .map(r => [r, targets.get(r.id), activity?.migrations.find(m => m.id === r.id), chosen.has(r.id)]);
+    const columns = ['Guest', 'ID', 'State', 'Node', 'Failover', 'Details'];
+    const empty = status.resources.length > 0 ? 'No guest matches.' : 'No guests are managed yet.';
+    showNew(list, [visible, matching.length, status.stale, empty], () => matching.length === 0 ? h('p', {}, empty) : [
+      table('Guests', columns, visible.map(([r, target, move]) => row(columns, [
+        [may('operator') && box(r), h('a', { id: `guest-${r.id}`, href: `#/guest/${r.id}` }, r.name || r.id)], r.name && r.id,
+        state(r.actual, status.stale && r.node !== status.answeredBy), r.node ?? '–', failover(target),
+        move ? migration(move) : r.reason || target?.problem,
+      ])), 'brief'),
+      pages.controls(),
+    ]);
+    // A guest that the filter hides is never acted on.
+    const all = matching.map(r => r.id);
+    const online = status.nodes.filter(n => n.condition === 'online').map(n => n.name);
+    showNew(actions, [all.filter(id => chosen.has(id)), [...all].sort(), online], ([ids]) => ids.length > 0 && bar(ids, all, online));
+  }
+
+  function box({ id, name }) {
+    const onchange = event => choose(event.target.checked ? [...chosen, id] : [...chosen].filter(other => other !== id));
+    return h('input', { type: 'checkbox', id: `choose-${id}`, 'aria-label': `Select ${name || id}`, checked: chosen.has(id), onchange });
+  }
+
+  function choose(ids) {
+    chosen.clear();
+    ids.forEach(id => chosen.add(id));
+    render();
+  }
+
+  function bar(ids, all, online) {
+    const [guests, to] = [count(ids.length, 'guest'), select('target', online)];
+    // Those that were refused stay selected.
+    const each = async (text, some, method, action, body) =>
+      choose(await orderEach(text, some, method, id => `/v1/resources/${id}/${action}`, body));
+    const elsewhere = () => ids.filter(id => status.resources.find(r => r.id === id)?.node !== to.value);
+    return [
+      h('strong', {}, `${guests} selected`),
+      ids.length < all.length && button('choose-all', `Select all ${all.length}`, 'operator', () => choose(all)),
+      button('start-chosen', 'Start', 'operator', () => each('Start', ids, 'PUT', 'state', { requested: 'started' })),
+      button('stop-chosen', 'Stop', 'operator',
+        async () => await sure(`Shut ${guests} down?`, 'Stop') && each('Shutdown', ids, 'PUT', 'state', { requested: 'stopped' })),
+      field('Target', to),
+      button('migrate-chosen', 'Migrate', 'operator', () => each('Migration', elsewhere(), 'POST', 'migrate', { target: to.value })),
+      button('choose-none', 'Clear', 'operator', () => choose([])),
+    ];
+  }
+}

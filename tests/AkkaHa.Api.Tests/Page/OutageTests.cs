@@ -1,0 +1,186 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
+using AkkaHa.Devices.Linux.Security;
+using AkkaHa.Protocol.Operator;
+using AkkaHa.TestSupport;
+
+namespace AkkaHa.Api.Tests.Page;
+
+/// <summary>The overview when it is needed. AKKAHA_SCREENSHOTS names a directory for screenshots.</summary>
+[Trait("Tier", "System")]
+public sealed class OutageTests
+{
+    private static readonly NodeName Pve3 = new("pve3");
+
+    [BrowserFact]
+    public async Task A_failover_of_60_guests_is_one_incident_above_the_guests_with_the_actions_that_help()
+    {
+        await using var api = await ServedApi.StartWithNetwork();
+        var status = Cluster(Down("lost", "bmc-pve3 does not answer", NodeFacts.NeedsConfirmation), _ => ("fence", Pve3));
+        List<EventRecord> events = [Event(0, EventKinds.NodeLost, "pve3")];
+        api.Answer = message => message switch
+        {
+            StatusRequest => status,
+            HistoryRequest => new EventsReply([.. events]),
+            _ => Answers.To(message),
+        };
+        await using var browser = await Browser.SignIn(api.Address, "admin", "secret");
+        var page = browser.Page;
+
+        await browser.Sees("0 of 20 guests running again");
+        Assert.Contains("Prove that it is off", await page.InnerTextAsync(".incident [aria-current]"), StringComparison.Ordinal);
+        await page.ClickAsync("#confirm-pve3");
+        Assert.True(await page.Locator("dialog .danger").IsDisabledAsync());
+        await page.FillAsync("#typed", "pve3");
+        await page.ClickAsync("dialog .danger");
+        await browser.Sees("pve3 confirmed as off");
+        Assert.Contains(api.Asked.ToArray(), m => m is ConfirmOff { Boot.Value: "b3", IsForced: false });
+
+        events =
+        [
+            .. events, Event(1, EventKinds.FenceConfirmed, "pve3"),
+            .. Enumerable.Range(140, 12).Select(n => Event(2, EventKinds.ResourcePlaced, $"vm:{n}")),
+        ];
+        status = Cluster(
+            Down("offline", "proven off by bmc-pve3", NodeFacts.IsFenced),
+            n => n < 148 ? ("started", Answers.Node) : n < 152 ? ("starting", Answers.Node) : ("recovery", null)) with
+        {
+            CommittedIndex = 99,
+        };
+        await browser.Sees("8 of 20 guests running again");
+        await page.Locator("#notice").WaitForAsync(new() { State = Microsoft.Playwright.WaitForSelectorState.Hidden });
+        foreach (var (width, height) in new[] { (390, 844), (1280, 800) })
+        {
+            await page.SetViewportSizeAsync(width, height);
+            if (Environment.GetEnvironmentVariable("AKKAHA_SCREENSHOTS") is { } directory)
+                await page.ScreenshotAsync(new() { Path = Path.Combine(directory, $"failover-{width}.png") });
+            var first = (await page.Locator(".guests tbody tr").First.BoundingBoxAsync())!;
+            Assert.InRange(first.Y + first.Height, 0, height);
+        }
+
+        Assert.Equal("vm:148", await page.InnerTextAsync(".guests tbody td >> nth=1"));
+        await page.ClickAsync("#power-pve3");
+        await page.ClickAsync("dialog .danger");
+        await browser.Sees("Power-on of pve3 requested");
+        Assert.Contains(api.Asked.ToArray(), m => m is Submit { Command: SwitchPower { On: true } });
+    }
+
+    [BrowserFact]
+    public async Task When_its_node_dies_and_the_browser_refuses_the_others_the_page_links_to_them_and_has_no_verdict()
+    {
+        await using var api = await ServedApi.StartWithNetwork();
+        api.Answer = message => message switch
+        {
+            StatusRequest => Healthy,
+            ProtectionQuery => new ProtectionReply([new(ResourceId.Vm(100), Pve3)]),
+            _ => Answers.To(message),
+        };
+        var port = new Uri(api.Address).Port;
+        new CertificateAuthority(api.File("ca"), TimeProvider.System)
+            .Issue("pve2", ["127.0.0.2"], api.File("pve2.p12"), null, TimeSpan.FromDays(1));
+        await using var peer = await api.Serve(new(IPAddress.Parse("127.0.0.2"), port), "pve2.p12");
+        using var accepted = X509CertificateLoader.LoadPkcs12FromFile(api.File("pve1.p12"), null);
+        var key = Convert.ToBase64String(SHA256.HashData(accepted.PublicKey.ExportSubjectPublicKeyInfo()));
+        await using var browser = await Browser.SignIn(api.Address, "viewer", "secret", key);
+        await browser.Sees("Protected");
+
+        await api.StopNetwork();
+
+        await browser.Sees("No node is reachable");
+        Assert.False(await browser.Page.IsVisibleAsync("#verdict"));
+        Assert.Equal($"https://127.0.0.2:{port}/", await browser.Page.GetAttributeAsync("#away a", "href"));
+        await using var again = await api.Serve(new(IPAddress.Loopback, port), "pve1.p12");
+        await browser.Sees("Protected");
+        Assert.False(await browser.Page.IsVisibleAsync("#away"));
+        await browser.Page.ClickAsync("#sign-out");
+        await browser.Page.ClickAsync("summary >> text=certificate");
+        await browser.Sees("Import /etc/akkaha/ca.pem");
+    }
+
+    [BrowserFact]
+    public async Task An_unmanaged_guest_and_one_that_is_being_added_are_shown_and_are_no_problem()
+    {
+        await using var api = await ServedApi.StartWithNetwork();
+        var added = new ResourceStatus(ResourceId.Vm(7), "mail", "started", "recovery", null, "") { IsBeingAdded = true };
+        api.Answer = message => message switch
+        {
+            StatusRequest => Healthy with { Resources = [added] },
+            FoundGuestsRequest => new FoundGuestsReport([new(Pve3, [new("<b>db01</b>", Answers.Definition)])], []),
+            _ => Answers.To(message),
+        };
+        await using var browser = await Browser.SignIn(api.Address, "admin", "secret");
+
+        await browser.Sees("1 unmanaged guest will not fail over: <b>db01</b>");
+
+        Assert.Contains("1 unmanaged", await browser.Page.InnerTextAsync("#node-pve3"), StringComparison.Ordinal);
+        Assert.EndsWith("adding", await browser.Page.InnerTextAsync(".guests .state.busy"), StringComparison.Ordinal);
+        Assert.Equal(0, await browser.Page.Locator("h1.bad").CountAsync());
+        await browser.Page.ClickAsync("#add-unmanaged");
+        await browser.Sees("Existing guests");
+    }
+
+    [BrowserFact]
+    public async Task Guests_are_sorted_and_the_selected_ones_that_the_filter_shows_are_stopped()
+    {
+        await using var api = await ServedApi.StartWithNetwork();
+        api.Answer = message => message switch
+        {
+            StatusRequest => Healthy,
+            Submit { Command: SetRequested { Id.Number: 151 } } => new CommandRefused("it is busy"),
+            _ => Answers.To(message),
+        };
+        await using var browser = await Browser.SignIn(api.Address, "operator", "secret");
+        var page = browser.Page;
+
+        await page.SelectOptionAsync("#select-sort", "name");
+        Assert.Equal("app2", await page.InnerTextAsync(".guests tbody a"));
+        await page.CheckAsync("[id='choose-vm:101']");
+        await page.FillAsync("#search", "vm:15");
+        await page.CheckAsync("[id='choose-vm:150']");
+        foreach (var control in new[] { "#choose-all", "#stop-chosen", "dialog .danger" })
+            await page.ClickAsync(control);
+
+        await browser.Sees("Shutdown of 9 guests requested. Refused for vm:151: it is busy");
+        await browser.Sees("1 guest selected");
+        var stopped = api.Asked.ToArray().OfType<Submit>().Select(submit => ((SetRequested)submit.Command).Id.Number);
+        Assert.Equal(Enumerable.Range(150, 10), stopped.Order());
+    }
+
+    [BrowserFact]
+    public async Task The_history_tells_a_drill_from_a_later_failure()
+    {
+        await using var api = await ServedApi.StartWithNetwork();
+        EventRecord[] events =
+            [Event(1, EventKinds.NodeLost, "pve1"), Event(30, EventKinds.Drill, "pve1"), Event(60, EventKinds.NodeLost, "pve1")];
+        api.Answer = message => message is HistoryRequest ? new EventsReply([.. events]) : Answers.To(message);
+        await using var browser = await Browser.SignIn(api.Address, "viewer", "secret");
+
+        await browser.Open("History", "Drill on pve1");
+
+        Assert.StartsWith("pve1 failed", await browser.Page.InnerTextAsync(".failover figcaption"), StringComparison.Ordinal);
+    }
+
+    private static ClusterStatus Healthy => Cluster(Up(3), _ => ("started", Pve3)) with { Votes = 3 };
+
+    private static NodeStatus Up(int number) => new(new($"pve{number}"), "online", $"b{number}", "", true, true, "", number == 1);
+
+    private static NodeStatus Down(string condition, string fence, NodeFacts facts) =>
+        new(Pve3, condition, "b3", "it has left the cluster", false, false, fence, false) { Facts = facts | NodeFacts.Known };
+
+    /// <summary>Three nodes with 20 guests each. Those from 140 on belong to the third.</summary>
+    private static ClusterStatus Cluster(NodeStatus third, Func<int, (string State, NodeName? Node)> ofThird)
+    {
+        string[] roles = ["web", "app", "db", "mail", "dns"];
+        var guests =
+            from n in Enumerable.Range(100, 60)
+            let at = n >= 140 ? ofThird(n) : (State: "started", Node: Up(n < 120 ? 1 : 2).Name)
+            select new ResourceStatus(ResourceId.Vm(n), $"{roles[n % 5]}{n - 99}", "started", at.State, at.Node, "");
+        return Answers.Status with { Nodes = [Up(1), Up(2), third], Resources = [.. guests], Problems = [], Incidents = [] };
+    }
+
+    private static EventRecord Event(int second, string kind, string subject) =>
+        new(second, Answers.Fault.AddSeconds(second), Answers.Node, kind, subject, $"{kind} {subject}", default);
+}
