@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Cluster.Tools.Client;
 using Akka.Cluster.Tools.Singleton;
@@ -12,6 +13,7 @@ using AkkaHa.Cluster.Lrm;
 namespace AkkaHa.Node;
 
 /// <summary>Starts the top-level actors of a node in an actor system.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class NodeActors
 {
     /// <summary>

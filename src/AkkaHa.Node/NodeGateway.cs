@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 using AkkaHa.Cluster;
 using AkkaHa.Cluster.Events;
@@ -7,6 +8,7 @@ using AkkaHa.Node.Diagnostics;
 namespace AkkaHa.Node;
 
 /// <summary>The in-process entry point to a node. It stays valid when the actor system is replaced.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class NodeGateway
 {
     private readonly Lock _lock = new();

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Akka.Actor;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
@@ -6,6 +7,7 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Cluster.Downing;
 
 /// <summary>Asks for the status of this node's split-brain resolver.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ResolverStatusRequest : INoSerializationVerificationNeeded
 {
     /// <summary>The only instance.</summary>
@@ -14,6 +16,7 @@ public sealed record ResolverStatusRequest : INoSerializationVerificationNeeded
 
 /// <summary>The status of the split-brain resolver.</summary>
 /// <param name="Verdict">The result of its last check, as a phrase.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ResolverStatus(string Verdict) : INoSerializationVerificationNeeded;
 
 /// <summary>Published locally with all silent members whose power some member has read as off.</summary>

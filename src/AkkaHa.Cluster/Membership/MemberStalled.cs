@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 
 namespace AkkaHa.Cluster.Membership;
@@ -7,4 +8,5 @@ namespace AkkaHa.Cluster.Membership;
 /// formation are missing.
 /// </summary>
 /// <param name="Member">Its address.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MemberStalled(Address Member) : INoSerializationVerificationNeeded;

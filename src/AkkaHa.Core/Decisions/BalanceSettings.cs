@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace AkkaHa.Core.Decisions;
 
 /// <summary>The settings of load balancing.</summary>
@@ -5,6 +7,7 @@ namespace AkkaHa.Core.Decisions;
 /// <param name="Tolerance">The accepted difference in utilization between two nodes, as a fraction.</param>
 /// <param name="Delay">How long twice that difference must last before automatic mode acts.</param>
 /// <param name="Cooldown">How long automatic mode leaves a guest alone after a start or migration.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record BalanceSettings(bool IsAutomatic, double Tolerance, TimeSpan Delay, TimeSpan Cooldown)
 {
     /// <summary>The defaults.</summary>

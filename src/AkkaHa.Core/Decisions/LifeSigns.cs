@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using AkkaHa.Core.Leases;
 
 namespace AkkaHa.Core.Decisions;
@@ -6,6 +7,7 @@ namespace AkkaHa.Core.Decisions;
 /// <param name="Pulse">Its storage heartbeat.</param>
 /// <param name="IsAlive">Whether its host is running.</param>
 /// <param name="IsDaemonExpected">Whether its host was seen running while its daemon was down or rejoining.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct LifeSigns(Pulse Pulse, bool IsAlive, bool IsDaemonExpected)
 {
     /// <summary>The signs after another probe.</summary>

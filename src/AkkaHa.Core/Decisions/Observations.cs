@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 
@@ -7,6 +8,7 @@ namespace AkkaHa.Core.Decisions;
 /// <summary>
 /// What the active CRM observes in addition to the log. It guides what to try next; safety never rests on it.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record Observations
 {
     /// <summary>The monotonic time of these observations.</summary>

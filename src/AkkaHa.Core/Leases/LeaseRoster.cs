@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
@@ -11,6 +12,7 @@ namespace AkkaHa.Core.Leases;
 /// <param name="DenialIndex">The denial of that boot; null while none is in force.</param>
 /// <param name="Terms">The terms of its newest admission.</param>
 /// <param name="TermsIndex">The entry that set them.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RollEntry(Boot Boot, long? DenialIndex, LeaseTerms Terms, long TermsIndex)
 {
     /// <summary>

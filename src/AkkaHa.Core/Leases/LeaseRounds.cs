@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 
 namespace AkkaHa.Core.Leases;
 
@@ -8,6 +9,7 @@ namespace AkkaHa.Core.Leases;
 /// </summary>
 /// <typeparam name="T">Identifies a request.</typeparam>
 /// <param name="Patience">How long a request waits for a majority.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LeaseRounds<T>(TimeSpan Patience)
     where T : notnull
 {

@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Log;
 
 /// <summary>An immutable log: an optional snapshot, then entries without gaps.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class EntryLog
 {
     private readonly ImmutableList<LogEntry> _entries;

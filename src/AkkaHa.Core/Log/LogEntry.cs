@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Log;
@@ -11,6 +12,7 @@ namespace AkkaHa.Core.Log;
 /// <param name="Index">Its position, counted from 0 (genesis) without gaps.</param>
 /// <param name="Epoch">The epoch that wrote it.</param>
 /// <param name="Command">Its command.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LogEntry(long Index, Epoch Epoch, LogCommand Command)
 {
     internal Token Token => new(Epoch, Index);

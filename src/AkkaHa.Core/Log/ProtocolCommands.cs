@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 
@@ -10,6 +11,7 @@ namespace AkkaHa.Core.Log;
 /// The voters. One that had not responded when an operator forced the genesis has an empty UUID, and is a learner until
 /// it is replaced.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Genesis(Guid ClusterId, ImmutableSortedDictionary<NodeName, Voter> Voters) : LogCommand
 {
     /// <inheritdoc />
@@ -19,6 +21,7 @@ public sealed record Genesis(Guid ClusterId, ImmutableSortedDictionary<NodeName,
 /// <summary>Changes the voters as soon as it is appended. Validated by <see cref="ConfigurationChange"/>.</summary>
 /// <param name="Generation">The previous generation, or a higher one if an operator forced new expected votes.</param>
 /// <param name="Voters">The complete new set of voters.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SetConfiguration(long Generation, ImmutableSortedDictionary<NodeName, Voter> Voters) : LogCommand
 {
     /// <summary>
@@ -40,9 +43,11 @@ public sealed record SetConfiguration(long Generation, ImmutableSortedDictionary
 }
 
 /// <summary>An epoch's first entry. It changes nothing, but its commit also commits the adopted tail.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NoOp : LogCommand;
 
 /// <summary>The sole voter was restored from a backup. Entries committed after that backup are missing.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MarkRestore : LogCommand
 {
     /// <summary>

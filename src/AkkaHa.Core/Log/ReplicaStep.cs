@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 
 namespace AkkaHa.Core.Log;
 
@@ -10,4 +11,5 @@ namespace AkkaHa.Core.Log;
 /// <param name="Next">The next state. It may handle further inputs before the events are durable.</param>
 /// <param name="Persist">Events for the journal, in order.</param>
 /// <param name="ThenSend">Replies to send once the events are durable.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ReplicaStep(Replica Next, ImmutableArray<JournalEvent> Persist, ImmutableArray<OutgoingReply> ThenSend);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 
@@ -9,9 +10,11 @@ namespace AkkaHa.Core.Log;
 /// <param name="Replica">Its UUID.</param>
 /// <param name="StartCounter">How often it was started.</param>
 /// <param name="Epoch">The epoch of the request.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct ReplyHeader(NodeName From, Guid Replica, long StartCounter, Epoch Epoch);
 
 /// <summary>A replica's reply. It may be sent only once everything that it depends on is durable.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record ReplicaReply(ReplyHeader Header);
 
 /// <summary>The replica promises to refuse lower epochs, and reports the extent of its log.</summary>
@@ -23,6 +26,7 @@ public abstract record ReplicaReply(ReplyHeader Header);
 /// <param name="Configuration">The newest configuration that it knows; null if it knows none.</param>
 /// <param name="Remembered">Each voter's acknowledgement as it recorded it, to detect rolled-back disks.</param>
 /// <param name="Earlier">The earlier configurations, oldest first, from the last one known to be committed.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Promise(
     ReplyHeader Header,
     long LastIndex,
@@ -48,6 +52,7 @@ public sealed record Promise(
 }
 
 /// <summary>The replica's log on disk matches the leader's up to an index.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Appended(ReplyHeader Header, long MatchIndex, long Round) : ReplicaReply(Header);
 
 /// <summary>The replica's log does not match the leader's at the index before the sent entries.</summary>
@@ -55,6 +60,7 @@ public sealed record Appended(ReplyHeader Header, long MatchIndex, long Round) :
 /// <param name="PreviousIndex">The index that did not match.</param>
 /// <param name="Hint">The highest lower index that may match.</param>
 /// <param name="Round">The round of the request.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Mismatch(ReplyHeader Header, long PreviousIndex, long Hint, long Round) : ReplicaReply(Header);
 
 /// <summary>Part of the replica's log.</summary>
@@ -62,13 +68,16 @@ public sealed record Mismatch(ReplyHeader Header, long PreviousIndex, long Hint,
 /// <param name="FromIndex">The requested index.</param>
 /// <param name="Snapshot">The replica's snapshot, if it covers the requested index.</param>
 /// <param name="Entries">The entries that follow, as many as fit in one message.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Fetched(ReplyHeader Header, long FromIndex, LogSnapshot? Snapshot, ImmutableArray<LogEntry> Entries)
     : ReplicaReply(Header);
 
 /// <summary>The replica refuses the request.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Refused(ReplyHeader Header, Refusal Why) : ReplicaReply(Header);
 
 /// <summary>Why a replica refuses a request.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record Refusal
 {
     private Refusal()
@@ -86,6 +95,7 @@ public abstract record Refusal
 }
 
 /// <summary>Why a replica is a learner.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum LearnerReason
 {
     /// <summary>The sender's configuration names no voter on its node.</summary>
@@ -104,6 +114,7 @@ public enum LearnerReason
 }
 
 /// <summary>Extension methods for <see cref="LearnerReason"/>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class LearnerReasons
 {
     /// <summary>Whether the replica's data is unusable, so that it must be reset and get a new UUID.</summary>
@@ -121,4 +132,5 @@ public static class LearnerReasons
 }
 
 /// <summary>A reply, addressed to the candidate or leader that sent the request.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record OutgoingReply(NodeName To, ReplicaReply Reply);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Membership;
@@ -8,6 +9,7 @@ namespace AkkaHa.Core.Membership;
 /// resolver. Nodes exchange them before one joins.
 /// </summary>
 /// <param name="Values">Each setting's value as written in the settings, by its full key.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Agreement(ImmutableSortedDictionary<string, string> Values)
 {
     /// <summary>

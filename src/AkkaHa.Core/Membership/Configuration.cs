@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Membership;
@@ -11,6 +12,7 @@ namespace AkkaHa.Core.Membership;
 /// <param name="StartCounter">
 /// The replica's start counter when the configuration was written. A lower one reveals a rollback.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Voter(NodeName Node, Guid Replica, long StartCounter);
 
 /// <summary>
@@ -22,6 +24,7 @@ public sealed record Voter(NodeName Node, Guid Replica, long StartCounter);
 /// </param>
 /// <param name="Index">The log index of the entry that set it.</param>
 /// <param name="Voters">One vote each, at most seven.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Configuration(long Generation, long Index, ImmutableSortedDictionary<NodeName, Voter> Voters)
 {
     /// <summary>The maximum number of voters.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Membership;
@@ -9,6 +10,7 @@ namespace AkkaHa.Core.Membership;
 /// settings.
 /// </param>
 /// <param name="Voters">The nodes with a vote, present or not.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Electorate(ConfigurationVersion Version, ImmutableSortedSet<NodeName> Voters)
 {
     /// <summary>The size of a majority.</summary>

@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 
 namespace AkkaHa.Core.Membership;
 
 /// <summary>The state of the link between two members.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum LinkCondition
 {
     /// <summary>Both have reported each other reachable for long enough.</summary>
@@ -19,6 +21,7 @@ public enum LinkCondition
 /// The links between members. Each stabilizes separately, so a flapping link delays only the decisions that depend on
 /// it.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Links(ResolverSettings Settings)
 {
     // ChangedAt is null if the link has stayed up since it first came up.

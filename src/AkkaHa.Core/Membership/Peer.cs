@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Membership;
@@ -6,6 +7,7 @@ namespace AkkaHa.Core.Membership;
 /// <summary>A cluster member: one incarnation of a node's actor system. The next incarnation is another peer.</summary>
 /// <param name="Node">Its node.</param>
 /// <param name="Incarnation">The uid of the actor system.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Peer(NodeName Node, long Incarnation) : IComparable<Peer>
 {
     /// <inheritdoc />

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace AkkaHa.Core.Model;
 
 /// <summary>Formats enum values for operators.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class EnumWords
 {
     /// <summary>A value in lower case: <c>started</c>.</summary>

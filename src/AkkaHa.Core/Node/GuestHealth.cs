@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Node;
 
 /// <summary>The result of a health check.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum HealthStep
 {
     /// <summary>It passed, as before.</summary>

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace AkkaHa.Core.State;
 
 /// <summary>
@@ -6,6 +8,7 @@ namespace AkkaHa.Core.State;
 /// </summary>
 /// <param name="State">The state after the entry.</param>
 /// <param name="Refusal">Why the entry was refused; null if it was applied.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Applied(ClusterState State, string? Refusal = null)
 {
     /// <summary>Wraps the state after an accepted entry.</summary>

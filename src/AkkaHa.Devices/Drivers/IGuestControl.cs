@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Hypervisors;
@@ -30,6 +31,7 @@ public interface IGuestControl
 }
 
 /// <summary>The part of a VM host that exposes its hypervisor's operations on running guests.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IGuestHost
 {
     /// <summary>Null if the hypervisor can neither reset guests nor reach agents in them.</summary>

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Hypervisors;
 
 /// <summary>A hypervisor or VM host that stops a guest on its own when the status command reports a failure.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IGuestRepair
 {
     /// <summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Hypervisors;
@@ -6,6 +7,7 @@ namespace AkkaHa.Devices.Hypervisors;
 /// Searches for a guest that the hypervisor or VM host does not list but that may run here: an earlier daemon's records
 /// may be lost, a single poll may be wrong, or the guest may have been started manually.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IGuestSearch
 {
     /// <summary>Whether only such a search reliably finds a manually started guest.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
@@ -8,6 +9,7 @@ namespace AkkaHa.Devices.Fencing;
 /// <summary>
 /// One round of readings from the devices of nodes that had long been offline, by node and device name.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AwayReadings(ImmutableSortedDictionary<NodeName, ImmutableSortedDictionary<string, PowerState>> Nodes);
 
 /// <summary>
@@ -15,6 +17,7 @@ public sealed record AwayReadings(ImmutableSortedDictionary<NodeName, ImmutableS
 /// <see cref="IdentifiedDevice"/> update it. It is checked before a node is switched: a device with crossed cables or a
 /// wrong address would power off another node, and that would count as a proof.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PowerOwners
 {
     private readonly Lock _lock = new();

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Storage;
 
 /// <summary>Checks a guest's disks for damage after two instances may have written them.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IDiskCheck
 {
     /// <summary>Checks every disk; changes nothing.</summary>
@@ -17,6 +19,7 @@ public interface IDiskCheck
 /// </summary>
 /// <param name="tools">Runs it.</param>
 /// <param name="timeout">How long it may take for one disk.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DiskCheck(IToolRunner tools, TimeSpan timeout) : IDiskCheck
 {
     // Exit codes of 'qemu-img check', from its manual page.

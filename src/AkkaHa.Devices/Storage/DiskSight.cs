@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Net;
 using System.Net.Sockets;
 using AkkaHa.Core.Model;
@@ -9,6 +10,7 @@ using AkkaHa.Devices.Linux.Processes;
 namespace AkkaHa.Devices.Storage;
 
 /// <summary>Resolves the names of disks to their real identities.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IDiskSight
 {
     /// <summary>Identifies files and devices. Those that are missing or do not respond in time are omitted.</summary>
@@ -22,6 +24,7 @@ public interface IDiskSight
 /// </summary>
 /// <param name="timeout">The limit for all disks together.</param>
 /// <param name="time">The clock.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
 {
     // Limits chains of backing files and stacks of devices.

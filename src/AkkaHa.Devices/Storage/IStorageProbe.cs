@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Storage;
 
 /// <summary>Probes one storage of this node.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IStorageProbe
 {
     /// <summary>The storage.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using AkkaHa.Core.Model.Disks;
 using AkkaHa.Devices.Storage.Ceph;
 using AkkaHa.Devices.Storage.Iscsi;
@@ -5,6 +6,7 @@ using AkkaHa.Devices.Storage.Iscsi;
 namespace AkkaHa.Devices.Storage;
 
 /// <summary>What kind of storage it is. The names are those of the configuration, lower case.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum StorageType
 {
     /// <summary>Ceph block devices.</summary>
@@ -45,6 +47,7 @@ public enum StorageType
 /// <param name="IsShared">
 /// Whether all its nodes see the same content. Only then can a VM on it be highly available.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StorageDefinition(string Name, StorageType Type, string Path, bool IsShared)
 {
     /// <summary>

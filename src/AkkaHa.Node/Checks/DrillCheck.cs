@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using AkkaHa.Core.Decisions.Drills;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
@@ -6,6 +7,7 @@ using AkkaHa.Protocol.Operator;
 namespace AkkaHa.Node.Checks;
 
 /// <summary>Checks that the cluster has passed a drill recently.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class DrillCheck
 {
     private const string Name = "Drill passed in the last three months";

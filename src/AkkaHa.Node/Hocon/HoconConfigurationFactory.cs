@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Reflection;
 using AkkaHa.Node.Hocon.Resolution;
 using AkkaHa.Node.Hocon.Syntax;
@@ -7,6 +8,7 @@ namespace AkkaHa.Node.Hocon;
 /// <summary>
 /// Parses HOCON. Errors are thrown as <see cref="HoconParserException"/>, with file, line and column.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class HoconConfigurationFactory
 {
     /// <summary>

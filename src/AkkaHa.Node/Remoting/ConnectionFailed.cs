@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 
 namespace AkkaHa.Node.Remoting;
@@ -6,4 +7,5 @@ namespace AkkaHa.Node.Remoting;
 /// <param name="Remote">The other system.</param>
 /// <param name="Reason">The reason, as a sentence.</param>
 /// <param name="IsRefusal">Whether either side refused the other.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ConnectionFailed(Address Remote, string Reason, bool IsRefusal) : INoSerializationVerificationNeeded;

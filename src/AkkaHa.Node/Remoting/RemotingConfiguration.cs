@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Configuration;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Node.Settings;
@@ -6,6 +7,7 @@ using static AkkaHa.Node.Hocon.Conversions;
 namespace AkkaHa.Node.Remoting;
 
 /// <summary>The Akka.Remote configuration of nodes and operator clients.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class RemotingConfiguration
 {
     /// <summary>Builds the configuration of one endpoint.</summary>

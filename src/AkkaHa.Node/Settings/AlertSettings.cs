@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Node.Settings;
@@ -7,6 +8,7 @@ namespace AkkaHa.Node.Settings;
 /// <param name="Command">The program to run and its arguments; empty for none.</param>
 /// <param name="Events">The event kinds that raise an alert.</param>
 /// <param name="Timeout">The timeout of each channel.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AlertSettings(ImmutableList<string> Command, ImmutableSortedSet<string> Events, TimeSpan Timeout)
 {
     /// <summary>The mail recipients; null for none.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Linux.Network;
@@ -7,6 +8,7 @@ namespace AkkaHa.Node.Settings;
 
 /// <summary>Where the node's API listens, and who may use it (<c>akkaha.api</c>).</summary>
 /// <param name="Socket">Its Unix socket; null for none.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ApiSettings(string? Socket)
 {
     /// <summary>The group that may connect to the socket; null for the daemon's group.</summary>

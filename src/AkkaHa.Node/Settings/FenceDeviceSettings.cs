@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Fencing.Agents;
 using AkkaHa.Devices.Fencing.Exec;
@@ -10,6 +11,7 @@ namespace AkkaHa.Node.Settings;
 
 /// <summary>A configured fence device.</summary>
 /// <param name="Name">Its name.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record FenceDeviceSettings(string Name)
 {
     /// <summary>A BMC over IPMI.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.RegularExpressions;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
@@ -8,6 +9,7 @@ using AkkaHa.Node.Hocon.Syntax;
 namespace AkkaHa.Node.Settings;
 
 /// <summary>Reads a guest from a HOCON file. Disks and NICs are ordered by their names.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class GuestReader
 {
     /// <summary>Reads a file once, since it may be a pipe.</summary>

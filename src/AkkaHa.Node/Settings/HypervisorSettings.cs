@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Drivers.Commands;
 using AkkaHa.Devices.Drivers.Libvirt;
@@ -15,6 +16,7 @@ namespace AkkaHa.Node.Settings;
 /// <param name="Accelerator"><c>tcg</c> or <c>kvm</c>.</param>
 /// <param name="Machine">QEMU's machine type.</param>
 /// <param name="AllowHostCache">For labs on a file system without O_DIRECT.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record HypervisorSettings(
     string Type, string RunDirectory, string Program, string Accelerator, string Machine, bool AllowHostCache)
 {

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Net;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Network;
@@ -6,6 +7,7 @@ using AkkaHa.Devices.Network;
 namespace AkkaHa.Node.Settings;
 
 /// <summary>The migration network and the monitoring of cluster links.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NetworkSettings
 {
     /// <summary>The local address or network for incoming migrations; null for the cluster address.</summary>

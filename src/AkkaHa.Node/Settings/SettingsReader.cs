@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
@@ -12,6 +13,7 @@ using AkkaHa.Node.Hocon;
 namespace AkkaHa.Node.Settings;
 
 /// <summary>Reads and validates a node's configuration, without starting anything.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class SettingsReader
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);

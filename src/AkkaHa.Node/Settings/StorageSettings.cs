@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Storage;
 
@@ -7,6 +8,7 @@ namespace AkkaHa.Node.Settings;
 /// <summary>A configured storage.</summary>
 /// <param name="Definition">Its type and location.</param>
 /// <param name="Nodes">The nodes that have it; empty for all.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StorageSettings(StorageDefinition Definition, ImmutableSortedSet<NodeName> Nodes)
 {
     /// <summary>Whether it comes from the platform, and not from the configuration.</summary>

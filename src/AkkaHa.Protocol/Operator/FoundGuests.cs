@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Protocol.Operator;
 
 /// <summary>Asks a node for the unmanaged guests on all nodes.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FoundGuestsRequest : IOperatorQuery<FoundGuestsReport>
 {
     /// <summary>The shared instance.</summary>
@@ -21,9 +23,11 @@ public sealed record FoundGuestsRequest : IOperatorQuery<FoundGuestsReport>
 /// <summary>The unmanaged guests on all nodes.</summary>
 /// <param name="Nodes">What each node has found.</param>
 /// <param name="Silent">The nodes that did not answer.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FoundGuestsReport(ImmutableList<OwnGuests> Nodes, ImmutableList<NodeName> Silent);
 
 /// <summary>Asks one node for its own unmanaged guests.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record OwnGuestsRequest
 {
     /// <summary>The shared instance.</summary>
@@ -31,6 +35,7 @@ public sealed record OwnGuestsRequest
 }
 
 /// <summary>The unmanaged guests on one node.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record OwnGuests(NodeName Node, ImmutableList<FoundGuest> Guests)
 {
     /// <summary>Whether the node's version understands a <see cref="DriverDefinition"/>.</summary>
@@ -38,7 +43,9 @@ public sealed record OwnGuests(NodeName Node, ImmutableList<FoundGuest> Guests)
 }
 
 /// <summary>Asks a node to run one step of handing the guest with this UUID from its hypervisor to HA.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record HandOverRequest(Guid Guest, HandOverStep Step);
 
 /// <summary>The outcome of a <see cref="HandOverRequest"/>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record HandOverReply(Guid Guest, HandOverStep Step, HandOverOutcome Outcome);

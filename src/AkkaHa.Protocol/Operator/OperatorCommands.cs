@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.State;
@@ -6,6 +7,7 @@ namespace AkkaHa.Protocol.Operator;
 
 /// <summary>Submits an operator's command. The reply comes once it is committed, or explains the refusal.</summary>
 /// <param name="Command">One of the commands that operators may issue.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Submit(LogCommand Command) : IOperatorRequest<CommandAccepted>, IAttributedRequest
 {
     /// <summary>The operator, as USER@HOST; recorded with the command.</summary>
@@ -35,6 +37,7 @@ public sealed record Submit(LogCommand Command) : IOperatorRequest<CommandAccept
 
 /// <summary>The command is committed: it survives the loss of any minority of the voters.</summary>
 /// <param name="Index">Its log index.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CommandAccepted(long Index)
 {
     /// <summary>What has changed; empty if the CRM does not say.</summary>
@@ -49,6 +52,7 @@ public sealed record CommandAccepted(long Index)
 
 /// <summary>The command was refused. Nothing was changed, unless <see cref="MayBeCommitted"/>.</summary>
 /// <param name="Reason">Why, as a sentence.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CommandRefused(string Reason)
 {
     /// <summary>Whether the command itself is invalid, so that retrying it unchanged will not help.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
@@ -9,6 +10,7 @@ using AkkaHa.Core.State.MayRun;
 namespace AkkaHa.Core.Decisions.Audit;
 
 /// <summary>Compares the node reports with the log to find guests that run where they should not.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Copies
 {
     /// <summary>

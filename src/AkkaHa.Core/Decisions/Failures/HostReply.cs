@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace AkkaHa.Core.Decisions.Failures;
 
 /// <summary>The result of a TCP connection attempt to a node's port.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum HostReply
 {
     /// <summary>No reply in time.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 
@@ -10,6 +11,7 @@ namespace AkkaHa.Core.Decisions.Maintenance;
 /// <param name="Command">The name of the maintenance command; empty for none.</param>
 /// <param name="Reboots">Whether the run includes a reboot.</param>
 /// <param name="AllowsDowntime">Whether unmanaged guests may go down with the host.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record HostJob(
     long Id, Boot Boot, RollingPhase Phase, string Command, bool Reboots, bool AllowsDowntime = false)
 {
@@ -30,4 +32,5 @@ public sealed record HostJob(
 /// <summary>A job has ended.</summary>
 /// <param name="Id">The job.</param>
 /// <param name="Failure">Why it failed; null if it succeeded.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record HostJobResult(long Id, string? Failure);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
@@ -10,6 +11,7 @@ namespace AkkaHa.Core.Decisions.Placement;
 /// <param name="Id">The guest.</param>
 /// <param name="Target">The node; null if it cannot fail over.</param>
 /// <param name="Problem">Why it cannot; otherwise empty.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FailoverTarget(ResourceId Id, NodeName? Target, string Problem = "")
 {
     /// <summary>The expendable guests that would be shut down for it.</summary>

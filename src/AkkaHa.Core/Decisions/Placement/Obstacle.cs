@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace AkkaHa.Core.Decisions.Placement;
 
 /// <summary>What keeps a resource from running on a node.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum Obstacle
 {
     /// <summary>Nothing: it is feasible.</summary>

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using AkkaHa.Core.Model.Disks;
 
 namespace AkkaHa.Core.Model;
 
 /// <summary>A guest's disk as it is defined, with its identity.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DiskUse(DiskDefinition Disk, DiskIdentity Identity)
 {
     // Cached, because each new definition is compared with all others.

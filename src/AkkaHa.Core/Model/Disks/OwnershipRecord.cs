@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -76,6 +77,7 @@ public sealed record OwnershipRecord(Token Token, Boot Owner, DateTimeOffset At)
 }
 
 /// <summary>How a change of owner ended.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum OwnershipVerdict
 {
     /// <summary>The record is written and read back.</summary>
@@ -98,6 +100,7 @@ public enum OwnershipVerdict
 /// <param name="Verdict">How it ended.</param>
 /// <param name="Detail">A sentence naming the VM, the storage and the cause.</param>
 /// <param name="Found">The previous record.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record OwnershipOutcome(OwnershipVerdict Verdict, string Detail, OwnershipRecord? Found = null)
 {
     /// <summary>Whether an unreachable record may only wait for a dead node's lock or lease to expire.</summary>

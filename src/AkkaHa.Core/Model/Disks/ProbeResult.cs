@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using AkkaHa.Core.Model.Disks;
 
 namespace AkkaHa.Core.Model;
@@ -8,6 +9,7 @@ namespace AkkaHa.Core.Model;
 /// <param name="Error">Why it failed; null if it did not.</param>
 /// <param name="TotalBytes">The size of the storage, if known.</param>
 /// <param name="UsedBytes">The used space, if known.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ProbeResult(
     bool Succeeded, TimeSpan Latency, string? Error = null, long? TotalBytes = null, long? UsedBytes = null)
 {

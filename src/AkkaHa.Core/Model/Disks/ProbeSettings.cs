@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace AkkaHa.Core.Model;
 
 /// <summary>How storages are probed.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ProbeSettings
 {
     /// <summary>The time between two probes of a storage.</summary>

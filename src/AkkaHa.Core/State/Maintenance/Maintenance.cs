@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace AkkaHa.Core.State;
 
 /// <summary>What happens to a node's guests at a planned shutdown or reboot (<c>shutdown-policy</c>).</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum ShutdownPolicy
 {
     /// <summary>The default: <see cref="Freeze"/> for a reboot, <see cref="Failover"/> for a shutdown.</summary>
@@ -17,6 +20,7 @@ public enum ShutdownPolicy
 }
 
 /// <summary>The kind of a node's planned departure.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum LeaveKind
 {
     /// <summary>It comes back by itself.</summary>
@@ -29,6 +33,7 @@ public enum LeaveKind
 /// <summary>A node's announced departure.</summary>
 /// <param name="Kind">Reboot or shutdown.</param>
 /// <param name="Policy">What happens to its guests; never <see cref="ShutdownPolicy.Conditional"/>.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Leaving(LeaveKind Kind, ShutdownPolicy Policy)
 {
     /// <summary>Resolves the policy for this kind of departure.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 
@@ -8,6 +9,7 @@ namespace AkkaHa.Core.State;
 /// <param name="Nodes">The nodes in order. The CRM replaces an empty list with all hosts.</param>
 /// <param name="Command">A name in <c>akkaha.maintenance.commands</c>; empty for none.</param>
 /// <param name="Reboots">Whether each node is rebooted.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record BeginRolling(ImmutableList<NodeName> Nodes, string Command, bool Reboots) : LogCommand
 {
     /// <summary>The limit for each step.</summary>
@@ -39,6 +41,7 @@ public sealed record BeginRolling(ImmutableList<NodeName> Nodes, string Command,
 
 /// <summary>Completes a step of rolling maintenance.</summary>
 /// <param name="Step">The <see cref="RollingRun.Step"/> that is complete.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AdvanceRolling(long Step) : LogCommand
 {
     internal Applied Apply(ClusterState state, LogEntry entry)
@@ -80,6 +83,7 @@ internal sealed record DismissRolling : LogCommand
 
 /// <summary>Stops rolling maintenance. A node that is in maintenance stays there, since it may be broken.</summary>
 /// <param name="Why">The reason.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StopRolling(string Why) : LogCommand
 {
     /// <summary>The command as an operator gives it.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State.MayRun;
@@ -11,6 +12,7 @@ namespace AkkaHa.Core.State;
 /// <param name="Id">The guest.</param>
 /// <param name="Boot">The lost boot.</param>
 /// <param name="Token">The newest order for the instance that was fenced.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ConfirmStorageFence(ResourceId Id, Boot Boot, Token Token) : LogCommand
 {
     internal Applied Apply(ClusterState state, LogEntry entry)

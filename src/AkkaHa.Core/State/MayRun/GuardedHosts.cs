@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
@@ -9,12 +10,14 @@ namespace AkkaHa.Core.State;
 /// <summary>What a host's start guard has acknowledged.</summary>
 /// <param name="Identity">The host that holds the list. Its replacement does not inherit the record.</param>
 /// <param name="Entries">The fingerprints of the list entries.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GuardRecord(string Identity, ImmutableSortedSet<long> Entries);
 
 /// <summary>Changes a host's <see cref="GuardRecord"/>. Earlier versions read this command as a no-op.</summary>
 /// <param name="Node">The host.</param>
 /// <param name="Added">The entries that its guard now enforces.</param>
 /// <param name="Removed">The entries that its guard may drop.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AcknowledgeGuard(NodeName Node, ImmutableSortedSet<long> Added, ImmutableSortedSet<long> Removed)
     : LogCommand;
 

@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Disks;
 
 namespace AkkaHa.Core.State;
 
 /// <summary>A node's condition in the committed state.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum NodeCondition
 {
     /// <summary>Its admitted boot runs and is a member.</summary>
@@ -18,6 +20,7 @@ public enum NodeCondition
 }
 
 /// <summary>How it was proven that a boot runs nothing any more.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum ProofKind
 {
     /// <summary>A fence device switched the node off and read that back.</summary>
@@ -47,6 +50,7 @@ public enum ProofKind
 /// <param name="Kind">What kind of proof it is.</param>
 /// <param name="By">The device or person that gave it.</param>
 /// <param name="DenialIndex">The denial it belongs to: void after a later admission.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Proof(Boot Boot, ProofKind Kind, string By, long DenialIndex)
 {
     /// <summary>Separates the names of devices that gave a proof together.</summary>
@@ -72,6 +76,7 @@ public sealed record Proof(Boot Boot, ProofKind Kind, string By, long DenialInde
 /// <param name="Boot">The boot to be fenced.</param>
 /// <param name="StartedIndex">The log index of its start, which orders attempts.</param>
 /// <param name="Open">False once it ended with a proof.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FenceAttempt(Boot Boot, long StartedIndex, bool Open);
 
 /// <summary>The committed state of one node.</summary>
@@ -81,6 +86,7 @@ public sealed record FenceAttempt(Boot Boot, long StartedIndex, bool Open);
 /// it.
 /// </param>
 /// <param name="Condition">Its condition.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeRecord(NodeName Name, string Identity, NodeCondition Condition)
 {
     /// <summary>How many earlier boots are remembered.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 
@@ -9,6 +10,7 @@ namespace AkkaHa.Core.State;
 /// </summary>
 /// <param name="Session">The session that proposes them.</param>
 /// <param name="Terms">The terms.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SetFreezeTerms(Session Session, FreezeTerms Terms) : LogCommand
 {
     internal Applied Apply(ClusterState state, LogEntry entry)

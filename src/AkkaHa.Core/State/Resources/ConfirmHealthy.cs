@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 
@@ -7,4 +8,5 @@ namespace AkkaHa.Core.State;
 /// <param name="Id">The resource.</param>
 /// <param name="Session">The session that reported it.</param>
 /// <param name="At">When the CRM received the report, on its wall clock.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ConfirmHealthy(ResourceId Id, Session Session, DateTimeOffset At) : LogCommand;

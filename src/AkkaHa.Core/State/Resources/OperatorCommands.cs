@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 
@@ -7,6 +8,7 @@ namespace AkkaHa.Core.State;
 /// Makes a guest highly available. HA did not know it before, so it may run on every unproven boot until that boot has
 /// answered.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AddResource(ResourceDefinition Definition, RequestedState Requested) : LogCommand
 {
     /// <summary>The node that it is configured on; null to leave the choice to the rules.</summary>
@@ -19,6 +21,7 @@ public sealed record AddResource(ResourceDefinition Definition, RequestedState R
 }
 
 /// <summary>Removes a resource from HA. It stays as a tombstone while a copy may be alive.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RemoveResource(ResourceId Id) : LogCommand
 {
     /// <summary>Whether to remove it from rules and dependencies, which otherwise block the removal.</summary>
@@ -29,6 +32,7 @@ public sealed record RemoveResource(ResourceId Id) : LogCommand
 }
 
 /// <summary>Sets a resource's requested state.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SetRequested(ResourceId Id, RequestedState Requested) : LogCommand
 {
     /// <summary>When the previous request returns; only for <see cref="RequestedState.Ignored"/>.</summary>
@@ -45,6 +49,7 @@ public sealed record SetRequested(ResourceId Id, RequestedState Requested) : Log
 
 /// <summary>Changes a resource's definition, and optionally its requested state.</summary>
 /// <param name="Definition">The whole new definition; its UUID stays that of the resource.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SetResource(ResourceDefinition Definition) : LogCommand
 {
     /// <summary>The new requested state; null to keep it.</summary>
@@ -63,4 +68,5 @@ public sealed record SetResource(ResourceDefinition Definition) : LogCommand
 }
 
 /// <summary>Clears a resource's error (<c>akkaha clear</c>).</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClearError(ResourceId Id) : LogCommand;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drills.Canary;
 using AkkaHa.Devices.Linux.Processes;
@@ -9,6 +10,7 @@ using AkkaHa.Devices.Storage.San;
 namespace AkkaHa.Devices.Canary;
 
 /// <summary>Reads what canaries have found on their disks.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface ICanaryReader
 {
     /// <summary>Counts how often these canaries detected a second writer.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Starts;
@@ -13,6 +14,7 @@ namespace AkkaHa.Devices.Guard;
 /// process that carries out the start has exited.
 /// </summary>
 /// <param name="runDirectory">The node's run directory.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PendingStarts(string runDirectory)
 {
     internal const string Suffix = ".start";

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
@@ -12,6 +13,7 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Health;
 
 /// <summary>The verdict of one health check.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum CheckVerdict
 {
     /// <summary>The guest responded correctly.</summary>
@@ -30,6 +32,7 @@ public enum CheckVerdict
 /// <summary>The result of a check.</summary>
 /// <param name="Verdict">The verdict.</param>
 /// <param name="Detail">An explanation.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CheckOutcome(CheckVerdict Verdict, string Detail)
 {
     /// <summary>Whether there was no response at all. A refused connection is a response.</summary>
@@ -37,6 +40,7 @@ public sealed record CheckOutcome(CheckVerdict Verdict, string Detail)
 }
 
 /// <summary>Runs the health checks of this node's guests.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IGuestChecker
 {
     /// <summary>Runs a check once. External failures are never thrown.</summary>
@@ -51,6 +55,7 @@ public interface IGuestChecker
 /// </param>
 /// <param name="tools">Runs them.</param>
 /// <param name="time">The clock.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class GuestChecker(
     IGuestControl? control, IReadOnlyDictionary<string, IReadOnlyList<string>> commands, IToolRunner tools,
     TimeProvider time) : IGuestChecker, IDisposable

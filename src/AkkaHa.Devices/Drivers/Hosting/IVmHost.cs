@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Hypervisors;
@@ -7,6 +8,7 @@ namespace AkkaHa.Devices.Hypervisors;
 /// <param name="AllDead">Whether all guests on this host are verified dead. If not, only the watchdog can help.</param>
 /// <param name="Killed">The guests that were killed.</param>
 /// <param name="Detail">A sentence that names whatever could not be killed.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GateClosed(bool AllDead, IReadOnlyList<string> Killed, string Detail)
 {
     /// <summary>
@@ -20,6 +22,7 @@ public sealed record GateClosed(bool AllDead, IReadOnlyList<string> Killed, stri
 /// Owns a node's guests and the gate that admits their starts. It belongs to the process, so that it survives a restart
 /// of the actor system.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IVmHost
 {
     /// <summary>Whether guests may start: the gate was opened, and the lease has not expired.</summary>

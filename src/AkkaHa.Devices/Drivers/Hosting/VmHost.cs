@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Drivers;
@@ -18,6 +19,7 @@ using AkkaHa.Devices.Storage;
 namespace AkkaHa.Devices.Hypervisors;
 
 /// <inheritdoc cref="IVmHost" />
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class VmHost
     : IVmHost, IMigrationHost, IDirectHandOver, IGuestHost, IGuestSearch, ICopyFinder, IGuestFinder, IGuestRepair,
         IDiskErrorRecovery, IOperationEvents, IOperationAbort, IKillReasons, IAsyncDisposable

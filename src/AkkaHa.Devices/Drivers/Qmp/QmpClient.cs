@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Collections.Concurrent;
+using System.ComponentModel;
 using System.Globalization;
 using System.Net.Sockets;
 using System.Text;
@@ -10,6 +11,7 @@ using AkkaHa.Devices.Linux.Processes;
 namespace AkkaHa.Devices.Hypervisors.Qmp;
 
 /// <summary>QEMU refused a command, closed the connection or did not answer in time.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class QmpException(string message, bool isClosed = false) : Exception(message)
 {
     /// <summary>Whether the connection is closed, most likely because the guest has exited.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace AkkaHa.Devices.Hypervisors.Qmp;
 
 /// <summary>How long a guest's process may take to answer.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record QmpTimeouts
 {
     /// <summary>The timeout of a command that reads or writes files. A start uses its guest's limit.</summary>

@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Hypervisors.ByHand;
 
 /// <summary>The state of a guest's outgoing migration.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum Leaving
 {
     /// <summary>HA is migrating it.</summary>
@@ -29,6 +31,7 @@ public enum Leaving
 /// </remarks>
 /// <param name="recalled">The previous daemon's entries.</param>
 /// <param name="keep">Saves the entries for the next daemon.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Departures(
     ImmutableSortedDictionary<ResourceId, Leaving> recalled,
     Action<ImmutableSortedDictionary<ResourceId, Leaving>> keep)

@@ -1,4 +1,5 @@
 using System.Collections.ObjectModel;
+using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
@@ -9,6 +10,7 @@ namespace AkkaHa.Devices.Hypervisors.ByHand;
 /// <param name="Id">The resource.</param>
 /// <param name="Uuid">Its identity.</param>
 /// <param name="Disks">The files and devices that it writes, as its definition names them.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GuestTraits(ResourceId Id, Guid Uuid, IReadOnlyList<string> Disks)
 {
     /// <summary>All its disks, including read-only ones.</summary>
@@ -81,6 +83,7 @@ public sealed record GuestTraits(ResourceId Id, Guid Uuid, IReadOnlyList<string>
 /// <summary>Identifies a process even after its PID is reused.</summary>
 /// <param name="Id">Its PID.</param>
 /// <param name="StartTicks">When it started.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct KnownProcess(int Id, long StartTicks)
 {
     /// <summary>The process that has this PID now; null if there is none.</summary>
@@ -91,6 +94,7 @@ public readonly record struct KnownProcess(int Id, long StartTicks)
 }
 
 /// <summary>Finds instances of guests that it did not start, by their fingerprints.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface ICopyFinder
 {
     /// <summary>Registers the fingerprints of all resources, replacing the previous ones.</summary>

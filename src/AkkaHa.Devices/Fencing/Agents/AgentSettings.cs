@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Globalization;
 using AkkaHa.Core.Model;
 
@@ -10,6 +11,7 @@ namespace AkkaHa.Devices.Fencing.Agents;
 /// <param name="Name">The name of the device in the configuration.</param>
 /// <param name="Agent">The agent's program.</param>
 /// <param name="Parameters">Its parameters, named as in its metadata, without secrets.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AgentSettings(string Name, string Agent, IReadOnlyDictionary<string, string> Parameters)
     : IFenceSettings
 {

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Fencing.Ipmi;
@@ -7,6 +8,7 @@ namespace AkkaHa.Devices.Fencing.Ipmi;
 /// <param name="Host">Address of the BMC.</param>
 /// <param name="User">User on the BMC.</param>
 /// <param name="PasswordFile">File with the password, mode 0600.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record IpmiSettings(string Name, string Host, string User, string PasswordFile) : IFenceSettings
 {
     internal const int DefaultPort = 623;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text;
 using AkkaHa.Core.Node;
 
@@ -6,6 +7,7 @@ namespace AkkaHa.Devices.Fencing.Sbd;
 /// <summary>The content of a node's mailbox on a disk.</summary>
 /// <param name="Command">The command.</param>
 /// <param name="Sender">The node that wrote it.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SbdMessage(SbdCommand Command, string Sender)
 {
     /// <summary>Reads a sector.</summary>

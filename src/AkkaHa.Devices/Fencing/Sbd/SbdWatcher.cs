@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using AkkaHa.Core.Node;
 
 namespace AkkaHa.Devices.Fencing.Sbd;
 
 /// <summary>An observation that a node made on its SBD disks.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record SbdSight
 {
     /// <summary>

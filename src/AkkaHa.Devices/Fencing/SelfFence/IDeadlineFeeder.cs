@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace AkkaHa.Devices.SelfFence;
 
 /// <summary>Feeds the watchdog until the last deadline that it received.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IDeadlineFeeder
 {
     /// <summary>Sends the end of the lease (CLOCK_BOOTTIME nanoseconds).</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.SelfFence;
@@ -8,6 +9,7 @@ namespace AkkaHa.Devices.SelfFence;
 /// </summary>
 /// <param name="folder">A directory for this boot.</param>
 /// <param name="time">The clock.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LeaseCopy(string folder, TimeProvider time)
 {
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(1);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Globalization;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Linux.Processes;
@@ -6,6 +7,7 @@ using AkkaHa.Devices.Linux.Processes;
 namespace AkkaHa.Devices.Host;
 
 /// <summary>Measures what a host and its guests use.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface ILoadMeter
 {
     /// <summary>The load since the previous call; null if there is nothing to compare with yet.</summary>
@@ -13,6 +15,7 @@ public interface ILoadMeter
 }
 
 /// <summary>Reads the load from <c>/proc</c>, which works for every driver whose guests are processes.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LoadMeter(NodeName node, TimeProvider time, string proc = "/proc") : ILoadMeter
 {
     // Fields of /proc/PID/stat, counted from the one after the command name.

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace AkkaHa.Devices.Host;
 
 /// <summary>
@@ -5,6 +7,7 @@ namespace AkkaHa.Devices.Host;
 /// (Documentation/admin-guide/sysrq.rst).
 /// </summary>
 /// <param name="path">The trigger; a lab machine has a file for it, which the lab reads.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SysRq(string path)
 {
     /// <summary>The path of the kernel's trigger.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net;
 using System.Net.Sockets;
 using AkkaHa.Core.Decisions.Failures;
@@ -12,6 +13,7 @@ namespace AkkaHa.Devices.Network;
 /// </summary>
 /// <param name="nodes">Where each node listens.</param>
 /// <param name="time">The clock.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class HostProbe(ILookup<NodeName, ProbeAddress> nodes, TimeProvider time) : IHostProbe
 {
     private static readonly TimeSpan DnsTimeout = TimeSpan.FromSeconds(1);

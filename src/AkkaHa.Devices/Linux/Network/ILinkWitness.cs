@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Network;
@@ -6,6 +7,7 @@ namespace AkkaHa.Devices.Network;
 /// Checks the reachability of other nodes with UDP probes. Packet loss can stall a TCP stream, and the heartbeats in
 /// it, for many seconds although both ends are healthy.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface ILinkWitness
 {
     /// <summary>Whether a node has answered within the failure detector's tolerance.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Linux.Processes;
 
@@ -11,6 +12,7 @@ namespace AkkaHa.Devices.Storage.Ceph;
 /// <param name="timeout">The limit for each request.</param>
 /// <param name="time">The clock.</param>
 /// <param name="log">Reports each broken lock and each failure.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class StaleRbdLocks(
     IReadOnlyCollection<StorageDefinition> storages, TimeSpan timeout, TimeProvider time, Action<string> log)
 {
