@@ -9,6 +9,9 @@ internal record LibvirtAnswer(string? Problem)
     /// <summary>Whether libvirt answered at all, if only with a refusal.</summary>
     public bool IsAnswered { get; init; } = true;
 
+    /// <summary>Whether the call's timeout ended the wait, and not a lost connection.</summary>
+    public bool TimedOut { get; init; }
+
     /// <summary>Whether libvirt answered other calls, but did not finish this one within its limit.</summary>
     public bool IsOverdue { get; init; }
 

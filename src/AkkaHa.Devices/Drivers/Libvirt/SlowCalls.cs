@@ -18,7 +18,6 @@ internal sealed class SlowCalls(LibvirtApi libvirt, QmpTimeouts timeouts, TimePr
         Func<TimeSpan, CancellationToken, Task<LibvirtAnswer>> begin, TimeSpan limit, CancellationToken cancellationToken)
     {
         using var abandon = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var started = time.GetTimestamp();
         var call = begin(limit, abandon.Token);
         while (!await call.IsCompletedWithinAsync(timeouts.Command, time, cancellationToken).ConfigureAwait(false))
         {
@@ -32,7 +31,7 @@ internal sealed class SlowCalls(LibvirtApi libvirt, QmpTimeouts timeouts, TimePr
         }
 
         var answer = await call.ConfigureAwait(false);
-        return answer with { IsOverdue = !answer.IsAnswered && time.GetElapsedTime(started) >= limit };
+        return answer with { IsOverdue = answer.TimedOut };
     }
 
     // All waiting calls share one probe.

@@ -46,6 +46,7 @@ internal sealed class Virsh(string uri, IToolRunner tools, LibvirtHealth? health
                 : $"libvirt ({uri}) refused 'virsh {arguments[0]}': {error}")
             {
                 IsAnswered = isAnswered,
+                TimedOut = result.TimedOut,
             };
         }
         catch (Exception e) when (e is ToolMissingException or Win32Exception)

@@ -156,7 +156,10 @@ internal sealed record LibvirtApi(string Uri, ILibvirtTransport Transport, TimeS
         }
         catch (OperationCanceledException) when (!Cancellation.IsCancellationRequested)
         {
-            answer = Unanswered(FormattableString.Invariant($" within {Timeout.TotalSeconds:0.#} s"));
+            answer = Unanswered(FormattableString.Invariant($" within {Timeout.TotalSeconds:0.#} s")) with
+            {
+                TimedOut = true,
+            };
         }
         catch (IOException e)
         {
