@@ -24,9 +24,15 @@ def write(path, text, mode=0o644):
     new.rename(path)
 
 
+def list_guests():
+    return {file.stem: dict(node=file.parts[-3], type=file.parts[-2].split('-')[0], version=zlib.crc32(file.read_bytes()))
+            for file in cluster.glob('nodes/*/*/*.conf')}
+
+
 def publish():
-    ids = {file.stem: dict(node=file.parts[-3], type=file.parts[-2].split('-')[0], version=zlib.crc32(file.read_bytes()))
-           for file in cluster.glob('nodes/*/*/*.conf')}
+    ids = list_guests()
+    if ids != list_guests():  # A listing can miss a file that moves meanwhile.
+        return
     online = {name: not any((cluster / name / flag).exists() for flag in ('offline', 'no-corosync')) for name in 'ab'}
     for name in 'ab':
         members = dict(cluster=dict(quorate=int(online[name] and not (cluster / 'no-quorum').exists())),

@@ -123,7 +123,7 @@ internal sealed class ProxmoxCluster(ProxmoxHost host, IToolRunner tools, TimePr
         }
         catch (IOException)
         {
-            // A configuration moved during the read, or pmxcfs is restarting and resets its version numbers.
+            // A guest was removed during the read, or pmxcfs is restarting and resets its version numbers.
             _last = null;
             return _last = ProxmoxView.Read(host);
         }

@@ -114,18 +114,35 @@ internal sealed record ProxmoxView(
                 continue;
             var node = entry.Value.GetProperty("node").ToString();
             var version = entry.Value.GetProperty("version").GetInt64();
-            if (earlier?.Guests.GetValueOrDefault(id) is { } known && (known.Node, known.Version) == (node, version))
-            {
-                yield return known;
-                continue;
-            }
-
-            var current = File.ReadLines(host.ConfigOf(id, node)).TakeWhile(line => !line.StartsWith('['));
-            var config = new ProxmoxConfig(id, node, version, ProxmoxFile.Guest(current));
-            yield return config.IsLocked
-                ? config with { WrittenAt = File.GetLastWriteTimeUtc(host.ConfigOf(id, node)) }
-                : config;
+            var known = earlier?.Guests.GetValueOrDefault(id);
+            yield return known is not null && (known.Node, known.Version) == (node, version)
+                ? known
+                : FollowConfig(host, id, node, version);
         }
+    }
+
+    // A migration may have moved the file since the list was read.
+    private static ProxmoxConfig FollowConfig(ProxmoxHost host, ResourceId id, string listedNode, long version)
+    {
+        try
+        {
+            return ReadConfig(host, id, listedNode, version);
+        }
+        catch (FileNotFoundException)
+        {
+            var nodes = new DirectoryInfo(host.Etc + "/nodes").EnumerateDirectories().Select(each => each.Name);
+            if (nodes.FirstOrDefault(node => File.Exists(host.ConfigOf(id, node))) is not { } newNode)
+                throw;
+            return ReadConfig(host, id, newNode, version);
+        }
+    }
+
+    private static ProxmoxConfig ReadConfig(ProxmoxHost host, ResourceId id, string node, long version)
+    {
+        var path = host.ConfigOf(id, node);
+        var current = File.ReadLines(path).TakeWhile(line => !line.StartsWith('['));
+        var config = new ProxmoxConfig(id, node, version, ProxmoxFile.Guest(current));
+        return config.IsLocked ? config with { WrittenAt = File.GetLastWriteTimeUtc(path) } : config;
     }
 
     private static List<JsonProperty> Entries(JsonElement parent, string name) =>
