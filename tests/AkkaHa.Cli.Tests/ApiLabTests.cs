@@ -20,6 +20,9 @@ public sealed class ApiLabTests : IDisposable
         // A majority runs the guest, and the third daemon may not listen yet.
         foreach (var node in new[] { "pve1", "pve2", "pve3" })
             await lab.Until(node, status => (string?)status["resources"]![0]!["actual"] == "started", "the guest to run");
+        // A node starts its API after it has begun to answer the command line.
+        foreach (var api in new[] { first, second })
+            await TlsLab.Until("the API", async () => await TlsLab.StatusCode(api) == 200);
 
         var resource = await first.GetResourceAsync("vm:100");
         resource.Guest.Name = "näme <\"'> of a guest";

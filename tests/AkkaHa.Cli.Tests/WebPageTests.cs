@@ -19,7 +19,8 @@ public sealed class WebPageTests : IDisposable
     [BrowserFact]
     public async Task An_administrator_sees_and_changes_the_cluster_and_the_page_outlives_its_node()
     {
-        await using var lab = await RunningLab.Up(_scratch.Folder, "--hypervisor", "embedded", "--power", "controller", "--vms", "3", "--tls");
+        await using var cluster = await TlsLab.Up(_scratch.Folder, "--hypervisor", "embedded", "--vms", "3");
+        var lab = cluster.Lab;
         await using var browser = await Browser.SignIn(lab.Page, "admin", lab.PagePassword);
         var page = browser.Page;
 
