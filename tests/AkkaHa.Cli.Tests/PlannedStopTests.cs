@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
+using AkkaHa.TestSupport;
 
 namespace AkkaHa.Cli.Tests;
 
@@ -34,7 +35,7 @@ public sealed class PlannedStopTests : IDisposable
         var fed = Watchdog(lab, busy);
         await Until(() => Watchdog(lab, busy) != fed, $"the next feeding of the watchdog of {busy}");
         // Remove it as a service manager would. The lease, the guest and the feeder must still be found.
-        Directory.Delete(lab.RunFolder(busy), recursive: true);
+        Directories.DeleteInUse(lab.RunFolder(busy));
         Signal("USR1", int.Parse(File.ReadAllText(Path.Combine(lab.Folder, "machines", busy, "machine.pid")).Split(' ')[0]));
 
         await lab.Until(witness, s => (bool)Node(s, busy)["member"]! && Owners(s).SequenceEqual(owners), $"the return of {busy}");

@@ -1,3 +1,5 @@
+using AkkaHa.TestSupport;
+
 namespace AkkaHa.Cli.Tests;
 
 /// <summary>A private directory whose path is short enough for Unix sockets.</summary>
@@ -12,5 +14,5 @@ internal sealed class Scratch : IDisposable
         return path;
     }
 
-    public void Dispose() => Directory.Delete(Folder, recursive: true);
+    public void Dispose() => Directories.DeleteInUse(Folder);
 }

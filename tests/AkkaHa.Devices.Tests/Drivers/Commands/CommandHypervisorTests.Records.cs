@@ -4,6 +4,7 @@ using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Tests.Storage;
+using AkkaHa.TestSupport;
 
 namespace AkkaHa.Devices.Tests.Drivers.Commands;
 
@@ -113,8 +114,8 @@ public sealed partial class CommandHypervisorTests
     public async Task A_daemon_remembers_its_guests_though_every_record_is_lost()
     {
         await StartAsync();
-        Directory.Delete(_folder["run"], recursive: true);
-        Directory.Delete(_folder["boot"], recursive: true);
+        Directories.DeleteInUse(_folder["run"]);
+        Directories.DeleteInUse(_folder["boot"]);
 
         Assert.Equal(RunState.Running, Assert.Single(await _hypervisor.ListAsync()).State);
         await Real.EventuallyAsync(() => File.Exists(_folder["boot/vm-101.guest.json"]), there => there, "a new copy of the record");

@@ -7,6 +7,7 @@ using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Tests.Drivers;
 using AkkaHa.Devices.Tests.Linux.Network;
 using AkkaHa.Devices.Watchdog;
+using AkkaHa.TestSupport;
 
 namespace AkkaHa.Devices.Tests.Fencing.Watchdog;
 
@@ -183,8 +184,8 @@ public sealed class WatchdogFeederTests : IAsyncLifetime
         var known = new TraitFile(_fuse.Folder["run"]);
         var uuid = Guid.NewGuid();
         known.Write([new GuestTraits(ResourceId.Vm(4713), uuid, ["/nowhere/4713.raw"])]);
-        await _fuse.FedAsync(times: 2);
-        Directory.Delete(_fuse.Folder["run"], recursive: true);
+        await _fuse.FedAsync(times: 3);
+        Directories.DeleteInUse(_fuse.Folder["run"]);
 
         _guest = ChildProcess.Start(new ChildOptions("qemu-system-i386", ["-S", "-accel", "tcg,tb-size=8", "-m", "16", "-nodefaults", "-display", "none", "-name", "web01", "-uuid", uuid.ToString()]));
 
@@ -241,7 +242,7 @@ public sealed class WatchdogFeederTests : IAsyncLifetime
         await File.WriteAllTextAsync(_fuse.Folder["boot/vm-101.guest.json"], "{}");
         await StatusAsync(status => status is { IsFed: false, Reason: "lease-ended" }, "starving");
 
-        Directory.Delete(_fuse.Folder["run"], recursive: true);
+        Directories.DeleteInUse(_fuse.Folder["run"]);
         File.Delete(_fuse.Folder["feeder.sock"]);
         File.Delete(_fuse.Folder["feeder.lock"]);
         Assert.False((await Client(timeoutSeconds: 15).EnsureRunningAsync()).IsFed);
