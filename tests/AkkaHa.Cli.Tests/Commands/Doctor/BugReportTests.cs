@@ -48,7 +48,11 @@ public sealed class BugReportTests : IDisposable
         Assert.Contains("is the active CRM", full, StringComparison.Ordinal);
         Assert.Equal(2, (await lab.Try("pve1", "doctor", "--report", "full.txt")).ExitCode);
 
+        var logged = lab.Lab.DaemonLog("pve2").Length;
         await lab.Power("off", "pve1", "pve3");
+        // A minority restarts its actor system, and its port is closed meanwhile.
+        await TlsLab.Until("the new actor system of pve2", () => Task.FromResult(
+            lab.Lab.DaemonLog("pve2")[logged..].Contains("Remoting started", StringComparison.Ordinal)));
         await lab.Lab.Until("pve2", status => !(bool)status["quorate"]!, "the loss of quorum");
         var alone = await Report(lab, "pve2", "alone.txt", "pve2");
         Assert.Contains("no-quorum", alone, StringComparison.Ordinal);
@@ -75,9 +79,10 @@ public sealed class BugReportTests : IDisposable
         Assert.Null(SecretFile.Problem(file));
         Assert.Empty(_secrets.Where(secret => text.Contains(secret.Value, StringComparison.Ordinal))
             .Select(secret => secret.Key));
+        var head = text.Split("==", 2)[0];
         foreach (var part in answering.SelectMany(
             _ => new[] { "versions", "settings", "problems", "events", "log" }, (n, title) => $"== {n}: {title} =="))
-            Assert.Contains(part, text, StringComparison.Ordinal);
+            Assert.True(text.Contains(part, StringComparison.Ordinal), $"{name} lacks '{part}': {head}");
         return text;
     }
 
