@@ -37,7 +37,11 @@ internal sealed class Browser : IAsyncDisposable
         string[] arguments = acceptedKey is null ? [] : [$"--ignore-certificate-errors-spki-list={acceptedKey}"];
         var chromium = await playwright.Chromium.LaunchAsync(new() { ExecutablePath = Path, Args = arguments });
         // The browser does not trust the cluster's private authority.
-        var context = await chromium.NewContextAsync(new() { IgnoreHTTPSErrors = acceptedKey is null, ViewportSize = new() { Width = 1100, Height = 560 } });
+        var context = await chromium.NewContextAsync(new()
+        {
+            IgnoreHTTPSErrors = acceptedKey is null,
+            ViewportSize = new() { Width = 1100, Height = 560 },
+        });
         context.SetDefaultTimeout(Patience);
         var browser = new Browser(playwright, chromium, await context.NewPageAsync());
         await browser.Go(address);

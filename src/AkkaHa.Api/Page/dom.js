@@ -84,7 +84,8 @@ export const time = at => new Date(at).toLocaleString(undefined, { dateStyle: 's
 
 const signs = { good: '✓', busy: '…', off: '○', warn: '!', bad: '✕', old: '?' };
 const looks = {
-  online: 'good', started: 'good', starting: 'busy', adding: 'busy', stopping: 'busy', migrating: 'busy', relocating: 'busy', recovery: 'bad', fence: 'bad', maintenance: 'warn',
+  online: 'good', started: 'good', starting: 'busy', adding: 'busy', stopping: 'busy', migrating: 'busy',
+  relocating: 'busy', recovery: 'bad', fence: 'bad', maintenance: 'warn',
   stopped: 'off', disabled: 'off', ignored: 'off', offline: 'off', arbiter: 'good', lost: 'bad', error: 'bad', frozen: 'warn', quarantined: 'warn', unknown: 'warn',
   passed: 'good', failed: 'bad', running: 'busy', yes: 'good', no: 'bad', skipped: 'warn', ok: 'good', done: 'good',
   pending: 'off', 'not rehearsed': 'off',

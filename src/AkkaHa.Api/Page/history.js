@@ -40,9 +40,10 @@ function drawn(failover, wasDrill) {
   const end = steps.at(-1)[1];
   const whole = Math.max(end - began, 1);
   const what = wasDrill ? `Drill on ${node}` : `${node} ${isOrdered ? 'was powered off' : 'failed'}`;
+  const outcome = guests ? `${count(guests, 'guest')} recovered in` : guests === 0 ? 'fenced after' : 'so far';
   let last = began;
   return h('figure', { class: 'failover' },
-    h('figcaption', {}, `${what} ${time(began)}: ${guests ? `${count(guests, 'guest')} recovered in` : guests === 0 ? 'fenced after' : 'so far'} ${((end - began) / 1000).toFixed(1)} s`),
+    h('figcaption', {}, `${what} ${time(began)}: ${outcome} ${((end - began) / 1000).toFixed(1)} s`),
     steps.map(([name, at]) => {
       const bar = h('div', { class: 'step' }, h('span', { class: 'bar', left: `${60 * (last - began) / whole}%`, width: `${Math.max(60 * (at - last) / whole, 0.5)}%` }), h('span', {}, `${name} +${((at - last) / 1000).toFixed(1)} s`));
       last = at;

@@ -18,9 +18,10 @@ internal static class ShellCommand
         HISTFILE=~/.akkaha_history HISTCONTROL=ignoredups PS1='akkaha> '
         shopt -s histappend checkwinsize
         _akkaha_in_shell() {
-            local IFS=$'\n' line="akkaha ${COMP_LINE:0:COMP_POINT}" options
+            local IFS=$'\n' line="akkaha ${COMP_LINE:0:COMP_POINT}" options words
             [ ${#AKKAHA_OPTIONS[@]} = 0 ] || printf -v options '"%s" ' "${AKKAHA_OPTIONS[@]}"
-            COMPREPLY=($(compgen -W "$(AKKAHA_SHELL_OPTIONS=$options "$AKKAHA" "[suggest:${#line}]" "$line" 2>/dev/null)" -- "${COMP_WORDS[COMP_CWORD]}"))
+            words=$(AKKAHA_SHELL_OPTIONS=$options "$AKKAHA" "[suggest:${#line}]" "$line" 2>/dev/null)
+            COMPREPLY=($(compgen -W "$words" -- "${COMP_WORDS[COMP_CWORD]}"))
         }
         _akkaha_events() {
             "$AKKAHA" events --follow --since 1s "${AKKAHA_OPTIONS[@]}" 2>/dev/null | while IFS= read -r event; do

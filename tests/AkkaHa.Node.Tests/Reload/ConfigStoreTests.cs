@@ -138,7 +138,8 @@ public sealed class ConfigStoreTests : IDisposable
         Assert.Contains("akkaha node remove b", Assert.Single(_store.Scan().Problems), StringComparison.Ordinal);
 
         Assert.Equal(isRefused, _store.Propose(new() { ReadsDisk = true }).Change.Refusal(state) is not null);
-        Assert.Equal(_store.Propose(new() { ReadsDisk = true }).Change.Refusal(state), Record.Exception(() => _store.Reload(state))?.Message);
+        var refusalOfProposal = _store.Propose(new() { ReadsDisk = true }).Change.Refusal(state);
+        Assert.Equal(refusalOfProposal, Record.Exception(() => _store.Reload(state))?.Message);
     }
 
     [Theory]

@@ -22,7 +22,9 @@ public sealed class VotesTests(ITestOutputHelper output)
         world.RunFor(TimeSpan.FromSeconds(10));
         world.Machine(lost).RestoreMains();
 
-        Await(world, () => Quorum(world, _n1) is { Electorate.Version.Index: > 0 } q && q.Voters.All(v => v.IsHeard && v.Replica.Contains("up to date", StringComparison.Ordinal)), "every voter is sound");
+        bool AreVotersSound() => Quorum(world, _n1) is { Electorate.Version.Index: > 0 } quorum
+            && quorum.Voters.All(v => v.IsHeard && v.Replica.Contains("up to date", StringComparison.Ordinal));
+        Await(world, AreVotersSound, "every voter is sound");
 
         Assert.StartsWith("is healthy", Quorum(world, lost).OwnReplica, StringComparison.Ordinal);
     }

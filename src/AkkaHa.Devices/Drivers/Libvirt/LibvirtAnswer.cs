@@ -9,7 +9,7 @@ internal record LibvirtAnswer(string? Problem)
     /// <summary>Whether libvirt answered at all, if only with a refusal.</summary>
     public bool IsAnswered { get; init; } = true;
 
-    /// <summary>Whether the call's timeout ended the wait, and not a lost connection.</summary>
+    /// <summary>Whether the call reached its timeout.</summary>
     public bool TimedOut { get; init; }
 
     /// <summary>Whether libvirt answered other calls, but did not finish this one within its limit.</summary>

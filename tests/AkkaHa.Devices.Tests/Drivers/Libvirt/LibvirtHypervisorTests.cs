@@ -267,7 +267,13 @@ public sealed class LibvirtHypervisorTests(LibvirtDaemons daemons) : HypervisorC
         var xml = await Real.Tools.RunAsync(new ToolCommand("virsh", ["-c", daemons.UriOf("pve1"), "dumpxml", "vm-102"], Real.Patience));
         await hypervisor.KillAsync(Id);
 
-        foreach (var part in new[] { "<topology sockets='2' dies='1' ", " cores='2' threads='1'/>", "<serial>DATA01</serial>", "<readonly/>", "discard='unmap'", "model='lsilogic'", "<link state='down'/>", "slot='0x12'", "<boot order='2'/>", "type='vga'", "offset='localtime'", "<genid>" })
+        string[] expectedParts =
+        [
+            "<topology sockets='2' dies='1' ", " cores='2' threads='1'/>", "<serial>DATA01</serial>", "<readonly/>",
+            "discard='unmap'", "model='lsilogic'", "<link state='down'/>", "slot='0x12'", "<boot order='2'/>",
+            "type='vga'", "offset='localtime'", "<genid>",
+        ];
+        foreach (var part in expectedParts)
             Assert.Contains(part, xml.Output, StringComparison.Ordinal);
         var refused = await hypervisor.SpawnPausedAsync(canary with { Disks = [canary.Disks[0] with { Options = "throttling.iops-total=300" }] }, Real.Token(2));
         Assert.Contains(
