@@ -19,6 +19,7 @@ public sealed class FeatureLevelWireTests
     private static readonly int[] Release02 = [120, 130, 220, 221, 222, 240, 241, 242, 260];
     private static readonly int[] Release03 = [150, 151, 152, 153, 154, 155, 156, 157, 158, 159, 160];
     private static readonly int[] Release04 = [270, 271, 290, 300, 301];
+    private const int FirstOfRelease06 = 600;
 
     [Fact]
     public void No_command_declares_a_level_whose_replicas_cannot_read_it()
@@ -50,6 +51,7 @@ public sealed class FeatureLevelWireTests
         var number when Release02.Contains(number) => FeatureLevel.Release02,
         var number when Release03.Contains(number) => FeatureLevel.Release03,
         var number when Release04.Contains(number) => FeatureLevel.Release04,
-        _ => FeatureLevel.Release05,
+        < FirstOfRelease06 => FeatureLevel.Release05,
+        _ => FeatureLevel.Release06,
     };
 }

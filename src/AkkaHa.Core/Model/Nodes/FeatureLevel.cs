@@ -11,7 +11,8 @@ internal enum FeatureLevel
     Release03 = 3,
     Release04 = 4,
     Release05 = 5,
-    Current = Release05,
+    Release06 = 6,
+    Current = Release06,
 }
 
 internal static class FeatureLevelText
