@@ -79,6 +79,7 @@ public sealed class LibvirtNodeTests : IDisposable
         await Virsh("start", "web01");
         await UntilBooted(1);
 
+        await Until("status", answer => answer.Contains("1 on pve9", StringComparison.Ordinal), "the unmanaged guest");
         Assert.Contains("akkaha add web01", (await Akkaha.Run(_scratch.Folder, "add", "--config", _config)).Output, StringComparison.Ordinal);
         var added = await Akkaha.Run(_scratch.Folder, "add", "web01", "--rto", "60s", "--config", _config, "--wait");
 
@@ -87,6 +88,7 @@ public sealed class LibvirtNodeTests : IDisposable
         Assert.Contains("vm:100 (web01): started on pve9", added.Output, StringComparison.Ordinal);
         await UntilLibvirt("dominfo web01", answer => answer.Contains("Persistent:     yes", StringComparison.Ordinal) && answer.Contains("Autostart:      disable", StringComparison.Ordinal));
         await UntilBooted(1);
+        await Until("status", answer => !answer.Contains("unmanaged", StringComparison.Ordinal), "the adoption");
         Assert.Equal(0, (await Akkaha.Run(_scratch.Folder, "set", "vm:100", "--state", "stopped", "--within", "0s", "--wait", "--config", _config)).ExitCode);
         Assert.Equal(0, (await Akkaha.Run(_scratch.Folder, "set", "vm:100", "--state", "started", "--wait", "--config", _config)).ExitCode);
         await UntilBooted(2);

@@ -77,7 +77,7 @@ internal sealed class HostDuties(LrmContext lrm, HostDevices devices)
             m.Crm.Tell(new DrillProblem(m.Fault.Drill, $"{lrm.Node.Self} could not inject the fault: {m.Problem}"));
     }
 
-    // Reports do not list the guests that only the hypervisor knows.
+    // A guest may have been started since the last report.
     private async Task<HostJobResult?> PollAsync(HostJob job, HashSet<Guid> managed)
     {
         var protectsUnmanaged = job is { Reboots: true, AllowsDowntime: false, Phase: not RollingPhase.Executing };

@@ -40,7 +40,7 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
 
     private sealed record LeaveTimedOut;
 
-    private sealed record Listed(IReadOnlyList<RunningGuest> Guests);
+    private sealed record Listed(IReadOnlyList<RunningGuest> Guests, int Unlisted);
 
     private sealed record ListFailed(string Why);
 
@@ -184,7 +184,7 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
         Receive<LeaveTimedOut>(_ => _leaver.Tell(new LeaveReply(false)));
         Receive<ScanDue>(_ => Scan());
         Receive<ReportDue>(_ => Report());
-        Receive<Listed>(m => OnListed(m.Guests));
+        Receive<Listed>(m => OnListed(m.Guests, m.Unlisted));
         Receive<ListFailed>(m => Take(_manager.ScanFailed(m.Why)));
         Receive<Searched>(m => Take(_manager.Searched(m.Search, m.Guest)));
         Receive<SearchFailed>(m => Take(_manager.SearchFailed(m.Search, m.Why)));
@@ -311,11 +311,11 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
         WatchStorages();
     }
 
-    private void OnListed(IReadOnlyList<RunningGuest> guests)
+    private void OnListed(IReadOnlyList<RunningGuest> guests, int unlisted)
     {
         _host.Guests = guests;
         CheckUplinks();
-        Take(_manager.KillSecondCopies(guests, IsArmed).Then(m => m.Scanned(guests, IsArmed)));
+        Take(_manager.KillSecondCopies(guests, IsArmed).Then(m => m.Scanned(guests, IsArmed, unlisted)));
     }
 
     private void CheckUplinks()
@@ -406,7 +406,11 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
     private void List()
     {
         _manager = _manager.ScanStarted();
-        _lrm.Await(_devices.VmHost.ListAsync(Stopped), guests => new Listed(guests), why => new ListFailed(why));
+        var unmanaged = _devices.VmHost as IUnmanagedCount;
+        _lrm.Await(
+            _devices.VmHost.ListAsync(Stopped),
+            guests => new Listed(guests, unmanaged?.CountUnlisted(guests) ?? 0),
+            why => new ListFailed(why));
     }
 
     private void Report() => _reporter.Report(_manager);

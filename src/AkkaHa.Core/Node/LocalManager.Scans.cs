@@ -123,14 +123,17 @@ internal sealed partial record LocalManager
         .Do(new LocalEffect.WriteLog(
             $"running guests could not be listed ({why}); the CRM's query is still pending", IsWarning: true));
 
-    public LocalStep Scanned(IReadOnlyList<RunningGuest> guests, bool isArmed = true)
+    /// <param name="guests">What the drivers list.</param>
+    /// <param name="isArmed">Whether HA is armed.</param>
+    /// <param name="unlisted">How many other guests run here, which HA does not manage.</param>
+    public LocalStep Scanned(IReadOnlyList<RunningGuest> guests, bool isArmed = true, int unlisted = 0)
     {
         var next = this with
         {
             IsScanning = false,
             AsOf = Math.Max(AsOf, Before.AsOf),
             AuditRound = Before.AuditRound,
-            Foreign = ForeignOf(guests),
+            Foreign = ForeignOf(guests, unlisted),
         };
         var step = guests.Where(g => g.Id is not null).Aggregate(
             next.Do(), (step, guest) => step.Then(m => m.Observe(guest.Id!.Value, m.Spared(guest.Id.Value, guest, isArmed))));
@@ -333,5 +336,6 @@ internal sealed partial record LocalManager
         guest.Operation
         ?? (guest is { State: RunState.Paused, Standstill: Standstill.Paused } ? GuestOperation.Pause : null);
 
-    private static ForeignLoad ForeignOf(IEnumerable<RunningGuest> guests) => new(guests.Count(g => g.Id is null), 0, 0);
+    private static ForeignLoad ForeignOf(IEnumerable<RunningGuest> guests, int unlisted = 0) =>
+        new(guests.Count(g => g.Id is null) + unlisted, 0, 0);
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Decisions.Audit;
+using AkkaHa.Core.Decisions.Drills;
 using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Decisions.Moves;
 using AkkaHa.Core.Leases;
@@ -116,7 +117,7 @@ internal static class Orders
     /// <summary>
     /// The nodes to ask for a new report as of the newest committed entry: those whose report is from another boot and
     /// may predate the admission, those declared lost or proven dead since they reported, those that owe an answer for
-    /// an unwatched resource, and members that have not reported.
+    /// an unwatched resource or a drill, and members that have not reported.
     /// </summary>
     public static ImmutableSortedSet<NodeName> ToBeAsked(ClusterState committed, Observations seen)
     {
@@ -129,6 +130,8 @@ internal static class Orders
                 nodes.Add(report.Session.Node);
         }
 
+        if (committed.OpenDrill is { } drill && DrillRefusals.AwaitsScan(committed, drill, seen))
+            nodes.Add(drill.Node);
         var oldest = long.MaxValue;
         foreach (var (_, report) in seen.Reports)
             oldest = Math.Min(oldest, report.AsOf);

@@ -49,6 +49,11 @@ internal static class DrillRefusals
                 : null);
     }
 
+    /// <summary>Whether the node's last scan predates the drill, and so may lack a bystander.</summary>
+    internal static bool AwaitsScan(ClusterState state, Drill drill, Observations seen) =>
+        drill is { Phase: DrillPhase.Preparing, IsForced: false, TakesNodeDown: true }
+        && seen.ReportOf(state.Nodes[drill.Node]) is { } report && report.AsOf < drill.Index;
+
     /// <summary>Whether a guest has no failover target yet because a node is still comparing its data.</summary>
     internal static bool AwaitsComparison(
         ClusterState state, Drill drill, Observations seen, ManagerSettings settings) =>
@@ -166,7 +171,12 @@ internal static class DrillRefusals
         if (Summarize(GuestsOn(state, node, seen).Where(r => !r.IsWanted)) is { } ignored)
             yield return $"{ignored} would go down there: HA does not recover ignored guests.";
         if (seen.ReportOf(node) is { Foreign.Guests: > 0 and var unmanaged })
-            yield return FormattableString.Invariant($"{unmanaged} unmanaged guests would go down there.");
+        {
+            yield return unmanaged == 1
+                ? "An unmanaged guest would go down there; 'akkaha add' lists it."
+                : FormattableString.Invariant(
+                    $"{unmanaged} unmanaged guests would go down there; 'akkaha add' lists them.");
+        }
     }
 
     // The log does not track an ignored guest: after a manual migration, only the node's report shows it.

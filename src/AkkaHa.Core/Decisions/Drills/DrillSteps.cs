@@ -92,7 +92,7 @@ internal static class DrillSteps
         {
             DrillPhase.Preparing => isInterrupted ? DrillPhase.Returning
                 : (IsEmptied(state, drill, seen) || (drill.IsForced && lasts > ForcedMoveLimit))
-                    && CanaryDuties.IsRead(state, drill, seen)
+                    && CanaryDuties.IsRead(state, drill, seen) && !DrillRefusals.AwaitsScan(state, drill, seen)
                     && (lasts > ComparisonLimit || !DrillRefusals.AwaitsComparison(state, drill, seen, settings))
                     ? DrillPhase.Struck
                 : null,

@@ -22,7 +22,7 @@ namespace AkkaHa.Devices.Hypervisors;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class VmHost
     : IVmHost, IMigrationHost, IDirectHandOver, IGuestHost, IGuestSearch, ICopyFinder, IGuestFinder, IGuestRepair,
-        IDiskErrorRecovery, IOperationEvents, IOperationAbort, IKillReasons, IAsyncDisposable
+        IDiskErrorRecovery, IOperationEvents, IOperationAbort, IKillReasons, IUnmanagedCount, IAsyncDisposable
 {
     private readonly IHypervisor _hypervisor;
     private readonly Departures _outgoing;
@@ -200,6 +200,15 @@ public sealed class VmHost
     /// <inheritdoc />
     public Task<IReadOnlyList<RunningGuest>> FindStrangersAsync(CancellationToken cancellationToken = default) =>
         _scanner.FindUnmanagedAsync(cancellationToken);
+
+    int IUnmanagedCount.CountUnlisted(IReadOnlyList<RunningGuest> listed)
+    {
+        var processes = listed.Select(guest => guest.ProcessId).ToHashSet();
+        var qemus = ForeignProcesses.Qemus(except: _catalog.Managed.Select(guest => guest.Uuid).ToHashSet())
+            .Where(qemu => !processes.Contains(qemu.Id) && !RehearsalCopy.IsOne(qemu.CommandLine.GuestName))
+            .Count(qemu => _catalog.Copies.Matcher.Of(qemu) is null or { IsRemoved: true });
+        return qemus + (DriverSet.Find<IUnmanagedCount>(_hypervisor)?.CountUnlisted(listed) ?? 0);
+    }
 
     /// <inheritdoc />
     public void EndSecondCopy(int processId) => _catalog.Copies.Kill(processId);

@@ -17,12 +17,20 @@ internal static partial class ForeignProcesses
 
     /// <summary>Finds the guests whose UUIDs belong to no resource and that no driver has described.</summary>
     public static IEnumerable<FoundGuest> Find(IReadOnlySet<Guid> described) =>
-        from process in HostInventory.Processes()
-        where process.CommandLine.IsComplete && process.IsQemu && !process.IsOfAnotherMachine && process.IsOfThisHost
-        where !described.Contains(Platforms.DerivedUuidOf(process.CommandLine) ?? Guid.AllBitsSet)
+        from process in Qemus(described)
         let guest = Read(process.CommandLine, process.WrittenFiles().Select(file => file.Path))
-        where guest is not null && !described.Contains(guest.Definition.Uuid)
+        where guest is not null
         select guest;
+
+    /// <summary>The QEMUs of this host that run a guest with none of these UUIDs.</summary>
+    public static IEnumerable<HostProcess> Qemus(IReadOnlySet<Guid> except) =>
+        from process in HostInventory.Processes()
+        let commandLine = process.CommandLine
+        where commandLine.IsComplete && process.IsQemu && !Platforms.IsProbe(commandLine)
+        where !except.Contains(Platforms.DerivedUuidOf(commandLine) ?? Guid.AllBitsSet)
+            && !except.Contains(commandLine.Uuid ?? Guid.Empty)
+        where !process.IsOfAnotherMachine && process.IsOfThisHost
+        select process;
 
     /// <summary>Describes the guest of a command line; null if it runs none.</summary>
     internal static FoundGuest? Read(CommandLine commandLine, IEnumerable<string> written)

@@ -17,7 +17,7 @@ namespace AkkaHa.Devices.Drivers.Proxmox;
 /// <summary>Runs the VMs and containers of Proxmox VE in place, through <c>qm</c> and <c>pct</c>.</summary>
 internal sealed class ProxmoxHypervisor
     : IHypervisor, ILiveMigration, IGuestControl, IGuestSearch, IGuestFinder, ICopyFinder, IDriverReports,
-        IDiskErrorRecovery, IRehearsalDriver, IPlatformHistory
+        IDiskErrorRecovery, IRehearsalDriver, IPlatformHistory, IUnmanagedCount
 {
     /// <summary>A file in the run directory that holds the node's name, so that a canary knows where it runs.</summary>
     public const string NodeNameFile = "node-name";
@@ -231,6 +231,10 @@ internal sealed class ProxmoxHypervisor
     public Task<IReadOnlyList<FoundGuest>> FindAsync(
         IReadOnlySet<Guid> known, CancellationToken cancellationToken = default) =>
         _definitions.FindAsync(known, cancellationToken);
+
+    /// <summary>Counts only containers. The VM host finds every QEMU by itself.</summary>
+    public int CountUnlisted(IReadOnlyList<RunningGuest> listed) =>
+        new ProxmoxProcesses(_cluster.Host).Containers(except: [.. _guests.Keys]).Count();
 
     public Task<HandOverOutcome> HandOverAsync(
         Guid guest, HandOverStep step, CancellationToken cancellationToken = default) =>

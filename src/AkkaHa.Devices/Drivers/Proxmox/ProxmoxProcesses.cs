@@ -18,6 +18,13 @@ internal sealed class ProxmoxProcesses(ProxmoxHost host)
     public bool AnyManaged(TraitFile known, IReadOnlySet<int>? except = null) => Managed(known).Any(id =>
         (Find(id) is { } process && except?.Contains(process.Id) != true) || ContainerUnit.IsActive(host, id));
 
+    /// <summary>The containers that run on this node.</summary>
+    public IEnumerable<ResourceId> Containers(HashSet<ResourceId> except) =>
+        from directory in Hierarchies("lxc").Where(Directory.Exists).SelectMany(Directory.GetDirectories)
+        let id = ResourceId.TryParse($"ct:{Path.GetFileName(directory)}", out var parsed) ? parsed : (ResourceId?)null
+        where id is not null && !except.Contains(id.Value) && Below(directory).Count > 0
+        select id.Value;
+
     /// <summary>A VM's QEMU, or the oldest process of a container.</summary>
     public ProcessStat? Find(ResourceId id) => id.Kind == ResourceKind.Vm
         ? Alive(host.RunFile(id, "pid")).Concat(Members(Cgroup(id)))
@@ -44,8 +51,10 @@ internal sealed class ProxmoxProcesses(ProxmoxHost host)
 
     private static string MonitorCgroup(ResourceId id) => $"lxc.monitor/{ProxmoxHost.Vmid(id)}";
 
-    private IEnumerable<ProcessStat> Members(string cgroup) =>
-        Below($"{host.Root}/sys/fs/cgroup/{cgroup}").Concat(Below($"{host.Root}/sys/fs/cgroup/unified/{cgroup}"));
+    private IEnumerable<ProcessStat> Members(string cgroup) => Hierarchies(cgroup).SelectMany(Below);
+
+    private string[] Hierarchies(string cgroup) =>
+        [$"{host.Root}/sys/fs/cgroup/{cgroup}", $"{host.Root}/sys/fs/cgroup/unified/{cgroup}"];
 
     private static List<ProcessStat> Below(string directory)
     {

@@ -36,6 +36,21 @@ public class DrillBystanderTests
     }
 
     [Fact]
+    public void The_fault_waits_for_a_scan_that_would_show_a_guest_started_just_before_the_drill()
+    {
+        var cluster = new Cluster(3);
+        cluster.Add(1, on: 2).Run();
+        cluster.Submit(new BeginDrill(DrillKind.PowerOff, Cluster.Node(2)) { RisksAll = true });
+        var began = cluster.State.OpenDrill!.Index;
+
+        cluster.Amend = report => report.AsOf >= began ? report with { Foreign = new ForeignLoad(1, 0, 0) } : report;
+        cluster.Run();
+
+        Assert.Null(cluster.State.Drills[^1].StruckAt);
+        Assert.StartsWith("An unmanaged guest", cluster.State.Drills[^1].Interrupted, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_fault_waits_until_the_source_process_of_a_migrated_guest_has_exited()
     {
         var cluster = new Cluster(3) { MigratesLive = true };

@@ -43,6 +43,17 @@ public sealed class ProxmoxPlatformTests : StandInCluster
     }
 
     [Fact]
+    public async Task A_running_container_counts_as_unmanaged_unless_HA_has_it()
+    {
+        Assert.True((await _a.Start(StandInNode.Container)).Runs);
+        Assert.Equal(0, _a.Driver.CountUnlisted([]));
+
+        _a.Driver.Know([]);
+
+        Assert.Equal((1, 0), (_a.Driver.CountUnlisted([]), _b.Driver.CountUnlisted([])));
+    }
+
+    [Fact]
     public async Task A_mounted_container_keeps_its_lock_and_its_node_until_it_is_unmounted()
     {
         var container = StandInNode.Container;
