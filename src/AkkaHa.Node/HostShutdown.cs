@@ -17,7 +17,7 @@ internal sealed class HostShutdown(
     /// The longest delay of the host's shutdown. systemd allows 30 minutes, and the unit's <c>TimeoutStopSec</c> must
     /// exceed this.
     /// </summary>
-    public static readonly TimeSpan Limit = TimeSpan.FromMinutes(12);
+    public static readonly TimeSpan Limit = TimeSpan.FromMinutes(20);
 
     /// <summary>
     /// How long a backup or block job may delay its guest's migration. It is short, because the shutdown has usually

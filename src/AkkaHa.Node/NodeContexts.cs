@@ -32,7 +32,11 @@ internal sealed record NodeHost(
     string Hypervisor,
     ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<IFenceDevice>>> FenceLevels,
     Func<Guid> NewUuid,
-    Func<long> NewEpochUid);
+    Func<long> NewEpochUid)
+{
+    /// <summary>How long the host's platforms would let a guest shut down without AkkaHa.</summary>
+    public TimeSpan StopTimeout { get; init; }
+}
 
 /// <summary>Builds the context of a node's actors, in the same way for real and simulated hosts.</summary>
 internal static class NodeContexts
@@ -47,7 +51,7 @@ internal static class NodeContexts
             AuthorityTtl = timing.AuthorityTtl,
             StopTimeout = timing.StopTimeout,
             IsStopTimeoutAuto = timing.IsStopTimeoutAuto,
-            PlatformStopTimeout = settings.Drivers.Max(driver => driver.StopTimeout),
+            PlatformStopTimeout = host.StopTimeout,
         };
         return new NodeContext
         {

@@ -575,7 +575,10 @@ public sealed class NodeDaemon
             hypervisor,
             fences,
             NewUuid,
-            () => BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))) & long.MaxValue));
+            () => BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))) & long.MaxValue)
+        {
+            StopTimeout = _settings.Drivers.Max(driver => driver.StopTimeout),
+        });
 
     private static Guid NewUuid() => new(RandomNumberGenerator.GetBytes(16));
 

@@ -60,7 +60,7 @@ public sealed class HostShutdownTests
         {
             if (question is Submit)
                 return new CommandAccepted(7);
-            _time.Advance(TimeSpan.FromMinutes(9));
+            _time.Advance(HostShutdown.Limit - _stopWithin - TimeSpan.FromMinutes(2));
             return Status();
         });
 

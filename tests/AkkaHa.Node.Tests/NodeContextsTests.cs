@@ -49,8 +49,10 @@ public sealed class NodeContextsTests : IDisposable
     [InlineData("proxmox", "auto", 1, 180)]
     [InlineData("proxmox", "auto", 120, 300)]
     [InlineData("proxmox", "30s", 1, 30)]
-    [InlineData("qemu", "auto", 1, 62)]
-    public void An_automatic_stop_timeout_is_never_shorter_than_that_of_Proxmox(
+    [InlineData("qemu", "auto", 1, 300)]
+    [InlineData("libvirt", "auto", 1, 300)]
+    [InlineData("libvirt", "auto", 256, 572)]
+    public void An_automatic_stop_timeout_is_never_shorter_than_that_of_the_platform(
         string type, string timeout, int memoryGib, int seconds)
     {
         File.WriteAllText(_file, $$"""
@@ -61,7 +63,10 @@ public sealed class NodeContextsTests : IDisposable
         var machine = new NodeHost(
             new Boot(settings.Node, new BootId("b1")), () => 0, "machine-1", null!, null!, "none",
             ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<IFenceDevice>>>.Empty,
-            () => Guid.Empty, () => 0);
+            () => Guid.Empty, () => 0)
+        {
+            StopTimeout = settings.Drivers.Max(driver => driver.StopTimeout),
+        };
 
         var times = NodeContexts.Of(settings, machine).Times;
 

@@ -26,7 +26,7 @@ internal static class CommandLine
     };
 
     // At host shutdown the daemon first handles its guests. This covers HostShutdown.Limit plus a clean leave.
-    private static readonly TimeSpan DaemonStopTimeout = TimeSpan.FromMinutes(13);
+    private static readonly TimeSpan DaemonStopTimeout = TimeSpan.FromMinutes(21);
 
     public static Task<int> Run(string[] args, Func<FileInfo, CancellationToken, Task<int>> runNode)
     {

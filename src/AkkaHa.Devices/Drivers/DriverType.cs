@@ -44,7 +44,7 @@ internal abstract class DriverType(string name)
     public bool ReportsDefaultsLate { get; protected init; }
 
     /// <summary>How long its platform lets a guest shut down by default; zero if it has no such limit.</summary>
-    public TimeSpan StopTimeout { get; protected init; }
+    public virtual TimeSpan StopTimeout => TimeSpan.Zero;
 
     /// <summary>The program that cleans up after a failed start, if it needs one.</summary>
     public string? CleanupProgram { get; protected init; }

@@ -29,6 +29,8 @@ internal sealed class LibvirtDriverType : DriverType
         ReportsDefaultsLate = true;
     }
 
+    public override TimeSpan StopTimeout => LibvirtGuestsService.ShutdownTimeout(LibvirtGuestsService.SettingsFile);
+
     /// <summary>
     /// The hook of the system's libvirt; null if the node cannot use it. The guard's list includes the default driver's
     /// guests, so that driver must offer no way to start them that bypasses the hook.

@@ -28,8 +28,9 @@ internal sealed class ProxmoxDriverType : DriverType
         Acceleration = Acceleration.GuestSetting;
         ActivatesVolumes = true;
         HasKnownCephClients = true;
-        StopTimeout = TimeSpan.FromSeconds(180);
     }
+
+    public override TimeSpan StopTimeout => TimeSpan.FromSeconds(180);
 
     public static ProxmoxHook Hook(DriverNode node, TimeProvider time) =>
         new(new ProxmoxHost(), node.GuardFiles, Path.Combine(AppContext.BaseDirectory, "akkaha"), new ToolRunner(time))
