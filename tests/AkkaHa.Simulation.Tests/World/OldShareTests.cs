@@ -73,6 +73,25 @@ public sealed class OldShareTests
         Cluster.Await(() => HostOfGuest is 0 or 1, 120);
     }
 
+    [SimulatedTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void One_host_that_is_seconds_behind_is_not_taken_for_a_lost_write_cache(bool doOthersRead)
+    {
+        var young = Copy();
+        Cluster.Run(25);
+
+        Hosts[2].Mounted = young;
+        RebootSite(0, 1, 2);
+        Hosts[0].Storage = StorageState.Hanging;
+        Hosts[1].Storage = doOthersRead ? StorageState.Healthy : StorageState.Hanging;
+        Cluster.Run(60);
+
+        Assert.Equal(doOthersRead ? 1 : -1, HostOfGuest);
+        Hosts[1].Storage = StorageState.Healthy;
+        AwaitGuestOn(1);
+    }
+
     [SimulatedFact]
     public void A_site_that_boots_with_an_old_copy_waits_until_an_operator_accepts_it()
     {

@@ -65,12 +65,13 @@ internal sealed class DataFit(ClusterState state, Observations seen)
         }
 
         // A storage that was copied while the guest was off has its data twice, and only one copy is meant to stay.
-        if (copies.UnseenBy(node) is not [_, ..] unseen)
+        if (copies.RivalsOf(node, holders) is not [var rival, ..] rivals)
             return null;
-        var rivals = unseen.FindAll(other => holders.Contains(other) || copies.IsAwaited(other));
         var side = holders.Except(rivals).ToList();
         var prevails = side.Count > rivals.Count && (guest.LastNode is not { } home || side.Contains(home));
-        return rivals.Count == 0 || prevails ? null : new StorageSplit(storage, rivals[0]);
+        return prevails ? null
+            : copies.UnseenBy(node).Contains(rival) ? new StorageSplit(storage, rival)
+            : new MarksUnconfirmed(storage, rival);
     }
 
     public DataMismatch? OfDisks(ResourceRecord guest, NodeReport host, bool needsProof)

@@ -7,7 +7,7 @@ namespace AkkaHa.Core.Decisions.Placement;
 internal abstract record DataMismatch
 {
     /// <summary>Whether the node has only not finished its comparison.</summary>
-    public bool IsPending => this is MarksUnread or DisksUnchecked;
+    public bool IsPending => this is MarksUnread or MarksUnconfirmed or DisksUnchecked;
 
     public abstract string Text { get; }
 
@@ -15,6 +15,11 @@ internal abstract record DataMismatch
     {
         public override string Text => $"it has not yet read what the other nodes wrote to storage {Storage}"
             + (Error == "" ? "" : $" ({Error})");
+    }
+
+    internal sealed record MarksUnconfirmed(string Storage, NodeName Other) : DataMismatch
+    {
+        public override string Text => $"{Other} has not yet confirmed that it has the same storage {Storage}";
     }
 
     internal sealed record WritesMissing(string Storage, NodeName Writer) : DataMismatch

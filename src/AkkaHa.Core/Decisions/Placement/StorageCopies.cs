@@ -9,8 +9,10 @@ internal sealed class StorageCopies
 {
     private readonly Dictionary<NodeName, MarkView> _views = [];
     private readonly List<NodeName> _awaited = [];
+    private readonly List<NodeName> _pending = [];
     private readonly Dictionary<MarkSeries, HashSet<NodeName>> _holders = [];
     private readonly Dictionary<NodeName, List<NodeName>> _unseen = [];
+    private readonly Dictionary<NodeName, List<NodeName>> _doubters = [];
     private readonly int _hosts;
 
     public StorageCopies(string storage, ClusterState state, Observations seen)
@@ -22,13 +24,15 @@ internal sealed class StorageCopies
                 _hosts++;
             if (report is null && seen.Reached.Contains(node.Name))
                 _awaited.Add(node.Name);
-            if (report?.Marks.Find(view => view.Storage == storage) is { IsRead: true } view)
+            var view = report?.Marks.Find(each => each.Storage == storage);
+            if (view is { IsRead: true })
                 _views[node.Name] = view;
+            var isReading = view is { IsRead: false, Error: "" }
+                && report!.Storages.GetValueOrDefault(storage).IsReachable;
+            if (node.IsOnline && seen.Reached.Contains(node.Name) && (report is null || isReading))
+                _pending.Add(node.Name);
         }
     }
-
-    /// <summary>Whether it is a member whose report has not arrived yet.</summary>
-    public bool IsAwaited(NodeName node) => _awaited.Contains(node);
 
     /// <summary>The hosts that have a series, or else those that have only lost its last writes. Null is any.</summary>
     public HashSet<NodeName> HoldersOf(MarkSeries? series)
@@ -38,8 +42,18 @@ internal sealed class StorageCopies
         if (_holders.TryGetValue(series, out var holders))
             return holders;
         var hosts = _views.ToLookup(host => host.Value.AgeOf(series), host => host.Key);
-        return _holders[series] = [.. hosts[hosts.Contains(MarkAge.Current) ? MarkAge.Current : MarkAge.Recent]];
+        // A server loses its write cache for all its clients. A few hosts that are behind may have a young copy.
+        var hasLostCache = !hosts.Contains(MarkAge.Current) && _pending.Count == 0
+            && AreHalf(hosts[MarkAge.Recent].Count());
+        return _holders[series] = [.. hosts[hasLostCache ? MarkAge.Recent : MarkAge.Current]];
     }
+
+    /// <summary>The members that may have the same data as a host, but on another copy.</summary>
+    public List<NodeName> RivalsOf(NodeName node, HashSet<NodeName> holders) =>
+    [
+        .. UnseenBy(node).Union(DoubtersOf(node))
+            .Where(other => holders.Contains(other) || _awaited.Contains(other) || _pending.Contains(other)),
+    ];
 
     /// <summary>The members whose present writes a host does not find.</summary>
     public List<NodeName> UnseenBy(NodeName node)
@@ -55,4 +69,17 @@ internal sealed class StorageCopies
     public bool AreAgreedBy(NodeName? node) =>
         node is { } host && _views.ContainsKey(host) && 2 * _views.Count > _hosts
         && _views.Keys.All(each => UnseenBy(each).Count == 0);
+
+    // A host that has just booted remembers old counts, so an old copy can look current to it. Its view holds once
+    // the others have found its new series. Half of the hosts speak for those that have not looked yet.
+    private List<NodeName> DoubtersOf(NodeName node)
+    {
+        if (_doubters.TryGetValue(node, out var doubters))
+            return doubters;
+        var own = _views.GetValueOrDefault(node)?.Own;
+        doubters = [.. _views.Keys.Where(other => own is not null && _views[other].AgeOf(own) == MarkAge.Missing)];
+        return _doubters[node] = AreHalf(_views.Count - doubters.Count) ? doubters : [.. doubters, .. _pending];
+    }
+
+    private bool AreHalf(int hosts) => 2 * hosts >= _hosts;
 }
