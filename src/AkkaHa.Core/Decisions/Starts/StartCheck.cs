@@ -53,7 +53,9 @@ internal sealed class StartCheck(ClusterState state, Observations seen)
     /// <summary>What keeps a guest from being placed at all: its state, and copies that exist or may exist.</summary>
     public IEnumerable<StartBlocker> BeforePlacement(ResourceRecord guest) => InLog(state, guest).Concat(guest switch
     {
-        { IsWanted: false } or { Actual: ActualState.Error or ActualState.Frozen or ActualState.Fence } => [],
+        { IsWanted: false } or { Actual: ActualState.Error or ActualState.Frozen } => [],
+        // A lost boot that returns in a new session leaves the guest in this state until all hosts have answered.
+        { Actual: ActualState.Fence } => MayRunTransitions.AwaitsProof(state, guest) ? [] : OfCopies(guest),
         { Actual: ActualState.Recovery } => OfCopies(guest),
         _ => OfOwner(guest),
     });

@@ -30,6 +30,21 @@ public sealed class StartCheckTests
         Assert.Equal(BlockerKind.Disarmed, cluster.Blocker(1)?.Kind);
     }
 
+    [Fact]
+    public void A_guest_has_a_blocker_when_its_lost_node_returns_before_it_has_answered()
+    {
+        var cluster = new Cluster(3).Add(1, on: 1);
+        cluster.Lose(2);
+
+        cluster.RestartDaemon(2);
+        cluster.ComeBack(2);
+        cluster.CutOff(3);
+        cluster.Give(new AdmitBoot(cluster.Seen().Reports[Cluster.Node(2)]));
+
+        Assert.Equal(ActualState.Fence, cluster[1].Actual);
+        Assert.Equal(new(BlockerKind.NodeAbsent, Cluster.Vm(1), Cluster.Node(3)), cluster.Blocker(1));
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
