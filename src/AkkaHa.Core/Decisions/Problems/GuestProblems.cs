@@ -69,9 +69,13 @@ internal static class GuestProblems
                 : (ProblemKinds.GuestPaused, $"its migration has stalled, and it is paused on {node}");
         }
 
-        // Only a disarmed cluster leaves such a guest in the state 'started'.
+        // An armed cluster is about to commit the exit. A disarmed one leaves the guest in the state 'started'.
         if (report.IsReleased)
-            return (ProblemKinds.GuestUnresponsive, $"it no longer runs on {node}");
+        {
+            var kind = state.IsArmed ? ProblemKinds.GuestUnresponsive : ProblemKinds.GuestExited;
+            return (kind, $"it no longer runs on {node}");
+        }
+
         // A large guest can take long to exit after a kill, and a new session adopts it meanwhile.
         if (report is { State: GuestState.Running, KnowsNoCopy: true, IsSeenRunning: false })
             return (ProblemKinds.GuestExiting, $"it is exiting on {node}");

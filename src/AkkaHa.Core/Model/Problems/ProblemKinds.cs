@@ -189,6 +189,9 @@ internal static class ProblemKinds
     public static ProblemKind GuestExiting { get; } = Add(new(
         "guest-exiting", Critical, ProblemScope.Guest, "It no longer runs, and restarts once its process is gone."));
 
+    public static ProblemKind GuestExited { get; } = Add(new(
+        "guest-exited", Critical, ProblemScope.Guest, "It has exited, and a disarmed cluster does not restart it."));
+
     public static ProblemKind GuestInTask { get; } = Add(new(
         "guest-in-task", Info, ProblemScope.Guest, "Its platform is rebooting it or backing it up.")
     { IsDebounced = true, Alert = None });
