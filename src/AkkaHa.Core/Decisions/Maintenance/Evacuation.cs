@@ -21,7 +21,7 @@ internal static class Evacuation
         if (state.OpenDrill is null && !state.Nodes.Values.Any(n => n.Maintenance || n.Leaving is not null || n.Condemned is not null)
             && !state.Resources.Values.Any(r => r.ReturnTo is not null))
             yield break;
-        var round = new PlacementRound(state, seen, settings) { IsForLiveMoves = true };
+        var round = PlacementRound.ForMoves(state, seen, settings);
         var moving = new MoveLimit(state, settings);
 
         foreach (var (_, resource) in state.Resources)

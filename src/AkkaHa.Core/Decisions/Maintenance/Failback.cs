@@ -26,7 +26,7 @@ internal static class Failback
             if (!MayGoBack(state, resource, seen) || state.GroupOf(resource.Definition) is not { } group
                 || !HasBetter(state, group, resource.Owner!.Value.Node) || !state.Affinity.UnitOf(resource.Id).IsEmpty)
                 continue;
-            round ??= new PlacementRound(state, seen, settings) { IsForLiveMoves = true };
+            round ??= PlacementRound.ForMoves(state, seen, settings);
             limit ??= new MoveLimit(state, settings);
             if (round.Best(MoveChecks.Placeable(resource), out _) is not { } better
                 || Rank.PriorityOf(group, better.Name) >= Rank.PriorityOf(group, resource.Owner!.Value.Node))
@@ -45,7 +45,7 @@ internal static class Failback
                 && members.All(m => MayGoBack(state, m, seen) && m.Owner!.Value.Node == members[0].Owner!.Value.Node);
             if (!mayMoveTogether || !HasBetter(state, members))
                 continue;
-            round ??= new PlacementRound(state, seen, settings) { IsForLiveMoves = true };
+            round ??= PlacementRound.ForMoves(state, seen, settings);
             limit ??= new MoveLimit(state, settings);
             if (round.BestForUnit(members[0]) is not { } target
                 || Sum(state, members, target) >= Sum(state, members, members[0].Owner!.Value.Node))

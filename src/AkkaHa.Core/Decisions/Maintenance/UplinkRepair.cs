@@ -16,7 +16,7 @@ internal static class UplinkRepair
     {
         if (seen.WithoutUplink.IsEmpty)
             yield break;
-        var round = new PlacementRound(state, seen, settings) { IsForLiveMoves = true };
+        var round = PlacementRound.ForMoves(state, seen, settings);
         var limit = new MoveLimit(state, settings);
         HashSet<ResourceId> moved = [];
         foreach (var (guest, why) in CutOff(state, seen).Where(each => !moved.Contains(each.Guest.Id)))

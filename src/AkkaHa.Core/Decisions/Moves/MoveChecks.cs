@@ -65,7 +65,10 @@ internal static class MoveChecks
         // The platform moves a stopped guest without asking, and then starts it in place.
         if (resource is { IsWanted: false, Definition.Driver.IsShared: true })
             resource = InPlaceOn(resource, move.Target);
-        return new PlacementRound(state.With(resource), seen, settings).UnitRefusal(resource, move.Target);
+        var round = resource.Owner is null
+            ? new PlacementRound(state.With(resource), seen, settings)
+            : PlacementRound.ForMoves(state.With(resource), seen, settings, areLive: false);
+        return round.UnitRefusal(resource, move.Target);
     }
 
     // Lifts the limits that an operator may override, since no rule or disk depends on them.

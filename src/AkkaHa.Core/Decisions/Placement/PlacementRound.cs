@@ -68,6 +68,23 @@ internal sealed partial class PlacementRound
     /// <summary>Whether running guests are placed only where they can migrate live. A fork does not inherit this.</summary>
     public bool IsForLiveMoves { get; init; }
 
+    /// <summary>
+    /// A round for running guests, in which those that wait for a start keep their room on their last nodes. Such a
+    /// start needs no room, so a guest that is moved there first would overcommit the node.
+    /// </summary>
+    public static PlacementRound ForMoves(
+        ClusterState state, Observations seen, PlacementSettings settings, bool areLive = true)
+    {
+        var round = new PlacementRound(state, seen, settings);
+        foreach (var (_, guest) in state.Resources)
+        {
+            if (guest is { Actual: ActualState.Recovery, IsWanted: true, Owner: null })
+                round.KeepRoomAtHome(guest);
+        }
+
+        return new PlacementRound(round, state, failed: null) { IsForLiveMoves = areLive };
+    }
+
     /// <summary>Whether any node is below its limit of concurrent starts.</summary>
     public bool TakesStarts
     {
@@ -225,6 +242,16 @@ internal sealed partial class PlacementRound
     // For example, the target of a manual migration.
     private static bool HasSecondCopy(NodeSlot slot, ResourceRecord resource) =>
         resource.Owner is not null && slot.Report?.Of(resource.Id) is { IsReleased: false };
+
+    private void KeepRoomAtHome(ResourceRecord guest)
+    {
+        if (guest.LastNode is not { } home || (Preferred(guest) ?? home) != home
+            || !_byName.TryGetValue(home, out var slot) || Occupies(guest, slot))
+            return;
+        var placeable = guest.Evidence.Assuming([]);
+        if (Check(placeable, slot, ViewOf(placeable), _state.GroupOf(guest.Definition)) == Obstacle.None)
+            slot.Add(guest.Definition);
+    }
 
     private void ReserveWhereItRuns(ResourceRecord resource)
     {

@@ -25,7 +25,7 @@ internal static class RuleRepair
             // A move or start in progress may fix it.
             if (running.Count == 0 || !running.All(r => IsSettled(r, seen)) || !IsBroken(state, running))
                 continue;
-            round ??= new PlacementRound(state, seen, settings) { IsForLiveMoves = true };
+            round ??= PlacementRound.ForMoves(state, seen, settings);
             limit ??= new MoveLimit(state, settings);
             if (round.BestForUnit(running[0]) is not { } target || !limit.TryTake(target, running))
                 continue;
@@ -44,7 +44,7 @@ internal static class RuleRepair
         {
             if (!IsSettled(resource, seen) || !state.Affinity.UnitOf(resource.Id).IsEmpty || Breaks(state, resource) is not { } why)
                 continue;
-            round ??= new PlacementRound(state, seen, settings) { IsForLiveMoves = true };
+            round ??= PlacementRound.ForMoves(state, seen, settings);
             limit ??= new MoveLimit(state, settings);
             if (round.Best(MoveChecks.Placeable(resource), out _) is not { } slot || slot.Name == resource.Owner!.Value.Node)
                 continue;

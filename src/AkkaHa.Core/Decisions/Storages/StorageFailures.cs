@@ -30,7 +30,7 @@ internal static class StorageFailures
 
             if (IsOutageShared(storage, seen))
                 continue;
-            round ??= new PlacementRound(state, seen, settings);
+            round ??= PlacementRound.ForMoves(state, seen, settings, areLive: false);
             if (round.Best(MoveChecks.Placeable(resource), out _) is not { } slot || slot.Name == resource.Owner!.Value.Node)
                 continue;
             round.Reserve(resource, slot.Name);

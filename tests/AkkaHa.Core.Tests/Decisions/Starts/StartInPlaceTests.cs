@@ -50,6 +50,21 @@ public sealed class StartInPlaceTests
     }
 
     [Fact]
+    public void No_move_takes_the_room_of_a_guest_that_waits_for_its_start()
+    {
+        _cluster.MigratesLive = true;
+        _cluster.Add(1, Cluster.Definition(1, NodeMib), on: 1).Run();
+        _cluster.Add(3, requested: RequestedState.Stopped, on: 3);
+        _cluster.Add(2, Cluster.Definition(2, NodeMib) with { After = [Cluster.Vm(3)] }, on: 2).Run();
+        Fill(3);
+
+        _cluster.Give(new SetMaintenance(Cluster.Node(1), Enable: true));
+
+        Assert.Equal("pve1", _cluster.Run().Where(1));
+        Assert.NotNull(_cluster.Refusal(new MoveResource(Cluster.Vm(1), Cluster.Node(2), MoveKind.Migrate, "")));
+    }
+
+    [Fact]
     public void A_guest_that_cannot_fail_over_names_the_setting()
     {
         _cluster.Add(1, on: 1).Run();
