@@ -120,6 +120,7 @@ provide() {
 }
 
 # run_suite NAME. Exit code 77 means skipped. A log that ends with 'N passed, N failed, N skipped' counts as that.
+# A line 'note: TEXT' in it is shown even if the suite passes.
 run_suite() {
   local name="$1" log="$RESULTS/$1.log" lacking='' status=0 started seconds passed=1 failed=0 skipped=0
   mkdir "$run/$name" 2>/dev/null || return 0
@@ -165,7 +166,7 @@ judge() {
     report "$name" "skipped: $lacking"
   else
     # With a word, most suites have no matching project.
-    ((passed + skipped == 0)) || report "$name" "ok ($seconds s)"
+    ((passed + skipped == 0)) || report "$name" "ok ($seconds s)$(sed -n 's/^note: /; /p' "$RESULTS/$name.log")"
     [ -z "$skips" ] || echo "skipped: ${skips//$'\n'/$'\nskipped: '}"
     touch "$run/$name.ok"
     # A file that changed during the suite may have been part of it.

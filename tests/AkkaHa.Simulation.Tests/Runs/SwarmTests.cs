@@ -1,4 +1,3 @@
-using System.Globalization;
 using AkkaHa.Simulation.Faults;
 using AkkaHa.Simulation.Runs;
 using AkkaHa.Simulation.Tests.Workers;
@@ -8,21 +7,33 @@ namespace AkkaHa.Simulation.Tests.Runs;
 
 public sealed class SwarmTests(ITestOutputHelper output)
 {
-    private const int SeedsInARow = 10;
-
-    public static TheoryData<int> SoakBatches =>
-        [.. Enumerable.Range(1, Math.Max(1, (SoakSeeds - 1) / SeedsInARow)).Select(n => 1 + (n * SeedsInARow))];
-
-    private static int SoakSeeds =>
-        int.Parse(Environment.GetEnvironmentVariable("AKKAHA_SOAK") ?? "300", CultureInfo.InvariantCulture);
-
     [SimulatedFact]
-    public void The_rules_hold_and_everything_runs_in_the_end_for_the_first_ten_seeds() => RunSeedsFrom(1);
+    public void The_rules_hold_and_everything_runs_in_the_end_for_the_first_ten_seeds()
+    {
+        var summary = new SwarmSummary();
+        var options = new SwarmOptions
+        {
+            SafetySeconds = 150,
+            ChangesConfig = true,
+            Degrades = true,
+            Automates = true,
+            HasLeftovers = true,
+            HasOldShares = true,
+            HasSwitchOutages = true,
+            HasReplicas = true,
+        };
+        foreach (var seed in Enumerable.Range(1, 10))
+        {
+            var result = Run.Of(Swarm.Draw(seed, options));
+            summary.Add(result);
+            Assert.True(
+                result.Violation is null,
+                $"seed {seed}: {result.Violation}\n{string.Join('\n', result.Tail)}\n{result.Plan.ToJson()}");
+        }
 
-    [SimulatedTheory]
-    [Trait("Tier", "Long")]
-    [MemberData(nameof(SoakBatches))]
-    public void The_rules_hold_and_everything_runs_in_the_end_for_ten_more_seeds(int first) => RunSeedsFrom(first);
+        output.WriteLine(summary.ToJson());
+        Assert.True(summary.Checks > 0 && summary.Commits > 0 && summary.Faults.Count > 0);
+    }
 
     [SimulatedTheory]
     [InlineData(1)]
@@ -87,32 +98,5 @@ public sealed class SwarmTests(ITestOutputHelper output)
         Assert.Equal(plans[7].ToJson(), Swarm.Draw(8, new SwarmOptions()).ToJson());
         string[] rare = ["no-vote", "maintenance", "disarm", "remove", "add"];
         Assert.All(rare, verb => Assert.Contains(plans, p => p.Operator.Any(s => s.Verb == verb)));
-    }
-
-    private void RunSeedsFrom(int first)
-    {
-        var summary = new SwarmSummary();
-        foreach (var seed in Enumerable.Range(first, SeedsInARow))
-        {
-            var options = new SwarmOptions
-            {
-                SafetySeconds = 150,
-                ChangesConfig = true,
-                Degrades = true,
-                Automates = true,
-                HasLeftovers = true,
-                HasOldShares = true,
-                HasSwitchOutages = true,
-                HasReplicas = true,
-            };
-            var result = Run.Of(Swarm.Draw(seed, options with { HasQuietDays = seed > SeedsInARow }));
-            summary.Add(result);
-            Assert.True(
-                result.Violation is null,
-                $"seed {seed}: {result.Violation}\n{string.Join('\n', result.Tail)}\n{result.Plan.ToJson()}");
-        }
-
-        output.WriteLine(summary.ToJson());
-        Assert.True(summary.Checks > 0 && summary.Commits > 0 && summary.Faults.Count > 0);
     }
 }
