@@ -212,7 +212,11 @@ public sealed class DeviceFactory(
     public IDiskCheck DiskCheck() => new DiskCheck(tools, DiskCheckTimeout);
 
     /// <summary>Identifies the disk behind each disk name.</summary>
-    public IDiskSight DiskSight(NodeSettings settings) => new DiskSight(settings.StorageProbing.Deadline, time);
+    public IDiskSight DiskSight(NodeSettings settings) =>
+        DiskSight(settings, [.. settings.Storages.Values.Select(storage => storage.Definition)]);
+
+    internal IDiskSight DiskSight(NodeSettings settings, IReadOnlyList<StorageDefinition> storages) =>
+        new DiskSight(settings.StorageProbing.Deadline, time) { Shared = (storages, new(storages, tools, time)) };
 
     /// <summary>
     /// The probes of this node's storages. They outlive the actor system, so the next one knows of a hung probe.

@@ -150,7 +150,7 @@ public sealed class NodeDaemon
             place.Record(boot.Id, string.Join('+', _settings.Hypervisor.Types), _settings.Hypervisor.RunDirectory, boot.Node);
         else if (place.ArbiterProblem(boot.Id, _settings.Hypervisor.RunDirectory, boot.Node) is { } guests)
             throw new InvalidOperationException(guests);
-        var diskInspector = _devices.DiskSight(_settings);
+        var diskInspector = _devices.DiskSight(_settings, live.AllStorages);
         var (storages, storageDeadline) = (live.OwnStorages, _settings.StorageProbing.Deadline);
         var canaries = new CanaryReader(storageDeadline, _time) { Storages = storages };
         var maintenanceLog = Path.Combine(_settings.DataDirectory, "maintenance.log");

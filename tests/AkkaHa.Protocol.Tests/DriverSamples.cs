@@ -19,7 +19,7 @@ internal static class DriverSamples
 
     public static GuestData Data { get; } = new(
         GuestData.Unknown.Series.Add("vms", _series),
-        new GuestDisks([new("volume pool/web01", FingerprintKind.Place, "web01", "vms")]));
+        new GuestDisks([new("volume pool/web01", FingerprintKind.Place, "web01", "vms")]) { BoundBecause = "It is local." });
 
     public static ResourceDefinition Guest { get; } = new(ResourceId.Vm(100), Guid.AllBitsSet, "web01", 64, 1, [])
     {

@@ -30,7 +30,7 @@ internal sealed class FingerprintMonitor(DiskFingerprinter fingerprinter)
         foreach (var guest in due.Where(guest => found.ContainsKey(guest.Id)))
         {
             var (disks, committed) = (found[guest.Id], guest.Data.Disks);
-            var isReported = disks is not null && !(disks.All.IsEmpty && committed.All.IsEmpty);
+            var isReported = disks is not null && !(disks == GuestDisks.None && committed == GuestDisks.None);
             next = isReported ? next.SetItem(guest.Id, disks!) : next.Remove(guest.Id);
             if (disks is not null && disks.All.TrueForAll(disk => IsSettled(disk, committed.Find(disk.Name))))
                 _settled[guest.Id] = InputsOf(guest);

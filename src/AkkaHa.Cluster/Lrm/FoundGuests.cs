@@ -8,7 +8,7 @@ namespace AkkaHa.Cluster.Lrm;
 /// <summary>Checks whether guests found by a hypervisor can be adopted while running, and if not, what to do.</summary>
 internal static class FoundGuests
 {
-    // The storage name used when no storage is configured. Every disk is then treated as shared.
+    // The storage name of a disk that is on none. Such a disk binds its guest.
     private const string AnyStorage = "shared";
 
     /// <summary>The unmanaged guests of a node. One that was removed and still runs keeps its id and policies.</summary>
@@ -35,10 +35,11 @@ internal static class FoundGuests
         ResourceDefinition guest, IReadOnlyCollection<StorageDefinition> storages)
     {
         var assessed = Assess(new FoundGuest(guest.Name, guest) { Obstacle = guest.Driver!.BoundBecause }, storages);
-        bool IsShared(DiskDefinition disk) => storages.Count == 0 || StorageOf(disk, storages) is { IsShared: true };
+        // A cluster without storages keeps the disks on record, so that it still finds their other writers.
+        bool IsKept(DiskDefinition disk) => storages.Count == 0 || StorageOf(disk, storages) is { IsShared: true };
         return guest with
         {
-            Disks = assessed.Definition.Disks.FindAll(IsShared),
+            Disks = assessed.Definition.Disks.FindAll(IsKept),
             Driver = guest.Driver with { BoundBecause = assessed.Obstacle },
         };
     }

@@ -75,6 +75,7 @@ internal static class DefinitionDuties
                 Mix(letter);
             foreach (var letter in resource.Data.Disks.All.SelectMany(disk => disk.Name + disk.Value))
                 Mix(letter);
+            Mix(resource.Data.Disks.BoundBecause?.Length ?? 0);
         }
 
         return digest == 0 ? 1 : digest;

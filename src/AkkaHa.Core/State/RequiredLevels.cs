@@ -20,6 +20,8 @@ internal static class RequiredLevels
         AddResource add => Of(add.Definition),
         SetResource set => Of(set.Definition),
 
+        NoteData { Data.Disks.BoundBecause: not null } => FeatureLevel.Release06,
+
         NoteBorrower or NoteData or ReleaseGuest { AwaitsWrites: true } or SetFreezeTerms { Terms.Holds: true }
             or BeginDrill { UsesWatchdog: true } => FeatureLevel.Release05,
 

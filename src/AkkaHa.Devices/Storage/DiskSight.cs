@@ -6,6 +6,7 @@ using System.Net.Sockets;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Disks;
 using AkkaHa.Devices.Linux.Processes;
+using AkkaHa.Devices.Storage.San;
 
 namespace AkkaHa.Devices.Storage;
 
@@ -35,6 +36,9 @@ public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
 
     private readonly DeviceThread _thread = new("disks", MaxScans);
 
+    /// <summary>With these, it also finds the disks that would bind a guest to one host.</summary>
+    internal (IEnumerable<StorageDefinition> Storages, SharedGroups Groups)? Shared { get; init; }
+
     /// <inheritdoc />
     public async Task<DiskSights> LookAsync(IReadOnlyCollection<DiskUse> disks)
     {
@@ -42,6 +46,8 @@ public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
         var servers = Task.WhenAll(disks.Select(use => use.Identity)
             .Where(disk => disk is { Path: null, Servers.IsEmpty: false }).DistinctBy(disk => disk.Place)
             .Select(async disk => seen[disk.Place!] = await AtAddressesAsync(disk).ConfigureAwait(false)));
+        var bound = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
+        var bindings = await BindingsAsync([.. disks.Select(use => use.Disk)]).ConfigureAwait(false);
         try
         {
             await _thread.RunAsync(
@@ -50,6 +56,8 @@ public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
                     var types = Mounts.Types();
                     foreach (var use in disks)
                     {
+                        if (use.Identity.Path is { } file && bindings?.Of(use.Disk with { Path = file }) is { } reason)
+                            bound.TryAdd(file, reason);
                         if (use.Identity.Path is { } path && !seen.ContainsKey(path))
                             seen[path] = [.. Identify(path, use.Disk.Format != DiskFormat.Raw), .. OnAnyMount(path, types)];
                         else if (use.Identity.Socket is var (socket, export))
@@ -66,8 +74,15 @@ public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
         }
 
         await servers.ConfigureAwait(false);
-        return new DiskSights(seen.ToImmutableDictionary(StringComparer.Ordinal));
+        return new DiskSights(seen.ToImmutableDictionary(StringComparer.Ordinal))
+        {
+            Bindings = bound.ToImmutableDictionary(StringComparer.Ordinal),
+        };
     }
+
+    private async Task<DiskBindings?> BindingsAsync(List<DiskDefinition> disks) => Shared is var (storages, groups)
+        ? new([.. storages], Mounts.All(), await groups.ListAsync(disks).ConfigureAwait(false))
+        : null;
 
     /// <summary>One identity of a network disk per server address, since a server may have several names.</summary>
     private async Task<ImmutableArray<DiskIdentity>> AtAddressesAsync(DiskIdentity disk)
@@ -88,7 +103,7 @@ public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
     }
 
     // A socket exists only while its server runs, and the same may be true of its directory.
-    private static string WithoutLinks(string path) => LibC.RealPath(path)
+    internal static string WithoutLinks(string path) => LibC.RealPath(path)
         ?? (Path.GetDirectoryName(path) is { Length: > 0 } directory
             ? Path.Combine(WithoutLinks(directory), Path.GetFileName(path))
             : path);

@@ -16,6 +16,9 @@ internal static class StorageDiscovery
     private static readonly string[] _sharedTypes =
         ["nfs", "nfs4", "cifs", "smb3", "ceph", "fuse.ceph-fuse", "glusterfs", "fuse.glusterfs", "gfs2", "ocfs2"];
 
+    /// <summary>Whether all hosts that mount a file system of this type from one source see the same files.</summary>
+    public static bool IsSharedType(string type) => _sharedTypes.Contains(type);
+
     /// <summary>The mount points of writable shared file systems.</summary>
     /// <param name="mounts">The lines of <c>/proc/self/mounts</c>.</param>
     public static IEnumerable<string> SharedMounts(IEnumerable<string> mounts) => mounts

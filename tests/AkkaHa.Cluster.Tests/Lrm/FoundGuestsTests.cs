@@ -31,6 +31,17 @@ public sealed class FoundGuestsTests
         Assert.Contains(reason, FoundGuests.Assess(Found(path), _storages).Obstacle, StringComparison.Ordinal);
 
     [Fact]
+    public void Without_storages_a_guest_is_not_taken_over_and_one_that_is_managed_is_bound_with_its_disks()
+    {
+        var found = Found("/mnt/vm/1.raw");
+        var followed = FoundGuests.OnSharedStorages(found.Definition with { Driver = new("libvirt") }, []);
+
+        Assert.Contains("akkaha config edit", FoundGuests.Assess(found, []).Obstacle, StringComparison.Ordinal);
+        Assert.NotNull(followed.Driver!.BoundBecause);
+        Assert.Single(followed.Disks);
+    }
+
+    [Fact]
     public void A_partly_known_guest_is_listed_with_the_command_that_adds_it() => Assert.Contains(
         "akkaha add vm:100 --disk nfs:/mnt/vm/1.raw --memory-mib 64 --cpus 1", FoundGuests.Assess(Found("/mnt/vm/1.raw") with { IsPartial = true, HasId = true }, _storages).Obstacle, StringComparison.Ordinal);
 

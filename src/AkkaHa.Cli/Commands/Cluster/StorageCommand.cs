@@ -50,7 +50,7 @@ internal static class StorageCommand
             {
                 await Console.Out.WriteLineAsync(
                     "No storage is configured in akkaha.storage. "
-                    + "Nothing is probed, and all disks are assumed to be shared.").ConfigureAwait(false);
+                    + "Guests cannot fail over with files or devices. Run: akkaha config edit").ConfigureAwait(false);
                 return ExitCodes.Ok;
             }
 

@@ -71,7 +71,7 @@ internal static class SanCheck
     }
 
     public static IEnumerable<Finding> OfGroup(
-        string storage, VolumeGroup group, bool? isAutoActivated, IEnumerable<(string Name, string Type)> volumes)
+        string storage, VolumeGroup group, bool? isAutoActivated, IEnumerable<LogicalVolume> volumes)
     {
         if (isAutoActivated is null)
         {
@@ -86,15 +86,14 @@ internal static class SanCheck
                 + $"another host removes. Run: vgchange --setautoactivation n {group.Name}");
         }
 
-        // These keep metadata in the kernel of the host that has activated them.
-        var exclusive = volumes.Where(volume => volume.Type is not ("linear" or "striped")).ToList();
+        var exclusive = volumes.Where(volume => !volume.IsPlain).ToList();
         if (exclusive.Count == 0)
             yield break;
         var names = string.Join(", ", exclusive.Select(volume => $"{volume.Name} ({volume.Type})"));
         yield return group.HasLocks
             ? Open($"Storage '{storage}': guests on {names} cannot migrate live: only one host can activate them.")
-            : new(true, $"Storage '{storage}': {names} would be corrupted if two hosts activated them, as in a "
-                + "migration. Move their guests to plain volumes.");
+            : new(true, $"Storage '{storage}': {names} would be corrupted if two hosts activated them, so their "
+                + "guests are bound to one node. Move them to plain volumes.");
     }
 
     private static async Task<Finding> OfHeartbeatAsync(string path)

@@ -62,9 +62,10 @@ internal static class Submissions
             BeginShutdown c => ShutdownPlans.InputError(c),
             EndShutdown c => ShutdownSteps.CancelRefusal(projected, seen) ?? ClusterStateMachine.Refusal(projected, c),
             AddResource c => NumberRefusal(projected, c.Definition, seen) ?? DiskRefusal(projected, c.Definition, seen)
-                ?? ClusterStateMachine.Refusal(projected, c),
+                ?? ClusterStateMachine.Refusal(projected, c) ?? BindingRefusal(projected, c.Definition, seen),
             SetResource c => DiskRefusal(projected, c.Definition, seen) ?? TimeRefusal(c.Definition.Id, c.Until, seen)
-                ?? RequestRefusal(projected, c.Definition.Id, c.Requested) ?? ClusterStateMachine.Refusal(projected, c),
+                ?? RequestRefusal(projected, c.Definition.Id, c.Requested) ?? ClusterStateMachine.Refusal(projected, c)
+                ?? BindingRefusal(projected, c.Definition, seen),
             SetRequested c => TimeRefusal(c.Id, c.Until, seen) ?? RequestRefusal(projected, c.Id, c.Requested)
                 ?? ClusterStateMachine.Refusal(projected, c),
             RemoveResource c => MoveRefusals.OfRelease(projected, c.Id) ?? ClusterStateMachine.Refusal(projected, c),
@@ -236,6 +237,9 @@ internal static class Submissions
 
     private static string? DiskRefusal(ClusterState projected, ResourceDefinition definition, Observations seen) =>
         StorageRefusals.Of(definition, seen) ?? DiskRefusals.Of(projected, definition, seen.Disks);
+
+    private static string? BindingRefusal(ClusterState projected, ResourceDefinition definition, Observations seen) =>
+        StorageRefusals.OfBinding(definition, projected.Resources.GetValueOrDefault(definition.Id), seen.Disks);
 
     private static string? RequestRefusal(ClusterState projected, ResourceId id, RequestedState? requested) =>
         requested is RequestedState.Ignored or RequestedState.Disabled ? MoveRefusals.OfRelease(projected, id) : null;

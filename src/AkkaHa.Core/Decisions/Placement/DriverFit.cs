@@ -13,6 +13,8 @@ internal static class DriverFit
         var node = report.Session.Node;
         if (resource.Owner?.Node == node)
             return null;
+        if (BindingByDisks(resource, report) is { } binding)
+            return $"{resource.Id} is bound to {resource.LastNode}. {binding.TrimEnd('.')}";
         // Its first start and one in place are tried, so that a mistake in its record ends in an error.
         if (resource.Definition.Driver is not { } driver)
             return (resource.LastNode ?? node) == node ? null : report.CannotRun.GetValueOrDefault(resource.Id);
@@ -35,11 +37,13 @@ internal static class DriverFit
     public static ImmutableSortedDictionary<ResourceId, string> WithoutFailover(ClusterState state, Observations seen)
     {
         var found = ImmutableSortedDictionary<ResourceId, string>.Empty;
-        var refused = seen.Reports.Values.SelectMany(report => report.CannotRun.Keys).ToHashSet();
+        var refused = seen.Reports.Values.SelectMany(report => report.CannotRun.Keys.Concat(report.Disks.Keys))
+            .ToHashSet();
         foreach (var (id, resource) in state.Resources)
         {
             var driver = resource.Definition.Driver;
-            if (resource.Removed || (driver is null && !(resource.IsWanted && refused.Contains(id))))
+            var mayBeRefused = refused.Contains(id) || resource.Data.Disks.BoundBecause is not null;
+            if (resource.Removed || (driver is null && !(resource.IsWanted && mayBeRefused)))
                 continue;
             var others = seen.Reports.Where(report => report.Key != resource.LastNode)
                 .Select(report => (Node: report.Key, Refusal: Refusal(resource, report.Value))).ToList();
@@ -48,10 +52,16 @@ internal static class DriverFit
             var reasons = others.GroupBy(other => other.Refusal, other => other.Node)
                 .Select(nodes => $"{string.Join(", ", nodes)}: {nodes.Key}.");
             var guest = GuestTitles.Of(resource.Definition);
-            var why = driver?.BoundBecause ?? string.Join(' ', reasons);
+            var why = driver?.BoundBecause ?? resource.Data.Disks.BoundBecause ?? string.Join(' ', reasons);
             found = found.Add(id, $"{guest} cannot fail over: no other node can run it. {why}");
         }
 
         return found;
     }
+
+    // The node's own finding covers a guest whose node has failed before it could report.
+    private static string? BindingByDisks(ResourceRecord resource, NodeReport report) =>
+        resource.LastNode is { } home && home != report.Session.Node
+            ? resource.Data.Disks.BoundBecause ?? report.Disks.GetValueOrDefault(resource.Id)?.BoundBecause
+            : null;
 }

@@ -32,7 +32,7 @@ internal static class DataNotes
     {
         var (series, disks) = guest.Data;
         if (home.Disks.GetValueOrDefault(guest.Id) is { } found && found != disks)
-            disks = new GuestDisks([.. found.All.Select(Accepted).OfType<DiskFingerprint>()]);
+            disks = found with { All = [.. found.All.Select(Accepted).OfType<DiskFingerprint>()] };
         foreach (var view in home.Marks)
         {
             var (storage, known) = (view.Storage, series.GetValueOrDefault(view.Storage));

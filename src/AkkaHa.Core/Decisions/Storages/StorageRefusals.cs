@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Storages;
 
@@ -15,7 +16,7 @@ internal static class StorageRefusals
                 known[name] = known.GetValueOrDefault(name, true) && status.IsShared;
         }
 
-        // If no node monitors a storage, there is nothing to check against.
+        // Without any storage, only the inspection of the disks can tell which of them are local.
         if (known.Count == 0)
             return null;
         var shared = known.Where(s => s.Value).Select(s => s.Key).ToList();
@@ -38,17 +39,27 @@ internal static class StorageRefusals
     }
 
     /// <summary>
-    /// Why a running guest cannot be adopted; null if other nodes can reach all its disks. A node with no configured
-    /// storages treats every disk as shared.
+    /// Refuses a new disk that would bind the guest to one host. What a platform has already done is always recorded.
     /// </summary>
+    public static string? OfBinding(ResourceDefinition definition, ResourceRecord? before, DiskSights inspected)
+    {
+        if (inspected.Bindings.IsEmpty || before is { Removed: false, Definition.Driver.IsFollowed: true })
+            return null;
+        var known = before is { Removed: false } ? DiskUse.WrittenFiles(before.Definition) : [];
+        return DiskUse.WrittenFiles(definition).Select(disk => disk.Path).Except(known.Select(disk => disk.Path))
+            .Where(inspected.Bindings.ContainsKey)
+            .Select(path => $"{definition.Id} could not fail over. {inspected.Bindings[path]}").FirstOrDefault();
+    }
+
+    /// <summary>Why a running guest cannot be adopted; null if other nodes can reach all its disks.</summary>
     public static string? OfRunning(
-        IEnumerable<(string Path, string? Storage, bool IsShared)> disks, IReadOnlyCollection<string> storages) =>
-        storages.Count == 0 ? null : (
+        IEnumerable<(string Path, string? Storage, bool IsShared)> disks, IReadOnlyCollection<string> storages) => (
         from disk in disks
         where !disk.IsShared
         select disk.Storage is null
-            ? $"Its disk {disk.Path} is not on a storage configured on this node ({string.Join(", ", storages)}). "
-                + "Add its storage to akkaha.storage, or move the disk."
+            ? $"Its disk {disk.Path} is not on a storage configured on this node "
+                + $"({string.Join(", ", storages.DefaultIfEmpty("it has none"))}). Move the disk to one. If all nodes "
+                + "already share it, run 'akkaha config edit' and add its storage to akkaha.storage."
             : $"Its disk {disk.Path} is on storage {disk.Storage}, which is not shared. "
                 + "Move the disk to a shared storage first.").FirstOrDefault();
 }

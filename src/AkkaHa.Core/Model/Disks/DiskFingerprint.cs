@@ -62,9 +62,13 @@ internal sealed record GuestDisks(ImmutableList<DiskFingerprint> All)
 {
     public static GuestDisks None { get; } = new([]);
 
+    /// <summary>Why no other host may use one of the disks that it writes, with the remedy; null if any may.</summary>
+    public string? BoundBecause { get; init; }
+
     public DiskFingerprint? Find(string name) => All.Find(disk => disk.Name == name);
 
-    public bool Equals(GuestDisks? other) => other is not null && All.SequenceEqual(other.All);
+    public bool Equals(GuestDisks? other) =>
+        other is not null && BoundBecause == other.BoundBecause && All.SequenceEqual(other.All);
 
     public override int GetHashCode() => All.Count;
 }

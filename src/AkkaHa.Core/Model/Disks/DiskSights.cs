@@ -15,6 +15,9 @@ public sealed record DiskSights(ImmutableDictionary<string, ImmutableArray<DiskI
     /// <summary>Nothing is resolved, so disks are compared by name alone.</summary>
     public static DiskSights None { get; } = new(ImmutableDictionary<string, ImmutableArray<DiskIdentity>>.Empty);
 
+    /// <summary>The paths that would bind a guest that writes them to one host, each with the reason.</summary>
+    internal ImmutableDictionary<string, string> Bindings { get; init; } = ImmutableDictionary<string, string>.Empty;
+
     /// <summary>The identities that a guest's disk resolves to.</summary>
     public IEnumerable<DiskIdentity> Behind(DiskUse use) =>
         use.Identity.Place is { } place && Real.TryGetValue(place, out var real)

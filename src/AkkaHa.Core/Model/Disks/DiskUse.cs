@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using AkkaHa.Core.Model.Disks;
+using AkkaHa.Core.Model.Guests;
 
 namespace AkkaHa.Core.Model;
 
@@ -29,6 +30,14 @@ public sealed record DiskUse(DiskDefinition Disk, DiskIdentity Identity)
     /// <summary>A guest's disks, without the read-only ones in its extra arguments.</summary>
     public static IReadOnlyList<DiskDefinition> Written(ResourceDefinition definition) =>
         [.. definition.AllDisks, .. WrittenNames(definition.Hardware.ExtraArguments).Select(name => new DiskDefinition("", name))];
+
+    /// <summary>The files and devices in which a guest's writes are kept, each by its plain path.</summary>
+    internal static IEnumerable<DiskDefinition> WrittenFiles(ResourceDefinition definition) =>
+        from disk in Written(definition)
+        where !disk.IsTemporary && DeviceOptions.Value(disk.Options, "readonly") != "on"
+        from use in Of(disk)
+        where use.Identity is { Path: not null, IsBelow: false }
+        select disk with { Path = use.Identity.Path! };
 
     /// <summary>A guest's disks, and the identities that they resolve to on a node.</summary>
     public static IEnumerable<DiskUse> Of(ResourceDefinition definition, DiskSights seen)

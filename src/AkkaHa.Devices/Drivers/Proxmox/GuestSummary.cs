@@ -131,7 +131,7 @@ internal sealed class GuestSummary
         {
             Datasets.Add($"{storage.Property("pool")}/{image.Split('/')[^1]}");
         }
-        else if (!storage.IsShared && !ProxmoxFile.IsOn(storage.Property("shared")))
+        else if (!storage.IsShared && !storage.IsMarkedShared)
         {
             var remedy = storage.Type == "zfspool" ? ", or replicate it" : "";
             _hostTies.Add($"Its {key} is on the local storage {name}. Move it to a shared storage{remedy}.");

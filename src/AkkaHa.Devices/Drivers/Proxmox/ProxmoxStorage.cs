@@ -12,6 +12,9 @@ internal sealed record ProxmoxStorage(string Name, string Type, ImmutableSortedD
     /// <summary>Whether every node sees the same content.</summary>
     public bool IsShared => HasSharedBackend && ProxmoxFile.List(Property("nodes") ?? "").Length != 1;
 
+    /// <summary>Whether it is marked as shared, and of a type that more than one host can use.</summary>
+    public bool IsMarkedShared => Type is not ("lvmthin" or "zfspool") && ProxmoxFile.IsOn(Property("shared"));
+
     /// <summary>The format of a volume, derived from its name.</summary>
     public DiskFormat FormatOf(string volume) =>
         Type is "rbd" or "iscsi" or "iscsidirect" ? DiskFormat.Raw : DiskDefinition.FormatOfName(volume);
@@ -44,7 +47,7 @@ internal sealed record ProxmoxStorage(string Name, string Type, ImmutableSortedD
 
     private bool HasSharedBackend =>
         Type is "nfs" or "cifs" or "cephfs" or "glusterfs" or "rbd" or "iscsi" or "iscsidirect" or "zfs" or "drbd"
-        || ProxmoxFile.IsOn(Property("shared"));
+        || IsMarkedShared;
 
     private string ImageDirectory => DirectoryOf(Images, Images);
 

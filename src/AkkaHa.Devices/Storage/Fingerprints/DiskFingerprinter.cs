@@ -1,7 +1,6 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Disks;
 using AkkaHa.Core.State;
-using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage.San;
 
@@ -16,7 +15,7 @@ internal sealed class DiskFingerprinter(
 
     private readonly ContentHashes _hashes = new(dataDirectory);
     private readonly MountThreads _threads = new();
-    private Task<List<VolumeGroup>>? _groups;
+    private readonly SharedGroups _groups = new(storages, tools, time);
 
     /// <summary>
     /// The fingerprints of each guest; null if a disk that it writes is missing. A guest is left out if its platform or
@@ -29,7 +28,8 @@ internal sealed class DiskFingerprinter(
             return found;
         var list = driver?.BeginListing();
         var mounts = Mounts.All();
-        var groups = await GroupsAsync(guests).ConfigureAwait(false);
+        var groups = await _groups.ListAsync([.. guests.SelectMany(guest => DiskUse.Written(guest.Running))])
+            .ConfigureAwait(false);
         var reader = new FingerprintReader([.. storages], mounts, groups, _hashes);
         foreach (var guest in guests)
         {
@@ -37,7 +37,8 @@ internal sealed class DiskFingerprinter(
             {
                 var sources = (list is null ? null : await list(guest.Running).ConfigureAwait(false))
                     ?? [.. guest.Running.AllDisks.Select(DiskSource.Of)];
-                var paths = sources.Select(each => each.Path ?? "").Concat(guest.Data.Disks.All.Select(d => d.Name));
+                var paths = sources.Select(each => each.Path ?? "").Concat(guest.Data.Disks.All.Select(d => d.Name))
+                    .Concat(DiskUse.WrittenFiles(guest.Running).Select(disk => disk.Path));
                 found[guest.Id] = await _threads.Of("disks", paths, mounts)
                     .RunAsync(() => reader.Read(guest, sources), Timeout, time).ConfigureAwait(false);
             }
@@ -48,18 +49,5 @@ internal sealed class DiskFingerprinter(
         }
 
         return found;
-    }
-
-    private async Task<List<VolumeGroup>> GroupsAsync(IReadOnlyList<ResourceRecord> guests)
-    {
-        var used = guests.SelectMany(guest => guest.Running.Storages).ToHashSet();
-        if (!storages.Any(each => each is { IsShared: true, VolumeGroup: not null } && used.Contains(each.Name)))
-            return [];
-
-        // LVM reads the disks, and can hang with them.
-        _groups = _groups is { IsCompleted: false } ? _groups : new Lvm(tools).GroupsAsync();
-        return await _groups.IsCompletedWithinAsync(Timeout, time, CancellationToken.None).ConfigureAwait(false)
-            ? await _groups.ConfigureAwait(false)
-            : [];
     }
 }

@@ -1,3 +1,4 @@
+using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Disks;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Linux.Processes;
@@ -12,11 +13,14 @@ internal sealed class FingerprintReader(
     // Ends a chain of backing files that loops.
     private const int MaxFiles = 2000;
 
+    private readonly DiskBindings _bindings = new(storages, mounts, groups);
+
     /// <summary>Null if a disk that the guest writes is missing, and with it the list of its backing files.</summary>
     public GuestDisks? Read(ResourceRecord guest, IEnumerable<DiskSource> sources)
     {
         var (queue, names) = (new Queue<DiskSource>(sources), new HashSet<string>());
         List<DiskFingerprint> found = [];
+        List<DiskDefinition> written = [.. DiskUse.WrittenFiles(guest.Running)];
         while (queue.TryDequeue(out var source) && names.Count < MaxFiles)
         {
             // QEMU reaches a network disk itself.
@@ -26,12 +30,22 @@ internal sealed class FingerprintReader(
                 return null;
             if (!IsCovered(guest, source, disk) || guest.Data.Disks.Find(disk.Name) is not null)
                 found.Add(disk);
+            if (source is { Role: DiskRole.Written, Path: { } file })
+                written.Add(new("", file));
             if (source is { HasHeader: true, Path: { } path } && !IsDevicePath(path))
                 NamedBy(source, path).ForEach(queue.Enqueue);
         }
 
-        return new GuestDisks([.. found]);
+        return new GuestDisks([.. found]) { BoundBecause = BindingOf(guest, written) };
     }
+
+    // A driver's own binding is left to it: the other nodes can lift that one while the guest's node is down.
+    private string? BindingOf(ResourceRecord guest, List<DiskDefinition> written) =>
+        guest.Definition.Driver?.BoundBecause is not null
+            ? null
+            : written.DistinctBy(disk => disk.Path)
+                .Select(disk => _bindings.Of(disk, ifUnknown: guest.Data.Disks.BoundBecause))
+                .FirstOrDefault(reason => reason is not null);
 
     private static bool IsDevicePath(string path) =>
         Mounts.Contains("/dev", path) && !Mounts.Contains("/dev/shm", path);
@@ -94,8 +108,7 @@ internal sealed class FingerprintReader(
         var named = StorageOf(path);
         if ((PlaceOn(named, source.Name, real) ?? PlaceOn(StorageOf(real), source.Name, real)) is { } place)
             return place;
-        // Without configured storages, every disk counts as shared.
-        if (source.Role != DiskRole.Written && storages.Count > 0)
+        if (source.Role != DiskRole.Written)
             return OfContent(source, path) ?? unknown;
         var mount = Mount.Holding(real, mounts);
         return named is null

@@ -8,6 +8,24 @@ internal sealed record VolumeGroup(string Name, string Revision, IReadOnlyList<s
 {
     /// <summary>Whether lvmlockd keeps two hosts from activating a volume exclusively.</summary>
     public bool HasLocks { get; init; }
+
+    /// <summary>Empty unless they were listed.</summary>
+    public IReadOnlyList<LogicalVolume> Volumes { get; init; } = [];
+
+    /// <summary>The volume at a path in the group's directory or in <c>/dev/mapper</c>.</summary>
+    public LogicalVolume? VolumeAt(string path)
+    {
+        static string Mapped(string name) => name.Replace("-", "--", StringComparison.Ordinal);
+        return Volumes.FirstOrDefault(volume => path == $"/dev/mapper/{Mapped(Name)}-{Mapped(volume.Name)}"
+            || path.EndsWith($"/{Name}/{volume.Name}", StringComparison.Ordinal));
+    }
+}
+
+/// <summary>A volume. <c>Type</c> is its segment type, such as <c>linear</c>, or its role in a snapshot.</summary>
+internal sealed record LogicalVolume(string Name, string Type)
+{
+    /// <summary>All other types keep metadata in the kernel of the host that has activated them.</summary>
+    public bool IsPlain => Type is "linear" or "striped";
 }
 
 /// <summary>LVM's commands. Volumes are named by their paths.</summary>
@@ -43,11 +61,21 @@ internal sealed class Lvm(IToolRunner tools)
         return report.Problem is null ? !string.IsNullOrWhiteSpace(report.Output) : null;
     }
 
-    /// <summary>The name and the segment type, such as <c>linear</c>, of each volume of a group.</summary>
-    public async Task<List<(string Name, string Type)>> VolumesAsync(string group)
+    /// <summary>The volumes of a group; none if LVM fails.</summary>
+    public async Task<List<LogicalVolume>> VolumesAsync(string group)
     {
-        var report = await ReportAsync("lvs", "lv_name,segtype", group, CancellationToken.None).ConfigureAwait(false);
-        return [.. report.Rows.Where(row => row.Length == 2).Select(row => (row[0], row[1])).Distinct()];
+        // A snapshot and its origin have linear segments.
+        static string TypeOf(string segments, string attributes) => attributes switch
+        {
+            ['s' or 'S', ..] => "snapshot",
+            ['o' or 'O', ..] => "snapshot origin",
+            _ => segments,
+        };
+
+        const string Fields = "lv_name,segtype,lv_attr";
+        var report = await ReportAsync("lvs", Fields, group, CancellationToken.None).ConfigureAwait(false);
+        var rows = report.Rows.Where(row => row.Length == 3);
+        return [.. rows.Select(row => new LogicalVolume(row[0], TypeOf(row[1], row[2]))).Distinct()];
     }
 
     /// <summary>

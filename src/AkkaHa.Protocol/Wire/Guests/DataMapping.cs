@@ -38,10 +38,14 @@ internal static class DataMapping
         [.. wire.All.Select(each => new SeenSeries(Read(each.Series), (MarkAge)each.Age))],
         wire.Error);
 
-    public static GuestDisksPb Write(GuestDisks disks) => new() { All = { disks.All.Select(Write) } };
+    public static GuestDisksPb Write(GuestDisks disks) =>
+        new() { All = { disks.All.Select(Write) }, BoundBecause = disks.BoundBecause ?? "" };
 
     public static GuestDisks Read(GuestDisksPb? wire) => wire is null ? GuestDisks.None : new(
-        [.. wire.All.Select(d => new DiskFingerprint(d.Name, (FingerprintKind)d.Kind, d.Value, d.Storage))]);
+        [.. wire.All.Select(d => new DiskFingerprint(d.Name, (FingerprintKind)d.Kind, d.Value, d.Storage))])
+    {
+        BoundBecause = wire.BoundBecause == "" ? null : wire.BoundBecause,
+    };
 
     public static GuestDataPb? Write(GuestData data) => data == GuestData.Unknown ? null : new()
     {

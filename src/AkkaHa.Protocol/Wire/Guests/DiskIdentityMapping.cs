@@ -12,12 +12,21 @@ internal static class DiskIdentityMapping
 
     public static DiskIdentityRequest FromWire(this DiskLookRequestPb wire) => new([.. wire.Disks.Select(disk => disk.FromWire())]);
 
-    public static DiskSightsPb ToWire(this DiskSights identities) =>
-        new() { Disks = { identities.Real.Select(disk => new DiskSightPb { Path = disk.Key, Real = { disk.Value.Select(ToWire) } }) } };
+    public static DiskSightsPb ToWire(this DiskSights identities) => new()
+    {
+        Disks =
+        {
+            identities.Real.Select(disk => new DiskSightPb { Path = disk.Key, Real = { disk.Value.Select(ToWire) } }),
+        },
+        Bindings = { identities.Bindings },
+    };
 
     public static DiskSights FromWire(this DiskSightsPb wire) =>
         new(wire.Disks.DistinctBy(disk => disk.Path)
-            .ToImmutableDictionary(disk => disk.Path, disk => disk.Real.Select(FromWire).ToImmutableArray()));
+            .ToImmutableDictionary(disk => disk.Path, disk => disk.Real.Select(FromWire).ToImmutableArray()))
+        {
+            Bindings = wire.Bindings.ToImmutableDictionary(),
+        };
 
     private static DiskIdentityPb ToWire(DiskIdentity identity)
     {

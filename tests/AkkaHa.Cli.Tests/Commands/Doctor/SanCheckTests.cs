@@ -33,7 +33,7 @@ public sealed class SanCheckTests
     {
         var group = new VolumeGroup("vg", "1", []) { HasLocks = hasLocks };
 
-        Assert.Equal(isProblem, SanCheck.OfGroup("san", group, false, [("data", type)]).SingleOrDefault()?.IsProblem);
+        Assert.Equal(isProblem, SanCheck.OfGroup("san", group, false, [new("data", type)]).SingleOrDefault()?.IsProblem);
     }
 
     [Theory]

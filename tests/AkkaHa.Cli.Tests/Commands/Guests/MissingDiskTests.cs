@@ -57,7 +57,6 @@ public sealed class MissingDiskTests : IDisposable
 
         Assert.Equal(isTold, MissingDisks.ShouldExist(new("vms", "/mnt/100.raw"), report));
         Assert.False(MissingDisks.ShouldExist(new("other", "/mnt/100.raw"), report));
-        // Without configured storages, every disk counts as shared.
         Assert.True(MissingDisks.ShouldExist(new("vms", "/mnt/100.raw"), report with { Storages = ImmutableList<StorageStatus>.Empty }));
     }
 

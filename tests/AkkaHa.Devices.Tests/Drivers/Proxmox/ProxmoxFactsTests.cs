@@ -21,6 +21,7 @@ public sealed class ProxmoxFactsTests
     [InlineData("linstor:pm-1_100", true)]
     [InlineData("plugin:vm-100-disk-0", true)]
     [InlineData("thin:vm-100-disk-0", false)]
+    [InlineData("thin-on-lun:vm-100-disk-0", false)]
     public void A_storage_is_shared_as_Proxmox_decides_it(string volume, bool isShared) =>
         Assert.Equal(isShared, Driver("vm:100", $"scsi0: {volume}").BoundBecause is null);
 
@@ -137,7 +138,7 @@ public sealed class ProxmoxFactsTests
     {
         var storages = ProxmoxFile.Storages(
             "dir: local|rbd: ceph|rbd: mapped|\tkrbd 1|drbd: linstor|other: plugin|\tshared 1|lvmthin: thin"
-                .Split('|').Append("iscsi: san").ToArray());
+                .Split('|').Concat(["iscsi: san", "lvmthin: thin-on-lun", "\tshared 1"]).ToArray());
         var view = new ProxmoxView(
             "a", true, new Dictionary<string, string>(), new Dictionary<ResourceId, ProxmoxConfig>(), storages, [], []);
         return new GuestSummary(Config(id, keys), view with { GuardedKinds = guarded.ToHashSet() })
