@@ -174,7 +174,7 @@ public enum LeaveKind
 [JsonConverter(typeof(WordConverter<ShutdownPolicy>))]
 public enum ShutdownPolicy
 {
-    /// <summary>Guests are held on their node for a reboot and fail over for a shutdown. This is the default.</summary>
+    /// <summary>Guests are held on their node for a reboot and fail over for a shutdown.</summary>
     Conditional,
 
     /// <summary>Guests are stopped and stay on the node.</summary>

@@ -33,7 +33,11 @@ public sealed record ClusterStatus(
     IReadOnlyList<NodeStatus> Nodes,
     IReadOnlyList<ResourceStatus> Resources,
     IReadOnlyList<string> Problems,
-    IReadOnlyList<Incident> Incidents);
+    IReadOnlyList<Incident> Incidents)
+{
+    /// <summary>What happens to the guests of a host that reboots or shuts down; null if it is not known.</summary>
+    public ShutdownPolicy? ShutdownPolicy { get; init; }
+}
 
 /// <summary>A node's status.</summary>
 /// <param name="Name">Its name.</param>

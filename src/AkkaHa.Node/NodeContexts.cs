@@ -87,6 +87,7 @@ internal static class NodeContexts
                 QuorumTimeout = timing.QuorumTimeout,
                 SilenceLimit = ServiceSilence.LostAfter(timing.FreezeTolerance),
                 FlapLimit = settings.FlapLimit,
+                InitialShutdownPolicy = settings.InitialShutdownPolicy,
                 FenceStormLimit = settings.FenceStormLimit,
                 SwitchedOnAgain = settings.SwitchedOnAgain,
                 Placement = settings.Placement,

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using AkkaHa.Core.Model;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Operator;
@@ -41,5 +42,6 @@ internal static class StatusJson
         {
             ["index"] = i.Index, ["subject"] = i.Subject, ["text"] = i.Text,
         })]),
+        ["shutdownPolicy"] = status.ShutdownPolicy?.Word(),
     }.ToJsonString(Indented);
 }

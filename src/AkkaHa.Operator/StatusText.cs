@@ -1,4 +1,5 @@
 using System.Globalization;
+using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.Model.Problems;
 using AkkaHa.Protocol.Operator;
@@ -53,6 +54,8 @@ internal static class StatusText
             console.WriteRemarks(status.Resources.Select(r => (GuestTitles.Of(r.Id, r.Name), Short(r))));
         }
 
+        if (status.ShutdownPolicy is { } policy)
+            console.WriteLine($"shutdown policy: {policy.Word()}");
         if (status.Nodes.FindAll(node => node.UnmanagedGuests > 0) is [_, ..] hosts)
         {
             var counts = string.Join(", ", hosts.Select(node => $"{node.UnmanagedGuests} on {node.Name}"));

@@ -57,6 +57,7 @@ internal static class Answers
         CrmNode = Node,
         CommittedIndex = 12,
         Hypervisor = "QEMU 7.2",
+        ShutdownPolicy = Core.State.ShutdownPolicy.Migrate,
         Nodes = [new NodeStatus(Node, "online", "b00t", "", true, true, "", true)],
         Resources = [new ResourceStatus(ResourceId.Vm(100), Definition.Name, "started", "started", Node, "")],
         Problems = ["<b>look</b>"],

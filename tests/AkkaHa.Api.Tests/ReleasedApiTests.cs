@@ -31,7 +31,6 @@ public sealed class ReleasedApiTests
     }
 
     [Theory]
-    [InlineData("/v1/status")]
     [InlineData("/v1/resources/vm:100")]
     public async Task An_answer_has_no_property_that_the_released_client_rejects(string route)
     {

@@ -587,6 +587,7 @@ internal static class Samples
             CommittedIndex = 40,
             WaitsFor = "a majority",
             Hypervisor = "QEMU",
+            ShutdownPolicy = ShutdownPolicy.Migrate,
             Nodes = [new NodeStatus(_pve1, "online", "4c1f", "why", true, true, "under way", true)],
             Resources =
             [

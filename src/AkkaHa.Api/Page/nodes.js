@@ -6,10 +6,18 @@ import { runningByNode } from './indicators.js';
 import { button, may, order, sure } from './orders.js';
 import * as shutdown from './shutdown.js';
 
+const policies = {
+  conditional: 'The guests of a host that reboots are stopped until it is back. At a shutdown they restart elsewhere.',
+  freeze: 'The guests of a host that reboots or shuts down are stopped until it is back.',
+  failover: 'The guests of a host that reboots or shuts down restart elsewhere.',
+  migrate: 'The guests of a host that reboots or shuts down migrate away, and return afterwards.',
+};
+
 export function build(root) {
   const [list, rolling, balance, quorum, power] = ['nodes', 'rolling', 'balance', 'quorum', 'shutdown'].map(id => h('section', { id }));
   const form = h('div', {}, may('admin') && rollingForm());
-  show(root, h('h1', {}, 'Nodes'), list, h('h2', {}, 'Rolling maintenance'), rolling, form,
+  const policy = h('p', { id: 'shutdown-policy' });
+  show(root, h('h1', {}, 'Nodes'), list, policy, h('h2', {}, 'Rolling maintenance'), rolling, form,
     h('h2', {}, 'Load balancing'), button('plan-rebalance', 'Show plan', 'viewer', showPlan), balance, quorum, power);
   const [getRolling, getQuorum] = [cached('/v1/rolling', 0), cached('/v1/quorum', 10000)];
   const showShutdown = shutdown.build(power);
@@ -18,6 +26,7 @@ export function build(root) {
   return async function update({ status }) {
     const running = runningByNode(status);
     showNew(list, status.nodes.map(n => [n, running.get(n.name) ?? 0]), nodes);
+    showNew(policy, status.shutdownPolicy, name => name && `Shutdown policy: ${name}. ${policies[name]}`);
     const [run, voters] = await Promise.all([getRolling(status), getQuorum(status), isBalancing && showPlan(), showShutdown(status)]);
     if (run) showNew(rolling, run, progress);
     form.hidden = run?.state === 'running';

@@ -56,6 +56,7 @@ internal sealed class StatusReport(
             CrmNode = crm,
             CommittedIndex = state.AppliedIndex,
             Hypervisor = hypervisor,
+            ShutdownPolicy = state.Nodes.IsEmpty ? null : state.ShutdownPolicy,
             Nodes =
             [
                 .. local.Nodes.Keys.Union(state.Nodes.Keys).Except(state.Roster.Removed).Order()
@@ -188,6 +189,8 @@ internal sealed class StatusReport(
         if (record is { IsEvacuated: true } or { Leaving: not null }
             && Evacuations.Remaining(state, record, observed?.ReportOf(record)).Any())
             facts |= NodeFacts.HasGuests;
+        if (record is { HostMayBeOn: true })
+            facts |= NodeFacts.HostMayBeOn;
         return new NodeStatus(
             name,
             local.Arbiters.Contains(name) ? "arbiter" : Condition(record),
@@ -202,10 +205,17 @@ internal sealed class StatusReport(
             fence,
             crm == name)
         {
-            Facts = facts | NodeFacts.Known,
+            Facts = facts | WatchdogOf(record) | NodeFacts.Known,
             UnmanagedGuests = record is { IsOnline: true } ? observed?.ReportOf(record)?.Foreign.Guests ?? 0 : 0,
         };
     }
+
+    private static NodeFacts WatchdogOf(NodeRecord? record) => record?.Terms switch
+    {
+        { IsArmed: true } => NodeFacts.HasWatchdog | NodeFacts.HasProvingWatchdog,
+        { WatchdogTimeout.Ticks: > 0 } => NodeFacts.HasWatchdog,
+        _ => NodeFacts.Unknown,
+    };
 
     private (string, NodeFacts) FencingOf(
         ClusterState state, NodeRecord lost, Observations? observed, FenceProgress? progress, bool isMember)

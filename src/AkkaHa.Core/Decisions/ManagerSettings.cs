@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
+using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions;
 
@@ -70,6 +71,9 @@ public sealed record ManagerSettings(TimeSpan RejoinGrace)
 
     /// <summary>Whether a fence level can power the node off and on.</summary>
     public bool CanSwitch(NodeName node) => Fenceable?.Contains(node) != false && !Unswitchable.Contains(node);
+
+    /// <summary>The shutdown policy that a new cluster begins with.</summary>
+    internal ShutdownPolicy InitialShutdownPolicy { get; init; }
 
     /// <summary>The fence devices whose "off" may only mean that a running host has lost its storage.</summary>
     internal ImmutableSortedSet<string> FabricDevices { get; init; } = [];

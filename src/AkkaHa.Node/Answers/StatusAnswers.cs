@@ -9,7 +9,10 @@ internal static class StatusAnswers
     public static ClusterStatus Of(Operators.ClusterStatus s) => new(
         s.AnsweredBy.Value, s.IsStale, s.IsQuorate, s.Votes, s.ExpectedVotes, s.CrmNode?.Value, s.Epoch.ToString(),
         s.CommittedIndex, s.WaitsFor, s.Hypervisor,
-        Nodes(s), Resources(s), s.Problems, [.. s.Incidents.Select(i => new Incident(i.Index, i.Subject, i.Text))]);
+        Nodes(s), Resources(s), s.Problems, [.. s.Incidents.Select(i => new Incident(i.Index, i.Subject, i.Text))])
+    {
+        ShutdownPolicy = (ShutdownPolicy?)s.ShutdownPolicy,
+    };
 
     public static IReadOnlyList<ClusterProblem> Problems(Operators.ClusterStatus s) =>
         Operators.ProblemList.Of(s).ConvertAll(p => new ClusterProblem(

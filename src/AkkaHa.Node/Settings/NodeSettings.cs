@@ -238,6 +238,9 @@ public sealed record NodeSettings
     /// <summary>How many losses within an hour put a node into quarantine; 0 for never.</summary>
     public int FlapLimit { get; init; } = 5;
 
+    /// <inheritdoc cref="Core.Decisions.ManagerSettings.InitialShutdownPolicy" />
+    internal Core.State.ShutdownPolicy InitialShutdownPolicy { get; init; }
+
     /// <summary>How many nodes lost at once are fenced without an operator's confirmation; 0 for no limit.</summary>
     public int FenceStormLimit { get; init; } = 4;
 

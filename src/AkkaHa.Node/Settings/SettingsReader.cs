@@ -6,6 +6,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Node.Embedding;
 using AkkaHa.Node.Hocon;
@@ -82,7 +83,7 @@ public static class SettingsReader
             Placement = Placement(root.Child("placement")),
             Maintenance = MaintenanceSettingsReader.Read(root.Child("maintenance")),
             Rehearsal = RehearsalSettingsReader.Read(root.Child("rehearsal")),
-            GuestMemoryMib = (int)Math.Clamp(host.Bytes("guest-memory") / (1024 * 1024), 1, int.MaxValue),
+            GuestMemoryMib = GuestMemoryMib(host),
             Hypervisor = Hypervisor(root.Child("hypervisor"), plugins),
             Plugins = plugins,
             Storages = StorageSettingsReader.Storages(root, [.. nodes.Keys]),
@@ -94,6 +95,8 @@ public static class SettingsReader
             Alerts = AlertSettings.Read(root.Child("alerts")),
             EventRetention = root.Number("event-retention", 1000, 100_000_000),
             FlapLimit = root.Number("flap-limit", 0, Quarantine.MaxLosses),
+            InitialShutdownPolicy = Enum.Parse<ShutdownPolicy>(
+                root.Choice("initial-shutdown-policy", "conditional", "freeze", "failover", "migrate"), ignoreCase: true),
             SwitchedOnAgain = FenceSettingsReader.SwitchedOnAgain(root),
             FenceStormLimit = root.Child("fencing").Number("storm-limit", 0, 1000),
             FencesIsolatedNodes = root.Child("fencing").Choice("isolated-node", "fence", "alert") == "fence",
@@ -148,6 +151,10 @@ public static class SettingsReader
             ? (name, nodes)
             : throw root.Wrong("node", $"is {name}, which is not in akkaha.nodes ({string.Join(", ", nodes.Keys)})");
     }
+
+    private static int GuestMemoryMib(Section host) => host.Text("guest-memory") == "auto"
+        ? HostFacts.GuestMemoryMib()
+        : (int)Math.Clamp(host.Bytes("guest-memory") / (1024 * 1024), 1, int.MaxValue);
 
     private static ImmutableSortedDictionary<NodeName, PeerSettings> Nodes(Section root)
     {

@@ -51,6 +51,11 @@ internal enum NodeFacts
     IsFenced = 16,
     AwaitsMachine = 32,
     HasNoFenceDevice = 64,
+    HostMayBeOn = 1 << 16,
+
+    /// <summary>Its last admitted boot had one.</summary>
+    HasWatchdog = 1 << 17,
+    HasProvingWatchdog = 1 << 18,
 }
 
 /// <summary>A resource in the status.</summary>
@@ -117,6 +122,9 @@ public sealed record ClusterStatus
 
     /// <summary>The newest incidents.</summary>
     public ImmutableList<Incident> Incidents { get; init; } = [];
+
+    /// <summary>Null before the cluster has formed, and from a CRM that is older than 0.6.0.</summary>
+    internal ShutdownPolicy? ShutdownPolicy { get; init; }
 
     /// <summary>The problems that the states above do not show. Read them through <see cref="ProblemList"/>.</summary>
     internal ImmutableList<Problem> Findings { get; init; } = [];

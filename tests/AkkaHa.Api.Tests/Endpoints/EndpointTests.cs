@@ -51,8 +51,9 @@ public sealed class EndpointTests
         await using var api = await ServedApi.Start();
         var status = JsonNode.Parse(await api.Http.GetStringAsync("/v1/status"))!.AsObject();
         Assert.Equal(
-            ["answeredBy", "stale", "quorate", "votes", "expectedVotes", "crmNode", "epoch", "committedIndex", "waitsFor", "hypervisor", "nodes", "resources", "problems", "incidents"],
+            ["answeredBy", "stale", "quorate", "votes", "expectedVotes", "crmNode", "epoch", "committedIndex", "waitsFor", "hypervisor", "nodes", "resources", "problems", "incidents", "shutdownPolicy"],
             status.Select(f => f.Key));
+        Assert.Equal("migrate", (string?)status["shutdownPolicy"]);
         Assert.Equal(["name", "condition", "boot", "member", "reachable", "fence", "crm", "reason"], status["nodes"]![0]!.AsObject().Select(f => f.Key));
         Assert.Equal(["id", "name", "requested", "actual", "node", "reason"], status["resources"]![0]!.AsObject().Select(f => f.Key));
         Assert.Equal(Answers.Definition.Name, (string?)status["resources"]![0]!["name"]);

@@ -50,7 +50,8 @@ public sealed class SettingsReaderTests : IDisposable
         Assert.Equal(["pve1", "pve2"], settings.Voters.Select(v => v.Value));
         Assert.Equal(4401, settings.Nodes[new NodeName("pve3")].Port);
         Assert.Equal(TimeSpan.FromSeconds(2), settings.Timing.StableAfter);
-        Assert.Equal(1024, settings.GuestMemoryMib);
+        Assert.Equal(Devices.Linux.Host.HostFacts.GuestMemoryMib(), settings.GuestMemoryMib);
+        Assert.Equal(Devices.Linux.Host.HostFacts.Accelerator, settings.Hypervisor.Accelerator);
         Assert.Equal("qemu", settings.Hypervisor.Type);
         Assert.Equal([["bmc1"], ["bmc1", "script"]], settings.FenceLevels[new NodeName("pve1")].Select(l => l.ToArray()));
         Assert.True(Assert.IsType<FenceDeviceSettings.Exec>(settings.FenceDevices["script"]).Settings.ProvesOff);

@@ -47,6 +47,7 @@ public static class Manager
         HandOvers,
         Level,
         new("exemptions", Exemptions) { IsUnchecked = true },
+        new("initial policy", InitialPolicy),
         new(
             "nodes",
             // Disk writers come first: the report of a node that leaves or is lost is discarded.
@@ -145,6 +146,12 @@ public static class Manager
 
     private static IEnumerable<LogCommand> Exemptions(ClusterState state, Observations seen, ManagerSettings _) =>
         state is { ExemptsHosts: false, FeatureLevel: >= FeatureLevel.Release02 } ? [new EnableExemptions()] : [];
+
+    // Only before the first admission, so that it never overrides an operator or changes an upgraded cluster.
+    private static IEnumerable<LogCommand> InitialPolicy(ClusterState state, Observations seen, ManagerSettings settings) =>
+        state.Nodes.IsEmpty && state.ShutdownPolicy != settings.InitialShutdownPolicy
+            ? [new SetShutdownPolicy(settings.InitialShutdownPolicy)]
+            : [];
 
     private static IEnumerable<LogCommand> Proofs(ClusterState state, Observations seen, ManagerSettings _) =>
         from proof in seen.Proofs

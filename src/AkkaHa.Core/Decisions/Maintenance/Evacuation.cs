@@ -46,13 +46,16 @@ internal static class Evacuation
         if (resource.Requested != RequestedState.Started || resource.Removed)
             return null;
         if (node.Leaving is { Policy: ShutdownPolicy.Freeze or ShutdownPolicy.Failover })
-            return ShutdownOrder.MustWait(state, resource) ? null : new OrderStop(resource.Id);
+            return Stop(state, resource);
         if (node.IsEvacuated || state.OpenDrill?.KeepsOff(resource, node.Name) == true)
             return Away(state, resource, node, seen, round, moving);
         return resource.ReturnTo is { } home ? Back(state, resource, node, home, seen, round, moving) : null;
     }
 
-    private static MoveResource? Away(
+    private static OrderStop? Stop(ClusterState state, ResourceRecord resource) =>
+        ShutdownOrder.MustWait(state, resource) ? null : new OrderStop(resource.Id);
+
+    private static LogCommand? Away(
         ClusterState state, ResourceRecord resource, NodeRecord node, Observations seen, PlacementRound round,
         MoveLimit moving)
     {
@@ -68,7 +71,11 @@ internal static class Evacuation
         var live = round.Best(free, out _);
         // A guest that can migrate nowhere is restarted elsewhere only if it would go down with its node.
         if ((live ?? (isDoomed ? round.Fork(state).Best(free, out _) : null)) is not { } target || target.Name == node.Name)
-            return null;
+        {
+            // Waiting would only hold its host up. Once stopped, it starts on the first node that can run it.
+            return node.Leaving is not null && !IsTargetUnheard(state, seen) ? Stop(state, resource) : null;
+        }
+
         if (!moving.TryTake(target.Name, resource))
             return null;
         round.Reserve(resource, target.Name);
@@ -87,6 +94,11 @@ internal static class Evacuation
             IsEvacuation = true,
         };
     }
+
+    /// <summary>Whether a member that stays will soon report or be declared lost, as after a change of CRM.</summary>
+    private static bool IsTargetUnheard(ClusterState state, Observations seen) => state.Nodes.Values.Any(other =>
+        other is { IsOnline: true, Leaving: null } && seen.Members.Contains(other.Name)
+        && (seen.Unreachable.Contains(other.Name) || seen.ReportOf(other) is null));
 
     // A fence waits for no operation. A host that shuts down limits the wait itself.
     private static bool MustWait(ResourceId id, NodeRecord node, Observations seen) => node switch

@@ -17,10 +17,7 @@ internal sealed record QemuSettings(NodeName Node, string RunDirectory)
     /// <summary>The program; <c>qemu-system-i386</c> is enough for small guests.</summary>
     public string Program { get; init; } = "qemu-system-x86_64";
 
-    /// <summary>
-    /// The accelerator: <c>tcg</c> works everywhere, <c>kvm</c> only on hosts that support it. It is not detected,
-    /// because /dev/kvm may exist and open without being usable.
-    /// </summary>
+    /// <summary>The accelerator: <c>tcg</c> works everywhere, <c>kvm</c> only on hosts that support it.</summary>
     public string Accelerator { get; init; } = "tcg";
 
     /// <summary>The machine type of guests that name none.</summary>

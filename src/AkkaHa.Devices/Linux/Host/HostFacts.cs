@@ -11,6 +11,9 @@ internal static class HostFacts
     /// <summary>The firmware's UUID of this host. Only root can read it.</summary>
     public const string KernelSystemUuidFile = "/sys/class/dmi/id/product_uuid";
 
+    // Settings are read again and again, and a running node must not change its mind.
+    private static readonly Lazy<string> _accelerator = new(() => DetectAccelerator("/proc/cpuinfo", "/dev/kvm"));
+
     /// <summary>
     /// Whether this host may itself be a VM. A VM can be suspended with its clocks and watchdog and resume unaware, so
     /// time must not prove it dead. A host counts as physical only if its CPUs list flags, as on x86, and
@@ -45,6 +48,37 @@ internal static class HostFacts
                 return e is UnauthorizedAccessException;
             }
         }
+    }
+
+    /// <summary>The fastest accelerator that this process can use: <c>kvm</c> or <c>tcg</c>.</summary>
+    public static string Accelerator => _accelerator.Value;
+
+    /// <summary>
+    /// A KVM without VT-x or AMD-V, such as PVM, opens and starts a guest but cannot boot an ordinary kernel. On other
+    /// architectures KVM cannot run x86 guests.
+    /// </summary>
+    internal static string DetectAccelerator(string cpuInfoFile, string kvmDevice)
+    {
+        try
+        {
+            var flags = File.ReadLines(cpuInfoFile).FirstOrDefault(line => line.StartsWith("flags", StringComparison.Ordinal));
+            if (flags?.Split(' ').Any(flag => flag is "vmx" or "svm") != true)
+                return "tcg";
+            File.OpenHandle(kvmDevice, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite).Dispose();
+            return "kvm";
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return "tcg";
+        }
+    }
+
+    /// <summary>The memory for guests, in MiB: all but a tenth and at least 1 GiB, unless that leaves less than 1 GiB.</summary>
+    public static int GuestMemoryMib(string memInfoFile = "/proc/meminfo")
+    {
+        const int Gib = 1024;
+        var total = MemoryMib(memInfoFile) ?? Gib;
+        return Math.Max(total - Math.Max(total / 10, Gib), Math.Min(total, Gib));
     }
 
     /// <summary>This host's memory in MiB; null if it is unknown.</summary>

@@ -50,6 +50,8 @@ internal static class OperatorMapping
             Blockers = { r.Blockers.Select(BlockerMapping.ToWire) },
             IsBeingAdded = r.IsBeingAdded,
         }));
+        if (status.ShutdownPolicy is { } policy)
+            wire.ShutdownPolicy = (int)policy;
         wire.Problems.AddRange(status.Problems);
         wire.Incidents.AddRange(
             status.Incidents.Select(i => new IncidentPb { Index = i.Index, Subject = i.Subject, Text = i.Text }));
@@ -68,6 +70,7 @@ internal static class OperatorMapping
         CommittedIndex = wire.CommittedIndex,
         WaitsFor = wire.WaitsFor,
         Hypervisor = wire.Hypervisor,
+        ShutdownPolicy = wire.HasShutdownPolicy ? ModelMapping.Enum<ShutdownPolicy>(wire.ShutdownPolicy) : null,
         Nodes =
         [
             .. wire.Nodes.Select(n => new NodeStatus(

@@ -42,6 +42,16 @@ public sealed class StatusTests
         Assert.StartsWith("NO QUORUM (3 of 3 votes answer, but pve1 is in no cluster with them)", Text(_well with { IsQuorate = false }), StringComparison.Ordinal);
 
     [Fact]
+    public void The_shutdown_policy_is_shown_if_it_is_known()
+    {
+        var status = _well with { ShutdownPolicy = Core.State.ShutdownPolicy.Conditional };
+
+        Assert.Contains("shutdown policy: conditional", Text(status), StringComparison.Ordinal);
+        Assert.Contains("\"shutdownPolicy\": \"conditional\"", StatusJson.Of(status), StringComparison.Ordinal);
+        Assert.DoesNotContain("policy", Text(_well), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Guest_names_are_shown() => Assert.Matches("vm:100 +web +started +started +pve1", Text(_well));
 
     [Fact]
