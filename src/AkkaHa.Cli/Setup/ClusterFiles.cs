@@ -58,8 +58,10 @@ internal sealed class ClusterFiles(SetupFiles files)
                 + "If the key is lost, run: akkaha certificate authority --replace");
         }
 
-        if (request.Replaces)
-            await MachineReplacement.PrepareAsync(settings, invitee).ConfigureAwait(false);
+        var watchdog = await InheritedWatchdog.FindAsync(settings, invitee).ConfigureAwait(false);
+        if (request.Replaces
+            && !await MachineReplacement.TryPrepareAsync(settings, invitee, request.IsOldMachineOff).ConfigureAwait(false))
+            return MachineReplacement.NeedsConfirmation;
         if (!settings.Nodes.TryGetValue(invitee, out var peer))
         {
             await request.AddTo(settings).ConfigureAwait(false);
@@ -94,7 +96,8 @@ internal sealed class ClusterFiles(SetupFiles files)
                 .Add(
                     Path.GetRelativePath(directory, files.Certificate(invitee)),
                     await File.ReadAllBytesAsync(issued).ConfigureAwait(false));
-            await Console.Out.WriteLineAsync(new Invitation(invitee, peer.Host, all).Write()).ConfigureAwait(false);
+            var invitation = new Invitation(invitee, peer.Host, all) { Watchdog = watchdog };
+            await Console.Out.WriteLineAsync(invitation.Write()).ConfigureAwait(false);
         }
         finally
         {

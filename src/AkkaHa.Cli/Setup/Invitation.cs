@@ -12,11 +12,14 @@ internal sealed record Invitation(NodeName Node, string Address, IReadOnlyDictio
 {
     private const int Version = 1;
 
+    public InheritedWatchdog? Watchdog { get; init; }
+
     public string Write() => new JsonObject
     {
         ["invitation"] = Version,
         ["node"] = Node.Value,
         ["address"] = Address,
+        ["watchdog"] = Watchdog?.Write(),
         ["files"] = new JsonObject(
             Files.Select(file => KeyValuePair.Create(file.Key, (JsonNode?)Convert.ToBase64String(file.Value)))),
     }.ToJsonString();
@@ -37,7 +40,10 @@ internal sealed record Invitation(NodeName Node, string Address, IReadOnlyDictio
             static bool IsOutside(string name) => name.Contains("..", StringComparison.Ordinal) || Path.IsPathRooted(name);
             return files.Keys.FirstOrDefault(IsOutside) is { } outside
                 ? throw new FormatException($"It would write {outside}, which is outside the configuration.")
-                : new Invitation(new NodeName((string)json["node"]!), (string)json["address"]!, files);
+                : new Invitation(new NodeName((string)json["node"]!), (string)json["address"]!, files)
+                {
+                    Watchdog = json["watchdog"] is { } watchdog ? InheritedWatchdog.Read(watchdog) : null,
+                };
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException or NullReferenceException or ArgumentException)
         {

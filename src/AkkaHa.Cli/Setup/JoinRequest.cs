@@ -23,6 +23,9 @@ internal sealed record JoinRequest(NodeName Node, string? Address, string? Fqdn,
     /// <summary>Whether it takes the place of another machine with its name.</summary>
     public bool Replaces { get; init; }
 
+    /// <summary>Whether the operator has confirmed that the machine which it replaces is off.</summary>
+    public bool IsOldMachineOff { get; init; }
+
     /// <summary>This host's fully qualified name; null if it has none.</summary>
     public static string? LocalFqdn()
     {
@@ -60,7 +63,8 @@ internal sealed record JoinRequest(NodeName Node, string? Address, string? Fqdn,
             : throw new FormatException($"{option}: '{text}' is not a host name or an IP address.");
 
     /// <summary>Requests an invitation over SSH. <c>ssh</c> itself prompts for a password on the terminal.</summary>
-    public async Task<string> SendAsync(string host, IClusterPlatform? platform, CancellationToken stop)
+    public async Task<string> SendAsync(
+        string host, IClusterPlatform? platform, Questions? questions, CancellationToken stop)
     {
         // Proxmox nodes usually know each other's names only from corosync.conf.
         if (LocalAddressToward(host) is null && NodeName.IsValid(host)
@@ -68,8 +72,18 @@ internal sealed record JoinRequest(NodeName Node, string? Address, string? Fqdn,
             host = link;
         var invite = string.Join(' ', (this with { Address = Address ?? LocalAddressToward(host) }).RemoteArguments());
         string[] arguments = ["--", $"root@{HostText.Bare(host)}", "akkaha", "setup", invite];
-        return await TerminalTool.OutputAsync("ssh", arguments, stop).ConfigureAwait(false)
-            ?? throw new InvalidOperationException(
+        var (exitCode, invitation) = await TerminalTool.OutputAsync("ssh", arguments, stop).ConfigureAwait(false);
+        if (exitCode == MachineReplacement.NeedsConfirmation && !IsOldMachineOff)
+        {
+            var question = $"Is the old {Node} without power, or was this machine the old {Node}?";
+            return await questions.ConfirmOrDefaultAsync(question, byDefault: false).ConfigureAwait(false)
+                ? await (this with { IsOldMachineOff = true }).SendAsync(host, platform, questions, stop).ConfigureAwait(false)
+                : throw new OperatorException($"{Node} was not replaced. Power the old machine off, and try again.");
+        }
+
+        return exitCode == ExitCodes.Ok
+            ? invitation
+            : throw new InvalidOperationException(
                 $"{host} returned no invitation. Fix the error above and try again. If SSH is unavailable, run on {host}: "
                 + $"akkaha setup {invite} > FILE; copy the file here, and run: akkaha setup --join - < FILE");
     }
@@ -83,7 +97,8 @@ internal sealed record JoinRequest(NodeName Node, string? Address, string? Fqdn,
         ];
         return options.Where(each => each.Value is not null)
             .Select(each => $"{each.Option} '{each.Value!.Replace("'", "'\\''", StringComparison.Ordinal)}'")
-            .Concat(Replaces ? ["--replace"] : []);
+            .Concat(Replaces ? ["--replace"] : [])
+            .Concat(IsOldMachineOff ? ["--i-know-it-is-off"] : []);
     }
 
     /// <summary>

@@ -10,8 +10,12 @@ namespace AkkaHa.Cli.Setup;
 /// <summary>Prepares a running cluster for a new machine under a known name. Standard output is the invitation's.</summary>
 internal static class MachineReplacement
 {
+    /// <summary>The exit code of <c>setup --invite</c> that has the joining host ask its operator.</summary>
+    public const int NeedsConfirmation = 3;
+
+    /// <returns>False, with nothing changed, if an operator must first confirm that the old machine is off.</returns>
     /// <exception cref="OperatorException">The old machine may still run.</exception>
-    public static async Task PrepareAsync(NodeSettings cluster, NodeName node)
+    public static async Task<bool> TryPrepareAsync(NodeSettings cluster, NodeName node, bool isConfirmed)
     {
         var endpoint = NodeEndpoint.Of(cluster);
         await using var client = OperatorClient.Start(endpoint);
@@ -22,6 +26,21 @@ internal static class MachineReplacement
         {
             throw new OperatorException($"{node} is still up, and nothing was changed. "
                 + $"Drain it with 'akkaha maintenance {node} --enable --wait', and power it off.");
+        }
+
+        if (old.Facts.HasFlag(NodeFacts.HostMayBeOn))
+        {
+            if (!isConfirmed)
+            {
+                await Console.Error.WriteLineAsync(
+                    $"The old {node} may still have power. If it runs a guest that was started by hand, that guest "
+                    + "would run twice. Nothing was changed. To confirm that it is off in a script, add "
+                    + "--i-know-it-is-off.").ConfigureAwait(false);
+                return false;
+            }
+
+            // Forced, because the new machine answers at the old one's address, and may have its BMC.
+            await client.Ask(endpoint, new ConfirmOff(node, new BootId(old.Boot)) { IsForced = true }).ConfigureAwait(false);
         }
 
         // An arbiter has never been admitted to run guests.
@@ -40,5 +59,7 @@ internal static class MachineReplacement
                 $"!!  The fence devices of {node} must control the new machine, or guests can run twice. "
                 + $"Check with 'akkaha config edit' and 'akkaha fence test {node}'.").ConfigureAwait(false);
         }
+
+        return true;
     }
 }

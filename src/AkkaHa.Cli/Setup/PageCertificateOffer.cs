@@ -21,7 +21,7 @@ internal sealed class PageCertificateOffer(string directory = "/etc/pve/local")
     /// <summary>
     /// The lines for the node's configuration; empty if there is no certificate, or it is not wanted.
     /// </summary>
-    /// <param name="isWanted">Null to ask, if there is a terminal.</param>
+    /// <param name="isWanted">Null to ask.</param>
     /// <param name="questions">Null without a terminal.</param>
     /// <exception cref="FormatException">It is wanted, and this host has none.</exception>
     public async Task<string> SettingsAsync(bool? isWanted, Questions? questions = null)
@@ -40,7 +40,7 @@ internal sealed class PageCertificateOffer(string directory = "/etc/pve/local")
 
         var setting = $"akkaha.api {{ certificate = {Quoted(found.CertificateFile)}, key = {Quoted(found.KeyFile)} }}";
         var question = $"Serve the web page with Proxmox's certificate ({found.CertificateFile})?";
-        if (isWanted ?? (questions is not null && await questions.ConfirmAsync(question, true).ConfigureAwait(false)))
+        if (isWanted ?? await questions.ConfirmOrDefaultAsync(question, byDefault: true).ConfigureAwait(false))
             return $"# The web page uses the certificate of Proxmox's own.\n{setting}\n";
         Console.WriteLine($"To serve the web page with Proxmox's certificate, add to node.conf: {setting}");
         return "";

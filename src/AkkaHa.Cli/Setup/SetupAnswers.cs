@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Net;
 using AkkaHa.Cli.Import;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
 using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Node.Hocon;
@@ -43,6 +44,8 @@ internal sealed record SetupAnswers
 
     /// <inheritdoc cref="IClusterPlatform.QuorumDevice" />
     public string? QuorumDevice { get; init; }
+
+    public ShutdownPolicy ShutdownPolicy { get; init; } = ShutdownPolicy.Migrate;
 
     public SetupWatchdog Watchdog { get; init; } = SetupWatchdog.None;
 
@@ -129,6 +132,7 @@ internal sealed record SetupAnswers
             PlatformStorages = platform.Storages(Conversions.Quoted).RemoveRange(Storages.Keys),
             ReplicatedStorages = platform.ReplicatedStorages(),
             QuorumDevice = platform.QuorumDevice(ImportFile.Lines),
+            ShutdownPolicy = platform.ShutdownPolicy,
         };
     }
 

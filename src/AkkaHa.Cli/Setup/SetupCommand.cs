@@ -32,6 +32,8 @@ internal sealed class SetupCommand(
 
     private async Task<int> RunAsync()
     {
+        if (IsGiven(options.IsOff) && !IsGiven(options.Replace))
+            throw new FormatException("--i-know-it-is-off is for --replace.");
         if (parsed.GetValue(options.Invite) is { } invitee)
             return await new ClusterFiles(_files).InviteAsync(Request(invitee, GivenFqdn)).ConfigureAwait(false);
         if (File.Exists(_files.Node))
@@ -77,7 +79,8 @@ internal sealed class SetupCommand(
     {
         var files = new ClusterFiles(_files);
         var choice = files.Preview(invitation) is { } settings
-            ? await SetupWatchdog.ChooseForJoinAsync(settings, options, parsed, _files, _questions).ConfigureAwait(false)
+            ? await SetupWatchdog.ChooseForJoinAsync(settings, invitation.Watchdog, options, parsed, _files, _questions)
+                .ConfigureAwait(false)
             : SetupWatchdog.None;
         var (page, starts) = await AskLastQuestionsAsync().ConfigureAwait(false);
         var watchdog = await choice.PrepareAsync(_files).ConfigureAwait(false);
@@ -121,7 +124,7 @@ internal sealed class SetupCommand(
         return Invitation.Read(from == "-"
             ? await Console.In.ReadToEndAsync(stop).ConfigureAwait(false)
             : await Request(own, GivenFqdn ?? JoinRequest.LocalFqdn())
-                .SendAsync(from, driver.Setup as IClusterPlatform, stop).ConfigureAwait(false));
+                .SendAsync(from, driver.Setup as IClusterPlatform, _questions, stop).ConfigureAwait(false));
     }
 
     private JoinRequest Request(string typed, string? fqdn)
@@ -136,6 +139,7 @@ internal sealed class SetupCommand(
         return new(node, host, fqdn, bmcs.GetValueOrDefault(node), parsed.GetValue(options.Arbiter) == node.Value)
         {
             Replaces = parsed.GetValue(options.Replace),
+            IsOldMachineOff = parsed.GetValue(options.IsOff),
         };
     }
 
@@ -143,6 +147,7 @@ internal sealed class SetupCommand(
     {
         var page = await new PageCertificateOffer().SettingsAsync(parsed.GetValue(options.PageCertificate), _questions)
             .ConfigureAwait(false);
+        // The one exception to the default answers: a script may go on to edit the files before it starts the daemon.
         var starts = parsed.GetValue(options.Start) ?? (_questions is not null && FirstStart.HasSystemd
             && await _questions.ConfirmAsync("Start the daemon now, and at each boot?", true).ConfigureAwait(false));
         stop.ThrowIfCancellationRequested();
@@ -151,13 +156,14 @@ internal sealed class SetupCommand(
 
     private async Task<int> FinishAsync(bool starts, IEnumerable<string> next)
     {
-        await EachDriver((setup, host) => setup.PrepareAsync(host)).ConfigureAwait(false);
+        await HostPreparation.RunAsync(_files.Node, stop).ConfigureAwait(false);
         // The result is ignored: the files stay, and the operator can fix the problems there.
         await check(new FileInfo(_files.Node)).ConfigureAwait(false);
         try
         {
-            await EachDriver((setup, host) => setup.FinishAsync(host, stop)).ConfigureAwait(false);
             var settings = SettingsReader.ReadFile(_files.Node);
+            foreach (var driver in settings.OwnDrivers.Where(_ => _files.IsOfThisHost))
+                await driver.Setup.TestAsync(settings.SetupHost(), stop).ConfigureAwait(false);
             var san = await SanCheck.RunAsync(settings).ConfigureAwait(false);
             foreach (var finding in StorageFailoverCheck.Run(settings).Concat(san))
                 Console.WriteLine(finding.Text);
@@ -170,15 +176,6 @@ internal sealed class SetupCommand(
             throw new OperatorException(
                 $"\nInterrupted. {_files.Node} is complete. To continue: {FirstStart.Service}; akkaha doctor");
         }
-    }
-
-    private async Task EachDriver(Func<DriverSetup, SetupHost, Task> step)
-    {
-        if (!_files.IsOfThisHost)
-            return;
-        var settings = SettingsReader.ReadFile(_files.Node);
-        foreach (var driver in settings.OwnDrivers)
-            await step(driver.Setup, settings.SetupHost()).ConfigureAwait(false);
     }
 
     private bool IsGiven(Option option) => parsed.GetResult(option) is { Implicit: false };

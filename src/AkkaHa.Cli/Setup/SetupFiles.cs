@@ -57,6 +57,8 @@ internal sealed class SetupFiles(string directory)
         }
         text.Append(CultureInfo.InvariantCulture, $"  }}\n  hypervisor.type = {answers.Driver.Name}\n");
         text.Append(answers.Driver.Setup.ClusterSettings);
+        text.Append("  # Once the cluster has formed, change it with 'akkaha shutdown-policy'.\n");
+        text.Append(CultureInfo.InvariantCulture, $"  initial-shutdown-policy = {answers.ShutdownPolicy.Word()}\n");
         if (!answers.AlertMail.IsEmpty)
             text.Append(CultureInfo.InvariantCulture, $"  alerts.mail = {Quoted(string.Join(", ", answers.AlertMail))}\n");
         if (answers.AlertWebHook is { } hook)
@@ -95,7 +97,7 @@ internal sealed class SetupFiles(string directory)
 
     public string NodeText(NodeName node, string address) =>
         "# This node's settings. See reference.conf for all settings and their defaults.\n"
-        + $"include {Quoted(Cluster)}\n{OwnText(node, address, HostFacts.MemoryMib() ?? 2048, HostFacts.HasKvm)}";
+        + $"include {Quoted(Cluster)}\n{OwnText(node, address, HostFacts.Accelerator)}";
 
     /// <summary>The settings that a node would have with this <c>cluster.conf</c>.</summary>
     /// <exception cref="FormatException">They are invalid.</exception>
@@ -105,7 +107,7 @@ internal sealed class SetupFiles(string directory)
         {
             // The certificates do not exist yet.
             const string WithoutTls = "akkaha.tls { certificate = none, authority = \"\" }";
-            return SettingsReader.Read($"{clusterText}\n{OwnText(node, address, 2048, hasKvm: false)}{WithoutTls}", Cluster);
+            return SettingsReader.Read($"{clusterText}\n{OwnText(node, address, "tcg")}{WithoutTls}", Cluster);
         }
         catch (SettingsException e)
         {
@@ -113,14 +115,14 @@ internal sealed class SetupFiles(string directory)
         }
     }
 
-    private string OwnText(NodeName node, string address, int memoryMib, bool hasKvm) => string.Create(CultureInfo.InvariantCulture, $$"""
+    private string OwnText(NodeName node, string address, string accelerator) => string.Create(CultureInfo.InvariantCulture, $$"""
         akkaha {
           node = {{node}}
           data-directory = /var/lib/akkaha
-          # A tenth of the memory, at least 1 GiB, is reserved for the host.
-          host.guest-memory = {{Math.Max(memoryMib - Math.Max(memoryMib / 10, 1024), 512)}}MiB
-          # kvm where the host has /dev/kvm; tcg emulates the CPU, which is many times slower.
-          hypervisor.qemu.accelerator = {{(hasKvm ? "kvm" : "tcg")}}
+          # auto reserves a tenth of the memory, at least 1 GiB, for the host.
+          host.guest-memory = auto
+          # tcg is many times slower than kvm. Unlike auto, kvm keeps guests off this host if it ever loses KVM.
+          hypervisor.qemu.accelerator = {{accelerator}}
           tls.certificate = {{Quoted(Certificate(node))}}
           api.listen = {{Quoted(HostText.WithPort(ListenAddress(address), SetupAnswers.ApiPort))}}
         }

@@ -65,10 +65,10 @@ internal sealed class SetupInterview(
         answers = answers with
         {
             Nodes = SetupAnswers.Addresses(parsed.GetValue(options.Nodes) ?? [], options.Nodes.Name),
-            Storages = SetupAnswers.StorageLocations(parsed.GetValue(options.Storages) ?? [], options.Storages.Name),
+            Storages = SetupStorages.Parse(parsed.GetValue(options.Storages) ?? []),
         };
         var completed = Checked(answers.CompletedBy(platform));
-        if (completed is { Nodes.Count: 2, Arbiter: null } && questions is not null && !IsGiven(options.Bmcs))
+        if (completed is { Nodes.Count: 2, Arbiter: null } && !IsGiven(options.Nodes) && !IsGiven(options.Bmcs))
         {
             answers = completed.QuorumDevice is { } device
                 ? await OfferQuorumDeviceAsync(answers, device).ConfigureAwait(false)
@@ -86,7 +86,7 @@ internal sealed class SetupInterview(
     {
         Console.WriteLine("Two hosts need a third vote in AkkaHa too: an arbiter, which runs no guests.");
         var question = $"Use the QDevice's machine ({device}) as the arbiter?";
-        return await questions!.ConfirmAsync(question, byDefault: true).ConfigureAwait(false)
+        return await questions.ConfirmOrDefaultAsync(question, byDefault: true).ConfigureAwait(false)
             ? WithArbiter(answers, SetupAnswers.NameOfQuorumDevice(device), HostText.Bracketed(device))
             : answers;
     }

@@ -40,7 +40,7 @@ internal sealed class SetupOptions
     public Option<string[]> Storages { get; } = List(
         "--storage",
         "A name and a shared directory, Ceph pool, volume group or LUN: nfs=/mnt/vm, "
-        + "ceph=rbd:POOL:id=USER, san=lvm:GROUP, disk=lun:DEVICE.");
+        + "ceph=rbd:POOL:id=USER, san=lvm:GROUP, disk=lun:DEVICE; or none. Default: all that this host has.");
 
     public Option<string[]> Bmcs { get; } =
         List("--bmc", "The address of each node's BMC, with Redfish or IPMI: pve1=10.0.1.1,pve2=10.0.1.2.");
@@ -74,6 +74,11 @@ internal sealed class SetupOptions
         Description = "With --join: take the place of the machine that had this name. That must be proven off.",
     };
 
+    public Option<bool> IsOff { get; } = new("--i-know-it-is-off")
+    {
+        Description = "With --replace: confirm without prompting that the old machine has no power, or is this one.",
+    };
+
     public Option<string?> Invite { get; } = new("--invite")
     {
         Description = "Print an invitation for this node, as input for 'akkaha setup --join -'. It contains secrets.",
@@ -103,7 +108,7 @@ internal sealed class SetupOptions
     public Option[] All =>
     [
         Nodes, Arbiter, Name, Hypervisor, Storages, Bmcs, BmcUser, BmcPassword, Directory, Join, Invite, Start, Address,
-        Fqdn, Softdog, VirtualHost, Alerts, PageCertificate, Heartbeat, Replace,
+        Fqdn, Softdog, VirtualHost, Alerts, PageCertificate, Heartbeat, Replace, IsOff,
     ];
 
     private static Option<string[]> List(string name, string description) =>

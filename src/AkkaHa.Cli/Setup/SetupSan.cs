@@ -59,16 +59,14 @@ internal static class SetupSan
         if (offer is null && !hasSan)
             return null;
         Console.WriteLine("With watchdogs, guests on a SAN need a heartbeat disk to survive a network outage.");
-        if (questions is null)
+        if (offer is null)
         {
-            Console.WriteLine($"Not used: --heartbeat {offer ?? "DEVICE"}");
-            return null;
+            return await questions.AskOrDefaultAsync(
+                "An empty LUN for it, empty for none", typed => typed == "" ? null : Device(typed)).ConfigureAwait(false);
         }
 
-        if (offer is not null)
-            return await questions.ConfirmAsync($"Create {offer} (4 MiB) for it?", true).ConfigureAwait(false) ? offer : null;
-        return await questions.AskAsync("An empty LUN for it, empty for none", typed => typed == "" ? null : Device(typed))
-            .ConfigureAwait(false);
+        var question = $"Create {offer} (4 MiB) for it?";
+        return await questions.ConfirmOrDefaultAsync(question, byDefault: true).ConfigureAwait(false) ? offer : null;
     }
 
     /// <summary>Formats the heartbeat disk, after creating it if it is a missing volume of a storage.</summary>

@@ -23,25 +23,22 @@ internal static partial class SetupStorages
         string[] given, Questions? questions, Func<ImmutableSortedDictionary<string, string>, SetupAnswers> accept)
     {
         if (given.Length > 0)
-            return accept(SetupAnswers.StorageLocations(given, Option));
+            return accept(Parse(given));
         var tools = new ToolRunner(SystemClock.Instance);
         var pools = await StorageDiscovery.CephPoolsAsync("/etc/ceph", tools).ConfigureAwait(false);
         var san = await SetupSan.FindAsync().ConfigureAwait(false);
         var found = Offers(StorageDiscovery.SharedMounts(File.ReadLines("/proc/self/mounts")), pools, san);
-        if (questions is null)
-        {
-            foreach (var (name, location) in found)
-                await Console.Out.WriteLineAsync($"Found but not used: {Option} {name}={location}").ConfigureAwait(false);
-            return accept(found.Clear());
-        }
-
         // A path that was found may contain a separator, so the offer is not parsed.
         var offer = string.Join(", ", found.Select(each => $"{each.Key}={each.Value}").DefaultIfEmpty(None));
-        return await questions.AskAsync(
+        return await questions.AskOrDefaultAsync(
             $"Shared storages (nfs=/mnt/vm, ceph=rbd:POOL, san=lvm:GROUP, or {None})",
-            typed => accept(typed == offer ? found : SetupAnswers.StorageLocations(typed == None ? [] : [typed], Option)),
+            typed => accept(typed == offer ? found : Parse(typed)),
             offer).ConfigureAwait(false);
     }
+
+    /// <exception cref="FormatException">A storage is invalid.</exception>
+    public static ImmutableSortedDictionary<string, string> Parse(params string[] typed) =>
+        SetupAnswers.StorageLocations(typed is [None] ? [] : typed, Option);
 
     /// <summary>Gives each storage that was found a unique name.</summary>
     public static ImmutableSortedDictionary<string, string> Offers(

@@ -3,7 +3,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Fencing.Watchdog;
 using AkkaHa.Devices.Linux.Host;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Node.Hocon;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;
 
@@ -12,11 +12,6 @@ namespace AkkaHa.Cli.Setup;
 /// <summary>Whether a new node gets a watchdog, and which of its risks the operator accepts.</summary>
 internal sealed record SetupWatchdog(bool AcceptsSoftdog, bool AcceptsVirtualHost)
 {
-    private const string Device = "/dev/watchdog";
-
-    // packaging/debian/postrm removes it.
-    public const string ModuleFile = "/etc/modules-load.d/akkaha.conf";
-
     private const string SoftdogRisk =
         "This host has no hardware watchdog. softdog, on which Proxmox's HA relies by default, is a timer of the kernel "
         + "that it guards: if that kernel hangs in part, a guest can run twice and corrupt its disks.";
@@ -24,8 +19,6 @@ internal sealed record SetupWatchdog(bool AcceptsSoftdog, bool AcceptsVirtualHos
     private const string VirtualRisk =
         "This host is, or may be, a virtual machine. If it is ever paused, suspended or restored, its watchdog stands "
         + "still too, and a guest can run twice and corrupt its disks.";
-
-    private static readonly TimeSpan ModprobeTimeout = TimeSpan.FromSeconds(30);
 
     // With the default, a cluster has not been set up for watchdogs.
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(3);
@@ -40,6 +33,11 @@ internal sealed record SetupWatchdog(bool AcceptsSoftdog, bool AcceptsVirtualHos
     /// <summary>Whether the platform holds the device, and hands it over in a step of its own.</summary>
     private bool IsOfPlatform { get; init; }
 
+    private string Device { get; init; } = Softdog.Device;
+
+    /// <summary>The timeout that the other nodes have, if the shared configuration lacks it.</summary>
+    private TimeSpan? Timeout { get; init; }
+
     public static Task<SetupWatchdog> ChooseAsync(
         SetupAnswers answers, NodeName own, SetupOptions options, ParseResult parsed, SetupFiles files,
         Questions? questions)
@@ -48,28 +46,37 @@ internal sealed record SetupWatchdog(bool AcceptsSoftdog, bool AcceptsVirtualHos
         {
             IsOfPlatform = answers.Driver.Setup is IClusterPlatform,
         };
-        var (facts, lacksDevice) = (Facts(files), !answers.Bmcs.ContainsKey(own));
+        var (facts, lacksDevice) = (given.Facts(files), !answers.Bmcs.ContainsKey(own));
         var isWanted = own != answers.Arbiter && (lacksDevice || (given.IsOfPlatform && facts is not null));
         var mayAsk = given.IsOfPlatform || given.AcceptsSoftdog || parsed.GetResult(options.Bmcs) is null;
         return isWanted ? given.AskAsync(facts, mayAsk ? questions : null) : Task.FromResult(given);
     }
 
-    /// <summary>A node that joins asks only about the risks that its cluster has not accepted.</summary>
+    /// <summary>
+    /// A node that joins asks only about the risks that its cluster has not accepted. One that takes the place of a
+    /// machine with a watchdog always gets one.
+    /// </summary>
     public static async Task<SetupWatchdog> ChooseForJoinAsync(
-        NodeSettings settings, SetupOptions options, ParseResult parsed, SetupFiles files, Questions? questions)
+        NodeSettings settings, InheritedWatchdog? old, SetupOptions options, ParseResult parsed, SetupFiles files,
+        Questions? questions)
     {
         var cluster = settings.Watchdog;
-        var accepted = new SetupWatchdog(
-            cluster.ProvesWithSoftdog || parsed.GetValue(options.Softdog),
-            cluster.ProvesOnVirtualHost || parsed.GetValue(options.VirtualHost))
+        var trusted = old is { Proved: true } ? old.Settings : cluster;
+        var choice = new SetupWatchdog(
+            cluster.ProvesWithSoftdog || trusted.ProvesWithSoftdog || parsed.GetValue(options.Softdog),
+            cluster.ProvesOnVirtualHost || trusted.ProvesOnVirtualHost || parsed.GetValue(options.VirtualHost))
         {
             IsOfPlatform = settings.DefaultDriver.Setup is IClusterPlatform,
+            Device = old?.Settings.Device is { } device && !IsMissing(device) ? device : Softdog.Device,
+            Timeout = old?.Settings.Timeout == cluster.Timeout ? null : old?.Settings.Timeout,
         };
-        var isWanted = !settings.Self.IsArbiter && cluster.Device is null && cluster.Timeout > DefaultTimeout
-            && !settings.FenceLevels.ContainsKey(settings.Node);
-        var choice = isWanted ? await accepted.AskAsync(Facts(files), questions).ConfigureAwait(false) : accepted;
+        var lacksDevice = !settings.Self.IsArbiter && cluster.Device is null;
+        var isOnlyFence = cluster.Timeout > DefaultTimeout && !settings.FenceLevels.ContainsKey(settings.Node);
+        if (lacksDevice && (isOnlyFence || old is { Proved: true }))
+            choice = await choice.AskAsync(choice.Facts(files), questions).ConfigureAwait(false);
         return choice with
         {
+            IsUsed = choice.IsUsed || (lacksDevice && old is not null),
             AcceptsSoftdog = choice.AcceptsSoftdog && !cluster.ProvesWithSoftdog,
             AcceptsVirtualHost = choice.AcceptsVirtualHost && !cluster.ProvesOnVirtualHost,
         };
@@ -80,39 +87,17 @@ internal sealed record SetupWatchdog(bool AcceptsSoftdog, bool AcceptsVirtualHos
         (AcceptsSoftdog ? $"{prefix}watchdog.proves-with-softdog = on\n" : "")
         + (AcceptsVirtualHost ? $"{prefix}watchdog.proves-on-virtual-host = on\n" : "");
 
-    /// <summary>Loads softdog if the host has no watchdog, and returns the line for the node's configuration.</summary>
+    /// <summary>Loads softdog if the host has no watchdog, and returns the lines for the node's configuration.</summary>
     public async Task<string> PrepareAsync(SetupFiles files)
     {
-        if (!IsUsed)
-            return "";
-        if (files.IsOfThisHost && !File.Exists(Device) && await LoadSoftdogAsync().ConfigureAwait(false) is { } problem)
-        {
-            Console.WriteLine($"!!  This host gets no watchdog, because 'modprobe softdog' failed: {problem}");
-            return "";
-        }
-
-        if (IsOfPlatform)
-            return "";
-        if (Facts(files) is { IsSoftware: true })
-            await File.WriteAllTextAsync(ModuleFile, "softdog\n").ConfigureAwait(false);
-        return $"akkaha.watchdog.device = {Device}\n";
+        var hasDevice = IsUsed && (!files.IsOfThisHost || await Softdog.ProvideAsync(Device).ConfigureAwait(false));
+        return (hasDevice && !IsOfPlatform ? $"akkaha.watchdog.device = {Conversions.Quoted(Device)}\n" : "")
+            + (Timeout is { } own ? FormattableString.Invariant($"akkaha.watchdog.timeout = {own.TotalSeconds}s\n") : "");
     }
 
-    private static WatchdogFacts? Facts(SetupFiles files) => files.IsOfThisHost ? WatchdogFacts.Read(Device) : null;
+    private static bool IsMissing(string device) => Path.IsPathRooted(device) && !File.Exists(device);
 
-    public static async Task<string?> LoadSoftdogAsync()
-    {
-        try
-        {
-            var result = await new ToolRunner(SystemClock.Instance).RunAsync(new("modprobe", ["softdog"], ModprobeTimeout))
-                .ConfigureAwait(false);
-            return result.Succeeded ? null : result.LastWords;
-        }
-        catch (ToolMissingException e)
-        {
-            return e.Message;
-        }
-    }
+    private WatchdogFacts? Facts(SetupFiles files) => files.IsOfThisHost ? WatchdogFacts.Read(Device) : null;
 
     private async Task<SetupWatchdog> AskAsync(WatchdogFacts? facts, Questions? questions)
     {
@@ -132,7 +117,7 @@ internal sealed record SetupWatchdog(bool AcceptsSoftdog, bool AcceptsVirtualHos
         if (needsVirtual)
             Console.WriteLine(VirtualRisk);
         var question = $"Fail over on {(needsSoftdog ? "softdog's" : "its watchdog's")} timeout nevertheless?";
-        if (questions is not null && await questions.ConfirmAsync(question, byDefault: false).ConfigureAwait(false))
+        if (await questions.ConfirmOrDefaultAsync(question, byDefault: false).ConfigureAwait(false))
         {
             return this with
             {

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Processes;
 
@@ -23,13 +24,13 @@ internal class DriverSetup
     /// <summary>What its program does, such as "runs the guests"; null if doctor does not list the program.</summary>
     public virtual string? ProgramPurpose => null;
 
-    /// <summary>Prepares the host before the new configuration is checked.</summary>
-    public virtual Task PrepareAsync(SetupHost host) => Task.CompletedTask;
+    /// <summary>Makes all its changes to the host, after a setup or a restore. It needs no other node.</summary>
+    public virtual Task PrepareAsync(SetupHost host, CancellationToken stop) => Task.CompletedTask;
 
-    /// <summary>Completes the host after that check.</summary>
-    public virtual Task FinishAsync(SetupHost host, CancellationToken stop) => Task.CompletedTask;
+    /// <summary>Tries a new host against the other nodes, and prints the results.</summary>
+    public virtual Task TestAsync(SetupHost host, CancellationToken stop) => Task.CompletedTask;
 
-    /// <summary>Undoes those steps. The daemon has stopped its work, and has let the watchdog go.</summary>
+    /// <summary>Undoes <see cref="PrepareAsync"/>. The daemon has stopped its work, and has let the watchdog go.</summary>
     /// <exception cref="InvalidOperationException">A step has failed.</exception>
     public virtual Task UninstallAsync(DriverNode node, string file, IToolRunner tools) => Task.CompletedTask;
 
@@ -49,6 +50,9 @@ internal interface IClusterPlatform
 
     /// <summary>How long after a node's failure the platform lets another node take its guests.</summary>
     TimeSpan HandOverDelay { get; }
+
+    /// <summary>What the platform's own HA does with the guests of a host that reboots or shuts down.</summary>
+    ShutdownPolicy ShutdownPolicy { get; }
 
     /// <summary>The address of a machine that only votes in the platform's own cluster; null if there is none.</summary>
     string? QuorumDevice(Func<string, string[]> readLines);

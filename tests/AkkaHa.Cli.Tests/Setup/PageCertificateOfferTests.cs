@@ -27,6 +27,7 @@ public sealed class PageCertificateOfferTests : IDisposable
         var path = Path.Combine(_scratch.Folder, expected);
         Assert.Equal(new PemCertificate($"{path}.pem", $"{path}.key"), SettingsReader.ReadFile(config).Api.Certificate);
         Assert.Empty(await offer.SettingsAsync(isWanted: false));
+        Assert.Equal(await offer.SettingsAsync(isWanted: true), await offer.SettingsAsync(isWanted: null));
     }
 
     [Fact]

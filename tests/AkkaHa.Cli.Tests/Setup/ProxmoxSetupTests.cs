@@ -57,6 +57,20 @@ public sealed class ProxmoxSetupTests : IDisposable
         Assert.DoesNotContain("shared storage", warnings, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("keyboard: de\n", "conditional")]
+    [InlineData("keyboard: de\nha: shutdown_policy=freeze\n", "freeze")]
+    public void A_new_cluster_begins_with_the_shutdown_policy_of_Proxmox(string datacenter, string expected)
+    {
+        Write("etc/pve/corosync.conf", "node {\n name: pve1\n ring0_addr: 127.0.0.1\n}\n");
+        Write("etc/pve/datacenter.cfg", datacenter);
+        var typed = new SetupAnswers { Nodes = SetupAnswers.Addresses([], ""), Driver = new ProxmoxDriverType() };
+
+        var text = new SetupFiles(_host.Root).ClusterText(typed.CompletedBy(new ProxmoxSetup(_host)));
+
+        Assert.Contains($"initial-shutdown-policy = {expected}\n", text, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Storages_follow_Proxmox_unless_the_configuration_names_them()
     {

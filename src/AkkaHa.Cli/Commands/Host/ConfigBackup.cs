@@ -19,8 +19,6 @@ internal static class ConfigBackup
     public static List<AttachedFile> Collect(NodeSettings settings, bool withSecrets)
     {
         List<string?> paths = [.. Sources(settings.File!), settings.Tls?.Authority];
-        if (new SetupFiles(Path.GetDirectoryName(settings.File)!).IsOfThisHost)
-            paths.Add(SetupWatchdog.ModuleFile);
         if (withSecrets)
         {
             paths.AddRange([.. SecretFilter.SecretFiles(settings), settings.Tls?.Certificate]);

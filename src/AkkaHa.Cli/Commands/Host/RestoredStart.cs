@@ -72,10 +72,6 @@ internal sealed class RestoredStart(NodeSettings settings, bool areOthersOff, Ca
 
     private async Task StartDaemonAsync()
     {
-        foreach (var driver in settings.OwnDrivers)
-            await driver.Setup.PrepareAsync(settings.SetupHost()).ConfigureAwait(false);
-        if (File.Exists(SetupWatchdog.ModuleFile) && settings.Watchdog.Device is { } device && !File.Exists(device))
-            await SetupWatchdog.LoadSoftdogAsync().ConfigureAwait(false);
         if (await FirstStart.RunProcess(FirstStart.Service.Split(' '), stop).ConfigureAwait(false) != 0)
             throw new OperatorException("The state is restored, but the daemon does not start. See: akkaha node check");
     }

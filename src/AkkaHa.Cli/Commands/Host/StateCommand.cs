@@ -165,6 +165,7 @@ internal static class StateCommand
 
             if (kept is not null)
                 await Console.Out.WriteLineAsync($"the previous state log is kept as {kept}").ConfigureAwait(false);
+            await HostPreparation.RunAsync(nodeFile, stop).ConfigureAwait(false);
             if (starts)
                 await new RestoredStart(settings, areOthersOff, stop).RunAsync(content, [.. others]).ConfigureAwait(false);
             return ExitCodes.Ok;

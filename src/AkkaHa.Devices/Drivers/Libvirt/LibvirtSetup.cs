@@ -20,12 +20,15 @@ internal sealed class LibvirtSetup : DriverSetup
     public override bool IsPresent => ToolPath.Find("virsh") is not null
         && (File.Exists("/run/libvirt/libvirt-sock") || File.Exists("/run/libvirt/virtqemud-sock"));
 
-    /// <summary>Installs the guard, and migrates an empty test domain to each other node.</summary>
-    public override async Task FinishAsync(SetupHost host, CancellationToken stop)
+    /// <summary>Installs the guard, also if libvirt does not run yet.</summary>
+    public override Task PrepareAsync(SetupHost host, CancellationToken stop) =>
+        LibvirtDriverType.Hook(host.Node, host.Time) is { } hook ? InstallGuardAsync(host, hook, stop) : Task.CompletedTask;
+
+    /// <summary>Migrates an empty test domain to each other node.</summary>
+    public override async Task TestAsync(SetupHost host, CancellationToken stop)
     {
-        if (LibvirtDriverType.Hook(host.Node, host.Time) is not { } hook || !IsPresent)
+        if (LibvirtDriverType.Hook(host.Node, host.Time) is null || !IsPresent)
             return;
-        await InstallGuardAsync(host, hook, stop).ConfigureAwait(false);
         foreach (var check in Checks(host))
         {
             var finding = await check.ConnectAsync(stop).ConfigureAwait(false);

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
 using AkkaHa.Devices.Drills.Canary;
 using AkkaHa.Devices.Drivers.Qemu;
 using AkkaHa.Devices.Linux.Host;
@@ -24,9 +25,19 @@ internal sealed class ProxmoxSetup(ProxmoxHost proxmox) : DriverSetup, IClusterP
 
     public TimeSpan HandOverDelay => CorosyncTiming.Parse(ProxmoxHost.Lines(CorosyncFile)).Delay;
 
+    public ShutdownPolicy ShutdownPolicy
+    {
+        get
+        {
+            var ha = ProxmoxFile.Guest(ProxmoxHost.Lines(proxmox.Etc + "/datacenter.cfg")).GetValueOrDefault("ha", "");
+            var word = ProxmoxValue.Parse(ha).Option("shutdown_policy");
+            return Enum.TryParse<ShutdownPolicy>(word, ignoreCase: true, out var policy) ? policy : ShutdownPolicy.Conditional;
+        }
+    }
+
     private string CorosyncFile => proxmox.Etc + "/corosync.conf";
 
-    public override async Task PrepareAsync(SetupHost host)
+    public override async Task PrepareAsync(SetupHost host, CancellationToken stop)
     {
         var steps = new ProxmoxSteps(isDryRun: false, host.Tools, host.Print);
         try

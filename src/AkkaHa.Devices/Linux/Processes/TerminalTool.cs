@@ -8,15 +8,15 @@ namespace AkkaHa.Devices.Linux.Processes;
 /// </summary>
 internal static class TerminalTool
 {
-    /// <summary>Its standard output; null if it fails.</summary>
-    public static async Task<string?> OutputAsync(
+    /// <summary>Its exit code and standard output.</summary>
+    public static async Task<(int ExitCode, string Output)> OutputAsync(
         string program, IEnumerable<string> arguments, CancellationToken cancellationToken)
     {
         using var tool = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true })
             ?? throw new InvalidOperationException($"{program} could not be started.");
         var output = await tool.StandardOutput.ReadToEndAsync(cancellationToken).ConfigureAwait(false);
         await tool.WaitForExitAsync(cancellationToken).ConfigureAwait(false);
-        return tool.ExitCode == 0 ? output : null;
+        return (tool.ExitCode, output);
     }
 
     /// <summary>Runs it with this process's input and output, and returns its exit code.</summary>

@@ -1,0 +1,25 @@
+using AkkaHa.Devices.Drivers;
+using AkkaHa.Node.Settings;
+using AkkaHa.Operator;
+
+namespace AkkaHa.Cli.Setup;
+
+/// <summary>
+/// All that a node needs on its host outside the configuration directory. It follows from the settings alone, so a host
+/// that creates a cluster, joins, replaces another or is restored ends up the same. Each step can be repeated.
+/// </summary>
+internal static class HostPreparation
+{
+    /// <summary>Does nothing for a configuration that this host's service does not run.</summary>
+    public static async Task RunAsync(string nodeFile, CancellationToken stop)
+    {
+        if (nodeFile != NodeOption.DefaultFile)
+            return;
+        var settings = SettingsReader.ReadFile(nodeFile);
+        var loadsOwnWatchdog = !settings.Self.IsArbiter && settings.DefaultDriver.Setup is not IClusterPlatform;
+        if (loadsOwnWatchdog && settings.Watchdog.Device is { } device && await Softdog.ProvideAsync(device).ConfigureAwait(false))
+            await Softdog.KeepAsync(device).ConfigureAwait(false);
+        foreach (var driver in settings.OwnDrivers)
+            await driver.Setup.PrepareAsync(settings.SetupHost(), stop).ConfigureAwait(false);
+    }
+}
