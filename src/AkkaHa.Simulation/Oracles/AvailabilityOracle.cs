@@ -98,9 +98,11 @@ internal sealed class AvailabilityOracle(OracleBoard board, SimulatedWorld world
         {
             if (machine.Daemon is { IsSuspended: false })
                 _daemonRanAt[machine.Name] = world.Elapsed;
-            if (MustStop(machine))
+            // The filter of a hold keeps the node from its heartbeat, so the cause of the hold lasts with it.
+            var isHolding = machine.Guests.Values.Any(guest => guest.IsHeld);
+            if (MustStop(machine) || (isHolding && WasJustExcused(machine)))
                 _excusedAt[machine.Name] = world.Elapsed;
-            if (!machine.Guests.Values.Any(guest => guest.IsHeld))
+            if (!isHolding)
                 _nothingHeldAt[machine.Name] = world.Elapsed;
             if (CannotHold(machine))
                 _cannotHoldAt[machine.Name] = world.Elapsed;
@@ -120,10 +122,13 @@ internal sealed class AvailabilityOracle(OracleBoard board, SimulatedWorld world
     {
         board.Checked();
         var isOwned = board.State.Resources.GetValueOrDefault(guest.Id)?.Owner?.Boot == machine.Boot;
-        var isExcused = MustStop(machine) || world.Elapsed - _excusedAt.GetValueOrDefault(machine.Name) < Aftermath;
+        var isExcused = MustStop(machine) || WasJustExcused(machine);
         if (guest is { State: RunState.Running, IsKilled: false } && isOwned && (!isExcused || couldHold))
             board.Violated("A1", $"{machine.Name} {act} the healthy guest {guest.Id}, which no other node may run.");
     }
+
+    private bool WasJustExcused(Machine machine) =>
+        world.Elapsed - _excusedAt.GetValueOrDefault(machine.Name) < Aftermath;
 
     private bool CouldHold(Machine machine, Guest guest) =>
         !CannotHold(machine) && world.Elapsed - _cannotHoldAt.GetValueOrDefault(machine.Name) >= HoldAftermath
