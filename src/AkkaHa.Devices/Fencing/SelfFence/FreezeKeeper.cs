@@ -127,6 +127,8 @@ public sealed class FreezeKeeper
 
     private bool HasStalled => _bootTime() - _tickedAt > FirstReadTimeout;
 
+    private bool IsHoldEnding => Hold is { IsInPlace: true } && !SparesGuests;
+
     private bool IsLeaseLate =>
         _leaseUntil - _bootTime() < _settings.Lease.NodeTtl - _settings.Lease.Renew - _settings.Lease.RoundTimeout;
 
@@ -183,7 +185,7 @@ public sealed class FreezeKeeper
                 _endedAsOf = null;
             }
 
-            if (_state.DeniedAsOf is not null || (Hold is { IsInPlace: true } && !SparesGuests))
+            if (_state.DeniedAsOf is not null || IsHoldEnding)
                 return false;
             _leaseUntil = until > _leaseUntil ? until : _leaseUntil;
             return true;
@@ -258,7 +260,8 @@ public sealed class FreezeKeeper
         lock (_lock)
         {
             until = _state.Extension(id => _readAt.TryGetValue(id, out var at) ? at : null, _bootTime());
-            if (!(until > _extendedUntil))
+            // Only a reset discards the writes that such a hold keeps back, and a readable area must not prevent it.
+            if (!(until > _extendedUntil) || IsHoldEnding)
                 return;
             _extendedUntil = until.Value;
         }
