@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Fencing.Hold;
 using AkkaHa.Devices.Hypervisors.Qmp;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
@@ -224,10 +225,12 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
         // A migration also completes on its destination, but only the source pauses for it.
         if (qmpEvent.Name is "STOP" or "RESUME")
         {
+            // A hold pauses no guest that is migrating, and freezes it before it can answer.
+            var isHeld = new HoldFile(files.RunDirectory).HeldNames()(files.Name);
             lock (_stopping)
             {
                 (_wasStopped, _wasSent, _stopsAndResumes) = (qmpEvent.Name == "STOP", false, _stopsAndResumes + 1);
-                _isStopUnexplained = _wasStopped && !_isMigrationReported;
+                _isStopUnexplained = _wasStopped && !_isMigrationReported && !isHeld;
             }
         }
 
