@@ -35,6 +35,8 @@ internal sealed class FreezeActor : TimedActor
     internal static string? Describe(LocalNode node, ILeaseGuard guard, DateTimeOffset now) => guard switch
     {
         { LeaseFreeSince: not null } or { Freeze: null } or { Until.Ticks: 0 } => null,
+        { Freeze: { Hold: { IsInPlace: true, Guests.IsEmpty: true }, SparesGuests: true } } =>
+            $"{node.Self} stops its guests without quorum: a guest in a migration cannot be held",
         { Freeze: { Hold: { IsInPlace: true } hold, SparesGuests: true } } => Describe(node, hold, now),
         { Freeze: { KeepsGuests: true, SparesGuests: true } } =>
             $"{node.Self} is frozen: its guests keep running; nothing is started, moved or recovered without quorum",
@@ -63,7 +65,8 @@ internal sealed class FreezeActor : TimedActor
         var hasLease = _node.BootTime() < _guard.Until;
         var isExpiryExplained =
             _keeper.IsWakingUp || _keeper.IsJoining || notices.IsRetired || _keeper.State.DeniedAsOf is not null;
-        if (_keeper.Hold is { Phase: HoldPhase.Holding } hold && hold.Since != notices.ReportedHold)
+        if (_keeper.Hold is { Phase: HoldPhase.Holding, Guests.IsEmpty: false } hold
+            && hold.Since != notices.ReportedHold)
         {
             notices.ReportedHold = hold.Since;
             Record(EventKinds.GuestsHeld, _node.Self.Value, Describe(_node, hold, Clock));

@@ -39,7 +39,7 @@ internal enum HoldEnd
 /// <param name="Since">When it began.</param>
 /// <param name="Until">When the guests are killed at the latest.</param>
 /// <param name="GapEpoch">The <see cref="FreezeState.GapEpoch"/> when it began.</param>
-/// <param name="Guests">The guests that are held.</param>
+/// <param name="Guests">The guests that are held; none if it covers only guests in a migration.</param>
 internal sealed record GuestHold(
     HoldPhase Phase, TimeSpan Since, TimeSpan Until, long GapEpoch, ImmutableSortedSet<ResourceId> Guests)
 {
@@ -51,6 +51,9 @@ internal sealed record GuestHold(
 
     /// <summary>Whether guests are frozen, or writes are held back.</summary>
     public bool IsInPlace => Phase is HoldPhase.Holding or HoldPhase.Ending;
+
+    /// <summary>Whether it is in place only for guests that are to be killed, and for their writes.</summary>
+    public bool AwaitsOnlyKills => Phase == HoldPhase.Ending || (Phase == HoldPhase.Holding && Guests.IsEmpty);
 
     /// <summary>A hold that has no guests yet.</summary>
     public static GuestHold Begin(FreezeState? state, TimeSpan now) =>

@@ -14,10 +14,13 @@ internal sealed class SimulatedHoldHost(Machine machine) : IHoldHost
     private readonly List<Guest> _withWritesInFlight = [];
     private List<Guest> _chosen = [];
 
+    // These are not frozen here, so the watchdog still waits for their kill.
+    private List<Guest> _migrating = [];
+
     // A simulated guest resumes at once.
     public ImmutableSortedSet<ResourceId> Resuming => [];
 
-    public bool IsAnyAlive => _chosen.Exists(IsAlive);
+    public bool IsAnyAlive => _chosen.Exists(IsAlive) || _migrating.Exists(IsAlive);
 
     /// <summary>Whether a firewall has removed the rules, or the kernel refuses them.</summary>
     public bool IsFilterBroken { get; set; }
@@ -28,17 +31,21 @@ internal sealed class SimulatedHoldHost(Machine machine) : IHoldHost
         guest is { IsExiting: false, IsForgotten: false }
         && !machine.World.Settings.StartsByCommand && !machine.World.Settings.Unholdable.Contains(guest.Id);
 
-    public ImmutableSortedSet<ResourceId> Choose(IReadOnlySet<ResourceId> permitted)
+    public ImmutableSortedSet<ResourceId> Choose(IReadOnlySet<ResourceId> permitted, IReadOnlySet<ResourceId> migrating)
     {
-        _chosen = [.. machine.Guests.Values.Where(guest => permitted.Contains(guest.Id) && CanHold(machine, guest))];
+        var found = machine.Guests.Values.Where(guest => permitted.Contains(guest.Id) && CanHold(machine, guest))
+            .ToLookup(guest => migrating.Contains(guest.Id));
+        (_chosen, _migrating) = ([.. found[false]], [.. found[true]]);
         return [.. _chosen.Select(guest => guest.Id)];
     }
+
+    public void FreezeMigrating() => _withWritesInFlight.AddRange(_migrating.Where(LeavesWrites));
 
     public void Hold()
     {
         foreach (var guest in _chosen)
         {
-            if (World.Nfs is not null && machine.Storage == StorageState.Hanging && guest.CanWrite)
+            if (LeavesWrites(guest))
                 _withWritesInFlight.Add(guest);
             World.Oracles.Data.Writes(guest);
             guest.IsHeld = true;
@@ -71,12 +78,15 @@ internal sealed class SimulatedHoldHost(Machine machine) : IHoldHost
         }
 
         _withWritesInFlight.Clear();
-        _chosen = [];
+        (_chosen, _migrating) = ([], []);
     }
 
     /// <summary>The guests that are held, or whose writes are.</summary>
     public IEnumerable<Guest> Pending() =>
         _chosen.Where(guest => guest.IsHeld && IsAlive(guest)).Union(_withWritesInFlight);
+
+    private bool LeavesWrites(Guest guest) =>
+        World.Nfs is not null && machine.Storage == StorageState.Hanging && guest.CanWrite;
 
     private bool IsAlive(Guest guest) => machine.Guests.GetValueOrDefault(guest.Id) == guest;
 }

@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
 using AkkaHa.Protocol.Operator;
 using AkkaHa.Simulation.Tests.Workers;
 using AkkaHa.Simulation.World;
@@ -155,6 +156,27 @@ public sealed class HoldTests
         Assert.DoesNotContain(OneGuestCluster.Vm, cluster.Home.Guests.Keys);
         AssertAllRunAgain(cluster);
         Assert.Single(cluster.Alerts, EventKinds.GuestKilled);
+    }
+
+    [SimulatedTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_migration_of_a_last_guest_costs_only_that_guest_and_no_reset(bool hasWritesInFlight)
+    {
+        var cluster = new FreezeCluster(Fencing.Watchdogs, shape: world => world with { HasNfs = hasWritesInFlight });
+        var (boot, source) = (cluster.Home.Boot, cluster.Home.Guests[OneGuestCluster.Vm]);
+        var move = new MoveResource(OneGuestCluster.Vm, cluster.Second.Name, MoveKind.Migrate, "a test");
+        Assert.IsType<CommandAccepted>(cluster.Ask(cluster.Home, new Submit(move)));
+        Assert.True(cluster.World.RunUntil(() => source.Stage == MigrationStage.Copying, TimeSpan.FromSeconds(10)));
+        source.IsCopyStalled = true;
+
+        cluster.Unplug(cluster.All);
+        cluster.Run(60);
+
+        Assert.Empty(cluster.Home.Guests);
+        AssertAllRunAgain(cluster);
+        Assert.Equal(boot, cluster.Home.Boot);
+        cluster.AssertUntouched(cluster.Second, cluster.Third);
     }
 
     [SimulatedFact]

@@ -2,6 +2,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Hypervisors.Volumes;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Drivers.Hosting;
 
@@ -16,6 +17,7 @@ internal sealed class GuestStopper(
 {
     private static readonly TimeSpan SweepPause = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan FailedKillPause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan ListTimeout = TimeSpan.FromMilliseconds(250);
 
     public Task<StopOutcome> StopAsync(ResourceId id, TimeSpan timeout, CancellationToken cancellationToken) =>
         StopOrKillAsync(id, () => hypervisor.StopAsync(id, timeout, cancellationToken), timeout, cancellationToken);
@@ -36,7 +38,11 @@ internal sealed class GuestStopper(
         var killed = new SortedSet<string>(StringComparer.Ordinal);
         while (true)
         {
-            var guests = await lister.ListAsync(CancellationToken.None).ConfigureAwait(false);
+            var listing = lister.ListAsync(CancellationToken.None);
+            // A QEMU that waits for its storage answers no query, and the watchdog would fire before that times out.
+            if (!await listing.IsCompletedWithinAsync(ListTimeout, time).ConfigureAwait(false))
+                killed.UnionWith(await KillUnlistedAsync().ConfigureAwait(false));
+            var guests = await listing.ConfigureAwait(false);
             // A record may outlive its guest, as after a power cut. Such a guest's disks need no check.
             killed.UnionWith(guests.Where(guest => !guest.SeemsGone).Select(guest => guest.Name));
             var outcomes = await Task.WhenAll(guests.Where(guest => guest.Id is not null)
@@ -67,6 +73,16 @@ internal sealed class GuestStopper(
             var pause = outcomes.All(outcome => outcome.IsGone) ? SweepPause : FailedKillPause;
             await Task.Delay(pause, time).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>Kills the guests that the process table shows, and returns their names.</summary>
+    private async Task<IEnumerable<string>> KillUnlistedAsync()
+    {
+        var ids = catalog.Copies.Scan().Where(copy => !copy.Guest.IsRemoved).Select(copy => copy.Guest.Id).Distinct()
+            .ToList();
+        var outcomes = await Task.WhenAll(ids.Select(id => KillAsync(id, CancellationToken.None)))
+            .ConfigureAwait(false);
+        return ids.Where((_, index) => outcomes[index].Verdict != StopVerdict.NotRunning).Select(VmDefinition.NameOf);
     }
 
     private async Task<StopOutcome> StopOrKillAsync(

@@ -25,7 +25,17 @@ internal sealed class HoldKeeper(
     /// <summary>Null while the last lease has not ended.</summary>
     public GuestHold? Current { get; private set; }
 
-    /// <summary>The daemon has sent a message. This alone may be called from any thread.</summary>
+    /// <summary>When the daemon last sent a message; null if it never has. Any thread may read it.</summary>
+    public TimeSpan? DaemonHeardAt
+    {
+        get
+        {
+            lock (_lock)
+                return _daemonHeardAt;
+        }
+    }
+
+    /// <summary>The daemon has sent a message. This may be called from any thread.</summary>
     /// <param name="leaseUntil">The expiry of its lease; null if the message has none.</param>
     public void Hear(TimeSpan? leaseUntil = null)
     {
@@ -60,9 +70,9 @@ internal sealed class HoldKeeper(
         {
             EndWith(end);
         }
-        else if (hold.Phase == HoldPhase.Ending && !host.IsAnyAlive && host.IsEmpty() && TryRelease())
+        else if (hold.AwaitsOnlyKills && !host.IsAnyAlive && host.IsEmpty() && TryRelease())
         {
-            Current = hold with { Phase = HoldPhase.Over, Guests = [] };
+            Current = hold with { Phase = HoldPhase.Over, End = hold.End ?? HoldEnd.NoGuest, Guests = [] };
         }
 
         Try(() => publish(Current));
@@ -79,12 +89,18 @@ internal sealed class HoldKeeper(
         Try(() =>
         {
             var permit = saved?.State.Permit;
-            var guests = end is null ? host.Choose(permit!.Guests.Except(permit.Migrating)) : [];
-            if (!guests.IsEmpty)
+            var guests = end is null ? host.Choose(permit!.Guests, permit.Migrating) : [];
+            var isNeeded = end is null && host.IsAnyAlive;
+            if (isNeeded)
+            {
                 Current = hold with { Guests = guests };
-            // First, so that the daemon kills the other guests meanwhile, and sends no query to these.
+                // Before the daemon kills them: the connections of a process that is exiting cannot be listed.
+                host.FreezeMigrating();
+            }
+
+            // Now, so that the daemon kills the other guests meanwhile, and sends no query to the held ones.
             publish(Current);
-            if (!guests.IsEmpty)
+            if (isNeeded)
                 host.Hold();
         });
     }

@@ -9,14 +9,22 @@ internal interface IHoldHost
     /// <summary>The released guests that are still paused.</summary>
     ImmutableSortedSet<ResourceId> Resuming { get; }
 
-    /// <summary>Whether a held guest still has its process.</summary>
+    /// <summary>Whether a chosen guest still has its process.</summary>
     bool IsAnyAlive { get; }
 
-    /// <summary>Selects those of the guests that run here and can be held. It does nothing to them yet.</summary>
+    /// <summary>Selects those of the guests that run here and can be frozen. It does nothing to them yet.</summary>
+    /// <returns>The guests to hold: all chosen ones but those in a migration.</returns>
     /// <exception cref="IOException">The processes cannot be read.</exception>
-    ImmutableSortedSet<ResourceId> Choose(IReadOnlySet<ResourceId> permitted);
+    ImmutableSortedSet<ResourceId> Choose(IReadOnlySet<ResourceId> permitted, IReadOnlySet<ResourceId> migrating);
 
-    /// <summary>Pauses and freezes the chosen guests, and filters their writes.</summary>
+    /// <summary>
+    /// Freezes the chosen guests that are in a migration, so that their kill may take longer than the watchdog's
+    /// timeout. They are not paused, because resuming one could run a second copy.
+    /// </summary>
+    /// <exception cref="IOException">One of them could not be frozen.</exception>
+    void FreezeMigrating();
+
+    /// <summary>Pauses and freezes the guests to hold, and filters the writes of all chosen ones.</summary>
     /// <exception cref="IOException">A step has failed. The others stay in place.</exception>
     void Hold();
 

@@ -11,8 +11,6 @@ namespace AkkaHa.Devices.Fencing.Hold;
 /// </summary>
 internal sealed class UnheldGuests(FreezeKeeper keeper, IVmHost host)
 {
-    public const string Reason = "it cannot be held; 'akkaha doctor' names such guests";
-
     private TimeSpan? _killedFor;
 
     /// <summary>Acts once for each hold. It asks for no list first, since held guests may keep a hypervisor busy.</summary>
@@ -26,7 +24,10 @@ internal sealed class UnheldGuests(FreezeKeeper keeper, IVmHost host)
 
     private async Task KillAsync(ResourceId id)
     {
+        var reason = keeper.State.Permit?.Migrating.Contains(id) == true
+            ? "a guest in a migration cannot be held"
+            : "it cannot be held; 'akkaha doctor' names such guests";
         if ((await host.KillAsync(id).ConfigureAwait(true)).Verdict != StopVerdict.NotRunning)
-            keeper.Notices.Killed.Enqueue((VmDefinition.NameOf(id), Reason));
+            keeper.Notices.Killed.Enqueue((VmDefinition.NameOf(id), reason));
     }
 }
