@@ -2,7 +2,6 @@ using Akka.Actor;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Model;
-using AkkaHa.Core.State;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Protocol.Fencing;
 using AkkaHa.Protocol.Operator;
@@ -56,7 +55,7 @@ internal sealed class StorageFenceOperations(CrmContext crm, CrmLog log, IStorag
     {
         _schedule.Finish(instance, crm.Now);
         if (IsOrdered(instance))
-            log.Offer([new ConfirmStorageFence(instance.Id, instance.Boot, instance.Token)]);
+            log.Offer([StorageFences.Confirmation(log.Projected, instance)]);
     }
 
     public void OnFailed(GuestInstance instance, Exception cause)

@@ -1,3 +1,4 @@
+using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Simulation.Devices;
@@ -59,6 +60,22 @@ public sealed class StorageFenceTests
 
         Await(cluster, () => IsWhole(cluster), seconds: 20);
         Assert.True(Assert.Single(Copies(cluster)).CanWrite);
+    }
+
+    [SimulatedFact]
+    public void A_fenced_copy_is_reported_until_a_restarted_daemon_kills_it_without_quorum()
+    {
+        var cluster = Start(hasBmcs: false);
+        bool IsReported() => StorageFences.Problems(cluster.World.Oracles.State).Any();
+        cluster.Home.CrashDaemon(restartAfter: TimeSpan.FromSeconds(120));
+        Await(cluster, () => HasFailedOver(cluster), seconds: 100);
+        Assert.Equal((2, true), (Copies(cluster).Count(), IsReported()));
+
+        cluster.CutOff(cluster.Home.Name);
+
+        Await(cluster, () => Copies(cluster).Count() == 1, seconds: 90);
+        Await(cluster, () => !IsReported(), seconds: 20);
+        Assert.Null(cluster.World.Oracles.Violation);
     }
 
     private static OneGuestCluster Start(bool hasBmcs)

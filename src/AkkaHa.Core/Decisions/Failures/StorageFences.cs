@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Failures;
@@ -53,6 +54,19 @@ internal static class StorageFences
         ? state.Resources.Values.Where(guest => guest.Actual == actual)
             .Select(guest => InstanceOf(state, guest, settings)).OfType<GuestInstance>()
         : [];
+
+    /// <summary>The entry for an instance whose clients are blocklisted.</summary>
+    public static ConfirmStorageFence Confirmation(ClusterState state, GuestInstance instance) =>
+        new(instance.Id, instance.Boot, instance.Token) { NotesCopy = state.FeatureLevel >= FeatureLevel.Release06 };
+
+    /// <summary>A fenced guest keeps its IP address, until its node reports it gone or is proven off.</summary>
+    public static IEnumerable<Problem> Problems(ClusterState state) =>
+        from node in state.Nodes.Values
+        where !node.FencedGuests.IsEmpty
+        let text = $"an old copy of {string.Join(", ", node.FencedGuests)} may still run on {node.Name}. Ceph keeps it "
+            + $"from writing its disks, but not from using its IP address. Start the daemon of {node.Name} and "
+            + $"reconnect it, or {FenceOperation.Remedy(node.Name)}"
+        select new Problem(ProblemKinds.FencedCopy, node.Name.Value, text) { Node = node.Name };
 
     // The start guards' acknowledgements count only once exemptions are committed.
     private static bool IsEnabled(ClusterState state, ManagerSettings settings) =>

@@ -21,6 +21,7 @@ internal static class ClusterProblems
         .. ShutdownSteps.Problems(state),
         .. StoppedRolling.Problems(state),
         .. FalseProofs.Problems(state, settings),
+        .. StorageFences.Problems(state),
         .. PastCopies.Problems(state),
         .. DistrustedDevices.Problems(state),
         .. Disarming.Problems(state, seen),

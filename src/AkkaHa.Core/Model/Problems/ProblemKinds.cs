@@ -88,6 +88,10 @@ internal static class ProblemKinds
         "false-proof", Warning, ProblemScope.Node, "It runs although it was proven off.")
     { Alert = OwnEvent("incident") });
 
+    public static ProblemKind FencedCopy { get; } = Add(new(
+        "fenced-copy", Warning, ProblemScope.Node, "Guests that only Ceph has fenced may still use the network there.")
+    { Alert = new(Brief) });
+
     public static ProblemKind UntrackedGuests { get; } = Add(new(
         "untracked-guests", Warning, ProblemScope.Node, "It runs guests that the state log does not place there."));
 

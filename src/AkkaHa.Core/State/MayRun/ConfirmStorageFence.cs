@@ -15,6 +15,9 @@ namespace AkkaHa.Core.State;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ConfirmStorageFence(ResourceId Id, Boot Boot, Token Token) : LogCommand
 {
+    /// <summary>Whether the guest is noted in <see cref="NodeRecord.FencedGuests"/>; false before 0.6.0.</summary>
+    internal bool NotesCopy { get; init; }
+
     internal Applied Apply(ClusterState state, LogEntry entry)
     {
         if (!MayRunTransitions.IsLost(state, Boot) || state.Nodes[Boot.Node].Fence is not { Open: true })
@@ -22,6 +25,8 @@ public sealed record ConfirmStorageFence(ResourceId Id, Boot Boot, Token Token) 
         if (state.Resources.GetValueOrDefault(Id) is not { Migration: null } guest
             || guest.Owner?.Boot != Boot || guest.Token != Token)
             return new Applied(state, $"{Id}: the fenced instance is not its current one.");
+        var host = state.Nodes[Boot.Node];
+        state = NotesCopy ? state.With(host with { FencedGuests = host.FencedGuests.Add(Id) }) : state;
         return MayRunTransitions.Store(state, Releases.RemoveBoot(state, entry, guest, Boot, isHandedOver: false));
     }
 }

@@ -206,6 +206,9 @@ public sealed record NodeRecord(NodeName Name, string Identity, NodeCondition Co
     /// <summary>The newest fence attempt.</summary>
     public FenceAttempt? Fence { get; init; }
 
+    /// <summary>The guests that only their storages have fenced there. Their processes may live until its proof.</summary>
+    internal ImmutableSortedSet<ResourceId> FencedGuests { get; init; } = [];
+
     /// <summary>The latest power request since it was last declared lost; null if there is none.</summary>
     public PowerRequest? Power { get; init; }
 

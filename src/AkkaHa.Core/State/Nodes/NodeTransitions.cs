@@ -184,6 +184,7 @@ internal static class NodeTransitions
             Condition = NodeCondition.Offline,
             Proof = proof,
             ProvenIndex = entry.Index,
+            FencedGuests = [],
             Fence = node.Fence is { } fence ? fence with { Open = false } : null,
         });
         var released = Releases.ReleaseBoots(next, entry, b => b == proof.Boot);

@@ -42,6 +42,7 @@ internal sealed class WatchdogFeeder : IDisposable
     private readonly DaemonStandIn _standIn;
     private readonly HoldHost _holdHost;
     private readonly HoldKeeper _hold;
+    private readonly DeniedGuests _denied;
     private TimeSpan _leaseLimit;
     private long _deadlineNanos;
     private long _extensionNanos;
@@ -66,6 +67,7 @@ internal sealed class WatchdogFeeder : IDisposable
             HostClock.BootTime, Extend);
         _holdHost = new HoldHost(settings, _guests, Time, Log);
         _hold = new HoldKeeper(_holdHost, _standIn.Load, new HoldFile(settings.RunDirectory).Write, HostClock.BootTime);
+        _denied = new DeniedGuests(settings, () => _hold.DaemonHeardAt, Time, Log);
     }
 
     /// <summary>
@@ -171,8 +173,10 @@ internal sealed class WatchdogFeeder : IDisposable
             TimeSpan? heardAt;
             lock (_feeding)
                 heardAt = _daemonHeardAt;
-            if (heardAt is not null)
-                _standIn.Tick(heardAt.Value);
+            if (heardAt is null)
+                continue;
+            _standIn.Tick(heardAt.Value);
+            _denied.Tick();
         }
     }
 
@@ -301,7 +305,8 @@ internal sealed class WatchdogFeeder : IDisposable
             if (_stopping.IsCancellationRequested)
                 return;
             var decision = FeedDecision.Of(
-                HostClock.BoottimeNanos(), Math.Max(_deadlineNanos, _extensionNanos), _guests.AreGone, isHeld);
+                HostClock.BoottimeNanos(), Math.Max(_deadlineNanos, _extensionNanos),
+                () => !_denied.AwaitsDaemon && _guests.AreGone(), isHeld);
             if (HostClock.BootTime() < _withheldUntil)
                 decision = new(IsFed: false, "drill");
             // Feed before logging, so that a hung log cannot separate the decision from the feed.

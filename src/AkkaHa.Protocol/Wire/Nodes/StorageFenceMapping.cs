@@ -15,11 +15,17 @@ internal static class StorageFenceMapping
 
     public static LogCommandPb Command(ConfirmStorageFence fence) => new()
     {
-        ConfirmStorageFence = new() { Id = fence.Id.ToString(), Boot = fence.Boot.ToWire(), Token = fence.Token.ToWire() },
+        ConfirmStorageFence = new()
+        {
+            Id = fence.Id.ToString(),
+            Boot = fence.Boot.ToWire(),
+            Token = fence.Token.ToWire(),
+            NotesCopy = fence.NotesCopy,
+        },
     };
 
     public static ConfirmStorageFence FromWire(this ConfirmStorageFencePb wire) =>
-        new(ResourceId.Parse(wire.Id), wire.Boot.FromWire(), wire.Token.FromWire());
+        new(ResourceId.Parse(wire.Id), wire.Boot.FromWire(), wire.Token.FromWire()) { NotesCopy = wire.NotesCopy };
 
     private static GuestInstancePb ToWire(GuestInstance instance) => new()
     {

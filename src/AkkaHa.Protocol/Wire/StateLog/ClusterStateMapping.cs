@@ -127,6 +127,7 @@ internal static class ClusterStateMapping
             HeartbeatSlot = node.HeartbeatSlot,
             NfsClients = { node.NfsClients.Select(NfsMapping.Write) },
             CephIdentities = { node.CephIdentities.Select(BootFactMapping.Write) },
+            FencedGuests = { node.FencedGuests.Select(id => id.ToString()) },
             EventLogMark = BootFactMapping.Write(node.EventLogMark),
             Fence = node.Fence is { } fence
                 ? new FenceAttemptPb { Boot = fence.Boot.ToWire(), StartedIndex = fence.StartedIndex, Open = fence.Open }
@@ -184,6 +185,7 @@ internal static class ClusterStateMapping
             HeartbeatSlot = wire.HeartbeatSlot,
             NfsClients = [.. wire.NfsClients.Select(NfsMapping.Read)],
             CephIdentities = [.. wire.CephIdentities.Select(BootFactMapping.Read)],
+            FencedGuests = [.. wire.FencedGuests.Select(ResourceId.Parse)],
             EventLogMark = BootFactMapping.Read(wire.EventLogMark),
             LeaseFreeSince = wire.HasLeaseFreeSince ? wire.LeaseFreeSince : null,
             DenialIndex = wire.HasDenialIndex ? wire.DenialIndex : null,

@@ -125,6 +125,27 @@ public sealed class StorageFenceTests
         Assert.NotNull(cluster.TryGive(confirmation));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_fenced_copy_is_a_problem_until_its_node_is_proven_off(bool isUpgraded)
+    {
+        var cluster = Running();
+        var level = isUpgraded ? FeatureLevel.Release06 : FeatureLevel.Release05;
+        cluster.Change(state => state with { RecordedLevel = level });
+        var instance = Instance(cluster)!;
+        cluster.Lose(1);
+        cluster.Give(new StartFence(instance.Boot));
+        Assert.Empty(StorageFences.Problems(cluster.State));
+
+        cluster.Give(StorageFences.Confirmation(cluster.State, instance));
+
+        Assert.Equal(isUpgraded ? ["pve1"] : [], StorageFences.Problems(cluster.State).Select(p => p.Subject).ToArray());
+        var denial = cluster.State.Nodes[instance.Boot.Node].DenialIndex!.Value;
+        cluster.Give(new ProveBoot(new Proof(instance.Boot, ProofKind.Operator, "root", denial)));
+        Assert.Empty(StorageFences.Problems(cluster.State));
+    }
+
     [Fact]
     public void A_fence_device_goes_first_and_an_attempt_is_repeated_only_after_it_has_ended()
     {

@@ -2,11 +2,13 @@ using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drills.Canary;
 using AkkaHa.Devices.Fencing.Hold;
+using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.SelfFence;
+using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Tests.Fencing.Watchdog;
 using AkkaHa.Devices.Watchdog;
 
@@ -97,6 +99,9 @@ public abstract class HoldContract : IAsyncLifetime
     {
         await HoldAsync();
         var counter = Counter;
+        // Without these reports of a daemon, the feeder would do the killing.
+        await using var daemon = Real.Time.CreateTimer(
+            _ => _ = _feeder.SendLeaseAsync(TimeSpan.Zero), null, TimeSpan.Zero, FreezeKeeper.Interval / 4);
 
         Save(_state.Deny(new(2, 4)));
         await PhaseAsync(HoldPhase.Ending);
@@ -105,6 +110,57 @@ public abstract class HoldContract : IAsyncLifetime
         await PhaseAsync(HoldPhase.Over);
         await _watchdog.FedAsync(times: 2);
         Assert.Equal((counter, false), (Counter, _watchdog.HasFired));
+    }
+
+    [Fact]
+    public async Task A_last_guest_in_a_migration_is_frozen_until_its_kill_and_the_host_is_not_reset()
+    {
+        Save(_state with { Permit = _state.Permit! with { Migrating = [Id] } });
+
+        await HoldAsync(isMigrating: true);
+        var counter = Counter;
+        await _watchdog.FedAsync(times: 12);
+        Assert.Equal(StopVerdict.Killed, (await _hypervisor.KillAsync(Id)).Verdict);
+
+        await PhaseAsync(HoldPhase.Over);
+        await _watchdog.FedAsync(times: 2);
+        Assert.Equal((counter, false), (Counter, _watchdog.HasFired));
+    }
+
+    [Fact]
+    public async Task A_held_guest_that_dies_has_crashed_and_the_host_is_not_reset()
+    {
+        var exit = new TaskCompletionSource<GuestExit>();
+        using var watch = _hypervisor.Watch(exited => exit.TrySetResult(exited));
+        await HoldAsync();
+
+        WatchedProcess.Open(_guest)!.Kill();
+
+        Assert.Equal(GuestExitReason.Crashed, (await exit.Task.WaitAsync(Real.Patience)).Reason);
+        await _watchdog.FedAsync(times: 2);
+        await ReleaseAsync();
+        Assert.False(_watchdog.HasFired);
+    }
+
+    [Fact]
+    public async Task Without_a_daemon_the_feeder_kills_a_denied_guest_long_before_the_watchdog_would()
+    {
+        var storage = Directory.CreateDirectory(_watchdog.Folder["share/.akkaha"]).Parent!.FullName;
+        var area = new FileHeartbeatArea(new StorageDefinition("nfs", StorageType.Dir, storage, true), Real.Time);
+        await area.CreateAsync(Uuid, HeartbeatFormat.Header(Uuid));
+        Assert.True(new FreezeFile(RunDirectory).Save(new SavedFreeze(_state, TimeSpan.Zero, [storage])));
+        var process = WatchedProcess.Open(_guest)!;
+        await SendDeadlineAsync(TimeSpan.FromMinutes(1));
+        await _watchdog.FedAsync(times: 8);
+        Assert.False(process.HasExited);
+
+        var voter = new Boot(new NodeName("pve2"), new BootId("b2"));
+        var denial = new HeartbeatRecord(voter, 1, Pulse.Leased) { AsOf = new(2, 4), Denied = [Real.Pve1] };
+        await area.WriteAsync(Uuid, HeartbeatFormat.Offset(slot: 2, copy: 0), HeartbeatFormat.Record(denial));
+        area.Close();
+
+        await process.Exited.WaitAsync(Real.Patience);
+        Assert.False(_watchdog.HasFired);
     }
 
     [Fact]
@@ -154,12 +210,12 @@ public abstract class HoldContract : IAsyncLifetime
         await PhaseAsync(null);
     }
 
-    private async Task HoldAsync()
+    private async Task HoldAsync(bool isMigrating = false)
     {
         await ReleaseAsync();
         await _watchdog.FedAsync(times: 2);
         await _feeder.SendLeaseAsync(await SendDeadlineAsync(TimeSpan.Zero));
-        Assert.Equal([Id], (await PhaseAsync(HoldPhase.Holding))!.Guests);
+        Assert.Equal(isMigrating ? [] : [Id], (await PhaseAsync(HoldPhase.Holding))!.Guests.ToArray());
         await Real.EventuallyAsync(() => _feeder.TryStatusAsync(), status => status?.Reason == "held", "the hold");
     }
 
