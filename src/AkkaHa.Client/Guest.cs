@@ -242,4 +242,11 @@ public sealed record Resource(
 public sealed record FoundGuest(string Name, string Node, string? Id, Guest Guest, IReadOnlyList<string> Losses, string Obstacle);
 
 /// <summary>An unmanaged guest, and whether it runs.</summary>
-public sealed record UnmanagedGuest(FoundGuest Found, bool Running);
+public sealed record UnmanagedGuest(FoundGuest Found, bool Running)
+{
+    /// <summary>The id to add it under: its own, or a free one. Null if it has an obstacle.</summary>
+    public string? NewId { get; init; }
+
+    /// <summary>Whether <c>akkaha add --all</c> would choose it. A guest may be defined on several nodes.</summary>
+    public bool Selected { get; init; }
+}

@@ -38,11 +38,8 @@ export function build(root) {
     h('button', { class: 'primary' }, 'Add'));
   root.append(h('h1', {}, 'Add a guest'), force.element, h('h2', {}, 'Existing guests'), running, h('h2', {}, 'New guest'), form);
   load();
-  let [taken, reserved] = [[], []];
-  const added = [];
   const isTime = seldom(5000);
-  return async ({ status, changed }) => {
-    taken = status.resources.map(r => r.id);
+  return async ({ changed }) => {
     if (!isTime(changed)) return;
     const found = await get('/v1/unmanaged').catch(error => ({ error: error.message }));
     showNew(running, found, () => found.error ? h('p', { class: 'banner warn' }, found.error) : guests(found));
@@ -68,17 +65,13 @@ export function build(root) {
 
   function guests(all) {
     if (all.length === 0) return h('p', {}, 'No unmanaged guests were found.');
-    reserved = all.map(each => each.found.id);
-    // A domain may be defined on several nodes. Its running copy is the one to add.
-    const isChosen = one => all.every(other => other === one || (one.running && !other.running)
-      || other.found.guest.uuid !== one.found.guest.uuid);
-    const addable = all.filter(each => !each.found.obstacle && isChosen(each));
+    const addable = all.filter(each => each.selected);
     const columns = ['Guest', 'State', 'Node', 'Memory', ''];
     return [
-      table('Unmanaged guests', columns, all.map(({ found: f, running }) => row(columns, [
+      table('Unmanaged guests', columns, all.map(({ found: f, running, newId }) => row(columns, [
         f.name, running ? 'running' : 'shut off', f.node, `${f.guest.memoryMib} MiB`,
         f.obstacle || [
-          button(`take-${f.name}`, 'Add to HA', 'admin', () => take([{ found: f, running }])),
+          button(`take-${f.name}`, 'Add to HA', 'admin', () => take([{ found: f, running, newId }])),
           f.losses.length > 0 && h('small', {}, ` Lost at its next start: ${f.losses.join(', ')}.`),
         ],
       ]))),
@@ -88,21 +81,11 @@ export function build(root) {
 
   // Stops at the first refusal, so that its reason stays visible.
   async function take(chosen) {
-    let id;
-    for (const { found, running } of chosen) {
-      id = found.id ?? free();
+    for (const { found, running, newId: id } of chosen) {
       const body = { id, guest: found.guest, node: found.node, takeOver: true, requested: running ? 'started' : 'stopped' };
       if (!await order(`${found.name} added as ${id}`, 'POST', '/v1/resources', { ...body, ...force.body() })) return;
-      added.push(id);
     }
-    location.hash = chosen.length === 1 ? `#/guest/${id}` : '#/';
-  }
-
-  function free() {
-    const used = [...taken, ...reserved, ...added];
-    let number = 100;
-    while (used.includes(`vm:${number}`) || used.includes(`ct:${number}`)) number++;
-    return `vm:${number}`;
+    location.hash = chosen.length === 1 ? `#/guest/${chosen[0].newId}` : '#/';
   }
 
   async function add(event) {

@@ -37,8 +37,7 @@ internal sealed class AutoProtectEffects(CrmContext crm, CrmLog log, CrmObserver
         _isBusy = false;
         if (!MayAct || scan.Report is not { } report)
             return;
-        var found = report.Nodes.SelectMany(node => node.Guests, (node, guest) => (node.Node, guest));
-        var due = Guests.Scanned(log.Projected, [.. found], crm.Now);
+        var due = Guests.Scanned(log.Projected, report.Selection(log.Projected.Resources.Values), crm.Now);
         var check = new ReadinessRequest(due.ConvertAll(add => add.Definition));
         if (!due.IsEmpty)
             Ask(check, reply => new Checked(due, reply as ReadinessReport));

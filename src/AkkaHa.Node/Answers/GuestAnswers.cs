@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using AkkaHa.Client;
+using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
@@ -20,20 +21,24 @@ internal static class GuestAnswers
         [.. r.MayRun.Select(b => b.Node.Value).Distinct()], ToApi(r.Definition));
 
     public static IReadOnlyList<Client.FoundGuest> ToApi(FoundGuestsReport report) =>
+        [.. report.Selection([]).Copies.Select(copy => ToApi(copy, copy.Guest.Obstacle))];
+
+    public static IReadOnlyList<UnmanagedGuest> Unmanaged(GuestSelection selection) =>
     [
-        .. from node in report.Nodes
-           from found in node.Guests
-           select new Client.FoundGuest(
-               found.Name, node.Node.Value, found.HasId ? found.Definition.Id.ToString() : null,
-               ToApi(found.Definition),
-               found.Losses, found.Obstacle ?? ""),
+        .. from copy in selection.Copies
+           let unasked = selection.Choose(copy)
+           let here = selection.Choose(copy, copy.Node)
+           let obstacle = here.Why ?? (here.Copy == copy ? null : $"It runs on {here.Copy.Node}.")
+           select new UnmanagedGuest(ToApi(copy, obstacle), !copy.Guest.IsOff)
+           {
+               NewId = obstacle is null ? selection.Addition(copy).Definition.Id.ToString() : null,
+               Selected = unasked.Obstacle is null && unasked.Copy == copy,
+           },
     ];
 
-    public static IReadOnlyList<Client.UnmanagedGuest> Unmanaged(FoundGuestsReport report) =>
-    [
-        .. ToApi(report).Zip(
-            report.Nodes.SelectMany(node => node.Guests), (api, found) => new Client.UnmanagedGuest(api, !found.IsOff)),
-    ];
+    private static Client.FoundGuest ToApi(FoundCopy copy, string? obstacle) => new(
+        copy.Guest.Name, copy.Node.Value, copy.Guest.HasId ? copy.Guest.Definition.Id.ToString() : null,
+        ToApi(copy.Guest.Definition), copy.Guest.Losses, obstacle ?? "");
 
     public static Guest ToApi(ResourceDefinition definition)
     {

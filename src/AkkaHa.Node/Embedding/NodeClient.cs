@@ -32,8 +32,16 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
         node.AskAsync<FoundGuestsReport, IReadOnlyList<Client.FoundGuest>>(
             () => FoundGuestsRequest.Instance, GuestAnswers.ToApi, stop);
 
-    public Task<IReadOnlyList<UnmanagedGuest>> GetUnmanagedAsync(CancellationToken stop) =>
-        node.AskAsync(() => FoundGuestsRequest.Instance, GuestAnswers.Unmanaged, stop);
+    public async Task<IReadOnlyList<UnmanagedGuest>> GetUnmanagedAsync(CancellationToken stop)
+    {
+        var found = await node.AskAsync(() => FoundGuestsRequest.Instance, (FoundGuestsReport report) => report, stop)
+            .ConfigureAwait(false);
+        // The page polls this, and the list of resources is long.
+        return found.Nodes.TrueForAll(each => each.Guests.IsEmpty) ? [] : await node.AskAsync(
+            () => new ResourceQuery(null),
+            (ResourceReply known) => GuestAnswers.Unmanaged(found.Selection(known.Resources)),
+            stop).ConfigureAwait(false);
+    }
 
     public Task<Committed> AddResourceAsync(NewResource resource, CancellationToken stop) =>
         CommitAsync(

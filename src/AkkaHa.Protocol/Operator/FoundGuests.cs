@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
+using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
 
 namespace AkkaHa.Protocol.Operator;
 
@@ -24,7 +26,11 @@ public sealed record FoundGuestsRequest : IOperatorQuery<FoundGuestsReport>
 /// <param name="Nodes">What each node has found.</param>
 /// <param name="Silent">The nodes that did not answer.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record FoundGuestsReport(ImmutableList<OwnGuests> Nodes, ImmutableList<NodeName> Silent);
+public sealed record FoundGuestsReport(ImmutableList<OwnGuests> Nodes, ImmutableList<NodeName> Silent)
+{
+    internal GuestSelection Selection(IEnumerable<ResourceRecord> resources) =>
+        new(Nodes.SelectMany(node => node.Guests, (node, guest) => new FoundCopy(node.Node, guest)), Silent, resources);
+}
 
 /// <summary>Asks one node for its own unmanaged guests.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]

@@ -282,9 +282,10 @@ public sealed class BrowserTests
     public async Task All_unmanaged_guests_are_added_with_their_own_ids_and_states()
     {
         await using var api = await ServedApi.StartWithNetwork();
+        var running = new FoundGuest("web01", Answers.Definition with { Name = "web01" });
         var off = new FoundGuest("db01", Answers.Definition with { Uuid = Guid.AllBitsSet }) { IsOff = true };
         api.Answer = message => message is FoundGuestsRequest
-            ? new FoundGuestsReport([new(Answers.Node, [new("web01", Answers.Definition), off])], [])
+            ? new FoundGuestsReport([new(Answers.Node, [running, off])], [])
             : Answers.To(message);
         await using var browser = await Browser.SignIn(api.Address, "admin", "secret");
 

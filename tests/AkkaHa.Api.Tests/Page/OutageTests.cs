@@ -105,10 +105,11 @@ public sealed class OutageTests
     {
         await using var api = await ServedApi.StartWithNetwork();
         var added = new ResourceStatus(ResourceId.Vm(7), "mail", "started", "recovery", null, "") { IsBeingAdded = true };
+        var unmanaged = new FoundGuest("<b>db01</b>", Answers.Definition with { Uuid = Guid.AllBitsSet });
         api.Answer = message => message switch
         {
             StatusRequest => Healthy with { Resources = [added] },
-            FoundGuestsRequest => new FoundGuestsReport([new(Pve3, [new("<b>db01</b>", Answers.Definition)])], []),
+            FoundGuestsRequest => new FoundGuestsReport([new(Pve3, [unmanaged])], []),
             _ => Answers.To(message),
         };
         await using var browser = await Browser.SignIn(api.Address, "admin", "secret");

@@ -45,6 +45,6 @@ public sealed class InstallerTests
         Assert.Equal(1, Scan(_guest, hours: 5));
     }
 
-    private int Scan(FoundGuest guest, int hours) =>
-        _protection.Scanned(_cluster.State, [(Cluster.Node(1), guest)], TimeSpan.FromHours(hours)).Count;
+    private int Scan(FoundGuest guest, int hours) => _protection
+        .Scanned(_cluster.State, new([new(Cluster.Node(1), guest)], [], []), TimeSpan.FromHours(hours)).Count;
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
@@ -27,13 +28,10 @@ internal sealed record AddRequest(string? Guest, ResourceId? Id, Func<ResourceDe
 /// <summary>Adopts guests that already exist on a node, after every node has checked them.</summary>
 internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoint, AddRequest request)
 {
-    private sealed record Copy(NodeName Node, FoundGuest Guest);
-
     private sealed record Candidate(FoundGuest Guest, AddResource Command, List<NodeName> AlsoOn);
 
     private const int ProgressStep = 10;
 
-    private readonly HashSet<int> _taken = [];
     private readonly AddedGuests _summary = new();
 
     private bool IsAll => request.Guest is null;
@@ -41,11 +39,14 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
     public async Task<(List<AddResource> Added, int ExitCode)> AddAsync()
     {
         var report = await FindAsync().ConfigureAwait(false);
-        var candidates = await ChooseAsync(report).ConfigureAwait(false);
+        var known = await client.Resources(endpoint, null).ConfigureAwait(false);
+        if (known.IsStale)
+            throw new OperatorException("Nothing was added: this node has no quorum. See: akkaha quorum status");
+        var selection = report.Selection(known.Resources);
+        var candidates = request.Guest is { } wanted
+            ? [Prepare(selection, ChooseOne(selection, wanted) ?? throw NotFound(report, known, wanted))]
+            : ChooseAll(selection);
         var followed = candidates.Select(each => each.Command.Definition).Where(IsFollowed).ToList();
-        if (followed.Count > 0 && report.Nodes.Find(node => !node.KnowsDrivers) is { } older)
-            throw new OperatorException(
-                $"Nothing was added: upgrade AkkaHa on all nodes first, {older.Node} included.");
         var readiness = followed.Count == 0 ? null : await client.Ask(endpoint, new ReadinessRequest([.. followed]))
             .ConfigureAwait(false);
         var (added, code) = (new List<AddResource>(), ExitCodes.Ok);
@@ -55,7 +56,11 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
         foreach (var (index, candidate) in candidates.Index())
         {
             foreach (var next in candidates.Take(submissions.Count..(index + atOnce)))
-                submissions.Add(request.IsDryRun || (IsAll && IsStuck(next, ChecksOf(next))) ? null : SubmitAsync(next));
+            {
+                var isSkipped = request.IsDryRun || (IsAll && IsStuck(next, ChecksOf(next)));
+                submissions.Add(isSkipped ? null : SubmitAsync(next, selection));
+            }
+
             if (index > 0 && index % ProgressStep == 0 && !request.IsDryRun)
                 Console.Error.WriteLine($"{index} of {candidates.Count} guests done");
             try
@@ -79,12 +84,6 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
             Console.WriteLine($"Guests added: {added.Count}.");
         return (added, code);
     }
-
-    public static string? DataLossRefusal(ResourceDefinition guest, bool isAccepted) =>
-        !isAccepted && guest.Driver is { AcceptsDataLoss: true }
-            ? "Its disks are replicated, so a failover loses the writes since the last replication. "
-                + "To accept that, repeat the command with --replicated."
-            : null;
 
     // Each batch makes every node scan all its guests, so larger batches are cheaper. But the CRM checks one guest
     // after another, and must read its voters' answers in time to keep its authority.
@@ -141,7 +140,8 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
     }
 
     // Another 'akkaha add' may have chosen the same free id at the same time.
-    private async Task<(AddResource Command, CommandAccepted Entry)> SubmitAsync(Candidate candidate)
+    private async Task<(AddResource Command, CommandAccepted Entry)> SubmitAsync(
+        Candidate candidate, GuestSelection selection)
     {
         for (var command = candidate.Command; ;)
         {
@@ -155,10 +155,10 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
                 var (guest, known) = (command.Definition, await client.Resources(endpoint, null).ConfigureAwait(false));
                 if (!known.Resources.Exists(other => other.Id == guest.Id && other.Definition.Uuid != guest.Uuid))
                     throw;
-                lock (_taken)
+                lock (selection)
                 {
-                    _taken.UnionWith(known.Resources.Select(resource => resource.Id.Number));
-                    command = command with { Definition = guest with { Id = FoundGuest.TakeFreeId(_taken) } };
+                    var id = selection.TakeFreeId(known.Resources.Select(resource => resource.Id));
+                    command = command with { Definition = guest with { Id = id } };
                 }
             }
         }
@@ -198,8 +198,6 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
             Console.WriteLine($"  {line}");
     }
 
-    private static bool IsShared(Copy copy) => copy.Guest.Definition.Driver is { IsShared: true };
-
     private static bool IsFollowed(ResourceDefinition guest) => guest.Driver is { IsFollowed: true };
 
     private async Task<FoundGuestsReport> FindAsync()
@@ -218,41 +216,26 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
         }
     }
 
-    private async Task<List<Candidate>> ChooseAsync(FoundGuestsReport report)
+    private GuestChoice? ChooseOne(GuestSelection selection, string wanted)
     {
-        var all = report.Nodes.SelectMany(node => node.Guests, (node, guest) => new Copy(node.Node, guest)).ToList();
-        var known = await client.Resources(endpoint, null).ConfigureAwait(false);
-        if (known.IsStale)
-            throw new OperatorException("Nothing was added: this node has no quorum. See: akkaha quorum status");
-        all.RemoveAll(copy => known.Resources.Exists(each => !each.Removed && copy.Guest.IsSameAs(each.Definition)));
-        _taken.UnionWith(known.Resources.Select(resource => resource.Id.Number));
-        _taken.UnionWith(all.Where(copy => copy.Guest.HasId).Select(copy => copy.Guest.Definition.Id.Number));
-        if (request.Guest is { } wanted)
-        {
-            var meant = all.FindAll(copy => copy.Guest.Name == wanted) is { Count: > 0 } named
-                ? named
-                : all.FindAll(copy => IsShared(copy)
-                    ? copy.Guest.Definition.Id.Number == request.Id?.Number
-                    : copy.Guest.HasId && copy.Guest.Definition.Id == request.Id);
-            bool IsWanted(ResourceRecord each) =>
-                !each.Removed
-                    && (each.Definition.Name == wanted || wanted == $"{each.Id}" || wanted == $"{each.Id.Number}");
-            if (meant.Count == 0 && known.Resources.Find(IsWanted) is { } managed)
-                throw new FormatException(
-                    $"{wanted} is already managed as {managed.Id}. Use 'akkaha set' to change it.");
-            return meant.Count == 0
-                ? throw new FormatException(NotFound(report, wanted, request.Id))
-                : [Choose(meant, report)];
-        }
+        var meant = selection.Copies.FindAll(copy => copy.Guest.Name == wanted) is { IsEmpty: false } named
+            ? named
+            : selection.Copies.FindAll(copy => copy.IsNumbered
+                ? copy.Guest.Definition.Id.Number == request.Id?.Number
+                : copy.Guest.HasId && copy.Guest.Definition.Id == request.Id);
+        if (meant.Count(copy => copy.IsNumbered) > 1)
+            throw new FormatException($"Several guests are named '{wanted}'. Give the id that 'akkaha add' lists.");
+        return meant.IsEmpty ? null : selection.Choose(meant[0], request.Node, request.AcceptsDataLoss);
+    }
 
+    private List<Candidate> ChooseAll(GuestSelection selection)
+    {
         List<Candidate> candidates = [];
-        var byGuest = all.GroupBy(copy => IsShared(copy) ? copy.Guest.Definition.Id.ToString() : copy.Guest.Name);
-        foreach (var copies in byGuest.OrderBy(same => same.Key, StringComparer.Ordinal))
+        foreach (var choice in selection.ChooseAll(request.Node, request.AcceptsDataLoss))
         {
             try
             {
-                if (request.Node is null || copies.Any(copy => copy.Node == request.Node))
-                    candidates.Add(Choose([.. copies], report));
+                candidates.Add(Prepare(selection, choice));
             }
             catch (FormatException e)
             {
@@ -263,41 +246,37 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
         return candidates;
     }
 
-    /// <summary>Picks the running copy, or else the only one.</summary>
-    /// <exception cref="FormatException">The choice is ambiguous, or the guest cannot be added.</exception>
-    private Candidate Choose(List<Copy> copies, FoundGuestsReport report)
+    /// <summary>Applies the command's options to the chosen copy.</summary>
+    /// <exception cref="FormatException">The guest cannot be added, or not with these options.</exception>
+    private Candidate Prepare(GuestSelection selection, GuestChoice choice)
     {
-        static string Nodes(List<Copy> copies) => string.Join(" and ", copies.Select(copy => copy.Node));
-        var name = copies[0].Guest.Name;
-        var isShared = copies.TrueForAll(IsShared);
-        if (isShared && copies.Count > 1)
-            throw new FormatException($"Several guests are named '{name}'. Give the id that 'akkaha add' lists.");
-        if (isShared && request.Id is { } other && other.Number != copies[0].Guest.Definition.Id.Number)
-            throw new FormatException($"{name} keeps its Proxmox id {copies[0].Guest.Definition.Id}. Leave out --id.");
-        var running = copies.FindAll(copy => !copy.Guest.IsOff);
-        if (running.Count > 1)
-            throw new FormatException(
-                $"'{name}' runs more than once: on {Nodes(running)}. Shut all but one down first.");
-        var meant = running.Count == 1 ? running : copies.FindAll(copy => copy.Node == (request.Node ?? copy.Node));
-        if (meant is not [var (node, guest)])
-            throw new FormatException(
-                $"{name} is defined on {Nodes(copies)}. Name the definition to keep with --on NODE.");
-        var refused = $"{name} {(guest.IsOff ? "is defined" : "runs")} on {node} and was not added.";
-        if (!isShared && guest.IsOff && !report.Silent.IsEmpty && request.Node is null)
-            throw new FormatException(
-                $"{refused} {string.Join(", ", report.Silent)} did not answer, and may run it or have a newer "
-                + $"definition. If you are sure that neither is the case, repeat the command with --on {node}.");
-        if ((guest.Obstacle ?? DataLossRefusal(guest.Definition, request.AcceptsDataLoss)) is { } obstacle)
+        var (copy, guest) = (choice.Copy, choice.Copy.Guest);
+        var refused = choice.Obstacle is ChoiceObstacle.RunsTwice or ChoiceObstacle.DefinedTwice
+            ? $"{guest.Name} was not added."
+            : $"{guest.Name} {(guest.IsOff ? "is defined" : "runs")} on {copy.Node} and was not added.";
+        if (copy.IsNumbered && request.Id is { } other && other.Number != guest.Definition.Id.Number)
+            throw new FormatException($"{guest.Name} keeps its Proxmox id {guest.Definition.Id}. Leave out --id.");
+        if (choice.Why is { } obstacle)
             throw new FormatException($"{refused} {obstacle}");
         var definition = request.Change(guest.Definition);
         if (IsFollowed(definition) && !definition.HasHardwareOf(guest.Definition))
-            throw new FormatException(
-                $"{refused} Its hardware is set {(isShared ? "in Proxmox" : "with 'virsh edit'")}, not with options of 'add'.");
-        var id = (isShared ? null : request.Id) ?? (guest.HasId ? definition.Id : FoundGuest.TakeFreeId(_taken));
-        var state = request.State ?? (guest.IsOff ? RequestedState.Stopped : RequestedState.Started);
-        var alsoOn = copies.Where(copy => copy.Node != node && copy.Guest.Definition.Uuid == definition.Uuid);
-        var command = new AddResource(definition with { Id = id }, state) { Node = node };
-        return new Candidate(guest, command, [.. alsoOn.Select(copy => copy.Node)]);
+        {
+            var where = copy.IsNumbered ? "in Proxmox" : "with 'virsh edit'";
+            throw new FormatException($"{refused} Its hardware is set {where}, not with options of 'add'.");
+        }
+
+        var command = selection.Addition(copy with { Guest = guest with { Definition = definition } }, request.Id);
+        var alsoOn = from each in choice.Others where each.Guest.Definition.Uuid == definition.Uuid select each.Node;
+        return new Candidate(guest, command with { Requested = request.State ?? command.Requested }, [.. alsoOn]);
+    }
+
+    private FormatException NotFound(FoundGuestsReport report, ResourceReply known, string wanted)
+    {
+        bool IsWanted(ResourceRecord each) => !each.Removed
+            && (each.Definition.Name == wanted || wanted == $"{each.Id}" || wanted == $"{each.Id.Number}");
+        return new(known.Resources.Find(IsWanted) is { } managed
+            ? $"{wanted} is already managed as {managed.Id}. Use 'akkaha set' to change it."
+            : NotFound(report, wanted, request.Id));
     }
 
     // On a Proxmox host, the guest's configuration file allows a more specific message.

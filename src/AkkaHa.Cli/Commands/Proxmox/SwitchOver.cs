@@ -1,7 +1,7 @@
 using System.Text.Json;
-using AkkaHa.Cli.Commands.Guests;
 using AkkaHa.Cli.Commands.Placement;
 using AkkaHa.Cli.Import;
+using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
@@ -24,7 +24,7 @@ internal sealed class SwitchOver(OperatorClient client, NodeEndpoint endpoint, S
         var (view, policy) = (steps.ReadQuorate(), Policy());
         var ha = ProxmoxHa.Read(HaDirectory, await SwitchSteps.Nodes(client, endpoint).ConfigureAwait(false));
         var known = await client.Resources(endpoint, null).ConfigureAwait(false);
-        var guests = await Plan(view, ha, acceptsDataLoss).ConfigureAwait(false);
+        var guests = await Plan(view, ha, known, acceptsDataLoss).ConfigureAwait(false);
         // ha-manager still lists the guests that an interrupted run has added, as ignored.
         var all = view.HaResources.Select(IdOf).Intersect(known.Resources.Select(guest => guest.Id))
             .Union(guests.Select(guest => guest.Definition.Id)).ToList();
@@ -61,30 +61,35 @@ internal sealed class SwitchOver(OperatorClient client, NodeEndpoint endpoint, S
             .ConfigureAwait(false);
     }
 
-    private async Task<List<AddResource>> Plan(ProxmoxView view, ProxmoxHa ha, bool acceptsDataLoss)
+    private async Task<List<AddResource>> Plan(
+        ProxmoxView view, ProxmoxHa ha, ResourceReply known, bool acceptsDataLoss)
     {
         var report = await client.Ask(endpoint, FoundGuestsRequest.Instance).ConfigureAwait(false);
         var storages = (await client.Ask(endpoint, StorageStatusRequest.Instance).ConfigureAwait(false)).Storages;
-        var found = report.Nodes.SelectMany(node => node.Guests, (_, guest) => guest.Definition).ToList();
+        // That ha-manager has a guest is the obstacle which this command removes.
+        var released =
+            from copy in report.Selection(known.Resources).Copies
+            where copy.IsNumbered
+            select copy with { Guest = copy.Guest with { Obstacle = ObstacleOf(copy.Guest.Definition) } };
+        var found = new GuestSelection(released, report.Silent, []).ChooseAll(acceptsDataLoss: acceptsDataLoss)
+            .ToDictionary(choice => choice.Copy.Guest.Definition.Id);
         var (guests, problems, states) = (new List<AddResource>(), new List<string>(), ManagerStates());
         foreach (var resource in view.HaResources.Where(resource => view.IsHaManaged(IdOf(resource))))
         {
             var (id, settings) = (IdOf(resource), ha.Of(IdOf(resource)));
-            var guest = found.Find(each => each.Id == id && each.Driver?.Name == DriverDefinition.Proxmox);
-            var problem = guest is null ? "AkkaHa has it already, or does not run on its node. See: akkaha status"
+            var choice = found.GetValueOrDefault(id);
+            var problem = choice is null ? "AkkaHa has it already, or does not run on its node. See: akkaha status"
                 : view.Guests.GetValueOrDefault(id)?.Lock is { } held ? $"Proxmox has locked it ({held})."
                 : states.GetValueOrDefault(id.ToString()) is { } state and not ("started" or "stopped")
                     ? $"It is in the state '{state}'. See: ha-manager status"
-                : !storages.IsEmpty && guest.Disks.Find(d => !storages.Exists(s => s.Storage == d.Storage)) is { } disk
-                    ? $"The storage of {disk.Path} is not configured. Add it: akkaha config edit"
-                : guest.Driver!.BoundBecause ?? ExistingGuests.DataLossRefusal(guest, acceptsDataLoss);
+                : choice.Why;
             if (problem is not null)
             {
                 problems.Add($"{id}: {problem}");
                 continue;
             }
 
-            var definition = guest! with
+            var definition = choice!.Copy.Guest.Definition with
             {
                 Group = settings.Group?.Name,
                 Failback = settings.Failback,
@@ -94,12 +99,17 @@ internal sealed class SwitchOver(OperatorClient client, NodeEndpoint endpoint, S
             var requested = StateOf(resource) is "stopped" or "disabled"
                 ? RequestedState.Stopped
                 : RequestedState.Started;
-            guests.Add(new(definition, requested) { Node = definition.Driver!.Source });
+            guests.Add(new(definition, requested) { Node = choice.Copy.Node });
         }
 
         return problems.Count == 0
             ? guests
             : throw new InvalidOperationException(string.Join("\n  ", problems.Prepend("Nothing was changed.")));
+
+        string? ObstacleOf(ResourceDefinition guest) =>
+            !storages.IsEmpty && guest.Disks.Find(d => !storages.Exists(s => s.Storage == d.Storage)) is { } disk
+                ? $"The storage of {disk.Path} is not configured. Add it: akkaha config edit"
+                : guest.Driver!.BoundBecause;
     }
 
     private async Task Transfer(List<AddResource> guests, ProxmoxView before, CancellationToken stop)

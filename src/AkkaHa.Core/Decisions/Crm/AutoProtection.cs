@@ -27,7 +27,7 @@ internal sealed class AutoProtection
     // Longer than most installations. After that, someone has probably forgotten the CD.
     private static readonly TimeSpan InstallationTime = TimeSpan.FromHours(2);
 
-    private sealed record Entry(NodeName Node, FoundGuest Guest, TimeSpan Since)
+    private sealed record Entry(FoundCopy Copy, TimeSpan Since)
     {
         public (SkipKind Kind, string Reason) Status { get; init; } =
             (SkipKind.Waiting, "It has not run long enough yet.");
@@ -38,24 +38,20 @@ internal sealed class AutoProtection
 
         public TimeSpan? InstallingSince { get; init; }
 
-        // Names are not unique on a platform that numbers its guests.
-        private bool IsNumbered => Guest.Definition.Driver is { IsShared: true };
-
-        public string Subject => IsNumbered ? $"{Guest.Definition.Id}" : Guest.Name;
-
-        public string Title => IsNumbered ? GuestTitles.Of(Guest.Definition) : Guest.Name;
+        public string Title => Copy.IsNumbered ? GuestTitles.Of(Copy.Guest.Definition) : Copy.Title;
     }
 
     private SortedDictionary<Guid, Entry> _running = [];
 
     public IEnumerable<SkippedGuest> Skipped =>
-        _running.Values.Select(each => new SkippedGuest(each.Title, each.Node, each.Status.Kind, each.Status.Reason));
+        from entry in _running.Values
+        select new SkippedGuest(entry.Title, entry.Copy.Node, entry.Status.Kind, entry.Status.Reason);
 
     public IEnumerable<Problem> Problems =>
         from entry in _running.Values
         where entry.Status.Kind == SkipKind.Unsuitable
-        let text = $"{entry.Title} on {entry.Node} cannot be protected. {entry.Status.Reason}"
-        select new Problem(ProblemKinds.GuestUnprotected, entry.Subject, text) { Node = entry.Node };
+        let text = $"{entry.Title} on {entry.Copy.Node} cannot be protected. {entry.Status.Reason}"
+        select new Problem(ProblemKinds.GuestUnprotected, entry.Copy.Title, text) { Node = entry.Copy.Node };
 
     public static bool IsActive(ClusterState state) => state is { IsArmed: true, Shutdown: null };
 
@@ -71,38 +67,35 @@ internal sealed class AutoProtection
     }
 
     /// <summary>Takes the result of a scan, and returns the guests that the other nodes should check now.</summary>
-    public ImmutableList<AddResource> Scanned(
-        ClusterState state, IReadOnlyList<(NodeName Node, FoundGuest Guest)> found, TimeSpan now)
+    public ImmutableList<AddResource> Scanned(ClusterState state, GuestSelection found, TimeSpan now)
     {
-        var managed =
-            state.Resources.Values.Where(guest => !guest.Removed).Select(guest => guest.Definition.Uuid).ToHashSet();
-        var (before, due) = (_running, new List<Entry>());
+        var (before, due) = (_running, new List<AddResource>());
         _running = [];
-        var running = found.Where(each => !each.Guest.IsOff && (state.Options.AutoProtect || each.Guest.IsTagged))
-            .GroupBy(each => each.Guest.Definition.Uuid);
-        foreach (var copies in running.Where(copies => !managed.Contains(copies.Key)))
+        foreach (var choice in found.ChooseAll())
         {
-            var (node, guest) = copies.First();
-            var entry = before.TryGetValue(copies.Key, out var known) && !known.IsExempt
-                ? known with { Node = node, Guest = guest }
-                : new Entry(node, guest, now);
+            var guest = choice.Copy.Guest;
+            if (guest.IsOff || !(state.Options.AutoProtect || guest.IsTagged))
+                continue;
+            var entry = before.TryGetValue(guest.Definition.Uuid, out var known) && !known.IsExempt
+                ? known with { Copy = choice.Copy }
+                : new Entry(choice.Copy, now);
             var isDue = (guest.IsTagged || now - entry.Since >= state.Options.AutoProtectAfter) && now >= entry.RetryAt;
             var isInstalling = guest.IsInstaller && !WasRemoved(state, guest);
             if (Exemption(state, guest) is { } exemption)
                 entry = Exempted(entry, exemption, isInstalling ? known?.InstallingSince ?? now : null, now);
-            else if (isDue && Obstacle(guest, copies.Count()) is { } obstacle)
+            else if (isDue && (choice.Why ?? Losses(guest)) is { } obstacle)
                 entry = entry with { Status = (SkipKind.Unsuitable, obstacle) };
             else if (isDue)
-                due.Add(entry);
-            _running[copies.Key] = entry;
+                due.Add(found.Addition(choice.Copy));
+            _running[guest.Definition.Uuid] = entry;
         }
 
-        return Additions(state, due, found.Select(each => each.Guest));
+        return [.. due];
     }
 
     /// <summary>False if the option that chose the guest was switched off since the scan.</summary>
     public bool IsWanted(ClusterState state, AddResource add) =>
-        state.Options.AutoProtect || _running.GetValueOrDefault(add.Definition.Uuid) is { Guest.IsTagged: true };
+        state.Options.AutoProtect || _running.GetValueOrDefault(add.Definition.Uuid) is { Copy.Guest.IsTagged: true };
 
     /// <summary>Why a guest cannot be added after all, given what each host has found that it cannot run.</summary>
     public static string? Refusal(
@@ -126,20 +119,6 @@ internal sealed class AutoProtection
                 entry with { Status = (SkipKind.Unsuitable, refusal), RetryAt = now + RetryPause };
     }
 
-    private static ImmutableList<AddResource> Additions(
-        ClusterState state, List<Entry> due, IEnumerable<FoundGuest> found)
-    {
-        var taken = found.Where(guest => guest.HasId).Select(guest => guest.Definition.Id).Concat(state.Resources.Keys)
-            .Select(id => id.Number).ToHashSet();
-        return
-        [
-            .. from entry in due
-               let id = entry.Guest.HasId ? entry.Guest.Definition.Id : FoundGuest.TakeFreeId(taken)
-               select new AddResource(
-                   entry.Guest.Definition with { Id = id }, RequestedState.Started) { Node = entry.Node },
-        ];
-    }
-
     private static string? Exemption(ClusterState state, FoundGuest guest) =>
         WasRemoved(state, guest) ? "It was removed with 'akkaha remove'." : guest.Exemption;
 
@@ -155,13 +134,6 @@ internal sealed class AutoProtection
         InstallingSince = installingSince,
     };
 
-    private static string? Obstacle(FoundGuest guest, int copies) => guest switch
-    {
-        _ when copies > 1 => "It runs on several nodes.",
-        { Obstacle: { } obstacle } => obstacle,
-        { Definition.Driver.AcceptsDataLoss: true } =>
-            $"A failover would lose its latest writes. To accept that: akkaha add {guest.Definition.Id} --replicated",
-        { Losses.IsEmpty: false } => $"At its next start it would lose: {string.Join(", ", guest.Losses)}.",
-        _ => null,
-    };
+    private static string? Losses(FoundGuest guest) =>
+        guest.Losses.IsEmpty ? null : $"At its next start it would lose: {string.Join(", ", guest.Losses)}.";
 }

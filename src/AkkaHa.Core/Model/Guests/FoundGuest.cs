@@ -39,13 +39,6 @@ public sealed record FoundGuest(string Name, ResourceDefinition Definition)
         managed.Uuid == Definition.Uuid && managed.Name == Definition.Name
         && (Definition.Driver is not { IsShared: true } || managed.Id == Definition.Id);
 
-    /// <summary>The lowest id whose number is not taken. It takes that number.</summary>
-    internal static ResourceId TakeFreeId(HashSet<int> taken)
-    {
-        const int FirstNumber = 100;
-        return ResourceId.Vm(Enumerable.Range(FirstNumber, taken.Count + 1).First(taken.Add));
-    }
-
     /// <summary>The id in a hypervisor's guest name, such as <c>vm-100</c> or <c>100</c>.</summary>
     public static ResourceId? IdOf(string name) =>
         ResourceId.TryParse(name.Replace('-', ':'), out var id) || ResourceId.TryParse("vm:" + name, out id)
