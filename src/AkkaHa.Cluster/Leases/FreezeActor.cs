@@ -46,8 +46,8 @@ internal sealed class FreezeActor : TimedActor
 
     private static string Describe(LocalNode node, GuestHold hold, DateTimeOffset now)
     {
-        string Clock(TimeSpan bootTime) =>
-            (now + (bootTime - node.BootTime())).UtcDateTime.ToString("HH:mm:ss 'UTC'", CultureInfo.InvariantCulture);
+        string Clock(TimeSpan bootTime) => (now + (bootTime - node.BootTime())).UtcDateTime
+            .ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture);
         return $"{node.Self} has held {string.Join(", ", hold.Guests)} since {Clock(hold.Since)}. A held guest is paused, "
             + "and continues when quorum returns. It is killed if the other nodes have taken it over, or else at "
             + Clock(hold.Until);
