@@ -79,6 +79,9 @@ public sealed record StorageDefinition(string Name, StorageType Type, string Pat
     /// <summary>Whether its NFSv4 server or Ceph cluster is told when a node is powered off.</summary>
     public bool ReleasesLocks { get; init; } = true;
 
+    /// <summary>Whether a fence device reads this node's power, without which its locks are never released.</summary>
+    internal bool IsNodePowerRead { get; init; }
+
     /// <summary>Whether it can keep owner records, its own and those of other storages.</summary>
     public bool KeepsRecords => IsShared && (HasFiles || (Ceph is not null && RecordsIn is null));
 

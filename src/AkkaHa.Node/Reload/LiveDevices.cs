@@ -4,6 +4,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Devices;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Storage;
+using AkkaHa.Node.Checks;
 using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Node.Reload;
@@ -31,7 +32,10 @@ internal sealed class LiveDevices
 
     public LiveList<StorageDefinition> OwnStorages => new(() => Probes.Select(probe => probe.Storage));
 
-    public LiveList<StorageDefinition> AllStorages => new(() => Settings.Storages.Values.Select(s => s.Definition));
+    public LiveList<StorageDefinition> AllStorages =>
+        new(() => Settings.Storages.Values.Select(s => s.Definition with { IsNodePowerRead = IsPowerRead }));
+
+    private bool IsPowerRead => !NfsLockCheck.Of(Settings, Fences).Unreadable.Contains(Settings.Node);
 
     /// <summary>Creates all devices before it replaces any, so that a failure changes nothing.</summary>
     /// <returns>Whether the fence devices are new.</returns>

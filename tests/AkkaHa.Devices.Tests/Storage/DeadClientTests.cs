@@ -32,6 +32,24 @@ public sealed class DeadClientTests : IDisposable
         Assert.Equal(isLocked, ImageLocks.AreUsed(image, [storage], mounts));
     }
 
+    [Theory]
+    [InlineData("vers=4.2", true, true, true)]
+    [InlineData("vers=4.1", true, true, true)]
+    [InlineData("vers=4.2", false, true, false)]
+    [InlineData("vers=4.2", true, false, false)]
+    [InlineData("vers=4.2,sec=krb5", true, true, false)]
+    [InlineData("vers=4.0", true, true, false)]
+    [InlineData("vers=3", true, true, false)]
+    public void An_image_on_NFS_is_locked_wherever_the_lock_of_a_dead_node_can_be_released(
+        string options, bool isPowerRead, bool releasesLocks, bool isLocked)
+    {
+        var storage = StorageDefinition.Create("vms", StorageType.Nfs, "/vms")
+            with { IsNodePowerRead = isPowerRead, ReleasesLocks = releasesLocks };
+        string[] mounts = [$"nas:/vms /vms nfs4 rw,{options},proto=tcp,addr=192.0.2.1 0 0"];
+
+        Assert.Equal(isLocked, ImageLocks.AreUsed("/vms/100.raw", [storage], mounts));
+    }
+
     [Fact]
     public void An_update_that_stalls_blocks_no_other_and_cannot_overwrite_it()
     {

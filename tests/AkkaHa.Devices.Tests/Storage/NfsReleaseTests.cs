@@ -18,6 +18,7 @@ public sealed class NfsReleaseTests
             Assert.Equal("ok", await lab.AskAsync(host, command));
         Assert.Equal("file.locking=on", await lab.AskAsync(1, "locking canary"));
         Assert.Equal("file.locking=off", await lab.AskAsync(1, "locking guest"));
+        Assert.Equal("file.locking=on", await lab.AskAsync(1, "locking fenced"));
         var client = await lab.AskAsync(2, "nfs-client");
         await lab.CutPowerAsync(2);
 

@@ -18,7 +18,8 @@ internal static class StorageFailoverCheck
         var devices = new DeviceFactory(SystemClock.Instance, new ToolRunner(SystemClock.Instance));
         var locks = NfsLockCheck.Of(settings, devices.FenceLevels(settings));
         var readsPower = !locks.Unreadable.Contains(settings.Node);
-        return settings.OwnStorages.Where(storage => storage.IsShared).SelectMany(Findings).OfType<Finding>();
+        return settings.OwnStorages.Where(storage => storage.IsShared)
+            .SelectMany(storage => Findings(storage with { IsNodePowerRead = readsPower })).OfType<Finding>();
 
         Finding?[] Findings(StorageDefinition storage) => storage.CephLogin is not null
             ? [OfCeph(storage, settings.Drivers), CephReleaseCheck.Of(storage, new CephScanner(), readsPower)]
@@ -44,7 +45,7 @@ internal static class StorageFailoverCheck
             return null;
         if (locks.ProblemOf(storage, mount) is { } problem)
             return ProblemCheck.ToFinding(problem);
-        var text = locks.HasLocks(storage, mount)
+        var text = locks.HasLocks(storage, mount) || ImageLocks.AreReleasable(storage, mount)
             ? "AkkaHa releases a node's image locks once it reads off. A power-off drill shows whether the server complies."
             : "AkkaHa leaves no lock or delegation on the server that would delay a failover.";
         return new Finding(false, $"{NfsLockCheck.Title(storage, mount)}: {text}");

@@ -135,7 +135,7 @@ internal sealed class StorageClientProgram
         ["fingerprints", var vm] => await FingerprintsAsync(vm),
         ["write", var vm] => await WriteAsync(Guest(vm)),
         ["lock", var vm] => await WriteAsync(Guest(vm), alwaysLocks: true),
-        ["locking", var kind] => Locking(Guest("101") with { IsCanary = kind == "canary" }),
+        ["locking", var kind] => Locking(Guest("101") with { IsCanary = kind == "canary" }, kind == "fenced"),
         ["nfs-client"] => JsonSerializer.Serialize(new NfsLocks(_storages, Real.Time).OwnClients.Single()),
         ["release", var seconds, .. var client] => await ReleaseAsync(string.Join(' ', client), int.Parse(seconds)),
         ["ceph-clients"] => string.Join(' ', (await Ceph.ScanAsync()).Select(client => client.Name)),
@@ -170,9 +170,10 @@ internal sealed class StorageClientProgram
     }
 
     /// <summary>The lock option that the qemu driver gives a guest on a node that also has a locking driver.</summary>
-    private string Locking(VmDefinition guest)
+    private string Locking(VmDefinition guest, bool isPowerRead)
     {
-        var settings = new QemuSettings(_node, "/run") { Storages = _storages, LocksCanaries = true };
+        var storages = _storages.ConvertAll(storage => storage with { IsNodePowerRead = isPowerRead });
+        var settings = new QemuSettings(_node, "/run") { Storages = storages, LocksCanaries = true };
         return new QemuProgram(settings, Real.Tools).Command(guest, new GuestFiles("/run", guest.GuestName)).Arguments
             .SelectMany(argument => argument.Split(',')).Single(option => option.Contains("locking", StringComparison.Ordinal));
     }
