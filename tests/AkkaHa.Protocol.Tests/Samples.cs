@@ -488,7 +488,10 @@ internal static class Samples
         new ReopenSession(_session),
         new GuestSearch(_session, [_definition], [_definition], 41) { Round = 17 },
         new DiskIdentityRequest([new DiskDefinition("san", "/dev/disk/by-id/wwn-1") { Format = DiskFormat.Vmdk }]),
-        new DiskSights(ImmutableDictionary<string, ImmutableArray<DiskIdentity>>.Empty.Add("/dev/disk/by-id/wwn-1", [new DiskIdentity("nbd vm-100", ["san1"]) { IsBelow = true, Path = "/vm/100.raw" }])),
+        new DiskSights(ImmutableDictionary<string, ImmutableArray<DiskIdentity>>.Empty.Add("/dev/disk/by-id/wwn-1", [new DiskIdentity("nbd vm-100", ["san1"]) { IsBelow = true, Path = "/vm/100.raw" }]))
+        {
+            Bindings = ImmutableDictionary<string, string>.Empty.Add("/srv/100.raw", "It is local."),
+        },
         new KnownGuestsRequest(4711),
         new KnownGuests(4712, [_definition]),
         new GuardReport(_boot, -7, IsEnforcing: true, [_vm]),
