@@ -39,11 +39,12 @@ internal sealed class DriverServices : IAsyncDisposable
     private readonly List<PlatformMonitor> _platforms;
     private readonly ReadinessMonitor _readiness;
     private readonly FingerprintMonitor _disks;
+    private readonly ReplacedImageMonitor _images;
     private readonly List<IDriverReports> _reports;
     private readonly NodeName _self;
     private readonly Task _running;
 
-    public DriverServices(DriverContext node, IHypervisor drivers, IVmHost host, DiskFingerprinter fingerprinter)
+    public DriverServices(DriverContext node, IHypervisor drivers, VmHost host, DiskFingerprinter fingerprinter)
     {
         (_self, _reports) = (node.Self, [.. DriverSet.Members(drivers).OfType<IDriverReports>()]);
         _shared = [.. DriverSet.Members(drivers).Select(driver => driver.Definitions).OfType<ISharedDefinitions>()];
@@ -54,6 +55,7 @@ internal sealed class DriverServices : IAsyncDisposable
         {
             IsPlatformDown = () => PlatformProblems.Any(problem => problem.Guest is null),
         };
+        _images = new ReplacedImageMonitor(node, host.ReplacedImages, () => _readiness.Guests);
         _syncs =
         [
             .. from driver in DriverSet.Members(drivers)
@@ -67,6 +69,7 @@ internal sealed class DriverServices : IAsyncDisposable
                 .. _syncs.Select(sync => sync.RunAsync(_stop.Token)),
                 .. _platforms.Select(platform => platform.RunAsync(_stop.Token)),
                 _readiness.RunAsync(_stop.Token),
+                _images.RunAsync(_stop.Token),
             ]);
     }
 
@@ -90,6 +93,7 @@ internal sealed class DriverServices : IAsyncDisposable
                 ? new Problem(ProblemKinds.NoFailover, $"{guest}", problem.Text) { Node = _self }
                 : new Problem(ProblemKinds.HypervisorDown, _self.Value, problem.Text) { Node = _self }).ToList();
             var isDown = problems.Exists(problem => problem.Kind == ProblemKinds.HypervisorDown);
+            problems.AddRange(_images.Problems);
             return isDown ? problems : problems.Concat(_syncs.SelectMany(sync => sync.Problems));
         }
     }

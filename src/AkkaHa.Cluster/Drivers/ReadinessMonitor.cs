@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using AkkaHa.Cluster.Lrm;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.State;
 using AkkaHa.Devices.Drivers.Migration;
 using AkkaHa.Devices.Hypervisors;
 
@@ -25,6 +26,8 @@ internal sealed class ReadinessMonitor(
 
     public ImmutableSortedDictionary<ResourceId, string> CannotReceive { get; private set; } =
         ImmutableSortedDictionary<ResourceId, string>.Empty;
+
+    public ImmutableList<ResourceRecord> Guests => _guests.All;
 
     /// <summary>While this returns true, earlier passed checks do not count.</summary>
     public Func<bool> IsPlatformDown { get; init; } = () => false;

@@ -28,13 +28,17 @@ internal static class HealthDuties
 
     /// <summary>
     /// Drops the checks of guests whose storage the node cannot reach. A reset cannot help them, and
-    /// <c>on-storage-failure</c> applies instead.
+    /// <c>on-storage-failure</c> applies instead. A guest with a replaced disk must not be killed as hung either.
     /// </summary>
     public static ImmutableSortedDictionary<ResourceId, HealthCheck> WithStorage(
-        ImmutableSortedDictionary<ResourceId, HealthCheck> checks, ClusterState state, NodeReport? report) =>
-        report?.Storages.Where(s => !s.Value.IsReachable).Select(s => s.Key).ToList() is { Count: > 0 } down
-            ? checks.RemoveRange(checks.Keys.Where(id => state.Resources[id].Running.Storages.Any(down.Contains)))
-            : checks;
+        ImmutableSortedDictionary<ResourceId, HealthCheck> checks, ClusterState state, NodeReport? report)
+    {
+        if (report is null)
+            return checks;
+        var down = report.Storages.Where(s => !s.Value.IsReachable).Select(s => s.Key).ToList();
+        bool HasLostStorage(ResourceId id) => down.Count > 0 && state.Resources[id].Running.Storages.Any(down.Contains);
+        return checks.RemoveRange(checks.Keys.Where(id => HasLostStorage(id) || report.HasReplacedDisk(id)));
+    }
 
     /// <summary>
     /// The guests that HA must not touch on any node. Disarming is not included: each node knows that itself.

@@ -6,6 +6,8 @@ namespace AkkaHa.Core.Decisions.Placement;
 /// <content>Whether a node can run a resource, alone and with its unit.</content>
 internal sealed partial class PlacementRound
 {
+    internal bool HasReplacedDisk(ResourceRecord resource) => _seen.HasReplacedDisk(_state, resource);
+
     private Obstacle Check(ResourceRecord resource, NodeSlot slot, RuleView view, ResourceGroup? group)
     {
         if (slot.Obstacle != Obstacle.None)
@@ -56,11 +58,16 @@ internal sealed partial class PlacementRound
                 : null;
     }
 
+    private bool WouldLoseOpenFile(ResourceRecord resource, NodeSlot slot) =>
+        resource.LastNode != slot.Name && HasReplacedDisk(resource);
+
     /// <summary>Checks what a resource needs of a node, apart from capacity and affinity.</summary>
     private Obstacle CheckOwn(ResourceRecord resource, NodeSlot slot, ResourceGroup? group)
     {
         if (group is { Restricted: true } && !group.Nodes.ContainsKey(slot.Name))
             return Obstacle.Restricted;
+        if (WouldLoseOpenFile(resource, slot))
+            return Obstacle.Data;
         if (slot.Report is not null && DriverFit.Refusal(resource, slot.Report) is not null)
             return Obstacle.Driver;
         if (ReplicaRefusal(resource, slot) is not null)

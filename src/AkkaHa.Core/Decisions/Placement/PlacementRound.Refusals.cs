@@ -67,6 +67,9 @@ internal sealed partial class PlacementRound
             $"it has room for {Math.Max(slot.FreeCpus, 0)} vCPUs and {resource.Definition.Cpus} are needed"),
         Obstacle.Driver => DriverFit.Refusal(resource, slot.Report!) ?? ReplicaRefusal(resource, slot)
             ?? $"it cannot migrate there live: {DriverFit.LiveRefusal(resource, slot.Report)}",
+        Obstacle.Data when WouldLoseOpenFile(resource, slot) =>
+            $"an image of {resource.Id} was deleted or replaced while it runs, and only {resource.LastNode} has its "
+            + "data (see 'akkaha problems')",
         Obstacle.Data => _data.Describe(resource, slot.Report!)!,
         Obstacle.None => "",
         _ => throw new InvariantViolation($"{resource.Id} meets the unknown obstacle {obstacle} on {slot.Name}"),

@@ -44,7 +44,8 @@ internal sealed class RoomFinder(PlacementRound round, ILookup<NodeName, Resourc
 
     private Room? Smallest(ResourceRecord guest, IGrouping<NodeName, ResourceRecord> node)
     {
-        if (round.RoomWithout(guest, node.Key, [.. node]) is not { } room)
+        var stoppable = node.Where(other => IsYielding(other) || !round.HasReplacedDisk(other));
+        if (round.RoomWithout(guest, node.Key, [.. stoppable]) is not { } room)
             return null;
         foreach (var spared in node.Where(other => !IsYielding(other)))
             room = round.RoomWithout(guest, node.Key, room.Yielding.RemoveAll(other => other.Id == spared.Id)) ?? room;

@@ -28,7 +28,7 @@ internal static class RoomProblems
             from target in FailoverForecast.Of(state, round, FailoverForecast.MostExplained)
             let guest = state.Resources[target.Id]
             where target.Target is null && guest.Definition is { IsExpendable: false, IsCanary: false }
-                && !unfit.ContainsKey(guest.Id) && !IsStorageDown(guest, seen)
+                && !unfit.ContainsKey(guest.Id) && !IsStorageDown(guest, seen) && !seen.HasReplacedDisk(state, guest)
             let node = guest.Owner!.Value.Node
             let text = $"{GuestTitles.Of(guest.Definition)} would stay down if {node} failed: {target.Problem}"
                 + (target.LacksMemory ? OvercommitHint : "")

@@ -30,6 +30,7 @@ internal static class FailingWrites
         where seen.LastingWriteFailures.Contains(guest.Id)
             && guest.Definition.OnStorageFailure != StorageFailurePolicy.Nothing
             && found.Host.Of(guest.Id) is { Writes: WriteFailure.Persistent, Operation: null }
+            && !found.Host.HasReplacedDisk(guest.Id)
             && StoragesOf(guest, found.Host).All(storage => storage is { IsUp: true, Space: not StorageSpace.Full })
         from storage in guest.Running.Storages.Take(1)
         select new LeaveStorage(guest.Id, storage, Target: null) { AreWritesFailing = true };

@@ -20,7 +20,7 @@ internal static class StorageFailures
         PlacementRound? round = null;
         foreach (var (resource, storage) in Stranded(state, seen))
         {
-            if (state.OpenDrill?.FeignsLossBeside(resource, seen.Clock) == true)
+            if (state.OpenDrill?.FeignsLossBeside(resource, seen.Clock) == true || seen.HasReplacedDisk(state, resource))
                 continue;
             if (resource.Definition.OnStorageFailure == StorageFailurePolicy.Stop)
             {

@@ -216,6 +216,11 @@ internal static class ProblemKinds
         "guest-writes-fail", Critical, ProblemScope.Guest, "Its writes fail, although its node can use the storage.")
     { IsDebounced = true });
 
+    public static ProblemKind DiskReplaced { get; } = Add(new(
+        "disk-replaced", Critical, ProblemScope.Guest,
+        "Its image was deleted or replaced while it runs. Its data is lost when it stops.")
+    { IsDebounced = true, Alert = new(Debounce) });
+
     public static ProblemKind GuestIgnored { get; } = Add(new(
         "guest-ignored", Warning, ProblemScope.Guest, "HA does not keep it running.")
     { Alert = None });

@@ -9,7 +9,8 @@ using AkkaHa.Devices.Hypervisors.ByHand;
 namespace AkkaHa.Devices.Drivers.Hosting;
 
 /// <summary>Lists what runs on this host: the drivers' guests, unmanaged instances, and pending starts.</summary>
-internal sealed class GuestLister(IHypervisor hypervisor, GuestCatalog catalog, Departures outgoing)
+internal sealed class GuestLister(
+    IHypervisor hypervisor, GuestCatalog catalog, Departures outgoing, ReplacedImages images)
 {
     private volatile int[] _incomingProcesses = [];
 
@@ -18,7 +19,7 @@ internal sealed class GuestLister(IHypervisor hypervisor, GuestCatalog catalog, 
     public HoldFile? Hold { get; set; }
 
     public HostMigration? Migration { get; } =
-        hypervisor is ILiveMigration driver ? new HostMigration(driver, catalog.Unmanaged, outgoing) : null;
+        hypervisor is ILiveMigration driver ? new HostMigration(driver, catalog.Unmanaged, outgoing, images) : null;
 
     public async Task<IReadOnlyList<RunningGuest>> ListAsync(CancellationToken cancellationToken) =>
         await ListAsync(catalog.Copies.Scan(), cancellationToken).ConfigureAwait(false);
@@ -61,6 +62,7 @@ internal sealed class GuestLister(IHypervisor hypervisor, GuestCatalog catalog, 
         if (pending.Count > 0)
             guests = [.. guests, .. pending.ExceptBy(guests.Select(guest => guest.Id), start => start.Id)];
         _incomingProcesses = [.. guests.Where(guest => guest.State == RunState.Incoming).Select(g => g.ProcessId)];
+        images.Note(guests, copies, catalog.Managed);
         return guests.Count == 0 ? guests : catalog.NoteRunning(guests, [.. copies.Select(copy => copy.Guest.Id)]);
     }
 

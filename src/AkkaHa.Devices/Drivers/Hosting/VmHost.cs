@@ -52,7 +52,8 @@ public sealed class VmHost
         _ = hypervisor.Watch(_outgoing.Note);
         _gate = new HostGate(bootTime ?? HostClock.BootTime);
         _catalog = new GuestCatalog(hypervisor, time, _outgoing, known, volumes);
-        _lister = new GuestLister(hypervisor, _catalog, _outgoing);
+        ReplacedImages = new ReplacedImages(time);
+        _lister = new GuestLister(hypervisor, _catalog, _outgoing, ReplacedImages);
         _scanner = new GuestScanner(hypervisor, _catalog, _lister, _outgoing);
         _stopper = new GuestStopper(hypervisor, _catalog, _lister, _outgoing, volumes, time);
         var disks = new ForeignDiskCheck(hypervisor, _catalog, _stopper, time);
@@ -61,6 +62,8 @@ public sealed class VmHost
 
     /// <summary>The starts that have reached the start guard; null on a host without one.</summary>
     public PendingStarts? PendingStarts { get => _lister.PendingStarts; init => _lister.PendingStarts = value; }
+
+    internal ReplacedImages ReplacedImages { get; }
 
     internal RehearsalHost? Rehearsals { get => _starter.Rehearsals; init => _starter.Rehearsals = value; }
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Hosting;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 
@@ -10,7 +11,8 @@ namespace AkkaHa.Devices.Drivers.Unmanaged;
 /// because that destination may already run. It also answers for unmanaged instances, which HA cannot migrate without a
 /// monitor connection: the driver would report an unknown stage, and would be polled forever.
 /// </summary>
-internal sealed class HostMigration(ILiveMigration driver, UnmanagedInstances unmanaged, Departures outgoing) : ILiveMigration
+internal sealed class HostMigration(
+    ILiveMigration driver, UnmanagedInstances unmanaged, Departures outgoing, ReplacedImages images) : ILiveMigration
 {
     private readonly ConcurrentDictionary<ResourceId, bool> _copying = new();
 
@@ -28,6 +30,10 @@ internal sealed class HostMigration(ILiveMigration driver, UnmanagedInstances un
         var before = (await driver.MigrationAsync(id, cancellationToken).ConfigureAwait(false)).Stage;
         if (before is MigrationStage.Copying or MigrationStage.AtSwitchOver && !IsOwn(id))
             return LeftAlone(id);
+        // The image may have been replaced since the last report, on which the CRM has decided.
+        if (before is not (MigrationStage.Copying or MigrationStage.AtSwitchOver or MigrationStage.Completed)
+            && await images.CheckAsync(id).ConfigureAwait(false) is { } replaced)
+            return new(MigrationStage.Failed, $"{id} stays: {replaced.Path} no longer names the file that it uses.");
         _copying[id] = true;
         try
         {
