@@ -74,7 +74,8 @@ internal static class StateCommand
         var disarm = new Option<bool>("--disarm")
         {
             Description = "Start the restored cluster disarmed, so that HA starts and stops nothing. "
-                + "Repeat any changes made since the backup, then run 'akkaha arm'.",
+                + "Repeat any changes made since the backup, then run 'akkaha arm'. '--disarm false' skips this.",
+            DefaultValueFactory = _ => true,
         };
         var start = new Option<bool>("--start")
         {
@@ -157,7 +158,7 @@ internal static class StateCommand
                     ? "The cluster starts disarmed. Run 'akkaha remove' for guests that now run outside the cluster, "
                         + "then 'akkaha arm'."
                     : "A guest that was moved out of the cluster would run twice. "
-                        + $"To check first, restore again with --disarm before you start {settings.Node}.";
+                        + $"To check first, restore again without '--disarm false' before you start {settings.Node}.";
                 await Console.Out.WriteLineAsync(
                     "With this backup, the cluster starts these guests unless a node already runs them, even if they "
                     + $"were stopped or removed since: {string.Join(", ", wanted)}. {advice}").ConfigureAwait(false);

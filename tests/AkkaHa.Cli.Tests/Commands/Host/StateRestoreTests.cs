@@ -13,12 +13,12 @@ public sealed class StateRestoreTests : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [Theory]
-    [InlineData(false, "restore again with --disarm")]
+    [InlineData(false, "restore again without '--disarm false'")]
     [InlineData(true, "then 'akkaha arm'")]
     [Trait("Tier", "System")]
-    public async Task A_restore_names_the_guests_that_will_start_and_how_to_hold_them_back(bool disarms, string advice)
+    public async Task A_restore_disarms_by_default_and_names_the_guests_that_will_start(bool disarms, string advice)
     {
-        var result = await RestoreAsync(disarms ? ["--disarm"] : []);
+        var result = await RestoreAsync(disarms ? [] : ["--disarm", "false"]);
 
         var restored = await StateStore.Verify(StateStore.JournalIn(Path.Combine(_scratch.Folder, "data")), new NodeName("pve1"));
         Assert.Equal(disarms, restored.Replica.Disarms);
