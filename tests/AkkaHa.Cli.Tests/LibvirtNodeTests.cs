@@ -25,6 +25,7 @@ public sealed class LibvirtNodeTests : IDisposable
               api.socket = {{_scratch.Folder}}/api.sock
               nodes { pve9 { address = "127.0.0.1:{{Ports.Free()}}" } }
               host { boot-id-file = {{_scratch.Folder}}/boot-id, machine-id-file = {{_scratch.Folder}}/machine-id, guest-memory = 1GiB }
+              hypervisor.qemu.accelerator = tcg
               hypervisor { type = libvirt, run-directory = {{_scratch.Folder}}/run, libvirt.uri = "qemu+unix:///system?socket={{_scratch.Folder}}/libvirt/libvirt-sock" }
               storage { shared { type = dir, path = {{_scratch.Folder}}, shared = on } }
               # The machine may be busy with other things.

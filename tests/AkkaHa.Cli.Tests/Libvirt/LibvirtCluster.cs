@@ -159,6 +159,7 @@ internal sealed class LibvirtCluster : IDisposable
           host { boot-id-file = {{home}}/boot-id, machine-id-file = {{home}}/machine-id, guest-memory = 8GiB }
           host.guest-cpus = 32
           hypervisor {
+            qemu.accelerator = tcg
             type = libvirt
             run-directory = {{home}}/run
             libvirt.uri = "qemu+unix:///system?socket={{home}}/libvirt-sock"
