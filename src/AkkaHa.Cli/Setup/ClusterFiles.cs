@@ -6,6 +6,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Linux.Security;
+using AkkaHa.Devices.Storage;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;
 
@@ -97,6 +98,7 @@ internal sealed class ClusterFiles(SetupFiles files)
                     Path.GetRelativePath(directory, files.Certificate(invitee)),
                     await File.ReadAllBytesAsync(issued).ConfigureAwait(false));
             var invitation = new Invitation(invitee, peer.Host, all) { Watchdog = watchdog };
+            ProtectOutput();
             await Console.Out.WriteLineAsync(invitation.Write()).ConfigureAwait(false);
         }
         finally
@@ -133,6 +135,14 @@ internal sealed class ClusterFiles(SetupFiles files)
         }
 
         Write(files.Node, files.NodeText(invitation.Node, invitation.Address) + ownSettings);
+    }
+
+    // With '> FILE', the shell has created a file that other users can usually read.
+    private static void ProtectOutput()
+    {
+        const string Output = "/proc/self/fd/1";
+        if (OperatingSystem.IsLinux() && FileNumbers.IsRegular(Output))
+            File.SetUnixFileMode(Output, UnixFileMode.UserRead | UnixFileMode.UserWrite);
     }
 
     private static void Write(string path, string text) => SecretFile.Write(path, Encoding.UTF8.GetBytes(text));

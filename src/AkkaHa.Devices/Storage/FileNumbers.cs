@@ -24,6 +24,7 @@ internal readonly record struct FileNumbers(
     private const int AnswerLength = 256;
     private const int TypeMask = 0xf000;
     private const int BlockDevice = 0x6000;
+    private const int RegularFile = 0x8000;
     private const int Socket = 0xc000;
 
     /// <summary>The numbers of the file at a path, following links; null if there is none.</summary>
@@ -42,6 +43,14 @@ internal readonly record struct FileNumbers(
             BitConverter.ToUInt64(answer[32..]),
             type == BlockDevice ? Numbers(answer[128..]) : null,
             type == Socket);
+    }
+
+    /// <summary>Whether a path leads to a regular file, and not to a device, pipe or directory.</summary>
+    public static unsafe bool IsRegular(string path)
+    {
+        var answer = stackalloc byte[AnswerLength];
+        return LibC.Statx(CurrentDirectory, path, AsCached, BasicStats, answer) == 0
+            && (*(ushort*)(answer + 28) & TypeMask) == RegularFile;
     }
 
     /// <summary>Who owns the file behind a path; null if that cannot be read.</summary>
