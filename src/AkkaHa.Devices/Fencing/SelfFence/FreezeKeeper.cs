@@ -260,10 +260,11 @@ public sealed class FreezeKeeper
         lock (_lock)
         {
             until = _state.Extension(id => _readAt.TryGetValue(id, out var at) ? at : null, _bootTime());
-            // Only a reset discards the writes that such a hold keeps back, and a readable area must not prevent it.
-            if (!(until > _extendedUntil) || IsHoldEnding)
+            if (!(until > _extendedUntil))
                 return;
-            _extendedUntil = until.Value;
+            // Only a reset discards the writes that such a hold keeps back, and a readable area must not prevent it.
+            // The old deadline is repeated, or the feeder would take over the heartbeat.
+            until = _extendedUntil = IsHoldEnding ? _extendedUntil : until.Value;
         }
 
         _ = guard.ExtendAsync(until.Value);
