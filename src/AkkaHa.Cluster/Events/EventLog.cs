@@ -5,6 +5,7 @@ using Akka.Event;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Events;
+using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Events;
@@ -140,6 +141,8 @@ internal sealed class EventLog : TimedActor, IWithUnboundedStash
 
     private void Take(RecordEvent e)
     {
+        // Events also leave the cluster, as alerts and in exported reports.
+        e = e with { Text = SecretText.Hide(e.Text) };
         var at = Context.System.Scheduler.Now - e.Ago;
         var record = new EventRecord(++_sequence, at, _self, e.Kind, e.Subject, e.Text, e.Epoch) { By = e.By };
         _events = _events.Add(record);

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.RegularExpressions;
+using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Node.Reload;
 using AkkaHa.Node.Settings;
 
@@ -51,7 +52,7 @@ internal sealed partial class SecretFilter
         text = Credential().Replace(text, Hidden);
         text = UrlLogin().Replace(text, $"://{Hidden}@");
         text = UrlPath().Replace(text, $"$1/{Hidden}");
-        text = QemuOption().Replace(text, $"$1{Hidden}");
+        text = SecretText.QemuOption().Replace(text, $"$1{Hidden}");
         return Assignment().Replace(text, $"$1{Hidden}");
     }
 
@@ -111,10 +112,6 @@ internal sealed partial class SecretFilter
 
     [GeneratedRegex(@"(https?://[^\s/?#""']+)[/?#][^\s""']+")]
     private static partial Regex UrlPath();
-
-    // QEMU repeats an option that it refuses, and a guest's extra arguments can be anything.
-    [GeneratedRegex(@"(\b(?:qemu-system-\w+|qemu-kvm|kvm): --?[\w-]+ ).+?(?=: |$)", RegexOptions.Multiline)]
-    private static partial Regex QemuOption();
 
     [GeneratedRegex(
         @"((?:passw(?:or)?d|passphrase|secret|token|key|community|data|string)[""']?(?:=|"": ?))"

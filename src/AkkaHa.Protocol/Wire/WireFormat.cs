@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using Google.Protobuf;
 
 namespace AkkaHa.Protocol.Wire;
 
@@ -23,6 +24,10 @@ internal static class WireFormat
         _byManifest.TryGetValue(manifest, out var codec)
             ? codec.Read(body)
             : throw new FormatException($"'{manifest}' is no AkkaHa message of this version");
+
+    /// <inheritdoc cref="Codec.Edit" />
+    /// <exception cref="ArgumentException">The type has no codec.</exception>
+    public static object Edit(object message, Func<IMessage, bool> edit) => Find(message).Edit(message, edit);
 
     private static Codec Find(object message)
     {

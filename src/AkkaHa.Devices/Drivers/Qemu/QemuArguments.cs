@@ -20,15 +20,18 @@ internal static class QemuArguments
 
     /// <summary>Why the arguments are not allowed; null if they are.</summary>
     public static string? Refusal(IEnumerable<string> arguments) =>
-        arguments.FirstOrDefault(IsForbidden) is { } forbidden
+        arguments.Select(ForbiddenPart).FirstOrDefault(part => part is not null) is { } forbidden
             ? $"the extra argument '{forbidden}' is not allowed: image locks must stay on, host caches off, "
                 + "and the process identifiable."
             : null;
 
-    private static bool IsForbidden(string argument)
+    // The rest of the argument may be a secret, and viewers see the refusal.
+    private static string? ForbiddenPart(string argument)
     {
         var name = argument.StartsWith("--", StringComparison.Ordinal) ? argument[1..] : argument;
         var dense = argument.Replace(" ", "", StringComparison.Ordinal);
-        return _names.Contains(name) || _parts.Any(part => dense.Contains(part, StringComparison.Ordinal));
+        return _names.Contains(name)
+            ? argument
+            : _parts.FirstOrDefault(part => dense.Contains(part, StringComparison.Ordinal));
     }
 }

@@ -75,8 +75,13 @@ public sealed class QemuGuestHardwareTests : IDisposable
     [InlineData("--snapshot")]
     [InlineData("--incoming")]
     [InlineData("-name")]
-    [InlineData("""{"driver":"file", "locking": "off"}""")]
     public void An_argument_is_refused_in_every_form_that_QEMU_takes(string argument) => Assert.Contains(argument, QemuArguments.Refusal(["-device", argument]), StringComparison.Ordinal);
+
+    [Fact]
+    public void A_refusal_quotes_only_the_forbidden_part_of_an_argument() => Assert.StartsWith(
+        """the extra argument '"locking":"off"' is""",
+        QemuArguments.Refusal(["-blockdev", """{"driver":"file", "locking": "off"}"""]),
+        StringComparison.Ordinal);
 
     [Theory]
     [InlineData("file.locking=off", "'file.locking' is not one of")]
