@@ -1,5 +1,6 @@
 using System.Data;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Linux.Processes;
 using Microsoft.Data.Sqlite;
 
@@ -81,6 +82,8 @@ internal sealed class SqliteEventStore(string file, int retention, TimeProvider 
         {
             lock (_access)
             {
+                if (!_isReady)
+                    StateFile.CreatePrivate(file);
                 using var connection = new SqliteConnection(
                     new SqliteConnectionStringBuilder { DataSource = file }.ConnectionString);
                 connection.Open();

@@ -1,5 +1,6 @@
 using AkkaHa.Client;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Fencing;
 using AkkaHa.Node.Answers;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
@@ -61,7 +62,7 @@ internal sealed class RehearsalReports(OperatorClient client, NodeEndpoint endpo
                 new ScreenshotRequest(new(guest.Rehearsal!.Value, ResourceId.Parse(guest.Id)), new(guest.Target!));
             var reply = await client.Ask(endpoint, request).ConfigureAwait(false);
             var name = RehearsalText.ScreenshotName(guest);
-            await File.WriteAllBytesAsync(Path.Combine(directory, name), reply.Png).ConfigureAwait(false);
+            SecretFile.Replace(Path.Combine(directory, name), reply.Png);
             return $"![The console of its copy]({name})";
         }
         catch (OperatorException e)

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Guard;
+using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
@@ -16,9 +17,8 @@ internal sealed class Workspace : IToolRunner, IDisposable
     private const long SpareDiskMib = 1024;
     private const int SpareMemoryMib = 512;
 
-    private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-    private const UnixFileMode Searchable =
-        UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
+    private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+    private const UnixFileMode Searchable = UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
 
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan ToolTimeout = TimeSpan.FromMinutes(1);
@@ -45,7 +45,7 @@ internal sealed class Workspace : IToolRunner, IDisposable
         // First, so that a command which libvirt executes late finds no files.
         OnUndo($"rm -rf {GuardFiles.Quoted(Root)}");
         if (!OperatingSystem.IsWindows())
-            Directory.CreateDirectory(Root).UnixFileMode = Private | Searchable;
+            Directory.CreateDirectory(Root).UnixFileMode = Private;
         _janitor = new Janitor(_script);
         EndIf(() => Directory.Exists(Root) ? LackOfSpace(0) : $"the daemon on {node} did not respond in time");
         _ = WatchAsync();
@@ -90,13 +90,18 @@ internal sealed class Workspace : IToolRunner, IDisposable
 
     public Task PauseAsync(TimeSpan duration) => Task.Delay(duration, _time, Ended);
 
+    /// <summary>Lets a QEMU that starts as another user reach its files. Each file must then be private.</summary>
+    public void AdmitOtherUsers()
+    {
+        if (!OperatingSystem.IsWindows())
+            File.SetUnixFileMode(Root, Private | Searchable);
+    }
+
     /// <summary>Creates an empty file that only its owner can read, and returns its path.</summary>
     public string NewFile(string name)
     {
         var path = Path.Combine(Root, name);
-        using var file = File.OpenHandle(path, FileMode.CreateNew, FileAccess.Write);
-        if (!OperatingSystem.IsWindows())
-            File.SetUnixFileMode(file, Private);
+        SecretFile.Write(path, []);
         return path;
     }
 

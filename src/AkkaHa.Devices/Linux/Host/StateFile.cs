@@ -28,7 +28,7 @@ internal static class StateFile
             var answer = mode.ExecuteScalar() as string;
             return answer == "wal" ? null : $"SQLite keeps the journal mode '{answer}' on this file system";
         }
-        catch (SqliteException e)
+        catch (Exception e) when (e is SqliteException or IOException or UnauthorizedAccessException)
         {
             return e.Message;
         }
@@ -77,7 +77,6 @@ internal static class StateFile
             throw new StateException($"{to} already exists; choose another name, or remove it.");
         if (!File.Exists(from))
             throw new StateException($"{from} does not exist.");
-        // SQLite would create it readable for all, and it may get secrets.
         Fencing.SecretFile.Write(to, []);
         try
         {
@@ -121,6 +120,20 @@ internal static class StateFile
         return file + suffix;
     }
 
-    public static SqliteConnection Connect(string file, SqliteOpenMode mode = SqliteOpenMode.ReadWriteCreate) =>
-        new(new SqliteConnectionStringBuilder { DataSource = file, Mode = mode, Pooling = false }.ConnectionString);
+    /// <summary>
+    /// Creates an empty database if there is none. SQLite would create it readable for all, and gives its WAL and
+    /// shared-memory files the same mode.
+    /// </summary>
+    public static void CreatePrivate(string file)
+    {
+        if (!Path.Exists(file))
+            Fencing.SecretFile.Write(file, []);
+    }
+
+    public static SqliteConnection Connect(string file, SqliteOpenMode mode = SqliteOpenMode.ReadWriteCreate)
+    {
+        if (mode == SqliteOpenMode.ReadWriteCreate)
+            CreatePrivate(file);
+        return new(new SqliteConnectionStringBuilder { DataSource = file, Mode = mode, Pooling = false }.ConnectionString);
+    }
 }

@@ -32,6 +32,10 @@ public sealed class WorkspaceTests : IAsyncLifetime, IDisposable
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
     [Fact]
+    public async Task Other_users_cannot_reach_what_a_tool_writes_there() =>
+        Assert.Equal("700", (await Real.RunAsync("stat", "-c", "%a", _workspace.Root)).Output.Trim());
+
+    [Fact]
     public async Task The_undo_waits_for_a_command_in_flight_and_leaves_nothing()
     {
         await _workspace.RequireAsync("mkfifo", [$"{_workspace.Root}/gate"]);

@@ -30,6 +30,7 @@ internal sealed class CopyRun(
         if (bundle is null && DomainXml.Refusal(guest) is { } refusal)
             return RehearsalOutcome.Failure(refusal.TrimEnd('.'));
         var domain = bundle?.Effective() ?? DomainElements.Parse(DomainXml.Of(guest, default, settings));
+        workspace.AdmitOtherUsers();
         var copy = new CopyDomain(domain, settings.Node, workspace.Root);
         if (boot is not null)
             copy.AddScreen();

@@ -18,6 +18,7 @@ internal sealed class ScratchImages(Workspace workspace, RehearsalVirsh virsh)
     /// <summary>Creates a file, and returns an element with the given name that refers to it.</summary>
     public async Task<XElement> CreateAsync(string element, string target, long bytes, bool isEncrypted)
     {
+        workspace.AdmitOtherUsers();
         var file = workspace.NewFile($"{target}.qcow2");
         // The key is random, so stretching it would only stall the guest that opens the file.
         const string Luks = "encrypt.format=luks,encrypt.key-secret=key,encrypt.iter-time=1";
