@@ -134,10 +134,14 @@ public sealed class DeviceFactory(
     public IHypervisor Hypervisor(NodeSettings settings) =>
         Hypervisor(settings, [.. settings.Storages.Values.Select(storage => storage.Definition)]);
 
-    internal IHypervisor Hypervisor(NodeSettings settings, IReadOnlyList<StorageDefinition> storages)
+    internal IHypervisor Hypervisor(
+        NodeSettings settings, IReadOnlyList<StorageDefinition> storages, Func<FeatureLevel, bool>? hasMemberBelow = null)
     {
         var host = new DriverTools(
-            tools, time, storages, () => BootDirectoryOf(settings), embeddedGuest, settings.Plugins.Services);
+            tools, time, storages, () => BootDirectoryOf(settings), embeddedGuest, settings.Plugins.Services)
+        {
+            HasMemberBelow = hasMemberBelow,
+        };
         return settings.Self.IsArbiter
             ? new NoHypervisor(settings.Node)
             : DriverSet.Of([.. settings.Drivers.Select(driver => driver.Create(settings.ForDrivers, host))]);

@@ -2,8 +2,11 @@ using System.ComponentModel;
 using Akka.Actor;
 using AkkaHa.Cluster;
 using AkkaHa.Cluster.Events;
+using AkkaHa.Cluster.Membership;
+using AkkaHa.Core.Model;
 using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Node.Diagnostics;
+using AkkaCluster = Akka.Cluster.Cluster;
 
 namespace AkkaHa.Node;
 
@@ -59,6 +62,11 @@ public sealed class NodeGateway
 
     /// <summary>Waits until the node's actors have started.</summary>
     public Task OpenAsync(CancellationToken cancellationToken) => Current.WaitAsync(cancellationToken);
+
+    /// <summary>Whether a member of the cluster runs a version below this level.</summary>
+    internal bool HasMemberBelow(FeatureLevel level) =>
+        Current is { IsCompletedSuccessfully: true } open
+        && AkkaCluster.Get(open.Result).State.Members.Any(member => LevelRoles.Read(member.Roles) < level);
 
     internal void Publish(object message)
     {

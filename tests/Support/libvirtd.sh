@@ -9,7 +9,7 @@ set -e
 (cat /etc/group; echo 'libvirt-qemu:x:64055:'; echo 'kvm:x:64056:') > "$1/group"
 mount --bind "$1/passwd" /etc/passwd
 mount --bind "$1/group" /etc/group
-for folder in /run/libvirt /var/lib/libvirt /var/cache/libvirt /var/log/libvirt /etc/libvirt; do
+for folder in /run/libvirt /var/lib/libvirt /var/cache/libvirt /var/log/libvirt /etc/libvirt /etc/pki/qemu; do
   mkdir -p $folder
   if [ -n "$2" ] && [ $folder != /run/libvirt ]; then
     mkdir -p "$1/root$folder"

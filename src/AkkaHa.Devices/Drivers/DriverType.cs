@@ -91,6 +91,9 @@ internal sealed record DriverNode(
     string? MigrationNetwork, string? MigrationTlsDirectory,
     bool HasLockingDriver = false)
 {
+    /// <summary>Whether migrations are encrypted without certificates of the administrator's.</summary>
+    public bool EncryptsMigrations { get; init; }
+
     public GuardFiles GuardFiles => new(Path.GetFullPath(DataDirectory), Path.GetFullPath(RunDirectory));
 
     public T Options<T>() => AllOptions.OfType<T>().First();
@@ -105,4 +108,8 @@ internal sealed record DriverNode(
 /// <param name="Services">The services of an embedding program.</param>
 internal sealed record DriverTools(
     IToolRunner Tools, TimeProvider Time, IReadOnlyList<StorageDefinition> Storages, Func<string> BootDirectory,
-    IReadOnlyList<string>? EmbeddedGuest, IServiceProvider? Services);
+    IReadOnlyList<string>? EmbeddedGuest, IServiceProvider? Services)
+{
+    /// <summary>Whether a member of the cluster runs a version below a level; null outside a daemon.</summary>
+    public Func<FeatureLevel, bool>? HasMemberBelow { get; init; }
+}

@@ -48,8 +48,11 @@ public sealed record HypervisorSettings(
     /// <summary>The limits of live migrations.</summary>
     public MigrationLimits Migration { get; init; } = new();
 
-    /// <summary>The certificate directory for migrations over TLS; null for unencrypted migrations.</summary>
+    /// <summary>The directory of the administrator's own certificates for migrations; null if there is none.</summary>
     public string? MigrationTlsFolder { get; init; }
+
+    /// <summary>Whether migrations are encrypted if the cluster uses TLS.</summary>
+    internal bool IsMigrationTlsAuto { get; init; }
 
     /// <summary>The memory that QEMU's cgroup allows on top of the guest's; null for no cgroup limit.</summary>
     public long? MemoryOverheadBytes { get; init; }

@@ -300,7 +300,15 @@ public sealed record NodeSettings
 
     internal DriverNode ForDrivers => new(
         Node, DataDirectory, Hypervisor.RunDirectory, DefaultDriver, Hypervisor.Options, Network.Migration,
-        Hypervisor.MigrationTlsFolder, HasLockingDriver: LockingDriver is not null);
+        Hypervisor.MigrationTlsFolder, HasLockingDriver: LockingDriver is not null)
+    {
+        EncryptsMigrations = Hypervisor.IsMigrationTlsAuto && Tls is not null,
+    };
+
+    /// <summary>The paths that other users than the daemon's must reach: QEMU's user, or the API's group.</summary>
+    internal IEnumerable<string> PathsOfOthers =>
+        Storages.Values.Select(storage => storage.Definition.Path).Append(Rehearsal.Directory)
+            .Append(Api.Group is null ? null : Api.Socket).OfType<string>();
 
     /// <summary>The devices that fence this node.</summary>
     internal IEnumerable<(string Name, IFenceSettings? Settings)> OwnFenceDevices =>

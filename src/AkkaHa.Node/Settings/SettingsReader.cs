@@ -210,11 +210,13 @@ public static class SettingsReader
         var custom = plugins.CustomDrivers.Select(driver => driver.Name).ToList();
         var additional = AdditionalTypes(section, type, plugins);
         var migration = section.Child("migration");
+        var isTlsAuto = migration.Text("tls") == "auto";
         var common = new HypervisorSettings(type, RunDirectory(section), "", "", "", AllowHostCache: false)
         {
             AdditionalTypes = [.. additional.Union(custom).Except([type])],
             Migration = Migration(migration),
-            MigrationTlsFolder = migration.IsOff("tls") ? null : migration.Text("tls"),
+            MigrationTlsFolder = isTlsAuto || migration.IsOff("tls") ? null : migration.Text("tls"),
+            IsMigrationTlsAuto = isTlsAuto,
         };
         return plugins.Drivers.Aggregate(common, (read, driver) => read.With(driver.Read(section, common.Types)));
     }

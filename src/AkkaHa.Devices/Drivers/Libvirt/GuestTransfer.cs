@@ -12,7 +12,7 @@ namespace AkkaHa.Devices.Drivers.Libvirt;
 /// </summary>
 internal sealed class GuestTransfer(
     LibvirtSettings settings, GuestTable table, GuestMonitor monitor, GuestLifecycle lifecycle, MigrationMarks marks,
-    LibvirtMigration migration, DomainStore store, TimeProvider time)
+    LibvirtMigration migration, MigrationEncryption encryption, DomainStore store, TimeProvider time)
 {
     public async Task<IncomingOutcome> PrepareIncomingAsync(
         VmDefinition definition, Token token, string listen, CancellationToken cancellationToken = default)
@@ -40,7 +40,9 @@ internal sealed class GuestTransfer(
         }
 
         table.Listen();
-        var here = LibvirtDestination.Here(settings, uri, listen, token) with { KeepsDomain = keepsDomain };
+        var here = await encryption
+            .OfferAsync(LibvirtDestination.Here(settings, uri, listen, token) with { KeepsDomain = keepsDomain })
+            .ConfigureAwait(false);
         return new IncomingOutcome(
             new StartOutcome(StartVerdict.Started, $"Waiting for the incoming migration of {definition.Id}."),
             $"{here}");
@@ -50,6 +52,9 @@ internal sealed class GuestTransfer(
         ResourceId id, string address, MigrationLimits limits, Action<MigrationProgress> onProgress,
         CancellationToken cancellationToken = default)
     {
+        // First, because it may wait, and the checks below must be fresh.
+        var target = LibvirtDestination.Parse(address);
+        using var offered = await encryption.OpenAsync(target, cancellationToken).ConfigureAwait(false);
         if (monitor.OperationOn(id) is { Rule.DelaysMove: true } operation)
         {
             return new MigrationOutcome(
@@ -58,12 +63,13 @@ internal sealed class GuestTransfer(
 
         if (table.Find(id) is not { } guest)
             return new MigrationOutcome(MigrationStage.Unknown, $"{id} is not active on this node.");
-        if (LibvirtDestination.Parse(address) is not { } target)
+        if (target is null)
             return new MigrationOutcome(
                 MigrationStage.Failed,
                 $"{id} was not migrated: the target node does not use libvirt. It keeps running here.");
         var described = await migration.PrepareAsync(guest, limits).ConfigureAwait(false);
-        if (described.Problem is { } refusal)
+        var channel = described.Problem is null ? offered.For(described.Value!, target) : offered;
+        if ((described.Problem ?? channel.Refusal) is { } refusal)
             return new MigrationOutcome(MigrationStage.Failed, $"{id} was not migrated: {refusal}. It stays here.");
         var outgoing = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
         guest.OutgoingMigration = outgoing.Task;
@@ -74,9 +80,10 @@ internal sealed class GuestTransfer(
                 await store.BeginMigrationAsync(guest.Uuid).ConfigureAwait(false);
 
             // A later daemon must know that the guest may be paused with nobody left to resume it.
-            marks.NoteSending(guest.Name, address);
+            marks.NoteSending(guest.Name, $"{target with { Ticket = null }}");
             var outcome = await migration.SendAsync(
-                guest, id, described.Value!, target, limits, onProgress, cancellationToken).ConfigureAwait(false);
+                guest, id, described.Value!, target, channel, limits, onProgress, cancellationToken)
+                .ConfigureAwait(false);
             hasMigrated = outcome.Stage == MigrationStage.AtSwitchOver;
             if (hasMigrated)
                 marks.MigratedAway[guest.Name] = true;

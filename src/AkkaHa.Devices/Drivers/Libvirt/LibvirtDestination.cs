@@ -18,6 +18,12 @@ internal sealed partial record LibvirtDestination(
     /// <summary>Whether the domain is the administrator's own, so that only AkkaHa's metadata may change.</summary>
     public bool KeepsDomain { get; init; }
 
+    /// <summary>The encoded <see cref="MigrationTicket"/>, if it has one. It holds a key.</summary>
+    public string? Ticket { get; init; }
+
+    /// <summary>Why it has none, although it wants the migration encrypted.</summary>
+    public string? NoTicketBecause { get; init; }
+
     /// <summary>Parses another node's address; null if its hypervisor is not libvirt.</summary>
     public static LibvirtDestination? Parse(string address)
     {

@@ -64,6 +64,7 @@ internal sealed class LibvirtDriverType : DriverType
             MigrationUri = options.MigrationUri,
             StateDirectory = Path.Combine(node.DataDirectory, "domains"),
             MigratesOverTls = node.MigrationTlsDirectory is not null,
+            EncryptsMigrations = node.EncryptsMigrations,
         };
     }
 

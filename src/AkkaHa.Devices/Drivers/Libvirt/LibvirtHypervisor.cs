@@ -70,7 +70,9 @@ public sealed class LibvirtHypervisor
         _monitor = new GuestMonitor(settings, _libvirt, _table, marks, starts, migration, operations, saved);
         _newWatch = onChange => new OperationWatch(_table, operations, onChange, time);
         _lifecycle = new GuestLifecycle(settings, _libvirt, _table, _monitor, marks, starts, store, time);
-        _transfer = new GuestTransfer(settings, _table, _monitor, _lifecycle, marks, migration, store, time);
+        var encryption = new MigrationEncryption(settings, _libvirt, files, time);
+        _transfer = new GuestTransfer(
+            settings, _table, _monitor, _lifecycle, marks, migration, encryption, store, time);
         _abort = new JobAbort(_virsh, _table, operations, settings.Timeouts.Command);
         _finder = new DomainFinder(client, files, new DomainSummary(settings.Node, client, files), store);
         _autostart = new AutostartGuard(_libvirt, store.IsReleased, time);

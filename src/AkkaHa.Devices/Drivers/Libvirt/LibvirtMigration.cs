@@ -18,6 +18,7 @@ internal sealed class LibvirtMigration(
     LibvirtSettings settings, LibvirtApi libvirt, Virsh virsh, LibvirtFiles files, TimeProvider time)
 {
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan TicketInterval = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan AbortInterval = TimeSpan.FromMilliseconds(100);
 
     // libvirt's keepalive takes 30 s to detect that its peer is gone.
@@ -66,27 +67,35 @@ internal sealed class LibvirtMigration(
     /// runs here again.
     /// </summary>
     public async Task<MigrationOutcome> SendAsync(
-        LibvirtGuest guest, ResourceId id, string described, LibvirtDestination target, MigrationLimits limits,
-        Action<MigrationProgress> onProgress, CancellationToken cancellationToken)
+        LibvirtGuest guest, ResourceId id, string described, LibvirtDestination target, MigrationChannel channel,
+        MigrationLimits limits, Action<MigrationProgress> onProgress, CancellationToken cancellationToken)
     {
         using var source = new SourceWatch(files, guest.Domain, limits.OnMigratedAway);
         var migrating = virsh.RunAsync(
             ArrivingDomain.Of(described, target), limits.Timeout + FinishTimeout, CancellationToken.None,
-            MigrateCommand.Of(settings, guest.Uuid, described, target, limits));
+            MigrateCommand.Of(settings, guest.Uuid, described, target, limits, channel));
         var sending = Task.WhenAny(migrating, source.MigratedAway);
         var started = time.GetTimestamp();
         var tuner = new MigrationTuner(id, limits);
         var tuning = new LibvirtTuning(libvirt, guest.Uuid, tuner);
+        var interval = channel.Ticket is null ? ProgressInterval : TicketInterval;
         string? Overdue() => tuner.ReasonToAbort(time.GetElapsedTime(started));
         while (!sending.IsCompleted && !cancellationToken.IsCancellationRequested && Overdue() is null)
         {
             // Cancellation must not throw here. The loop condition handles it.
-            await sending.IsCompletedWithinAsync(ProgressInterval, time, cancellationToken)
+            await sending.IsCompletedWithinAsync(interval, time, cancellationToken)
                 .ContinueWith(_ => { }, CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default)
                 .ConfigureAwait(false);
-            if (!sending.IsCompleted
-                && await tuning.StepAsync(time.GetElapsedTime(started)).ConfigureAwait(false) is { } progress)
-                onProgress(progress);
+            if (sending.IsCompleted
+                || await tuning.StepAsync(time.GetElapsedTime(started)).ConfigureAwait(false) is not { } progress)
+                continue;
+            onProgress(progress);
+            // QEMU has loaded the ticket, and other migrations may be waiting to present theirs.
+            if (progress.TransferredBytes > 0)
+            {
+                channel.Dispose();
+                interval = ProgressInterval;
+            }
         }
 
         var abortReason = sending.IsCompleted ? null

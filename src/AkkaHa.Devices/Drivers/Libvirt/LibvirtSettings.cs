@@ -34,6 +34,9 @@ public sealed record LibvirtSettings(NodeName Node, string Uri, string RunDirect
     /// <summary>Whether migrations are encrypted, with libvirt's own certificates.</summary>
     public bool MigratesOverTls { get; init; }
 
+    /// <summary>Whether migrations are encrypted without certificates of the administrator's.</summary>
+    internal bool EncryptsMigrations { get; init; }
+
     /// <summary>A directory that survives a reboot, for the XML of domains that were undefined here.</summary>
     public string StateDirectory { get; init; } = RunDirectory;
 

@@ -11,14 +11,18 @@ internal static class MigrateCommand
     private const long BytesPerMib = 1024 * 1024;
 
     public static IReadOnlyList<string> Of(
-        LibvirtSettings settings, Guid uuid, string domainXml, LibvirtDestination target, MigrationLimits limits) =>
+        LibvirtSettings settings, Guid uuid, string domainXml, LibvirtDestination target, MigrationLimits limits,
+        MigrationChannel? channel = null) =>
     [
         "migrate", "--live", "--p2p", "--suspend", "--abort-on-error", "--xml", "/dev/stdin",
-        "--migrateuri", $"tcp://{target.Host}", "--listen-address", HostText.Bare(target.Host),
+        .. channel is { IsTunnelled: true }
+            ? ["--tunnelled"]
+            : (string[])["--migrateuri", $"tcp://{target.Host}", "--listen-address", HostText.Bare(target.Host)],
         .. limits.BandwidthBytes is { } bytes
             ? ["--bandwidth", Math.Max(1, bytes / BytesPerMib).ToString(CultureInfo.InvariantCulture)]
             : Array.Empty<string>(),
         .. limits.AutoConverge ? ["--auto-converge"] : Array.Empty<string>(),
+        .. channel?.ServerName is { } server ? ["--tls", "--tls-destination", server] : Array.Empty<string>(),
         .. settings.MigratesOverTls ? ["--tls"] : Array.Empty<string>(),
         .. CephFuseDisks.NeedOverride(domainXml, File.ReadLines("/proc/self/mounts"))
             ? ["--unsafe"]

@@ -1,3 +1,4 @@
+using AkkaHa.Devices.Drivers.Migration;
 using AkkaHa.Devices.Hypervisors;
 
 namespace AkkaHa.Devices.Drivers.Qemu;
@@ -10,6 +11,15 @@ internal static class IncomingAddress
 {
     // On a source with an earlier version, QEMU refuses this as an unknown protocol.
     private const string SpareAgent = "spare-agent+";
+
+    private const string TicketMark = " ticket=";
+
+    public static string WithTicket(string uri, MigrationTicket? ticket) =>
+        ticket is null ? uri : uri + TicketMark + ticket.Encode();
+
+    /// <summary>Separates the ticket, which is null if the destination has given none.</summary>
+    public static (string Address, MigrationTicket? Ticket) Split(string address) =>
+        address.Split(TicketMark) is [var rest, var ticket] ? (rest, MigrationTicket.Decode(ticket)) : (address, null);
 
     public static string Of(string uri, VmDefinition guest) => guest.IsAgentInSpareSlot ? SpareAgent + uri : uri;
 

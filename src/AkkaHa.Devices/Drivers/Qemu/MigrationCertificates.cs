@@ -1,43 +1,49 @@
 using System.Globalization;
+using System.Text;
+using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Drivers.Qemu;
 
-/// <summary>Temporarily exposes the migration certificates to a QEMU that runs as another user.</summary>
+/// <summary>A temporary directory from which a QEMU, which may run as another user, loads its certificates.</summary>
 internal sealed class MigrationCertificates : IDisposable
 {
-    private readonly bool _isCopy;
+    private MigrationCertificates()
+    {
+    }
 
-    private MigrationCertificates(string path, bool isCopy) => (Path, _isCopy) = (path, isCopy);
+    public string Path { get; } = Directory.CreateTempSubdirectory("akkaha-tls").FullName;
 
-    public string Path { get; }
+    /// <summary>The administrator's files for one endpoint, <c>client</c> or <c>server</c>.</summary>
+    public static Dictionary<string, string> Read(string directory, string endpoint)
+    {
+        string[] own = [$"{endpoint}-cert.pem", $"{endpoint}-key.pem"];
+        string[] common = ["ca-cert.pem", "ca-crl.pem", "dh-params.pem"];
+        return common.Where(name => File.Exists($"{directory}/{name}")).Concat(own)
+            .ToDictionary(name => name, name => File.ReadAllText($"{directory}/{name}"));
+    }
 
-    /// <summary>Makes the files of one endpoint, <c>client</c> or <c>server</c>, readable for a process.</summary>
-    public static MigrationCertificates For(int process, string directory, string endpoint)
+    /// <summary>Makes the files readable for the user of a process, and for nobody else.</summary>
+    public static MigrationCertificates For(int process, Dictionary<string, string> files)
     {
         var ids = File.ReadLines(FormattableString.Invariant($"/proc/{process}/status"))
             .First(line => line.StartsWith("Uid:", StringComparison.Ordinal));
         var user = uint.Parse(ids.Split('\t')[2], CultureInfo.InvariantCulture);
-        if (user == LibC.GetEffectiveUserId() || OperatingSystem.IsWindows())
-            return new MigrationCertificates(directory, isCopy: false);
-        var copy = new MigrationCertificates(Directory.CreateTempSubdirectory("akkaha-tls").FullName, isCopy: true);
+        var copy = new MigrationCertificates();
         try
         {
-            string[] own = [$"{endpoint}-cert.pem", $"{endpoint}-key.pem"];
-            foreach (var name in (string[])["ca-cert.pem", "ca-crl.pem", "dh-params.pem", .. own])
+            foreach (var (name, content) in files)
             {
-                var (from, to) = ($"{directory}/{name}", $"{copy.Path}/{name}");
-                if (!File.Exists(from) && !own.Contains(name))
-                    continue;
-                File.Copy(from, to);
-                File.SetUnixFileMode(to, UnixFileMode.UserRead);
-                if (LibC.Chown(to, user, LibC.Unchanged) != 0)
-                    throw new IOException($"The owner of {to} cannot be changed.");
+                var file = $"{copy.Path}/{name}";
+                SecretFile.Write(file, Encoding.UTF8.GetBytes(content));
+                if (user != LibC.GetEffectiveUserId() && LibC.Chown(file, user, LibC.Unchanged) != 0)
+                    throw new IOException($"The owner of {file} cannot be changed.");
             }
 
             // The daemon keeps ownership of the directory, so that QEMU cannot plant links in it.
             var search = UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
-            File.SetUnixFileMode(copy.Path, File.GetUnixFileMode(copy.Path) | search);
+            if (!OperatingSystem.IsWindows())
+                File.SetUnixFileMode(copy.Path, File.GetUnixFileMode(copy.Path) | search);
             return copy;
         }
         catch
@@ -47,9 +53,5 @@ internal sealed class MigrationCertificates : IDisposable
         }
     }
 
-    public void Dispose()
-    {
-        if (_isCopy)
-            Directory.Delete(Path, recursive: true);
-    }
+    public void Dispose() => Directory.Delete(Path, recursive: true);
 }

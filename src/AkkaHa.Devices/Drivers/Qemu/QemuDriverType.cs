@@ -1,3 +1,4 @@
+using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Qmp;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Linux.Host;
@@ -56,6 +57,9 @@ internal sealed class QemuDriverType : DriverType
             LocksCanaries = node.HasLockingDriver,
             AllowHostCache = options.AllowHostCache,
             MigrationTlsDirectory = node.MigrationTlsDirectory,
+            // QEMU must know before it listens, and an older source could not use the ticket.
+            EncryptsIncoming =
+                () => node.EncryptsMigrations && host.HasMemberBelow?.Invoke(FeatureLevel.Release06) != true,
             Cgroup = options.MemoryOverheadBytes is { } overhead
                 ? new GuestCgroup(GuestCgroup.DefaultRoot, "akkaha", overhead)
                 : null,

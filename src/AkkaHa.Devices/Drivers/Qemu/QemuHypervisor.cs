@@ -93,7 +93,9 @@ internal sealed class QemuHypervisor(QemuSettings settings, IToolRunner tools, T
 
     // A guest that arrived by migration has migration events enabled already.
     private protected override Task BeforeRunAsync(LiveGuest guest, CancellationToken cancellationToken) =>
-        File.Exists(guest.Files.Arrival) ? Task.CompletedTask : _migration.WatchAsync(guest, cancellationToken);
+        File.Exists(guest.Files.Arrival)
+            ? _migration.SettleAsync(guest, cancellationToken)
+            : _migration.WatchAsync(guest, cancellationToken);
 
     // QEMU does not send disk names: the guest would continue on whatever the destination has opened.
     private static string? OtherDisks(LiveGuest guest, IReadOnlyList<DiskDefinition> opened)

@@ -12,10 +12,10 @@ namespace AkkaHa.Devices.Drivers.Qemu;
 /// <summary>Drives a live migration over the guests' QMP connections.</summary>
 internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
 {
-    private const string TlsObject = "akkaha-tls";
-
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan SettleInterval = TimeSpan.FromMilliseconds(5);
+
+    private readonly QemuTls _tls = new(settings);
 
     /// <summary>Makes a destination listen, and returns the address for the source.</summary>
     /// <exception cref="QmpException">QEMU refused.</exception>
@@ -26,18 +26,18 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
         await SetCapabilitiesAsync(
             guest, ["events", "late-block-activate", "pause-before-switchover"], cancellationToken)
             .ConfigureAwait(false);
-        await SetUpTlsAsync(guest, "server", cancellationToken).ConfigureAwait(false);
+        var ticket = await _tls.AcceptAsync(guest, cancellationToken).ConfigureAwait(false);
         await guest.ExecuteAsync(
             "migrate-incoming", new JsonObject { ["uri"] = listen }, settings.Timeouts.Command, cancellationToken)
             .ConfigureAwait(false);
         if (!listen.StartsWith("tcp:", StringComparison.Ordinal))
-            return listen;
+            return IncomingAddress.WithTicket(listen, ticket);
         var info = await guest.ExecuteAsync("query-migrate", null, settings.Timeouts.Command, cancellationToken)
             .ConfigureAwait(false);
         var port = info?["socket-address"] is JsonArray { Count: > 0 } addresses
             ? addresses[0]?["port"]?.GetValue<string>()
             : null;
-        return port is null ? listen : $"{listen[..listen.LastIndexOf(':')]}:{port}";
+        return IncomingAddress.WithTicket(port is null ? listen : $"{listen[..listen.LastIndexOf(':')]}:{port}", ticket);
     }
 
     public async Task<MigrationOutcome> CopyAsync(
@@ -53,6 +53,7 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
                 + $"To restart it on another node: akkaha relocate {id} NODE");
         }
 
+        (address, var ticket) = IncomingAddress.Split(address);
         if (IncomingAddress.UriFor(address, HostInventory.CommandLineOf(guest.Process.Id).Arguments) is not { } uri)
         {
             return new MigrationOutcome(
@@ -87,7 +88,7 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
                 .ConfigureAwait(false);
             await SetCapabilitiesAsync(guest, ["auto-converge"], limits.AutoConverge, cancellationToken)
                 .ConfigureAwait(false);
-            await SetUpTlsAsync(guest, "client", cancellationToken).ConfigureAwait(false);
+            await _tls.ConnectAsync(guest, ticket, cancellationToken).ConfigureAwait(false);
             var parameters = new JsonObject
             {
                 ["downtime-limit"] = (long)limits.Downtime.TotalMilliseconds,
@@ -110,6 +111,14 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
                 var (outcome, progress) = await ReadAsync(guest, id, settings.Timeouts.Spawn, cancellationToken)
                     .ConfigureAwait(false);
                 var (elapsed, downtime) = (time.GetElapsedTime(started), tuner.Downtime);
+                // Memory flows only over an established connection.
+                var isTicketUsed = progress is { TransferredBytes: > 0 } || outcome.Stage is MigrationStage.Failed;
+                if (ticket is not null && isTicketUsed)
+                {
+                    await _tls.ResetAsync(guest, cancellationToken).ConfigureAwait(false);
+                    ticket = null;
+                }
+
                 if (progress is not null)
                     onProgress(tuner.Observe(progress, elapsed));
                 if (outcome.Stage is MigrationStage.AtSwitchOver
@@ -292,6 +301,10 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
     public Task WatchAsync(LiveGuest guest, CancellationToken cancellationToken) =>
         SetCapabilitiesAsync(guest, ["events"], cancellationToken);
 
+    /// <summary>Prepares a guest that has arrived for migrations that are started on another monitor.</summary>
+    public Task SettleAsync(LiveGuest guest, CancellationToken cancellationToken) =>
+        _tls.ResetAsync(guest, cancellationToken);
+
     private Task SetCapabilitiesAsync(LiveGuest guest, string[] capabilities, CancellationToken cancellationToken) =>
         SetCapabilitiesAsync(guest, capabilities, isOn: true, cancellationToken);
 
@@ -302,49 +315,5 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
             [.. capabilities.Select(name => new JsonObject { ["capability"] = name, ["state"] = isOn })]);
         var arguments = new JsonObject { ["capabilities"] = list };
         return guest.ExecuteAsync("migrate-set-capabilities", arguments, settings.Timeouts.Command, cancellationToken);
-    }
-
-    private async Task SetUpTlsAsync(LiveGuest guest, string endpoint, CancellationToken cancellationToken)
-    {
-        if (settings.MigrationTlsDirectory is not { } directory)
-            return;
-        // A guest that arrived by migration still has the TLS object from that migration.
-        var known = await guest.ExecuteAsync(
-            "qom-list", new JsonObject { ["path"] = "/objects" }, settings.Timeouts.Command, cancellationToken)
-            .ConfigureAwait(false);
-        if (known is JsonArray objects && objects.Any(entry => entry?["name"]?.GetValue<string>() == TlsObject))
-        {
-            await guest.ExecuteAsync(
-                "object-del", new JsonObject { ["id"] = TlsObject }, settings.Timeouts.Command, cancellationToken)
-                .ConfigureAwait(false);
-        }
-
-        using var certificates = Certificates(guest, directory, endpoint);
-        var credentials = new JsonObject
-        {
-            ["qom-type"] = "tls-creds-x509",
-            ["id"] = TlsObject,
-            ["dir"] = certificates.Path,
-            ["endpoint"] = endpoint,
-            ["verify-peer"] = true,
-        };
-        // Without a file of Diffie-Hellman parameters QEMU computes them here, which takes seconds.
-        await guest.ExecuteAsync("object-add", credentials, settings.Timeouts.Spawn, cancellationToken)
-            .ConfigureAwait(false);
-        var parameters = new JsonObject { ["tls-creds"] = TlsObject };
-        await guest.ExecuteAsync("migrate-set-parameters", parameters, settings.Timeouts.Command, cancellationToken)
-            .ConfigureAwait(false);
-    }
-
-    private static MigrationCertificates Certificates(LiveGuest guest, string directory, string endpoint)
-    {
-        try
-        {
-            return MigrationCertificates.For(guest.Process.Id, directory, endpoint);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            throw new QmpException($"Cannot pass the certificates in {directory} to QEMU: {e.Message}");
-        }
     }
 }

@@ -52,6 +52,9 @@ internal sealed record QemuSettings(NodeName Node, string RunDirectory)
     /// </summary>
     public string? MigrationTlsDirectory { get; init; }
 
+    /// <summary>Whether an incoming migration gets certificates of its own, which its source must then use.</summary>
+    internal Func<bool> EncryptsIncoming { get; init; } = () => false;
+
     /// <summary>Limits the guests' memory and CPU time; null for no limits.</summary>
     public GuestCgroup? Cgroup { get; init; }
 

@@ -58,6 +58,9 @@ internal sealed record LibvirtApi(string Uri, ILibvirtTransport Transport, TimeS
     public Task<LibvirtAnswer<bool>> HasManagedSaveAsync(Guid uuid) =>
         AskAsync(Procedure.HasManagedSave, On(uuid).Int(0), reply => reply.Bool());
 
+    public Task<LibvirtAnswer<string>> HostCapabilitiesAsync() =>
+        AskAsync(Procedure.GetCapabilities, new(), reply => reply.Text());
+
     public Task<LibvirtAnswer<string>> CapabilitiesAsync(MachineQuery query)
     {
         var arguments = new XdrWriter().Optional(query.Emulator).Optional(query.Architecture).Optional(query.Machine)

@@ -10,6 +10,7 @@ internal sealed record Procedure(int Number, string Name, int Program = Procedur
     private const int QemuProgram = 0x20008087;
 
     public static readonly Procedure Open = new(1, "virConnectOpen");
+    public static readonly Procedure GetCapabilities = new(7, "virConnectGetCapabilities");
     public static readonly Procedure Create = new(10, "virDomainCreateXML");
     public static readonly Procedure Define = new(11, "virDomainDefineXML");
     public static readonly Procedure GetXml = new(14, "virDomainGetXMLDesc");
