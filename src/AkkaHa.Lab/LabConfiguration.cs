@@ -17,6 +17,8 @@ internal static class LabConfiguration
             # The default would reboot the machine that the whole lab runs on.
             akkaha.maintenance.reboot-command = []
             akkaha.maintenance.power-off-command = []
+            # Only this machine reaches the lab's addresses.
+            akkaha.tls.certificate = none
             # A lab behaves the same on every machine.
             akkaha.hypervisor.qemu.accelerator = tcg
             {{(plan.Settings is { } settings ? $"include required(file({Quote(settings)}))" : "")}}

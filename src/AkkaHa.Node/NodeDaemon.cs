@@ -122,6 +122,9 @@ public sealed class NodeDaemon
     private async Task RunNodeAsync(HostUninstall uninstall, CancellationToken stop)
     {
         _settings = new TlsMemory(_settings.DataDirectory).Keep(_settings, _log.Warn);
+        if (TlsRequirement.Problem(_settings) is { } open)
+            throw new InvalidOperationException($"{_settings.Node} cannot start: {open}");
+        CloseDirectories();
         var credentials = _settings.Tls is null
             ? null
             : new NodeCredentials(() => _settings, Gateway, _time, _log.Warn);
@@ -144,7 +147,7 @@ public sealed class NodeDaemon
         var boot = new Boot(_settings.Node, HostFacts.ReadBootId(_settings.BootIdFile));
         var bootDirectory = BootDirectory.Create(_settings.DataDirectory, boot.Id);
         var live = new LiveDevices(_settings, _devices, _time);
-        await using var hypervisor = _devices.Hypervisor(_settings, live.AllStorages);
+        await using var hypervisor = _devices.Hypervisor(_settings, live.AllStorages, Gateway.HasMemberBelow);
         var place = new GuestSettingsRecord(_settings.DataDirectory);
         if (!_settings.Self.IsArbiter)
             place.Record(boot.Id, string.Join('+', _settings.Hypervisor.Types), _settings.Hypervisor.RunDirectory, boot.Node);
@@ -368,6 +371,17 @@ public sealed class NodeDaemon
                 await Task.Delay(HypervisorPause, _time, stop).ConfigureAwait(false);
                 capabilities = await vmHost.CapabilitiesAsync(stop).ConfigureAwait(false);
             }
+        }
+    }
+
+    // Only a warning, because running guests are waiting for their lease.
+    private void CloseDirectories()
+    {
+        string[] run = _settings.Self.IsArbiter ? [] : [_settings.Hypervisor.RunDirectory];
+        foreach (var directory in run.Append(_settings.DataDirectory))
+        {
+            if (PrivateDirectory.Close(directory, _settings.PathsOfOthers) is { } problem)
+                _log.Warn($"{_settings.Node}: other users may be able to read {directory}: {problem}");
         }
     }
 

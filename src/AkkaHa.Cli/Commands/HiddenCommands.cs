@@ -1,4 +1,5 @@
 using System.CommandLine;
+using AkkaHa.Cli.Commands.Host;
 using AkkaHa.Devices.Fencing.Watchdog;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Operator;
@@ -16,5 +17,8 @@ internal static class HiddenCommands
             WatchdogFeederName, "the feeder of a watchdog", (arguments, _) => WatchdogFeeder.RunAsync(arguments));
         yield return HiddenCommand.Create(
             PathProbe.CommandName, "one probe of a storage", (arguments, _) => PathProbe.MainAsync(arguments));
+        yield return HiddenCommand.Create(
+            TlsUpgrade.CommandName, "a step of the package's upgrade",
+            (arguments, _) => CommandRunner.Run(() => Task.FromResult(TlsUpgrade.Run(arguments.Single()))));
     }
 }

@@ -74,7 +74,9 @@ public sealed class NodeCheck(NodeSettings settings, DeviceFactory devices, IToo
     public IReadOnlyList<string> CertificateProblems() =>
     [
         .. new CertificateCheck(settings, time).Problems(),
-        .. new TlsMemory(settings.DataDirectory).Problem(settings) is { } missing ? [missing] : Array.Empty<string>(),
+        .. (new TlsMemory(settings.DataDirectory).Problem(settings) ?? TlsRequirement.Problem(settings)) is { } missing
+            ? [missing]
+            : Array.Empty<string>(),
     ];
 
     private string? Guests() => RunsGuests

@@ -39,6 +39,14 @@ public static class TlsSettingsReader
             throw section.Wrong("certificate", $"cannot be used: {open}");
         if (password is not null && SecretFile.Problem(password) is { } problem)
             throw section.Wrong("password-file", $"cannot be used: {problem}");
-        return new TlsSettings(certificate, password, authority);
+        if (authority is null)
+        {
+            throw section.Wrong(
+                "authority",
+                "is not set; expected the path of the cluster's ca.pem, or system to accept any certificate that this "
+                + "host trusts");
+        }
+
+        return new TlsSettings(certificate, password, authority == "system" ? null : authority);
     }
 }

@@ -32,20 +32,22 @@ internal sealed class TlsMemory(string dataDirectory)
     /// <summary>A message if the certificate was omitted by mistake; otherwise null.</summary>
     public string? Problem(NodeSettings settings) => Missing(settings) is { } last ? Text(settings, last) : null;
 
+    /// <summary>The certificate that the last daemon used; null if there was none, or it cannot be read.</summary>
+    public TlsSettings? Last()
+    {
+        if (!File.Exists(Note) || File.ReadAllLines(Note) is not [var certificate, var password, var authority])
+            return null;
+        var last = new TlsSettings(certificate, OrNull(password), OrNull(authority));
+        return CertificateStatus.CanBeRead(last.Files) ? last : null;
+    }
+
     private static string Text(NodeSettings settings, TlsSettings last) =>
         $"akkaha.tls is no longer set, but the other nodes would fence {settings.Node} without its certificate, "
         + $"so it keeps using {last.Certificate}. Restore the setting, or disable TLS with akkaha.tls.certificate "
         + "= none on all nodes.";
 
-    private TlsSettings? Missing(NodeSettings settings)
-    {
-        var isOmitted = settings.Tls is null && !settings.GoesWithoutTls;
-        if (!isOmitted || !File.Exists(Note)
-            || File.ReadAllLines(Note) is not [var certificate, var password, var authority])
-            return null;
-        var last = new TlsSettings(certificate, OrNull(password), OrNull(authority));
-        return CertificateStatus.CanBeRead(last.Files) ? last : null;
-    }
+    private TlsSettings? Missing(NodeSettings settings) =>
+        settings.Tls is null && !settings.GoesWithoutTls ? Last() : null;
 
     private static string Full(string? path) => path is null ? "" : Path.GetFullPath(path);
 

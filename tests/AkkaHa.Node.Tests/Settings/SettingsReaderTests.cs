@@ -208,9 +208,14 @@ public sealed class SettingsReaderTests : IDisposable
     [Fact]
     public void The_example_configuration_is_valid()
     {
-        var settings = SettingsReader.ReadFile(Path.Combine(Root(), "config", "node.conf"));
+        var certificate = Path.Combine(_folder, "pve1.p12");
+        Devices.Fencing.SecretFile.Write(certificate, [1]);
+        var text = File.ReadAllText(Path.Combine(Root(), "config", "node.conf"));
+
+        var settings = Read(text.Replace("/etc/akkaha/secrets/pve1.p12", certificate, StringComparison.Ordinal));
 
         Assert.Equal(3, settings.Voters.Count);
+        Assert.Equal("/etc/akkaha/ca.pem", settings.Tls?.Authority);
     }
 
     [Theory]

@@ -15,7 +15,7 @@ public sealed class TlsMemoryTests : IDisposable
     public void A_node_whose_file_has_lost_its_certificate_keeps_using_it_and_reports_that()
     {
         var certificate = Certificate();
-        Assert.Equal(certificate, Start($"certificate = \"{certificate}\""));
+        Assert.Equal(certificate, Start(With(certificate)));
         Assert.Empty(_told);
 
         Assert.Equal(certificate, Start(""));
@@ -26,7 +26,7 @@ public sealed class TlsMemoryTests : IDisposable
     [Fact]
     public void A_node_configured_without_a_certificate_forgets_it()
     {
-        Start($"certificate = \"{Certificate()}\"");
+        Start(With(Certificate()));
 
         Assert.Null(Start("certificate = none"));
         Assert.Null(Start(""));
@@ -37,11 +37,13 @@ public sealed class TlsMemoryTests : IDisposable
     public void A_deleted_certificate_is_no_longer_used()
     {
         var certificate = Certificate();
-        Start($"certificate = \"{certificate}\"");
+        Start(With(certificate));
         File.Delete(certificate);
 
         Assert.Null(Start(""));
     }
+
+    private string With(string certificate) => $"certificate = \"{certificate}\", authority = \"{_folder}/ca/ca.pem\"";
 
     private string? Start(string tls) => new TlsMemory(_folder).Keep(Read(tls), _told.Add).Tls?.Certificate;
 

@@ -1,0 +1,49 @@
+using AkkaHa.Node.Settings;
+using AkkaHa.Node.State;
+using AkkaHa.Operator;
+
+namespace AkkaHa.Cli.Commands.Host;
+
+/// <summary>
+/// A step of the package's upgrade from 0.5.0: writes down what that version assumed about TLS, so that the node still
+/// starts and the others still accept it. The package's script cannot evaluate HOCON and its includes.
+/// </summary>
+internal static class TlsUpgrade
+{
+    public const string CommandName = "keep-tls-defaults";
+
+    public static int Run(string file)
+    {
+        if (Step(file) is not var (setting, risk))
+            return ExitCodes.Ok;
+        var text = File.ReadAllText(file);
+        var added = $"\n# Added by the upgrade to 0.6.0. {risk}\n{setting}\n";
+        // A file in the style of JSON ends with the brace of its root.
+        var isBraced = text.Split('\n').Select(line => line.Trim())
+            .FirstOrDefault(line => line is not ("" or ['#', ..] or ['/', '/', ..])) is ['{', ..];
+        File.WriteAllText(file, text.Insert(isBraced ? text.LastIndexOf('}') : text.Length, added));
+        Console.WriteLine($"akkaha: added '{setting}' to {file}, so that this node keeps running as before.");
+        Console.WriteLine($"akkaha: {risk} The changelog of 0.6.0 says how to change that.");
+        return ExitCodes.Ok;
+    }
+
+    private static (string Setting, string Risk)? Step(string file)
+    {
+        var root = new SettingsFile(file, SettingsReader.Parse(file)).Root.Child("akkaha");
+        var tls = root.Child("tls");
+        if (TlsSettingsReader.IsNone(tls))
+            return null;
+        if (tls.TextOrNone("certificate") is not null)
+        {
+            return tls.TextOrNone("authority") is null
+                ? ("akkaha.tls.authority = system", "Any certificate that this host trusts controls the cluster.")
+                : null;
+        }
+
+        var (self, nodes) = SettingsReader.Members(root);
+        var keepsLastCertificate = new TlsMemory(root.Text("data-directory")).Last() is not null;
+        return keepsLastCertificate || TlsRequirement.IsLoopback(nodes[self].Host)
+            ? null
+            : ("akkaha.tls.certificate = none", "Without TLS, anyone who reaches the cluster port controls the cluster.");
+    }
+}
