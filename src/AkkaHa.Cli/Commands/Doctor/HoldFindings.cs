@@ -4,7 +4,6 @@ using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Fencing.Hold;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.SelfFence;
-using AkkaHa.Devices.Storage;
 using AkkaHa.Node;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;
@@ -14,8 +13,6 @@ namespace AkkaHa.Cli.Commands.Doctor;
 /// <summary>Names the guests that a reboot of the only switch would kill, because they cannot be held.</summary>
 internal static class HoldFindings
 {
-    private const string LockRecovery = "/sys/module/nfs/parameters/recover_lost_locks";
-
     public static IEnumerable<Finding> Run(NodeSettings settings)
     {
         var state = new FreezeFile(settings.Hypervisor.RunDirectory).Load()?.State;
@@ -25,8 +22,7 @@ internal static class HoldFindings
         var feeder = DeviceFactory.FeederOf(settings);
         var checks = Platforms.VmsIn(feeder.RunDirectory, feeder.LibvirtUri, SystemClock.Instance)
             .DistinctBy(vm => vm.Id).ToDictionary(vm => vm.Id, vm => HoldCheck.Of(vm.Process));
-        var findings = Of(state, checks, StorageFilter.Problem());
-        return state.MayHold && LosesLocks(settings) ? findings.Append(OfLostLocks()) : findings;
+        return Of(state, checks, StorageFilter.Problem());
     }
 
     /// <param name="state">The state that the daemon has saved.</param>
@@ -58,15 +54,6 @@ internal static class HoldFindings
         id.Kind != ResourceKind.Vm ? "only virtual machines can be held"
         : check is null ? "it has no process of the qemu, libvirt or proxmox driver"
         : check.Obstacle;
-
-    private static bool LosesLocks(NodeSettings settings) =>
-        File.Exists(LockRecovery) && File.ReadAllText(LockRecovery).Trim() == "N"
-        && settings.OwnStorages.Any(storage => NfsMount.Of(storage.Path) is { Version: ['4', ..] });
-
-    private static Finding OfLostLocks() => Open(
-        "An NFSv4 server may drop this host's locks during a long hold, and the guests then get I/O errors. To let the "
-        + $"kernel take them again: echo 1 > {LockRecovery}; "
-        + "echo 'options nfs recover_lost_locks=1' > /etc/modprobe.d/akkaha-nfs.conf");
 
     private static Finding Open(string text) => new(false, text) { IsOpen = true };
 }

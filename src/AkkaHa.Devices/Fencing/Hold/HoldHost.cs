@@ -42,6 +42,7 @@ internal sealed class HoldHost(FeederSettings settings, HostGuests guests, TimeP
         }
     }
 
+    private readonly NfsLockRecovery _lockRecovery = new(time);
     private List<Chosen> _chosen = [];
     private StorageFilter? _filter;
 
@@ -114,6 +115,8 @@ internal sealed class HoldHost(FeederSettings settings, HostGuests guests, TimeP
 
     public void Release()
     {
+        if (Held.Exists(guest => guest is { Check.Servers.Count: > 0, CanRun: true }))
+            _lockRecovery.Allow();
         _filter?.Lift();
         _filter = null;
         foreach (var guest in _chosen)
@@ -123,5 +126,9 @@ internal sealed class HoldHost(FeederSettings settings, HostGuests guests, TimeP
         }
     }
 
-    public void Dispose() => _filter?.Dispose();
+    public void Dispose()
+    {
+        _filter?.Dispose();
+        _lockRecovery.Dispose();
+    }
 }
