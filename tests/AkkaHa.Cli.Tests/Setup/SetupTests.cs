@@ -112,7 +112,7 @@ public sealed class SetupTests : IDisposable
         Assert.Equal(
             (11, 13, pause),
             (node.Watchdog.Timeout.TotalSeconds, node.Lease.NodeTtl.TotalSeconds, node.Timing.AcceptablePause.TotalSeconds));
-        Assert.Equal([failover, "up to 10 s", "up to 15 min"], FailureOutlook.Rows(node).Select(row => row[^1]));
+        Assert.Equal([failover, "up to 10 s", "up to 24 h"], FailureOutlook.Rows(node).Select(row => row[^1]));
         Assert.Empty(StallTolerance.ForNewCluster(node));
     }
 

@@ -56,7 +56,7 @@ internal static class FailureOutlook
         if (lease.Freezes && !proves)
             return ["Without quorum, guests keep running.", "no limit"];
         return lease.Freezes && lease.HoldLimit > TimeSpan.Zero
-            ? [held, $"up to {lease.HoldLimit.TotalMinutes:0.#} min"]
+            ? [held, $"up to {LongText(lease.HoldLimit)}"]
             : [$"{unless} are killed, and restart when it is back.", $"after {Text(lease.NodeTtl)}"];
     }
 }

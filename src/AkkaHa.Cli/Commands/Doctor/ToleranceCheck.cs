@@ -92,7 +92,7 @@ internal static class ToleranceCheck
     }
 
     private static string Ends(NodeSettings settings, bool holds, string guests) => holds
-        ? $"holds {guests} for up to {Text(settings.Lease.HoldLimit)}, starting after {Text(settings.Lease.NodeTtl)}"
+        ? $"holds {guests} for up to {LongText(settings.Lease.HoldLimit)}, starting after {Text(settings.Lease.NodeTtl)}"
         : $"kills {guests} after {Text(settings.Lease.NodeTtl)}";
 
     private static Finding Open(string text) => new(false, text) { IsOpen = true };
@@ -100,4 +100,8 @@ internal static class ToleranceCheck
     private static TimeSpan Longer(TimeSpan one, TimeSpan other) => one > other ? one : other;
 
     public static string Text(TimeSpan time) => FormattableString.Invariant($"{time.TotalSeconds:0.#} s");
+
+    public static string LongText(TimeSpan time) => time.TotalHours >= 1
+        ? FormattableString.Invariant($"{time.TotalHours:0.#} h")
+        : FormattableString.Invariant($"{time.TotalMinutes:0.#} min");
 }
