@@ -238,6 +238,7 @@ public sealed class BrowserTests
         await using var browser = await Browser.SignIn(api.Address, "admin", "secret");
         await browser.Page.SetViewportSizeAsync(390, 844);
         await Show(browser.Page, "nodes");
+        await browser.Sees("Shutdown policy: migrate.");
 
         foreach (var control in new[] { "#rolling-reboot", "#start-rolling", "dialog .danger" })
             await browser.Page.ClickAsync(control);
