@@ -28,6 +28,7 @@ internal static class DriverSamples
             Version = 1,
             Content = "secret",
             Revision = 7,
+            PendingDisks = "/mnt/next.raw",
             Source = _node,
             BoundBecause = "USB",
             Startup = new(0, TimeSpan.FromSeconds(30), TimeSpan.FromSeconds(300)),

@@ -51,6 +51,8 @@ internal sealed class CommandIntake(
 
         var decision = StartPermits.Decide(
             log.Projected, log.Committed, request, observer.Current(), crm.Settings.Placement);
+        foreach (var search in decision.Searches)
+            crm.TellLrm(search.Session.Node, search);
         if (decision.Refusal is { } refusal)
             asker.Tell(new CommandRefused(refusal) { IsInputWrong = decision.IsFinal });
         else if (decision.Commands.IsEmpty)

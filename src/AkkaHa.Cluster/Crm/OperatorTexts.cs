@@ -5,6 +5,7 @@ using AkkaHa.Core.State;
 using AkkaHa.Core.State.Credentials;
 using AkkaHa.Core.State.Drills;
 using AkkaHa.Core.State.Maintenance;
+using AkkaHa.Core.State.Resources;
 
 namespace AkkaHa.Cluster.Crm;
 
@@ -18,6 +19,7 @@ internal static class OperatorTexts
         SetRequested c =>
             $"set {c.Id} to {c.Requested.Word()}"
             + (c.Until is { } until ? FormattableString.Invariant($" until {until:yyyy-MM-dd HH:mm:ss} UTC") : ""),
+        NoteDisks { Switch: { } disk } c => $"{c.Id}: it writes {disk.To} in place of {disk.From}",
         RemoveResource c => $"remove {c.Id} from HA",
         ClearError c => $"clear the error of {c.Id}",
         NoteCopy c => $"manual start or incoming migration of {c.Id} on {c.Session.Node}",
@@ -168,6 +170,7 @@ internal static class OperatorTexts
         CancelLeave c => c.Node.Value,
         ReleaseNode c => c.Node.Value,
         ReplaceMachine c => c.Node.Value,
+        NoteDisks c => c.Id.ToString(),
         AddNode c => c.Node.Value,
         RemoveNode c => c.Node.Value,
         RetireCertificate c => c.Node.Value,

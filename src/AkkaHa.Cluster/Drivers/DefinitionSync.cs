@@ -19,6 +19,9 @@ internal sealed class DefinitionSync(DriverContext node, string driver, IDefinit
     private static readonly TimeSpan _copyPoll = TimeSpan.FromSeconds(2);
 
     private readonly CommittedGuests _committed = new(node);
+    private readonly DiskSwitchSync? _switches =
+        store is IHasLiveDisks platform ? new(node, driver, platform.LiveDisks) : null;
+
     private readonly ConcurrentDictionary<Guid, GuestSync> _syncs = new();
     private readonly ConcurrentDictionary<ResourceId, TaskCompletionSource> _unreleased = new();
     private ImmutableList<ResourceRecord> _guests = [];
@@ -32,7 +35,8 @@ internal sealed class DefinitionSync(DriverContext node, string driver, IDefinit
     private bool _isReleaseDue = true;
 
     public IEnumerable<Problem> Problems =>
-        _syncs.Values.Select(sync => sync.Problem).OfType<Problem>().OrderBy(p => p.Subject, StringComparer.Ordinal);
+        _syncs.Values.Select(sync => sync.Problem).OfType<Problem>().Concat(_switches?.Problems ?? [])
+            .OrderBy(p => p.Subject, StringComparer.Ordinal);
 
     private TimeSpan Now => node.Time.GetElapsedTime(0);
 
@@ -68,6 +72,7 @@ internal sealed class DefinitionSync(DriverContext node, string driver, IDefinit
             if (isFresh)
                 Learn(wasFresh);
             wasFresh = isFresh;
+            _switches?.Step(stop);
 
             // Guests are processed independently, so that one whose storage hangs does not delay the others.
             foreach (var guest in _guests.Where(guest => !busy.Contains(guest.Definition.Uuid)))

@@ -38,8 +38,8 @@ internal sealed class HypervisorCalls(
                 devices.Ownership?.Forget(forget.Holder);
                 break;
             case GuestEffect.Start start:
-                Await(devices.VmHost.StartAsync(
-                    VmDefinitions.Of(start.Definition), start.Token, NewStartCancellation()));
+                var guest = VmDefinitions.Of(start.Definition) with { MayRestoreMemory = start.MayRestoreMemory };
+                Await(devices.VmHost.StartAsync(guest, start.Token, NewStartCancellation()));
                 break;
             case GuestEffect.ShutDown shutDown:
                 var timeout = shutDown.Within ?? node.Times.StopTimeoutOf(shutDown.MemoryMib);

@@ -36,6 +36,9 @@ internal abstract record Order(Session Session, ResourceId Id, Token Token)
         /// records.
         /// </summary>
         public bool ClaimsDisks { get; init; }
+
+        /// <summary>Whether memory that was saved on this node is valid: the guest has not run since.</summary>
+        internal bool MayRestoreMemory { get; init; }
     }
 
     public sealed record Stop(Session Session, ResourceId Id, Token Token) : Order(Session, Id, Token)

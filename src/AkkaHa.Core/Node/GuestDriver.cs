@@ -182,7 +182,7 @@ internal sealed partial record GuestDriver(ResourceId Id, NodeName Node)
     // "since" is the time of the first failed attempt. After a power cut the daemon may be up before the hypervisor,
     // and waiting for that is not a failure of the guest.
     private GuestStep Spawn(Order.Start order, TimeSpan? since = null) => IsStopPending ? Stay() : Ask<StartOutcome>(
-        new GuestEffect.Start(order.Definition, order.Token),
+        new GuestEffect.Start(order.Definition, order.Token, order.MayRestoreMemory),
         (g, outcome) => (outcome.WasKilled ? g.Do(WasKilled(outcome.Detail)) : g.Do()).Then(g =>
             outcome.HeldBy is { } holder ? g.AskAbout(holder, order, outcome)
             : outcome.Verdict is StartVerdict.Unreachable or StartVerdict.Waiting

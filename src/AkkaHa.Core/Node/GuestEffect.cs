@@ -37,7 +37,7 @@ internal abstract record GuestEffect
     public abstract record Work : GuestEffect;
 
     /// <summary>Start the guest. Returns a <see cref="StartOutcome"/>.</summary>
-    public sealed record Start(ResourceDefinition Definition, Token Token) : Work;
+    public sealed record Start(ResourceDefinition Definition, Token Token, bool MayRestoreMemory = false) : Work;
 
     /// <summary>
     /// Shut the guest down, by default within the node's timeout. Returns a <see cref="StopOutcome"/>.

@@ -278,7 +278,8 @@ internal sealed partial record LocalManager
             {
                 SearchedAsOf = search.AsOf,
                 SearchRound = search.Round,
-                DiskWriter = guest?.Id?.ToString() ?? guest?.Name,
+                DiskWriter = guest is { Overlay: null } ? guest.Id?.ToString() ?? guest.Name : null,
+                Overlay = guest?.Overlay,
                 IsWriterPlatform = operation is not null,
                 Operation = operation,
             }).Do()

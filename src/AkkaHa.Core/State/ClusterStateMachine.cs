@@ -79,6 +79,8 @@ internal static class ClusterStateMachine
             NoteDiskWriter c => AuditTransitions.Apply(state, c),
             NoteBorrower c => c.Apply(state),
             NoteData c => c.Apply(state),
+            NoteDisks c => c.Apply(state, entry),
+            NoteSavedMemory c => c.Apply(state),
             MarkPausedSource c => AuditTransitions.Apply(state, c),
             NoteDeparture c => AuditTransitions.Apply(state, c),
             NoteCopy c => AuditTransitions.Apply(state, entry, c),

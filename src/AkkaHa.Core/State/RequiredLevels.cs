@@ -20,6 +20,8 @@ internal static class RequiredLevels
         AddResource add => Of(add.Definition),
         SetResource set => Of(set.Definition),
 
+        NoteDisks or NoteSavedMemory => FeatureLevel.Release06,
+
         NoteData { Data.Disks.BoundBecause: not null } => FeatureLevel.Release06,
         ConfirmStorageFence { NotesCopy: true } => FeatureLevel.Release06,
 

@@ -25,6 +25,9 @@ public sealed record VmDefinition(ResourceId Id, Guid Uuid, IReadOnlyList<VmDisk
     /// <inheritdoc cref="ResourceDefinition.IsCanary" />
     internal bool IsCanary { get; init; }
 
+    /// <inheritdoc cref="Order.Start.MayRestoreMemory" />
+    internal bool MayRestoreMemory { get; init; }
+
     /// <summary>The hard limit for a start that the platform still reports as in progress.</summary>
     internal TimeSpan StartLimit(bool hasHostDevices = false) =>
         StartTimeout ?? GuestTimeouts.Start(MemoryMib, hasHostDevices);

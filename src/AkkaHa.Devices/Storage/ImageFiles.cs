@@ -35,16 +35,22 @@ internal sealed partial record ImageFiles(string? Backing, IReadOnlyList<string>
     }
 
     /// <summary>The paths of an image's data files on this host. May hang with the storage.</summary>
-    public static IEnumerable<string> DataPathsOf(string image) =>
-        from name in Of(image).Data
-        from identity in DiskNames.Read("", name)
-        where identity.Path is not null
-        select Path.Combine(Path.GetDirectoryName(Path.GetFullPath(image))!, identity.Path!);
+    public static IEnumerable<string> DataPathsOf(string image) => PathsOf(image, Of(image).Data);
+
+    /// <summary>The path of an image's backing file; null if it has none here. May hang with the storage.</summary>
+    public static string? BackingPathOf(string image) =>
+        Of(image).Backing is { } name ? PathsOf(image, [name]).FirstOrDefault() : null;
 
     internal static ImageFiles Parse(ReadOnlySpan<byte> head) =>
         head.Length >= Version3Length && BinaryPrimitives.ReadUInt32BigEndian(head) == Qcow2Magic
             ? OfQcow2(head)
             : OfVmdk(head);
+
+    private static IEnumerable<string> PathsOf(string image, IEnumerable<string> names) =>
+        from name in names
+        from identity in DiskNames.Read("", name)
+        where identity.Path is not null
+        select Path.Combine(Path.GetDirectoryName(Path.GetFullPath(image))!, identity.Path!);
 
     // Offsets: 4 version; 8 and 16 offset and length of the backing file's name; 100 offset of the extensions. Each
     // extension has a type, a length, and data padded to 8 bytes.

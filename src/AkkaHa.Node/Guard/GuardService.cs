@@ -198,17 +198,22 @@ internal sealed class GuardService : IAsyncDisposable
                 var isSettled = _settled?.IsEnforcing == _hook.IsInstalled;
                 return _problem ?? (isSettled ? null : "The cluster has not confirmed the guard's state yet.");
             // The node reports the backup process from now on, and is asked before the guest starts elsewhere.
-            case [GuardSocket.Backup, _]:
+            case [GuardSocket.Backup, _, ..]:
                 return _vmHost.IsGateOpen ? null : PermitBroker.NoQuorum;
-            case [(GuardSocket.Start or GuardSocket.Migrate or GuardSocket.Restore) and var kind, var guest]
-                when ResourceId.TryParse(guest, out var id):
+            case [var kind, var guest, .. var disks]
+                when kind is GuardSocket.Start or GuardSocket.Migrate or GuardSocket.Restore
+                    && ResourceId.TryParse(guest, out var id):
                 if (!_hook.StartsPaused && _vmHost.IsSpawning(id) && !_vmHost.IsGateOpen)
                     return PermitBroker.NoQuorum;
                 if (kind == GuardSocket.Start && _vmHost.IsGateOpen && !_vmHost.IsSpawning(id)
                     && await _vmHost.IsRolledBackAsync(id).ConfigureAwait(false))
                     return $"This host has an outdated definition of {id}, which is being replaced. Try again.";
+                if (kind != GuardSocket.Migrate && !_vmHost.IsSpawning(id)
+                    && await _vmHost.FindWriterAsync(id).ConfigureAwait(false) is { } writer)
+                    return $"On this host, {writer} writes one of the disks of {id}. Detach the disk there first.";
                 var permit = new PermitRequest(_boot, id, kind == GuardSocket.Migrate)
                 {
+                    UnlistedDisks = [.. disks.Select(disk => Uri.UnescapeDataString(disk))],
                     HasStaleMemory = kind == GuardSocket.Restore
                         && !await _vmHost.HasCurrentMemoryAsync(id).ConfigureAwait(false),
                 };

@@ -37,9 +37,10 @@ internal sealed class PermitBroker(
     {
         var began = time.GetTimestamp();
         // The daemon's own starts are committed already, and must not depend on a reachable CRM.
-        while (request.IsMigration || request.HasStaleMemory || !vmHost.IsSpawning(request.Id))
+        var needsCrm = request.IsMigration || request.HasStaleMemory || !request.UnlistedDisks.IsEmpty;
+        while (needsCrm || !vmHost.IsSpawning(request.Id))
         {
-            var answer = await askCrm(request).ConfigureAwait(false);
+            var answer = await askCrm(request with { Waited = time.GetElapsedTime(began) }).ConfigureAwait(false);
             if (answer is CommandRefused { IsInputWrong: true } final)
                 return final.Reason;
             if (answer is CommandAccepted ? vmHost.IsGateOpen : IsRestartWithoutQuorum(request))
@@ -55,7 +56,8 @@ internal sealed class PermitBroker(
     // Reverting to a snapshot stops the guest first, and refusing the restart would cause an outage. But a guest that
     // Ceph has fenced runs elsewhere while this node is alive, and a new process would not be blocklisted.
     private bool IsRestartWithoutQuorum(PermitRequest request) =>
-        request is { IsMigration: false, HasStaleMemory: false } && vmHost.HasLapsedLease && !isOnCeph(request.Id)
+        request is { IsMigration: false, HasStaleMemory: false, UnlistedDisks.IsEmpty: true }
+        && vmHost.HasLapsedLease && !isOnCeph(request.Id)
         && (vmHost.IsReverting(request.Id) || HasJustExited(request.Id));
 
     private bool HasJustExited(ResourceId id) =>

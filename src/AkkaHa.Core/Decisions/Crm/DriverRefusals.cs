@@ -28,6 +28,11 @@ internal static class DriverRefusals
             ? command with { Definition = command.Definition with { Driver = driver } }
             : command;
 
+    /// <summary>Whether the command only records what a node has read from its platform.</summary>
+    public static bool IsUpdate(ClusterState state, SetResource command) =>
+        command is { Requested: null, Definition.Driver: { IsFollowed: true } read }
+        && state.Resources.GetValueOrDefault(command.Definition.Id)?.Definition.Driver?.Revision + 1 == read.Revision;
+
     // Only the home node has the guest defined. If it never returns, the cluster's copy is the last one.
     private static string? OfRemoval(ClusterState state, ResourceRecord resource)
     {

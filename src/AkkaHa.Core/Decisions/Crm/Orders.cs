@@ -71,6 +71,9 @@ internal static class Orders
             ActualState.Starting when resource is { Requested: RequestedState.Started, Removed: false } =>
                 [resource.MayStartOn(session.Boot)
                     ? new Order.Start(session, resource.Running, resource.Token)
+                    {
+                        MayRestoreMemory = resource.HasSavedMemory,
+                    }
                     : new Order.Attest(session, resource.Id, resource.Token)],
             ActualState.Started when resource is { Requested: RequestedState.Started, Removed: false }
                 && resource.MayStartOn(session.Boot) =>

@@ -5,6 +5,7 @@ using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Decisions.Lifecycle;
 using AkkaHa.Core.Decisions.Maintenance;
 using AkkaHa.Core.Decisions.Moves;
+using AkkaHa.Core.Decisions.Starts;
 using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
@@ -14,6 +15,7 @@ using AkkaHa.Core.State.Credentials;
 using AkkaHa.Core.State.Drills;
 using AkkaHa.Core.State.Maintenance;
 using AkkaHa.Core.State.Moves;
+using AkkaHa.Core.State.Resources;
 
 namespace AkkaHa.Core.Decisions.Crm;
 
@@ -23,7 +25,7 @@ namespace AkkaHa.Core.Decisions.Crm;
 internal static class Submissions
 {
     public static bool IsOperatorCommand(LogCommand command) => command is
-        AddResource or RemoveResource or SetRequested or SetResource or ClearError
+        AddResource or RemoveResource or SetRequested or SetResource or ClearError or NoteDisks { Switch: not null }
         or PutGroup or RemoveGroup or PutAffinity or RemoveAffinity
         or BeginRolling or StopRolling or MuteProblems or SetOptions or BeginShutdown or EndShutdown
         or MoveResource or SetMaintenance or BeginLeave or CancelLeave or SetShutdownPolicy or Thaw
@@ -63,6 +65,8 @@ internal static class Submissions
             EndShutdown c => ShutdownSteps.CancelRefusal(projected, seen) ?? ClusterStateMachine.Refusal(projected, c),
             AddResource c => NumberRefusal(projected, c.Definition, seen) ?? DiskRefusal(projected, c.Definition, seen)
                 ?? ClusterStateMachine.Refusal(projected, c) ?? BindingRefusal(projected, c.Definition, seen),
+            // The guest has these disks already. A refusal would let it fail over with those that it had before.
+            SetResource c when DriverRefusals.IsUpdate(projected, c) => ClusterStateMachine.Refusal(projected, c),
             SetResource c => DiskRefusal(projected, c.Definition, seen) ?? TimeRefusal(c.Definition.Id, c.Until, seen)
                 ?? RequestRefusal(projected, c.Definition.Id, c.Requested) ?? ClusterStateMachine.Refusal(projected, c)
                 ?? BindingRefusal(projected, c.Definition, seen),
@@ -171,6 +175,7 @@ internal static class Submissions
                 new StopRehearsal(stop.Why, seen.Clock),
             SetArmed { Armed: true } arming => arming with { Unwatched = Unwatched(projected, seen), AsksTwice = true },
             SwitchPower order => order with { At = seen.Clock },
+            NoteDisks note => note with { At = seen.Clock },
             MuteProblems mute => mute with { At = seen.Clock },
             RevokeCertificate revocation => revocation with { At = seen.Clock },
             CreateToken token => token with { At = seen.Clock },
@@ -185,7 +190,15 @@ internal static class Submissions
         if ((Refusal(projected, command, seen, settings) ?? LostNodeRefusal(projected, command)) is { } refusal)
             return ([], refusal);
         var withdrawals = WithdrawnStops.By(command, projected, seen);
-        return ([.. Adoption(projected, command, seen), .. withdrawals, .. WithUnit(projected, command)], null);
+        ImmutableArray<LogCommand> commands =
+        [
+            .. Adoption(projected, command, seen),
+            .. withdrawals,
+            .. DiskRefusals.Borrowings(projected, command, seen.Disks),
+            .. UnseenOverlays.NotesFor(projected, command, seen.Clock),
+            .. WithUnit(projected, command),
+        ];
+        return (commands, null);
     }
 
     /// <summary>

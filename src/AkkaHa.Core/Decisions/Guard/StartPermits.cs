@@ -17,13 +17,23 @@ internal sealed record PermitRequest(Boot Boot, ResourceId Id, bool IsMigration)
 {
     /// <summary>Whether it is restored from saved memory, and the host cannot rule out a run since the save.</summary>
     public bool HasStaleMemory { get; init; }
+
+    /// <summary>The disks of this start that the guard's list gives only to other guests.</summary>
+    public ImmutableList<string> UnlistedDisks { get; init; } = [];
+
+    /// <summary>The time since the guard first asked; null from a version that does not say.</summary>
+    public TimeSpan? Waited { get; init; }
 }
 
 /// <summary>The answer to a <see cref="PermitRequest"/>.</summary>
 /// <param name="Commands">What must be committed before the start is permitted.</param>
 /// <param name="Refusal">Why the start is not permitted; null if it is.</param>
 /// <param name="IsFinal">False if the refusal may end within seconds, so that the guard should ask again.</param>
-internal sealed record PermitDecision(ImmutableArray<LogCommand> Commands, string? Refusal = null, bool IsFinal = true);
+internal sealed record PermitDecision(ImmutableArray<LogCommand> Commands, string? Refusal = null, bool IsFinal = true)
+{
+    /// <summary>The searches whose answers the next request needs.</summary>
+    public ImmutableArray<GuestSearch> Searches { get; init; } = [];
+}
 
 /// <summary>
 /// Decides on starts and migrations made with the platform's own tools. A permit adds the host to may-run, and the
@@ -51,9 +61,17 @@ internal static class StartPermits
         if (request.HasStaleMemory)
             return Refuse(StaleMemoryText(id));
 
+        if (!request.IsMigration && new BorrowedDisks(projected).BeforePermit(guest, request.UnlistedDisks) is { } disk)
+            return Refuse($"{id} must not start: {disk.Describe()}.");
+        // The daemon asks about its own start only because of those disks.
+        if (!request.UnlistedDisks.IsEmpty && guest.Actual == ActualState.Starting && guest.Owner == session)
+            return new([]);
+
         var refusal = request.IsMigration
             ? MigrationRefusal(projected, guest, node, seen, settings)
             : StartRefusal(projected, guest, node, seen, settings);
+        if (refusal is null && PermitSearches.Open(committed, guest, request, seen) is [var first, ..] searches)
+            return Wait($"{first.Session.Node} has not answered for the disks of {id}.") with { Searches = searches };
         if ((refusal ?? OtherCopyRefusal(projected, guest, node, seen)) is { } refused)
             return refused;
         var permit = new NoteCopy(id, session) { IsPermit = true };

@@ -81,6 +81,11 @@ internal static class NextStep
             // It was restored or started on another node, which can only be adopted once this one has let it go.
             ActualState.Started when answer is { Operation.Kind: OperationKind.Saved } && resource.IsWanted
                 && RunsBesideOwner(resource, nodes) => new OrderStop(resource.Id),
+            ActualState.Started when answer is { Operation.IsManagedSave: true } && resource.IsWanted
+                && !resource.HasSavedMemory && state.FeatureLevel >= FeatureLevel.Release06 =>
+                new NoteSavedMemory(resource.Id, IsSaved: true),
+            ActualState.Started when answer is { IsSeenRunning: true, Operation: null } && resource.HasSavedMemory =>
+                new NoteSavedMemory(resource.Id, IsSaved: false),
             ActualState.Started when answer is not null && RtoViolations.HasBecomeHealthy(resource, answer) =>
                 new ConfirmHealthy(resource.Id, owner!.Session!.Value, seen.Clock),
             ActualState.Starting or ActualState.Started or ActualState.Stopping or ActualState.Relocating => null,

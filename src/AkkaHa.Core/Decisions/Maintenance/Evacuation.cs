@@ -28,7 +28,8 @@ internal static class Evacuation
         {
             var step = resource.Actual switch
             {
-                ActualState.Frozen when !MaintenanceTransitions.WaitsForItsNode(state, resource) => new Thaw(resource.Id),
+                ActualState.Frozen when !MaintenanceTransitions.WaitsForItsNode(state, resource)
+                    && !WouldLoseMemory(state, resource, round) => new Thaw(resource.Id),
                 ActualState.Started when resource.Owner is { } owner
                     && state.Nodes.TryGetValue(owner.Node, out var node) && node.IsOnline =>
                     Running(state, seen, resource, node, round, moving),
@@ -39,13 +40,19 @@ internal static class Evacuation
         }
     }
 
+    // A node that has just returned may not have its storages yet, and another one would boot the guest.
+    private static bool WouldLoseMemory(ClusterState state, ResourceRecord frozen, PlacementRound round) =>
+        frozen is { HasSavedMemory: true, IsWanted: true, ReturnTo: { } home } && state.Nodes.ContainsKey(home)
+        && round.UnitRefusal(MoveChecks.Placeable(frozen) with { Actual = ActualState.Recovery }, home) is not null;
+
     private static LogCommand? Running(
         ClusterState state, Observations seen, ResourceRecord resource, NodeRecord node, PlacementRound round,
         MoveLimit moving)
     {
         if (resource.Requested != RequestedState.Started || resource.Removed)
             return null;
-        if (node.Leaving is { Policy: ShutdownPolicy.Freeze or ShutdownPolicy.Failover })
+        // Saved memory cannot leave its node.
+        if (node.Leaving is { } leaving && (leaving.Policy != ShutdownPolicy.Migrate || resource.HasSavedMemory))
             return Stop(state, resource);
         if (node.IsEvacuated || state.OpenDrill?.KeepsOff(resource, node.Name) == true)
             return Away(state, resource, node, seen, round, moving);

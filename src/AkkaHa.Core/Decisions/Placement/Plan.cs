@@ -17,6 +17,9 @@ namespace AkkaHa.Core.Decisions.Placement;
 public sealed class Plan
 {
     private readonly StartCheck _check;
+    private readonly BorrowedDisks _borrowed;
+    private readonly ClusterState _state;
+    private readonly Observations _seen;
     private readonly PlacementRound _round;
     private readonly StartGate _gate;
     private readonly HashSet<ResourceId> _displaced = [];
@@ -25,7 +28,8 @@ public sealed class Plan
 
     private Plan(StartCheck check, ClusterState state, Observations seen, PlacementSettings settings, bool isFull)
     {
-        _check = check;
+        (_check, _state, _seen) = (check, state, seen);
+        _borrowed = new BorrowedDisks(state);
         _round = new PlacementRound(state, seen, settings);
         _gate = new StartGate(state, seen);
         _isFull = isFull;
@@ -87,6 +91,7 @@ public sealed class Plan
             return new(guest, [.. early, .. found]) { Placement = placement, Command = copies is [var c] ? c : null };
         }
 
+        early = early.Concat(_borrowed.BeforeStart(guest));
         if (early.Any())
             return _isFull ? new(guest, [.. early]) { Placement = placement } : null;
         if (claim is { Room.Yielding.IsEmpty: false })
@@ -112,7 +117,8 @@ public sealed class Plan
                 : null;
         }
 
-        ImmutableArray<StartBlocker> blockers = [.. _check.BeforeStart(guest)];
+        ImmutableArray<StartBlocker> blockers =
+            [.. UnseenOverlays.BeforeStart(_state, _seen, guest), .. _check.BeforeStart(guest)];
         // A clone or a mount can last for hours, and must not keep guests with a later boot order down.
         if (blockers.All(blocker => blocker.Kind != BlockerKind.PlatformOperation))
             _gate.Hold(guest);

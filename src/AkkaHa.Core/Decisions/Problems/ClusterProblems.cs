@@ -5,8 +5,10 @@ using AkkaHa.Core.Decisions.Lifecycle;
 using AkkaHa.Core.Decisions.Maintenance;
 using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Decisions.Rules;
+using AkkaHa.Core.Decisions.Starts;
 using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
 
@@ -29,6 +31,7 @@ internal static class ClusterProblems
         .. RecoveryTimes.Problems(state),
         .. RuleProblems.Of(state),
         .. NfsClients.Problems(state),
+        .. BlockedByBorrowedDisks(state),
         .. seen is null ? [] : Observed(state, seen),
     ];
 
@@ -52,6 +55,18 @@ internal static class ClusterProblems
             guest => new Problem(ProblemKinds.NoFailover, $"{guest.Key}", guest.Value) { AlertAfter = AlertRule.Brief }),
         .. WithOneEndOfLinks([.. seen.Reports.Values.SelectMany(report => Reported(report, seen)).Distinct()]),
     ];
+
+    private static IEnumerable<Problem> BlockedByBorrowedDisks(ClusterState state)
+    {
+        var borrowed = new BorrowedDisks(state);
+        return
+            from guest in state.Resources.Values
+            where guest is { IsWanted: true, Actual: ActualState.Started }
+            let blocker = borrowed.BeforeFailover(guest)
+            where blocker is not null
+            let text = $"{GuestTitles.Of(guest.Definition)} cannot fail over: {blocker.Describe()}"
+            select new Problem(ProblemKinds.NoFailover, $"{guest.Id}", text) { AlertAfter = AlertRule.Brief };
+    }
 
     // Each end of a link names the other. The faulty port is that of the node which more others name.
     private static IEnumerable<Problem> WithOneEndOfLinks(List<Problem> problems)

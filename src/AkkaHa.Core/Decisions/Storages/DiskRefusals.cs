@@ -92,13 +92,13 @@ internal static class DiskRefusals
     }
 
     /// <summary>
-    /// A refused definition that a platform already runs shows a borrowed disk before its own guest needs it. By then
-    /// the borrower's host may be silent.
+    /// A followed definition shows a borrowed disk before its own guest needs it. By then the borrower's host may be
+    /// silent.
     /// </summary>
-    public static ImmutableArray<LogCommand> Borrowings(ClusterState state, LogCommand refused, DiskSights seen)
+    public static ImmutableArray<LogCommand> Borrowings(ClusterState state, LogCommand command, DiskSights seen)
     {
-        if (refused is not SetResource { Definition: { Driver.IsFollowed: true } read }
-            || state.FeatureLevel < FeatureLevel.Release05)
+        if (command is not SetResource { Definition: { Driver.IsFollowed: true } read }
+            || state.FeatureLevel < FeatureLevel.Release05 || IsKnown(state, read))
             return [];
         var wanted = DiskUse.Of(read, seen).GroupBy(use => use.Identity.Key, StringComparer.Ordinal)
             .ToDictionary(same => same.Key, same => same.ToList(), StringComparer.Ordinal);

@@ -36,6 +36,9 @@ public sealed record DriverDefinition(string Name)
     /// <summary>Null for other platforms, and until a node with 0.4.0 or later has read the guest.</summary>
     internal PlatformFacts? Platform { get; init; }
 
+    /// <summary>The paths of the disks that the running guest gets only at its next start, one per line.</summary>
+    internal string PendingDisks { get; init; } = "";
+
     /// <summary>Whether the guest is edited with the platform's tools, and the cluster follows.</summary>
     public bool IsFollowed => Source is not null;
 

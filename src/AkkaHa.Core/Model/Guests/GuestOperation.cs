@@ -38,5 +38,8 @@ internal sealed record GuestOperation(OperationKind Kind, string Text)
 {
     public static GuestOperation Pause { get; } = new(OperationKind.Pause, "the end of its manual pause");
 
+    /// <summary>Whether the platform keeps the saved memory, and the guest's next start there can restore it.</summary>
+    public bool IsManagedSave { get; init; }
+
     public OperationRule Rule => OperationRule.Of(Kind);
 }

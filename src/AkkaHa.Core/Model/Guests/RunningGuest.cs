@@ -1,3 +1,4 @@
+using AkkaHa.Core.Model.Disks;
 using AkkaHa.Core.Model.Guests;
 
 namespace AkkaHa.Core.Model;
@@ -71,6 +72,9 @@ public sealed record RunningGuest(string Name, Guid Uuid, int ProcessId, RunStat
 
     /// <inheritdoc cref="GuestReport.HasMovedDisk" />
     public bool HasMovedDisk { get; init; }
+
+    /// <summary>Set if a search has found no guest and no writer, but this overlay.</summary>
+    internal DiskOverlay? Overlay { get; init; }
 
     /// <summary>Another local process that is a copy of it and writes its disks; null if there is none.</summary>
     public int? SecondCopy { get; init; }

@@ -142,6 +142,9 @@ public sealed record GuestReport(ResourceId Id, Guid Uuid, GuestState State, Tok
     /// </summary>
     public string? DiskWriter { get; init; }
 
+    /// <summary>The newest overlay beside its disks at the last search; null if there was none.</summary>
+    internal DiskOverlay? Overlay { get; init; }
+
     /// <summary>Whether <see cref="DiskWriter"/> is one of the platform's own operations or locks.</summary>
     public bool IsWriterPlatform { get; init; }
 

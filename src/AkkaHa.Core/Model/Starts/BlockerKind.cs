@@ -80,6 +80,12 @@ public enum BlockerKind
 
     /// <summary>Expendable guests are shutting down to make room for it.</summary>
     RoomPending,
+
+    /// <summary>One of its disks is also attached to another guest, which may run or is started first.</summary>
+    BorrowedDisk,
+
+    /// <summary>An image that its definition lacks is a newer overlay on one of its disks.</summary>
+    UnseenOverlay,
 }
 
 /// <summary>What the CRM can do by itself to clear a blocker.</summary>

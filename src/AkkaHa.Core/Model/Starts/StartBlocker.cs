@@ -60,6 +60,8 @@ public sealed record StartBlocker(BlockerKind Kind, ResourceId Guest, NodeName? 
         BlockerKind.StartLimit => $"waits for other starts on {Host} to finish",
         BlockerKind.Error or BlockerKind.Frozen or BlockerKind.NodePreparing => Detail,
         BlockerKind.NoNode or BlockerKind.StartOrder => Detail,
+        BlockerKind.BorrowedDisk => Host is null ? $"{Detail}, which comes first" : $"{Detail} on {Host}",
+        BlockerKind.UnseenOverlay => $"its newest data may be in {Detail}, an unrecorded overlay on one of its disks",
         _ => throw new InvariantViolation($"{Guest} has a blocker of the unknown kind {Kind}"),
     };
 
@@ -81,6 +83,9 @@ public sealed record StartBlocker(BlockerKind Kind, ResourceId Guest, NodeName? 
         BlockerKind.UnmanagedCopy => "if this lasts, stop that copy with the hypervisor's tools",
         BlockerKind.IncomingCopy => "if nobody is migrating it, kill that copy: its memory may be older than its disks",
         BlockerKind.DiskWriter => "detach the disk there, or stop that writer",
+        BlockerKind.BorrowedDisk => "detach the disk from one of them, or stop that guest",
+        BlockerKind.UnseenOverlay =>
+            "merge it with 'qemu-img commit' unless you want to discard it, then move it to another directory",
         BlockerKind.PendingWrites => $"restore its access to the storage, or power it off: akkaha fence off {Host}",
         BlockerKind.PlatformOperation => "it starts when that has ended",
         BlockerKind.NoNode => $"see akkaha explain {Guest}",

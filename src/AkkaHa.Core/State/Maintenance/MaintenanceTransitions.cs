@@ -86,18 +86,27 @@ internal static class MaintenanceTransitions
             ? state.With(resource with { ReturnTo = null })
             : new Applied(state, $"{command.Id}: it has no node to return to.");
 
-    /// <summary>After an ordered stop: holds the resource if its node leaves under the <c>Freeze</c> policy.</summary>
-    public static ResourceRecord Stopped(ClusterState state, ResourceRecord resource, NodeName node) =>
-        resource.Actual == ActualState.Recovery && state.Shutdown is null
-        && state.Nodes[node].Leaving is { Policy: ShutdownPolicy.Freeze }
-            ? resource with
-            {
-                Actual = ActualState.Frozen,
-                LastNode = node,
-                ReturnTo = node,
-                Reason = $"frozen while {node} is down; it restarts there",
-            }
-            : resource;
+    /// <summary>
+    /// After an ordered stop: holds the resource if its node leaves under the <c>Freeze</c> policy, or with its saved
+    /// memory.
+    /// </summary>
+    public static ResourceRecord Stopped(ClusterState state, ResourceRecord resource, NodeName node)
+    {
+        if (resource.Actual != ActualState.Recovery)
+            return resource;
+        var isSaved = resource.HasSavedMemory;
+        var stopped = isSaved ? resource with { PreferredNode = resource.PreferredNode ?? node } : resource;
+        var isHeld = state.Nodes[node].Leaving is { } leaving && (isSaved || leaving.Policy == ShutdownPolicy.Freeze);
+        return !isHeld || state.Shutdown is not null ? stopped : stopped with
+        {
+            Actual = ActualState.Frozen,
+            LastNode = node,
+            ReturnTo = node,
+            Reason = isSaved
+                ? $"frozen until {node} can restore its saved memory"
+                : $"frozen while {node} is down; it restarts there",
+        };
+    }
 
     private static string? Find(ClusterState state, NodeName name, out NodeRecord node) =>
         state.Nodes.TryGetValue(name, out node!)

@@ -47,6 +47,7 @@ internal enum CopyEvent { Ordered, Reported, Asked, Released }
 /// AwaitsEveryAnswer  Unparked                              Confirmed, Adopted
 /// AwaitedHosts       WriterFound, AwaitIfUnanswered        Confirmed, Adopted, NodeRemoved
 /// Borrowers          BorrowedBy                            Confirmed, Adopted
+/// HasSavedMemory     Saved                                 Confirmed, Adopted, Unmonitored, Ordered elsewhere
 /// </code>
 /// </remarks>
 internal readonly struct CopyEvidence(ResourceRecord guest)
@@ -137,6 +138,7 @@ internal readonly struct CopyEvidence(ResourceRecord guest)
         AwaitsEveryAnswer = false,
         AwaitedHosts = [],
         Borrowers = [],
+        HasSavedMemory = false,
     };
 
     /// <summary>A node that already runs it becomes its owner. No other copy can be alive.</summary>
@@ -190,7 +192,7 @@ internal readonly struct CopyEvidence(ResourceRecord guest)
     public ResourceRecord Unmonitored(bool asksTwice = false) =>
         (guest is { Owner: not null, Actual: ActualState.Started } ? guest : LongUnseen())
         with
-        { IsAskedTwice = guest.IsAskedTwice || (asksTwice && guest.Owner is null) };
+        { IsAskedTwice = guest.IsAskedTwice || (asksTwice && guest.Owner is null), HasSavedMemory = false };
 
     /// <summary>It is no longer ignored or disabled.</summary>
     public ResourceRecord ManagedAgain(bool asksTwice) => guest with { IsAskedTwice = asksTwice };
@@ -216,6 +218,9 @@ internal readonly struct CopyEvidence(ResourceRecord guest)
     /// <summary>An unmanaged process writes one of its disks on that boot.</summary>
     public ResourceRecord WriterFound(Boot boot) => guest with { AwaitedHosts = guest.AwaitedHosts.Add(boot) };
 
+    /// <summary>Its owner has saved its memory, or has restored it.</summary>
+    public ResourceRecord Saved(bool isSaved) => guest with { HasSavedMemory = isSaved };
+
     /// <summary>A managed guest has one of its disks attached.</summary>
     public ResourceRecord BorrowedBy(ResourceId other) => guest with { Borrowers = guest.Borrowers.Add(other) };
 
@@ -237,6 +242,7 @@ internal readonly struct CopyEvidence(ResourceRecord guest)
         Owner = session,
         Token = token,
         LastNode = session.Node,
+        HasSavedMemory = guest.HasSavedMemory && guest.LastNode == session.Node,
         WaitsSince = null,
         LostStorage = null,
         IsElsewhere = false,

@@ -145,6 +145,18 @@ public sealed record ResourceRecord(ResourceDefinition Definition, RequestedStat
     /// </summary>
     internal ImmutableSortedSet<ResourceId> Borrowers { get; init; } = [];
 
+    /// <summary>
+    /// When its definition was last known to name the disks that it writes, on the CRM's wall clock; null if only
+    /// <see cref="StartedAt"/> shows that.
+    /// </summary>
+    internal DateTimeOffset? DisksSeenAt { get; init; }
+
+    /// <summary>
+    /// Whether the platform on <see cref="LastNode"/> keeps its saved memory, and nothing can have written its disks
+    /// since. It waits for that node if the node shuts down, and its next start there restores the memory.
+    /// </summary>
+    internal bool HasSavedMemory { get; init; }
+
     /// <summary>The downtime of its last recovery; null if there was none, or an operator has cleared it.</summary>
     public TimeSpan? LastAway { get; init; }
 

@@ -7,7 +7,7 @@ namespace AkkaHa.Devices.Drivers.Guard;
 /// <summary>The socket between the guard and the daemon: one request line, then "ok" or a reason on one line.</summary>
 internal sealed class GuardSocket : IDisposable
 {
-    /// <summary>Asks for a permit to start the guest whose id follows.</summary>
+    /// <summary>Asks for a permit to start the guest whose id follows, and then its borrowed disks.</summary>
     public const string Start = "start";
 
     /// <summary>Asks for a permit to receive the guest whose id follows.</summary>

@@ -30,7 +30,9 @@ internal static class StartGuard
         var list = files.ReadList();
         if (list.Find(entry => entry.Uuid == attempt.Uuid) is not { } guest)
             return DiskRefusal(list, attempt);
-        if (attempt.IsRestore && BorrowedDiskRefusal(list, guest, attempt) is { } refusal)
+        var unlisted = attempt.IsMigration ? [] : attempt.Disks.Where(disk => !IsOf(guest, disk)).ToList();
+        // Saved memory includes hot-plugged disks. No process held them meanwhile, so their own guest may have started.
+        if (attempt.IsRestore && DiskRefusal(list, attempt with { Disks = unlisted }) is { } refusal)
             return refusal;
 
         // Recorded before asking: every scan that follows the permit, or the end of the lease, must see this start.
@@ -43,28 +45,32 @@ internal static class StartGuard
             { IsRestore: true } => GuardSocket.Restore,
             _ => GuardSocket.Start,
         };
-        var request = $"{kind} {guest.Id}";
+        // The list may be seconds old, so the CRM judges these disks.
+        var borrowed = Owners(list, unlisted).Select(owned => Uri.EscapeDataString(owned.Listed)).Distinct();
+        var request = string.Join(' ', borrowed.Prepend($"{kind} {guest.Id}"));
         if (await GuardSocket.AskAsync(files.Socket, request).ConfigureAwait(false) is not { } reason)
             return null;
         pending.Remove(attempt.Name);
         return $"AkkaHa manages {attempt.Name} as {guest.Id} and refuses to run it here. {reason}";
     }
 
-    // Saved memory includes hot-plugged disks. No process held them meanwhile, so their own guest may have started.
-    private static string? BorrowedDiskRefusal(IReadOnlyList<GuardEntry> list, GuardEntry guest, StartAttempt attempt)
-    {
-        var borrowed = attempt.Disks.Where(disk => DiskRefusal([guest], attempt with { Disks = [disk] }) is null);
-        return DiskRefusal(list, attempt with { Disks = [.. borrowed] });
-    }
+    private static bool IsOf(GuardEntry guest, string disk) =>
+        guest.Disks.Contains(disk) || Owners([guest], [disk]).Any();
+
+    private static string? DiskRefusal(IReadOnlyList<GuardEntry> list, StartAttempt attempt) => (
+        from owned in Owners(list, attempt.Disks)
+        select $"AkkaHa refuses to start {attempt.Name}: its disk {owned.Disk} belongs to the managed guest "
+            + $"{owned.Guest}. Use a copy of the disk, or release it: akkaha remove {owned.Guest}").FirstOrDefault();
 
     // For managed disks only device links are resolved: a hung share must not block a guest that does not use it.
-    private static string? DiskRefusal(IReadOnlyList<GuardEntry> list, StartAttempt attempt) => (
-        from disk in attempt.Disks
+    private static IEnumerable<(string Disk, ResourceId Guest, string Listed)> Owners(
+        IReadOnlyList<GuardEntry> list, IEnumerable<string> disks) =>
+        from disk in disks
         from written in Identities(disk, LibC.RealPath(disk) ?? disk)
         from guest in list
-        where guest.Disks.Any(own => Identities(own, OpenFile.Resolved(own)).Any(written.ClashesWith))
-        select $"AkkaHa refuses to start {attempt.Name}: its disk {disk} belongs to the managed guest {guest.Id}. "
-            + $"Use a copy of the disk, or release it: akkaha remove {guest.Id}").FirstOrDefault();
+        from listed in guest.Disks
+        where Identities(listed, OpenFile.Resolved(listed)).Any(written.ClashesWith)
+        select (disk, guest.Id, listed);
 
     private static IEnumerable<DiskIdentity> Identities(params string[] names) =>
         names.Distinct().SelectMany(name => DiskNames.Read("", name));

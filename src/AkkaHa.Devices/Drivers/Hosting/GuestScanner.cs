@@ -1,19 +1,22 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Disks;
 using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Devices.Drivers.Hosting;
 
 /// <summary>Finds instances of a guest that no driver lists, and other writers of its disks.</summary>
 internal sealed class GuestScanner(
-    IHypervisor hypervisor, GuestCatalog catalog, GuestLister lister, Departures outgoing)
+    IHypervisor hypervisor, GuestCatalog catalog, GuestLister lister, Departures outgoing, TimeProvider time)
 {
     // Each query is a process. More at once would only run into their timeouts.
     private static readonly int ParallelQueries = 2 * Environment.ProcessorCount;
 
     private readonly List<VmDisk> _soughtDisks = [];
+    private readonly OverlayFinder _overlays = new(time);
     private readonly Lock _lock = new();
     private Task _scan = Task.CompletedTask;
     private Task<Scan>? _nextScan;
@@ -35,12 +38,25 @@ internal sealed class GuestScanner(
         catch (IOException) when (!isPlaced)
         {
             // A missing answer delays a failover only for a while, but a named writer blocks it until it exits.
-            if (await SearchProcessesAsync(definition).ConfigureAwait(false) is { } writer)
+            if (await SearchProcessesAsync(definition, isPlaced).ConfigureAwait(false) is { } writer)
                 return writer;
             throw;
         }
 
-        return await SearchProcessesAsync(definition).ConfigureAwait(false);
+        return await SearchProcessesAsync(definition, isPlaced).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Names another guest on this host that writes one of the guest's disks; null if there is none. It calls no
+    /// hypervisor, which may be waiting for the start guard.
+    /// </summary>
+    public async Task<string?> FindWriterAsync(ResourceId id)
+    {
+        await catalog.ScanAliasesAsync().ConfigureAwait(false);
+        if (catalog.Fingerprints().Find(guest => guest.Id == id) is not { } sought)
+            return null;
+        var writers = catalog.Copies.Writers(new OpenFileTable(), out _);
+        return OtherWriterOf(sought, writers) is { } writer ? writer.Id?.ToString() ?? writer.Name : null;
     }
 
     public async Task<IReadOnlyList<RunningGuest>> FindUnmanagedAsync(CancellationToken cancellationToken)
@@ -88,7 +104,7 @@ internal sealed class GuestScanner(
         return errors.IsEmpty || !found.IsEmpty ? [.. found] : throw new IOException(string.Join(" ", errors));
     }
 
-    private async Task<RunningGuest?> SearchProcessesAsync(VmDefinition definition)
+    private async Task<RunningGuest?> SearchProcessesAsync(VmDefinition definition, bool isPlaced)
     {
         while (true)
         {
@@ -102,9 +118,26 @@ internal sealed class GuestScanner(
             return scan.Guests.FirstOrDefault(guest => guest.Id == definition.Id)
                 ?? scan.Guests.FirstOrDefault(guest =>
                     guest.Id is { } id && (hypervisor as IGuestSearch)?.HasDiskOf(id, definition) == true)
-                ?? scan.Writers.FirstOrDefault(writer => writer.Guest.Id != definition.Id && writer.Writes(sought))
-                    ?.Guest;
+                ?? OtherWriterOf(sought, scan.Writers)
+                ?? (isPlaced ? null : scan.OverlayOn(sought));
         }
+    }
+
+    private RunningGuest? OtherWriterOf(GuestTraits sought, IEnumerable<DiskWriter> writers)
+    {
+        if (writers.FirstOrDefault(writer => writer.Guest.Id != sought.Id && writer.Writes(sought)) is { } process)
+            return process.Guest;
+        var platform = DriverSet.Members(hypervisor).Select(driver => driver.Definitions).OfType<IHasLiveDisks>();
+        if (platform.FirstOrDefault()?.LiveDisks.NetworkWriterOf(sought.Uuid, sought.Disks) is not var (name, uuid))
+            return null;
+        var managed = catalog.Managed.FirstOrDefault(guest => guest.Uuid == uuid);
+        return new(managed is null ? name : VmDefinition.NameOf(managed.Id), Guid.Empty, 0, RunState.Running);
+    }
+
+    private Task<Dictionary<string, DiskOverlay>> FindOverlaysAsync(IEnumerable<VmDisk> disks)
+    {
+        var known = catalog.Managed.SelectMany(guest => guest.AllDisks).ToHashSet(StringComparer.Ordinal);
+        return _overlays.FindAsync(disks.Select(disk => disk.Path), known.Contains);
     }
 
     /// <summary>
@@ -140,6 +173,7 @@ internal sealed class GuestScanner(
         async Task<Scan> ScanAsync(List<VmDisk> disks)
         {
             IReadOnlyList<DiskWriter> writers = [];
+            var overlays = FindOverlaysAsync(disks);
             var guests = await lister.SettleSharesAsync(FindCopiesAsync, CancellationToken.None).ConfigureAwait(false);
             // After the listing: a guest that is not listed can queue no further writes.
             var isSent = !disks.Exists(disk => UnsentWrites.IsOnNetwork(disk.Path))
@@ -147,7 +181,7 @@ internal sealed class GuestScanner(
             var kernel = new DiskWriter(GuestReport.KernelAsWriter, 0, KernelHoldsWrites);
             var paths = disks.Select(disk => disk.Path).ToHashSet();
             var others = OpenDisks.OtherWriters(catalog.Fingerprints().Where(guest => paths.Overlaps(guest.Disks)));
-            return new Scan(guests, [.. writers, .. others, kernel]);
+            return new Scan(guests, [.. writers, .. others, kernel], await overlays.ConfigureAwait(false));
 
             async Task<IReadOnlyList<GuestCopy>> FindCopiesAsync(OpenFileTable files)
             {
@@ -162,5 +196,12 @@ internal sealed class GuestScanner(
         }
     }
 
-    private sealed record Scan(IReadOnlyList<RunningGuest> Guests, IReadOnlyList<DiskWriter> Writers);
+    private sealed record Scan(
+        IReadOnlyList<RunningGuest> Guests, IReadOnlyList<DiskWriter> Writers, Dictionary<string, DiskOverlay> Overlays)
+    {
+        public RunningGuest? OverlayOn(GuestTraits guest) =>
+            guest.Disks.Select(Overlays.GetValueOrDefault).MaxBy(overlay => overlay?.WrittenAt) is { } newest
+                ? new("an overlay", Guid.Empty, 0, RunState.Stopped) { Overlay = newest }
+                : null;
+    }
 }

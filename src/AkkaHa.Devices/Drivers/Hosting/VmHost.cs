@@ -54,7 +54,7 @@ public sealed class VmHost
         _catalog = new GuestCatalog(hypervisor, time, _outgoing, known, volumes);
         ReplacedImages = new ReplacedImages(time);
         _lister = new GuestLister(hypervisor, _catalog, _outgoing, ReplacedImages);
-        _scanner = new GuestScanner(hypervisor, _catalog, _lister, _outgoing);
+        _scanner = new GuestScanner(hypervisor, _catalog, _lister, _outgoing, time);
         _stopper = new GuestStopper(hypervisor, _catalog, _lister, _outgoing, volumes, time);
         var disks = new ForeignDiskCheck(hypervisor, _catalog, _stopper, time);
         _starter = new GuestStarter(hypervisor, _gate, _catalog, _lister, disks, _outgoing, ownership, volumes);
@@ -119,6 +119,9 @@ public sealed class VmHost
         (await ListAsync().ConfigureAwait(false))
             .All(guest => guest is { Id: null } or { ProcessId: 0, State: RunState.Incoming })
         && !_catalog.Fingerprints().Exists(QueuedWrites.AnyOf);
+
+    /// <inheritdoc cref="GuestScanner.FindWriterAsync" />
+    internal Task<string?> FindWriterAsync(ResourceId id) => _scanner.FindWriterAsync(id);
 
     /// <inheritdoc cref="IRestoreCheck.HasCurrentMemoryAsync" />
     internal Task<bool> HasCurrentMemoryAsync(ResourceId id) =>

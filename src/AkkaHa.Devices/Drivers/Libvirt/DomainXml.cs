@@ -83,6 +83,17 @@ internal static class DomainXml
                 new XAttribute("value", GuestToken.Format(token)))))
         .ToString();
 
+    /// <summary>libvirt's name for the disk at that position in a hardware record.</summary>
+    public static string TargetOf(DiskBus bus, int index) => Bus(bus).Prefix + (char)('a' + index);
+
+    private static (string Prefix, string Name) Bus(DiskBus bus) => bus switch
+    {
+        DiskBus.Ide => ("hd", "ide"),
+        DiskBus.Scsi => ("sd", "scsi"),
+        DiskBus.Sata => ("sd", "sata"),
+        _ => ("vd", "virtio"),
+    };
+
     // libvirt would give each CPU its own socket, and desktop editions of Windows use at most two sockets.
     private static XElement Topology(int cpus, int sockets) => new(
         "cpu",
@@ -124,13 +135,6 @@ internal static class DomainXml
 
     private static XElement Disk(VmDefinition definition, VmDisk disk, int index)
     {
-        var (prefix, bus) = disk.Bus switch
-        {
-            DiskBus.Ide => ("hd", "ide"),
-            DiskBus.Scsi => ("sd", "scsi"),
-            DiskBus.Sata => ("sd", "sata"),
-            _ => ("vd", "virtio"),
-        };
         var (type, source) = disk.IsRemote ? ("network", Network(disk.Path)!)
             : disk.Path.StartsWith("/dev/", StringComparison.Ordinal)
                 ? ("block", new XElement("source", new XAttribute("dev", disk.Path)))
@@ -146,7 +150,8 @@ internal static class DomainXml
                 new XAttribute("cache", disk.Cache == DiskCache.DirectSync ? "directsync" : "none"),
                 DeviceDetails.Driver(disk.Options)),
             source,
-            new XElement("target", new XAttribute("dev", prefix + (char)('a' + index)), new XAttribute("bus", bus)),
+            new XElement(
+                "target", new XAttribute("dev", TargetOf(disk.Bus, index)), new XAttribute("bus", Bus(disk.Bus).Name)),
             DeviceDetails.Boot(definition, disk.Options),
             DeviceDetails.Disk(disk.Options));
     }

@@ -198,10 +198,10 @@ internal sealed class GuestLifecycle(
             Directory.CreateDirectory(settings.RunDirectory);
             marks.ForgetArrival(definition.GuestName);
             marks.ForgetSending(definition.GuestName);
-            Task<LibvirtAnswer> Create(string xml) => CreateAsync(definition, xml, cancellationToken);
+            Task<LibvirtAnswer> Create(DomainStart start) => CreateAsync(definition, start, cancellationToken);
             var created = definition.Driver is { IsFollowed: true }
                 ? await store.StartAsync(definition, token, Create, cancellationToken).ConfigureAwait(false)
-                : await Create(DomainXml.Of(definition, token, settings)).ConfigureAwait(false);
+                : await Create(new(DomainXml.Of(definition, token, settings))).ConfigureAwait(false);
             if (!created.IsAnswered)
                 starts.Abandon(definition.GuestName, token);
             cancellationToken.ThrowIfCancellationRequested();
@@ -222,14 +222,16 @@ internal sealed class GuestLifecycle(
     }
 
     /// <summary>Creates the domain. Retries while libvirt still lists a previous run as active.</summary>
-    private async Task<LibvirtAnswer> CreateAsync(VmDefinition definition, string xml, CancellationToken cancellationToken)
+    private async Task<LibvirtAnswer> CreateAsync(
+        VmDefinition definition, DomainStart start, CancellationToken cancellationToken)
     {
+        var xml = start.Xml;
         var limit = definition.StartLimit(hasHostDevices: xml.Contains("hostdev", StringComparison.Ordinal));
         var started = time.GetTimestamp();
         while (true)
         {
             var hadStatusFile = _refusals.HasStatusFile(xml);
-            var answer = await CreateOnceAsync(definition.Id, xml, limit, cancellationToken).ConfigureAwait(false);
+            var answer = await CreateOnceAsync(definition, start, limit, cancellationToken).ConfigureAwait(false);
             if (answer.IsOverdue)
                 return answer with { Problem = $"it {StartErrors.Overdue(definition.Id, limit)}" };
             if (answer is not { IsAnswered: true, Problem: { } problem })
@@ -244,16 +246,18 @@ internal sealed class GuestLifecycle(
 
     // libvirt continues a start after its client has disconnected. Killing the process is the only way to cancel it.
     private async Task<LibvirtAnswer> CreateOnceAsync(
-        ResourceId id, string xml, TimeSpan limit, CancellationToken cancellationToken)
+        VmDefinition definition, DomainStart start, TimeSpan limit, CancellationToken cancellationToken)
     {
+        Task<LibvirtAnswer> Create(LibvirtApi api) =>
+            start.IsRestore ? api.StartPausedAsync(definition.Uuid) : api.CreatePausedAsync(start.Xml);
+
         using var abandon = new CancellationTokenSource();
-        var creating = _slow.RunAsync(
-            (within, stop) => libvirt.Within(within, stop).CreatePausedAsync(xml), limit, abandon.Token);
+        var creating = _slow.RunAsync((within, stop) => Create(libvirt.Within(within, stop)), limit, abandon.Token);
         await ((Task)creating.WaitAsync(cancellationToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var cancelled = time.GetTimestamp();
         while (!await creating.IsCompletedWithinAsync(_killPoll, time, CancellationToken.None).ConfigureAwait(false))
         {
-            if (table.Find(id) is { } guest)
+            if (table.Find(definition.Id) is { } guest)
             {
                 guest.KillSent = true;
                 guest.Process.Kill();

@@ -53,7 +53,8 @@ internal sealed class ProxmoxHook(ProxmoxHost host, GuardFiles files, string pro
             return $"AkkaHa manages {guest.Id}, and finds no Proxmox task that starts it. Run: qm start {vmid}";
         if (start.IsAtBoot)
             return start.Report($"AkkaHa decides when {guest.Id} starts. Switch off its 'Start at boot'.");
-        var attempt = new StartAttempt(vmid, guest.Uuid, [], start.Starter, start.IsMigration)
+        var disks = start.IsMigration ? [] : DisksOf(host, guest.Id);
+        var attempt = new StartAttempt(vmid, guest.Uuid, disks, start.Starter, start.IsMigration)
         {
             IsBackup = guest.Id.Kind == ResourceKind.Vm && ProxmoxTask.All(host)
                 .Any(task => task.Pid == start.Worker && task is { IsBackup: true, IsRunning: true }),
@@ -134,6 +135,23 @@ internal sealed class ProxmoxHook(ProxmoxHost host, GuardFiles files, string pro
         && view.Storages.TryGetValue(name, out var storage)
             ? $"{host.Root}{storage.DirectoryOf("snippets", "snippets")}/{file}"
             : throw new IOException($"its hookscript {volume} is no snippet on a known storage");
+
+    // A start applies the pending changes, so the cluster may not know these disks yet.
+    private static List<string> DisksOf(ProxmoxHost host, ResourceId id)
+    {
+        try
+        {
+            var view = ProxmoxView.Read(host, only: id);
+            return view.Local(id) is { } config
+                ? [.. GuardEntry.Of(new GuestSummary(config, view).Describe(default, acceptsDataLoss: false)).Disks]
+                : [];
+        }
+        catch (IOException)
+        {
+            // The CRM still judges the disks that it knows.
+            return [];
+        }
+    }
 
     private string? WriteHookscript(string? hookscript, ProxmoxView view)
     {

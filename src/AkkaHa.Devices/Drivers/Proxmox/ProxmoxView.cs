@@ -49,9 +49,12 @@ internal sealed record ProxmoxView(
     /// <summary>The kinds of guests that every node, online or not, guards without a hookscript.</summary>
     public IReadOnlySet<ResourceKind> GuardedKinds { get; init; } = new HashSet<ResourceKind>();
 
-    /// <summary>Reads pmxcfs, and reuses unchanged configurations from an earlier view.</summary>
+    /// <summary>Reads pmxcfs.</summary>
+    /// <param name="host">The host.</param>
+    /// <param name="earlier">A view whose unchanged configurations are reused.</param>
+    /// <param name="only">The guest whose configuration is read; null for all.</param>
     /// <exception cref="IOException">It is not mounted.</exception>
-    public static ProxmoxView Read(ProxmoxHost host, ProxmoxView? earlier = null)
+    public static ProxmoxView Read(ProxmoxHost host, ProxmoxView? earlier = null, ResourceId? only = null)
     {
         try
         {
@@ -66,7 +69,7 @@ internal sealed record ProxmoxView(
                     : !File.Exists(host.Etc + "/corosync.conf"),
                 Entries(root, "nodelist").Where(node => node.Value.GetProperty("online").GetInt32() == 1).ToDictionary(
                     node => node.Name, node => node.Value.TryGetProperty("ip", out var ip) ? ip.ToString() : node.Name),
-                ReadGuests(host, earlier).ToDictionary(guest => guest.Id),
+                ReadGuests(host, earlier, only).ToDictionary(guest => guest.Id),
                 ProxmoxFile.Storages(ProxmoxHost.Lines(host.Etc + "/storage.cfg").Prepend("\tpath /var/lib/vz")
                     .Prepend("dir: local")),
                 ProxmoxFile.Sections(ProxmoxHost.Lines(host.Etc + "/replication.cfg")),
@@ -104,13 +107,13 @@ internal sealed record ProxmoxView(
 
     internal bool IsElsewhere(ResourceId id) => Guests.ContainsKey(id) && Local(id) is null;
 
-    private static IEnumerable<ProxmoxConfig> ReadGuests(ProxmoxHost host, ProxmoxView? earlier)
+    private static IEnumerable<ProxmoxConfig> ReadGuests(ProxmoxHost host, ProxmoxView? earlier, ResourceId? only)
     {
         using var list = JsonDocument.Parse(File.ReadAllText(host.Etc + "/.vmlist"));
         foreach (var entry in Entries(list.RootElement, "ids"))
         {
             var kind = entry.Value.GetProperty("type").ValueEquals("qemu") ? "vm" : "ct";
-            if (!ResourceId.TryParse($"{kind}:{entry.Name}", out var id))
+            if (!ResourceId.TryParse($"{kind}:{entry.Name}", out var id) || (only ?? id) != id)
                 continue;
             var node = entry.Value.GetProperty("node").ToString();
             var version = entry.Value.GetProperty("version").GetInt64();

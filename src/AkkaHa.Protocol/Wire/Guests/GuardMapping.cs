@@ -38,18 +38,7 @@ internal static class GuardMapping
             {
                 Unlisted = [.. w.Unlisted.Select(ModelMapping.Uuid)],
             }),
-        Codec.Of<PermitRequest, PermitRequestPb>(
-            "guard.permit?",
-            m => new PermitRequestPb
-            {
-                Boot = m.Boot.ToWire(),
-                Id = m.Id.ToString(),
-                Migration = m.IsMigration,
-                StaleMemory = m.HasStaleMemory,
-            },
-            PermitRequestPb.Parser,
-            w =>
-                new PermitRequest(w.Boot.FromWire(), ResourceId.Parse(w.Id), w.Migration) { HasStaleMemory = w.StaleMemory }),
+        Codec.Of<PermitRequest, PermitRequestPb>("guard.permit?", WriteRequest, PermitRequestPb.Parser, ReadRequest),
     ];
 
     // Earlier versions stall on an unknown command, but skip an unknown field beside a no-op.
@@ -70,6 +59,29 @@ internal static class GuardMapping
     public static ImmutableSortedDictionary<NodeName, GuardRecord> Read(IEnumerable<GuardRecordPb> wire) =>
         wire.ToImmutableSortedDictionary(
             g => ModelMapping.Node(g.Node), g => new GuardRecord(g.Identity, [.. g.Entries]));
+
+    private static PermitRequestPb WriteRequest(PermitRequest request)
+    {
+        var wire = new PermitRequestPb
+        {
+            Boot = request.Boot.ToWire(),
+            Id = request.Id.ToString(),
+            Migration = request.IsMigration,
+            StaleMemory = request.HasStaleMemory,
+            UnlistedDisks = { request.UnlistedDisks },
+        };
+        if (request.Waited is { } waited)
+            wire.WaitedTicks = waited.Ticks;
+        return wire;
+    }
+
+    private static PermitRequest ReadRequest(PermitRequestPb wire) =>
+        new(wire.Boot.FromWire(), ResourceId.Parse(wire.Id), wire.Migration)
+        {
+            HasStaleMemory = wire.StaleMemory,
+            UnlistedDisks = [.. wire.UnlistedDisks],
+            Waited = TimeMapping.Duration(wire.HasWaitedTicks, wire.WaitedTicks),
+        };
 
     private static GuardEntryPb WriteEntry(GuardEntry entry) =>
         new() { Id = entry.Id.ToString(), Uuid = entry.Uuid.ToWire(), Disks = { entry.Disks } };

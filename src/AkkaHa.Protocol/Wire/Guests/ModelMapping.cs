@@ -241,7 +241,9 @@ internal static class ModelMapping
             if (guest.DiskWriter is { } writer)
                 entry.DiskWriter = writer;
             if (guest.Operation is { } operation)
-                entry.Operation = new GuestOperationPb { Kind = (int)operation.Kind, Text = operation.Text };
+                entry.Operation = ToWire(operation);
+            if (guest.Overlay is { } overlay)
+                entry.Overlay = new DiskOverlayPb { Path = overlay.Path, WrittenAtTicks = overlay.WrittenAt.UtcTicks };
             wire.Guests.Add(entry);
         }
 
@@ -361,12 +363,19 @@ internal static class ModelMapping
         DiskWriter = wire.HasDiskWriter ? wire.DiskWriter : null,
         IsWriterPlatform = wire.WriterPlatform,
         Operation = OperationOf(wire),
+        Overlay = wire.Overlay is { } overlay ? new(overlay.Path, TimeMapping.Time(overlay.WrittenAtTicks)) : null,
     };
+
+    private static GuestOperationPb ToWire(GuestOperation operation) =>
+        new() { Kind = (int)operation.Kind, Text = operation.Text, ManagedSave = operation.IsManagedSave };
 
     // Earlier versions report an operation only as a disk writer, and later ones may add kinds.
     private static GuestOperation? OperationOf(GuestReportPb wire) =>
         wire.Operation is { Kind: var kind, Text: var text }
             ? new(System.Enum.IsDefined((OperationKind)kind) ? (OperationKind)kind : OperationKind.Task, text)
+            {
+                IsManagedSave = wire.Operation.ManagedSave,
+            }
         : wire.WriterPlatform ? new(OperationKind.Task, wire.DiskWriter)
         : null;
 

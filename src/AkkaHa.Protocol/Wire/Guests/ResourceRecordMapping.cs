@@ -38,6 +38,7 @@ internal static class ResourceRecordMapping
             AwaitsEveryAnswer = resource.AwaitsEveryAnswer,
             NewlyWanted = resource.IsNewlyWanted,
             StartPermit = resource.HasStartPermit,
+            SavedMemory = resource.HasSavedMemory,
             StartInDoubt = resource.IsStartInDoubt,
         };
         wire.MayRun.AddRange(resource.MayRun.Select(b => b.ToWire()));
@@ -67,6 +68,8 @@ internal static class ResourceRecordMapping
             wire.UnseenSinceTicks = unseen.UtcTicks;
         if (resource.StartedAt is { } started)
             wire.StartedAtTicks = started.UtcTicks;
+        if (resource.DisksSeenAt is { } seen)
+            wire.DisksSeenAtTicks = seen.UtcTicks;
         if (resource.AwaySince is { } gone)
             wire.AwaySinceTicks = gone.UtcTicks;
         if (resource.UnhealthySince is { } unhealthy)
@@ -121,6 +124,8 @@ internal static class ResourceRecordMapping
         AwaitsEveryAnswer = wire.AwaitsEveryAnswer,
         IsNewlyWanted = wire.NewlyWanted,
         HasStartPermit = wire.StartPermit,
+        HasSavedMemory = wire.SavedMemory,
+        DisksSeenAt = TimeMapping.Time(wire.HasDisksSeenAtTicks, wire.DisksSeenAtTicks),
         AwaitedHosts = [.. wire.AwaitedHosts.Select(b => b.FromWire())],
         Borrowers = [.. wire.Borrowers.Select(ResourceId.Parse)],
         IsStartInDoubt = wire.StartInDoubt,

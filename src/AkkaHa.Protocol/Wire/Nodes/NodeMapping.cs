@@ -30,6 +30,7 @@ internal static class NodeMapping
         if (order is Order.Start start)
             (wire.Start, wire.IsConfirmation, wire.ClaimsDisks) =
                 (start.Definition.ToWire(), start.IsConfirmation, start.ClaimsDisks);
+        wire.MayRestoreMemory = order is Order.Start { MayRestoreMemory: true };
         wire.StopIsRepeated = order is Order.Stop { IsRepeated: true };
         if (order is Order.Stop { Within: { } within })
             wire.StopWithinTicks = within.Ticks;
@@ -47,6 +48,7 @@ internal static class NodeMapping
         {
             IsConfirmation = wire.IsConfirmation,
             ClaimsDisks = wire.ClaimsDisks,
+            MayRestoreMemory = wire.MayRestoreMemory,
         }
         : new Order.Stop(wire.Session.FromWire(), ResourceId.Parse(wire.Id), wire.Token.FromWire())
         {

@@ -165,6 +165,8 @@ internal static class CommandMapping
         {
             NoteBorrower = new NoteBorrowerPb { Id = c.Id.ToString(), Borrower = c.Borrower.ToString() },
         },
+        NoteDisks c => new LogCommandPb { NoteDisks = DiskNoteMapping.Write(c) },
+        NoteSavedMemory c => new LogCommandPb { NoteSavedMemory = new() { Id = c.Id.ToString(), Saved = c.IsSaved } },
         NoteData c => new LogCommandPb { NoteData = new() { Id = c.Id.ToString(), Data = DataMapping.Write(c.Data) } },
         SeekGuest c => new LogCommandPb { SeekGuest = new SeekGuestPb { Id = c.Id.ToString(), AsksAwaited = c.AsksAwaited } },
         ClearError c => new LogCommandPb { ClearError = new ClearErrorPb { Id = c.Id.ToString() } },
@@ -319,6 +321,9 @@ internal static class CommandMapping
         LogCommandPb.CommandOneofCase.MuteProblems => ProblemMapping.Read(wire.MuteProblems),
         LogCommandPb.CommandOneofCase.NoteData =>
             new NoteData(ResourceId.Parse(wire.NoteData.Id), DataMapping.Read(wire.NoteData.Data)),
+        LogCommandPb.CommandOneofCase.NoteDisks => DiskNoteMapping.Read(wire.NoteDisks),
+        LogCommandPb.CommandOneofCase.NoteSavedMemory =>
+            new NoteSavedMemory(ResourceId.Parse(wire.NoteSavedMemory.Id), wire.NoteSavedMemory.Saved),
         LogCommandPb.CommandOneofCase.NoteBorrower =>
             new NoteBorrower(ResourceId.Parse(wire.NoteBorrower.Id), ResourceId.Parse(wire.NoteBorrower.Borrower)),
         LogCommandPb.CommandOneofCase.NoteDiskWriter =>

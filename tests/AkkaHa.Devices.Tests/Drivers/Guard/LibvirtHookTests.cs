@@ -184,6 +184,19 @@ public sealed class LibvirtHookTests : IDisposable
         Assert.EndsWith(answer, await Prepare(_managed, $"<source file='{_folder[disk]}'/>"), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("a disk", "start vm:100")]
+    [InlineData("scratch", "start vm:100")]
+    [InlineData("link", "%2Fborrowed%20disk")]
+    public async Task A_start_names_the_disks_that_the_list_gives_only_to_other_guests(string disk, string answer)
+    {
+        File.CreateSymbolicLink(_folder["link"], _folder.Write("borrowed disk", ""));
+        _files.WriteList([_entry, new(ResourceId.Vm(101), _other, [_folder["borrowed disk"]])]);
+        using var echo = new GuardSocket(_files.Socket, Task.FromResult<string?>);
+
+        Assert.EndsWith(answer, await Prepare(_managed, $"<source file='{_folder[disk]}'/>"), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_start_that_follows_the_restore_hook_is_a_restore()
     {

@@ -94,6 +94,22 @@ public sealed class NodeGuardTests : StandInCluster
     }
 
     [Fact]
+    public async Task A_start_names_the_disks_that_the_list_gives_only_to_other_guests()
+    {
+        await using var node = Node("a");
+        using var daemon = Daemon(node, "No.");
+        var found = await node.Driver.FindAsync(new HashSet<Guid>());
+        var disk = found.Single(guest => guest.Definition.Id == _vm).Definition.Disks[0].Path;
+        await Install(node, [_list[0], _list[1] with { Disks = [disk] }]);
+
+        var start = node.Qm("start 100", 255);
+        await Answer(node);
+        await start;
+
+        Assert.Equal($"start vm:100 {Uri.EscapeDataString(disk)}", Assert.Single(_requests));
+    }
+
+    [Fact]
     public async Task A_reboot_inside_a_container_is_checked_too()
     {
         Assert.True((await _a.Start(StandInNode.Container)).Runs);

@@ -1,5 +1,6 @@
 using System.Xml;
 using System.Xml.Linq;
+using AkkaHa.Core.Model;
 using AkkaHa.Devices.Linux.Network;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
@@ -36,6 +37,9 @@ internal static class DomainElements
 
     public static bool IsWritable(this XElement disk) =>
         disk.Element("readonly") is null && disk.Get("device") != "cdrom";
+
+    public static DiskFormat Format(this XElement disk) =>
+        Enum.TryParse<DiskFormat>(disk.Get("driver", "type"), ignoreCase: true, out var format) ? format : default;
 
     /// <summary>The path or URL of a <c>disk</c> or <c>backingStore</c>; null for a volume or an empty drive.</summary>
     public static string? SourcePath(this XElement disk)

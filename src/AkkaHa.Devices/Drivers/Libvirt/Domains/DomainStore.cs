@@ -11,7 +11,7 @@ namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 /// <summary>The managed domains of this host. Starts, migrations and replication are serialized per domain.</summary>
 internal sealed class DomainStore(
     LibvirtSettings settings, DomainClient client, LibvirtFiles files, SavedMemory saved, TimeProvider time)
-    : IDefinitionStore, IDefinitionReview, IDefinitionStamp, IDefinitionRollback, IDiskSources
+    : IDefinitionStore, IDefinitionReview, IDefinitionStamp, IDefinitionRollback, IDiskSources, IHasLiveDisks
 {
     private static readonly TimeSpan _commitTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan _listTimeout = TimeSpan.FromSeconds(4);
@@ -25,6 +25,8 @@ internal sealed class DomainStore(
     private Listing? _listed;
 
     private sealed record Listing(string Stamp, Task<Dictionary<Guid, string>> Domains);
+
+    public ILiveDisks LiveDisks { get; } = new LiveDisks(files);
 
     public void Know(IReadOnlyList<ResourceDefinition> committed)
     {
@@ -123,7 +125,8 @@ internal sealed class DomainStore(
 
     /// <summary>Defines and creates the domain under one lock, so that nothing undefines it in between.</summary>
     public async Task<LibvirtAnswer> StartAsync(
-        VmDefinition guest, Token token, Func<string, Task<LibvirtAnswer>> create, CancellationToken cancellationToken)
+        VmDefinition guest, Token token, Func<DomainStart, Task<LibvirtAnswer>> create,
+        CancellationToken cancellationToken)
     {
         try
         {
@@ -136,9 +139,12 @@ internal sealed class DomainStore(
 
         async Task<LibvirtAnswer> CreateAsync(ManagedDomain domain)
         {
-            var xml = await domain.PrepareStartAsync(guest.Id, Newest(guest), token).ConfigureAwait(false);
+            // The log shows that it has run nowhere else, and the mark that its last run here ended with the save.
+            var isMemoryValid = guest.MayRestoreMemory && saved.IsCurrent(guest.Uuid);
+            var start = await domain.PrepareStartAsync(guest.Id, Newest(guest), token, isMemoryValid)
+                .ConfigureAwait(false);
             cancellationToken.ThrowIfCancellationRequested();
-            return await create(xml).ConfigureAwait(false);
+            return await create(start).ConfigureAwait(false);
         }
     }
 

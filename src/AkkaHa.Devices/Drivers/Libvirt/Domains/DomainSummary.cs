@@ -11,18 +11,26 @@ internal sealed class DomainSummary(NodeName node, DomainClient client, LibvirtF
 
     /// <summary>The guest with its encoded bundle. The caller fills in its id and its disks' storages.</summary>
     /// <remarks>A replica is another node's bundle, which must hold the firmware state.</remarks>
-    public async Task<ResourceDefinition> DescribeAsync(Guid uuid, DomainBundle bundle, bool isReplica = false)
+    public async Task<ResourceDefinition> DescribeAsync(
+        Guid uuid, DomainBundle bundle, bool isReplica = false, DomainRun? run = null)
     {
         var domain = bundle.Effective();
         var obstacles = DomainObstacles.Of(domain, files.IsShared).ToList();
         var nvram = domain.Elements("os").Elements("nvram").Where(store => store.Get("type") is "block" or "network");
         List<DiskDefinition> disks = [];
+        List<string> pending = [];
         foreach (var disk in domain.Devices("disk").Where(DomainElements.IsWritable).Concat(nvram))
         {
             if (await client.PathOfAsync(disk).ConfigureAwait(false) is { } path)
+            {
                 disks.Add(DiskOf(disk, path));
+                if (disk.Get("target", "dev") is { } target && run?.Disks.Contains(target) == false)
+                    pending.Add(path);
+            }
             else if (disk.Get("type") == "volume")
+            {
                 throw new IOException($"<disk> names the unknown volume {disk.SourceKey()}. Start its pool");
+            }
         }
 
         var name = domain.DomainName();
@@ -42,6 +50,7 @@ internal sealed class DomainSummary(NodeName node, DomainClient client, LibvirtF
                 Version = DomainBundle.Version,
                 Content = bundle.Encode(),
                 Source = node,
+                PendingDisks = string.Join('\n', pending),
                 BoundBecause = obstacles.Count == 0 ? null : string.Join(' ', obstacles),
             },
         };
@@ -52,7 +61,7 @@ internal sealed class DomainSummary(NodeName node, DomainClient client, LibvirtF
 
     private static DiskDefinition DiskOf(XElement disk, string path) => new("", path)
     {
-        Format = Enum.TryParse<DiskFormat>(disk.Get("driver", "type"), ignoreCase: true, out var type) ? type : default,
+        Format = disk.Format(),
         Bus = Enum.TryParse<DiskBus>(disk.Get("target", "bus"), ignoreCase: true, out var bus) ? bus : DiskBus.Scsi,
         Options = disk.Element("transient") is null ? "" : "snapshot=on",
     };

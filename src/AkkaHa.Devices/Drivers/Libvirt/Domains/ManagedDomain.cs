@@ -112,13 +112,14 @@ internal sealed class ManagedDomain(
         return local;
     }
 
-    /// <summary>Prepares a start, and returns the XML to create the domain from.</summary>
-    public async Task<string> PrepareStartAsync(ResourceId id, DriverDefinition committed, Token token)
+    /// <summary>Prepares a start. A managed save image is removed, unless the caller knows it to be valid.</summary>
+    public async Task<DomainStart> PrepareStartAsync(
+        ResourceId id, DriverDefinition committed, Token token, bool isMemoryValid)
     {
         var local = await InstallAsync(id, committed).ConfigureAwait(false);
 
         // Saved memory is only valid while nobody has written the disks, and another node may have.
-        if (local.HasManagedSave)
+        if (local.HasManagedSave && !isMemoryValid)
             await client.RunAsync(["managedsave-remove", $"{uuid}"]).ConfigureAwait(false);
         var bundle = Bundle(local, [], DomainBundle.Decode(committed), HasShutDown);
         var domain = bundle.Effective();
@@ -130,7 +131,8 @@ internal sealed class ManagedDomain(
         firmware.Write(bundle.State);
         foreach (var disk in domain.Devices("disk"))
             await client.PathOfAsync(disk).ConfigureAwait(false);
-        return DomainMarker.WithToken(MarkerOf(id, committed).AddTo(domain), GuestToken.Format(token));
+        var xml = DomainMarker.WithToken(MarkerOf(id, committed).AddTo(domain), GuestToken.Format(token));
+        return new(xml, IsRestore: local.HasManagedSave && isMemoryValid);
     }
 
     /// <summary>The whole domain, for adding it to the cluster; null if libvirt does not have it.</summary>
@@ -177,7 +179,7 @@ internal sealed class ManagedDomain(
         var hasVolumes = bundle.Effective().Devices("disk").Any(disk => disk.Get("type") == "volume");
         if (hasVolumes && !local.IsActive && !isStopped && ReferenceEquals(bundle.Origin, before.Origin))
             return null;
-        var guest = await _summary.DescribeAsync(uuid, bundle).ConfigureAwait(false);
+        var guest = await _summary.DescribeAsync(uuid, bundle, run: local.Run).ConfigureAwait(false);
         _lastRead = (inputs, guest);
         return guest;
     }

@@ -22,7 +22,8 @@ internal sealed class HeldGuests(LibvirtFiles files, ExitWatchers watchers, Time
     {
         var isManaged = HasManagedSave(domain) == true;
         var command = isManaged ? $"virsh start {DomainArgument.ForOperator(domain, uuid)}" : "virsh restore FILE";
-        return new(name, uuid, domain, process, new(OperationKind.Saved, $"its restore from saved memory ({command})"))
+        var restore = new GuestOperation(OperationKind.Saved, $"its restore from saved memory ({command})");
+        return new(name, uuid, domain, process, restore with { IsManagedSave = isManaged })
         {
             Abandoned = () => isManaged && HasManagedSave(domain) == false ? "its saved memory was removed" : null,
         };

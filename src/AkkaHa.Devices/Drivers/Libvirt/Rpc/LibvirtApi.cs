@@ -97,6 +97,13 @@ internal sealed record LibvirtApi(string Uri, ILibvirtTransport Transport, TimeS
         return DoAsync(Procedure.Create, new XdrWriter().Text(xml).Int(Paused));
     }
 
+    /// <summary>Starts a defined domain, from its managed save image if it has one.</summary>
+    public Task<LibvirtAnswer> StartPausedAsync(Guid uuid)
+    {
+        const int Paused = 1;
+        return DoAsync(Procedure.Start, On(uuid).Int(Paused));
+    }
+
     public Task<LibvirtAnswer> ResumeAsync(Guid uuid) => DoAsync(Procedure.Resume, On(uuid));
 
     public Task<LibvirtAnswer> ResetAsync(Guid uuid) => DoAsync(Procedure.Reset, On(uuid).Int(0));

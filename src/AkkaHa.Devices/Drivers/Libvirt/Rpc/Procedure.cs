@@ -26,6 +26,7 @@ internal sealed record Procedure(int Number, string Name, int Program = Procedur
     public static readonly Procedure AbortJob = new(164, "virDomainAbortJob");
     public static readonly Procedure SetMaxDowntime = new(166, "virDomainMigrateSetMaxDowntime");
     public static readonly Procedure HasManagedSave = new(183, "virDomainHasManagedSaveImage");
+    public static readonly Procedure Start = new(196, "virDomainCreateWithFlags");
     public static readonly Procedure Undefine = new(231, "virDomainUndefineFlags");
     public static readonly Procedure Reset = new(245, "virDomainReset");
     public static readonly Procedure Shutdown = new(258, "virDomainShutdownFlags");
