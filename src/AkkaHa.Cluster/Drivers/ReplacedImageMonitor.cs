@@ -36,15 +36,12 @@ internal sealed class ReplacedImageMonitor(
         var text = $"{title}: {image.Path} no longer names the file that it uses on {node.Self}, which is now "
             + $"{image.File.Path}. A restart or a move would lose its data, so it stays there. Put that file back, or "
             + "save it before the guest stops";
-        var copy = $"'{image.Path.Replace("'", @"'\''", StringComparison.Ordinal)}.saved'";
-
-        // The shell keeps the file open, so the copy has the last writes of the shutdown too.
-        var save = $"{{ akkaha set {id} --state stopped --wait && cp --sparse=always /dev/fd/3 {copy}; }} "
-            + $"3< {image.File.Link}";
         return new(ProblemKinds.DiskReplaced, $"{id}", text)
         {
             Node = node.Self,
-            Remedy = new(save, $"on {node.Self}: stop it and save its data"),
+            Remedy = new(
+                $"exec 3< {image.File.Link}",
+                $"on {node.Self}: hold the file open. Then stop the guest, and copy /dev/fd/3 in that shell"),
         };
     }
 }
