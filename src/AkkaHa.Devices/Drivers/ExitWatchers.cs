@@ -1,28 +1,27 @@
-using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Drivers;
 
-/// <summary>The callbacks that are notified when a guest exits.</summary>
+/// <summary>The callbacks that are notified when a guest exits, in the order of their addition.</summary>
 internal sealed class ExitWatchers
 {
-    private readonly ConcurrentDictionary<object, Action<GuestExit>> _watchers = new();
+    private ImmutableList<Action<GuestExit>> _watchers = [];
 
     /// <summary>Adds a callback. Dispose the result to remove it.</summary>
     public IDisposable Add(Action<GuestExit> onExit)
     {
-        var key = new object();
-        _watchers[key] = onExit;
-        return new Subscription(() => _watchers.TryRemove(key, out _));
+        ImmutableInterlocked.Update(ref _watchers, all => all.Add(onExit));
+        return new Subscription(() => ImmutableInterlocked.Update(ref _watchers, all => all.Remove(onExit)));
     }
 
     public void Notify(GuestExit exit)
     {
-        foreach (var watcher in _watchers.Values)
+        foreach (var watcher in Volatile.Read(ref _watchers))
             watcher(exit);
     }
 
-    public void Clear() => _watchers.Clear();
+    public void Clear() => Volatile.Write(ref _watchers, []);
 
     private sealed class Subscription(Action unsubscribe) : IDisposable
     {

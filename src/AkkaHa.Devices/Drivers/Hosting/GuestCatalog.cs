@@ -17,7 +17,7 @@ namespace AkkaHa.Devices.Drivers.Hosting;
 internal sealed class GuestCatalog
 {
     private readonly IHypervisor _hypervisor;
-    private readonly TraitFile? _file;
+    private readonly ITraitFile? _file;
     private readonly SharedVolumes? _volumes;
     private readonly DiskAliases _aliases;
     private readonly Lock _lock = new();
@@ -31,18 +31,19 @@ internal sealed class GuestCatalog
     private List<GuestTraits>? _aliased;
     private volatile bool _isUnpublished;
 
-    public GuestCatalog(
-        IHypervisor hypervisor, TimeProvider time, Departures outgoing, TraitFile? file, SharedVolumes? volumes)
+    public GuestCatalog(IHypervisor hypervisor, HostSystem host, Departures outgoing, SharedVolumes? volumes)
     {
-        (_hypervisor, _file, _volumes) = (hypervisor, file, volumes);
-        _aliases = new DiskAliases(time);
+        (_hypervisor, _file, _volumes) = (hypervisor, host.Known, volumes);
+        _aliases = new DiskAliases(host.Disks);
         var libvirt = DriverSet.Find<LibvirtHypervisor>(hypervisor)?.Uri ?? "qemu:///system";
-        Copies = new CopyScanner(time);
-        Unmanaged = new UnmanagedInstances(time, Copies, libvirt, outgoing, Publish);
-        Shares = new ShareWrites(time, Publish);
+        (Copies, Disks) = (host.Processes, host.Disks);
+        Unmanaged = new UnmanagedInstances(host.Time, Copies, libvirt, outgoing, Publish);
+        Shares = new ShareWrites(host.Time, Disks, Publish);
     }
 
-    public CopyScanner Copies { get; }
+    public IProcessTable Copies { get; }
+
+    public IHostDisks Disks { get; }
 
     public UnmanagedInstances Unmanaged { get; }
 
@@ -180,7 +181,7 @@ internal sealed class GuestCatalog
         }
 
         // A waiting migration target has its disks open for writing. Once it has arrived, the listing records them.
-        Shares.Note(OpenDisks.WrittenOnShares(Fingerprints(), incoming, files));
+        Shares.Note(OpenDisks.WrittenOnShares(Fingerprints(), Shares.OnShares(), incoming, files));
         if (isNewPort)
             Publish();
     }
@@ -213,7 +214,7 @@ internal sealed class GuestCatalog
         var over = Fingerprints().FindAll(guest =>
             guest is { IsRemoved: true, WrittenOnShares.Count: 0 }
             && !guest.Processes.Any(process => process.Exists())
-            && LiveGuests.AreWritesOver([guest]));
+            && Disks.AreWritesOver([guest]));
         if (over.Count == 0)
             return;
         lock (_lock)

@@ -4,19 +4,14 @@ using AkkaHa.Core.Model.Disks;
 using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
-using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Devices.Drivers.Hosting;
 
 /// <summary>Finds instances of a guest that no driver lists, and other writers of its disks.</summary>
 internal sealed class GuestScanner(
-    IHypervisor hypervisor, GuestCatalog catalog, GuestLister lister, Departures outgoing, TimeProvider time)
+    IHypervisor hypervisor, GuestCatalog catalog, GuestLister lister, Departures outgoing)
 {
-    // Each query is a process. More at once would only run into their timeouts.
-    private static readonly int ParallelQueries = 2 * Environment.ProcessorCount;
-
     private readonly List<VmDisk> _soughtDisks = [];
-    private readonly OverlayFinder _overlays = new(time);
     private readonly Lock _lock = new();
     private Task _scan = Task.CompletedTask;
     private Task<Scan>? _nextScan;
@@ -81,7 +76,8 @@ internal sealed class GuestScanner(
         var unlisted = catalog.Managed.Where(guest => !listed.Contains(guest.Id));
         var errors = new ConcurrentQueue<string>();
         var found = new ConcurrentQueue<RunningGuest>();
-        using var slots = new SemaphoreSlim(ParallelQueries);
+        // Each query is a process. More at once would only run into their timeouts.
+        using var slots = new SemaphoreSlim(2 * catalog.Copies.Cpus);
         await Task.WhenAll(unlisted.Select(async guest =>
         {
             await slots.WaitAsync(cancellationToken).ConfigureAwait(false);
@@ -137,7 +133,7 @@ internal sealed class GuestScanner(
     private Task<Dictionary<string, DiskOverlay>> FindOverlaysAsync(IEnumerable<VmDisk> disks)
     {
         var known = catalog.Managed.SelectMany(guest => guest.AllDisks).ToHashSet(StringComparer.Ordinal);
-        return _overlays.FindAsync(disks.Select(disk => disk.Path), known.Contains);
+        return catalog.Disks.OverlaysAsync(disks.Select(disk => disk.Path), known.Contains);
     }
 
     /// <summary>
@@ -177,10 +173,10 @@ internal sealed class GuestScanner(
             var guests = await lister.SettleSharesAsync(FindCopiesAsync, CancellationToken.None).ConfigureAwait(false);
             // After the listing: a guest that is not listed can queue no further writes.
             var isSent = !disks.Exists(disk => UnsentWrites.IsOnNetwork(disk.Path))
-                || UnsentWrites.Drop(catalog.Fingerprints());
+                || catalog.Disks.DropUnsentWrites(catalog.Fingerprints());
             var kernel = new DiskWriter(GuestReport.KernelAsWriter, 0, KernelHoldsWrites);
             var paths = disks.Select(disk => disk.Path).ToHashSet();
-            var others = OpenDisks.OtherWriters(catalog.Fingerprints().Where(guest => paths.Overlaps(guest.Disks)));
+            var others = catalog.Copies.OtherWriters(catalog.Fingerprints().Where(g => paths.Overlaps(g.Disks)));
             return new Scan(guests, [.. writers, .. others, kernel], await overlays.ConfigureAwait(false));
 
             async Task<IReadOnlyList<GuestCopy>> FindCopiesAsync(OpenFileTable files)
@@ -191,7 +187,7 @@ internal sealed class GuestScanner(
             }
 
             bool KernelHoldsWrites(GuestTraits guest) => catalog.Shares.AnyOf(guest)
-                || QueuedWrites.AnyOf(guest)
+                || catalog.Disks.HasQueuedWrites(guest)
                 || (!isSent && guest.Disks.Any(UnsentWrites.IsOnNetwork));
         }
     }

@@ -49,7 +49,7 @@ internal sealed class GuestStopper(
                 .Select(guest => KillAsync(guest.Id!.Value, CancellationToken.None))).ConfigureAwait(false);
             var starting = gate.Starting();
             var haveExited = guests.Count == 0 && starting.Length == 0;
-            if (haveExited && LiveGuests.AreWritesOver(catalog.Fingerprints()))
+            if (haveExited && catalog.Disks.AreWritesOver(catalog.Fingerprints()))
                 return new GateClosed(
                     true,
                     [.. killed],

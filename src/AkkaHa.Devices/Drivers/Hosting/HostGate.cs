@@ -15,24 +15,12 @@ internal sealed class HostGate(Func<TimeSpan> bootTime)
     private int _closings;
     private bool _leftAlive;
 
-    public bool IsGateOpen
-    {
-        get
-        {
-            lock (_gate)
-                return IsOpen();
-        }
-    }
+    public bool IsGateOpen => Read(IsOpen);
 
     /// <summary>Whether the lease has expired without the guests being killed.</summary>
-    public bool HasLapsedLease
-    {
-        get
-        {
-            lock (_gate)
-                return _open && !IsOpen();
-        }
-    }
+    public bool HasLapsedLease => Read(() => _open && !IsOpen());
+
+    public bool IsClosing => Read(() => _closings > 0);
 
     public bool Open(TimeSpan until)
     {

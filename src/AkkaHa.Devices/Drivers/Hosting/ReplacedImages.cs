@@ -12,7 +12,7 @@ namespace AkkaHa.Devices.Drivers.Hosting;
 /// Finds the running guests whose image was deleted, replaced or renamed under them. Such a guest goes on with the file
 /// that it has open, but a start or a migration would open whatever has the name now.
 /// </summary>
-internal sealed class ReplacedImages(TimeProvider time)
+internal sealed class ReplacedImages(TimeProvider time, IHostDisks host)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
@@ -45,7 +45,7 @@ internal sealed class ReplacedImages(TimeProvider time)
     {
         var running = listed.Where(guest => !guest.IsWaiting && !guest.IsExiting).ToLookup(guest => guest.Id);
         var qemus = copies.ToLookup(copy => copy.Guest.Id, copy => (int?)copy.Process);
-        _running = managed.Where(guest => running.Contains(guest.Id) && guest.Disks.Any(OpenImages.IsFile))
+        _running = managed.Where(guest => running.Contains(guest.Id) && guest.Disks.Any(host.IsImage))
             .DistinctBy(guest => guest.Id)
             .ToImmutableDictionary(guest => guest.Id, guest => new Instance(guest, qemus[guest.Id].FirstOrDefault()));
         foreach (var id in _findings.Keys.Except(_running.Keys))

@@ -13,8 +13,9 @@ namespace AkkaHa.Devices.Drivers.Hosting;
 /// write it is. A file that was written here therefore stays marked until the share has confirmed a flush.
 /// </summary>
 /// <param name="time">The clock.</param>
+/// <param name="host">Knows the mounted shares.</param>
 /// <param name="changed">Called when the set of marked files changes.</param>
-internal sealed class ShareWrites(TimeProvider time, Action changed)
+internal sealed class ShareWrites(TimeProvider time, IHostDisks host, Action changed)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
@@ -48,9 +49,9 @@ internal sealed class ShareWrites(TimeProvider time, Action changed)
         _marks.Any(mark => mark.Key.Guest == guest.Id || guest.Disks.Concat(guest.Aliases).Contains(mark.Key.File));
 
     /// <summary>A test of whether a path is on a currently mounted share. It touches no storage.</summary>
-    public static Func<string, bool> OnShares()
+    public Func<string, bool> OnShares()
     {
-        var shares = NetworkMount.All();
+        var shares = host.Shares();
         return path => ShareOf(path, shares) is not null;
     }
 
@@ -63,7 +64,7 @@ internal sealed class ShareWrites(TimeProvider time, Action changed)
     /// <summary>Marks files that are, will be or may have been written here. It touches no storage.</summary>
     public void Note(IEnumerable<(ResourceId Guest, string File)> written)
     {
-        var shares = NetworkMount.All();
+        var shares = host.Shares();
         var isNew = false;
         foreach (var key in written)
         {
@@ -107,7 +108,7 @@ internal sealed class ShareWrites(TimeProvider time, Action changed)
     {
         if (ended.Count == 0)
             return;
-        var shares = NetworkMount.All();
+        var shares = host.Shares();
         await Task.WhenAll(ended.GroupBy(mark => ShareOf(mark.Key.File, shares)?.MountPoint ?? "").Select(async share =>
         {
             try

@@ -44,19 +44,27 @@ public sealed class VmHost
         TraitFile? known = null,
         SharedVolumes? volumes = null,
         Departures? departures = null)
+        : this(
+            hypervisor, HostSystem.Of(time, known) with { BootTime = bootTime ?? HostClock.BootTime }, ownership,
+            volumes, departures)
+    {
+    }
+
+    internal VmHost(
+        IHypervisor hypervisor, HostSystem host, IDiskOwnership? ownership, SharedVolumes? volumes, Departures? departures)
     {
         _hypervisor = hypervisor;
         _records = ownership as DiskOwnership;
         _outgoing = departures ?? new Departures(ImmutableSortedDictionary<ResourceId, Leaving>.Empty, _ => { });
         // The watch ends with the driver.
         _ = hypervisor.Watch(_outgoing.Note);
-        _gate = new HostGate(bootTime ?? HostClock.BootTime);
-        _catalog = new GuestCatalog(hypervisor, time, _outgoing, known, volumes);
-        ReplacedImages = new ReplacedImages(time);
+        _gate = new HostGate(host.BootTime);
+        _catalog = new GuestCatalog(hypervisor, host, _outgoing, volumes);
+        ReplacedImages = new ReplacedImages(host.Time, host.Disks);
         _lister = new GuestLister(hypervisor, _catalog, _outgoing, ReplacedImages);
-        _scanner = new GuestScanner(hypervisor, _catalog, _lister, _outgoing, time);
-        _stopper = new GuestStopper(hypervisor, _catalog, _lister, _outgoing, volumes, time);
-        var disks = new ForeignDiskCheck(hypervisor, _catalog, _stopper, time);
+        _scanner = new GuestScanner(hypervisor, _catalog, _lister, _outgoing);
+        _stopper = new GuestStopper(hypervisor, _catalog, _lister, _outgoing, volumes, host.Time);
+        var disks = new ForeignDiskCheck(hypervisor, _catalog, _stopper, host.Time);
         _starter = new GuestStarter(hypervisor, _gate, _catalog, _lister, disks, _outgoing, ownership, volumes);
     }
 
@@ -76,6 +84,9 @@ public sealed class VmHost
 
     /// <inheritdoc />
     public bool IsGateOpen => _gate.IsGateOpen;
+
+    /// <summary>Whether it is killing all guests right now.</summary>
+    internal bool IsClosingGate => _gate.IsClosing;
 
     /// <inheritdoc />
     public bool KnowsGuests => _catalog.Managed.Count > 0;
@@ -118,7 +129,7 @@ public sealed class VmHost
     internal async Task<bool> IsEmptyAsync() =>
         (await ListAsync().ConfigureAwait(false))
             .All(guest => guest is { Id: null } or { ProcessId: 0, State: RunState.Incoming })
-        && !_catalog.Fingerprints().Exists(QueuedWrites.AnyOf);
+        && !_catalog.Fingerprints().Exists(_catalog.Disks.HasQueuedWrites);
 
     /// <inheritdoc cref="GuestScanner.FindWriterAsync" />
     internal Task<string?> FindWriterAsync(ResourceId id) => _scanner.FindWriterAsync(id);
@@ -207,14 +218,9 @@ public sealed class VmHost
     public Task<IReadOnlyList<RunningGuest>> FindStrangersAsync(CancellationToken cancellationToken = default) =>
         _scanner.FindUnmanagedAsync(cancellationToken);
 
-    int IUnmanagedCount.CountUnlisted(IReadOnlyList<RunningGuest> listed)
-    {
-        var processes = listed.Select(guest => guest.ProcessId).ToHashSet();
-        var qemus = ForeignProcesses.Qemus(except: _catalog.Managed.Select(guest => guest.Uuid).ToHashSet())
-            .Where(qemu => !processes.Contains(qemu.Id) && !RehearsalCopy.IsOne(qemu.CommandLine.GuestName))
-            .Count(qemu => _catalog.Copies.Matcher.Of(qemu) is null or { IsRemoved: true });
-        return qemus + (DriverSet.Find<IUnmanagedCount>(_hypervisor)?.CountUnlisted(listed) ?? 0);
-    }
+    int IUnmanagedCount.CountUnlisted(IReadOnlyList<RunningGuest> listed) =>
+        _catalog.Copies.CountForeign(_catalog.Managed, listed)
+        + (DriverSet.Find<IUnmanagedCount>(_hypervisor)?.CountUnlisted(listed) ?? 0);
 
     /// <inheritdoc />
     public void EndSecondCopy(int processId) => _catalog.Copies.Kill(processId);
@@ -255,7 +261,7 @@ public sealed class VmHost
             ? await finder.FindAsync(known, cancellationToken).ConfigureAwait(false)
             : [];
         var uuids = described.Select(guest => guest.Definition.Uuid).Concat(known).ToHashSet();
-        return [.. described.Concat(ForeignProcesses.Find(uuids)).Where(guest => !RehearsalCopy.IsOne(guest.Name))];
+        return [.. described.Concat(_catalog.Copies.FindForeign(uuids)).Where(guest => !RehearsalCopy.IsOne(guest.Name))];
     }
 
     /// <inheritdoc />
@@ -276,8 +282,8 @@ public sealed class VmHost
     /// <summary>Disposes the driver; the guests keep running.</summary>
     public ValueTask DisposeAsync() => _hypervisor.DisposeAsync();
 
-    private static GuestExit WithOomKill(GuestExit exit) =>
-        exit is { Reason: GuestExitReason.Crashed, ProcessId: > 0 } && KernelLog.ShowsOomKill(exit.ProcessId)
+    private GuestExit WithOomKill(GuestExit exit) =>
+        exit is { Reason: GuestExitReason.Crashed, ProcessId: > 0 } && _catalog.Copies.WasOomKilled(exit.ProcessId)
             ? exit with { Detail = $"{exit.Detail} The host ran out of memory, and its OOM killer killed the guest." }
             : exit;
 

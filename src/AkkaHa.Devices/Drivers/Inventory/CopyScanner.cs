@@ -1,3 +1,5 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Rehearsals;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Linux.Host;
@@ -12,13 +14,15 @@ internal readonly record struct GuestCopy(int Process, GuestTraits Guest);
 /// Finds the processes that run the registered guests. It remembers each result, so a repeated scan inspects only the
 /// processes that are new or may have changed.
 /// </summary>
-internal sealed class CopyScanner(TimeProvider time)
+internal sealed class CopyScanner(TimeProvider time) : IProcessTable
 {
     private static readonly TimeSpan OpensDisksWithin = TimeSpan.FromMinutes(1);
 
     private readonly Dictionary<int, ScannedProcess> _scanned = [];
     private readonly Lock _scanning = new();
     private bool _hasUnmatchedQemu;
+
+    public int Cpus => Environment.ProcessorCount;
 
     public GuestMatcher Matcher { get; private set; } = GuestMatcher.Empty;
 
@@ -84,6 +88,20 @@ internal sealed class CopyScanner(TimeProvider time)
             ];
         }
     }
+
+    public IEnumerable<DiskWriter> OtherWriters(IEnumerable<GuestTraits> guests) => OpenDisks.OtherWriters(guests);
+
+    public IEnumerable<FoundGuest> FindForeign(IReadOnlySet<Guid> described) => ForeignProcesses.Find(described);
+
+    public int CountForeign(IEnumerable<GuestTraits> managed, IReadOnlyList<RunningGuest> listed)
+    {
+        var processes = listed.Select(guest => guest.ProcessId).ToHashSet();
+        return ForeignProcesses.Qemus(except: managed.Select(guest => guest.Uuid).ToHashSet())
+            .Where(qemu => !processes.Contains(qemu.Id) && !RehearsalCopy.IsOne(qemu.CommandLine.GuestName))
+            .Count(qemu => Matcher.Of(qemu) is null or { IsRemoved: true });
+    }
+
+    public bool WasOomKilled(int pid) => KernelLog.ShowsOomKill(pid);
 
     /// <summary>
     /// Whether a QEMU may have a guest's disk open by an unknown path. That is so if an unmatched QEMU was scanned

@@ -45,9 +45,8 @@ internal static class OpenDisks
 
     /// <summary>The disks of guests on mounted shares that any process of this node writes.</summary>
     public static IEnumerable<(ResourceId Guest, string File)> WrittenOnShares(
-        IEnumerable<GuestTraits> guests, int[] exceptProcesses, OpenFileTable files)
+        IEnumerable<GuestTraits> guests, Func<string, bool> isOnShare, int[] exceptProcesses, OpenFileTable files)
     {
-        var isOnShare = ShareWrites.OnShares();
         var owners = guests.Where(guest => !guest.IsRemoved)
             .SelectMany(guest => guest.Paths().Where(isOnShare), (guest, path) => (guest.Id, Path: path))
             .ToLookup(disk => disk.Path, disk => disk.Id);

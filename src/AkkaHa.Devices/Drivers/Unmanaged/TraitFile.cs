@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Unmanaged;
 using AkkaHa.Devices.Linux.Host;
 
 namespace AkkaHa.Devices.Hypervisors.ByHand;
@@ -11,6 +12,7 @@ namespace AkkaHa.Devices.Hypervisors.ByHand;
 /// <param name="copy">A per-boot directory that service managers do not empty, and the clock; null for no copy.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class TraitFile(string runDirectory, (string Folder, TimeProvider Time)? copy = null)
+    : ITraitFile
 {
     private readonly BootFile _file = new("known-guests.json", runDirectory, copy);
 

@@ -18,7 +18,7 @@ namespace AkkaHa.Devices.Drivers.Unmanaged;
 /// <param name="outgoing">Records the instances that migrate away.</param>
 /// <param name="found">Called when a new instance is found.</param>
 internal sealed class UnmanagedInstances(
-    TimeProvider time, CopyScanner scanner, string libvirtUri, Departures outgoing, Action found)
+    TimeProvider time, IProcessTable scanner, string libvirtUri, Departures outgoing, Action found)
 {
     private static readonly TimeSpan KillTimeout = TimeSpan.FromSeconds(5);
 

@@ -82,7 +82,7 @@ public sealed class ReplacedImagesTests : IDisposable
     private ReplacedImages Watch(int? qemu)
     {
         var guest = new GuestTraits(Id, Guid.Empty, [_folder["disk"], _folder["unplugged"]]);
-        var images = new ReplacedImages(Real.Time);
+        var images = new ReplacedImages(Real.Time, new HostDisks(Real.Time));
         RunningGuest[] listed = [new("vm-7113", Guid.Empty, 0, RunState.Running)];
         images.Note(listed, qemu is { } pid ? [new GuestCopy(pid, guest)] : [], [guest]);
         return images;

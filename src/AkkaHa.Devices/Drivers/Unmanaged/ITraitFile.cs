@@ -1,0 +1,11 @@
+using AkkaHa.Devices.Hypervisors.ByHand;
+
+namespace AkkaHa.Devices.Drivers.Unmanaged;
+
+/// <summary>A <see cref="TraitFile"/>, or its simulation.</summary>
+internal interface ITraitFile
+{
+    IReadOnlyList<GuestTraits>? Recall();
+
+    void Write(IEnumerable<GuestTraits> guests);
+}
