@@ -216,6 +216,7 @@ public sealed class SettingsReaderTests : IDisposable
 
         Assert.Equal(3, settings.Voters.Count);
         Assert.Equal("/etc/akkaha/ca.pem", settings.Tls?.Authority);
+        Assert.True(settings.ForDrivers.EncryptsMigrations);
     }
 
     [Theory]
