@@ -18,7 +18,7 @@ internal static class HiddenCommands
         yield return HiddenCommand.Create(
             PathProbe.CommandName, "one probe of a storage", (arguments, _) => PathProbe.MainAsync(arguments));
         yield return HiddenCommand.Create(
-            TlsUpgrade.CommandName, "a step of the package's upgrade",
-            (arguments, _) => CommandRunner.Run(() => Task.FromResult(TlsUpgrade.Run(arguments.Single()))));
+            SettingsUpgrade.CommandName, "a step of the package's upgrade",
+            (arguments, _) => CommandRunner.Run(() => Task.FromResult(SettingsUpgrade.Run(arguments.Single()))));
     }
 }

@@ -5,17 +5,26 @@ using AkkaHa.Operator;
 namespace AkkaHa.Cli.Commands.Host;
 
 /// <summary>
-/// A step of the package's upgrade from 0.5.0: writes down what that version assumed about TLS, so that the node still
-/// starts and the others still accept it. The package's script cannot evaluate HOCON and its includes.
+/// A step of the package's upgrade from 0.5.0: writes down what that version assumed, so that the node still starts,
+/// the others still accept it, and its guests still migrate. The package's script cannot evaluate HOCON and its includes.
 /// </summary>
-internal static class TlsUpgrade
+internal static class SettingsUpgrade
 {
-    public const string CommandName = "keep-tls-defaults";
+    public const string CommandName = "keep-old-defaults";
 
     public static int Run(string file)
     {
-        if (Step(file) is not var (setting, risk))
-            return ExitCodes.Ok;
+        var root = new SettingsFile(file, SettingsReader.Parse(file)).Root.Child("akkaha");
+        if (TlsStep(root) is var (setting, risk))
+            Add(file, setting, risk);
+        // A guest that runs under tcg cannot migrate to a node that has chosen KVM.
+        if (root.Child("hypervisor").Child("qemu").Text("accelerator") == "auto")
+            Add(file, "akkaha.hypervisor.qemu.accelerator = tcg", "An emulated CPU is many times slower than KVM.");
+        return ExitCodes.Ok;
+    }
+
+    private static void Add(string file, string setting, string risk)
+    {
         var text = File.ReadAllText(file);
         var added = $"\n# Added by the upgrade to 0.6.0. {risk}\n{setting}\n";
         // A file in the style of JSON ends with the brace of its root.
@@ -24,12 +33,10 @@ internal static class TlsUpgrade
         File.WriteAllText(file, text.Insert(isBraced ? text.LastIndexOf('}') : text.Length, added));
         Console.WriteLine($"akkaha: added '{setting}' to {file}, so that this node keeps running as before.");
         Console.WriteLine($"akkaha: {risk} The changelog of 0.6.0 says how to change that.");
-        return ExitCodes.Ok;
     }
 
-    private static (string Setting, string Risk)? Step(string file)
+    private static (string Setting, string Risk)? TlsStep(Section root)
     {
-        var root = new SettingsFile(file, SettingsReader.Parse(file)).Root.Child("akkaha");
         var tls = root.Child("tls");
         if (TlsSettingsReader.IsNone(tls))
             return null;
