@@ -13,9 +13,6 @@ internal static class UnseenOverlays
 {
     public static IEnumerable<StartBlocker> BeforeStart(ClusterState state, Observations seen, ResourceRecord guest)
     {
-        // A guest that has never run under HA has the disks that an operator has given it.
-        if (guest.Token == Token.None)
-            return [];
         var overlays =
             from host in state.Nodes.Values
             let overlay = seen.ReportOf(host)?.Of(guest.Id)?.Overlay

@@ -30,6 +30,19 @@ public sealed class UnseenOverlayTests
         Assert.NotNull(_cluster.Run().Where(1));
     }
 
+    [Fact]
+    public void Nor_does_a_guest_that_was_added_while_it_ran()
+    {
+        _cluster.RunByHand(1, node: 1);
+        Start(isFollowed: true);
+        WriteOverlay();
+
+        _cluster.Kill(1);
+
+        Assert.Equal(BlockerKind.UnseenOverlay, _cluster.Run().Blocker(1)?.Kind);
+        Assert.Empty(_cluster.Starts);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

@@ -7,13 +7,15 @@ using AkkaHa.Devices.Drivers.Guard;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Devices.Hypervisors.Libvirt;
+using AkkaHa.Devices.Linux.Processes;
+using AkkaHa.TestSupport;
 
 namespace AkkaHa.Devices.Tests.Drivers.Libvirt;
 
 /// <summary>What the driver reports while virsh works on a managed domain of a real libvirt.</summary>
 [Collection(LibvirtCollection.Name)]
 [Trait("Tier", "System")]
-[Requires("root", "libvirtd", "virsh", "qemu-system-x86_64", "qemu-img")]
+[Requires("root", "libvirtd", "virsh", "qemu-system-x86_64", "qemu-img", "qemu-nbd")]
 public sealed class LibvirtOperationTests(LibvirtDaemons daemons) : IAsyncLifetime
 {
     private const string Node = "pve1";
@@ -216,6 +218,94 @@ public sealed class LibvirtOperationTests(LibvirtDaemons daemons) : IAsyncLifeti
         Assert.False(await Guard.HasCurrentMemoryAsync(Guest.Id));
     }
 
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, 2)]
+    public async Task A_start_restores_a_managed_save_only_if_its_order_allows_that(bool mayRestore, int boots)
+    {
+        await StartAsync();
+        await Real.EventuallyAsync(CanaryAsync, canary => canary?.Counter > 1, "its writes");
+        await VirshAsync("managedsave", Domain);
+        Assert.True((await ListedAsync()).Operation?.IsManagedSave);
+        await _driver.StopAsync(Guest.Id, Real.Patience);
+        await RestartDaemonAsync();
+        var saved = (await CanaryAsync())!;
+
+        var spawned = await _driver.SpawnPausedAsync(Guest with { MayRestoreMemory = mayRestore }, Real.Token(5));
+        Assert.True((await _driver.ContinueAsync(Guest.Id)).Runs, spawned.Detail);
+
+        var running = await Real.EventuallyAsync(CanaryAsync, canary => canary?.Counter > saved.Counter, "its writes");
+        Assert.Equal(boots, (int)running!.Boots);
+        Assert.Equal(RunState.Running, (await ListedAsync()).State);
+        Assert.False(await Guard.HasCurrentMemoryAsync(Guest.Id));
+    }
+
+    [Fact]
+    public async Task A_disk_for_the_next_start_is_pending_and_a_hot_plugged_one_is_not()
+    {
+        await AddScsiControllerAsync();
+        await StartAsync();
+
+        await VirshAsync("attach-disk", Domain, _folder["raw"], "sda", "--live");
+        await VirshAsync("attach-disk", Domain, _folder["next"], "vda", "--config", "--sourcetype", "file");
+
+        var read = (await _driver.Definitions.ReadAsync(_committed, isStopped: false, default))!;
+        Assert.Equal((3, _folder["next"]), (read.Disks.Count, read.Driver!.PendingDisks));
+    }
+
+    [Fact]
+    public async Task The_status_file_shows_the_overlay_that_replaces_a_recorded_disk()
+    {
+        var (id, disks) = (ResourceId.Vm(7), ((IHasLiveDisks)_driver.Definitions).LiveDisks);
+        var (raw, top) = (_folder["raw"], _folder["top"]);
+        var disk = new DiskDefinition("nfs", raw) { Bus = DiskBus.Virtio };
+        var record = new ResourceDefinition(id, Guid.NewGuid(), "", 16, 1, [disk]);
+        await _driver.SpawnPausedAsync(new(id, record.Uuid, [new(raw)]) { MemoryMib = 16 }, Real.Token(4));
+        try
+        {
+            Assert.True((await _driver.ContinueAsync(id)).Runs);
+            Assert.True(disks.HasRecordedGuests);
+            Assert.Empty(disks.SwitchesOf(record));
+
+            await VirshAsync($"snapshot-create-as vm-7 --disk-only --no-metadata --diskspec vda,file={top}");
+
+            Assert.Equal(new(raw, top, DiskFormat.Qcow2), Assert.Single(disks.SwitchesOf(record)));
+        }
+        finally
+        {
+            await _driver.KillAsync(id);
+        }
+    }
+
+    [Fact]
+    public async Task The_status_file_shows_which_domain_has_hot_plugged_a_network_disk()
+    {
+        var (port, disks) = (Ports.Free(), ((IHasLiveDisks)_driver.Definitions).LiveDisks);
+        string[] lent = [$"nbd://127.0.0.1:{port}/lent"];
+        string[] export = ["--persistent", "-f", "raw", "-x", "lent", "-b", "127.0.0.1", "-p", $"{port}"];
+        using var server = ChildProcess.Start(new ChildOptions("qemu-nbd", [.. export, _folder["raw"]]));
+        try
+        {
+            await Real.EventuallyAsync(
+                () => Real.Tools.RunAsync(new("qemu-img", ["info", lent[0]], Real.Patience)),
+                info => info.Succeeded,
+                "the export");
+            await AddScsiControllerAsync();
+            await StartAsync();
+            Assert.Null(disks.NetworkWriterOf(Guid.Empty, lent));
+
+            await VirshAsync(
+                "attach-disk", Domain, "lent", "sda", "--source-protocol=nbd", $"--source-host-name=127.0.0.1:{port}");
+
+            Assert.Equal(_uuid, disks.NetworkWriterOf(Guid.Empty, lent)?.Uuid);
+            Assert.Null(disks.NetworkWriterOf(_uuid, lent));
+        }
+        finally
+        {
+            server.Process.Kill();
+        }
+    }
+
     [Fact]
     public async Task A_guest_whose_saved_memory_is_removed_has_exited()
     {
@@ -259,6 +349,15 @@ public sealed class LibvirtOperationTests(LibvirtDaemons daemons) : IAsyncLifeti
         var spawned = await _driver.SpawnPausedAsync(Guest, Real.Token(4));
         Assert.True((await _driver.ContinueAsync(Guest.Id)).Runs, spawned.Detail);
         return spawned.Guest!.ProcessId;
+    }
+
+    private Task<string> AddScsiControllerAsync() => VirshAsync(
+        "attach-device", Domain, _folder.Write("scsi", "<controller type='scsi' model='virtio-scsi'/>"), "--config");
+
+    private async Task<CanaryState?> CanaryAsync()
+    {
+        await Real.RunAsync("qemu-img", "convert", "-U", _folder["disk"], _folder["read"]);
+        return CanaryDisk.Read(_folder["read"]).State;
     }
 
     private Task<string> BeginBackupAsync() => VirshAsync("backup-begin", Domain, _folder.Write("backup", $"""
