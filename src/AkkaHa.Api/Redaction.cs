@@ -9,7 +9,7 @@ namespace AkkaHa.Api;
 
 /// <summary>
 /// Removes from an answer what only admins may see: drivers' definitions, which can hold console passwords and TPM
-/// keys, extra arguments, and passwords in any text. It walks the wire form, so that no reply or field can be forgotten.
+/// keys, extra arguments, and passwords in any text. It walks the wire form, so that no field can be forgotten.
 /// </summary>
 internal static class Redaction
 {

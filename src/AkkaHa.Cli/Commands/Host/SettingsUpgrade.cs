@@ -51,6 +51,6 @@ internal static class SettingsUpgrade
         var keepsLastCertificate = new TlsMemory(root.Text("data-directory")).Last() is not null;
         return keepsLastCertificate || TlsRequirement.IsLoopback(nodes[self].Host)
             ? null
-            : ("akkaha.tls.certificate = none", "Without TLS, anyone who reaches the cluster port controls the cluster.");
+            : ("akkaha.tls.certificate = none", "Without TLS, anyone who reaches its port controls the cluster.");
     }
 }

@@ -13,7 +13,7 @@ internal sealed record MigrationIdentity(string Certificate, string Key, Migrati
     private const string ServerUse = "1.3.6.1.5.5.7.3.1";
     private const string ClientUse = "1.3.6.1.5.5.7.3.2";
 
-    // The group ffdhe2048 of RFC 7919. Without this file, QEMU computes a group for each migration, which takes seconds.
+    // The group ffdhe2048 of RFC 7919. Without it, QEMU computes a group for each migration, which takes seconds.
     private const string DiffieHellmanGroup = """
         -----BEGIN DH PARAMETERS-----
         MIIBCAKCAQEA//////////+t+FRYortKmq/cViAnPTzx2LnFg84tNpWp4TZBFGQz

@@ -1,7 +1,7 @@
 namespace AkkaHa.Devices.Drivers.Migration;
 
 /// <summary>
-/// What a source needs to verify one <see cref="MigrationIdentity"/>, and to be admitted by it. All but the name are PEM.
+/// What a source needs to verify one <see cref="MigrationIdentity"/>, and to be admitted by it, as PEM.
 /// </summary>
 internal sealed record MigrationTicket(string ServerName, string Authority, string Certificate, string Key)
 {

@@ -37,7 +37,8 @@ internal sealed class QemuMigration(QemuSettings settings, TimeProvider time)
         var port = info?["socket-address"] is JsonArray { Count: > 0 } addresses
             ? addresses[0]?["port"]?.GetValue<string>()
             : null;
-        return IncomingAddress.WithTicket(port is null ? listen : $"{listen[..listen.LastIndexOf(':')]}:{port}", ticket);
+        var bound = port is null ? listen : $"{listen[..listen.LastIndexOf(':')]}:{port}";
+        return IncomingAddress.WithTicket(bound, ticket);
     }
 
     public async Task<MigrationOutcome> CopyAsync(

@@ -1,12 +1,11 @@
 using System.Text.Json.Nodes;
 using AkkaHa.Devices.Drivers.Migration;
 using AkkaHa.Devices.Drivers.Qmp;
-using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Qmp;
 
 namespace AkkaHa.Devices.Drivers.Qemu;
 
-/// <summary>Gives a QEMU the certificates for its next migration: that migration's own, or the administrator's.</summary>
+/// <summary>Gives a QEMU the certificates for its next migration: throwaway ones, or the administrator's.</summary>
 internal sealed class QemuTls(QemuSettings settings)
 {
     private const string TlsObject = "akkaha-tls";

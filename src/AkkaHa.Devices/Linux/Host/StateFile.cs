@@ -134,6 +134,7 @@ internal static class StateFile
     {
         if (mode == SqliteOpenMode.ReadWriteCreate)
             CreatePrivate(file);
-        return new(new SqliteConnectionStringBuilder { DataSource = file, Mode = mode, Pooling = false }.ConnectionString);
+        var options = new SqliteConnectionStringBuilder { DataSource = file, Mode = mode, Pooling = false };
+        return new(options.ConnectionString);
     }
 }
