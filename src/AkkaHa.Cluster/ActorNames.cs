@@ -35,6 +35,9 @@ internal static class ActorNames
     /// <summary>The manager of the CRM singleton.</summary>
     public const string CrmManager = "crm";
 
+    /// <summary>Forwards to the CRM, and drops what it cannot deliver.</summary>
+    public const string CrmCommands = "crm-commands";
+
     /// <summary>The CRM singleton itself, below its manager.</summary>
     public const string CrmSingleton = "acting";
 

@@ -45,9 +45,20 @@ public sealed class DeviceFactory(
     /// <exception cref="InvalidOperationException">
     /// The watchdog is unavailable, or one is armed but no longer configured.
     /// </exception>
-    public async Task<FeederClient?> WatchdogAsync(NodeSettings settings, CancellationToken stop)
+    public Task<FeederClient?> WatchdogAsync(NodeSettings settings, CancellationToken stop) =>
+        WatchdogAsync(settings, isLeaseFree: false, stop);
+
+    internal async Task<FeederClient?> WatchdogAsync(NodeSettings settings, bool isLeaseFree, CancellationToken stop)
     {
-        var feeder = Feeder(settings);
+        // Guests are running, and a busy daemon may need longer than the watchdog's timeout for its first deadline.
+        var feeder = Feeder(settings, startsReleased: isLeaseFree);
+        if (await feeder.IsUninstalledAsync(stop).ConfigureAwait(false))
+        {
+            Log.Warn($"{settings.Node}: its watchdog was released for the rest of this boot, and proves nothing. "
+                + "To use it again, reboot the host.");
+            return null;
+        }
+
         if (settings.Watchdog.Device is null)
         {
             return await feeder.TryStatusAsync(stop).ConfigureAwait(false) is not { } left
@@ -67,8 +78,9 @@ public sealed class DeviceFactory(
     internal async Task<bool> HasFeederAsync(NodeSettings settings) =>
         await Feeder(settings).TryStatusAsync(CancellationToken.None).ConfigureAwait(false) is not null;
 
-    internal FeederClient Feeder(NodeSettings settings) =>
-        new(FeederOf(settings) with { SecondDirectory = BootDirectoryOf(settings) }, watchdogFeeder ?? [], time);
+    internal FeederClient Feeder(NodeSettings settings, bool startsReleased = false) => new(
+        FeederOf(settings) with { SecondDirectory = BootDirectoryOf(settings), StartsReleased = startsReleased },
+        watchdogFeeder ?? [], time);
 
     internal static FeederSettings FeederOf(NodeSettings settings)
     {
@@ -102,6 +114,9 @@ public sealed class DeviceFactory(
     /// daemon is stopping.
     /// </summary>
     internal Task<LeaveKind?> HostShutdownKindAsync() => ServiceUnit.HostShutdownKindAsync(tools);
+
+    internal Task<bool> IsRestartingAsync() =>
+        ServiceUnit.IsRestartingAsync(tools, ServiceUnit.OwnName() ?? "akkaha.service");
 
     /// <summary>Starts monitoring the node's two cluster links.</summary>
     /// <returns>The monitor; null if the node has only one link.</returns>

@@ -57,7 +57,8 @@ public static class NodeActors
         var crm = system.ActorOf(ClusterSingletonProxy.Props($"/user/{ActorNames.CrmManager}", settings), "crm-proxy");
         // No buffering: a command that has timed out for its operator must not run after a later one.
         var commands = system.ActorOf(
-            ClusterSingletonProxy.Props($"/user/{ActorNames.CrmManager}", settings.WithBufferSize(0)), "crm-commands");
+            ClusterSingletonProxy.Props($"/user/{ActorNames.CrmManager}", settings.WithBufferSize(0)),
+            ActorNames.CrmCommands);
         if (!node.IsArbiter)
         {
             Action start = () =>

@@ -11,7 +11,6 @@ using AkkaHa.Cluster.ConfigSync;
 using AkkaHa.Cluster.Drivers;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Cluster.Fencing;
-using AkkaHa.Cluster.Lrm;
 using AkkaHa.Cluster.Supervision;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
@@ -59,9 +58,6 @@ namespace AkkaHa.Node;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class NodeDaemon
 {
-    private const int LeaveRetries = 6;
-
-    private static readonly TimeSpan LeaveRetryPause = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan IncarnationPause = TimeSpan.FromMilliseconds(300);
     private static readonly TimeSpan HypervisorPause = TimeSpan.FromSeconds(5);
 
@@ -188,7 +184,11 @@ public sealed class NodeDaemon
         // Awaited later: the query is slow on a busy host, and running guests are waiting for their lease.
         var capabilitiesQuery = vmHost.CapabilitiesAsync(stop);
         using var checker = _devices.GuestChecker(_settings, vmHost.Control);
-        var feeder = _settings.Self.IsArbiter ? null : await _devices.WatchdogAsync(_settings, stop).ConfigureAwait(false);
+        var leaseFile = new LeaseFile(_settings.Hypervisor.RunDirectory, new LeaseCopy(bootDirectory, _time));
+        var isLeaseFree = leaseFile.Read(boot.Id).LeaseFreeSince is not null;
+        var feeder = _settings.Self.IsArbiter
+            ? null
+            : await _devices.WatchdogAsync(_settings, isLeaseFree, stop).ConfigureAwait(false);
         var watchdog = feeder is null ? null : (await feeder.TryStatusAsync(stop).ConfigureAwait(false))?.Identity;
         var reason = feeder is null ? null : _settings.Watchdog.Doubt(watchdog);
         Problem[] watchdogProblems = feeder is not null && _settings.Watchdog.WhyNoReset(watchdog) is { } noReset
@@ -210,8 +210,8 @@ public sealed class NodeDaemon
         var terms = new LeaseTerms(_settings.Lease.NodeTtl, armed, feeder is not null && reason is null);
         var freeze = FreezeSetup.Keeper(_settings, boot, terms, feeder, _time, NewUuid);
         using var guard = new LeaseGuard(
-            boot, terms, vmHost, new LeaseFile(_settings.Hypervisor.RunDirectory, new LeaseCopy(bootDirectory, _time)),
-            feeder, HostClock.BootTime, _time, _log.Warn, freeze);
+            boot, terms, vmHost, leaseFile, feeder, HostClock.BootTime, _time, _log.Warn, freeze);
+        await using var watchdogRelease = new WatchdogRelease(guard, feeder);
         if (feeder is not null)
             await feeder.InheritAsync(guard.Until, stop).ConfigureAwait(false);
         var unfencing = new Unfencing(
@@ -273,6 +273,8 @@ public sealed class NodeDaemon
         _ = credentials?.RenewWhenDueAsync(stop);
         var history = DriverSet.Members(hypervisor).OfType<IPlatformHistory>().FirstOrDefault();
         var parts = new HostUninstall.Parts(guard, feeder, drivers.AwaitReleaseAsync, configHost.Retire);
+        _ = DaemonExit.MixedStop(_settings, guard, _time)
+            .ArmAsync((request, timeout) => Gateway.AskAsync(request, timeout, stop), stop);
         var isFirst = true;
         while (!stop.IsCancellationRequested && !File.Exists(configHost.RemovalMarker))
         {
@@ -336,6 +338,7 @@ public sealed class NodeDaemon
 
         heartbeat.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         freeze.Heartbeat.Close();
+        await alerts.DrainAsync().ConfigureAwait(false);
         await uninstall.ReleaseAsync(parts).ConfigureAwait(false);
         if (uninstall.IsDone)
             return;
@@ -460,8 +463,11 @@ public sealed class NodeDaemon
             }
             else if (stop.IsCancellationRequested)
             {
-                await LeaveAsync(system, context.VmHost, context.LeaseGuard, isHostStopping: hostShutdown is not null)
-                    .ConfigureAwait(false);
+                var cause = hostShutdown is null
+                    ? await DaemonExitCauseAsync().ConfigureAwait(false)
+                    : ExitCause.HostShutdown;
+                await new DaemonExit(_settings, system, context.VmHost, context.LeaseGuard, _time, _log)
+                    .LeaveAsync(cause).ConfigureAwait(false);
                 await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance).ConfigureAwait(false);
             }
 
@@ -480,17 +486,11 @@ public sealed class NodeDaemon
         ? Task.FromResult<LeaveKind?>(LeaveKind.Shutdown)
         : _devices.HostShutdownKindAsync();
 
-    // The LRM learns of a stopped service a moment after its driver. A node that exits in between would be fenced.
-    private async Task<LeaveReply> TryCleanLeaveAsync(ActorSystem system)
-    {
-        for (var retries = AreGuestsInProcess ? LeaveRetries : 0; ; retries--)
-        {
-            var reply = await CleanLeave.TryAsync(system).ConfigureAwait(false);
-            if (retries == 0 || reply is not { IsCommitted: false, Warning: null })
-                return reply;
-            await Task.Delay(LeaveRetryPause, _time).ConfigureAwait(false);
-        }
-    }
+    // In-process services end with the daemon. Only a restart lease lets them fail over if it does not return.
+    private async Task<ExitCause> DaemonExitCauseAsync() =>
+        _settings.Drivers.Any(driver => driver.IsInProcess) || await _devices.IsRestartingAsync().ConfigureAwait(false)
+            ? ExitCause.Restart
+            : ExitCause.Stop;
 
     private async Task EvacuateHostAsync(NodeContext context, LeaveKind kind)
     {
@@ -511,52 +511,6 @@ public sealed class NodeDaemon
             _log.Warn(
                 $"{_settings.Node}: cannot list the running guests, so they are not shut down before the "
                 + $"host ({e.Message}).");
-        }
-    }
-
-    // A stopping host gets no restart lease, so that its guests start elsewhere at once. Nor does it wait for nodes
-    // that need its vote: it would be back too late for their guests.
-    private async Task LeaveAsync(ActorSystem system, IVmHost vmHost, ILeaseGuard lease, bool isHostStopping)
-    {
-        var leave = _settings.Self.IsArbiter ? new LeaveReply(false) : await TryCleanLeaveAsync(system).ConfigureAwait(false);
-        var isLogged = leave.IsCommitted;
-        if (leave.Warning is { } reason)
-            _log.Warn(StopNotice.OfUnknownGuests(_settings.Node, reason, _settings.Timing.RejoinGrace));
-        if (isLogged)
-            await lease.DisarmAsync().ConfigureAwait(false);
-        else if (!_settings.Self.IsArbiter)
-            isLogged = await LeaveGuestsAsync(system, vmHost, lease, isHostStopping).ConfigureAwait(false);
-        var dependents = await LastVote.AwaitAsync(system, isLogged, isHostStopping ? TimeSpan.Zero : LastVote.MaxWait)
-            .ConfigureAwait(false);
-        if (StopNotice.OfOthers(_settings.Node, dependents, _settings.Lease.NodeTtl) is { } notice)
-            _log.Warn(notice);
-    }
-
-    /// <returns>Whether the node holds a restart lease.</returns>
-    private async Task<bool> LeaveGuestsAsync(ActorSystem system, IVmHost vmHost, ILeaseGuard lease, bool isHostStopping)
-    {
-        try
-        {
-            var began = _time.GetTimestamp();
-            var guests = await vmHost.ListAsync().ConfigureAwait(false);
-            if (guests.Count == 0)
-                return false;
-            var hasRestartLease = !isHostStopping
-                && await RestartLeases.TryAsync(system, lease, _settings.Lease.RestartTtl, _time.GetElapsedTime(began))
-                    .ConfigureAwait(false);
-            var (ttl, watchdog) = (hasRestartLease ? _settings.Lease.RestartTtl : _settings.Lease.NodeTtl, lease.Terms.WatchdogTimeout);
-            _log.Warn(StopNotice.Text(
-                _settings.Node,
-                guests,
-                lease.LeaseFreeSince is not null,
-                hasRestartLease ? ttl : _settings.Timing.RejoinGrace,
-                watchdog > TimeSpan.Zero ? ttl + watchdog : null)!);
-            return hasRestartLease;
-        }
-        catch (Exception e) when (e is IOException or InvalidOperationException)
-        {
-            _log.Warn($"{_settings.Node}: its daemon is stopping, and cannot list the running guests ({e.Message}).");
-            return false;
         }
     }
 

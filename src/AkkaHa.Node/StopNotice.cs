@@ -1,52 +1,61 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Node;
 
 namespace AkkaHa.Node;
 
-/// <summary>The warnings that a stopping daemon logs. It cannot know whether it will be restarted.</summary>
+/// <summary>What happens to an armed node whose daemon does not return.</summary>
+/// <param name="Now">The wall clock.</param>
+/// <param name="FencedAfter">When nodes with quorum declare it lost.</param>
+internal sealed record StopOutlook(DateTimeOffset Now, TimeSpan FencedAfter)
+{
+    /// <summary>When its watchdog feeder gives its guests up; null without one.</summary>
+    public TimeSpan? SelfFencesAfter { get; init; }
+
+    public bool IsHolding { get; init; }
+}
+
+/// <summary>The warnings of a stopping daemon.</summary>
 internal static class StopNotice
 {
-    /// <summary>The warning about this node's guests; null if none is running.</summary>
-    /// <remarks>
-    /// The node is declared lost after <paramref name="grace"/>. Its watchdog, if any, resets it within
-    /// <paramref name="resetAfter"/>.
-    /// </remarks>
-    public static string? Text(
-        NodeName node, IReadOnlyList<RunningGuest> guests, bool isDisarmed, TimeSpan grace, TimeSpan? resetAfter)
+    /// <summary>The warning of a node that stays armed.</summary>
+    /// <param name="node">The node.</param>
+    /// <param name="guests">Its guests.</param>
+    /// <param name="failure">Why the cluster has not accepted the stop; null in a restart or shutdown.</param>
+    /// <param name="outlook">The consequences.</param>
+    public static string Text(NodeName node, IReadOnlyList<RunningGuest> guests, string? failure, StopOutlook outlook)
     {
-        if (guests.Count == 0)
-            return null;
         var names = string.Join(", ", guests.Select(guest => guest.Id?.ToString() ?? guest.Name));
-        var drainAdvice =
-            $"For a longer stop, start it again and drain the node first ('akkaha maintenance {node} --enable')";
-        if (isDisarmed)
-        {
-            return $"{node}: its daemon is stopping, and {names} will keep running. " + (resetAfter is { } limit
-                ? FormattableString.Invariant(
-                    $"If it is not back within {limit.TotalSeconds:0.#} s, its watchdog resets the node, though the cluster is disarmed. {drainAdvice}, after 'akkaha arm'.")
-                : "The cluster is disarmed: HA takes no action until 'akkaha arm'.");
-        }
+        string?[] sentences =
+        [
+            $"{node}: its daemon is stopping{(failure is null ? "" : $", and cannot be disarmed, because {failure}")}.",
+            guests.Count == 0 ? null : $"For now, {names} will {(outlook.IsHolding ? "stay held" : "keep running")}.",
+            outlook.SelfFencesAfter is not { } after ? null
+                : $"{Unless(after)}, "
+                    + (outlook.IsHolding ? "held guests are killed, and the watchdog may reset this host."
+                        : "the watchdog resets this host."),
+            $"{Unless(outlook.FencedAfter)}, nodes that have quorum fence this host.",
+            failure is null ? null : "To prevent that, run now: systemctl start akkaha",
+        ];
+        return string.Join(' ', sentences.OfType<string>());
 
-        var reset = resetAfter is { } after
-            ? FormattableString.Invariant($", and after {after.TotalSeconds:0.#} s its watchdog resets it")
-            : "";
-        return string.Create(
+        string Unless(TimeSpan span) => string.Create(
             CultureInfo.InvariantCulture,
-            $"{node}: its daemon is stopping, and {names} will keep running. If it is not back within "
-            + $"{grace.TotalSeconds:0.#} s, the node is fenced{reset}; its guests then start elsewhere. ")
-            + drainAdvice
-            + (resetAfter is null
-                ? ", or suspend HA ('akkaha disarm')."
-                : "; 'akkaha disarm' does not stop the watchdog.");
+            $"If the daemon is not back within {span.TotalSeconds:0.#} s, "
+            + $"by {(outlook.Now + span).UtcDateTime:HH:mm:ss} UTC");
     }
+
+    /// <summary>The warning of a node whose boot is disarmed.</summary>
+    public static string OfDisarmed(NodeName node, StopAnswer outcome) =>
+        $"{node}: its daemon is stopping. Its guests keep running, unprotected, until it is started again."
+        + (outcome.NeedsUpgrade ? $" The whole cluster is disarmed meanwhile, because {outcome.Failure}." : "");
 
     /// <summary>The warning if it is unknown whether guests run here. <paramref name="why"/> is a sentence.</summary>
     public static string OfUnknownGuests(NodeName node, string why, TimeSpan grace) => string.Create(
         CultureInfo.InvariantCulture,
         $"{node}: its daemon is stopping, and cannot determine whether guests are running here: "
-        + $"{why} If it is not back within {grace.TotalSeconds:0.#} s, the node is fenced. ")
-        + "For a longer stop, start it again and suspend HA first ('akkaha disarm').";
+        + $"{why} If it is not back within {grace.TotalSeconds:0.#} s, the node is fenced.");
 
     /// <summary>The warning about nodes that cannot renew their leases without this vote; null if none.</summary>
     public static string? OfOthers(NodeName node, ImmutableSortedSet<NodeName> dependents, TimeSpan ttl) =>

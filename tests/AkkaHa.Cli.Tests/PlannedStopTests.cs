@@ -13,7 +13,7 @@ public sealed class PlannedStopTests : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [Fact]
-    public async Task A_stopped_daemon_disarms_the_watchdog_of_an_empty_node_and_otherwise_keeps_it_fed_until_the_restart()
+    public async Task A_stopped_daemon_releases_the_watchdog_with_or_without_guests_and_the_next_one_arms_it()
     {
         // Leases that outlast a restart on a busy machine.
         var settings = _scratch.File("patient.conf", "akkaha { lease.node-ttl = 60s, timing.rejoin-grace = 60s }");
@@ -32,18 +32,15 @@ public sealed class PlannedStopTests : IDisposable
         var daemon = lab.DaemonPid(busy);
         Signal("TERM", daemon);
         await Until(() => !Directory.Exists($"/proc/{daemon}"), $"the end of the daemon of {busy}");
-        var fed = Watchdog(lab, busy);
-        await Until(() => Watchdog(lab, busy) != fed, $"the next feeding of the watchdog of {busy}");
-        // Remove it as a service manager would. The lease, the guest and the feeder must still be found.
+        Assert.Equal("disarmed", Watchdog(lab, busy));
+        // Remove it as a service manager would. The lease and the guest must still be found.
         Directories.DeleteInUse(lab.RunFolder(busy));
         Signal("USR1", int.Parse(File.ReadAllText(Path.Combine(lab.Folder, "machines", busy, "machine.pid")).Split(' ')[0]));
 
         await lab.Until(witness, s => (bool)Node(s, busy)["member"]! && Owners(s).SequenceEqual(owners), $"the return of {busy}");
         Assert.Equal((boot, guest), (lab.BootId(busy), lab.GuestPid(busy)));
         Assert.StartsWith(boot, Watchdog(lab, busy), StringComparison.Ordinal);
-        Assert.Contains(
-            "will keep running. If it is not back within 60 s, the node is fenced", lab.DaemonLog(busy),
-            StringComparison.Ordinal);
+        Assert.Contains("Its guests keep running, unprotected", lab.DaemonLog(busy), StringComparison.Ordinal);
     }
 
     private static async Task Until(Func<bool> wanted, string what)

@@ -6,34 +6,27 @@ public sealed class StopNoticeTests
 {
     private static readonly NodeName _pve1 = new("pve1");
     private static readonly RunningGuest[] _guests = [new("vm-100", Guid.Empty, 1, RunState.Running), new("web", Guid.Empty, 2, RunState.Running)];
+    private static readonly StopOutlook _outlook = new(new(2026, 1, 1, 12, 0, 0, TimeSpan.Zero), TimeSpan.FromSeconds(10));
 
     [Fact]
-    public void Stopping_a_daemon_with_live_guests_prints_the_consequence_and_how_to_avoid_it()
-    {
-        var text = Notice(_guests);
-        Assert.Contains(
-            "vm:100, web will keep running. If it is not back within 10 s, the node is fenced, "
-            + "and after 15 s its watchdog resets it",
-            text,
-            StringComparison.Ordinal);
-        Assert.Contains("'akkaha maintenance pve1 --enable'", text, StringComparison.Ordinal);
-        Assert.Contains("'akkaha disarm'", text, StringComparison.Ordinal);
-    }
+    public void A_stop_that_cannot_be_committed_says_what_happens_when_and_how_to_prevent_it() => Assert.Equal(
+        "pve1: its daemon is stopping, and cannot be disarmed, because it has no quorum. For now, vm:100, web will keep running. "
+        + "If the daemon is not back within 60 s, by 12:01:00 UTC, the watchdog resets this host. "
+        + "If the daemon is not back within 10 s, by 12:00:10 UTC, nodes that have quorum fence this host. "
+        + "To prevent that, run now: systemctl start akkaha",
+        StopNotice.Text(_pve1, _guests, "it has no quorum", _outlook with { SelfFencesAfter = TimeSpan.FromMinutes(1) }));
 
     [Fact]
-    public void No_notice_is_printed_without_guests() => Assert.Null(Notice([]));
+    public void During_a_hold_the_notice_says_when_the_guests_are_killed() => Assert.Contains(
+        "will stay held. If the daemon is not back within 60 s, by 12:01:00 UTC, held guests are killed",
+        StopNotice.Text(_pve1, _guests, "it has no quorum", _outlook with { SelfFencesAfter = TimeSpan.FromMinutes(1), IsHolding = true }),
+        StringComparison.Ordinal);
 
     [Fact]
-    public void In_a_disarmed_cluster_a_watchdog_still_resets_the_node() =>
-        Assert.Contains("within 15 s, its watchdog resets the node, though the cluster is disarmed", Notice(_guests, isDisarmed: true), StringComparison.Ordinal);
-
-    [Fact]
-    public void In_a_disarmed_cluster_without_watchdogs_a_stop_has_no_consequence()
-    {
-        var text = StopNotice.Text(_pve1, _guests, isDisarmed: true, TimeSpan.FromSeconds(10), resetAfter: null);
-        Assert.DoesNotContain("fenced", text, StringComparison.Ordinal);
-        Assert.Contains("'akkaha arm'", text, StringComparison.Ordinal);
-    }
+    public void A_restart_without_a_watchdog_names_only_the_fence() => Assert.Equal(
+        "pve1: its daemon is stopping. For now, vm:100, web will keep running. "
+        + "If the daemon is not back within 10 s, by 12:00:10 UTC, nodes that have quorum fence this host.",
+        StopNotice.Text(_pve1, _guests, failure: null, _outlook));
 
     [Fact]
     public void If_a_guest_state_is_unknown_the_notice_gives_the_reason_and_the_consequence() => Assert.StartsWith(
@@ -50,7 +43,4 @@ public sealed class StopNoticeTests
             StopNotice.OfOthers(_pve1, [new("pve3"), new("pve2")], TimeSpan.FromSeconds(10)),
             StringComparison.Ordinal);
     }
-
-    private static string? Notice(RunningGuest[] guests, bool isDisarmed = false) =>
-        StopNotice.Text(_pve1, guests, isDisarmed, TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(15));
 }

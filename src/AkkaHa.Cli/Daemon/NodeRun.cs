@@ -36,9 +36,11 @@ internal static class NodeRun
         var finished = await Task.WhenAny(service.ExecuteTask ?? Task.CompletedTask, stopped.Task).ConfigureAwait(false);
         await finished.ConfigureAwait(false);
         // The timeout is short, so that a hung daemon does not delay the next one. At host shutdown the guests need
-        // longer.
-        if (await devices.HostShutdownKindAsync().ConfigureAwait(false) is not null)
-            host.Services.GetRequiredService<IOptions<HostOptions>>().Value.ShutdownTimeout = HostShutdown.Limit + StopTimeout;
+        // longer, and a stop finishes their moves.
+        host.Services.GetRequiredService<IOptions<HostOptions>>().Value.ShutdownTimeout +=
+            await devices.HostShutdownKindAsync().ConfigureAwait(false) is not null ? HostShutdown.Limit
+            : await devices.IsRestartingAsync().ConfigureAwait(false) ? TimeSpan.Zero
+            : OrderlyStop.Limit;
         await host.StopAsync(CancellationToken.None).ConfigureAwait(false);
         return ExitCodes.Ok;
     }

@@ -1,16 +1,19 @@
 using Akka.Actor;
 using AkkaHa.Cluster.Storage;
+using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Decisions.Guard;
+using AkkaHa.Core.Decisions.Maintenance;
 using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.State.Nodes;
 using AkkaHa.Protocol.Lrm;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Crm;
 
-/// <summary>Validates and proposes the commands of operators and start guards.</summary>
+/// <summary>Validates and proposes the commands of operators, start guards and stopping daemons.</summary>
 internal sealed class CommandIntake(
     CrmContext crm, CrmLog log, CrmObserver observer, NodeStorages storages, Action onProposed)
 {
@@ -59,6 +62,23 @@ internal sealed class CommandIntake(
             asker.Tell(new CommandAccepted(log.Committed.AppliedIndex));
         else
             log.Offer(decision.Commands, asker, $"start-guard@{request.Boot.Node}");
+    }
+
+    /// <summary>The daemon repeats its request, and exits once that is accepted.</summary>
+    public void OnStop(StopDaemon request, IActorRef asker)
+    {
+        observer.Observed = DaemonStops.WithRequest(observer.Observed, request, crm.Now);
+        if (!log.HasAuthority)
+            return;
+        var seen = observer.Current();
+        if (DaemonStops.Proposal(log.Projected, request, seen) is { } stop
+            && FeatureLevels.Allows(log.Projected, seen, stop))
+            log.Offer([stop]);
+        else if (DaemonStops.WaitsFor(log.Committed, request, seen) is { } reason)
+            asker.Tell(new CommandRefused(reason));
+        else
+            asker.Tell(new CommandAccepted(log.Committed.AppliedIndex));
+        onProposed();
     }
 
     // One disk can have many names, so they are resolved before a guest gets it.

@@ -16,6 +16,7 @@ using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Drills;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Nodes;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Protocol.ConfigSync;
 using AkkaHa.Protocol.Lrm;
@@ -167,6 +168,7 @@ internal sealed class CrmActor : TimedActor
         Receive<ChangeNode>(m => _roster.OnChangeNode(m, Sender));
         Receive<CredentialPoll>(m => _credentials.OnPoll(m, Sender));
         Receive<Submit>(m => m.Command is CommitConfig, m => _roster.OnCommit(m, Sender));
+        Receive<Submit>(m => m.Command is StopDaemon, m => intake.OnStop((StopDaemon)m.Command, Sender));
         Receive<RebalanceRequest>(m => _balance.OnRequest(m, Sender));
         Receive<Submit>(m => intake.OnSubmit(m, Sender));
         Receive<CommandIntake.DisksIdentified>(intake.OnDisksIdentified);

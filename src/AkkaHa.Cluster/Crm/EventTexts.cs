@@ -1,11 +1,13 @@
 using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Decisions.Drills;
 using AkkaHa.Core.Decisions.Lifecycle;
+using AkkaHa.Core.Decisions.Maintenance;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.Drills;
 using AkkaHa.Core.State.Maintenance;
+using AkkaHa.Core.State.Nodes;
 using AkkaHa.Core.State.Resources;
 using AkkaHa.Protocol.Operator;
 
@@ -86,6 +88,7 @@ internal static class EventTexts
                 c.Session.Node.Value,
                 $"the guests on {c.Session.Node} depend on its lease again",
                 epoch),
+            StopDaemon c => new RecordEvent(EventKinds.NoFailover, c.Node.Value, DaemonStops.Announce(after, c), epoch),
             LeaveNode c => new RecordEvent(
                 EventKinds.NodeLeft,
                 c.Report.Session.Node.Value,

@@ -197,6 +197,7 @@ internal sealed class StatusReport(
             record?.Admitted?.Id.Value ?? "",
             record is null
                 ? ""
+                : DaemonStops.IsAway(record, observed) ? "its daemon is stopped"
                 : DrillTexts.Progress(state, name)
                     ?? Evacuations.Progress(state, record, observed?.ReportOf(record))
                     ?? (record.Condition == NodeCondition.Online ? "" : record.Reason ?? ""),

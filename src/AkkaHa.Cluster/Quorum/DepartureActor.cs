@@ -42,6 +42,7 @@ internal sealed class DepartureActor : TimedActor
     {
         (_node, _settings, _replica) = (node, settings, replica);
         Receive<DepartureRequest>(OnRequest);
+        Receive<StopRequest>(OnStop);
         Receive<MembershipView>(view => _view = view);
         Receive<CheckDue>(_ => _replica.Tell(ReplicaStatusRequest.Instance));
         Receive<ReplicaStatus>(status => OnStatus(status.Committed));
@@ -55,6 +56,12 @@ internal sealed class DepartureActor : TimedActor
     {
         (_daemon, _asker) = (new StoppedDaemon(_node.Self, request.IsLogged, Now, request.Patience), Sender);
         Timers.StartPeriodicTimer("look", new CheckDue(), TimeSpan.Zero, Interval);
+    }
+
+    private void OnStop(StopRequest request)
+    {
+        var asker = Sender;
+        Context.ActorOf(Props.Create(() => new StopActor(_node.Self, request, _view, _replica, asker)));
     }
 
     private void OnStatus(ClusterState committed)

@@ -89,6 +89,10 @@ public sealed partial record Observations
     /// <summary>The silent nodes whose BMCs have logged a kernel panic during their admitted boots.</summary>
     internal ImmutableSortedSet<NodeName> Panicked { get; init; } = [];
 
+    /// <summary>When each node without an open session last announced that its daemon stops.</summary>
+    internal ImmutableSortedDictionary<NodeName, TimeSpan> StopRequests { get; init; } =
+        ImmutableSortedDictionary<NodeName, TimeSpan>.Empty;
+
     /// <summary>The signs of life of unreachable nodes.</summary>
     public ImmutableSortedDictionary<NodeName, LifeSigns> LifeSigns { get; init; } =
         ImmutableSortedDictionary<NodeName, LifeSigns>.Empty;

@@ -52,7 +52,8 @@ internal sealed record Departure(ImmutableSortedSet<NodeName> Dependents, bool M
             [.. others.Where(node => DependsOnLease(node) && !node.Terms.IsRestarting).Select(node => node.Name)],
             !others.Exists(node => node.Terms.IsRestarting && members.Contains(node.Name)))
         {
-            MayBeNeeded = others.Exists(node => !DependsOnLease(node) && !node.Terms.IsRestarting && members.Contains(node.Name)),
+            MayBeNeeded = others.Exists(node => !DependsOnLease(node)
+                && node is { MayBeStopped: false, Terms.IsRestarting: false } && members.Contains(node.Name)),
         };
 
         bool DependsOnLease(NodeRecord node) =>
@@ -64,6 +65,7 @@ internal sealed record Departure(ImmutableSortedSet<NodeName> Dependents, bool M
     /// <summary>The log index that records a node's daemon as stopping or stopped; null if there is none.</summary>
     public static long? StoppingSince(ClusterState committed, NodeName name) => committed.Nodes.GetValueOrDefault(name) switch
     {
+        { Condition: NodeCondition.Online, IsStopped: true } node => node.LeaseFreeSince,
         { Condition: NodeCondition.Online, Terms.IsRestarting: true } node => node.TermsIndex,
         { Condition: NodeCondition.Offline, Proof: { Kind: ProofKind.CleanLeave } proof } => proof.DenialIndex,
         _ => null,

@@ -50,6 +50,7 @@ internal static class ClusterStateMachine
             CondemnNode c => NodeTransitions.Apply(state, c),
             PardonNode c => NodeTransitions.Apply(state, c),
             RearmBoot c => NodeTransitions.Apply(state, entry, c),
+            StopDaemon c => c.Apply(state, entry),
             SetFreezeTerms c => c.Apply(state, entry),
             ConfirmStorageFence c => c.Apply(state, entry),
             CommitConfig c => c.Apply(state),

@@ -25,6 +25,8 @@ internal static class RequiredLevels
         NoteData { Data.Disks.BoundBecause: not null } => FeatureLevel.Release06,
         ConfirmStorageFence { NotesCopy: true } => FeatureLevel.Release06,
 
+        StopDaemon => FeatureLevel.Release06,
+
         NoteBorrower or NoteData or ReleaseGuest { AwaitsWrites: true } or SetFreezeTerms { Terms.Holds: true }
             or BeginDrill { UsesWatchdog: true } => FeatureLevel.Release05,
 

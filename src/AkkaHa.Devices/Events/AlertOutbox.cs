@@ -19,13 +19,22 @@ internal sealed class AlertOutbox(NodeName node, IAlert channel, string file, Ti
 
     private readonly Channel<StoredEvent> _incoming = System.Threading.Channels.Channel.CreateUnbounded<StoredEvent>();
 
+    private int _untried;
+
+    /// <summary>Whether an alert has not been tried yet.</summary>
+    public bool IsBusy => Volatile.Read(ref _untried) > 0;
+
     /// <summary>A reload replaces it, so that a corrected address gets the waiting alerts. Null discards them.</summary>
     public IAlert? Channel { get; set; } = channel;
 
     /// <summary>Why alerts are waiting; null if none is.</summary>
     public string? Failure { get; private set; }
 
-    public void Add(StoredEvent alert) => _incoming.Writer.TryWrite(alert);
+    public void Add(StoredEvent alert)
+    {
+        Interlocked.Increment(ref _untried);
+        _incoming.Writer.TryWrite(alert);
+    }
 
     public async Task RunAsync(CancellationToken stop)
     {
@@ -33,12 +42,15 @@ internal sealed class AlertOutbox(NodeName node, IAlert channel, string file, Ti
         var (pending, pause, saving) = (Parse(saved), FirstRetry, Task.CompletedTask);
         while (!stop.IsCancellationRequested)
         {
+            var retried = pending.Count;
             while (_incoming.Reader.TryRead(out var alert))
                 pending.Add(alert);
+            var added = pending.Count - retried;
             pending = await DeliverAsync(pending).ConfigureAwait(false);
             // Not awaited: the alert about a hung data disk must still leave.
             if (Format(pending) is var text && text != saved)
                 saving = SaveAsync(saving, saved = text);
+            Interlocked.Add(ref _untried, -added);
 
             using var retry = new CancellationTokenSource(pending.Count > 0 ? pause : Timeout.InfiniteTimeSpan, time);
             using var wake = CancellationTokenSource.CreateLinkedTokenSource(stop, retry.Token);

@@ -11,6 +11,13 @@ internal static class NodeLog
     /// <summary>Logs a complete message. It can contain user input, so it must not be used as a template.</summary>
     public static void Warn(this ILogger logger, string message) => logger.LogWarning("{Message}", message);
 
+    /// <summary>Shows a message on all terminals: journald forwards the priority "emergency" to them.</summary>
+    public static void Broadcast(string message)
+    {
+        if (Console.IsErrorRedirected && Environment.GetEnvironmentVariable("JOURNAL_STREAM") is not null)
+            Console.Error.WriteLine($"<0>{message.ReplaceLineEndings(" ")}");
+    }
+
     private sealed class StandardErrorLogger : ILogger
     {
         public IDisposable? BeginScope<T>(T state)

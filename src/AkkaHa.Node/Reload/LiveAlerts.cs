@@ -9,6 +9,9 @@ namespace AkkaHa.Node.Reload;
 /// <summary>Gives each configured alert channel an outbox, which keeps its alerts across reloads.</summary>
 internal sealed class LiveAlerts(DeviceFactory devices, TimeProvider time, Action<string> warn) : IAlert, IDisposable
 {
+    private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan DrainInterval = TimeSpan.FromMilliseconds(20);
+
     private readonly CancellationTokenSource _stop = new();
     private volatile ImmutableSortedDictionary<string, AlertOutbox> _outboxes =
         ImmutableSortedDictionary<string, AlertOutbox>.Empty;
@@ -45,6 +48,14 @@ internal sealed class LiveAlerts(DeviceFactory devices, TimeProvider time, Actio
         foreach (var outbox in _outboxes.Values)
             outbox.Add(happened);
         return Task.FromResult<string?>(null);
+    }
+
+    /// <summary>Lets new alerts leave before the daemon exits. No other node may be left to report its stop.</summary>
+    public async Task DrainAsync()
+    {
+        var began = time.GetTimestamp();
+        while (_outboxes.Values.Any(outbox => outbox.IsBusy) && time.GetElapsedTime(began) < DrainTimeout)
+            await Task.Delay(DrainInterval, time).ConfigureAwait(false);
     }
 
     public void Dispose()

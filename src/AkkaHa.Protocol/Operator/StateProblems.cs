@@ -27,6 +27,8 @@ internal static class StateProblems
 
     private static Problem? OfNode(NodeStatus node, ClusterStatus status)
     {
+        if (status.Findings.Exists(p => p.Kind == ProblemKinds.DaemonStopped && p.Subject == node.Name.Value))
+            return null;
         var state = node.Condition is "lost" or "offline" ? node.Condition
             : !node.IsReachable ? "unreachable"
             : node.Facts.HasFlag(NodeFacts.IsLeaving) ? "shutting down or rebooting"

@@ -176,6 +176,7 @@ internal static class SimulateCommand
             HasLeftovers = true,
             HasOldShares = true,
             HasSwitchOutages = true,
+            HasOrderlyStops = true,
             HasReplicas = true,
             HasQuietDays = true,
         };

@@ -16,7 +16,7 @@ public enum FaultKind
     /// <summary>A daemon is killed, and restarts when the fault ends. Its guests keep running.</summary>
     DaemonCrash,
 
-    /// <summary>A daemon is stopped cleanly, and restarts when the fault ends.</summary>
+    /// <summary>A daemon is restarted by systemd, and is back when the fault ends.</summary>
     DaemonRestart,
 
     /// <summary>A daemon is suspended (SIGSTOP, a long pause). Its guests keep running.</summary>
@@ -144,6 +144,9 @@ public enum FaultKind
 
     /// <summary>A machine is cut off from the other nodes and from the shared storage.</summary>
     CableOut,
+
+    /// <summary>An operator stops a daemon, and starts it when the fault ends. Its guests keep running.</summary>
+    DaemonStop,
 }
 
 /// <summary>A fault to inject.</summary>

@@ -115,6 +115,9 @@ internal sealed class FaultInjector(SimulatedWorld world)
             case FaultKind.DaemonRestart:
                 machine.Daemon?.Stop(TimeSpan.FromSeconds(fault.LastsSeconds));
                 return null;
+            case FaultKind.DaemonStop:
+                machine.Daemon?.Stop(TimeSpan.FromSeconds(fault.LastsSeconds), isAnnounced: true);
+                return null;
             case FaultKind.Freeze:
                 machine.SuspendDaemon();
                 return machine.ResumeDaemon;

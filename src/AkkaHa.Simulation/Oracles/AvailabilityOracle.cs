@@ -86,6 +86,10 @@ internal sealed class AvailabilityOracle(OracleBoard board, SimulatedWorld world
                 Check(machine, guest, "is declared lost before its grace has passed, with", couldHold: false);
         }
 
+        // A restored log may lack the stop.
+        var isStopped = machine is { HasStoppedInOrder: true, Daemon: null } && board.State.GapEpoch == 0;
+        if (isStopped && machine.Boot == loss.Boot && !loss.Fences && !mayReadOff && machine.HasMains)
+            board.Violated("A1", $"{machine.Name} is lost, although its daemon was stopped in order: {loss.Reason}.");
         _denied.Add(loss.Boot);
     }
 

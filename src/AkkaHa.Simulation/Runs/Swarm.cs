@@ -40,6 +40,9 @@ public sealed record SwarmOptions
     /// <summary>Whether in some runs the only switch reboots, or a host is unplugged from it.</summary>
     public bool HasSwitchOutages { get; init; }
 
+    /// <summary>Whether in some runs an operator stops daemons for minutes.</summary>
+    public bool HasOrderlyStops { get; init; }
+
     /// <summary>Whether some runs also have a container on a replicated local disk.</summary>
     public bool HasReplicas { get; init; }
 
@@ -115,7 +118,7 @@ public static class Swarm
     [
         .. Enum.GetValues<FaultKind>().Where(kind => kind is not (
             FaultKind.BmcsCrossed or FaultKind.HypervisorSilent or FaultKind.FencePathCut or FaultKind.BmcOfStranger))
-            .Except([.. PartialFailures.Kinds, FaultKind.OldShare, FaultKind.CableOut]),
+            .Except([.. PartialFailures.Kinds, FaultKind.OldShare, FaultKind.CableOut, FaultKind.DaemonStop]),
     ];
 
     /// <summary>The plan of a seed.</summary>
@@ -124,6 +127,8 @@ public static class Swarm
         var isUnconstrained = options is { Nodes: null, Vms: null, Faults.IsEmpty: true };
         if (options.HasQuietDays && isUnconstrained && new Chance(seed, "is quiet").Is(QuietDays.ShareOfSeeds))
             return QuietDays.Draw(seed);
+        if (options is { HasOrderlyStops: true, Faults.IsEmpty: true })
+            return OrderlyStops.AddTo(Draw(seed, options with { HasOrderlyStops = false }));
         if (options is { HasSwitchOutages: true, Faults.IsEmpty: true })
             return SwitchOutages.AddTo(Draw(seed, options with { HasSwitchOutages = false }));
         if (options is { HasReplicas: true, Faults.IsEmpty: true, Vms: null })

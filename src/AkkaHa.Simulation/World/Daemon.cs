@@ -4,6 +4,7 @@ using AkkaHa.Cluster;
 using AkkaHa.Cluster.ConfigSync;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Node;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Node;
@@ -91,9 +92,10 @@ internal sealed class Daemon
     public void ShiftWallClock(TimeSpan by) => _process.ShiftWallClock(by);
 
     /// <summary>
-    /// Stops cleanly, as on SIGTERM, and leaves the guests running. With a null delay it is not restarted.
+    /// Stops cleanly, as on SIGTERM, and leaves the guests running. With a null delay it is not restarted. It takes
+    /// the stop for a restart, unless that is to be announced to the cluster.
     /// </summary>
-    public void Stop(TimeSpan? restartAfter)
+    public void Stop(TimeSpan? restartAfter, bool isAnnounced = false)
     {
         if (_stopping)
             return;
@@ -102,7 +104,9 @@ internal sealed class Daemon
         _devices.Post(
             _ =>
             {
-                var ended = _system is { } system ? _devices.Run(() => ShutDown(system)) : Task.CompletedTask;
+                var ended = _system is { } system
+                    ? _devices.Run(() => ShutDown(system, isAnnounced))
+                    : Task.CompletedTask;
                 ended.ContinueWith(
                     _ => _machine.World.Loop.Post(_ => _machine.DaemonExited(this, restartAfter), null),
                     CancellationToken.None, TaskContinuationOptions.None, _process.TaskScheduler);
@@ -119,16 +123,23 @@ internal sealed class Daemon
         return true;
     }
 
-    private async Task ShutDown(ActorSystem system)
+    private async Task ShutDown(ActorSystem system, bool isAnnounced)
     {
-        var isLogged = !_machine.World.Settings.Arbiters.Contains(_machine.Name)
-            && (await CleanLeave.TryAsync(system)).IsCommitted;
+        var isArbiter = _machine.World.Settings.Arbiters.Contains(_machine.Name);
+        var isLogged = !isArbiter && (await CleanLeave.TryAsync(system)).IsCommitted;
         if (isLogged)
         {
             _machine.World.Trace.Add(_machine.Name.Value, "has left cleanly");
             await _leaseGuard.DisarmAsync();
         }
-        else if (VmHost.HasGuests && !_machine.IsGoingDown)
+
+        var boot = isArbiter || isLogged ? (Boot?)null : _machine.Boot;
+        var stop = isAnnounced ? await OrderlyStop.TryAsync(system, boot) : null;
+        if (stop is not null)
+            _machine.World.Trace.Add(_machine.Name.Value, $"has announced its stop: {stop.Failure ?? "accepted"}");
+        _machine.HasStoppedInOrder = stop == StopAnswer.Accepted && !isLogged;
+        var isDisarmed = stop is not null && _machine.LeaseFreeSince is not null;
+        if (!isLogged && !isDisarmed && VmHost.HasGuests && !_machine.IsGoingDown)
         {
             var restartTtl = _machine.World.Configuration.SettingsOf(_machine.Name).Lease.RestartTtl;
             isLogged = await RestartLeases.TryAsync(system, _leaseGuard, restartTtl);
@@ -137,7 +148,8 @@ internal sealed class Daemon
                 _machine.World.Oracles.QuietDay?.HasNoRestartLease(_machine);
         }
 
-        var dependents = await LastVote.AwaitAsync(system, isLogged, _machine.IsGoingDown ? TimeSpan.Zero : LastVote.MaxWait);
+        var maxWait = _machine.IsGoingDown ? TimeSpan.Zero : LastVote.MaxWait;
+        var dependents = stop == StopAnswer.Accepted ? [] : await LastVote.AwaitAsync(system, isLogged, maxWait);
         if (!dependents.IsEmpty)
             _machine.World.Trace.Add(_machine.Name.Value, $"leaves {string.Join(", ", dependents)} without a majority");
 

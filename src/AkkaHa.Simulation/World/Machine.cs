@@ -117,6 +117,12 @@ internal sealed class Machine
     /// <summary>An operator keeps its daemon from starting.</summary>
     public bool DaemonHeld { get; set; }
 
+    /// <summary>Whether an outlet still feeds it.</summary>
+    public bool HasMains => _outletsOff.Count < Outlets.Length;
+
+    /// <summary>The cluster has accepted the stop of its daemon, and no other has started since.</summary>
+    public bool HasStoppedInOrder { get; set; }
+
     /// <summary>The host shuts down as soon as its daemon has exited.</summary>
     public bool IsGoingDown => _onDaemonExited is not null;
 
@@ -350,6 +356,7 @@ internal sealed class Machine
     {
         if (!IsOn || Daemon is not null || DaemonHeld)
             return;
+        HasStoppedInOrder = false;
         Daemon = new Daemon(this);
         Daemon.ShiftWallClock(ClockSkew);
         World.Trace.Add(Name.Value, "daemon starts");
@@ -411,6 +418,8 @@ internal sealed class Machine
         World.Trace.Add(Name.Value, "daemon ended");
         daemon.Kill();
         Daemon = null;
+        if (LeaseFreeSince is not null)
+            Watchdog.Stop();
         World.Network.Kill(Name.Value);
         World.Oracles.TopologyChanged();
         if (restartAfter is { } pause)
@@ -578,7 +587,7 @@ internal sealed class Machine
         if (!IsOn)
             return;
         IsOn = false;
-        IsPaused = false;
+        IsPaused = HasStoppedInOrder = false;
         Watchdog.Stop();
         World.Trace.Add(Name.Value, $"power off: {why}");
         Daemon?.Kill();

@@ -15,7 +15,7 @@
 #include <time.h>
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
-static int armed, fired, opened, magic, timeout = 60;
+static int armed, fired, opened, magic, timeout = 60, magic_close = WDIOF_MAGICCLOSE;
 static double last;
 static long feeds;
 static const char *command;
@@ -93,7 +93,7 @@ static int do_release(const char *path, struct fuse_file_info *fi)
         return 0;
     pthread_mutex_lock(&lock);
     opened = 0;
-    if (magic)
+    if (magic && magic_close)
         armed = 0;
     pthread_mutex_unlock(&lock);
     return 0;
@@ -105,7 +105,7 @@ static int do_ioctl(const char *path, unsigned int request, void *arg, struct fu
     pthread_mutex_lock(&lock);
     switch (request) {
     case WDIOC_GETSUPPORT: {
-        struct watchdog_info info = {WDIOF_SETTIMEOUT | WDIOF_MAGICCLOSE | WDIOF_KEEPALIVEPING, 0, "FUSE emulated"};
+        struct watchdog_info info = {WDIOF_SETTIMEOUT | magic_close | WDIOF_KEEPALIVEPING, 0, "FUSE emulated"};
         memcpy(data, &info, sizeof info);
         break;
     }
@@ -167,8 +167,11 @@ static const struct fuse_operations operations = {
 
 int main(int argc, char **argv)
 {
-    if (argc != 3)
+    if (argc < 3)
         return 2;
+    /* A third argument makes it a driver that cannot be disarmed. */
+    if (argc > 3)
+        magic_close = 0;
     command = argv[2];
     char *arguments[] = {argv[0], "-f", argv[1], NULL};
     return fuse_main(3, arguments, &operations, NULL);

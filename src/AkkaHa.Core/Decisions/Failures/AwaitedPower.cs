@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using AkkaHa.Core.Decisions.Maintenance;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
@@ -17,6 +18,9 @@ internal sealed record AwaitedPower
     public const int Times = 4;
 
     public static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
+
+    // A daemon may be stopped for days. Its host is still read, because a firewall may be answering in its place.
+    private static readonly TimeSpan StoppedPause = TimeSpan.FromSeconds(15);
 
     private ImmutableDictionary<NodeName, TimeSpan> ReadAt { get; init; } = ImmutableDictionary<NodeName, TimeSpan>.Empty;
 
@@ -42,8 +46,8 @@ internal sealed record AwaitedPower
     public (AwaitedPower Next, ImmutableList<NodeName> Read) Poll(
         ClusterState committed, Observations seen, Func<NodeName, bool> answers, Func<NodeName, bool> isBeingRead, TimeSpan now)
     {
-        bool IsDue(NodeName node) => !ReadAt.TryGetValue(node, out var last)
-            || now - last >= (HasFailedSuddenly(committed.Nodes[node], seen) ? PowerWatch.RepeatInterval : Pause);
+        bool IsDue(NodeName node) =>
+            !ReadAt.TryGetValue(node, out var last) || now - last >= Interval(committed.Nodes[node], seen);
         ImmutableList<NodeName> due =
             [.. LostNodes.Awaited(committed, seen).Where(node => IsDue(node) && !answers(node) && !isBeingRead(node))];
         var next = due.IsEmpty
@@ -52,7 +56,12 @@ internal sealed record AwaitedPower
         return (next, due);
     }
 
+    private static TimeSpan Interval(NodeRecord node, Observations seen) =>
+        HasFailedSuddenly(node, seen) ? PowerWatch.RepeatInterval
+        : DaemonStops.RunsWithoutDaemon(node, seen) ? StoppedPause
+        : Pause;
+
     private static bool HasFailedSuddenly(NodeRecord node, Observations seen) =>
-        node is { IsOnline: true, Terms.IsRestarting: false }
+        node is { IsOnline: true, MayBeStopped: false, Terms.IsRestarting: false }
         && seen.Absences.GetValueOrDefault(node.Name) is { Downed: true };
 }

@@ -43,12 +43,12 @@ internal static class LostNodes
               select node.Name;
 
     /// <summary>
-    /// An operator's confirmation ends the grace of a node that was downed or never seen by this CRM.
+    /// An operator's confirmation ends the grace of a node that was downed, stopped or never seen by this CRM.
     /// </summary>
     internal static LoseNode? ByConfirmation(ClusterState state, Boot boot, Observations seen, ManagerSettings settings) =>
         state.IsArmed
             && state.Nodes.GetValueOrDefault(boot.Node) is { IsOnline: true } node && node.Admitted == boot
-            && (seen.HasNeverSeen(boot.Node)
+            && (seen.HasNeverSeen(boot.Node) || (node.MayBeStopped && !seen.Members.Contains(boot.Node))
                 || (node.Freeze is not null && seen.Absences.GetValueOrDefault(boot.Node) is { Downed: true }))
             ? Loss(node, $"{node.Name} has not joined, and an operator confirmed that it is off", seen, settings)
             : null;
@@ -117,7 +117,8 @@ internal static class LostNodes
         // under this CRM is treated like any other.
         if (state.LeftOut.Contains(node.Name) && !(seen.Absences.GetValueOrDefault(node.Name)?.Since > seen.LeadingSince))
             return $"{node.Name} was declared dead by 'akkaha quorum expected'";
-        if (NodeGrace.Protects(state, node, seen, settings))
+        // Silence is no reason to power off a host whose daemon was stopped: a firewall can hide its signs of life.
+        if (node.MayBeStopped || NodeGrace.Protects(state, node, seen, settings))
             return null;
         // A restarting daemon announced its absence, so its grace lasts as long as its restart lease.
         var grace = node.Terms.IsRestarting && node.Terms.NodeTtl > settings.RejoinGrace ? node.Terms.NodeTtl : settings.RejoinGrace;

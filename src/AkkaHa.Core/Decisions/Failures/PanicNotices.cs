@@ -1,3 +1,4 @@
+using AkkaHa.Core.Decisions.Maintenance;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
@@ -38,7 +39,7 @@ internal static class PanicNotices
     public static IEnumerable<(Boot Boot, EventLogMark Mark)> Suspects(ClusterState state, Observations seen) =>
         from node in state.Nodes.Values
         where node is { IsOnline: true, EventLogMark: not null } && IsSilent(node.Name, seen)
-            && !seen.Panicked.Contains(node.Name)
+            && !seen.Panicked.Contains(node.Name) && !DaemonStops.RunsWithoutDaemon(node, seen)
         select (node.Admitted!.Value, node.EventLogMark!);
 
     /// <summary>Records a notice, unless the node has returned while its log was read.</summary>

@@ -27,12 +27,13 @@ internal static class Disarming
         {
             if (!node.IsOnline || node.LeaseFreeSince is not { } since || seen.ReportOf(node) is not { IsLeaving: false } report)
                 continue;
-            if (!committed.IsArmed && report.LeaseFreeSince != since)
+            var isArmed = committed.IsArmed && !DaemonStops.StaysDisarmed(committed, node, seen);
+            // Quorum can return without an entry, and a restored log may be shorter than the node's disarming.
+            var armedAt = Math.Max(committed.AppliedIndex, node.MayBeStopped ? since + 1 : 0);
+            if (!isArmed && report.LeaseFreeSince != since)
                 rules.Add(new LeaseRule(report.Session, IsArmed: false, since));
-            // A restored log may be shorter than the one that disarmed the node.
-            else if (committed.IsArmed && !HasArmed(node, report))
-                rules.Add(new LeaseRule(
-                    report.Session, IsArmed: true, Math.Max(committed.AppliedIndex, report.LeaseFreeSince ?? 0)));
+            else if (isArmed && !HasArmed(node, report))
+                rules.Add(new LeaseRule(report.Session, IsArmed: true, Math.Max(armedAt, report.LeaseFreeSince ?? 0)));
         }
 
         return rules.ToImmutable();
@@ -65,7 +66,7 @@ internal static class Disarming
                     + "after a restore). Restart its daemon; its guests keep running: systemctl restart akkaha");
         }
 
-        foreach (var node in state.Nodes.Values.Where(n => state.IsArmed
+        foreach (var node in state.Nodes.Values.Where(n => state.IsArmed && !DaemonStops.IsAway(n, seen)
             && n is { LeaseFreeSince: not null, OutlivesProof: false, Condition: not NodeCondition.Offline }))
             yield return new(ProblemKinds.ArmingPending, node.Name.Value,
                 $"{node.Name} may run guests without a lease: until it confirms that it is armed, "

@@ -88,6 +88,8 @@ internal sealed class MigrationSteps
         // Not at the switch-over: libvirt has killed the source by then.
         if (_source.Guest is not { State: GuestState.AtSwitchOver } && StorageLostOnTarget() is { } storage)
             return Abort($"{_target.Session.Node} cannot access storage {storage}");
+        if (_source.Guest is not { State: GuestState.AtSwitchOver } && StoppingNode() is { } stopping)
+            return Abort($"the daemon on {stopping} is stopping");
         // The hand-over kills the source. Waiting lets the source resume if the target is lost.
         if (_seen.Unreachable.Contains(_target.Session.Node))
             return null;
@@ -120,6 +122,11 @@ internal sealed class MigrationSteps
     private bool IsExitingOn(NodeName node) =>
         node == _source.Session.Node && _source.Guest is { KnowsNoCopy: true }
         && _resource.MayStartOn(_target.Session.Boot);
+
+    // Its daemon would not wait for a long migration, and the guest would end up paused on the target.
+    private NodeName? StoppingNode() => new[] { _source, _target }
+        .Select(side => _state.Nodes.GetValueOrDefault(side.Session.Node))
+        .FirstOrDefault(node => node is { IsStopped: true })?.Name;
 
     private string? StorageLostOnTarget() => _resource.Running.Storages.FirstOrDefault(
         storage => Reaches(_source, storage) == true && Reaches(_target, storage) == false);

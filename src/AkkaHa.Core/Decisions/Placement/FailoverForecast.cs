@@ -56,6 +56,8 @@ internal static class FailoverForecast
                 return "the cluster is disarmed";
             if (state.Shutdown is not null)
                 return BeginShutdown.InProgress;
+            if (node.MayBeStopped)
+                return node.IsStopped ? $"the daemon on {node.Name} is stopped" : $"{node.Name} is not armed again yet";
             return state.Configuration?.IsMajority(seen.Reached.Except(silent).Remove(node.Name)) == true
                 ? null
                 : $"the cluster would lose quorum without {node.Name}";

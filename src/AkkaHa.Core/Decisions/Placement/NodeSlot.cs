@@ -58,7 +58,7 @@ internal sealed class NodeSlot(int index, NodeRecord node, NodeReport? report, O
     private static Obstacle ObstacleOf(NodeRecord node, NodeReport? report, Observations seen) =>
         node.Condition == NodeCondition.Lost ? Obstacle.Lost
         : !node.IsOnline ? Obstacle.Offline
-        : !seen.Members.Contains(node.Name) ? Obstacle.NotMember
+        : !seen.Members.Contains(node.Name) || node.IsStopped ? Obstacle.NotMember
         : seen.Unreachable.Contains(node.Name) ? Obstacle.Unreachable
         : report is null ? Obstacle.Silent
         : node.Maintenance ? Obstacle.Maintenance

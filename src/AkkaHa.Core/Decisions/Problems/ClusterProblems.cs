@@ -27,6 +27,7 @@ internal static class ClusterProblems
         .. PastCopies.Problems(state),
         .. DistrustedDevices.Problems(state),
         .. Disarming.Problems(state, seen),
+        .. DaemonStops.Problems(state, seen),
         .. RtoViolations.Problems(state, seen?.Clock),
         .. RecoveryTimes.Problems(state),
         .. RuleProblems.Of(state),

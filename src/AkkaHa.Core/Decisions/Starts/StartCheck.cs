@@ -145,6 +145,9 @@ internal sealed class StartCheck(ClusterState state, Observations seen)
             return [new(BlockerKind.NodeAbsent, guest.Id, host.Name)];
         if (!ManualStarts.ArePossible(state, host, guest))
             return [];
+        // As after a clean leave, a prompt failover does not wait for a daemon that may be stopped for days.
+        if (host.MayBeStopped && !guest.Evidence.IsLate(seen.Clock) && MigrationSource(guest) is null)
+            return [];
         // After a site power cut, a host that stays dark must not keep the guests of the other hosts down.
         var wentDownWithHost = guest.Evidence.IsUntouched && LastHost(guest)?.AdmittedIndex > guest.Token.Index;
         return wentDownWithHost && seen.HasNeverSeen(host.Name) && seen.Hosts.Addressable.Contains(host.Name)

@@ -57,6 +57,15 @@ internal static class ProblemKinds
         "node-down", Warning, ProblemScope.Node, "It is unreachable, lost, off or about to shut down.")
     { IsState = true, Alert = new(Planned) { Trigger = "node-lost" } });
 
+    public static ProblemKind DaemonStopped { get; } = Add(new(
+        "daemon-stopped", Warning, ProblemScope.Node, "Its daemon is stopped, and nothing protects its guests.")
+    { Alert = new(TimeSpan.Zero, "no-failover") { Trigger = "no-failover" } });
+
+    public static ProblemKind StoppedHostSilent { get; } = Add(new(
+        "stopped-host-silent", Critical, ProblemScope.Node,
+        "Its daemon was stopped, and now its host is silent. Its guests wait for a proof.")
+    { IsDebounced = true, Alert = new(Debounce) });
+
     public static ProblemKind NodeQuarantined { get; } = Add(new(
         "node-quarantined", Warning, ProblemScope.Node, "It has failed too often, and gets no guests.")
     { IsState = true });

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Disks;
+using AkkaHa.Core.State.Nodes;
 
 namespace AkkaHa.Core.State;
 
@@ -192,6 +193,14 @@ public sealed record NodeRecord(NodeName Name, string Identity, NodeCondition Co
     /// stays set until the boot confirms that it obeys its lease. Until then, time cannot prove the boot dead.
     /// </summary>
     public long? LeaseFreeSince { get; init; }
+
+    /// <summary>Unless its daemon is expected, the boot is also marked as lease-free.</summary>
+    internal DaemonState Daemon { get; init; }
+
+    internal bool IsStopped => Daemon == DaemonState.Stopped;
+
+    /// <summary>Whether its absence is no failure.</summary>
+    internal bool MayBeStopped => Daemon != DaemonState.Expected;
 
     /// <summary>
     /// The log index of its denial, the entry after which voters grant its boot no lease; null if it is not denied.

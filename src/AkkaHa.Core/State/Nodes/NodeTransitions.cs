@@ -55,6 +55,7 @@ internal static class NodeTransitions
             EventLogMark = sameBoot ? known!.EventLogMark : null,
             TermsIndex = sameBoot && known!.Terms == report.Terms ? known.TermsIndex : entry.Index,
             LeaseFreeSince = LeaseFree(state, entry, known, report),
+            Daemon = sameBoot ? DaemonInNewSession(known!) : DaemonState.Expected,
             Proof = earlier,
             ProvenIndex = sameBoot ? known!.ProvenIndex : 0,
             Fence = known?.Fence is { } fence ? fence with { Open = false } : null,
@@ -82,6 +83,7 @@ internal static class NodeTransitions
         var next = state.With(node with
         {
             Session = report.Session,
+            Daemon = DaemonInNewSession(node),
             MemoryMib = report.MemoryMib,
             Cpus = report.Cpus,
             MigratesLive = report.MigratesLive,
@@ -89,6 +91,10 @@ internal static class NodeTransitions
         });
         return SessionReports.ApplyFirst(next, entry, report);
     }
+
+    // The session may be that of a daemon which is already stopping again.
+    private static DaemonState DaemonInNewSession(NodeRecord node) =>
+        node.MayBeStopped ? DaemonState.MayStop : DaemonState.Expected;
 
     public static Applied Apply(ClusterState state, LogEntry entry, LoseNode command)
     {
@@ -248,12 +254,12 @@ internal static class NodeTransitions
     {
         if (!state.Nodes.TryGetValue(command.Session.Node, out var node) || node.Session != command.Session || !node.IsOnline)
             return new Applied(state, $"{command.Session.Node}: it is not online in that session.");
-        if (!state.IsArmed || node.LeaseFreeSince is not { } since || command.ArmedAt <= since)
+        if (!state.IsArmed || node.IsStopped || node.LeaseFreeSince is not { } since || command.ArmedAt <= since)
             return new Applied(
                 state, $"{command.Session.Node}: it has not been armed since the cluster was last disarmed.");
         // As with new terms, each voter counts the bound from this entry, since the boot may have had no lease until it
         // answered.
-        return state.With(node with { LeaseFreeSince = null, TermsIndex = entry.Index });
+        return state.With(node with { LeaseFreeSince = null, Daemon = DaemonState.Expected, TermsIndex = entry.Index });
     }
 
     /// <summary>

@@ -6,6 +6,7 @@ public sealed partial class LeaseGuard
     private readonly Lock _fileLock = new();
     private long? _leaseFree;
     private long _armedAt = -1;
+    private bool _staysLeaseFree;
 
     /// <inheritdoc />
     public long? LeaseFreeSince
@@ -53,7 +54,7 @@ public sealed partial class LeaseGuard
         TimeSpan until;
         lock (_state)
         {
-            if (_leaseFree > index)
+            if (_leaseFree > index || _staysLeaseFree)
                 return $"{Boot.Node} has been disarmed since.";
             _leaseFree = null;
             until = _until;
@@ -81,6 +82,14 @@ public sealed partial class LeaseGuard
         }
 
         return null;
+    }
+
+    /// <summary>Refuses to be armed for the rest of this process. Only then may the watchdog be released.</summary>
+    /// <returns>False if the lease applies.</returns>
+    internal bool StayLeaseFree()
+    {
+        lock (_state)
+            return _staysLeaseFree = _leaseFree is not null;
     }
 
     // No longer than a normal lease, so that the bound that voters count from this node's reply covers the last one.

@@ -66,6 +66,9 @@ public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
         _report = tell;
         _time = time;
         (_until, _leaseFree, _grantor) = file.Read(boot.Id);
+        // However long the daemon was stopped, one late answer of the feeder must not cost the guests.
+        if (_leaseFree is not null && _until < bootTime() + _ttl)
+            _until = bootTime() + _ttl;
         // Only a grant shows which cluster this daemon is in.
         _otherClusterRefusal = _grantor is not null && _leaseFree is null
             ? $"{Boot.Node} can be disarmed only after its first lease from the voters."

@@ -5,6 +5,9 @@ namespace AkkaHa.Devices.Fencing.Watchdog;
 /// </summary>
 internal readonly record struct FeedDecision(bool IsFed, string Reason)
 {
+    /// <summary>The boot is lease-free and has no daemon, so no proof relies on the watchdog.</summary>
+    public static FeedDecision Released { get; } = new(IsFed: true, "released");
+
     /// <summary>
     /// The watchdog is fed while the lease is valid, or while no guest can act: an outage need not reset a node that
     /// holds its guests or has killed them.

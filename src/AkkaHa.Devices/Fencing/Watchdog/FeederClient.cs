@@ -11,7 +11,7 @@ namespace AkkaHa.Devices.Watchdog;
 
 /// <summary>The status that the feeder reports.</summary>
 /// <param name="IsFed">Whether the watchdog is being fed.</param>
-/// <param name="Reason"><c>lease</c>, <c>held</c>, <c>no-guests</c> or <c>lease-ended</c>.</param>
+/// <param name="Reason"><c>lease</c>, <c>held</c>, <c>no-guests</c>, <c>released</c> or <c>lease-ended</c>.</param>
 /// <param name="DeadlineNanos">The last lease expiry that it received (CLOCK_BOOTTIME).</param>
 /// <param name="Timeout">The watchdog's timeout, as read back from its driver.</param>
 /// <param name="Identity">The name that the driver reports.</param>
@@ -25,9 +25,14 @@ public sealed record FeederStatus(bool IsFed, string Reason, long DeadlineNanos,
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FeederClient(FeederSettings settings, IReadOnlyList<string> command, TimeProvider time) : IDeadlineFeeder
 {
+    // A busy host can miss one answer.
+    private const int Attempts = 3;
+
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan StartPause = TimeSpan.FromMilliseconds(20);
+
+    private bool _isReleased;
 
     /// <summary>
     /// The watchdog timeout that the running feeder reports. A watchdog armed by an earlier daemon of this boot keeps
@@ -67,19 +72,44 @@ public sealed class FeederClient(FeederSettings settings, IReadOnlyList<string> 
 
     /// <summary>
     /// Sends the lease of an earlier daemon that ran without a watchdog to a feeder that has no deadline yet. Otherwise
-    /// the node would be reset before it rejoins the cluster.
+    /// the node would be reset before it rejoins the cluster. A released feeder then obeys deadlines again.
     /// </summary>
     /// <param name="until">The expiry of that lease (CLOCK_BOOTTIME).</param>
     /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="InvalidOperationException">The feeder stays released.</exception>
     public async Task InheritAsync(TimeSpan until, CancellationToken cancellationToken = default)
     {
-        var left = until - HostClock.BootTime();
-        if (left <= TimeSpan.Zero || await TryStatusAsync(cancellationToken).ConfigureAwait(false) is not { DeadlineNanos: 0 })
-            return;
-        await AllowAsync(left + settings.LeaseLimit, cancellationToken).ConfigureAwait(false);
-        await SendDeadlineAsync(until.Ticks * TimeSpan.NanosecondsPerTick, cancellationToken).ConfigureAwait(false);
-        await AllowAsync(settings.LeaseLimit, cancellationToken).ConfigureAwait(false);
+        for (var attempt = 0; _isReleased; attempt++)
+        {
+            if (attempt == Attempts)
+                throw new InvalidOperationException("The watchdog feeder does not answer, and stays released.");
+            _isReleased = !await PassOnAsync(until, cancellationToken).ConfigureAwait(false)
+                || await AskAsync("resume", cancellationToken).ConfigureAwait(false) != "ok";
+        }
+
+        if (until > HostClock.BootTime()
+            && await TryStatusAsync(cancellationToken).ConfigureAwait(false) is { DeadlineNanos: 0 })
+            await PassOnAsync(until, cancellationToken).ConfigureAwait(false);
     }
+
+    /// <summary>
+    /// Disarms the watchdog under running guests, or has it fed until <see cref="InheritAsync"/> if its driver
+    /// cannot be disarmed. No time proof may depend on it meanwhile.
+    /// </summary>
+    /// <param name="isRestart">Whether a restart lease keeps the watchdog fed anyway.</param>
+    internal async Task ReleaseAsync(bool isRestart = false)
+    {
+        string? answer = null;
+        for (var attempt = 0; answer is null && attempt < Attempts; attempt++)
+            answer = await AskAsync("release", CancellationToken.None).ConfigureAwait(false);
+        // A feeder of 0.5.0 has only the variant that lasts for the rest of the boot if the driver has nowayout.
+        if (answer is not (null or "ok") && !isRestart)
+            await UninstallAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>Whether a feeder holds the watchdog, and feeds it unconditionally for the rest of the boot.</summary>
+    internal async Task<bool> IsUninstalledAsync(CancellationToken cancellationToken) =>
+        await AskAsync("status", cancellationToken).ConfigureAwait(false) == "refused";
 
     /// <inheritdoc />
     public async Task<bool> SendDeadlineAsync(long deadlineNanos, CancellationToken cancellationToken = default) =>
@@ -126,6 +156,17 @@ public sealed class FeederClient(FeederSettings settings, IReadOnlyList<string> 
         return answer == "ok" ? null : answer ?? "the feeder does not answer";
     }
 
+    private async Task<bool> PassOnAsync(TimeSpan until, CancellationToken cancellationToken)
+    {
+        var left = until - HostClock.BootTime();
+        await AllowAsync((left > TimeSpan.Zero ? left : TimeSpan.Zero) + settings.LeaseLimit, cancellationToken)
+            .ConfigureAwait(false);
+        var isAccepted =
+            await SendDeadlineAsync(until.Ticks * TimeSpan.NanosecondsPerTick, cancellationToken).ConfigureAwait(false);
+        await AllowAsync(settings.LeaseLimit, cancellationToken).ConfigureAwait(false);
+        return isAccepted;
+    }
+
     private async Task<string?> OrderAsync(string request) =>
         await AskAsync(request, CancellationToken.None).ConfigureAwait(false) switch
         {
@@ -138,7 +179,7 @@ public sealed class FeederClient(FeederSettings settings, IReadOnlyList<string> 
     private async Task<FeederStatus> AttachAsync(FeederStatus status, CancellationToken cancellationToken)
     {
         await AllowAsync(settings.LeaseLimit, cancellationToken).ConfigureAwait(false);
-        ArmedTimeout = status.Timeout;
+        (ArmedTimeout, _isReleased) = (status.Timeout, status.Reason == FeedDecision.Released.Reason);
         return status;
     }
 

@@ -30,6 +30,9 @@ public sealed record FeederSettings(string Device, TimeSpan Timeout, string Fold
     /// <summary>The node's name, for the tables of a hold's packet filter.</summary>
     internal string Name { get; init; } = "node";
 
+    /// <summary>Whether it feeds unconditionally until the daemon resumes it. Only a lease-free boot may.</summary>
+    internal bool StartsReleased { get; init; }
+
     /// <summary>
     /// Deadlines further ahead are refused, so that a faulty daemon cannot keep the watchdog fed forever.
     /// </summary>
@@ -64,6 +67,7 @@ public sealed record FeederSettings(string Device, TimeSpan Timeout, string Fold
         "--libvirt-node", LibvirtNode?.Value ?? "",
         "--libvirt-uri", LibvirtUri ?? "",
         "--name", Name,
+        "--released", StartsReleased ? "yes" : "no",
     ];
 
     internal static FeederSettings? FromArguments(IReadOnlyList<string> arguments)
@@ -83,6 +87,7 @@ public sealed record FeederSettings(string Device, TimeSpan Timeout, string Fold
             LibvirtUri = Of("--libvirt-uri") is { Length: > 0 } uri ? uri : null,
             Name = NodeName.IsValid(Of("--name")) ? Of("--name") : "node",
             LeaseLimit = TimeSpan.FromSeconds(limit),
+            StartsReleased = Of("--released") == "yes",
         };
     }
 

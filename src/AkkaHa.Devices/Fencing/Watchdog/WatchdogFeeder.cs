@@ -48,6 +48,7 @@ internal sealed class WatchdogFeeder : IDisposable
     private long _extensionNanos;
     private TimeSpan _withheldUntil;
     private volatile bool _isUninstalled;
+    private volatile bool _isReleased;
     private TimeSpan? _daemonHeardAt;
     private FeedDecision _last;
     private GuestHold? _loggedHold;
@@ -59,6 +60,7 @@ internal sealed class WatchdogFeeder : IDisposable
         _settings = settings;
         _watchdog = watchdog;
         _leaseLimit = settings.LeaseLimit;
+        _isReleased = settings.StartsReleased;
         _copies = new KnownCopies(new TraitFile(settings.RunDirectory));
         _records = new KnownRecords(settings.RunDirectory, settings.SecondDirectory);
         _guests = new HostGuests(settings, _copies, _records);
@@ -139,7 +141,8 @@ internal sealed class WatchdogFeeder : IDisposable
     private async Task ServeAsync()
     {
         _records.Mark();
-        FeedOnce();
+        if (!_isReleased)
+            FeedOnce();
 #pragma warning disable RS0030 // Feeding must not wait for a thread of the pool, and the driver may block.
         var thread = new Thread(FeedForEver) { IsBackground = true, Name = "watchdog" };
 #pragma warning restore RS0030
@@ -186,7 +189,7 @@ internal sealed class WatchdogFeeder : IDisposable
         Task PauseAsync() => Task.Delay(WarmUpInterval, Time, _stopping.Token);
         do
             await PauseAsync().ConfigureAwait(false);
-        while (_isUninstalled || _standIn.Load()?.State is not { MayHold: true, Permit.Guests.IsEmpty: false });
+        while (_isReleased || _standIn.Load()?.State is not { MayHold: true, Permit.Guests.IsEmpty: false });
         // The permit names a guest before it has a process.
         await PauseAsync().ConfigureAwait(false);
         _holdHost.WarmUp();
@@ -230,12 +233,14 @@ internal sealed class WatchdogFeeder : IDisposable
     {
         // A hold begins while the daemon is at its busiest. Without the privilege, the priority stays.
         _ = LibC.SetPriority(0, 0, Nice);
-        while (!_stopping.Token.WaitHandle.WaitOne(_isUninstalled ? _settings.FeedInterval : Pause()))
+        while (!_stopping.Token.WaitHandle.WaitOne(_isReleased ? _settings.FeedInterval : Pause()))
         {
-            if (_isUninstalled)
+            if (_isReleased)
             {
-                // The driver cannot be disarmed. This loads no code, because the package may be gone.
-                _watchdog.Feed();
+                // This loads no code, because the package may be gone.
+                FeedReleased();
+                if (!_isUninstalled && !File.Exists(_settings.Socket))
+                    StopListening();
                 continue;
             }
 
@@ -247,6 +252,15 @@ internal sealed class WatchdogFeeder : IDisposable
             _records.Scan();
             if (!File.Exists(_settings.Socket))
                 StopListening();
+        }
+    }
+
+    private void FeedReleased()
+    {
+        lock (_feeding)
+        {
+            if (_isReleased && !_stopping.IsCancellationRequested)
+                _watchdog.Feed();
         }
     }
 
@@ -383,14 +397,19 @@ internal sealed class WatchdogFeeder : IDisposable
             case ["can", "uninstall"]:
                 return "ok";
             case ["uninstall"]:
-                return Uninstall();
+                return Release(isFinal: true);
+            case ["release"]:
+                return Release(isFinal: false);
+            case ["resume"]:
+                return Resume();
             case ["status"]:
                 lock (_feeding)
                 {
+                    var last = _isReleased ? FeedDecision.Released : _last;
                     // The self-fence bound needs the driver's timeout, which may be longer than the configured one.
                     return string.Create(
                         CultureInfo.InvariantCulture,
-                        $"{(_last.IsFed ? "fed" : "starving")} {_last.Reason} {_deadlineNanos} "
+                        $"{(last.IsFed ? "fed" : "starving")} {last.Reason} {_deadlineNanos} "
                         + $"{_watchdog.Timeout.TotalSeconds} {_watchdog.Identity}");
                 }
             case ["disarm"]:
@@ -400,17 +419,31 @@ internal sealed class WatchdogFeeder : IDisposable
         }
     }
 
-    private string Uninstall()
+    private string Release(bool isFinal)
     {
         lock (_feeding)
         {
             // The feeding thread may be about to look for a lease, and must not begin a hold.
             (_deadlineNanos, _daemonHeardAt) = (long.MaxValue, null);
-            _isUninstalled = !_watchdog.CanDisarm;
-            if (_isUninstalled)
+            _isReleased = !_watchdog.CanDisarm;
+            _isUninstalled = _isReleased && isFinal;
+            if (_isReleased)
                 return "ok";
             _watchdog.Disarm();
             _stopping.Cancel();
+            return "ok";
+        }
+    }
+
+    // A deadline does not do this by itself: the last one of the daemon that released the watchdog may be late.
+    private string Resume()
+    {
+        lock (_feeding)
+        {
+            if (_deadlineNanos == long.MaxValue)
+                return "refused: there is no deadline";
+            _isReleased = false;
+            _last = FeedDecision.Of(HostClock.BoottimeNanos(), _deadlineNanos, noGuests: () => false);
             return "ok";
         }
     }

@@ -57,19 +57,35 @@ internal static class ServiceUnit
     /// </summary>
     public static async Task<LeaveKind?> HostShutdownKindAsync(IToolRunner tools, string systemctl = "systemctl")
     {
+        var jobs = await JobsAsync(tools, systemctl).ConfigureAwait(false);
+        var units = jobs.Select(job => job.Unit).ToHashSet(StringComparer.Ordinal);
+        return units.Overlaps(["reboot.target", "soft-reboot.target", "kexec.target"]) ? LeaveKind.Reboot
+            : units.Overlaps(["poweroff.target", "halt.target", "shutdown.target"]) ? LeaveKind.Shutdown
+            : null;
+    }
+
+    /// <summary>
+    /// Whether systemd stops the unit only to start it again. The job keeps the type <c>restart</c> until the unit has
+    /// stopped, and <c>try-restart</c> takes that type too.
+    /// </summary>
+    public static async Task<bool> IsRestartingAsync(IToolRunner tools, string unit) =>
+        (await JobsAsync(tools, "systemctl").ConfigureAwait(false)).Contains((unit, "restart"));
+
+    private static async Task<List<(string Unit, string Type)>> JobsAsync(IToolRunner tools, string systemctl)
+    {
         try
         {
             var listJobs = new ToolCommand(systemctl, ["list-jobs", "--full", "--no-legend"], Timeout);
             var jobs = (await tools.RunAsync(listJobs).ConfigureAwait(false)).Output;
-            var units = jobs.Split('\n').Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
-                .Where(job => job.Length > 1).Select(job => job[1]).ToHashSet(StringComparer.Ordinal);
-            return units.Overlaps(["reboot.target", "soft-reboot.target", "kexec.target"]) ? LeaveKind.Reboot
-                : units.Overlaps(["poweroff.target", "halt.target", "shutdown.target"]) ? LeaveKind.Shutdown
-                : null;
+            return
+            [
+                .. jobs.Split('\n').Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+                    .Where(job => job.Length > 2).Select(job => (job[1], job[2])),
+            ];
         }
         catch (Exception e) when (e is ToolMissingException or Win32Exception)
         {
-            return null;
+            return [];
         }
     }
 

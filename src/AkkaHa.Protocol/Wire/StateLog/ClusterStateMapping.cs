@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.Drills;
+using AkkaHa.Core.State.Nodes;
 using AkkaHa.Protocol.Wire.Guests;
 using AkkaHa.Protocol.Wire.Nodes;
 using AkkaHa.Protocol.Wire.Operator;
@@ -123,6 +124,7 @@ internal static class ClusterStateMapping
             ProvenIndex = node.ProvenIndex,
             Terms = node.Terms.ToWire(),
             TermsIndex = node.TermsIndex,
+            Daemon = (int)node.Daemon,
             Freeze = node.Freeze?.ToWire(),
             HeartbeatSlot = node.HeartbeatSlot,
             NfsClients = { node.NfsClients.Select(NfsMapping.Write) },
@@ -181,6 +183,7 @@ internal static class ClusterStateMapping
             Losses = [.. wire.LossesTicks.Select(TimeMapping.Time)],
             Terms = wire.Terms.FromWire(),
             TermsIndex = wire.TermsIndex,
+            Daemon = ModelMapping.Enum<DaemonState>(wire.Daemon),
             Freeze = wire.Freeze?.FromWire(),
             HeartbeatSlot = wire.HeartbeatSlot,
             NfsClients = [.. wire.NfsClients.Select(NfsMapping.Read)],

@@ -111,6 +111,15 @@ internal static class CommandMapping
         },
         ConfirmHealthy c => new LogCommandPb { ConfirmStart = ResourceCommandMapping.ToWire(c) },
         ConfirmStart c => new LogCommandPb { ConfirmStart = ResourceCommandMapping.ToWire(c) },
+        StopDaemon c => new LogCommandPb
+        {
+            StopDaemon = new()
+            {
+                Node = c.Node.Value,
+                Session = c.Session?.ToWire(),
+                Others = { c.Others.Select(boot => boot.ToWire()) },
+            },
+        },
         DismissRolling => new LogCommandPb { DismissRolling = new() },
         WithdrawStop c => new LogCommandPb { WithdrawStop = new() { Id = $"{c.Id}" } },
         OrderStop c =>
@@ -284,6 +293,11 @@ internal static class CommandMapping
             ResourceId.Parse(wire.PlaceStart.Id), wire.PlaceStart.Session.FromWire(), wire.PlaceStart.Why),
         LogCommandPb.CommandOneofCase.ConfirmStart => ResourceCommandMapping.FromWire(wire.ConfirmStart),
         LogCommandPb.CommandOneofCase.DismissRolling => new DismissRolling(),
+        LogCommandPb.CommandOneofCase.StopDaemon =>
+            new StopDaemon(ModelMapping.Node(wire.StopDaemon.Node), wire.StopDaemon.Session?.FromWire())
+            {
+                Others = [.. wire.StopDaemon.Others.Select(boot => boot.FromWire())],
+            },
         LogCommandPb.CommandOneofCase.WithdrawStop => new WithdrawStop(ResourceId.Parse(wire.WithdrawStop.Id)),
         LogCommandPb.CommandOneofCase.OrderStop => new OrderStop(ResourceId.Parse(wire.OrderStop.Id))
         {

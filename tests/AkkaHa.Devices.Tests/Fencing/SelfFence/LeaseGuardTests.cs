@@ -287,6 +287,30 @@ public sealed class LeaseGuardTests : IDisposable
     }
 
     [Fact]
+    public async Task After_a_long_stop_one_refusal_of_the_feeder_kills_no_guest()
+    {
+        new LeaseFile(_folder.Path).Write(_boot.Id, At(700), 7);
+        _feeder.Refuses = true;
+        using var guard = Guard();
+        LetTimePassUntil(1002);
+        _feeder.Refuses = false;
+        LetTimePassUntil(1004);
+        await Real.EventuallyAsync(() => guard.Until, until => until > At(1010), "a lease that it gave itself");
+        Assert.Equal(0, _host.Closings);
+    }
+
+    [Fact]
+    public async Task A_guard_that_allows_the_release_of_its_watchdog_confirms_no_arming()
+    {
+        using var guard = Guard();
+        Assert.False(guard.StayLeaseFree());
+        await guard.GoLeaseFreeAsync(7);
+        Assert.True(guard.StayLeaseFree());
+        Assert.NotNull(await guard.ArmAsync(9));
+        Assert.Equal((7, -1), (guard.LeaseFreeSince, guard.ArmedAt));
+    }
+
+    [Fact]
     public async Task After_arming_guests_expire_with_the_last_self_granted_lease_and_earlier_disarmings_are_ignored()
     {
         using var guard = Guard();

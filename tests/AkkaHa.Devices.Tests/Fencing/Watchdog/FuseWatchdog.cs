@@ -27,10 +27,10 @@ internal sealed class FuseWatchdog : IAsyncDisposable
 
     public int Feeds => State.Feeds;
 
-    public static async Task<FuseWatchdog> StartAsync()
+    public static async Task<FuseWatchdog> StartAsync(bool canDisarm = true)
     {
         var folder = new TempFolder();
-        return new FuseWatchdog(folder, await FuseProgram.StartAsync(folder, "fusewd", folder["mnt"], $"touch {folder["fired"]}", "watchdog"));
+        return new FuseWatchdog(folder, await FuseProgram.StartAsync(folder, "fusewd", folder["mnt"], $"touch {folder["fired"]}", "watchdog", canDisarm ? [] : ["nowayout"]));
     }
 
     /// <summary>Waits for the given number of further feeds.</summary>

@@ -33,12 +33,13 @@ public sealed class WatchdogFeederTests : IAsyncLifetime
         await _fuse.DisposeAsync();
     }
 
-    private FeederClient Client(int timeoutSeconds = 1, TimeSpan? leaseLimit = null, string? cgroup = null)
+    private FeederClient Client(int timeoutSeconds = 1, TimeSpan? leaseLimit = null, string? cgroup = null, bool isLeaseFree = false)
     {
         var settings = new FeederSettings(_fuse.Device, TimeSpan.FromSeconds(timeoutSeconds), _fuse.Folder.Path, _fuse.Folder["run"])
         {
             SecondDirectory = _fuse.Folder["boot"],
             LeaseLimit = leaseLimit ?? TimeSpan.FromMinutes(1),
+            StartsReleased = isLeaseFree,
             Cgroups = cgroup is null ? [] : [cgroup],
         };
         return new FeederClient(settings, Program.Command("watchdog-feeder"), Real.Time);
@@ -160,6 +161,48 @@ public sealed class WatchdogFeederTests : IAsyncLifetime
         Assert.Null(await _client.UninstallAsync());
 
         await _fuse.DisarmedAsync();
+    }
+
+    [Fact]
+    public async Task A_release_disarms_the_watchdog_and_the_next_feeder_waits_for_its_daemon()
+    {
+        _client = Client(timeoutSeconds: 20);
+        await _client.EnsureRunningAsync();
+        await StartGuestAsync();
+
+        await _client.ReleaseAsync();
+
+        await _fuse.DisarmedAsync();
+        await Real.EventuallyAsync(() => ProcessStat.ReadAll().Any(process => !process.IsDead && IsFeeder(process.Id)), there => !there, "the feeder's end");
+        _client = Client(timeoutSeconds: 20, isLeaseFree: true);
+        await _client.EnsureRunningAsync();
+        await IsFedUntilResumedAsync();
+    }
+
+    [Fact]
+    public async Task A_released_watchdog_that_cannot_be_disarmed_is_fed_until_the_next_daemon()
+    {
+        await _fuse.DisposeAsync();
+        _fuse = await FuseWatchdog.StartAsync(canDisarm: false);
+        _client = Client(timeoutSeconds: 20);
+        await _client.EnsureRunningAsync();
+        await StartGuestAsync();
+
+        await _client.ReleaseAsync();
+
+        // The last deadline of the stopping daemon arrives late.
+        await _client.SendDeadlineAsync(In(0));
+        _client = Client(timeoutSeconds: 20);
+        await _client.EnsureRunningAsync();
+        await IsFedUntilResumedAsync();
+    }
+
+    private async Task IsFedUntilResumedAsync()
+    {
+        await _fuse.FedAsync(times: 2);
+        Assert.True(await _client.TryStatusAsync() is { IsFed: true, Reason: "released" });
+        await _client.InheritAsync(HostClock.BootTime() + TimeSpan.FromSeconds(1));
+        await StatusAsync(status => status is { IsFed: false, Reason: "lease-ended" }, "starving");
     }
 
     [Fact]

@@ -26,6 +26,13 @@ public sealed class ServiceUnitTests
         Assert.Equal(kind, await ServiceUnit.HostShutdownKindAsync(new Systemctl(says)));
 
     [Theory]
+    [InlineData("840 akkaha.service restart running\n", true)]
+    [InlineData("840 akkaha.service stop running\n841 libvirtd.service restart waiting\n", false)]
+    [InlineData("", false)]
+    public async Task Only_a_restart_job_of_the_own_unit_is_a_restart(string says, bool isRestart) =>
+        Assert.Equal(isRestart, await ServiceUnit.IsRestartingAsync(new Systemctl(says), "akkaha.service"));
+
+    [Theory]
     [InlineData("KillMode=process", "KillMode=control-group", "Set KillMode=process")]
     [InlineData("KillMode=process", "KillMode=mixed", "Set KillMode=process")]
     [InlineData("Delegate=yes", "Delegate=no", "Set Delegate=yes")]
