@@ -63,7 +63,7 @@ internal sealed class ProxmoxWatchdog(ProxmoxHost host, string nodeFile, Func<st
     {
         if (!File.Exists(DropIn))
             return "AkkaHa has not taken the watchdog of this host.";
-        // A daemon that stops without guests disarms the watchdog.
+        // A daemon that stops with quorum, or without guests, disarms the watchdog.
         await Systemctl(["stop", "akkaha"]).ConfigureAwait(false);
         try
         {
