@@ -150,7 +150,8 @@ public sealed class DeviceFactory(
         Hypervisor(settings, [.. settings.Storages.Values.Select(storage => storage.Definition)]);
 
     internal IHypervisor Hypervisor(
-        NodeSettings settings, IReadOnlyList<StorageDefinition> storages, Func<FeatureLevel, bool>? hasMemberBelow = null)
+        NodeSettings settings, IReadOnlyList<StorageDefinition> storages,
+        Func<FeatureLevel, bool>? hasMemberBelow = null)
     {
         var host = new DriverTools(
             tools, time, storages, () => BootDirectoryOf(settings), embeddedGuest, settings.Plugins.Services)
