@@ -65,7 +65,7 @@ internal sealed class DataFit(ClusterState state, Observations seen)
         }
 
         // A storage that was copied while the guest was off has its data twice, and only one copy is meant to stay.
-        if (copies.RivalsOf(node, holders) is not [var rival, ..] rivals)
+        if (copies.RivalsOf(node, series) is not [var rival, ..] rivals)
             return null;
         var side = holders.Except(rivals).ToList();
         var prevails = side.Count > rivals.Count && (guest.LastNode is not { } home || side.Contains(home));

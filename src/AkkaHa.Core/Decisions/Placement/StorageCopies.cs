@@ -10,6 +10,8 @@ internal sealed class StorageCopies
     private readonly Dictionary<NodeName, MarkView> _views = [];
     private readonly List<NodeName> _awaited = [];
     private readonly List<NodeName> _pending = [];
+    private readonly List<NodeName> _cutOff = [];
+    private readonly HashSet<NodeName> _justBack = [];
     private readonly Dictionary<MarkSeries, HashSet<NodeName>> _holders = [];
     private readonly Dictionary<NodeName, List<NodeName>> _unseen = [];
     private readonly Dictionary<NodeName, List<NodeName>> _doubters = [];
@@ -27,10 +29,15 @@ internal sealed class StorageCopies
             var view = report?.Marks.Find(each => each.Storage == storage);
             if (view is { IsRead: true })
                 _views[node.Name] = view;
-            var isReading = view is { IsRead: false, Error: "" }
-                && report!.Storages.GetValueOrDefault(storage).IsReachable;
-            if (node.IsOnline && seen.Reached.Contains(node.Name) && (report is null || isReading))
+            if (!node.IsOnline || !seen.Reached.Contains(node.Name))
+                continue;
+            var status = report?.Storages.GetValueOrDefault(storage) ?? default;
+            if (report is null || (view is { IsRead: false, Error: "" } && status.IsReachable))
                 _pending.Add(node.Name);
+            else if (view is { IsRead: false } && !status.IsReachable)
+                _cutOff.Add(node.Name);
+            else if (status.IsJustBack)
+                _justBack.Add(node.Name);
         }
     }
 
@@ -49,11 +56,16 @@ internal sealed class StorageCopies
     }
 
     /// <summary>The members that may have the same data as a host, but on another copy.</summary>
-    public List<NodeName> RivalsOf(NodeName node, HashSet<NodeName> holders) =>
-    [
-        .. UnseenBy(node).Union(DoubtersOf(node))
-            .Where(other => holders.Contains(other) || _awaited.Contains(other) || _pending.Contains(other)),
-    ];
+    public List<NodeName> RivalsOf(NodeName node, MarkSeries? series)
+    {
+        var isWriter = series is not null && series == _views.GetValueOrDefault(node)?.Own;
+        var holders = HoldersOf(series);
+        return
+        [
+            .. UnseenBy(node).Union(isWriter ? [] : DoubtersOf(node))
+                .Where(other => holders.Contains(other) || !_views.ContainsKey(other)),
+        ];
+    }
 
     /// <summary>The members whose present writes a host does not find.</summary>
     public List<NodeName> UnseenBy(NodeName node)
@@ -71,14 +83,18 @@ internal sealed class StorageCopies
         && _views.Keys.All(each => UnseenBy(each).Count == 0);
 
     // A host that has just booted remembers old counts, so an old copy can look current to it. Its view holds once
-    // the others have found its new series. Half of the hosts speak for those that have not looked yet.
+    // the others have found its new series. Half of the hosts speak for those that have not looked yet. Hosts that
+    // lack the storage are awaited only while they may be about to return from a common outage.
     private List<NodeName> DoubtersOf(NodeName node)
     {
         if (_doubters.TryGetValue(node, out var doubters))
             return doubters;
         var own = _views.GetValueOrDefault(node)?.Own;
         doubters = [.. _views.Keys.Where(other => own is not null && _views[other].AgeOf(own) == MarkAge.Missing)];
-        return _doubters[node] = AreHalf(_views.Count - doubters.Count) ? doubters : [.. doubters, .. _pending];
+        var isFirstBack = _justBack.Contains(node) && AreHalf(_cutOff.Count);
+        return _doubters[node] = AreHalf(_views.Count - doubters.Count)
+            ? doubters
+            : [.. doubters, .. _pending, .. isFirstBack ? _cutOff : []];
     }
 
     private bool AreHalf(int hosts) => 2 * hosts >= _hosts;
