@@ -100,7 +100,7 @@ internal sealed class StatusReport(
     {
         // The log still lists it as started, but its host may have been off since a site power cut.
         var isUnknown = resource is { Actual: ActualState.Started, Owner: { } owner }
-            && observed?.HasNeverSeen(owner.Node) == true;
+            && observed is not null && (observed.HasNeverSeen(owner.Node) || MayHaveRebooted(state, observed, owner));
         var isBeingAdded = observed is not null && Adoptions.IsUnderWay(resource, blockers, observed.Clock);
         return new ResourceStatus(
             resource.Id,
@@ -253,6 +253,11 @@ internal sealed class StatusReport(
         { Proof: { } proof } => ($"proven off by {proof.By}", NodeFacts.IsFenced),
         _ => ("", NodeFacts.Known),
     };
+
+    // A disarmed cluster declares no node lost, so one that joins again looks healthy before it has reported.
+    private static bool MayHaveRebooted(ClusterState state, Observations observed, Session owner) =>
+        !state.IsArmed && observed.Members.Contains(owner.Node)
+        && observed.Reports.GetValueOrDefault(owner.Node)?.Session.Boot != owner.Boot;
 
     private static string Condition(NodeRecord? record) => record switch
     {
