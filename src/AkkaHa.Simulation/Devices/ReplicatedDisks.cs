@@ -59,7 +59,8 @@ internal sealed class ReplicatedDisks(SimulatedWorld world, ResourceId id, Machi
             var replica = new DiskReplica(_syncedAt[machine], DateTimeOffset.MaxValue);
             if (ReplicaLag.TakeRefusal(guest, Holder.Name.Value, proven, replica, Now) is { } refusal)
                 return refusal;
-            world.Oracles.Data.FailsOver(guest.Definition, Holder, _copies[machine]);
+            var copiedAt = _syncedAt[machine] - world.EventLoop.Start;
+            world.Oracles.Data.FailsOver(guest.Definition, Holder, _copies[machine], copiedAt);
             Failovers++;
         }
         else if (machine != Holder)

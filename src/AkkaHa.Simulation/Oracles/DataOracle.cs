@@ -49,10 +49,10 @@ internal sealed class DataOracle(OracleBoard board, SimulatedWorld world)
     }
 
     /// <summary>An RPO accepts the loss of that many writes, but only with the machine that has them.</summary>
-    public void FailsOver(ResourceDefinition guest, Machine holder, StorageContent replica)
+    public void FailsOver(ResourceDefinition guest, Machine holder, StorageContent replica, TimeSpan copiedAt)
     {
-        var lost = guest.Disks.Select(disk => SharedDisks.Resolve(disk.Path))
-            .Max(disk => _newest.GetValueOrDefault(disk) - replica.Disks.GetValueOrDefault(disk));
+        // Not from the replica's last write: the guest may have been off for long before it was copied.
+        var lost = guest.Disks.Max(disk => _newest.GetValueOrDefault(SharedDisks.Resolve(disk.Path))) - copiedAt;
         if (holder is { IsOn: false } or { IsBooting: true } && lost <= guest.Rpo)
             Accept(guest, replica);
     }
