@@ -64,7 +64,7 @@ public sealed class StoppedDaemonTests
         cluster.Home.Unplug();
 
         Assert.False(cluster.World.RunUntil(() => cluster.Runs, _longerThanAnyGrace));
-        Assert.Contains(cluster.World.Oracles.Availability.Alerts, alert => alert.Text.Contains("no longer answers")
+        Assert.Contains(cluster.World.Oracles.Availability.Alerts, alert => alert.Text.Contains("does not answer at its address")
             && alert.Text.Contains($"akkaha fence confirm {boot.Node} --i-know-it-is-off"));
         Assert.IsType<CommandAccepted>(Ask(cluster, new ConfirmOff(boot.Node, boot.Id)));
         AwaitFailover(cluster, seconds: 10);

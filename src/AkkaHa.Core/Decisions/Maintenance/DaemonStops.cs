@@ -79,8 +79,9 @@ internal static class DaemonStops
             var isSilent = seen is not null && seen.LifeSigns.TryGetValue(node.Name, out var signs) && !signs.IsAlive;
             if (!isSilent || GuestsOn(state, node) is not { Length: > 0 } guests)
                 continue;
-            var text = $"{node.Name} no longer answers, and no fence device reads it as off. Its daemon was stopped, "
-                + $"so time proves nothing: {guests} will start elsewhere only after a new boot or a confirmation";
+            var text = $"{node.Name} does not answer at its address, and no fence device reads it as off. "
+                + $"If it is down, {guests} will start elsewhere only after a new boot or a confirmation, "
+                + "because its daemon was stopped";
             yield return new(ProblemKinds.StoppedHostSilent, node.Name.Value, text)
             {
                 Remedy = new(Confirmation(node.Name), "only after verifying that it is powered off"),

@@ -30,8 +30,11 @@ internal static class Disarming
             var isArmed = committed.IsArmed && !DaemonStops.StaysDisarmed(committed, node, seen);
             // Quorum can return without an entry, and a restored log may be shorter than the node's disarming.
             var armedAt = Math.Max(committed.AppliedIndex, node.MayBeStopped ? since + 1 : 0);
-            if (!isArmed && report.LeaseFreeSince != since)
-                rules.Add(new LeaseRule(report.Session, IsArmed: false, since));
+            // After such a restore the node ignores the log's marks. A stopped session is never armed again, so it may
+            // be given a higher one.
+            var disarmedAt = node.IsStopped ? Math.Max(since, report.ArmedAt) : since;
+            if (!isArmed && report.LeaseFreeSince != disarmedAt)
+                rules.Add(new LeaseRule(report.Session, IsArmed: false, disarmedAt));
             else if (isArmed && !HasArmed(node, report))
                 rules.Add(new LeaseRule(report.Session, IsArmed: true, Math.Max(armedAt, report.LeaseFreeSince ?? 0)));
         }
