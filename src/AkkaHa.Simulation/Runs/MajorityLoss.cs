@@ -112,7 +112,10 @@ internal sealed class MajorityLoss(SimulatedWorld world, OperatorClient client, 
             machine.PowerOn();
         client.Ask(survivor, status =>
         {
-            if (_returning != node || !status.Nodes.Any(n => n.Name == node && n is { IsMember: true, IsReachable: true }))
+            // A survivor that has just been suspended still lists the node from before its power cut.
+            var hasJoined = machine.Daemon is not null
+                && status.Nodes.Any(n => n.Name == node && n is { IsMember: true, IsReachable: true });
+            if (_returning != node || !hasJoined)
                 return;
             _returning = null;
             then();
