@@ -69,7 +69,9 @@ public sealed partial class DocumentationTests
 
     [Fact]
     public void Every_command_is_in_a_task_group() =>
-        Assert.DoesNotContain(CommandGroups.Of(_commands), group => group.Key == "Other");
+        Assert.Equal(
+            _commands.Subcommands.Where(command => !command.Hidden).Select(command => command.Name).Order(),
+            CommandGroups.Of(_commands).SelectMany(group => group).Select(command => command.Name).Order());
 
     private static void AssertGenerated(string page, string text)
     {

@@ -41,11 +41,11 @@ internal static partial class ReferencePages
             page.Append($"\n### {path}\n\n{Escaped(command.Description)}\n");
             var own = command.Options.Where(o => o.Action is null && !common.Exists(c => c.Description == o.Description));
             AddParameters(path, Rows(command.Arguments.Concat<Symbol>(own)));
-            foreach (var inner in command.Subcommands.Where(inner => !inner.Hidden))
+            foreach (var inner in command.Subcommands)
             {
-                if (command.Name == "resource" && root.Subcommands.Any(top => top.Name == inner.Name))
+                if (command.Name == "resource" && inner.Hidden)
                     page.Append($"\n`{path} {inner.Name}` is the same as `akkaha {inner.Name}`.\n");
-                else
+                else if (!inner.Hidden)
                     Add(inner, $"{path} {inner.Name}");
             }
         }

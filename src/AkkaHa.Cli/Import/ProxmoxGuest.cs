@@ -191,10 +191,10 @@ internal static class ProxmoxGuest
             yield return ProxmoxDisks.Bus(key) switch
             {
                 "agent" when !value.StartsWith('0') => $"{key}: {value} is not imported; for a health check, "
-                    + "run 'akkaha resource set ID --health guest-agent'.",
+                    + "run 'akkaha set ID --health guest-agent'.",
                 "unused" => $"{key}: {value} is not attached, and is left in place.",
                 "startup" => $"{key}: {value}: only the order is imported; "
-                    + "see 'akkaha resource set ID --start-delay' and '--after'.",
+                    + "see 'akkaha set ID --start-delay' and '--after'.",
                 "parent" =>
                     $"{key}: the snapshot {value} stays in the guest's disks, but AkkaHa cannot roll back to it.",
                 "serial" => $"{key}: the output of the first serial port is logged on the guest's node.",

@@ -51,7 +51,7 @@ internal static partial class ProxmoxHardware
         {
             notes.Add(
                 $"cpu: {model} is a custom Proxmox model; the guest gets this cluster's default. "
-                + "To change it: 'akkaha resource set ID --cpu MODEL'.");
+                + "To change it: 'akkaha set ID --cpu MODEL'.");
             return null;
         }
 

@@ -16,10 +16,20 @@ internal static class ResourceCommands
 {
     public const int DefaultMemoryMib = 512;
 
-    public static Command Create() => new("resource", "List, show and change managed guests.")
+    public static Command Create()
     {
-        AddCommand.Create(), Set(), Remove(), Clear(), ResourceQueries.List(), ResourceQueries.Show(),
-    };
+        var resource = new Command("resource", "List and show managed guests.")
+        {
+            ResourceQueries.List(), ResourceQueries.Show(),
+        };
+        foreach (var spelling in new[] { AddCommand.Create(), Set(), Remove(), Clear() })
+        {
+            spelling.Hidden = true;
+            resource.Add(spelling);
+        }
+
+        return resource;
+    }
 
     public static Command Set()
     {
@@ -40,7 +50,7 @@ internal static class ResourceCommands
         };
         var force = OperatorCommand.ForceOption();
         var wait = new WaitOption();
-        const string Description = "Start or stop a guest, or change its configuration.";
+        const string Description = "Change a guest's configuration or its requested state.";
         var command = OperatorCommand.Create("set", Description, [id], [state, time, within, digest, force], parsed =>
         {
             var resource = Input.Resource(parsed.GetValue(id)!);
@@ -54,7 +64,7 @@ internal static class ResourceCommands
             if (requested is null && !isDefined)
             {
                 throw new FormatException(
-                    "Nothing to set: expected --state or another option. See 'akkaha resource set --help'.");
+                    "Nothing to set: expected --state or another option. See 'akkaha set --help'.");
             }
             var change = options.Read(parsed);
             // Applied to a dummy, so that a bad option is reported before any node is asked.

@@ -29,7 +29,7 @@ internal static class OperatorTransitions
                     : state
                 : new Applied(
                     state,
-                    $"{id}: it already exists with different settings. Run 'akkaha resource set' to change it.");
+                    $"{id}: it already exists with different settings. Run 'akkaha set' to change it.");
         }
 
         if (state.Resources.Values.FirstOrDefault(r => r.Id != id && r.Definition.Uuid == definition.Uuid) is { } twin)

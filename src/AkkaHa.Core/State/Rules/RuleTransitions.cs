@@ -49,7 +49,7 @@ internal static class RuleTransitions
             ? new Applied(
                 state,
                 $"{command.Name}: it is in use by {Few(members)}. "
-                + "Remove them from the group first with 'akkaha resource set ID --group none'.")
+                + "Remove them from the group first with 'akkaha set ID --group none'.")
             : state with { Groups = state.Groups.Remove(command.Name) };
     }
 

@@ -125,7 +125,7 @@ internal sealed class QemuProgram(QemuSettings settings, IToolRunner tools) : IG
     public string? Advice(string lastOutput) =>
         lastOutput.Contains("unsupported machine type", StringComparison.Ordinal)
             ? $"QEMU on {settings.Node} does not support that machine type. Upgrade QEMU, or choose a type from "
-                + $"'{settings.Program} -M help' and run 'akkaha resource set ID --machine TYPE'."
+                + $"'{settings.Program} -M help' and run 'akkaha set ID --machine TYPE'."
         : lastOutput.Contains("acl file", StringComparison.Ordinal)
             ? $"Add the line 'allow BRIDGE' to {BridgeAccess.RulesFile} on {settings.Node}."
         : null;
