@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Api.SignIn;
 using AkkaHa.Devices;
 using AkkaHa.Devices.Linux.Security;
@@ -6,6 +5,7 @@ using AkkaHa.Node;
 using AkkaHa.Node.Diagnostics;
 using AkkaHa.Node.Settings;
 using AkkaHa.Protocol.Operator;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -15,27 +15,35 @@ namespace AkkaHa.Api;
 /// Serves a node's API. It starts after the node has attended to its guests. If it cannot start, the node keeps running
 /// without it.
 /// </summary>
-/// <param name="settings">The node's configuration.</param>
-/// <param name="node">The node's gateway.</param>
-/// <param name="time">The clock.</param>
-[method: EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ApiService(NodeSettings settings, NodeGateway node, TimeProvider time) : BackgroundService
+public sealed class ApiService : BackgroundService
 {
     private static readonly TimeSpan MaxStartDelay = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
-    private readonly ILogger _log = NodeLog.StandardError;
+    private readonly NodeSettings _settings;
+    private readonly NodeGateway _node;
+    private readonly TimeProvider _time;
+    private readonly ILogger _log;
 
-    /// <summary>Creates a service that logs to its host's loggers instead of the console.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public ApiService(NodeSettings settings, NodeGateway node, TimeProvider time, ILoggerFactory loggers)
-        : this(settings, node, time) => _log = node.RecentLog.Beside(loggers, time).CreateLogger<ApiService>();
+    /// <summary>Creates the service for the node that <c>AddAkkaHa</c> has added to the host.</summary>
+    public ApiService(IServiceProvider services)
+        : this(
+            services.GetRequiredService<NodeSettings>(), services.GetRequiredService<NodeGateway>(),
+            services.GetRequiredService<TimeProvider>(), services.GetRequiredService<ILoggerFactory>())
+    {
+    }
+
+    internal ApiService(NodeSettings settings, NodeGateway node, TimeProvider time, ILoggerFactory loggers)
+    {
+        (_settings, _node, _time) = (settings, node, time);
+        _log = node.RecentLog.Beside(loggers, time).CreateLogger<ApiService>();
+    }
 
     /// <inheritdoc />
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        var api = settings.Api;
-        var peers = new LiveList<PeerSettings>(() => (node.Reloaded ?? settings).Nodes.Values);
+        var api = _settings.Api;
+        var peers = new LiveList<PeerSettings>(() => (_node.Reloaded ?? _settings).Nodes.Values);
         if (api is { Socket: null, Listen: null })
             return;
         try
@@ -43,18 +51,18 @@ public sealed class ApiService(NodeSettings settings, NodeGateway node, TimeProv
             var site = api is { Certificate: { } files, Listen: not null }
                 ? new SiteCertificate(files, _log.Warn)
                 : null;
-            _ = site?.FollowAsync(time, stoppingToken);
+            _ = site?.FollowAsync(_time, stoppingToken);
             await WaitForGuests(stoppingToken).ConfigureAwait(false);
-            var gateway = new Gateway(node.AskAsync, node.Record) { Log = _log, AccessList = node.Access };
+            var gateway = new Gateway(_node.AskAsync, _node.Record) { Log = _log, AccessList = _node.Access };
             await using var local = api.Socket is not { } path ? null
                 : await Serve(path, "socket", () => ApiServer.OnSocket(
-                    path, api.Group, UserFile.RoleOf(api.GroupRole) ?? Role.Operator, gateway, time, stoppingToken))
+                    path, api.Group, UserFile.RoleOf(api.GroupRole) ?? Role.Operator, gateway, _time, stoppingToken))
                     .ConfigureAwait(false);
-            await using var network = api.Listen is not { } endpoint || settings.Tls is not { } certificate ? null
+            await using var network = api.Listen is not { } endpoint || _settings.Tls is not { } certificate ? null
                 : await Serve(endpoint.ToString(), "listen", () => ApiServer.OnNetwork(
-                    endpoint, certificate, api.Users, peers, gateway, time, stoppingToken, site))
+                    endpoint, certificate, api.Users, peers, gateway, _time, stoppingToken, site))
                     .ConfigureAwait(false);
-            await Task.Delay(Timeout.InfiniteTimeSpan, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(Timeout.InfiniteTimeSpan, _time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
         {
@@ -74,7 +82,7 @@ public sealed class ApiService(NodeSettings settings, NodeGateway node, TimeProv
             _log.LogError(
                 "{Node} cannot serve its API on {Address}: {Reason}. Guests are not affected. "
                 + "Fix this or change akkaha.api.{Setting}, then restart the daemon.",
-                settings.Node, address, e.Message.TrimEnd('.'), setting);
+                _settings.Node, address, e.Message.TrimEnd('.'), setting);
             return null;
         }
     }
@@ -85,13 +93,13 @@ public sealed class ApiService(NodeSettings settings, NodeGateway node, TimeProv
     /// </summary>
     private async Task WaitForGuests(CancellationToken stop)
     {
-        await node.OpenAsync(stop).ConfigureAwait(false);
-        var began = time.GetTimestamp();
-        while (time.GetElapsedTime(began) < MaxStartDelay)
+        await _node.OpenAsync(stop).ConfigureAwait(false);
+        var began = _time.GetTimestamp();
+        while (_time.GetElapsedTime(began) < MaxStartDelay)
         {
             try
             {
-                var status = await node.AskAsync(StatusRequest.Instance, MaxStartDelay, stop).ConfigureAwait(false);
+                var status = await _node.AskAsync(StatusRequest.Instance, MaxStartDelay, stop).ConfigureAwait(false);
                 if (status is ClusterStatus { IsStale: false })
                     return;
             }
@@ -100,7 +108,7 @@ public sealed class ApiService(NodeSettings settings, NodeGateway node, TimeProv
                 return;
             }
 
-            await Task.Delay(PollInterval, time, stop).ConfigureAwait(false);
+            await Task.Delay(PollInterval, _time, stop).ConfigureAwait(false);
         }
     }
 }

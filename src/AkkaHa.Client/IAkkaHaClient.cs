@@ -26,9 +26,7 @@ public interface IAkkaHaClient
     Task<IReadOnlyList<FoundGuest>> GetFoundAsync(CancellationToken stop = default);
 
     /// <summary>The same, with whether each runs.</summary>
-    /// <exception cref="NotSupportedException">The implementation was written before 0.3.0.</exception>
-    Task<IReadOnlyList<UnmanagedGuest>> GetUnmanagedAsync(CancellationToken stop = default) =>
-        throw new NotSupportedException();
+    Task<IReadOnlyList<UnmanagedGuest>> GetUnmanagedAsync(CancellationToken stop = default);
 
     /// <summary>Makes a guest highly available.</summary>
     Task<Committed> AddResourceAsync(NewResource resource, CancellationToken stop = default);
@@ -95,14 +93,10 @@ public interface IAkkaHaClient
     Task<IReadOnlyList<GuestProtection>> GetProtectionAsync(CancellationToken stop = default);
 
     /// <summary>The cluster's problems, including muted ones.</summary>
-    /// <exception cref="NotSupportedException">The implementation was written before 0.3.0.</exception>
-    Task<IReadOnlyList<ClusterProblem>> GetProblemsAsync(CancellationToken stop = default) =>
-        throw new NotSupportedException();
+    Task<IReadOnlyList<ClusterProblem>> GetProblemsAsync(CancellationToken stop = default);
 
     /// <summary>Mutes a problem, or ends its mute.</summary>
-    /// <exception cref="NotSupportedException">The implementation was written before 0.3.0.</exception>
-    Task<Committed> MuteProblemAsync(ProblemMute mute, CancellationToken stop = default) =>
-        throw new NotSupportedException();
+    Task<Committed> MuteProblemAsync(ProblemMute mute, CancellationToken stop = default);
 
     /// <summary>The checklists of 'akkaha doctor' for the node that answers.</summary>
     Task<IReadOnlyList<ChecklistItem>> GetChecklistAsync(CancellationToken stop = default);
@@ -144,77 +138,47 @@ public interface IAkkaHaClient
     IAsyncEnumerable<Event> FollowEventsAsync(long? since = null, CancellationToken stop = default);
 
     /// <summary>The progress of the cluster shutdown, if there is one.</summary>
-    /// <exception cref="NotSupportedException">The implementation was written before 0.3.0.</exception>
-    Task<ClusterShutdown> GetShutdownAsync(CancellationToken stop = default) =>
-        throw new NotSupportedException();
+    Task<ClusterShutdown> GetShutdownAsync(CancellationToken stop = default);
 
     /// <summary>The timetable that a cluster shutdown would have. Changes nothing.</summary>
-    /// <exception cref="NotSupportedException">The implementation was written before 0.3.0.</exception>
-    Task<ClusterShutdown> PlanShutdownAsync(NewClusterShutdown request, CancellationToken stop = default) =>
-        throw new NotSupportedException();
+    Task<ClusterShutdown> PlanShutdownAsync(NewClusterShutdown request, CancellationToken stop = default);
 
     /// <summary>Stops all guests in reverse order, and optionally the hosts.</summary>
-    /// <exception cref="NotSupportedException">The implementation was written before 0.3.0.</exception>
-    Task<Committed> BeginShutdownAsync(NewClusterShutdown request, CancellationToken stop = default) =>
-        throw new NotSupportedException();
+    Task<Committed> BeginShutdownAsync(NewClusterShutdown request, CancellationToken stop = default);
 
     /// <summary>Cancels the cluster shutdown. The guests start again.</summary>
-    /// <exception cref="NotSupportedException">The implementation was written before 0.3.0.</exception>
-    Task<Committed> CancelShutdownAsync(CancellationToken stop = default) =>
-        throw new NotSupportedException();
+    Task<Committed> CancelShutdownAsync(CancellationToken stop = default);
 
     /// <summary>The cluster's options, and the guests that automatic protection has not added.</summary>
-    /// <exception cref="NotSupportedException">The implementation was written before 0.3.0.</exception>
-    Task<ClusterAutomation> GetOptionsAsync(CancellationToken stop = default) =>
-        throw new NotSupportedException();
+    Task<ClusterAutomation> GetOptionsAsync(CancellationToken stop = default);
 
     /// <summary>Turns admission control or automatic protection on or off.</summary>
-    /// <exception cref="NotSupportedException">The implementation was written before 0.3.0.</exception>
-    Task<Committed> SetOptionsAsync(AutomationChange change, CancellationToken stop = default) =>
-        throw new NotSupportedException();
+    Task<Committed> SetOptionsAsync(AutomationChange change, CancellationToken stop = default);
 
     /// <summary>Changes a guest's definition, even if admission control would refuse it.</summary>
-    /// <exception cref="NotSupportedException">The implementation was written before 0.3.0.</exception>
-    Task<Committed> ForceResourceChangeAsync(string id, Guest guest, long digest, CancellationToken stop = default) =>
-        throw new NotSupportedException();
+    Task<Committed> ForceResourceChangeAsync(string id, Guest guest, long digest, CancellationToken stop = default);
 
     /// <summary>Starts a rehearsal. The index is its report's id; <see cref="StopDrillAsync"/> ends it.</summary>
-    /// <exception cref="NotSupportedException">The implementation was written before 0.3.0.</exception>
-    Task<Committed> BeginRehearsalAsync(NewRehearsal request, CancellationToken stop = default) =>
-        throw new NotSupportedException();
+    Task<Committed> BeginRehearsalAsync(NewRehearsal request, CancellationToken stop = default);
 
     /// <summary>The stored reports of rehearsals, newest first.</summary>
-    /// <exception cref="NotSupportedException">The implementation was written before 0.3.0.</exception>
-    Task<IReadOnlyList<RehearsalReport>> GetRehearsalsAsync(CancellationToken stop = default) =>
-        throw new NotSupportedException();
+    Task<IReadOnlyList<RehearsalReport>> GetRehearsalsAsync(CancellationToken stop = default);
 
     /// <summary>Each guest's predicted recovery time.</summary>
-    /// <exception cref="NotSupportedException">The implementation was written before 0.3.0.</exception>
-    Task<IReadOnlyList<GuestRehearsal>> GetRecoveryTimesAsync(CancellationToken stop = default) =>
-        throw new NotSupportedException();
+    Task<IReadOnlyList<GuestRehearsal>> GetRecoveryTimesAsync(CancellationToken stop = default);
 
     /// <summary>The API tokens, without their secrets.</summary>
-    /// <exception cref="NotSupportedException">The implementation was written before 0.4.0.</exception>
-    Task<IReadOnlyList<TokenInfo>> GetTokensAsync(CancellationToken stop = default) =>
-        throw new NotSupportedException();
+    Task<IReadOnlyList<TokenInfo>> GetTokensAsync(CancellationToken stop = default);
 
     /// <summary>Creates an API token. Only this result has its secret.</summary>
-    /// <exception cref="NotSupportedException">The implementation was written before 0.4.0.</exception>
-    Task<CreatedToken> CreateTokenAsync(NewToken token, CancellationToken stop = default) =>
-        throw new NotSupportedException();
+    Task<CreatedToken> CreateTokenAsync(NewToken token, CancellationToken stop = default);
 
     /// <summary>Revokes an API token on all nodes.</summary>
-    /// <exception cref="NotSupportedException">The implementation was written before 0.4.0.</exception>
-    Task<Committed> RevokeTokenAsync(string name, CancellationToken stop = default) =>
-        throw new NotSupportedException();
+    Task<Committed> RevokeTokenAsync(string name, CancellationToken stop = default);
 
     /// <summary>The certificates of the nodes, and the revocations.</summary>
-    /// <exception cref="NotSupportedException">The implementation was written before 0.4.0.</exception>
-    Task<CertificateList> GetCertificatesAsync(CancellationToken stop = default) =>
-        throw new NotSupportedException();
+    Task<CertificateList> GetCertificatesAsync(CancellationToken stop = default);
 
     /// <summary>Revokes a certificate on all nodes.</summary>
-    /// <exception cref="NotSupportedException">The implementation was written before 0.4.0.</exception>
-    Task<Committed> RevokeCertificateAsync(NewRevocation revocation, CancellationToken stop = default) =>
-        throw new NotSupportedException();
+    Task<Committed> RevokeCertificateAsync(NewRevocation revocation, CancellationToken stop = default);
 }

@@ -196,8 +196,7 @@ public sealed class DeviceFactory(
     public SbdSentry? Sentry(NodeSettings settings, IVmHost vmHost)
     {
         var names = settings.FenceLevels.GetValueOrDefault(settings.Node, []).SelectMany(level => level).ToHashSet();
-        var devices = settings.FenceDevices.Values.OfType<FenceDeviceSettings.Sbd>()
-            .Where(d => names.Contains(d.Name)).Select(d => d.Settings).ToList();
+        var devices = settings.FenceDevices.Values.OfType<SbdSettings>().Where(d => names.Contains(d.Name)).ToList();
         return devices.Count == 0 || settings.Self.IsArbiter
             ? null
             : new SbdSentry(devices, vmHost, new SysRq(settings.SysRqFile), time, text => Log.Warn($"{settings.Node}: {text}"));
@@ -249,11 +248,10 @@ public sealed class DeviceFactory(
     public SharedVolumes SharedVolumes(NodeSettings settings) =>
         new(settings.Storages.Values.Where(s => s.IsOn(settings.Node)).Select(s => s.Definition), tools);
 
-    private IFenceDevice Device(FenceDeviceSettings device, NodeSettings node) =>
-        device.Own?.Create(new(
+    private IFenceDevice Device(IFenceSettings device, NodeSettings node) =>
+        device.Create(new(
             tools, time, node.Hypervisor.RunDirectory, node.Watchdog.Device is null ? null : node.Watchdog.Timeout,
-            HasKernelBootIds: node.BootIdFile == HostFacts.KernelBootIdFile, node.Plugins.Services, node.Node))
-        ?? throw new InvalidOperationException($"The fence device {device.Name} has an unknown type.");
+            HasKernelBootIds: node.BootIdFile == HostFacts.KernelBootIdFile, node.Plugins.Services, node.Node));
 
     internal static string BootDirectoryOf(NodeSettings settings) =>
         BootDirectory.Of(settings.DataDirectory, HostFacts.ReadBootId(settings.BootIdFile));

@@ -35,8 +35,8 @@ public sealed class PluginBoundaryTests
     [
         // The registration.
         "Node/Embedding/Plugins.cs",
-        // Released types.
-        "Node/Settings/HypervisorSettings.cs", "Node/Settings/FenceDeviceSettings.cs", "Cluster/Fencing/SentryActor.cs",
+        // A node watches its own SBD mailboxes.
+        "Node/DeviceFactory.cs", "Cluster/Fencing/SentryActor.cs",
         // Released commands.
         "Cli/Commands/Proxmox/", "Cli/Import/", "Cli/Commands/Guests/ImportCommand.cs",
         "Cli/Commands/Guests/GuardCommand.cs", "Cli/Commands/Guests/ConsoleCommand.cs",

@@ -131,7 +131,7 @@ internal sealed record JoinRequest(NodeName Node, string? Address, string? Fqdn,
 
     private async Task<string> BmcEntries(NodeSettings cluster, string address)
     {
-        var model = cluster.FenceDevices.Values.FirstOrDefault(device => device.Own is { HasBmcLogin: true })
+        var model = cluster.FenceDevices.Values.FirstOrDefault(device => device.HasBmcLogin)
             ?? throw new FormatException("--bmc copies the login of another BMC, and the cluster has none. "
                 + "Join without it, then add the device with 'akkaha config edit'.");
         var values = SettingsDiff.Values(cluster);

@@ -41,7 +41,7 @@ internal sealed class Checklist(NodeSettings settings, IToolRunner tools, TimePr
                     : "none is configured, so failover needs an operator if the fence device fails",
                 "Load the driver (iTCO_wdt, ipmi_watchdog), and set akkaha.watchdog.device = /dev/watchdog"),
             VirtualizationCheck.Judge(
-                settings.DefaultDriver, settings.Hypervisor.Accelerator, settings.Self.IsArbiter, HostFacts.HasKvm),
+                settings.DefaultDriver, settings.Accelerator, settings.Self.IsArbiter, HostFacts.HasKvm),
             new("Redundant cluster links",
                 settings.Nodes.Values.All(n => n.SecondAddress is not null) ? null : "one switch failure loses quorum",
                 "Give every node a second-address on another switch"),

@@ -153,8 +153,7 @@ public sealed class NodeCheck(NodeSettings settings, DeviceFactory devices, IToo
     }
 
     private string? Accelerator() =>
-        settings is { DefaultDriver.Acceleration: Acceleration.NodeSetting, Hypervisor.Accelerator: "kvm" }
-        && !HostFacts.HasKvm
+        settings.Accelerator == "kvm" && !HostFacts.HasKvm
         ? "akkaha.hypervisor.qemu.accelerator is kvm, but this host has no /dev/kvm, so guests cannot start here. "
             + "Enable hardware virtualization (VT-x, AMD-V) in the host's firmware."
         : null;

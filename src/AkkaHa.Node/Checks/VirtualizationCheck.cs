@@ -6,7 +6,7 @@ namespace AkkaHa.Node.Checks;
 /// <summary>The checklist's entry for hardware virtualization.</summary>
 internal static class VirtualizationCheck
 {
-    public static ReadinessPoint Judge(DriverType driver, string accelerator, bool isArbiter, bool hasKvm)
+    public static ReadinessPoint Judge(DriverType driver, string? accelerator, bool isArbiter, bool hasKvm)
     {
         const string EnableKvm = "Enable VT-x or AMD-V in the firmware";
         const string SelectKvm = "Set akkaha.hypervisor.qemu.accelerator = kvm on every node, then restart the guests";

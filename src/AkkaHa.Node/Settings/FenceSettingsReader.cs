@@ -8,28 +8,28 @@ namespace AkkaHa.Node.Settings;
 /// <summary>Reads <c>akkaha.fencing</c>.</summary>
 internal static class FenceSettingsReader
 {
-    public static FenceDeviceSettings Device(DeviceEntry entry, IReadOnlyList<FenceDeviceType> types)
+    public static IFenceSettings Device(DeviceEntry entry, IReadOnlyList<FenceDeviceType> types)
     {
         var name = entry.Section.Choice("type", [.. types.Select(type => type.Name)]);
         var device = types.First(type => type.Name == name).Read(entry);
         // Devices of different types may share a template, so each accepts the keys of all types.
         entry.Section.Allow(types.SelectMany(type => type.Keys).Concat(DeviceEntry.TimingKeys));
-        return FenceDeviceSettings.Of(device);
+        return device;
     }
 
     /// <summary>The addresses of each node's devices, for those that have one.</summary>
     public static ImmutableList<FenceAddress> Addresses(
         IReadOnlyDictionary<NodeName, ImmutableList<ImmutableList<string>>> levels,
-        IReadOnlyDictionary<string, FenceDeviceSettings> devices) =>
+        IReadOnlyDictionary<string, IFenceSettings> devices) =>
         [.. from node in levels
             from device in node.Value.SelectMany(level => level).Distinct()
-            let target = devices[device].Own?.AddressOf(node.Key)
+            let target = devices[device].AddressOf(node.Key)
             where target is not null
             select target];
 
     public static ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<string>>> Levels(
         Section fencing, ImmutableSortedDictionary<NodeName, PeerSettings> nodes,
-        ImmutableSortedDictionary<string, FenceDeviceSettings> devices)
+        ImmutableSortedDictionary<string, IFenceSettings> devices)
     {
         var levels = ImmutableSortedDictionary.CreateBuilder<NodeName, ImmutableList<ImmutableList<string>>>();
         foreach (var (key, value) in fencing.Values("nodes"))
@@ -54,7 +54,7 @@ internal static class FenceSettingsReader
     }
 
     private static ImmutableList<ImmutableList<string>> LevelsOf(
-        Section fencing, string node, HoconValue value, ImmutableSortedDictionary<string, FenceDeviceSettings> devices)
+        Section fencing, string node, HoconValue value, ImmutableSortedDictionary<string, IFenceSettings> devices)
     {
         try
         {

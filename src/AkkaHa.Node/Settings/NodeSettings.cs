@@ -197,7 +197,7 @@ public sealed record NodeSettings
     public ProbeSettings StorageProbing { get; init; } = new();
 
     /// <summary>The fence devices by name.</summary>
-    public required ImmutableSortedDictionary<string, FenceDeviceSettings> FenceDevices { get; init; }
+    public required ImmutableSortedDictionary<string, IFenceSettings> FenceDevices { get; init; }
 
     /// <summary>The names of each node's fence devices, by level.</summary>
     public required ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<string>>> FenceLevels { get; init; }
@@ -298,6 +298,8 @@ public sealed record NodeSettings
     internal IEnumerable<DriverType> OwnDrivers =>
         Plugins.Drivers.Where(driver => !Self.IsArbiter && Hypervisor.Has(driver.Name));
 
+    internal string? Accelerator => DefaultDriver.AcceleratorOf(ForDrivers);
+
     internal DriverNode ForDrivers => new(
         Node, DataDirectory, Hypervisor.RunDirectory, DefaultDriver, Hypervisor.Options, Network.Migration,
         Hypervisor.MigrationTlsFolder, HasLockingDriver: LockingDriver is not null)
@@ -311,16 +313,16 @@ public sealed record NodeSettings
             .Append(Api.Group is null ? null : Api.Socket).OfType<string>();
 
     /// <summary>The devices that fence this node.</summary>
-    internal IEnumerable<(string Name, IFenceSettings? Settings)> OwnFenceDevices =>
-        FenceLevels.GetValueOrDefault(Node, []).SelectMany(level => level, (_, name) => (name, FenceDevices[name].Own));
+    internal IEnumerable<(string Name, IFenceSettings Settings)> OwnFenceDevices =>
+        FenceLevels.GetValueOrDefault(Node, []).SelectMany(level => level, (_, name) => (name, FenceDevices[name]));
 
     /// <inheritdoc cref="Core.Decisions.ManagerSettings.FabricDevices" />
     internal ImmutableSortedSet<string> FabricDevices =>
-        [.. FenceDevices.Where(device => device.Value.Own is { MayOnlyCutStorage: true }).Select(device => device.Key)];
+        [.. FenceDevices.Where(device => device.Value.MayOnlyCutStorage).Select(device => device.Key)];
 
     /// <inheritdoc cref="Core.Decisions.ManagerSettings.ReservationDevices" />
     internal ImmutableSortedSet<string> ReservationDevices =>
-        [.. FenceDevices.Where(device => device.Value.Own is { IsReservation: true }).Select(device => device.Key)];
+        [.. FenceDevices.Where(device => device.Value.IsReservation).Select(device => device.Key)];
 
     /// <summary>A driver whose guests always lock their images; null if there is none.</summary>
     internal string? LockingDriver => Drivers.FirstOrDefault(driver => driver.AlwaysLocksImages)?.Name;

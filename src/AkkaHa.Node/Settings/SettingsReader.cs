@@ -211,14 +211,15 @@ public static class SettingsReader
         var additional = AdditionalTypes(section, type, plugins);
         var migration = section.Child("migration");
         var isTlsAuto = migration.Text("tls") == "auto";
-        var common = new HypervisorSettings(type, RunDirectory(section), "", "", "", AllowHostCache: false)
+        var common = new HypervisorSettings(type, RunDirectory(section))
         {
             AdditionalTypes = [.. additional.Union(custom).Except([type])],
             Migration = Migration(migration),
             MigrationTlsFolder = isTlsAuto || migration.IsOff("tls") ? null : migration.Text("tls"),
             IsMigrationTlsAuto = isTlsAuto,
         };
-        return plugins.Drivers.Aggregate(common, (read, driver) => read.With(driver.Read(section, common.Types)));
+        var options = plugins.Drivers.Select(driver => driver.Read(section, common.Types));
+        return common with { Options = [.. options.OfType<object>()] };
     }
 
     private static ImmutableList<string> AdditionalTypes(Section section, string type, Plugins plugins)

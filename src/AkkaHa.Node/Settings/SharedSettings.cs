@@ -26,7 +26,7 @@ internal static class SharedSettings
         foreach (var (node, levels) in settings.FenceLevels)
         {
             var addresses = levels.SelectMany(level => level).Distinct()
-                .Select(device => settings.FenceDevices[device].Own?.Describe(node))
+                .Select(device => settings.FenceDevices[device].Describe(node))
                 .OfType<string>().Order(StringComparer.Ordinal).ToList();
             if (addresses.Count > 0)
                 values[Agreement.FencingKey + node] = string.Join(Agreement.WaysSeparator, addresses);

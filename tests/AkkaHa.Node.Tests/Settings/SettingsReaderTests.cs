@@ -1,6 +1,15 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Node;
+using AkkaHa.Devices.Drivers.Commands;
+using AkkaHa.Devices.Drivers.Libvirt;
 using AkkaHa.Devices.Drivers.Proxmox;
+using AkkaHa.Devices.Drivers.Qemu;
+using AkkaHa.Devices.Fencing.Agents;
+using AkkaHa.Devices.Fencing.Exec;
+using AkkaHa.Devices.Fencing.Ipmi;
+using AkkaHa.Devices.Fencing.Manual;
+using AkkaHa.Devices.Fencing.Sbd;
+using AkkaHa.Devices.Fencing.Ssh;
 using AkkaHa.Node.Hocon;
 using AkkaHa.Node.Settings;
 
@@ -51,11 +60,11 @@ public sealed class SettingsReaderTests : IDisposable
         Assert.Equal(4401, settings.Nodes[new NodeName("pve3")].Port);
         Assert.Equal(TimeSpan.FromSeconds(2), settings.Timing.StableAfter);
         Assert.Equal(Devices.Linux.Host.HostFacts.GuestMemoryMib(), settings.GuestMemoryMib);
-        Assert.Equal(Devices.Linux.Host.HostFacts.Accelerator, settings.Hypervisor.Accelerator);
+        Assert.Equal(Devices.Linux.Host.HostFacts.Accelerator, settings.Accelerator);
         Assert.Equal("qemu", settings.Hypervisor.Type);
         Assert.Equal([["bmc1"], ["bmc1", "script"]], settings.FenceLevels[new NodeName("pve1")].Select(l => l.ToArray()));
-        Assert.True(Assert.IsType<FenceDeviceSettings.Exec>(settings.FenceDevices["script"]).Settings.ProvesOff);
-        Assert.Equal(TimeSpan.FromSeconds(7), Assert.IsType<FenceDeviceSettings.Ipmi>(settings.FenceDevices["bmc1"]).Settings.Timing.Deadline);
+        Assert.True(Assert.IsType<ExecSettings>(settings.FenceDevices["script"]).ProvesOff);
+        Assert.Equal(TimeSpan.FromSeconds(7), Assert.IsType<IpmiSettings>(settings.FenceDevices["bmc1"]).Timing.Deadline);
     }
 
     [Theory]
@@ -73,7 +82,7 @@ public sealed class SettingsReaderTests : IDisposable
     {
         var settings = Read(Good.Replace("timeout = 7s", "timeout = 7s" + key, StringComparison.Ordinal));
 
-        var bmc = Assert.IsType<FenceDeviceSettings.Ipmi>(settings.FenceDevices["bmc1"]).Settings;
+        var bmc = Assert.IsType<IpmiSettings>(settings.FenceDevices["bmc1"]);
         Assert.Equal(first, bmc.Cipher);
         Assert.Equal(detects, bmc.DetectsCipher);
     }
@@ -295,21 +304,21 @@ public sealed class SettingsReaderTests : IDisposable
             }
             """);
 
-        var agent = Assert.IsType<FenceDeviceSettings.Agent>(settings.FenceDevices["pdu"]).Settings;
+        var agent = Assert.IsType<AgentSettings>(settings.FenceDevices["pdu"]);
         Assert.Equal(("fence_apc_snmp", "1", "/etc/akkaha/pdu", "4"), (agent.Agent, agent.Parameters["snmp_version"], agent.SecretFiles["password"], agent.Plugs[new NodeName("pve2")]));
         Assert.Equal(TimeSpan.FromSeconds(9), agent.Timing.CallTimeout);
-        var sbd = Assert.IsType<FenceDeviceSettings.Sbd>(settings.FenceDevices["poison"]).Settings;
+        var sbd = Assert.IsType<SbdSettings>(settings.FenceDevices["poison"]);
         Assert.Equal((SbdCommand.Reset, 2, new NodeName("pve1")), (sbd.FenceCommand, sbd.Majority, sbd.Self));
-        Assert.Equal("10.0.0.1", Assert.IsType<FenceDeviceSettings.Ssh>(settings.FenceDevices["shell"]).Settings.Hosts[new NodeName("pve1")]);
-        Assert.Equal(5, Assert.IsType<FenceDeviceSettings.Ipmi>(settings.FenceDevices["bmc"]).Settings.PacketRetries);
-        Assert.IsType<FenceDeviceSettings.Manual>(settings.FenceDevices["staff"]);
+        Assert.Equal("10.0.0.1", Assert.IsType<SshSettings>(settings.FenceDevices["shell"]).Hosts[new NodeName("pve1")]);
+        Assert.Equal(5, Assert.IsType<IpmiSettings>(settings.FenceDevices["bmc"]).PacketRetries);
+        Assert.IsType<ManualSettings>(settings.FenceDevices["staff"]);
     }
 
     [Theory]
     [InlineData("", null)]
     [InlineData("akkaha.hypervisor.qemu.cpu = EPYC", "EPYC")]
     public void The_CPU_of_new_guests_is_automatic_or_named(string line, string? model) =>
-        Assert.Equal(model, Read($"{Good}\n{line}").Hypervisor.Cpu);
+        Assert.Equal(model, Read($"{Good}\n{line}").ForDrivers.Options<QemuDriverOptions>().Cpu);
 
     [Fact]
     public void Power_on_after_fencing_is_set_globally_or_per_node()
@@ -318,7 +327,7 @@ public sealed class SettingsReaderTests : IDisposable
         var settings = Read(Good + "\nakkaha { fencing { after-fence = on, devices.bmc1 { delay = 1s, random-delay = 3s } }, nodes.pve1.after-fence = off }");
         Assert.DoesNotContain(new NodeName("pve1"), settings.SwitchedOnAgain);
         Assert.Contains(new NodeName("pve2"), settings.SwitchedOnAgain);
-        var timing = Assert.IsType<FenceDeviceSettings.Ipmi>(settings.FenceDevices["bmc1"]).Settings.Timing;
+        var timing = Assert.IsType<IpmiSettings>(settings.FenceDevices["bmc1"]).Timing;
         Assert.Equal((TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(3)), (timing.Delay, timing.RandomDelay));
     }
 
@@ -326,16 +335,18 @@ public sealed class SettingsReaderTests : IDisposable
     public void Libvirt_guests_migrate_live_once_the_migration_URI_is_set()
     {
         const string Section = "\nakkaha.hypervisor.libvirt.migration-uri = ";
-        Assert.Null(Read(Good).Hypervisor.LibvirtMigrationUri);
-        Assert.Equal("qemu+tls://{host}/system", Read(Good + Section + "\"qemu+tls://{host}/system\"").Hypervisor.LibvirtMigrationUri);
+        Assert.Null(Read(Good).ForDrivers.Options<LibvirtOptions>().MigrationUri);
+        Assert.Equal("qemu+tls://{host}/system", Read(Good + Section + "\"qemu+tls://{host}/system\"").ForDrivers.Options<LibvirtOptions>().MigrationUri);
         Assert.Contains("qemu+ssh://root@{host}/system", Assert.Throws<SettingsException>(() => Read(Good + Section + "\"qemu:///system\"")).Message, StringComparison.Ordinal);
     }
 
     [Fact]
     public void Guests_can_be_run_by_own_commands_or_an_OCF_agent()
     {
-        var exec = Read(Good + "\nakkaha.hypervisor { type = exec, exec.command = [/usr/local/bin/guest, -v] }").Hypervisor;
-        var ocf = Read(Good + "\nakkaha.hypervisor { type = ocf, ocf { agent = /a/VirtualDomain, parameters { config = \"/etc/{name}.xml\" } } }").Hypervisor;
+        var exec = Read(Good + "\nakkaha.hypervisor { type = exec, exec.command = [/usr/local/bin/guest, -v] }")
+            .ForDrivers.Options<CommandOptions>();
+        var ocf = Read(Good + "\nakkaha.hypervisor { type = ocf, ocf { agent = /a/VirtualDomain, parameters { config = \"/etc/{name}.xml\" } } }")
+            .ForDrivers.Options<CommandOptions>();
 
         Assert.Equal(["/usr/local/bin/guest", "-v"], exec.Command);
         Assert.Equal(("/a/VirtualDomain", "/etc/{name}.xml"), (ocf.Command[0], ocf.Parameters["config"]));

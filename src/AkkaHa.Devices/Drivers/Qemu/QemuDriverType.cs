@@ -28,6 +28,8 @@ internal sealed class QemuDriverType : DriverType
     /// <summary>QEMU has no limit of its own, and its guests need as long as they would under libvirt.</summary>
     public override TimeSpan StopTimeout => TimeSpan.FromMinutes(5);
 
+    public override string AcceleratorOf(DriverNode node) => node.Options<QemuDriverOptions>().Accelerator;
+
     public override object Read(ISettingsSection section, IEnumerable<string> types)
     {
         var qemu = section.Child("qemu");
