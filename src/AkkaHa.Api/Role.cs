@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace AkkaHa.Api;
 
 /// <summary>What a caller may do through the API. Each role includes those before it.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum Role
+internal enum Role
 {
     /// <summary>Has read-only access.</summary>
     Viewer,

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Akka.Actor;
 using AkkaHa.Cluster.ConfigSync;
 using AkkaHa.Cluster.Credentials;
@@ -36,8 +35,7 @@ namespace AkkaHa.Cluster;
 /// What a node provides to its actors: its identity, its peers, its devices and its settings. Each incarnation of the
 /// actor system has its own context, from which every actor is given the parts that it needs.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record NodeContext
+internal sealed record NodeContext
 {
     /// <summary>Supplies the properties that can change while the node runs; null if none does.</summary>
     public Func<NodeContext>? Reloaded { get; init; }
@@ -296,8 +294,7 @@ public sealed record NodeContext
 /// <param name="FenceTestInterval">How often the fence devices are tested automatically.</param>
 /// <param name="StatusTimeout">How long a node waits for the CRM's status before it answers from its replica.</param>
 /// <param name="ResignAfter">How long a CRM may go without a majority round before it resigns.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ClusterTimes(
+internal sealed record ClusterTimes(
     TimeSpan CrmTick,
     TimeSpan ReportInterval,
     TimeSpan OrderRetry,

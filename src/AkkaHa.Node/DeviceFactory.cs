@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using System.Security.Cryptography;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
@@ -7,6 +6,7 @@ using AkkaHa.Devices.Drills;
 using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Events;
 using AkkaHa.Devices.Fencing;
+using AkkaHa.Devices.Fencing.Sbd;
 using AkkaHa.Devices.Health;
 using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Hypervisors;
@@ -28,8 +28,7 @@ namespace AkkaHa.Node;
 /// <param name="tools">Runs external programs.</param>
 /// <param name="embeddedGuest">The command that runs a guest of the embedded driver; null if there is none.</param>
 /// <param name="watchdogFeeder">The command that runs the watchdog feeder; null if there is none.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class DeviceFactory(
+internal sealed class DeviceFactory(
     TimeProvider time, IToolRunner tools, IReadOnlyList<string>? embeddedGuest = null, IReadOnlyList<string>? watchdogFeeder = null)
 {
     // A multi-terabyte image has many tables to check, and the caller can wait.

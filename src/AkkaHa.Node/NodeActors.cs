@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Akka.Actor;
 using Akka.Cluster.Tools.Client;
 using Akka.Cluster.Tools.Singleton;
@@ -13,8 +12,7 @@ using AkkaHa.Cluster.Lrm;
 namespace AkkaHa.Node;
 
 /// <summary>Starts the top-level actors of a node in an actor system.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class NodeActors
+internal static class NodeActors
 {
     /// <summary>
     /// Epochs exclude a second CRM, so the singleton needs no removal margin. Zero would fall back to the resolver's

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using System.Globalization;
 using System.Security.Cryptography;
 using Akka.Actor;
@@ -55,8 +54,7 @@ namespace AkkaHa.Node;
 /// Runs a node. It owns the VM host for the life of the process, and runs one actor system (an incarnation) at a time.
 /// An incarnation terminates when it is downed, quarantined or too long without quorum; the next one rejoins.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class NodeDaemon
+internal sealed class NodeDaemon
 {
     private static readonly TimeSpan IncarnationPause = TimeSpan.FromMilliseconds(300);
     private static readonly TimeSpan HypervisorPause = TimeSpan.FromSeconds(5);

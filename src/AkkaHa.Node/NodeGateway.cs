@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Akka.Actor;
 using AkkaHa.Cluster;
 using AkkaHa.Cluster.Events;
@@ -11,8 +10,7 @@ using AkkaCluster = Akka.Cluster.Cluster;
 namespace AkkaHa.Node;
 
 /// <summary>The in-process entry point to a node. It stays valid when the actor system is replaced.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class NodeGateway
+internal sealed class NodeGateway
 {
     private readonly Lock _lock = new();
     private TaskCompletionSource<ActorSystem> _system = new(TaskCreationOptions.RunContinuationsAsynchronously);

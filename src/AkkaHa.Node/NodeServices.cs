@@ -12,9 +12,8 @@ namespace AkkaHa.Node;
 public static class NodeServices
 {
     /// <summary>
-    /// Adds a node that runs as long as the host. It uses any <see cref="TimeProvider"/>, <see cref="IToolRunner"/> and
-    /// <see cref="DeviceFactory"/> already registered. A node with a watchdog needs a factory that has the feeder's
-    /// command.
+    /// Adds a node that runs as long as the host. It uses any <see cref="TimeProvider"/> and
+    /// <see cref="IToolRunner"/> already registered.
     /// </summary>
     /// <param name="services">The services of the host.</param>
     /// <param name="file">The node's HOCON file.</param>

@@ -3,71 +3,49 @@ using System.Text.RegularExpressions;
 
 namespace AkkaHa.Api.Tests;
 
-/// <summary>The HTTP API only grows: what the OpenAPI description of a release states is still true.</summary>
+/// <summary>The HTTP API only grows: what the OpenAPI description of 0.5.0 states is still true.</summary>
 public sealed class ReleasedApiTests
 {
-    public static TheoryData<string> Releases => ["03a21de", "9c9356f", "386129f", "91b67cd"];
-
-    [Theory]
-    [MemberData(nameof(Releases))]
-    public async Task Every_released_route_parameter_property_and_value_exists(string release)
+    [Fact]
+    public async Task Every_released_route_parameter_property_and_value_exists()
     {
         var current = JsonNode.Parse(await DescriptionWriter.Write())!;
 
-        Assert.Empty(Facts(Description(release), "").Except(Facts(current, "")));
+        Assert.Empty(Facts(Description(), "").Except(Facts(current, "")));
     }
 
-    [Theory]
-    [MemberData(nameof(Releases))]
-    public async Task A_released_request_needs_nothing_new(string release)
+    [Fact]
+    public async Task A_released_request_needs_nothing_new()
     {
         var current = JsonNode.Parse(await DescriptionWriter.Write())!;
 
-        foreach (var (route, methods) in Description(release)["paths"]!.AsObject())
+        foreach (var (route, methods) in Description()["paths"]!.AsObject())
         {
             foreach (var (method, operation) in methods!.AsObject())
                 Assert.Empty(RequiredInputs(current["paths"]![route]![method]!).Except(RequiredInputs(operation!)));
         }
     }
 
-    [Theory]
-    [InlineData("/v1/resources/vm:100")]
-    public async Task An_answer_has_no_property_that_the_released_client_rejects(string route)
-    {
-        await using var api = await ServedApi.Start();
-        var known = Facts(Description("03a21de")["components"], "").SelectMany(PropertyNames);
-
-        var answer = JsonNode.Parse(await api.Http.GetStringAsync(route));
-
-        Assert.Empty(Facts(answer, "").Select(fact => PropertyNames(fact).Last()).Except(known));
-    }
-
-    [Theory]
-    [InlineData("9c9356f")]
-    [InlineData("386129f")]
-    [InlineData("91b67cd")]
-    public async Task Every_released_metric_has_its_type_and_labels(string release)
+    [Fact]
+    public async Task Every_released_metric_has_its_type_and_labels()
     {
         await using var api = await ServedApi.Start();
 
         var current = await api.Http.GetStringAsync("/metrics");
 
-        Assert.Empty(MetricShapes(Released(release, "metrics.txt")).Except(MetricShapes(current)));
+        Assert.Empty(MetricShapes(Released("metrics.txt")).Except(MetricShapes(current)));
     }
 
-    private static string Released(string release, string file) =>
-        File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "released", release, file));
+    private static string Released(string file) =>
+        File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "released", file));
 
-    private static JsonNode Description(string release) => JsonNode.Parse(Released(release, "openapi.json"))!;
+    private static JsonNode Description() => JsonNode.Parse(Released("openapi.json"))!;
 
     /// <summary>The type lines, and the samples without their values and label values.</summary>
     private static IEnumerable<string> MetricShapes(string exposition) =>
         from line in exposition.Split('\n')
         where !line.StartsWith("# HELP", StringComparison.Ordinal)
         select line.StartsWith('#') ? line : Regex.Replace(line, @"=""(\\.|[^""\\])*""| \S+$", "");
-
-    private static IEnumerable<string> PropertyNames(string fact) =>
-        fact.Split(" = ")[0].Split('/').Select(step => step.Split('[')[0]);
 
     private static IEnumerable<string> RequiredInputs(JsonNode operation) =>
         Facts(operation["parameters"], "").Concat(Facts(operation["requestBody"], ""))

@@ -39,14 +39,10 @@ public sealed class ReleasedCommandsTests : IDisposable
         }
     }
 
-    [Theory]
-    [InlineData("03a21de")]
-    [InlineData("9c9356f")]
-    [InlineData("386129f")]
-    [InlineData("91b67cd")]
-    public async Task Every_released_command_and_option_exists(string release)
+    [Fact]
+    public async Task Every_released_command_and_option_exists()
     {
-        var released = File.ReadLines(Path.Combine(AppContext.BaseDirectory, "released", release, "commands.txt"));
+        var released = File.ReadLines(Path.Combine(AppContext.BaseDirectory, "released", "commands.txt"));
         // The simulation cannot be loaded into this process.
         var help = await Akkaha.Run(_scratch.Folder, "simulate", "--help");
         var simulate = Regex.Matches(help.Output, @"^  (--[a-z-]+)", RegexOptions.Multiline);

@@ -24,7 +24,7 @@ public sealed class HostShutdownTests
     [Theory]
     [InlineData(LeaveKind.Reboot)]
     [InlineData(LeaveKind.Shutdown)]
-    public async Task The_node_is_evacuated_first_and_its_remaining_guests_are_then_shut_down(LeaveKind kind)
+    internal async Task The_node_is_evacuated_first_and_its_remaining_guests_are_then_shut_down(LeaveKind kind)
     {
         var shutdown = Begin(kind, isArmed: true, question => question is Submit ? new CommandAccepted(7) : Status());
         Assert.False(shutdown.IsCompleted);

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.State;
 using AkkaHa.Protocol.ConfigSync;
 using AkkaHa.Protocol.Operator;
@@ -9,8 +8,7 @@ namespace AkkaHa.Cluster.ConfigSync;
 /// <summary>
 /// A node's configuration files. Call the methods through <see cref="RunAsync"/>: they block and throw.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IConfigStore
+internal interface IConfigStore
 {
     /// <summary>Runs file operations outside the calling actor, one at a time.</summary>
     Task<T> RunAsync<T>(Func<T> work);
@@ -44,12 +42,10 @@ public interface IConfigStore
 }
 
 /// <summary>The digests to compare with other nodes, and what is out of date on this one.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ConfigScan(ConfigGossip Gossip, ImmutableList<string> Problems);
+internal sealed record ConfigScan(ConfigGossip Gossip, ImmutableList<string> Problems);
 
 /// <summary>New shared files, with the revision that they were derived from.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ConfigProposal(ConfigRevision Base, ImmutableList<ConfigFile> Files, ConfigChange Change);
+internal sealed record ConfigProposal(ConfigRevision Base, ImmutableList<ConfigFile> Files, ConfigChange Change);
 
 /// <summary>Published on the event stream after the reloadable properties of the node's context have changed.</summary>
 internal sealed record SettingsReloaded(bool HasNewFenceDevices);

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Akka.Actor;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
@@ -7,8 +6,7 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Cluster.Downing;
 
 /// <summary>Asks for the status of this node's split-brain resolver.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ResolverStatusRequest : INoSerializationVerificationNeeded
+internal sealed record ResolverStatusRequest : INoSerializationVerificationNeeded
 {
     /// <summary>The only instance.</summary>
     public static ResolverStatusRequest Instance { get; } = new();
@@ -16,8 +14,7 @@ public sealed record ResolverStatusRequest : INoSerializationVerificationNeeded
 
 /// <summary>The status of the split-brain resolver.</summary>
 /// <param name="Verdict">The result of its last check, as a phrase.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ResolverStatus(string Verdict) : INoSerializationVerificationNeeded;
+internal sealed record ResolverStatus(string Verdict) : INoSerializationVerificationNeeded;
 
 /// <summary>Published locally with all silent members whose power some member has read as off.</summary>
 internal sealed record MembersWithoutPower(ImmutableSortedSet<Peer> Members) : INoSerializationVerificationNeeded;

@@ -5,7 +5,6 @@ using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.Resources;
 using AkkaHa.Devices.Drivers;
-using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Drivers;

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Disks;
@@ -18,8 +17,7 @@ namespace AkkaHa.Cluster.Drivers;
 /// <param name="Ask">Sends an operator's message to its gateway.</param>
 /// <param name="Record">Records an event.</param>
 /// <param name="Time">The clock.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DriverContext(
+internal sealed record DriverContext(
     NodeName Self,
     IReadOnlyCollection<StorageDefinition> Storages,
     Func<object, TimeSpan, CancellationToken, Task<object>> Ask,

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Akka.Actor;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Model;
@@ -13,8 +12,7 @@ namespace AkkaHa.Cluster.Events;
 /// that it cannot monitor.
 /// </summary>
 /// <param name="look">Runs the periodic checks, which may be slow. Returns one sentence per concern.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Concerns(Func<IReadOnlyList<string>> look)
+internal sealed class Concerns(Func<IReadOnlyList<string>> look)
 {
     private volatile ImmutableList<string> _now = [];
 

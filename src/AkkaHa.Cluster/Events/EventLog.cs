@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Akka.Actor;
 using Akka.Event;
 using AkkaHa.Core.Model;
@@ -15,8 +14,7 @@ namespace AkkaHa.Cluster.Events;
 /// <param name="Subject">The node or resource it is about.</param>
 /// <param name="Text">What happened, as a sentence.</param>
 /// <param name="Epoch">The CRM's epoch, if a CRM reports the event.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RecordEvent(string Kind, string Subject, string Text, Epoch Epoch = default)
+internal sealed record RecordEvent(string Kind, string Subject, string Text, Epoch Epoch = default)
 {
     /// <summary>The operator who caused the event; empty if HA acted by itself.</summary>
     public string By { get; init; } = "";

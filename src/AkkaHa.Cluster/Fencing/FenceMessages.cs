@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.Nodes;
@@ -24,8 +23,7 @@ internal sealed record OpenFences(ImmutableList<FenceTask> Open, Epoch Epoch, Ti
 
 /// <summary>A power request was completed or abandoned. The CRM commits the result.</summary>
 /// <param name="Result">The outcome.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PowerEnded(PowerResult Result)
+internal sealed record PowerEnded(PowerResult Result)
 {
     internal bool HasFailed { get; init; }
 }

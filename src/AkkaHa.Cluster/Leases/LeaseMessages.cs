@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Akka.Actor;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
@@ -31,10 +30,8 @@ internal sealed record FreshLease(ResourceId Id, Token Token, Epoch Promised, st
 
 /// <summary>Asks for a lease that is long enough to restart the daemon while guests keep running.</summary>
 /// <param name="Terms">The terms that set its duration, as recorded by the node's next admission.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RestartLeaseRequest(LeaseTerms Terms) : INoSerializationVerificationNeeded;
+internal sealed record RestartLeaseRequest(LeaseTerms Terms) : INoSerializationVerificationNeeded;
 
 /// <summary>The restart lease is held.</summary>
 /// <param name="Until">When it expires, on CLOCK_BOOTTIME.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RestartLease(TimeSpan Until) : INoSerializationVerificationNeeded;
+internal sealed record RestartLease(TimeSpan Until) : INoSerializationVerificationNeeded;

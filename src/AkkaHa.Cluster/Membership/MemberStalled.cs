@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Akka.Actor;
 
 namespace AkkaHa.Cluster.Membership;
@@ -8,5 +7,4 @@ namespace AkkaHa.Cluster.Membership;
 /// formation are missing.
 /// </summary>
 /// <param name="Member">Its address.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MemberStalled(Address Member) : INoSerializationVerificationNeeded;
+internal sealed record MemberStalled(Address Member) : INoSerializationVerificationNeeded;

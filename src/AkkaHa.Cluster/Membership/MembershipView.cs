@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Model;
 
@@ -17,8 +16,7 @@ internal sealed record WatchMembership
 /// <param name="Members">The nodes that are up.</param>
 /// <param name="Unreachable">The members that this node cannot reach, whether or not others can.</param>
 /// <param name="Absences">What is known about former members.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MembershipView(
+internal sealed record MembershipView(
     ImmutableSortedSet<NodeName> Members,
     ImmutableSortedSet<NodeName> Unreachable,
     ImmutableSortedDictionary<NodeName, Absence> Absences)

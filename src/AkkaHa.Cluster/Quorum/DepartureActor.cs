@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Akka.Actor;
 using Akka.Event;
 using AkkaHa.Cluster.Membership;
@@ -14,13 +13,11 @@ namespace AkkaHa.Cluster.Quorum;
 /// <summary>Asks when this node's stopping daemon may exit. The reply is a <see cref="MayDepart"/>.</summary>
 /// <param name="IsLogged">Whether the log will record the departure, as a restart lease or a clean leave.</param>
 /// <param name="Patience">The longest time that the daemon can wait for other nodes.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DepartureRequest(bool IsLogged, TimeSpan Patience) : INoSerializationVerificationNeeded;
+internal sealed record DepartureRequest(bool IsLogged, TimeSpan Patience) : INoSerializationVerificationNeeded;
 
 /// <summary>The daemon may exit now.</summary>
 /// <param name="Dependents">The nodes that run guests and cannot renew their leases without its vote.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MayDepart(ImmutableSortedSet<NodeName> Dependents) : INoSerializationVerificationNeeded;
+internal sealed record MayDepart(ImmutableSortedSet<NodeName> Dependents) : INoSerializationVerificationNeeded;
 
 /// <summary>Delays the exit of a stopping daemon for as long as <see cref="StoppedDaemon"/> requires.</summary>
 internal sealed class DepartureActor : TimedActor

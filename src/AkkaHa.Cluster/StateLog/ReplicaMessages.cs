@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Akka.Actor;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Membership;
@@ -45,15 +44,12 @@ internal sealed record ReplicaConfiguration(Configuration? Configuration, bool I
 
 /// <summary>Gives this node's replica a voter configuration that other nodes have committed, to persist.</summary>
 /// <param name="Committed">The configuration.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record HearConfiguration(Configuration Committed) : INoSerializationVerificationNeeded;
+internal sealed record HearConfiguration(Configuration Committed) : INoSerializationVerificationNeeded;
 
 /// <summary>Lets this node's replica begin a generation that an operator forces, even if it has lost entries.</summary>
 /// <param name="Generation">The generation.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PardonReplica(long Generation) : INoSerializationVerificationNeeded;
+internal sealed record PardonReplica(long Generation) : INoSerializationVerificationNeeded;
 
 /// <summary>The reply to <see cref="HearConfiguration"/>: the configuration is on this node's disk.</summary>
 /// <param name="Version">The version of that configuration.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ConfigurationKept(ConfigurationVersion Version) : INoSerializationVerificationNeeded;
+internal sealed record ConfigurationKept(ConfigurationVersion Version) : INoSerializationVerificationNeeded;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Decisions;
@@ -6,8 +5,7 @@ namespace AkkaHa.Core.Decisions;
 /// <summary>How a node dropped out of the membership, as observed by the CRM's node.</summary>
 /// <param name="Since">When it was last a member, on the observer's monotonic clock.</param>
 /// <param name="Downed">Whether the split-brain resolver downed it, which needs no further grace.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Absence(TimeSpan Since, bool Downed)
+internal sealed record Absence(TimeSpan Since, bool Downed)
 {
     /// <summary>When it became unreachable, on the same clock; null if it was reachable to the end.</summary>
     public TimeSpan? MissedSince { get; init; }
@@ -51,5 +49,4 @@ public sealed record Absence(TimeSpan Since, bool Downed)
 /// <param name="Answers">Whether its node responded on the network.</param>
 /// <param name="IsWithoutPower">Whether its fence devices had just read off.</param>
 /// <param name="MissedSince">When it became unreachable; null if it was reachable to the end.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct LastSight(bool IsSuspected, bool Answers, bool IsWithoutPower, TimeSpan? MissedSince);
+internal readonly record struct LastSight(bool IsSuspected, bool Answers, bool IsWithoutPower, TimeSpan? MissedSince);

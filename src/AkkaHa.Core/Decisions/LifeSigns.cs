@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Core.Leases;
 
 namespace AkkaHa.Core.Decisions;
@@ -7,8 +6,7 @@ namespace AkkaHa.Core.Decisions;
 /// <param name="Pulse">Its storage heartbeat.</param>
 /// <param name="IsAlive">Whether its host is running.</param>
 /// <param name="IsDaemonExpected">Whether its host was seen running while its daemon was down or rejoining.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct LifeSigns(Pulse Pulse, bool IsAlive, bool IsDaemonExpected)
+internal readonly record struct LifeSigns(Pulse Pulse, bool IsAlive, bool IsDaemonExpected)
 {
     /// <summary>The signs after another probe.</summary>
     /// <param name="pulse">Its storage heartbeat.</param>

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
@@ -10,8 +9,7 @@ namespace AkkaHa.Core.Decisions;
 /// <param name="RejoinGrace">
 /// How long a node that was not downed may be out of the membership before it is declared lost.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ManagerSettings(TimeSpan RejoinGrace)
+internal sealed record ManagerSettings(TimeSpan RejoinGrace)
 {
     /// <summary>The placement settings.</summary>
     public PlacementSettings Placement { get; init; } = PlacementSettings.Default;

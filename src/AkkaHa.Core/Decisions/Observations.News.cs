@@ -5,7 +5,7 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Core.Decisions;
 
 /// <content>How events update the observations.</content>
-public sealed partial record Observations
+internal sealed partial record Observations
 {
     // The sequence number of each node's newest report, even an unchanged one.
     private ImmutableSortedDictionary<NodeName, long> Newest { get; init; } = ImmutableSortedDictionary<NodeName, long>.Empty;

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 
@@ -8,8 +7,7 @@ namespace AkkaHa.Core.Decisions;
 /// <summary>
 /// What the active CRM observes in addition to the log. It guides what to try next; safety never rests on it.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record Observations
+internal sealed partial record Observations
 {
     /// <summary>The monotonic time of these observations.</summary>
     public required TimeSpan Now { get; init; }

@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace AkkaHa.Core.Decisions;
 
 /// <summary>The settings that placement depends on.</summary>
 /// <param name="MemoryOvercommit">The guests' total memory as a multiple of the node's; 1 means no overcommit.</param>
 /// <param name="CpuOvercommit">The vCPUs per host CPU.</param>
 /// <param name="StartsPerNode">The limit of concurrent starts on one node.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PlacementSettings(double MemoryOvercommit, double CpuOvercommit, int StartsPerNode)
+internal sealed record PlacementSettings(double MemoryOvercommit, double CpuOvercommit, int StartsPerNode)
 {
     /// <summary>The defaults.</summary>
     public static PlacementSettings Default { get; } = new(MemoryOvercommit: 1, CpuOvercommit: 8, StartsPerNode: 8);

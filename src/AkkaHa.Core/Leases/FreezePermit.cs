@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Leases;
@@ -11,8 +10,7 @@ namespace AkkaHa.Core.Leases;
 /// <param name="Terms">The committed terms.</param>
 /// <param name="Slot">The node's slot in the heartbeat areas.</param>
 /// <param name="Guests">The guests that may outlive the lease.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record FreezePermit(
+internal sealed record FreezePermit(
     Session Session, Guid Cluster, LogPosition AsOf, FreezeTerms Terms, int Slot, ImmutableSortedSet<ResourceId> Guests)
 {
     /// <summary>Whether the node is in maintenance, so that an operator may want to unmount its storages.</summary>

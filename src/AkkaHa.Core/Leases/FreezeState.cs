@@ -1,13 +1,11 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Leases;
 
 /// <summary>Decides whether a boot's guests outlive its lease. It survives a restart of the daemon.</summary>
 /// <param name="Proposed">The newest terms that the node has proposed.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record FreezeState(FreezeTerms Proposed)
+internal sealed record FreezeState(FreezeTerms Proposed)
 {
     /// <summary>The newest permit; null before the first.</summary>
     public FreezePermit? Permit { get; init; }

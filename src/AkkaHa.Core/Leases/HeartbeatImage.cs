@@ -1,12 +1,10 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Leases;
 
 /// <summary>A node's status according to the storage heartbeat.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum Pulse
+internal enum Pulse
 {
     /// <summary>This node reads no area that the other writes, or has not read it for long enough.</summary>
     Unknown,
@@ -28,8 +26,7 @@ public enum Pulse
 /// <param name="Boot">The writer.</param>
 /// <param name="Counter">Changes with every write.</param>
 /// <param name="Pulse">The writer's condition.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record HeartbeatRecord(Boot Boot, long Counter, Pulse Pulse)
+internal sealed record HeartbeatRecord(Boot Boot, long Counter, Pulse Pulse)
 {
     /// <summary>The position at which <see cref="Denied"/> was true.</summary>
     public LogPosition AsOf { get; init; }
@@ -47,8 +44,7 @@ public sealed record HeartbeatRecord(Boot Boot, long Counter, Pulse Pulse)
 /// </summary>
 /// <param name="Id">Random, so that an area that was created again is another area.</param>
 /// <param name="Records">The intact records by block number.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record HeartbeatImage(Guid Id, ImmutableSortedDictionary<int, HeartbeatRecord> Records)
+internal sealed record HeartbeatImage(Guid Id, ImmutableSortedDictionary<int, HeartbeatRecord> Records)
 {
     /// <summary>The number of blocks in a slot.</summary>
     public const int BlocksPerSlot = 3;

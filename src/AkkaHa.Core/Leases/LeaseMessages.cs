@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 
@@ -8,12 +7,10 @@ namespace AkkaHa.Core.Leases;
 /// <summary>A node asks a voter for a lease.</summary>
 /// <param name="Boot">The boot that asks.</param>
 /// <param name="Number">Identifies the round, uniquely within the boot.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LeaseRequest(Boot Boot, long Number);
+internal sealed record LeaseRequest(Boot Boot, long Number);
 
 /// <summary>Why a voter refuses a lease.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum LeaseRefusal
+internal enum LeaseRefusal
 {
     /// <summary>It grants the lease.</summary>
     None,
@@ -35,8 +32,7 @@ public enum LeaseRefusal
 /// <param name="Node">Its node.</param>
 /// <param name="Replica">The UUID of its replica.</param>
 /// <param name="StartCounter">How often the replica has been started.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct VoterIdentity(NodeName Node, Guid Replica, long StartCounter)
+internal readonly record struct VoterIdentity(NodeName Node, Guid Replica, long StartCounter)
 {
     /// <summary>Whether this replica holds a vote in the configuration.</summary>
     public bool VotesIn(Configuration configuration) => configuration.Names(Node, Replica, StartCounter);
@@ -49,8 +45,7 @@ public readonly record struct VoterIdentity(NodeName Node, Guid Replica, long St
 /// <param name="Refusal">Why it refuses; <see cref="LeaseRefusal.None"/> if it grants the lease.</param>
 /// <param name="Configuration">The newest configuration that it knows; null if it has no vote.</param>
 /// <param name="Promised">The highest epoch that it has promised. Orders of lower epochs are void.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LeaseAnswer(
+internal sealed record LeaseAnswer(
     VoterIdentity From, Boot Boot, long Number, LeaseRefusal Refusal, Configuration? Configuration, Epoch Promised)
 {
     /// <summary>
@@ -86,8 +81,7 @@ public sealed record LeaseAnswer(
 /// The CRM's epoch. Only a voter that has promised it may answer. Any other could still accept a readmission from a
 /// deposed CRM, and grant a lease.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BoundQuestion(Boot Boot, long DenialIndex, ConfigurationVersion Configuration, Epoch Epoch)
+internal sealed record BoundQuestion(Boot Boot, long DenialIndex, ConfigurationVersion Configuration, Epoch Epoch)
 {
     /// <summary>Whether the CRM knows that the boot has heartbeat areas. One of an earlier version does not.</summary>
     public bool CountsStorage { get; init; }
@@ -100,8 +94,7 @@ public sealed record BoundQuestion(Boot Boot, long DenialIndex, ConfigurationVer
 /// What is left of the bound on the voter's clock: zero once it has passed, and null if the voter cannot attest it.
 /// </param>
 /// <param name="Reason">Why the voter cannot attest it; null if it can.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BoundAnswer(VoterIdentity From, BoundQuestion Question, TimeSpan? Remaining, string? Reason)
+internal sealed record BoundAnswer(VoterIdentity From, BoundQuestion Question, TimeSpan? Remaining, string? Reason)
 {
     /// <summary>
     /// What is left of any lease that the voter may have granted to the boot; null if unknown. Unlike the bound, this

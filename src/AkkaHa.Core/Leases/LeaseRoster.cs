@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
@@ -12,8 +11,7 @@ namespace AkkaHa.Core.Leases;
 /// <param name="DenialIndex">The denial of that boot; null while none is in force.</param>
 /// <param name="Terms">The terms of its newest admission.</param>
 /// <param name="TermsIndex">The entry that set them.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RollEntry(Boot Boot, long? DenialIndex, LeaseTerms Terms, long TermsIndex)
+internal sealed record RollEntry(Boot Boot, long? DenialIndex, LeaseTerms Terms, long TermsIndex)
 {
     /// <summary>
     /// The longest lease to grant. A longer TTL applies only once it is committed: after a truncation, the bound would

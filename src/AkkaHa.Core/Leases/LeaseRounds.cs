@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 
 namespace AkkaHa.Core.Leases;
 
@@ -9,8 +8,7 @@ namespace AkkaHa.Core.Leases;
 /// </summary>
 /// <typeparam name="T">Identifies a request.</typeparam>
 /// <param name="Patience">How long a request waits for a majority.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LeaseRounds<T>(TimeSpan Patience)
+internal sealed record LeaseRounds<T>(TimeSpan Patience)
     where T : notnull
 {
     private sealed record Waiter(T Who, long FromRound, TimeSpan Until);

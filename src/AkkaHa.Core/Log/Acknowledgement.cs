@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Log;
@@ -8,8 +7,7 @@ namespace AkkaHa.Core.Log;
 /// <param name="Replica">The voter's replica. Another replica on the same node is not bound by it.</param>
 /// <param name="Epoch">The epoch of the leader that received the acknowledgement.</param>
 /// <param name="Index">The last index at which the voter's log matched that leader's.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct Acknowledgement(Guid Replica, Epoch Epoch, long Index)
+internal readonly record struct Acknowledgement(Guid Replica, Epoch Epoch, long Index)
 {
     /// <summary>Whether this acknowledgement is later than the other, by epoch and then by index.</summary>
     public bool Exceeds(Acknowledgement other)

@@ -1,13 +1,11 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Log;
 
 /// <summary>An immutable log: an optional snapshot, then entries without gaps.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class EntryLog
+internal sealed class EntryLog
 {
     private readonly ImmutableList<LogEntry> _entries;
 

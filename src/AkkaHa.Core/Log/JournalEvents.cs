@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 
@@ -11,29 +10,24 @@ namespace AkkaHa.Core.Log;
 internal sealed record ReplicaImage(ImmutableArray<JournalEvent> Events);
 
 /// <summary>An event in a replica's journal. <see cref="Replica.Recover"/> replays these events.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record JournalEvent;
+internal abstract record JournalEvent;
 
 /// <summary>An empty replica was created with this UUID. It replaces any earlier one.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ReplicaCreated(Guid Replica) : JournalEvent;
+internal sealed record ReplicaCreated(Guid Replica) : JournalEvent;
 
 /// <summary>The replica was started.</summary>
 /// <param name="StartCounter">The number of starts, including this one.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ReplicaStarted(long StartCounter) : JournalEvent;
+internal sealed record ReplicaStarted(long StartCounter) : JournalEvent;
 
 /// <summary>The replica promised to refuse all lower epochs.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Promised(Epoch Epoch) : JournalEvent;
+internal sealed record Promised(Epoch Epoch) : JournalEvent;
 
 /// <summary>The log matched a leader's, and zero or more entries were appended.</summary>
 /// <param name="Epoch">The leader's epoch.</param>
 /// <param name="Entries">The new entries.</param>
 /// <param name="CommitIndex">The highest index known to be committed at that time.</param>
 /// <param name="Acknowledged">What each voter had acknowledged, according to the leader.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record EntriesAppended(
+internal sealed record EntriesAppended(
     Epoch Epoch,
     ImmutableArray<LogEntry> Entries,
     long CommitIndex,
@@ -42,31 +36,25 @@ public sealed record EntriesAppended(
 /// <summary>An uncommitted tail that conflicted with a leader's log was removed.</summary>
 /// <param name="Epoch">The leader's epoch.</param>
 /// <param name="FromIndex">The first entry that was removed.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LogTruncated(Epoch Epoch, long FromIndex) : JournalEvent;
+internal sealed record LogTruncated(Epoch Epoch, long FromIndex) : JournalEvent;
 
 /// <summary>The replica's own snapshot replaced the log up to its index.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SnapshotTaken(LogSnapshot Snapshot) : JournalEvent;
+internal sealed record SnapshotTaken(LogSnapshot Snapshot) : JournalEvent;
 
 /// <summary>A leader's snapshot replaced the log up to its index.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SnapshotInstalled(Epoch Epoch, LogSnapshot Snapshot) : JournalEvent;
+internal sealed record SnapshotInstalled(Epoch Epoch, LogSnapshot Snapshot) : JournalEvent;
 
 /// <summary>
 /// The replica learned of a committed configuration that its log lacks. It never votes under an older one again.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ConfigurationHeard(Configuration Configuration) : JournalEvent;
+internal sealed record ConfigurationHeard(Configuration Configuration) : JournalEvent;
 
 /// <summary>An operator let a rolled-back replica vote again, because all other replicas are lost.</summary>
 /// <param name="Generation">The forced generation from which the replica votes again.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ReplicaPardoned(long Generation) : JournalEvent;
+internal sealed record ReplicaPardoned(long Generation) : JournalEvent;
 
 /// <summary>The replica was found to have lost acknowledged entries. It is a learner until it is reset.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ReplicaDemoted(Acknowledgement Remembered) : JournalEvent
+internal sealed record ReplicaDemoted(Acknowledgement Remembered) : JournalEvent
 {
     /// <inheritdoc cref="Replica.Disarms" />
     public bool Disarms { get; init; }

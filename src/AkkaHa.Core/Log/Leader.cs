@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using System.Globalization;
 using AkkaHa.Core.Log.Leading;
 using AkkaHa.Core.Membership;
@@ -17,8 +16,7 @@ namespace AkkaHa.Core.Log;
 /// after them. Times are monotonic and passed in. The leader keeps its own log in memory, so a node without a replica
 /// can lead too.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Leader
+internal sealed class Leader
 {
     private LeaderRole _role;
     private LogFetch? _logFetch;

@@ -1,13 +1,11 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Log;
 
 /// <summary>The phase of a candidate or leader.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum LeaderPhase
+internal enum LeaderPhase
 {
     /// <summary>It collects promises.</summary>
     Preparing,
@@ -33,8 +31,7 @@ public enum LeaderPhase
 /// <param name="NewClusterId">The cluster's id if this candidate writes the genesis.</param>
 /// <param name="Settings">The protocol's limits.</param>
 /// <param name="Forced">The generation that this candidate forces for an operator, if any.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CandidateOptions(
+internal sealed record CandidateOptions(
     Epoch Epoch,
     ImmutableSortedSet<NodeName> ConfiguredVoters,
     Guid NewClusterId,
@@ -44,8 +41,7 @@ public sealed record CandidateOptions(
 /// <summary>An operator's statement that only these voters remain. All others are proven or confirmed off.</summary>
 /// <param name="Generation">The new generation, above all existing ones.</param>
 /// <param name="Voters">The remaining voters, all of which must respond.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ForcedGeneration(long Generation, ImmutableSortedSet<NodeName> Voters)
+internal sealed record ForcedGeneration(long Generation, ImmutableSortedSet<NodeName> Voters)
 {
     /// <summary>The nodes that the operator named as dead.</summary>
     public ImmutableSortedSet<NodeName> Dead { get; init; } = [];
@@ -65,20 +61,16 @@ public sealed record ForcedGeneration(long Generation, ImmutableSortedSet<NodeNa
 }
 
 /// <summary>An input to a candidate or leader.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record LeaderInput;
+internal abstract record LeaderInput;
 
 /// <summary>A replica answered.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Received(ReplicaReply Reply) : LeaderInput;
+internal sealed record Received(ReplicaReply Reply) : LeaderInput;
 
 /// <summary>Proposes these commands as one batch, in this order.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Propose(ImmutableArray<LogCommand> Commands) : LeaderInput;
+internal sealed record Propose(ImmutableArray<LogCommand> Commands) : LeaderInput;
 
 /// <summary>A timer tick, expected a few times per <see cref="LogSettings.RetryAfter"/>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Tick : LeaderInput
+internal sealed record Tick : LeaderInput
 {
     /// <summary>The only instance.</summary>
     public static Tick Instance { get; } = new();
@@ -87,9 +79,7 @@ public sealed record Tick : LeaderInput
 /// <summary>
 /// <c>cluster init</c>: write the genesis although not every configured voter has reported an empty log.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ForceGenesis : LeaderInput;
+internal sealed record ForceGenesis : LeaderInput;
 
 /// <summary>Compacts the leader's own log up to this committed index.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Compact(long Index, IStateSnapshot State) : LeaderInput;
+internal sealed record Compact(long Index, IStateSnapshot State) : LeaderInput;

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 
@@ -9,56 +8,45 @@ namespace AkkaHa.Core.Log;
 /// <param name="Next">The next state.</param>
 /// <param name="Send">Requests to send at once, in order.</param>
 /// <param name="Outcomes">Notifications for the caller, in order.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LeaderStep(Leader Next, ImmutableArray<OutgoingRequest> Send, ImmutableArray<LeaderOutcome> Outcomes);
+internal sealed record LeaderStep(Leader Next, ImmutableArray<OutgoingRequest> Send, ImmutableArray<LeaderOutcome> Outcomes);
 
 /// <summary>A notification from a leader to its caller.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record LeaderOutcome;
+internal abstract record LeaderOutcome;
 
 /// <summary>The leader entered another phase.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PhaseChanged(LeaderPhase Phase) : LeaderOutcome;
+internal sealed record PhaseChanged(LeaderPhase Phase) : LeaderOutcome;
 
 /// <summary>The epoch is over. The outcome of uncommitted proposals is unknown until the next leader's no-op.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LeaderDeposed(DeposedReason Reason) : LeaderOutcome;
+internal sealed record LeaderDeposed(DeposedReason Reason) : LeaderOutcome;
 
 /// <summary>The state machine starts from this snapshot. It precedes all committed entries.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record StateRestored(LogSnapshot Snapshot) : LeaderOutcome;
+internal sealed record StateRestored(LogSnapshot Snapshot) : LeaderOutcome;
 
 /// <summary>The next committed entries for the state machine, without gaps.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record EntriesCommitted(ImmutableArray<LogEntry> Entries) : LeaderOutcome;
+internal sealed record EntriesCommitted(ImmutableArray<LogEntry> Entries) : LeaderOutcome;
 
 /// <summary>
 /// The proposal was appended at these indexes. It is committed once <see cref="EntriesCommitted"/> reaches
 /// <see cref="LastIndex"/> in this epoch.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ProposalAppended(long FirstIndex, long LastIndex) : LeaderOutcome;
+internal sealed record ProposalAppended(long FirstIndex, long LastIndex) : LeaderOutcome;
 
 /// <summary>The leader appended a no-op of its own, which changes nothing but uses up an index.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record EntryWritten(LogEntry Entry) : LeaderOutcome;
+internal sealed record EntryWritten(LogEntry Entry) : LeaderOutcome;
 
 /// <summary>The proposal was refused, and no part of it is in the log.</summary>
 /// <param name="Reason">A sentence for the operator.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ProposalRefused(string Reason) : LeaderOutcome;
+internal sealed record ProposalRefused(string Reason) : LeaderOutcome;
 
 /// <summary>A voter turned out to be a learner. It has no vote until a <c>voter-replace</c>.</summary>
 /// <param name="Node">Its node.</param>
 /// <param name="Replica">The replica that replied on that node.</param>
 /// <param name="StartCounter">Its start counter.</param>
 /// <param name="Reason">Why it has no vote.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LearnerFound(NodeName Node, Guid Replica, long StartCounter, LearnerReason Reason) : LeaderOutcome;
+internal sealed record LearnerFound(NodeName Node, Guid Replica, long StartCounter, LearnerReason Reason) : LeaderOutcome;
 
 /// <summary>Why a leader was deposed.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record DeposedReason
+internal abstract record DeposedReason
 {
     private DeposedReason()
     {

@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace AkkaHa.Core.Log;
 
 /// <summary>
 /// The content of a log entry: one change to the cluster's committed state. The log treats it as opaque, and each part
 /// of the core defines its own commands.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record LogCommand
+internal abstract record LogCommand
 {
     /// <summary>A short description for operators and transcripts; by default the command's name.</summary>
     public virtual string Describe() => GetType().Name;

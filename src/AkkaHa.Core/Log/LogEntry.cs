@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Log;
@@ -12,8 +11,7 @@ namespace AkkaHa.Core.Log;
 /// <param name="Index">Its position, counted from 0 (genesis) without gaps.</param>
 /// <param name="Epoch">The epoch that wrote it.</param>
 /// <param name="Command">Its command.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LogEntry(long Index, Epoch Epoch, LogCommand Command)
+internal sealed record LogEntry(long Index, Epoch Epoch, LogCommand Command)
 {
     internal Token Token => new(Epoch, Index);
 

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace AkkaHa.Core.Log;
 
 /// <summary>The limits of the log protocol. All times are monotonic durations.</summary>
@@ -12,8 +10,7 @@ namespace AkkaHa.Core.Log;
 /// <param name="MaxFetchAttempts">
 /// How often a candidate requests the most recent log before it tries another majority.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LogSettings(
+internal sealed record LogSettings(
     int MaxEntriesPerMessage,
     int MaxUncommittedEntries,
     int MaxOpenRounds,

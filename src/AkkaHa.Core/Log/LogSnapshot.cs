@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Log;
 
 /// <summary>The state machine's state at one index: immutable, and opaque to the log.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IStateSnapshot
+internal interface IStateSnapshot
 {
     /// <summary>A short description for operators and transcripts.</summary>
     string Describe();
@@ -17,5 +15,4 @@ public interface IStateSnapshot
 /// <param name="Epoch">That entry's epoch.</param>
 /// <param name="Configuration">The newest configuration at that index.</param>
 /// <param name="State">The state after that entry.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LogSnapshot(long Index, Epoch Epoch, Configuration Configuration, IStateSnapshot State);
+internal sealed record LogSnapshot(long Index, Epoch Epoch, Configuration Configuration, IStateSnapshot State);

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 
@@ -11,8 +10,7 @@ namespace AkkaHa.Core.Log;
 /// The voters. One that had not responded when an operator forced the genesis has an empty UUID, and is a learner until
 /// it is replaced.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Genesis(Guid ClusterId, ImmutableSortedDictionary<NodeName, Voter> Voters) : LogCommand
+internal sealed record Genesis(Guid ClusterId, ImmutableSortedDictionary<NodeName, Voter> Voters) : LogCommand
 {
     /// <inheritdoc />
     public override string Describe() => $"Genesis {{{string.Join(' ', Voters.Keys)}}}";
@@ -21,8 +19,7 @@ public sealed record Genesis(Guid ClusterId, ImmutableSortedDictionary<NodeName,
 /// <summary>Changes the voters as soon as it is appended. Validated by <see cref="ConfigurationChange"/>.</summary>
 /// <param name="Generation">The previous generation, or a higher one if an operator forced new expected votes.</param>
 /// <param name="Voters">The complete new set of voters.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SetConfiguration(long Generation, ImmutableSortedDictionary<NodeName, Voter> Voters) : LogCommand
+internal sealed record SetConfiguration(long Generation, ImmutableSortedDictionary<NodeName, Voter> Voters) : LogCommand
 {
     /// <summary>
     /// In a new generation, the nodes that the operator named as dead. A restored log may list further voters that have
@@ -43,12 +40,10 @@ public sealed record SetConfiguration(long Generation, ImmutableSortedDictionary
 }
 
 /// <summary>An epoch's first entry. It changes nothing, but its commit also commits the adopted tail.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record NoOp : LogCommand;
+internal sealed record NoOp : LogCommand;
 
 /// <summary>The sole voter was restored from a backup. Entries committed after that backup are missing.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MarkRestore : LogCommand
+internal sealed record MarkRestore : LogCommand
 {
     /// <summary>
     /// Whether the log's open orders are void. False in entries of earlier versions, which resumed them.

@@ -4,7 +4,7 @@ using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Log;
 
-public sealed partial record Replica
+internal sealed partial record Replica
 {
     /// <summary>Answers one request.</summary>
     public ReplicaStep Step(ReplicaRequest request)

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 
@@ -9,8 +8,7 @@ namespace AkkaHa.Core.Log;
 /// One voter's copy of the log: the state recovered from its journal, plus volatile state. It only responds: (state,
 /// request) → (state, events to persist, replies). <see cref="ReplicaStep"/> defines their order.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record Replica
+internal sealed partial record Replica
 {
     private Replica(NodeName node, LogSettings settings)
     {

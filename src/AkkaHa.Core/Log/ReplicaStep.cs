@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 
 namespace AkkaHa.Core.Log;
 
@@ -11,5 +10,4 @@ namespace AkkaHa.Core.Log;
 /// <param name="Next">The next state. It may handle further inputs before the events are durable.</param>
 /// <param name="Persist">Events for the journal, in order.</param>
 /// <param name="ThenSend">Replies to send once the events are durable.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ReplicaStep(Replica Next, ImmutableArray<JournalEvent> Persist, ImmutableArray<OutgoingReply> ThenSend);
+internal sealed record ReplicaStep(Replica Next, ImmutableArray<JournalEvent> Persist, ImmutableArray<OutgoingReply> ThenSend);

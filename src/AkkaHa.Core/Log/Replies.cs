@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 
@@ -10,12 +9,10 @@ namespace AkkaHa.Core.Log;
 /// <param name="Replica">Its UUID.</param>
 /// <param name="StartCounter">How often it was started.</param>
 /// <param name="Epoch">The epoch of the request.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct ReplyHeader(NodeName From, Guid Replica, long StartCounter, Epoch Epoch);
+internal readonly record struct ReplyHeader(NodeName From, Guid Replica, long StartCounter, Epoch Epoch);
 
 /// <summary>A replica's reply. It may be sent only once everything that it depends on is durable.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record ReplicaReply(ReplyHeader Header);
+internal abstract record ReplicaReply(ReplyHeader Header);
 
 /// <summary>The replica promises to refuse lower epochs, and reports the extent of its log.</summary>
 /// <param name="Header">The sender and the request's epoch.</param>
@@ -26,8 +23,7 @@ public abstract record ReplicaReply(ReplyHeader Header);
 /// <param name="Configuration">The newest configuration that it knows; null if it knows none.</param>
 /// <param name="Remembered">Each voter's acknowledgement as it recorded it, to detect rolled-back disks.</param>
 /// <param name="Earlier">The earlier configurations, oldest first, from the last one known to be committed.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Promise(
+internal sealed record Promise(
     ReplyHeader Header,
     long LastIndex,
     Epoch LastEpoch,
@@ -52,33 +48,28 @@ public sealed record Promise(
 }
 
 /// <summary>The replica's log on disk matches the leader's up to an index.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Appended(ReplyHeader Header, long MatchIndex, long Round) : ReplicaReply(Header);
+internal sealed record Appended(ReplyHeader Header, long MatchIndex, long Round) : ReplicaReply(Header);
 
 /// <summary>The replica's log does not match the leader's at the index before the sent entries.</summary>
 /// <param name="Header">The sender and the request's epoch.</param>
 /// <param name="PreviousIndex">The index that did not match.</param>
 /// <param name="Hint">The highest lower index that may match.</param>
 /// <param name="Round">The round of the request.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Mismatch(ReplyHeader Header, long PreviousIndex, long Hint, long Round) : ReplicaReply(Header);
+internal sealed record Mismatch(ReplyHeader Header, long PreviousIndex, long Hint, long Round) : ReplicaReply(Header);
 
 /// <summary>Part of the replica's log.</summary>
 /// <param name="Header">The sender and the request's epoch.</param>
 /// <param name="FromIndex">The requested index.</param>
 /// <param name="Snapshot">The replica's snapshot, if it covers the requested index.</param>
 /// <param name="Entries">The entries that follow, as many as fit in one message.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Fetched(ReplyHeader Header, long FromIndex, LogSnapshot? Snapshot, ImmutableArray<LogEntry> Entries)
+internal sealed record Fetched(ReplyHeader Header, long FromIndex, LogSnapshot? Snapshot, ImmutableArray<LogEntry> Entries)
     : ReplicaReply(Header);
 
 /// <summary>The replica refuses the request.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Refused(ReplyHeader Header, Refusal Why) : ReplicaReply(Header);
+internal sealed record Refused(ReplyHeader Header, Refusal Why) : ReplicaReply(Header);
 
 /// <summary>Why a replica refuses a request.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record Refusal
+internal abstract record Refusal
 {
     private Refusal()
     {
@@ -95,8 +86,7 @@ public abstract record Refusal
 }
 
 /// <summary>Why a replica is a learner.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum LearnerReason
+internal enum LearnerReason
 {
     /// <summary>The sender's configuration names no voter on its node.</summary>
     NotNamed,
@@ -114,8 +104,7 @@ public enum LearnerReason
 }
 
 /// <summary>Extension methods for <see cref="LearnerReason"/>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class LearnerReasons
+internal static class LearnerReasons
 {
     /// <summary>Whether the replica's data is unusable, so that it must be reset and get a new UUID.</summary>
     public static bool NeedsReset(this LearnerReason reason) => reason is LearnerReason.RolledBack or LearnerReason.OlderGeneration;
@@ -132,5 +121,4 @@ public static class LearnerReasons
 }
 
 /// <summary>A reply, addressed to the candidate or leader that sent the request.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record OutgoingReply(NodeName To, ReplicaReply Reply);
+internal sealed record OutgoingReply(NodeName To, ReplicaReply Reply);

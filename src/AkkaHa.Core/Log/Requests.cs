@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 
@@ -12,16 +11,13 @@ namespace AkkaHa.Core.Log;
 /// <param name="Addressee">
 /// The voter which that configuration names on the receiving node; null if there is none or no configuration is known.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct RequestHeader(NodeName From, Epoch Epoch, ConfigurationVersion Configuration, Voter? Addressee);
+internal readonly record struct RequestHeader(NodeName From, Epoch Epoch, ConfigurationVersion Configuration, Voter? Addressee);
 
 /// <summary>A message from a candidate or leader to a replica.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record ReplicaRequest(RequestHeader Header);
+internal abstract record ReplicaRequest(RequestHeader Header);
 
 /// <summary>Asks a replica to promise that it will refuse lower epochs.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Prepare(RequestHeader Header) : ReplicaRequest(Header);
+internal sealed record Prepare(RequestHeader Header) : ReplicaRequest(Header);
 
 /// <summary>Entries to append. Without entries it is a heartbeat.</summary>
 /// <param name="Header">The sender.</param>
@@ -31,8 +27,7 @@ public sealed record Prepare(RequestHeader Header) : ReplicaRequest(Header);
 /// <param name="CommitIndex">The leader's commit index.</param>
 /// <param name="Round">The leader's newest round, which the reply echoes.</param>
 /// <param name="Acknowledged">What each voter has acknowledged. Replicas keep it to detect rolled-back voters.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Append(
+internal sealed record Append(
     RequestHeader Header,
     long PreviousIndex,
     Epoch PreviousEpoch,
@@ -42,25 +37,20 @@ public sealed record Append(
     ImmutableSortedDictionary<NodeName, Acknowledgement> Acknowledged) : ReplicaRequest(Header);
 
 /// <summary>Asks a replica that promised this epoch for its log from an index on.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Fetch(RequestHeader Header, long FromIndex, int MaxEntries) : ReplicaRequest(Header);
+internal sealed record Fetch(RequestHeader Header, long FromIndex, int MaxEntries) : ReplicaRequest(Header);
 
 /// <summary>A snapshot for a replica that needs entries which the leader has compacted.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record InstallSnapshot(RequestHeader Header, LogSnapshot Snapshot, long Round) : ReplicaRequest(Header);
+internal sealed record InstallSnapshot(RequestHeader Header, LogSnapshot Snapshot, long Round) : ReplicaRequest(Header);
 
 /// <summary>Notifies a replica that it holds less than it acknowledged: it was rolled back and must not vote.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RolledBackNotice(RequestHeader Header, Acknowledgement Remembered) : ReplicaRequest(Header);
+internal sealed record RolledBackNotice(RequestHeader Header, Acknowledgement Remembered) : ReplicaRequest(Header);
 
 /// <summary>
 /// Orders a replica that must not vote to restart empty with a new UUID, so that it can regain its vote.
 /// </summary>
 /// <param name="Header">The sender.</param>
 /// <param name="Replica">The replica to reset.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ResetReplica(RequestHeader Header, Guid Replica);
+internal sealed record ResetReplica(RequestHeader Header, Guid Replica);
 
 /// <summary>A request, addressed to a voter.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record OutgoingRequest(NodeName To, ReplicaRequest Request);
+internal sealed record OutgoingRequest(NodeName To, ReplicaRequest Request);

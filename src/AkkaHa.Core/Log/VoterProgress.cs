@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Core.Membership;
 
 namespace AkkaHa.Core.Log;
@@ -6,8 +5,7 @@ namespace AkkaHa.Core.Log;
 /// <summary>A leader's record of one voter's replication progress.</summary>
 /// <param name="Voter">The voter in the newest configuration.</param>
 /// <param name="Next">The next entry to send it.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record VoterProgress(Voter Voter, long Next)
+internal sealed record VoterProgress(Voter Voter, long Next)
 {
     /// <summary>
     /// The last index at which its log on disk matches the leader's; -1 until it has acknowledged one.

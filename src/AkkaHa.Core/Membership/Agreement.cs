@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Membership;
@@ -9,8 +8,7 @@ namespace AkkaHa.Core.Membership;
 /// resolver. Nodes exchange them before one joins.
 /// </summary>
 /// <param name="Values">Each setting's value as written in the settings, by its full key.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Agreement(ImmutableSortedDictionary<string, string> Values)
+internal sealed record Agreement(ImmutableSortedDictionary<string, string> Values)
 {
     /// <summary>
     /// The key of the configured votes, which matter only before genesis. After that the log decides.

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Membership;
@@ -12,8 +11,7 @@ namespace AkkaHa.Core.Membership;
 /// <param name="StartCounter">
 /// The replica's start counter when the configuration was written. A lower one reveals a rollback.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Voter(NodeName Node, Guid Replica, long StartCounter);
+internal sealed record Voter(NodeName Node, Guid Replica, long StartCounter);
 
 /// <summary>
 /// The set of voters. It is part of the log, and in force as soon as it is appended. Every majority (downing, log,
@@ -24,8 +22,7 @@ public sealed record Voter(NodeName Node, Guid Replica, long StartCounter);
 /// </param>
 /// <param name="Index">The log index of the entry that set it.</param>
 /// <param name="Voters">One vote each, at most seven.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Configuration(long Generation, long Index, ImmutableSortedDictionary<NodeName, Voter> Voters)
+internal sealed record Configuration(long Generation, long Index, ImmutableSortedDictionary<NodeName, Voter> Voters)
 {
     /// <summary>The maximum number of voters.</summary>
     public const int MaxVoters = 7;

@@ -1,12 +1,9 @@
-using System.ComponentModel;
-
 namespace AkkaHa.Core.Membership;
 
 /// <summary>Orders configurations: first by generation, then by the index of the log entry that set them.</summary>
 /// <param name="Generation">The operator's generation; 0 for no configuration at all.</param>
 /// <param name="Index">The log index; -1 for no configuration at all.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct ConfigurationVersion(long Generation, long Index) : IComparable<ConfigurationVersion>
+internal readonly record struct ConfigurationVersion(long Generation, long Index) : IComparable<ConfigurationVersion>
 {
     /// <summary>The version on a node that has never seen a configuration.</summary>
     public static ConfigurationVersion None { get; } = new(0, -1);

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 
 namespace AkkaHa.Core.Membership;
 
@@ -12,8 +11,7 @@ namespace AkkaHa.Core.Membership;
 /// Hundreds of randomly cut links would take too long, so it stops after <see cref="MaxSteps"/> with the best set so
 /// far. All members stop at the same set, and none is acted on without the confirmations of its voters.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ConnectedSet
+internal static class ConnectedSet
 {
     /// <summary>The most members that one cluster may have.</summary>
     public const int MaxMembers = 128;

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Membership;
@@ -10,8 +9,7 @@ namespace AkkaHa.Core.Membership;
 /// settings.
 /// </param>
 /// <param name="Voters">The nodes with a vote, present or not.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Electorate(ConfigurationVersion Version, ImmutableSortedSet<NodeName> Voters)
+internal sealed record Electorate(ConfigurationVersion Version, ImmutableSortedSet<NodeName> Voters)
 {
     /// <summary>The size of a majority.</summary>
     public int Majority => Majorities.Of(Voters.Count);

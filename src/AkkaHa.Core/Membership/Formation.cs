@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Membership;
@@ -9,8 +8,7 @@ namespace AkkaHa.Core.Membership;
 /// <param name="Incarnation">The uid of its actor system.</param>
 /// <param name="Standing">Its membership status.</param>
 /// <param name="Generation">The newest generation that it knows; 0 before genesis.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record FormationAnswer(NodeName Node, long Incarnation, FormationStanding Standing, long Generation)
+internal sealed record FormationAnswer(NodeName Node, long Incarnation, FormationStanding Standing, long Generation)
 {
     /// <summary>The voters according to its own replica, never to other nodes; null before genesis.</summary>
     public Electorate? Electorate { get; init; }
@@ -46,8 +44,7 @@ public sealed record FormationAnswer(NodeName Node, long Incarnation, FormationS
 }
 
 /// <summary>A node's membership status.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum FormationStanding
+internal enum FormationStanding
 {
     /// <summary>It is not in a cluster, and is searching for one.</summary>
     Outside,
@@ -60,8 +57,7 @@ public enum FormationStanding
 }
 
 /// <summary>A node's next action to join or form a cluster.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record FormationStep
+internal abstract record FormationStep
 {
     private FormationStep()
     {
@@ -96,8 +92,7 @@ public abstract record FormationStep
 /// The voters in the node's settings, which count until a log's configuration is known.
 /// </param>
 /// <param name="Settings">The timing.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Formation(NodeName Self, ImmutableSortedSet<NodeName> Configured, FormationSettings Settings)
+internal sealed record Formation(NodeName Self, ImmutableSortedSet<NodeName> Configured, FormationSettings Settings)
 {
     /// <summary>
     /// The voters that count: the newest according to the local replica and other nodes' fresh replies.
@@ -438,8 +433,7 @@ public sealed record Formation(NodeName Self, ImmutableSortedSet<NodeName> Confi
 /// <param name="PromiseTtl">How long a promise is binding.</param>
 /// <param name="PromiseRetry">How long a round of promises may take before the next one.</param>
 /// <param name="QuorumTimeout">How long a cluster may be without quorum before it dissolves.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record FormationSettings(
+internal sealed record FormationSettings(
     TimeSpan AskInterval, TimeSpan AnswerTtl, TimeSpan PromiseTtl, TimeSpan PromiseRetry, TimeSpan QuorumTimeout)
 {
     /// <summary>The defaults.</summary>

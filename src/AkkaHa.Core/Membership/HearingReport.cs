@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 
 namespace AkkaHa.Core.Membership;
 
@@ -9,8 +8,7 @@ namespace AkkaHa.Core.Membership;
 /// <param name="Hears">The members that it can reach.</param>
 /// <param name="Votes">Whether its replica of the state log can vote, unlike a learner.</param>
 /// <param name="Electorate">The newest voters that it knows.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record HearingReport(Peer From, long Sequence, ImmutableSortedSet<Peer> Hears, bool Votes, Electorate Electorate)
+internal sealed record HearingReport(Peer From, long Sequence, ImmutableSortedSet<Peer> Hears, bool Votes, Electorate Electorate)
 {
     /// <summary>
     /// The members that answer link probes but whose heartbeats are missing. Their reports must be relayed.
@@ -33,5 +31,4 @@ public sealed record HearingReport(Peer From, long Sequence, ImmutableSortedSet<
 /// <summary>A report in transit, possibly relayed by other members.</summary>
 /// <param name="Report">The report.</param>
 /// <param name="Age">Its age, summed over all relays. Time on the wire is not included.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DatedReport(HearingReport Report, TimeSpan Age);
+internal sealed record DatedReport(HearingReport Report, TimeSpan Age);

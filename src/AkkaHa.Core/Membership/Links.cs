@@ -1,11 +1,9 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 
 namespace AkkaHa.Core.Membership;
 
 /// <summary>The state of the link between two members.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum LinkCondition
+internal enum LinkCondition
 {
     /// <summary>Both have reported each other reachable for long enough.</summary>
     Connected,
@@ -21,8 +19,7 @@ public enum LinkCondition
 /// The links between members. Each stabilizes separately, so a flapping link delays only the decisions that depend on
 /// it.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Links(ResolverSettings Settings)
+internal sealed record Links(ResolverSettings Settings)
 {
     // ChangedAt is null if the link has stayed up since it first came up.
     private readonly record struct Link(bool IsUp, TimeSpan? ChangedAt, TimeSpan FlappingSince, bool WasUp)

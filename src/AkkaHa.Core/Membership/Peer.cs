@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Membership;
@@ -7,8 +6,7 @@ namespace AkkaHa.Core.Membership;
 /// <summary>A cluster member: one incarnation of a node's actor system. The next incarnation is another peer.</summary>
 /// <param name="Node">Its node.</param>
 /// <param name="Incarnation">The uid of the actor system.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct Peer(NodeName Node, long Incarnation) : IComparable<Peer>
+internal readonly record struct Peer(NodeName Node, long Incarnation) : IComparable<Peer>
 {
     /// <inheritdoc />
     public int CompareTo(Peer other)

@@ -1,11 +1,9 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 
 namespace AkkaHa.Core.Membership;
 
 /// <summary>The newest report of every member, with the time it was made on this node's clock.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Reports
+internal sealed record Reports
 {
     private ImmutableSortedDictionary<Peer, (HearingReport Report, TimeSpan MadeAt)> Known { get; init; } =
         ImmutableSortedDictionary<Peer, (HearingReport, TimeSpan)>.Empty;

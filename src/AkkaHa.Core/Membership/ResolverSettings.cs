@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace AkkaHa.Core.Membership;
 
 /// <summary>The timing of the <c>vote-majority</c> resolver. All values are monotonic durations.</summary>
@@ -9,8 +7,7 @@ namespace AkkaHa.Core.Membership;
 /// tolerance, even if the silence begins just before the next report is due.
 /// </param>
 /// <param name="ConfirmationTtl">How long a confirmation binds a voter. The proposer acts within half of it.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ResolverSettings(TimeSpan StableAfter, TimeSpan ReportTtl, TimeSpan ConfirmationTtl)
+internal sealed record ResolverSettings(TimeSpan StableAfter, TimeSpan ReportTtl, TimeSpan ConfirmationTtl)
 {
     /// <summary>How often a member checks its links, reports and proposes.</summary>
     public static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(200);

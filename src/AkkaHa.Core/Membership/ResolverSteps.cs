@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 
 namespace AkkaHa.Core.Membership;
 
@@ -8,19 +7,16 @@ namespace AkkaHa.Core.Membership;
 /// <param name="Round">Identifies the proposal.</param>
 /// <param name="Set">The members that stay.</param>
 /// <param name="Version">The configuration that the votes are counted under.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SetProposal(Peer From, long Round, ImmutableSortedSet<Peer> Set, ConfigurationVersion Version);
+internal sealed record SetProposal(Peer From, long Round, ImmutableSortedSet<Peer> Set, ConfigurationVersion Version);
 
 /// <summary>A voter's answer to a proposal.</summary>
 /// <param name="From">The voter.</param>
 /// <param name="Round">The proposal.</param>
 /// <param name="Refusal">Why it does not confirm the set; null if it does.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SetAnswer(Peer From, long Round, string? Refusal);
+internal sealed record SetAnswer(Peer From, long Round, string? Refusal);
 
 /// <summary>What a resolver does next.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record ResolverStep
+internal abstract record ResolverStep
 {
     private ResolverStep()
     {

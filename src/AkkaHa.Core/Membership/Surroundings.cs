@@ -1,11 +1,9 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 
 namespace AkkaHa.Core.Membership;
 
 /// <summary>A member's stage in its lifecycle.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum MemberStage
+internal enum MemberStage
 {
     /// <summary>It is not up yet.</summary>
     Joining,
@@ -24,12 +22,10 @@ public enum MemberStage
 /// <param name="IsHeard">Whether this node can reach it.</param>
 /// <param name="IsStalled">Whether its heartbeats are missing although its node answers link probes.</param>
 /// <param name="IsMissing">Whether it has stopped answering link probes.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MemberSight(Peer Peer, MemberStage Stage, bool MayHostCrm, bool IsHeard, bool IsStalled, bool IsMissing);
+internal sealed record MemberSight(Peer Peer, MemberStage Stage, bool MayHostCrm, bool IsHeard, bool IsStalled, bool IsMissing);
 
 /// <summary>One member's own view of the cluster at one moment.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Surroundings
+internal sealed record Surroundings
 {
     /// <summary>The members that are up or leaving, always including this node.</summary>
     public required ImmutableSortedSet<Peer> Settled { get; init; }

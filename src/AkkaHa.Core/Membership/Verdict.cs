@@ -1,12 +1,10 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 
 namespace AkkaHa.Core.Membership;
 
 /// <summary>A member's conclusion from the state of all links.</summary>
 /// <param name="Why">The reason, as a phrase for operators.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record Verdict(string Why)
+internal abstract record Verdict(string Why)
 {
     /// <summary>No member needs to be downed.</summary>
     public sealed record Keep() : Verdict("all members can reach each other");

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using System.Globalization;
 using AkkaHa.Core.Model;
 
@@ -19,8 +18,7 @@ namespace AkkaHa.Core.Membership;
 /// When this resolver started. It confirms nothing until any confirmation by its predecessor on this member has
 /// expired.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record VoteMajority(Peer Self, ResolverSettings Settings, TimeSpan StartedAt)
+internal sealed record VoteMajority(Peer Self, ResolverSettings Settings, TimeSpan StartedAt)
 {
     private Reports Reports { get; init; } = new();
 

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace AkkaHa.Core.Model;
 
 /// <summary>Formats enum values for operators.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class EnumWords
+internal static class EnumWords
 {
     /// <summary>A value in lower case: <c>started</c>.</summary>
     public static string Word<T>(this T value)

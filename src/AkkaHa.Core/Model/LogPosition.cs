@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace AkkaHa.Core.Model;
 
 /// <summary>
@@ -8,8 +6,7 @@ namespace AkkaHa.Core.Model;
 /// </summary>
 /// <param name="Epoch">The number of the epoch that wrote the entry.</param>
 /// <param name="Index">The index of the entry.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct LogPosition(long Epoch, long Index)
+internal readonly record struct LogPosition(long Epoch, long Index)
 {
     /// <summary>Whether this position is later than the other.</summary>
     public bool IsAfter(LogPosition other) => Epoch == other.Epoch ? Index > other.Index : Epoch > other.Epoch;

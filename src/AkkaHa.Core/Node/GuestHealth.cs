@@ -1,12 +1,10 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Node;
 
 /// <summary>The result of a health check.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum HealthStep
+internal enum HealthStep
 {
     /// <summary>It passed, as before.</summary>
     Well,

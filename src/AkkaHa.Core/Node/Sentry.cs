@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace AkkaHa.Core.Node;
 
 /// <summary>A command in a mailbox on a shared disk. The values are those of the <c>sbd</c> tool.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum SbdCommand : byte
+internal enum SbdCommand : byte
 {
     /// <summary>No command.</summary>
     Clear = 0,
@@ -26,8 +23,7 @@ public enum SbdCommand : byte
 }
 
 /// <summary>What a node does about a command in its own mailbox.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum SentryAct
+internal enum SentryAct
 {
     /// <summary>The mailbox is empty.</summary>
     None,
@@ -48,8 +44,7 @@ public enum SentryAct
 /// The rules for a node's mailboxes on shared disks (SBD). A command on any one disk is obeyed. Its sender must write
 /// it to a strict majority of the disks and wait for <c>msgwait</c>, and even then has no proof.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Sentry
+internal static class Sentry
 {
     /// <summary>Whether the command resets the host or powers it off.</summary>
     public static bool IsDeadly(SbdCommand command) => command is SbdCommand.Reset or SbdCommand.Off or SbdCommand.CrashDump;

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Node;
@@ -7,8 +6,7 @@ namespace AkkaHa.Core.Node;
 /// <summary>
 /// The services of a node that are polled for liveness. If one hangs, the poll does not reach those after it.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum WatchedService
+internal enum WatchedService
 {
     /// <summary>The replica of the state log.</summary>
     Replica,
@@ -34,8 +32,7 @@ public enum WatchedService
 /// <param name="Service">The service.</param>
 /// <param name="Kind">Its kind.</param>
 /// <param name="Silence">For how long it has processed no message.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record HungService<T>(T Service, WatchedService Kind, TimeSpan Silence)
+internal sealed record HungService<T>(T Service, WatchedService Kind, TimeSpan Silence)
 {
     /// <summary>
     /// Whether all of the node's services are restarted, since no supervisor can restart this one alone. The guests
@@ -69,8 +66,7 @@ public sealed record HungService<T>(T Service, WatchedService Kind, TimeSpan Sil
 /// <typeparam name="T">Identifies a service.</typeparam>
 /// <param name="LookedAt">The time of the last check, on the monotonic clock.</param>
 /// <param name="Limit">How long a service may stay silent: <see cref="ServiceSilence.LimitOf" />.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ServiceSilence<T>(TimeSpan LookedAt, TimeSpan Limit)
+internal sealed record ServiceSilence<T>(TimeSpan LookedAt, TimeSpan Limit)
     where T : notnull
 {
     private readonly record struct Known(WatchedService Kind, TimeSpan At, bool IsReported);
@@ -106,8 +102,7 @@ public sealed record ServiceSilence<T>(TimeSpan LookedAt, TimeSpan Limit)
 }
 
 /// <summary>The timing of <see cref="ServiceSilence{T}"/>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ServiceSilence
+internal static class ServiceSilence
 {
     /// <summary>How often services are polled.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(4);

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 
 namespace AkkaHa.Core.Node;
 
@@ -8,8 +7,7 @@ namespace AkkaHa.Core.Node;
 /// <typeparam name="TEffect">The effects' base type.</typeparam>
 /// <param name="Next">The next state.</param>
 /// <param name="Effects">The effects to execute, in order.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Step<TState, TEffect>(TState Next, ImmutableList<TEffect> Effects)
+internal sealed record Step<TState, TEffect>(TState Next, ImmutableList<TEffect> Effects)
 {
     /// <summary>Continues from the next state, and appends the resulting effects.</summary>
     public Step<TState, TEffect> Then(Func<TState, Step<TState, TEffect>> follow)

@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 
 namespace AkkaHa.Core.Node;
 
 /// <summary>What to do about a previous daemon's guest before the first report.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum SurvivorStep
+internal enum SurvivorStep
 {
     /// <summary>Nothing more.</summary>
     None,

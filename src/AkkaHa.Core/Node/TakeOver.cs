@@ -1,13 +1,11 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 using TakeOverStep = AkkaHa.Core.Node.Step<AkkaHa.Core.Node.TakeOver, AkkaHa.Core.Node.TakeOverEffect>;
 
 namespace AkkaHa.Core.Node;
 
 /// <summary>An action that the adoption of a guest requests.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record TakeOverEffect
+internal abstract record TakeOverEffect
 {
     /// <summary>Ask the guest's hypervisor to perform a step.</summary>
     public sealed record Ask(HandOverStep Step) : TakeOverEffect;
@@ -30,8 +28,7 @@ public abstract record TakeOverEffect
 /// so the hypervisor's autostart is disabled before the guest is added to the log.
 /// </summary>
 /// <param name="Home">The node where it runs.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TakeOver(NodeName Home)
+internal sealed record TakeOver(NodeName Home)
 {
     /// <summary>How long to wait for a late reply from the hypervisor.</summary>
     public static readonly TimeSpan LatestReply = TimeSpan.FromMinutes(1);

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace AkkaHa.Core.State;
 
 /// <summary>
@@ -8,8 +6,7 @@ namespace AkkaHa.Core.State;
 /// </summary>
 /// <param name="State">The state after the entry.</param>
 /// <param name="Refusal">Why the entry was refused; null if it was applied.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct Applied(ClusterState State, string? Refusal = null)
+internal readonly record struct Applied(ClusterState State, string? Refusal = null)
 {
     /// <summary>Wraps the state after an accepted entry.</summary>
     public static implicit operator Applied(ClusterState state) => new(state);

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
@@ -14,8 +13,7 @@ namespace AkkaHa.Core.State;
 /// <param name="Index">The log index of its record.</param>
 /// <param name="Subject">The node or resource it is about.</param>
 /// <param name="Text">What happened, as a sentence.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Incident(long Index, string Subject, string Text)
+internal sealed record Incident(long Index, string Subject, string Text)
 {
     /// <inheritdoc cref="RecordIncident.IsAdvice" />
     internal bool IsAdvice { get; init; }
@@ -25,8 +23,7 @@ public sealed record Incident(long Index, string Subject, string Text)
 /// The state built from the committed log entries, which every CRM shares. Only <see cref="ClusterStateMachine"/>
 /// changes it.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ClusterState : IStateSnapshot
+internal sealed record ClusterState : IStateSnapshot
 {
     /// <summary>How many incidents are kept.</summary>
     public const int MaxIncidents = 100;

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace AkkaHa.Devices.Drills;
 
 /// <summary>Injects faults into this node for a drill. Each fault ends by itself, even if this process dies.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface INodeFaults
+internal interface INodeFaults
 {
     /// <summary>Cuts this node off from all others.</summary>
     /// <returns>Null on success, or else the reason.</returns>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Hypervisors;
@@ -31,8 +30,7 @@ public interface IGuestControl
 }
 
 /// <summary>The part of a VM host that exposes its hypervisor's operations on running guests.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IGuestHost
+internal interface IGuestHost
 {
     /// <summary>Null if the hypervisor can neither reset guests nor reach agents in them.</summary>
     IGuestControl? Control { get; }

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Hypervisors;
 
 /// <summary>A hypervisor or VM host that stops a guest on its own when the status command reports a failure.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IGuestRepair
+internal interface IGuestRepair
 {
     /// <summary>
     /// Selects the guests that must not be stopped, because HA has to leave them alone. They count as running

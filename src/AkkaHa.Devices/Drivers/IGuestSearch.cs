@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Hypervisors;
@@ -7,8 +6,7 @@ namespace AkkaHa.Devices.Hypervisors;
 /// Searches for a guest that the hypervisor or VM host does not list but that may run here: an earlier daemon's records
 /// may be lost, a single poll may be wrong, or the guest may have been started manually.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IGuestSearch
+internal interface IGuestSearch
 {
     /// <summary>Whether only such a search reliably finds a manually started guest.</summary>
     bool HidesStrangers { get; }

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Processes;
@@ -6,8 +5,7 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Events;
 
 /// <summary>Notifies people outside the cluster of events that need attention.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IAlert
+internal interface IAlert
 {
     /// <summary>Whether events of this kind are sent.</summary>
     bool Tells(string kind);

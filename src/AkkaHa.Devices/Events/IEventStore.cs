@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Events;
@@ -11,13 +10,11 @@ namespace AkkaHa.Devices.Events;
 /// <param name="Text">What happened.</param>
 /// <param name="Epoch">The CRM's epoch, if a CRM reported it.</param>
 /// <param name="By">Who caused it; empty if nobody in particular did.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record StoredEvent(
+internal sealed record StoredEvent(
     long Sequence, DateTimeOffset At, string Kind, string Subject, string Text, Epoch Epoch, string By);
 
 /// <summary>Keeps a node's events across daemon restarts.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IEventStore
+internal interface IEventStore
 {
     /// <summary>The newest events, oldest first.</summary>
     Task<IReadOnlyList<StoredEvent>> NewestAsync(int limit);

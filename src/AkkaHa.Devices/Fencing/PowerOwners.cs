@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
@@ -9,16 +8,14 @@ namespace AkkaHa.Devices.Fencing;
 /// <summary>
 /// One round of readings from the devices of nodes that had long been offline, by node and device name.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AwayReadings(ImmutableSortedDictionary<NodeName, ImmutableSortedDictionary<string, PowerState>> Nodes);
+internal sealed record AwayReadings(ImmutableSortedDictionary<NodeName, ImmutableSortedDictionary<string, PowerState>> Nodes);
 
 /// <summary>
 /// Records which host each fence device controls, as reported by devices and nodes. The daily tests and each
 /// <see cref="IdentifiedDevice"/> update it. It is checked before a node is switched: a device with crossed cables or a
 /// wrong address would power off another node, and that would count as a proof.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PowerOwners
+internal sealed class PowerOwners
 {
     private readonly Lock _lock = new();
     private ImmutableSortedDictionary<NodeName, Agreement> _agreements = ImmutableSortedDictionary<NodeName, Agreement>.Empty;

@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Storage;
 
 /// <summary>Checks a guest's disks for damage after two instances may have written them.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IDiskCheck
+internal interface IDiskCheck
 {
     /// <summary>Checks every disk; changes nothing.</summary>
     /// <returns>The findings, as a sentence.</returns>
@@ -19,8 +17,7 @@ public interface IDiskCheck
 /// </summary>
 /// <param name="tools">Runs it.</param>
 /// <param name="timeout">How long it may take for one disk.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class DiskCheck(IToolRunner tools, TimeSpan timeout) : IDiskCheck
+internal sealed class DiskCheck(IToolRunner tools, TimeSpan timeout) : IDiskCheck
 {
     // Exit codes of 'qemu-img check', from its manual page.
     private const int Corrupt = 2;

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
-using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors;
@@ -9,8 +8,7 @@ using AkkaHa.Devices.Storage.Ceph;
 namespace AkkaHa.Devices.Storage;
 
 /// <summary>Makes this boot the owner of a guest's disks before it runs here.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IDiskOwnership
+internal interface IDiskOwnership
 {
     /// <summary>Compares and swaps the owner records of the guest and its disks.</summary>
     /// <returns>The first refusal; null if this boot now owns every record that can be kept.</returns>
@@ -51,8 +49,7 @@ public interface IDiskOwnership
 /// <param name="storages">The storages that this node has.</param>
 /// <param name="timeout">How long a storage may take.</param>
 /// <param name="time">The clock.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class DiskOwnership(Boot self, IEnumerable<StorageDefinition> storages, TimeSpan timeout, TimeProvider time)
+internal sealed class DiskOwnership(Boot self, IEnumerable<StorageDefinition> storages, TimeSpan timeout, TimeProvider time)
     : IDiskOwnership
 {
     private volatile ImmutableSortedDictionary<string, OwnershipFile> _records = Records([.. storages], timeout, time);

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
-using System.ComponentModel;
 using System.Net;
 using System.Net.Sockets;
 using AkkaHa.Core.Model;
@@ -11,8 +10,7 @@ using AkkaHa.Devices.Storage.San;
 namespace AkkaHa.Devices.Storage;
 
 /// <summary>Resolves the names of disks to their real identities.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IDiskSight
+internal interface IDiskSight
 {
     /// <summary>Identifies files and devices. Those that are missing or do not respond in time are omitted.</summary>
     Task<DiskSights> LookAsync(IReadOnlyCollection<DiskUse> disks);
@@ -25,8 +23,7 @@ public interface IDiskSight
 /// </summary>
 /// <param name="timeout">The limit for all disks together.</param>
 /// <param name="time">The clock.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
+internal sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSight
 {
     // Limits chains of backing files and stacks of devices.
     private const int MaxDepth = 32;

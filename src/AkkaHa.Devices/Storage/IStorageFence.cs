@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Storage;
@@ -6,12 +5,10 @@ namespace AkkaHa.Devices.Storage;
 /// <summary>A session through which a guest's process reaches a disk.</summary>
 /// <param name="Disk">The disk.</param>
 /// <param name="Address">The storage's name for the session. No later session has the same address.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record StorageClient(DiskDefinition Disk, string Address);
+internal sealed record StorageClient(DiskDefinition Disk, string Address);
 
 /// <summary>Makes the storages reject the I/O of one guest instance. A failure is thrown with its reason.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IStorageFence
+internal interface IStorageFence
 {
     /// <summary>On the guest's host: records its clients on the storages, where the other nodes find them.</summary>
     Task RegisterAsync(GuestInstance instance);

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Storage;
 
 /// <summary>Probes one storage of this node.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IStorageProbe
+internal interface IStorageProbe
 {
     /// <summary>The storage.</summary>
     StorageDefinition Storage { get; }

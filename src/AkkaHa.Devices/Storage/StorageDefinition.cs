@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Core.Model.Disks;
 using AkkaHa.Devices.Storage.Ceph;
 using AkkaHa.Devices.Storage.Iscsi;
@@ -6,8 +5,7 @@ using AkkaHa.Devices.Storage.Iscsi;
 namespace AkkaHa.Devices.Storage;
 
 /// <summary>What kind of storage it is. The names are those of the configuration, lower case.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum StorageType
+internal enum StorageType
 {
     /// <summary>Ceph block devices.</summary>
     Rbd,
@@ -47,8 +45,7 @@ public enum StorageType
 /// <param name="IsShared">
 /// Whether all its nodes see the same content. Only then can a VM on it be highly available.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record StorageDefinition(string Name, StorageType Type, string Path, bool IsShared)
+internal sealed record StorageDefinition(string Name, StorageType Type, string Path, bool IsShared)
 {
     /// <summary>
     /// The path that must be a mount point, so that an empty directory does not pass for the storage; null if none.

@@ -24,7 +24,7 @@ public sealed class LabCeph(string directory, string address, int osds = 1)
         : null;
 
     /// <summary>The clients' access to the pool. They use their own configuration file, never the host's.</summary>
-    public CephAccess Access => new(Pool)
+    internal CephAccess Access => new(Pool)
     {
         Monitors = $"{address}:3300",
         User = User,

@@ -158,7 +158,7 @@ public sealed class LabMachine
     }
 
     /// <summary>Its live processes: init with its descendants, and those with the machine's mark.</summary>
-    public IReadOnlyList<ProcessStat> Processes()
+    internal IReadOnlyList<ProcessStat> Processes()
     {
         if (PidFile.Open(MachinePidFile) is not { } init)
             return [];

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Core.Decisions.Drills;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
@@ -7,8 +6,7 @@ using AkkaHa.Protocol.Operator;
 namespace AkkaHa.Node.Checks;
 
 /// <summary>Checks that the cluster has passed a drill recently.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class DrillCheck
+internal static class DrillCheck
 {
     private const string Name = "Drill passed in the last three months";
 

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Events;
 using AkkaHa.Devices.Fencing.Watchdog;
 using AkkaHa.Devices.Linux.Host;
@@ -16,8 +14,7 @@ namespace AkkaHa.Node.Checks;
 /// nothing, switches no power, and writes only a temporary owner record on each storage, so it is safe while the daemon
 /// runs.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class NodeCheck(NodeSettings settings, DeviceFactory devices, IToolRunner tools, TimeProvider time)
+internal sealed class NodeCheck(NodeSettings settings, DeviceFactory devices, IToolRunner tools, TimeProvider time)
 {
     private bool RunsGuests => !settings.Self.IsArbiter;
 

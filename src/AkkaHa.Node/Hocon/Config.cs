@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace AkkaHa.Node.Hocon;
 
 /// <summary>A parsed configuration: all or part of a node's settings.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Config
+internal sealed class Config
 {
     internal Config(HoconObject value, SourceInfo? sourceInfo = null)
     {

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Reflection;
 using AkkaHa.Node.Hocon.Resolution;
 using AkkaHa.Node.Hocon.Syntax;
@@ -8,8 +7,7 @@ namespace AkkaHa.Node.Hocon;
 /// <summary>
 /// Parses HOCON. Errors are thrown as <see cref="HoconParserException"/>, with file, line and column.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class HoconConfigurationFactory
+internal static class HoconConfigurationFactory
 {
     /// <summary>
     /// Parses a string. Includes need an absolute path. Substitutions see this text and the environment, but not a

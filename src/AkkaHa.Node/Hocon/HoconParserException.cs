@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using AkkaHa.Node.Hocon.Syntax;
 
 namespace AkkaHa.Node.Hocon;
 
 /// <summary>Invalid HOCON, or an unresolved substitution or include. The message gives file, line and column.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class HoconParserException : Exception
+internal sealed class HoconParserException : Exception
 {
     internal HoconParserException(string message, Exception? innerException = null)
         : base(message, innerException)

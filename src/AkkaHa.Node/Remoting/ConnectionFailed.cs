@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Akka.Actor;
 
 namespace AkkaHa.Node.Remoting;
@@ -7,5 +6,4 @@ namespace AkkaHa.Node.Remoting;
 /// <param name="Remote">The other system.</param>
 /// <param name="Reason">The reason, as a sentence.</param>
 /// <param name="IsRefusal">Whether either side refused the other.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ConnectionFailed(Address Remote, string Reason, bool IsRefusal) : INoSerializationVerificationNeeded;
+internal sealed record ConnectionFailed(Address Remote, string Reason, bool IsRefusal) : INoSerializationVerificationNeeded;

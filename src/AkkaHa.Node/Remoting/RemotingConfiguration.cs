@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Akka.Configuration;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Node.Settings;
@@ -7,8 +6,7 @@ using static AkkaHa.Node.Hocon.Conversions;
 namespace AkkaHa.Node.Remoting;
 
 /// <summary>The Akka.Remote configuration of nodes and operator clients.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class RemotingConfiguration
+internal static class RemotingConfiguration
 {
     /// <summary>Builds the configuration of one endpoint.</summary>
     /// <param name="host">The host name or address that others connect to.</param>

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Node.Settings;
@@ -8,8 +7,7 @@ namespace AkkaHa.Node.Settings;
 /// <param name="Command">The program to run and its arguments; empty for none.</param>
 /// <param name="Events">The event kinds that raise an alert.</param>
 /// <param name="Timeout">The timeout of each channel.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AlertSettings(ImmutableList<string> Command, ImmutableSortedSet<string> Events, TimeSpan Timeout)
+internal sealed record AlertSettings(ImmutableList<string> Command, ImmutableSortedSet<string> Events, TimeSpan Timeout)
 {
     /// <summary>The mail recipients; null for none.</summary>
     public string? Mail { get; init; }

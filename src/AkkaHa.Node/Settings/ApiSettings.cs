@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Linux.Network;
@@ -8,8 +7,7 @@ namespace AkkaHa.Node.Settings;
 
 /// <summary>Where the node's API listens, and who may use it (<c>akkaha.api</c>).</summary>
 /// <param name="Socket">Its Unix socket; null for none.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ApiSettings(string? Socket)
+internal sealed record ApiSettings(string? Socket)
 {
     /// <summary>The group that may connect to the socket; null for the daemon's group.</summary>
     public string? Group { get; init; }

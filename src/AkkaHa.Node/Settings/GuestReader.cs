@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text.RegularExpressions;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
@@ -9,8 +8,7 @@ using AkkaHa.Node.Hocon.Syntax;
 namespace AkkaHa.Node.Settings;
 
 /// <summary>Reads a guest from a HOCON file. Disks and NICs are ordered by their names.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static partial class GuestReader
+internal static partial class GuestReader
 {
     /// <summary>Reads a file once, since it may be a pipe.</summary>
     /// <returns>A function that applies the file to a definition. Omitted settings stay unchanged.</returns>

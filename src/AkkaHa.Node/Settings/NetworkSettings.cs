@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using System.Net;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Network;
@@ -7,8 +6,7 @@ using AkkaHa.Devices.Network;
 namespace AkkaHa.Node.Settings;
 
 /// <summary>The migration network and the monitoring of cluster links.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record NetworkSettings
+internal sealed record NetworkSettings
 {
     /// <summary>The local address or network for incoming migrations; null for the cluster address.</summary>
     public string? Migration { get; init; }

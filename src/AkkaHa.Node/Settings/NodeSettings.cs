@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using System.Net;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Leases;
@@ -23,8 +22,7 @@ namespace AkkaHa.Node.Settings;
 /// <param name="Port">Its TCP port.</param>
 /// <param name="Votes">One vote, or none.</param>
 /// <param name="IsArbiter">Whether it only votes and keeps a replica, and runs neither guests nor the CRM.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PeerSettings(NodeName Name, string Host, int Port, int Votes, bool IsArbiter = false)
+internal sealed record PeerSettings(NodeName Name, string Host, int Port, int Votes, bool IsArbiter = false)
 {
     /// <summary>Its address on the second cluster link; null without one.</summary>
     public IPAddress? SecondAddress { get; init; }
@@ -38,8 +36,7 @@ public sealed record PeerSettings(NodeName Name, string Host, int Port, int Vote
 /// <param name="LeaseClass">
 /// For <c>lease-majority</c>: <c>shared-disk</c>, <c>sql</c>, or an assembly-qualified class name. Otherwise empty.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record QuorumSettings(string Resolver, string LeaseClass)
+internal sealed record QuorumSettings(string Resolver, string LeaseClass)
 {
     /// <summary>The default, which counts the votes of the log's configuration.</summary>
     public const string VoteMajority = "vote-majority";
@@ -78,8 +75,7 @@ public sealed record QuorumSettings(string Resolver, string LeaseClass)
 /// <summary>The configured watchdog.</summary>
 /// <param name="Device">Its device; null without one.</param>
 /// <param name="Timeout">Its timeout, whole seconds.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record WatchdogSettings(string? Device, TimeSpan Timeout)
+internal sealed record WatchdogSettings(string? Device, TimeSpan Timeout)
 {
     /// <summary>Whether time proves this node dead even if it is, or may be, a virtual machine.</summary>
     public bool ProvesOnVirtualHost { get; init; }
@@ -118,8 +114,7 @@ public sealed record WatchdogSettings(string? Device, TimeSpan Timeout)
 /// <param name="AuthorityTtl">How long a CRM may act after a majority last confirmed it.</param>
 /// <param name="StopTimeout">How long a guest may take to shut down.</param>
 /// <param name="QuorumTimeout">How long a cluster may be without a majority of the votes.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TimingSettings(
+internal sealed record TimingSettings(
     TimeSpan HeartbeatInterval,
     TimeSpan AcceptablePause,
     TimeSpan StableAfter,
@@ -144,8 +139,7 @@ public sealed record TimingSettings(
 }
 
 /// <summary>A node's complete, validated configuration.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record NodeSettings
+internal sealed record NodeSettings
 {
     /// <summary>This node.</summary>
     public required NodeName Node { get; init; }

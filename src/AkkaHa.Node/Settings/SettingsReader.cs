@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
@@ -14,8 +13,7 @@ using AkkaHa.Node.Hocon;
 namespace AkkaHa.Node.Settings;
 
 /// <summary>Reads and validates a node's configuration, without starting anything.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class SettingsReader
+internal static class SettingsReader
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
 

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Storage;
 
@@ -8,8 +7,7 @@ namespace AkkaHa.Node.Settings;
 /// <summary>A configured storage.</summary>
 /// <param name="Definition">Its type and location.</param>
 /// <param name="Nodes">The nodes that have it; empty for all.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record StorageSettings(StorageDefinition Definition, ImmutableSortedSet<NodeName> Nodes)
+internal sealed record StorageSettings(StorageDefinition Definition, ImmutableSortedSet<NodeName> Nodes)
 {
     /// <summary>Whether it comes from the platform, and not from the configuration.</summary>
     internal bool IsFollowed { get; init; }

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Devices.Security;
 
 namespace AkkaHa.Node.Settings;
@@ -7,8 +6,7 @@ namespace AkkaHa.Node.Settings;
 /// <param name="Certificate">A PKCS#12 file with the certificate and its key.</param>
 /// <param name="PasswordFile">A file with the PKCS#12 password; null if there is none.</param>
 /// <param name="Authority">A PEM file that peer certificates must chain to; null for the host's trust store.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TlsSettings(string Certificate, string? PasswordFile, string? Authority)
+internal sealed record TlsSettings(string Certificate, string? PasswordFile, string? Authority)
 {
     /// <summary>The files that it names.</summary>
     public CertificateFiles Files => new(Certificate, PasswordFile, Authority);

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using AkkaHa.Devices.Fencing;
 
 namespace AkkaHa.Node.Settings;
 
 /// <summary>Reads <c>akkaha.tls</c> from a node's or an operator's file.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class TlsSettingsReader
+internal static class TlsSettingsReader
 {
     /// <summary>Reads the section from a file; null if it names no certificate.</summary>
     /// <exception cref="SettingsException">

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using Akka.Actor;
@@ -16,8 +15,7 @@ namespace AkkaHa.Node.State;
 /// <summary>The content of a journal or backup.</summary>
 /// <param name="Replica">The replica, as the next start would recover it.</param>
 /// <param name="State">The committed state.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record StateContent(Replica Replica, ClusterState State)
+internal sealed record StateContent(Replica Replica, ClusterState State)
 {
     /// <summary>A human-readable summary.</summary>
     public string Describe() => string.Create(CultureInfo.InvariantCulture, $"""
@@ -29,8 +27,7 @@ public sealed record StateContent(Replica Replica, ClusterState State)
 }
 
 /// <summary>Backs up, verifies and restores a node's SQLite journal. A backup works while it is in use.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class StateStore
+internal static class StateStore
 {
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromMinutes(2);
 

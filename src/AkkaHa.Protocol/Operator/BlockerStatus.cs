@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text.Json;
 using AkkaHa.Core.Model;
 
@@ -11,8 +10,7 @@ namespace AkkaHa.Protocol.Operator;
 /// <param name="Deadline">When the start stops waiting for it; null without a deadline.</param>
 /// <param name="Text">What the guest waits for.</param>
 /// <param name="Remedy">What an operator can do; empty if the cluster clears it automatically.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BlockerStatus(
+internal sealed record BlockerStatus(
     string Kind, NodeName? Host, string Probe, DateTimeOffset? Deadline, string Text, string Remedy)
 {
     /// <summary>Bounds the size of a status: each of thousands of guests can have a blocker for every node.</summary>

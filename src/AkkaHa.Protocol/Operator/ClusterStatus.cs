@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
@@ -7,8 +6,7 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Protocol.Operator;
 
 /// <summary>Asks a node for the cluster status.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record StatusRequest : IOperatorQuery<ClusterStatus>
+internal sealed record StatusRequest : IOperatorQuery<ClusterStatus>
 {
     /// <summary>The shared instance.</summary>
     public static StatusRequest Instance { get; } = new();
@@ -25,8 +23,7 @@ public sealed record StatusRequest : IOperatorQuery<ClusterStatus>
 /// <param name="IsReachable">Whether the failure detector considers it reachable.</param>
 /// <param name="Fence">Its fencing status; empty if there is none.</param>
 /// <param name="IsCrm">Whether it runs the active CRM.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record NodeStatus(
+internal sealed record NodeStatus(
     NodeName Name, string Condition, string Boot, string Reason, bool IsMember, bool IsReachable, string Fence, bool IsCrm)
 {
     /// <summary>The suffix of <see cref="Fence"/> while the node waits for a replacement host.</summary>
@@ -65,8 +62,7 @@ internal enum NodeFacts
 /// <param name="Actual">The actual state.</param>
 /// <param name="Node">The assigned node; null if there is none.</param>
 /// <param name="Reason">Why it is not running, or why it last failed; otherwise empty.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ResourceStatus(ResourceId Id, string Name, string Requested, string Actual, NodeName? Node, string Reason)
+internal sealed record ResourceStatus(ResourceId Id, string Name, string Requested, string Actual, NodeName? Node, string Reason)
 {
     /// <summary>Why it is not started, the most important first.</summary>
     public ImmutableList<BlockerStatus> Blockers { get; init; } = [];
@@ -78,8 +74,7 @@ public sealed record ResourceStatus(ResourceId Id, string Name, string Requested
 }
 
 /// <summary>The cluster status, as seen by one node.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ClusterStatus
+internal sealed record ClusterStatus
 {
     /// <summary>The node that answers.</summary>
     public required NodeName AnsweredBy { get; init; }

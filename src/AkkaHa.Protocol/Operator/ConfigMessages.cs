@@ -1,35 +1,29 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 
 namespace AkkaHa.Protocol.Operator;
 
 /// <summary>An administrator's request about the configuration files.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IConfigRequest;
+internal interface IConfigRequest;
 
 /// <summary>Asks for the shared file that the node is using; answered with <see cref="ConfigText"/>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ShowConfig : IConfigRequest, IOperatorRequest<ConfigText>
+internal sealed record ShowConfig : IConfigRequest, IOperatorRequest<ConfigText>
 {
     TimeSpan IOperatorRequest.Timeout => TimeSpan.FromMinutes(1);
 }
 
 /// <summary>The shared file with its secrets hidden.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ConfigText(long Revision, string Text);
+internal sealed record ConfigText(long Revision, string Text);
 
 /// <summary>Asks one node to reload its own files; answered with <see cref="ConfigReport"/>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ReloadConfig : IConfigRequest, IOperatorRequest<ConfigReport>
+internal sealed record ReloadConfig : IConfigRequest, IOperatorRequest<ConfigReport>
 {
     TimeSpan IOperatorRequest.Timeout => TimeSpan.FromMinutes(1);
 }
 
 /// <summary>Changes the shared files on all nodes; answered with <see cref="ConfigReport"/>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ChangeConfig : IConfigRequest, IOperatorRequest<ConfigReport>, IAttributedRequest
+internal sealed record ChangeConfig : IConfigRequest, IOperatorRequest<ConfigReport>, IAttributedRequest
 {
     /// <summary>The new shared file; null keeps the running one.</summary>
     public string? Text { get; init; }
@@ -58,12 +52,10 @@ public sealed record ChangeConfig : IConfigRequest, IOperatorRequest<ConfigRepor
 }
 
 /// <summary>A shared file, named relative to the configuration directory.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ConfigFile(string Name, ImmutableArray<byte> Content);
+internal sealed record ConfigFile(string Name, ImmutableArray<byte> Content);
 
 /// <summary>What a change means for one node, and the revision that the node has.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record NodeConfigResult(NodeName Node, ConfigRevision Revision)
+internal sealed record NodeConfigResult(NodeName Node, ConfigRevision Revision)
 {
     /// <summary>Why the node rejects the change, or could not install it.</summary>
     public string? Error { get; init; }
@@ -79,13 +71,11 @@ public sealed record NodeConfigResult(NodeName Node, ConfigRevision Revision)
 /// <param name="Committed">The new revision; null if nothing was committed.</param>
 /// <param name="Nodes">The nodes that have validated it.</param>
 /// <param name="Absent">The nodes that will catch up.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ConfigReport(
+internal sealed record ConfigReport(
     long? Committed, ImmutableList<NodeConfigResult> Nodes, ImmutableList<NodeName> Absent);
 
 /// <summary>Adds a configured node, or takes the next step in removing one.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ChangeNode(NodeName Node, bool Removes)
+internal sealed record ChangeNode(NodeName Node, bool Removes)
     : IOperatorRequest<CommandAccepted>, IOperatorRequest<NodeChangeProgress>, IAttributedRequest
 {
     /// <summary>The requesting operator.</summary>
@@ -97,5 +87,4 @@ public sealed record ChangeNode(NodeName Node, bool Removes)
 }
 
 /// <summary>Answers a step of a removal, which is repeated until the text is empty.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record NodeChangeProgress(string WaitsFor);
+internal sealed record NodeChangeProgress(string WaitsFor);

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Protocol.Operator;
@@ -9,8 +8,7 @@ namespace AkkaHa.Protocol.Operator;
 /// </summary>
 /// <param name="Node">The node.</param>
 /// <param name="Boot">The boot that the operator saw as lost. The confirmation covers no later boot.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ConfirmOff(NodeName Node, BootId Boot) : IOperatorRequest<CommandAccepted>, IAttributedRequest
+internal sealed record ConfirmOff(NodeName Node, BootId Boot) : IOperatorRequest<CommandAccepted>, IAttributedRequest
 {
     /// <summary>The operator, as USER@HOST; recorded in the proof.</summary>
     public string By { get; init; } = "";

@@ -1,13 +1,11 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
 
 namespace AkkaHa.Protocol.Operator;
 
 /// <summary>The kinds of events, as they appear in timelines.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class EventKinds
+internal static class EventKinds
 {
     /// <summary>A node that has become unreachable was last heard. The event is dated back to that moment.</summary>
     public const string NodeSilent = "node-silent";
@@ -336,8 +334,7 @@ public static class EventKinds
 /// <param name="Subject">The node or resource it is about.</param>
 /// <param name="Text">What happened.</param>
 /// <param name="Epoch">The CRM's epoch, if a CRM recorded it.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record EventRecord(
+internal sealed record EventRecord(
     long Sequence, DateTimeOffset At, NodeName Node, string Kind, string Subject, string Text, Epoch Epoch)
 {
     /// <summary>The operator who caused it, as USER@HOST; empty for an automatic action.</summary>
@@ -347,8 +344,7 @@ public sealed record EventRecord(
 /// <summary>Asks a node for the events that it recorded.</summary>
 /// <param name="Since">Selects the events after this sequence number.</param>
 /// <param name="Limit">The maximum number of events.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record EventsRequest(long Since, int Limit = 1000) : IOperatorQuery<EventsReply>
+internal sealed record EventsRequest(long Since, int Limit = 1000) : IOperatorQuery<EventsReply>
 {
     internal const int MaxLimit = 10_000;
 
@@ -359,9 +355,7 @@ public sealed record EventsRequest(long Since, int Limit = 1000) : IOperatorQuer
 /// <summary>Asks any node for the events of all reachable nodes.</summary>
 /// <param name="From">Selects the events from this time on.</param>
 /// <param name="Limit">The maximum number of events; the newest are kept.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record HistoryRequest(DateTimeOffset From, int Limit = 1000) : IOperatorQuery<EventsReply>;
+internal sealed record HistoryRequest(DateTimeOffset From, int Limit = 1000) : IOperatorQuery<EventsReply>;
 
 /// <summary>The requested events, oldest first.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record EventsReply(ImmutableList<EventRecord> Events);
+internal sealed record EventsReply(ImmutableList<EventRecord> Events);

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Protocol.Operator;
@@ -7,8 +6,7 @@ namespace AkkaHa.Protocol.Operator;
 /// <summary>Asks a node to read the power of nodes through its fence devices. Changes nothing.</summary>
 /// <param name="Node">Only the devices of this node; null for those of all nodes.</param>
 /// <param name="Device">Only this device; null for all.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record FenceTestRequest(NodeName? Node, string? Device) : IOperatorRequest<FenceTestReport>
+internal sealed record FenceTestRequest(NodeName? Node, string? Device) : IOperatorRequest<FenceTestReport>
 {
     /// <summary>Asks another node only for its system UUID. No device has this name, so none is read.</summary>
     public static FenceTestRequest WhoAreYou { get; } = new(null, "-");
@@ -21,8 +19,7 @@ public sealed record FenceTestRequest(NodeName? Node, string? Device) : IOperato
 }
 
 /// <summary>Asks a node for its last automatic test of all fence devices. Reads no device.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LastFenceTestRequest : IOperatorQuery<FenceTestReport>
+internal sealed record LastFenceTestRequest : IOperatorQuery<FenceTestReport>
 {
     /// <summary>The shared instance.</summary>
     public static LastFenceTestRequest Instance { get; } = new();
@@ -43,15 +40,13 @@ public sealed record LastFenceTestRequest : IOperatorQuery<FenceTestReport>
 /// Whether it is usable: its configuration is valid and, if it can read the power state, the read succeeded.
 /// </param>
 /// <param name="Detail">What was read, or what is wrong, as sentences.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record FenceTestResult(
+internal sealed record FenceTestResult(
     NodeName Node, int Level, string Device, string Kind, bool ProvesOff, string Power, bool Works, string Detail);
 
 /// <summary>The results, by node and level.</summary>
 /// <param name="TestedBy">The node that queried its devices.</param>
 /// <param name="Results">One entry for each device of each node.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record FenceTestReport(NodeName TestedBy, ImmutableList<FenceTestResult> Results)
+internal sealed record FenceTestReport(NodeName TestedBy, ImmutableList<FenceTestResult> Results)
 {
     /// <summary>The firmware UUID of the node that ran the test; null if unknown.</summary>
     public SystemUuid? SystemUuid { get; init; }

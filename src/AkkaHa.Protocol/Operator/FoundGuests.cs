@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
@@ -7,8 +6,7 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Protocol.Operator;
 
 /// <summary>Asks a node for the unmanaged guests on all nodes.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record FoundGuestsRequest : IOperatorQuery<FoundGuestsReport>
+internal sealed record FoundGuestsRequest : IOperatorQuery<FoundGuestsReport>
 {
     /// <summary>The shared instance.</summary>
     public static FoundGuestsRequest Instance { get; } = new();
@@ -25,33 +23,28 @@ public sealed record FoundGuestsRequest : IOperatorQuery<FoundGuestsReport>
 /// <summary>The unmanaged guests on all nodes.</summary>
 /// <param name="Nodes">What each node has found.</param>
 /// <param name="Silent">The nodes that did not answer.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record FoundGuestsReport(ImmutableList<OwnGuests> Nodes, ImmutableList<NodeName> Silent)
+internal sealed record FoundGuestsReport(ImmutableList<OwnGuests> Nodes, ImmutableList<NodeName> Silent)
 {
     internal GuestSelection Selection(IEnumerable<ResourceRecord> resources) =>
         new(Nodes.SelectMany(node => node.Guests, (node, guest) => new FoundCopy(node.Node, guest)), Silent, resources);
 }
 
 /// <summary>Asks one node for its own unmanaged guests.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record OwnGuestsRequest
+internal sealed record OwnGuestsRequest
 {
     /// <summary>The shared instance.</summary>
     public static OwnGuestsRequest Instance { get; } = new();
 }
 
 /// <summary>The unmanaged guests on one node.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record OwnGuests(NodeName Node, ImmutableList<FoundGuest> Guests)
+internal sealed record OwnGuests(NodeName Node, ImmutableList<FoundGuest> Guests)
 {
     /// <summary>Whether the node's version understands a <see cref="DriverDefinition"/>.</summary>
     public bool KnowsDrivers { get; init; }
 }
 
 /// <summary>Asks a node to run one step of handing the guest with this UUID from its hypervisor to HA.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record HandOverRequest(Guid Guest, HandOverStep Step);
+internal sealed record HandOverRequest(Guid Guest, HandOverStep Step);
 
 /// <summary>The outcome of a <see cref="HandOverRequest"/>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record HandOverReply(Guid Guest, HandOverStep Step, HandOverOutcome Outcome);
+internal sealed record HandOverReply(Guid Guest, HandOverStep Step, HandOverOutcome Outcome);

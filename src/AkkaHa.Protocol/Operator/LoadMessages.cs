@@ -1,29 +1,23 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Decisions.Balancing;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Protocol.Operator;
 
 /// <summary>Asks an LRM for a <see cref="NodeLoad"/>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LoadRequest;
+internal sealed record LoadRequest;
 
 /// <summary>Asks for the nodes' load and the running migrations.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ActivityQuery : IOperatorQuery<ActivityReply>;
+internal sealed record ActivityQuery : IOperatorQuery<ActivityReply>;
 
 /// <summary>The newest load of each node, without its guests', and the running migrations.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ActivityReply(ImmutableList<NodeLoad> Nodes, ImmutableList<MigrationStatus> Migrations);
+internal sealed record ActivityReply(ImmutableList<NodeLoad> Nodes, ImmutableList<MigrationStatus> Migrations);
 
 /// <summary>A running migration, and the percentage of the guest's memory that is transferred.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MigrationStatus(ResourceId Id, NodeName From, NodeName To, int Percent);
+internal sealed record MigrationStatus(ResourceId Id, NodeName From, NodeName To, int Percent);
 
 /// <summary>Asks for a plan that evens out the load, and optionally starts it.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RebalanceRequest(bool Applies, string By = "")
+internal sealed record RebalanceRequest(bool Applies, string By = "")
     : IOperatorRequest<RebalanceReply>, IAttributedRequest
 {
     Access? IOperatorRequest.Needs => Applies ? Access.Operate : Access.View;
@@ -32,5 +26,4 @@ public sealed record RebalanceRequest(bool Applies, string By = "")
 }
 
 /// <summary>A new plan, or what remains of the running one.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RebalanceReply(BalancePlan Plan, bool IsRunning);
+internal sealed record RebalanceReply(BalancePlan Plan, bool IsRunning);

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.State;
@@ -7,8 +6,7 @@ namespace AkkaHa.Protocol.Operator;
 
 /// <summary>Submits an operator's command. The reply comes once it is committed, or explains the refusal.</summary>
 /// <param name="Command">One of the commands that operators may issue.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Submit(LogCommand Command) : IOperatorRequest<CommandAccepted>, IAttributedRequest
+internal sealed record Submit(LogCommand Command) : IOperatorRequest<CommandAccepted>, IAttributedRequest
 {
     /// <summary>The operator, as USER@HOST; recorded with the command.</summary>
     public string By { get; init; } = "";
@@ -37,8 +35,7 @@ public sealed record Submit(LogCommand Command) : IOperatorRequest<CommandAccept
 
 /// <summary>The command is committed: it survives the loss of any minority of the voters.</summary>
 /// <param name="Index">Its log index.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CommandAccepted(long Index)
+internal sealed record CommandAccepted(long Index)
 {
     /// <summary>What has changed; empty if the CRM does not say.</summary>
     internal string Summary { get; init; } = "";
@@ -52,8 +49,7 @@ public sealed record CommandAccepted(long Index)
 
 /// <summary>The command was refused. Nothing was changed, unless <see cref="MayBeCommitted"/>.</summary>
 /// <param name="Reason">Why, as a sentence.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CommandRefused(string Reason)
+internal sealed record CommandRefused(string Reason)
 {
     /// <summary>Whether the command itself is invalid, so that retrying it unchanged will not help.</summary>
     public bool IsInputWrong { get; init; }

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.Nodes;
@@ -8,8 +7,7 @@ namespace AkkaHa.Protocol.Operator;
 
 /// <summary>Asks the CRM for the committed record of a resource, or of all, with the groups and rules.</summary>
 /// <param name="Id">The resource; null for all.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ResourceQuery(ResourceId? Id) : IOperatorQuery<ResourceReply>
+internal sealed record ResourceQuery(ResourceId? Id) : IOperatorQuery<ResourceReply>
 {
     /// <summary>
     /// Asks only for the guests that name a driver. None is sent while their <see cref="ResourceReply.Digest"/> is
@@ -22,8 +20,7 @@ public sealed record ResourceQuery(ResourceId? Id) : IOperatorQuery<ResourceRepl
 }
 
 /// <summary>The requested resource records, with all groups and affinity rules.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ResourceReply(
+internal sealed record ResourceReply(
     ImmutableList<ResourceRecord> Resources, ImmutableList<ResourceGroup> Groups, ImmutableList<AffinityRule> Rules)
 {
     /// <summary>Whether they come from the cache of a node without quorum.</summary>
@@ -38,8 +35,7 @@ public sealed record ResourceReply(
 }
 
 /// <summary>Asks the CRM why a resource runs where it does.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ExplainRequest(ResourceId Id) : IOperatorQuery<ExplainReply>;
+internal sealed record ExplainRequest(ResourceId Id) : IOperatorQuery<ExplainReply>;
 
 /// <summary>One node in an explanation.</summary>
 /// <param name="Node">The node.</param>
@@ -52,8 +48,7 @@ public sealed record ExplainRequest(ResourceId Id) : IOperatorQuery<ExplainReply
 /// <param name="FreeMemoryMib">Its free memory in MiB.</param>
 /// <param name="IsCurrent">Whether the resource is there now.</param>
 /// <param name="IsChosen">Whether it would be chosen now.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ExplainedNode(
+internal sealed record ExplainedNode(
     NodeName Node, string Refusal, long? Priority, int Running, long FreeMemoryMib, bool IsCurrent, bool IsChosen);
 
 /// <summary>Why a resource runs where it does.</summary>
@@ -62,27 +57,23 @@ public sealed record ExplainedNode(
 /// <param name="Why">Why the best node ranks first, or why no node is eligible.</param>
 /// <param name="Rules">The rules that affect its placement.</param>
 /// <param name="Nodes">Every node, best first.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ExplainReply(
+internal sealed record ExplainReply(
     ResourceId Id, string Standing, string Why, ImmutableList<string> Rules, ImmutableList<ExplainedNode> Nodes);
 
 /// <summary>Asks the CRM to predict the placement of resources if the given nodes failed.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PlanRequest(ImmutableSortedSet<NodeName> Fail) : IOperatorQuery<PlanReply>;
+internal sealed record PlanRequest(ImmutableSortedSet<NodeName> Fail) : IOperatorQuery<PlanReply>;
 
 /// <summary>The predicted placement of one resource.</summary>
 /// <param name="Id">The resource.</param>
 /// <param name="From">Its current node; null if there is none.</param>
 /// <param name="To">The target node; null if it fits on none.</param>
 /// <param name="Why">Why that node was chosen, or why none was.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PlannedResource(ResourceId Id, NodeName? From, NodeName? To, string Why);
+internal sealed record PlannedResource(ResourceId Id, NodeName? From, NodeName? To, string Why);
 
 /// <summary>The predicted placement of resources if the given nodes failed.</summary>
 /// <param name="KeepsQuorum">Whether the remaining nodes would keep quorum.</param>
 /// <param name="Resources">The resources that would have to move.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PlanReply(bool KeepsQuorum, ImmutableList<PlannedResource> Resources)
+internal sealed record PlanReply(bool KeepsQuorum, ImmutableList<PlannedResource> Resources)
 {
     /// <summary>The expendable guests that would be shut down to make room.</summary>
     internal ImmutableList<ResourceId> Displaced { get; init; } = [];

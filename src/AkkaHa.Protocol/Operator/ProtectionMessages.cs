@@ -1,28 +1,22 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Decisions.Placement;
 
 namespace AkkaHa.Protocol.Operator;
 
 /// <summary>Asks where each guest would fail over to.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ProtectionQuery : IOperatorQuery<ProtectionReply>;
+internal sealed record ProtectionQuery : IOperatorQuery<ProtectionReply>;
 
 /// <summary>A forecast for each running guest.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ProtectionReply(ImmutableList<FailoverTarget> Guests);
+internal sealed record ProtectionReply(ImmutableList<FailoverTarget> Guests);
 
 /// <summary>Asks a node for the checklists of <c>akkaha doctor</c>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ChecklistQuery : IOperatorQuery<ChecklistReply>;
+internal sealed record ChecklistQuery : IOperatorQuery<ChecklistReply>;
 
 /// <summary>What high availability requires, and what production clusters should have too.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ChecklistReply(ImmutableList<ReadinessPoint> Minimum, ImmutableList<ReadinessPoint> Production);
+internal sealed record ChecklistReply(ImmutableList<ReadinessPoint> Minimum, ImmutableList<ReadinessPoint> Production);
 
 /// <summary>An item of a checklist.</summary>
 /// <param name="Name">What a cluster should have.</param>
 /// <param name="Problem">Why this one does not; null if it does.</param>
 /// <param name="Remedy">What to run or configure.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ReadinessPoint(string Name, string? Problem, string Remedy);
+internal sealed record ReadinessPoint(string Name, string? Problem, string Remedy);

@@ -1,28 +1,24 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Protocol.Operator;
 
 /// <summary>An operator's query or command about votes. Any node's gateway forwards it.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IQuorumRequest;
+internal interface IQuorumRequest;
 
 /// <summary>
 /// Writes the genesis entry although not all configured voters have reported an empty log; answered like a
 /// <see cref="Submit"/>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record InitCluster : IQuorumRequest, IOperatorRequest<CommandAccepted>
+internal sealed record InitCluster : IQuorumRequest, IOperatorRequest<CommandAccepted>
 {
     /// <summary>The shared instance.</summary>
     public static InitCluster Instance { get; } = new();
 }
 
 /// <summary>A change to a node's vote.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum VoterChange
+internal enum VoterChange
 {
     /// <summary>The node gets a vote.</summary>
     Add,
@@ -35,8 +31,7 @@ public enum VoterChange
 }
 
 /// <summary>Changes one node's vote; answered like a <see cref="Submit"/>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ChangeVoter(VoterChange Change, NodeName Node)
+internal sealed record ChangeVoter(VoterChange Change, NodeName Node)
     : IQuorumRequest, IOperatorRequest<CommandAccepted>;
 
 /// <summary>
@@ -48,8 +43,7 @@ public sealed record ChangeVoter(VoterChange Change, NodeName Node)
 /// <param name="OperatorKnowsOff">
 /// Whether the operator confirms that they are off. If not, a fence device must prove it for each.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ForceExpected(int Votes, ImmutableSortedSet<NodeName> Dead, bool OperatorKnowsOff)
+internal sealed record ForceExpected(int Votes, ImmutableSortedSet<NodeName> Dead, bool OperatorKnowsOff)
     : IQuorumRequest, IOperatorRequest<CommandAccepted>
 {
     /// <summary>Whether the confirmation overrides a fence device that reads one of them as on.</summary>
@@ -66,8 +60,7 @@ public sealed record ForceExpected(int Votes, ImmutableSortedSet<NodeName> Dead,
 }
 
 /// <summary>Asks for the status of votes, replicas and the resolver.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record QuorumRequest : IQuorumRequest, IOperatorQuery<QuorumStatus>
+internal sealed record QuorumRequest : IQuorumRequest, IOperatorQuery<QuorumStatus>
 {
     /// <summary>The shared instance.</summary>
     public static QuorumRequest Instance { get; } = new();
@@ -78,12 +71,10 @@ public sealed record QuorumRequest : IQuorumRequest, IOperatorQuery<QuorumStatus
 /// <param name="IsHeard">Whether it is reachable from the answering node.</param>
 /// <param name="IsArbiter">Whether it only votes.</param>
 /// <param name="Replica">Its replica's status, as seen by the CRM; empty if no CRM answers.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record VoterStatus(NodeName Node, bool IsHeard, bool IsArbiter, string Replica);
+internal sealed record VoterStatus(NodeName Node, bool IsHeard, bool IsArbiter, string Replica);
 
 /// <summary>The status of votes, replicas and the resolver, as seen by one node.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record QuorumStatus
+internal sealed record QuorumStatus
 {
     /// <summary>The node that answers.</summary>
     public required NodeName AnsweredBy { get; init; }
@@ -114,8 +105,7 @@ public sealed record QuorumStatus
 }
 
 /// <summary>Asks the active CRM for the status of the voters' replicas.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record VotersRequest
+internal sealed record VotersRequest
 {
     /// <summary>The shared instance.</summary>
     public static VotersRequest Instance { get; } = new();
@@ -124,16 +114,14 @@ public sealed record VotersRequest
 /// <summary>The active CRM's view of the voters' replicas.</summary>
 /// <param name="Replicas">Each replica's status, as a phrase.</param>
 /// <param name="WaitsFor">What the CRM itself is waiting for; empty while it leads.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record VotersReply(ImmutableSortedDictionary<NodeName, string> Replicas, string WaitsFor)
+internal sealed record VotersReply(ImmutableSortedDictionary<NodeName, string> Replicas, string WaitsFor)
 {
     /// <summary>The members whose replicas do not respond. Their votes do not count.</summary>
     public ImmutableSortedSet<NodeName> Silent { get; init; } = [];
 }
 
 /// <summary>Asks a node's replica for its identity.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ReplicaIdentityRequest
+internal sealed record ReplicaIdentityRequest
 {
     /// <summary>The shared instance.</summary>
     public static ReplicaIdentityRequest Instance { get; } = new();
@@ -144,5 +132,4 @@ public sealed record ReplicaIdentityRequest
 /// <param name="Replica">Its UUID.</param>
 /// <param name="StartCounter">How many times it has started.</param>
 /// <param name="ClusterId">The cluster whose log it holds; empty if it holds none.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ReplicaIdentity(NodeName Node, Guid Replica, long StartCounter, Guid ClusterId);
+internal sealed record ReplicaIdentity(NodeName Node, Guid Replica, long StartCounter, Guid ClusterId);

@@ -1,13 +1,11 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Protocol.Operator;
 
 /// <summary>Asks whether guests could start. A gateway answers for all nodes, an LRM for its own.</summary>
 /// <param name="Guests">The guests, with distinct ids. They need not be resources yet.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ReadinessRequest(ImmutableList<ResourceDefinition> Guests) : IOperatorRequest<ReadinessReport>
+internal sealed record ReadinessRequest(ImmutableList<ResourceDefinition> Guests) : IOperatorRequest<ReadinessReport>
 {
     TimeSpan IOperatorRequest.Timeout => FoundGuestsRequest.ClientTimeout;
 }
@@ -15,11 +13,9 @@ public sealed record ReadinessRequest(ImmutableList<ResourceDefinition> Guests) 
 /// <summary>One node's answer.</summary>
 /// <param name="Node">The node.</param>
 /// <param name="CannotRun">The guests that it could not start, each with the reason.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record NodeReadiness(NodeName Node, ImmutableSortedDictionary<ResourceId, string> CannotRun);
+internal sealed record NodeReadiness(NodeName Node, ImmutableSortedDictionary<ResourceId, string> CannotRun);
 
 /// <summary>The answers of all nodes.</summary>
 /// <param name="Nodes">The answers.</param>
 /// <param name="Silent">The nodes that did not answer.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ReadinessReport(ImmutableList<NodeReadiness> Nodes, ImmutableList<NodeName> Silent);
+internal sealed record ReadinessReport(ImmutableList<NodeReadiness> Nodes, ImmutableList<NodeName> Silent);

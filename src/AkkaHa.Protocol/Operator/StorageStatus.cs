@@ -1,12 +1,10 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Protocol.Operator;
 
 /// <summary>Asks a node for the status of the storages on all nodes.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record StorageStatusRequest : IOperatorQuery<StorageStatusReport>
+internal sealed record StorageStatusRequest : IOperatorQuery<StorageStatusReport>
 {
     /// <summary>The shared instance.</summary>
     public static StorageStatusRequest Instance { get; } = new();
@@ -17,8 +15,7 @@ public sealed record StorageStatusRequest : IOperatorQuery<StorageStatusReport>
 /// <param name="Storage">The storage.</param>
 /// <param name="Type">Its type in the configuration.</param>
 /// <param name="IsShared">Whether every node that has it sees the same content.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record StorageStatus(NodeName Node, string Storage, string Type, bool IsShared)
+internal sealed record StorageStatus(NodeName Node, string Storage, string Type, bool IsShared)
 {
     /// <summary>Whether the node reaches it; null before its first probe.</summary>
     public bool? IsAvailable { get; init; }
@@ -40,18 +37,15 @@ public sealed record StorageStatus(NodeName Node, string Storage, string Type, b
 /// <param name="AnsweredBy">The node that collected it.</param>
 /// <param name="Storages">One entry for each storage of each node that answered, by node and name.</param>
 /// <param name="Silent">The nodes that did not answer in time.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record StorageStatusReport(
+internal sealed record StorageStatusReport(
     NodeName AnsweredBy, ImmutableList<StorageStatus> Storages, ImmutableSortedSet<NodeName> Silent);
 
 /// <summary>Asks a node for its own storages.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record OwnStoragesRequest
+internal sealed record OwnStoragesRequest
 {
     /// <summary>The shared instance.</summary>
     public static OwnStoragesRequest Instance { get; } = new();
 }
 
 /// <summary>The status of one node's storages.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record OwnStorages(NodeName Node, ImmutableList<StorageStatus> Storages);
+internal sealed record OwnStorages(NodeName Node, ImmutableList<StorageStatus> Storages);

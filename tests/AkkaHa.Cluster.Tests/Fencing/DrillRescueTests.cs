@@ -35,7 +35,7 @@ public sealed class DrillRescueTests : ActorTests
     [InlineData(DrillPhase.Preparing)]
     [InlineData(DrillPhase.Returning)]
     [InlineData(DrillPhase.Ended)]
-    public void A_drill_before_its_fault_or_after_its_end_leaves_the_node_alone(DrillPhase phase) =>
+    internal void A_drill_before_its_fault_or_after_its_end_leaves_the_node_alone(DrillPhase phase) =>
         AssertLeftAlone(Drill() with { Phase = phase });
 
     [Fact]

@@ -125,7 +125,7 @@ public sealed class LrmActorTests : ActorTests
     [Theory]
     [InlineData(true, GuestState.Failed, 1)]
     [InlineData(false, GuestState.Running, 2)]
-    public void Only_the_CRM_can_free_a_disk_that_another_guest_was_started_with(bool mayRun, GuestState ends, int starts)
+    internal void Only_the_CRM_can_free_a_disk_that_another_guest_was_started_with(bool mayRun, GuestState ends, int starts)
     {
         var holder = new OwnershipRecord(TestNode.Token(3), new Boot(TestNode.Pve2, new BootId("boot-7")), DateTimeOffset.UnixEpoch) { Guest = ResourceId.Vm(101), Disk = "/vm/link" };
         _host.Refuse = _ => _ownership.Forgotten.Contains(holder) ? null : new StartOutcome(StartVerdict.NotOwned, "its disk belongs to vm:101") { HeldBy = holder };

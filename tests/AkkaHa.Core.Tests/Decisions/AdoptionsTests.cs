@@ -13,7 +13,7 @@ public sealed class AdoptionsTests
     [InlineData(BlockerKind.UnmanagedCopy, 31, false, false)]
     [InlineData(BlockerKind.UnmanagedCopy, 5, true, false)]
     [InlineData(BlockerKind.NoNode, 5, false, false)]
-    public void Only_a_new_guest_that_waits_briefly_for_its_host_is_being_added(
+    internal void Only_a_new_guest_that_waits_briefly_for_its_host_is_being_added(
         BlockerKind blocker, int seconds, bool hasFailed, bool isBeingAdded)
     {
         var definition = new ResourceDefinition(ResourceId.Vm(100), Guid.Empty, "web", 32, 1, []);

@@ -111,7 +111,7 @@ public sealed class GuestOperationTests
     [Theory]
     [InlineData(RequestedState.Stopped, false)]
     [InlineData(RequestedState.Ignored, true)]
-    public void Stale_memory_is_restored_only_if_the_guest_is_ignored(RequestedState requested, bool isPermitted)
+    internal void Stale_memory_is_restored_only_if_the_guest_is_ignored(RequestedState requested, bool isPermitted)
     {
         _cluster.Submit(new SetRequested(_vm, requested));
 

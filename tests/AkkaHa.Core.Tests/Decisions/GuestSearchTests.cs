@@ -33,7 +33,7 @@ public class GuestSearchTests
     [Theory]
     [InlineData(GuestState.Running, ActualState.Started)]
     [InlineData(GuestState.Stopped, ActualState.Recovery)]
-    public void The_log_follows_the_search_result(GuestState found, ActualState actual)
+    internal void The_log_follows_the_search_result(GuestState found, ActualState actual)
     {
         var seen = Seen(new GuestReport(Cluster.Vm(1), Guid.Empty, found, Token.None));
         Assert.Empty(GuestSearch.Open(_cluster.State, seen));

@@ -20,9 +20,9 @@ public sealed class LogSafety(LogWorld world)
     public bool IsOn { get; set; } = true;
 
     /// <summary>Every entry that was ever known as committed, by anyone.</summary>
-    public List<LogEntry> Committed { get; } = [];
+    internal List<LogEntry> Committed { get; } = [];
 
-    public void AfterReplicaStep(LogNode node, ReplicaStep step)
+    internal void AfterReplicaStep(LogNode node, ReplicaStep step)
     {
         if (!IsOn)
             return;
@@ -40,7 +40,7 @@ public sealed class LogSafety(LogWorld world)
             CheckHistory((History)snapshot.State, node.Name);
     }
 
-    public void AfterLeaderStep(LogNode node, LeaderStep step)
+    internal void AfterLeaderStep(LogNode node, LeaderStep step)
     {
         if (!IsOn)
             return;

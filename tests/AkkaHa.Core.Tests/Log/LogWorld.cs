@@ -5,7 +5,7 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Core.Tests.Log;
 
 /// <summary>A message on the wire: a request to a replica, or an answer to the leaders of a node.</summary>
-public sealed record Envelope(NodeName From, NodeName To, ReplicaRequest? Request, ReplicaReply? Reply);
+internal sealed record Envelope(NodeName From, NodeName To, ReplicaRequest? Request, ReplicaReply? Reply);
 
 /// <summary>One machine: a disk, maybe a running replica, maybe a candidate or leader.</summary>
 public sealed class LogNode(NodeName name)
@@ -13,16 +13,16 @@ public sealed class LogNode(NodeName name)
     public NodeName Name { get; } = name;
 
     /// <summary>What would be found on the disk after a power cut.</summary>
-    public List<JournalEvent> Durable { get; } = [];
+    internal List<JournalEvent> Durable { get; } = [];
 
     /// <summary>Steps whose events are not yet on disk, so their replies must wait.</summary>
-    public Queue<ReplicaStep> Unsynced { get; } = [];
+    internal Queue<ReplicaStep> Unsynced { get; } = [];
 
-    public Replica? Replica { get; set; }
+    internal Replica? Replica { get; set; }
 
-    public Leader? Leader { get; set; }
+    internal Leader? Leader { get; set; }
 
-    public History State { get; set; } = History.Empty;
+    internal History State { get; set; } = History.Empty;
 
     /// <summary>The leader's state machine has applied all entries up to this index.</summary>
     public long Applied => State.Entries.Count - 1;
@@ -38,7 +38,7 @@ public sealed class LogWorld
     private readonly bool _condenses;
     private int _replicas;
 
-    public LogWorld(LogSettings settings, params string[] nodes)
+    internal LogWorld(LogSettings settings, params string[] nodes)
         : this(settings, condenses: false, nodes)
     {
     }
@@ -46,7 +46,7 @@ public sealed class LogWorld
     /// <param name="settings">The bounds of the protocol.</param>
     /// <param name="condenses">Whether some crashes leave a compacted journal.</param>
     /// <param name="nodes">The machines.</param>
-    public LogWorld(LogSettings settings, bool condenses, params string[] nodes)
+    internal LogWorld(LogSettings settings, bool condenses, params string[] nodes)
     {
         _condenses = condenses;
         Settings = settings;
@@ -55,11 +55,11 @@ public sealed class LogWorld
             Nodes.Add(new NodeName(name), new LogNode(new NodeName(name)));
     }
 
-    public LogSettings Settings { get; }
+    internal LogSettings Settings { get; }
 
     public SortedDictionary<NodeName, LogNode> Nodes { get; } = [];
 
-    public List<Envelope> Wire { get; } = [];
+    internal List<Envelope> Wire { get; } = [];
 
     public TimeSpan Now { get; set; }
 
@@ -112,14 +112,14 @@ public sealed class LogWorld
         node.Leader = null;
     }
 
-    public void Campaign(LogNode node, Epoch epoch, ImmutableSortedSet<NodeName> configured, ForcedGeneration? forced = null)
+    internal void Campaign(LogNode node, Epoch epoch, ImmutableSortedSet<NodeName> configured, ForcedGeneration? forced = null)
     {
         node.State = History.Empty;
         var options = new CandidateOptions(epoch, configured, ReplicaId(1000 + (int)epoch.Number), Settings, forced);
         TakeLeader(node, Leader.Start(options, node.Replica?.Configuration, Now));
     }
 
-    public void Input(LogNode node, LeaderInput input) => TakeLeader(node, node.Leader!.Step(input, Now));
+    internal void Input(LogNode node, LeaderInput input) => TakeLeader(node, node.Leader!.Step(input, Now));
 
     /// <summary>Delivers and writes in order until nothing is under way.</summary>
     public void Settle()
@@ -138,7 +138,7 @@ public sealed class LogWorld
         Assert.Fail("the wire never falls silent");
     }
 
-    public void Deliver(Envelope envelope)
+    internal void Deliver(Envelope envelope)
     {
         var node = Nodes[envelope.To];
         if (envelope.Request is { } request && node.Replica is { } replica)
@@ -147,7 +147,7 @@ public sealed class LogWorld
             Input(node, new Received(reply));
     }
 
-    public void TakeReplicaStep(LogNode node, ReplicaStep step) => Take(node, step);
+    internal void TakeReplicaStep(LogNode node, ReplicaStep step) => Take(node, step);
 
     private void Take(LogNode node, ReplicaStep step)
     {

@@ -9,7 +9,7 @@ namespace AkkaHa.Core.Tests.Log;
 /// <summary>Messages, events and outcomes as transcripts show them.</summary>
 public static class MessageText
 {
-    public static string Of(ReplicaRequest request) => request switch
+    internal static string Of(ReplicaRequest request) => request switch
     {
         Prepare r => $"Prepare {Header(r.Header)}",
         Append r => $"Append {Header(r.Header)} after {At(r.PreviousIndex, r.PreviousEpoch)} {Entries(r.Entries)}commit {r.CommitIndex} round {r.Round}",
@@ -19,7 +19,7 @@ public static class MessageText
         _ => throw new NotSupportedException(request.GetType().Name),
     };
 
-    public static string Of(ReplicaReply reply) => reply switch
+    internal static string Of(ReplicaReply reply) => reply switch
     {
         Promise r => $"Promise {r.Header.Epoch} last {At(r.LastIndex, r.LastEpoch)} commit {r.CommitIndex} config {r.Configuration?.Version.ToString() ?? "none"} {Replica(r.Header)}",
         Appended r => $"Appended {r.Header.Epoch} match {r.MatchIndex} round {r.Round}",
@@ -29,7 +29,7 @@ public static class MessageText
         _ => throw new NotSupportedException(reply.GetType().Name),
     };
 
-    public static string Of(JournalEvent e) => e switch
+    internal static string Of(JournalEvent e) => e switch
     {
         ReplicaCreated c => $"ReplicaCreated {Short(c.Replica)}",
         ReplicaStarted s => $"ReplicaStarted {s.StartCounter}",
@@ -44,7 +44,7 @@ public static class MessageText
         _ => throw new NotSupportedException(e.GetType().Name),
     };
 
-    public static string Of(LeaderOutcome outcome) => outcome switch
+    internal static string Of(LeaderOutcome outcome) => outcome switch
     {
         PhaseChanged o => $"is {o.Phase}",
         LeaderDeposed o => $"is deposed: {o.Reason.Describe()}",
@@ -68,7 +68,7 @@ public static class MessageText
     private static string At(long index, Epoch epoch) => index < 0 ? "nothing" : $"{index}@{epoch}";
 
     /// <summary>A leader, in a few lines.</summary>
-    public static string Describe(this Leader leader)
+    internal static string Describe(this Leader leader)
     {
         var text = new StringBuilder();
         text.Append(FormattableString.Invariant($"{leader.Phase} {leader.Epoch} last {leader.Log.LastIndex} commit {leader.CommitIndex} round {leader.Round} config {leader.Configuration?.Describe() ?? "none"}"));
@@ -80,7 +80,7 @@ public static class MessageText
     }
 
     /// <summary>A replica, in a few lines.</summary>
-    public static string Describe(this Replica replica)
+    internal static string Describe(this Replica replica)
     {
         var text = new StringBuilder();
         text.Append(FormattableString.Invariant(

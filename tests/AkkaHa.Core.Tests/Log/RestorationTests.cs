@@ -109,7 +109,7 @@ public sealed class RestorationTests
     [Theory]
     [InlineData(true, LearnerReason.RolledBack)]
     [InlineData(false, null)]
-    public void The_only_voter_keeps_its_vote_after_journal_loss_only_if_no_other_node_can_have_one(
+    internal void The_only_voter_keeps_its_vote_after_journal_loss_only_if_no_other_node_can_have_one(
         bool mayOthersVote, LearnerReason? learns)
     {
         var world = new LogWorld(LogSettings.Default, ["pve1"]);
@@ -129,7 +129,7 @@ public sealed class RestorationTests
     [InlineData(0, true, null)]
     [InlineData(1, false, null)]
     [InlineData(1, true, LearnerReason.RolledBack)]
-    public void A_voter_of_another_cluster_permanently_loses_its_vote_when_it_learns_of_a_newer_generation_after_downtime(
+    internal void A_voter_of_another_cluster_permanently_loses_its_vote_when_it_learns_of_a_newer_generation_after_downtime(
         int newer, bool wasOff, LearnerReason? learns)
     {
         var world = new LogWorld(LogSettings.Default, ["pve1"]);

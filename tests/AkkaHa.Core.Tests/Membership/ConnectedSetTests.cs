@@ -48,7 +48,7 @@ public class ConnectedSetTests
         Assert.All(best, a => Assert.All(best, b => Assert.True(a == b || Connected(a, b))));
     }
 
-    public static ImmutableSortedSet<Peer> BestByTryingAll(
+    internal static ImmutableSortedSet<Peer> BestByTryingAll(
         ImmutableSortedSet<Peer> members, Func<Peer, Peer, bool> connected, Func<Peer, bool> hasVote, Peer? crm = null, Peer? holding = null, ImmutableSortedSet<Peer>? hosts = null)
     {
         var best = ImmutableSortedSet<Peer>.Empty;

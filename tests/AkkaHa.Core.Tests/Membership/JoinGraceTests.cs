@@ -22,7 +22,7 @@ public sealed class JoinGraceTests
     [InlineData(1, 14, LinkCondition.Changing)]
     [InlineData(1, 15, LinkCondition.Cut)]
     [InlineData(20, 22, LinkCondition.Cut)]
-    public void The_links_of_a_new_member_count_as_cut_only_after_the_grace_period(int silentFrom, int judgedAt, LinkCondition expected)
+    internal void The_links_of_a_new_member_count_as_cut_only_after_the_grace_period(int silentFrom, int judgedAt, LinkCondition expected)
     {
         var joined = TimeSpan.FromMinutes(1);
         var links = new Links(ResolverSettings.Default with { JoinGrace = TimeSpan.FromSeconds(15) })

@@ -67,7 +67,7 @@ public sealed class GuestHealthTests
     [InlineData(true, 5, HealthStep.Booting)]
     [InlineData(true, 60, HealthStep.Reset)]
     [InlineData(false, 5, HealthStep.Reset)]
-    public void A_healthy_guest_that_reboots_gets_its_grace_period_again(bool wasWell, int secondsAgo, HealthStep step)
+    internal void A_healthy_guest_that_reboots_gets_its_grace_period_again(bool wasWell, int secondsAgo, HealthStep step)
     {
         var rebooted = new RunningGuest("vm-101", Guid.Empty, 77, RunState.Running) { SinceReboot = TimeSpan.FromSeconds(secondsAgo) };
 

@@ -84,7 +84,7 @@ public sealed class LocalManagerTests
     [InlineData(GuestState.StopFailed, RunState.Unknown, Standstill.None)]
     [InlineData(GuestState.Sending, RunState.Running, Standstill.None)]
     [InlineData(GuestState.Incoming, RunState.Incoming, Standstill.Unsaid)]
-    public void A_second_copy_is_also_killed_beside_a_suspended_guest_or_one_under_an_order(
+    internal void A_second_copy_is_also_killed_beside_a_suspended_guest_or_one_under_an_order(
         GuestState ordered, RunState state, Standstill standstill)
     {
         var guest = new RunningGuest("vm-101", Guid.Empty, 7, state) { Standstill = standstill, SecondCopy = 8 };
@@ -135,7 +135,7 @@ public sealed class LocalManagerTests
     [InlineData(RunState.Incoming, GuestState.Incoming)]
     [InlineData(RunState.Arrived, GuestState.Incoming)]
     [InlineData(RunState.Running, GuestState.Running)]
-    public void A_copy_counts_as_running_while_its_hypervisor_is_unresponsive(RunState said, GuestState stand)
+    internal void A_copy_counts_as_running_while_its_hypervisor_is_unresponsive(RunState said, GuestState stand)
     {
         var copy = new RunningGuest("vm-101", Guid.Empty, 7, RunState.Unknown);
         var waiting = new LocalManager(_session).Begin([new Survivor(copy with { State = RunState.Incoming })]).Next;

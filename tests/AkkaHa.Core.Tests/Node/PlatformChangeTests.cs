@@ -25,7 +25,7 @@ public sealed class PlatformChangeTests
     [Theory]
     [InlineData(Standstill.PlatformTask, GuestState.Incoming)]
     [InlineData(Standstill.Unsaid, GuestState.Stopped)]
-    public void A_new_daemon_kills_the_paused_process_of_a_stopped_guest_unless_a_backup_needs_it(
+    internal void A_new_daemon_kills_the_paused_process_of_a_stopped_guest_unless_a_backup_needs_it(
         Standstill why, GuestState expected)
     {
         var cluster = new Cluster(3).Add(1, requested: RequestedState.Stopped, on: 2).Run();

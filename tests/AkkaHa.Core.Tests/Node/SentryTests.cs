@@ -8,7 +8,7 @@ public class SentryTests
     [InlineData(SbdCommand.Reset)]
     [InlineData(SbdCommand.Off)]
     [InlineData(SbdCommand.CrashDump)]
-    public void A_fatal_order_is_obeyed_and_never_cleared_while_guests_of_this_boot_are_alive(SbdCommand command)
+    internal void A_fatal_order_is_obeyed_and_never_cleared_while_guests_of_this_boot_are_alive(SbdCommand command)
     {
         Assert.Equal(SentryAct.Obey, Sentry.Judge(command, isFirstLook: true, guestsLive: true));
         Assert.Equal(SentryAct.Obey, Sentry.Judge(command, isFirstLook: false, guestsLive: true));
@@ -20,7 +20,7 @@ public class SentryTests
     [InlineData(SbdCommand.Test)]
     [InlineData(SbdCommand.Exit)]
     [InlineData((SbdCommand)77)]
-    public void A_non_fatal_order_stops_nothing_and_is_cleared(SbdCommand command)
+    internal void A_non_fatal_order_stops_nothing_and_is_cleared(SbdCommand command)
     {
         Assert.Equal(SentryAct.Mention, Sentry.Judge(command, isFirstLook: false, guestsLive: true));
         Assert.Equal(SentryAct.Forget, Sentry.Judge(command, isFirstLook: true, guestsLive: true));

@@ -11,7 +11,7 @@ public sealed class SurvivorTests
     [InlineData(RunState.Running, MigrationStage.Completed, GuestState.Running)]
     [InlineData(RunState.Paused, MigrationStage.AtSwitchOver, GuestState.AtSwitchOver)]
     [InlineData(RunState.Incoming, null, GuestState.Incoming)]
-    public void A_usable_guest_is_left_alone(RunState state, MigrationStage? stage, GuestState stand)
+    internal void A_usable_guest_is_left_alone(RunState state, MigrationStage? stage, GuestState stand)
     {
         var guest = Guest(state) with { Stage = stage };
 
@@ -21,7 +21,7 @@ public sealed class SurvivorTests
     [Theory]
     [InlineData(true, GuestState.Stopped)]
     [InlineData(false, GuestState.Incoming)]
-    public void A_guest_that_was_never_resumed_is_killed_and_binds_the_resource_if_the_kill_fails(bool isGone, GuestState stand)
+    internal void A_guest_that_was_never_resumed_is_killed_and_binds_the_resource_if_the_kill_fails(bool isGone, GuestState stand)
     {
         var guest = new Survivor(Guest(RunState.Prelaunch).Guest with { Token = Token.None });
         Assert.Equal(SurvivorStep.Kill, guest.Next);
@@ -35,7 +35,7 @@ public sealed class SurvivorTests
     [InlineData(MigrationStage.Failed, SurvivorStep.None, GuestState.Running)]
     [InlineData(MigrationStage.Copying, SurvivorStep.None, GuestState.Running)]
     [InlineData(MigrationStage.Completed, SurvivorStep.Kill, GuestState.Departed)]
-    public void A_migrating_guest_continues_here_unless_it_has_already_handed_over(
+    internal void A_migrating_guest_continues_here_unless_it_has_already_handed_over(
         MigrationStage after, SurvivorStep next, GuestState stand)
     {
         var guest = Guest(RunState.Running);
@@ -52,7 +52,7 @@ public sealed class SurvivorTests
     [InlineData(Standstill.MovedAway, SurvivorStep.Kill)]
     [InlineData(Standstill.Broken, SurvivorStep.None)]
     [InlineData(Standstill.SwitchedOff, SurvivorStep.None)]
-    public void A_guest_that_migrated_here_and_later_stopped_has_not_departed(Standstill standstill, SurvivorStep next)
+    internal void A_guest_that_migrated_here_and_later_stopped_has_not_departed(Standstill standstill, SurvivorStep next)
     {
         var guest = Guest(RunState.Stopped) with { Stage = MigrationStage.Completed };
 

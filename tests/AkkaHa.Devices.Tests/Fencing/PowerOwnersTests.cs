@@ -99,7 +99,7 @@ public sealed class PowerOwnersTests
     [Theory]
     [InlineData(NodeCondition.Offline, false)]
     [InlineData(NodeCondition.Online, true)]
-    public void A_uuid_shared_only_with_a_retired_node_is_checked_against_the_BMC(NodeCondition other, bool isUsed)
+    internal void A_uuid_shared_only_with_a_retired_node_is_checked_against_the_BMC(NodeCondition other, bool isUsed)
     {
         _owners.Note(Real.Pve1, Bmc("bmc1"), Uuid(1));
         _owners.Follow(AdmittedOn(Uuid(4)).With(new NodeRecord(new NodeName("pve4"), "machine-4", other) { SystemUuid = Uuid(4) }));

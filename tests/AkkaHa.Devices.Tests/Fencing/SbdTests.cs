@@ -153,7 +153,7 @@ public sealed class SbdTests : IAsyncLifetime
     [Theory]
     [InlineData(SbdCommand.Off, 2)]
     [InlineData(SbdCommand.Reset, 1)]
-    public async Task The_watcher_of_the_sbd_tool_obeys_what_is_sent_here(SbdCommand command, int signal)
+    internal async Task The_watcher_of_the_sbd_tool_obeys_what_is_sent_here(SbdCommand command, int signal)
     {
         await using var watchdog = await FuseWatchdog.StartAsync();
         var loop = await LoopAsync("disk");

@@ -16,9 +16,9 @@ public sealed class CephServer : IAsyncLifetime, IDisposable
 
     public string Directory => _folder.Path;
 
-    public CephAccess Access => _ceph.Access;
+    internal CephAccess Access => _ceph.Access;
 
-    public StorageDefinition Storage => new("ceph", StorageType.Rbd, "/dev/rbd/vms", true) { Ceph = Access };
+    internal StorageDefinition Storage => new("ceph", StorageType.Rbd, "/dev/rbd/vms", true) { Ceph = Access };
 
     public async Task<string> AdminAsync(string program, params string[] arguments) =>
         (await Real.RunAsync(program, ["--conf", _ceph.AdminConfig, .. arguments])).Output;

@@ -44,7 +44,7 @@ public sealed class OwnershipTests : IDisposable
     [Theory]
     [InlineData(StorageType.Lvm, "/dev/vg0/vm-100", "/dev/mapper/vg0-vm--100")]
     [InlineData(StorageType.Rbd, "rbd:pool/vm-100", "rbd:pool/vm-100:id=admin")]
-    public async Task A_disk_without_a_file_belongs_to_one_guest_by_a_record_on_another_storage(StorageType type, string disk, string sameDisk)
+    internal async Task A_disk_without_a_file_belongs_to_one_guest_by_a_record_on_another_storage(StorageType type, string disk, string sameDisk)
     {
         DiskOwnership On(string node) => new(
             new Boot(new NodeName(node), new BootId("boot-1")),

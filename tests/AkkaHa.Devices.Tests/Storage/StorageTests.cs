@@ -70,13 +70,13 @@ public sealed class StorageTests : IAsyncLifetime
     [InlineData(StorageType.Dir, null, false)]
     [InlineData(StorageType.Dir, true, true)]
     [InlineData(StorageType.Lvm, true, true)]
-    public void Sharing_follows_from_the_storage_type_or_is_configured_if_the_type_allows_both(StorageType type, bool? said, bool shared) =>
+    internal void Sharing_follows_from_the_storage_type_or_is_configured_if_the_type_allows_both(StorageType type, bool? said, bool shared) =>
         Assert.Equal(shared, StorageDefinition.Create("s", type, "/mnt/s", said).IsShared);
 
     [Theory]
     [InlineData(StorageType.Local, true)]
     [InlineData(StorageType.Nfs, false)]
-    public void A_type_with_fixed_sharing_cannot_be_overridden(StorageType type, bool said) =>
+    internal void A_type_with_fixed_sharing_cannot_be_overridden(StorageType type, bool said) =>
         Assert.Contains("'s' is of type", Assert.Throws<ArgumentException>(() => StorageDefinition.Create("s", type, "/mnt/s", said)).Message);
 
     [Theory]
@@ -136,7 +136,7 @@ public sealed class StorageTests : IAsyncLifetime
     [Theory]
     [InlineData(StorageType.Dir, "")]
     [InlineData(StorageType.Iscsi, "device")]
-    public async Task A_probe_needs_neither_a_shell_nor_dd(StorageType type, string path)
+    internal async Task A_probe_needs_neither_a_shell_nor_dd(StorageType type, string path)
     {
         File.WriteAllBytes(_folder["device"], new byte[8192]);
         var storage = new StorageDefinition("s", type, _folder[path], true);

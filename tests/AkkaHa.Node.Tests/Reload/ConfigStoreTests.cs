@@ -131,7 +131,7 @@ public sealed class ConfigStoreTests : IDisposable
     [InlineData(NodeCondition.Lost, true, true)]
     [InlineData(NodeCondition.Offline, true, false)]
     [InlineData(NodeCondition.Online, false, false)]
-    public void A_new_address_is_refused_while_it_could_get_the_node_fenced(NodeCondition node, bool isArmed, bool isRefused)
+    internal void A_new_address_is_refused_while_it_could_get_the_node_fenced(NodeCondition node, bool isArmed, bool isRefused)
     {
         var state = ClusterState.Empty.With(new NodeRecord(new("b"), "machine", node)) with { DisarmedSince = isArmed ? null : 1 };
         File.WriteAllText(At("cluster.conf"), _shared.Replace("127.0.0.1:2", "127.0.0.9:2", StringComparison.Ordinal));

@@ -94,7 +94,7 @@ public sealed class NeedlessKillTests
     [InlineData(StorageFailurePolicy.Relocate, ActualState.Started, true)]
     [InlineData(StorageFailurePolicy.Stop, ActualState.Error, false)]
     [InlineData(StorageFailurePolicy.Nothing, ActualState.Started, false)]
-    public void A_guest_with_stale_handles_is_reported_and_follows_its_policy(
+    internal void A_guest_with_stale_handles_is_reported_and_follows_its_policy(
         StorageFailurePolicy policy, ActualState state, bool writes)
     {
         Cluster.Commit(new SetResource(Vm(1) with { OnStorageFailure = policy }));

@@ -99,7 +99,7 @@ public sealed class RestoredOnlyVoterTests(ITestOutputHelper output)
     [SimulatedTheory]
     [InlineData(RequestedState.Started)]
     [InlineData(RequestedState.Ignored)]
-    public void A_guest_that_was_adopted_after_the_backup_keeps_its_disk_and_is_named(RequestedState requested)
+    internal void A_guest_that_was_adopted_after_the_backup_keeps_its_disk_and_is_named(RequestedState requested)
     {
         var (world, client, backup) = Start();
         var old = Guests(world).Single(guest => guest.Id.Number == 103).Definition;

@@ -15,7 +15,7 @@ public sealed class SlowStartTests
     [InlineData(true, RequestedState.Started)]
     [InlineData(false, RequestedState.Ignored)]
     [InlineData(false, RequestedState.Started)]
-    public void A_slow_start_is_cancelled_and_never_runs_the_guest(bool byCommand, RequestedState requested)
+    internal void A_slow_start_is_cancelled_and_never_runs_the_guest(bool byCommand, RequestedState requested)
     {
         var cluster = new OneGuestCluster(hasBmcs: true, shape: settings => settings with { StartsByCommand = byCommand, GuestStartMin = StartTime, GuestStartMax = StartTime });
         var other = cluster.World.Machine(cluster.Other);

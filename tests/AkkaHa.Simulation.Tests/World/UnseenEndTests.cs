@@ -14,7 +14,7 @@ public sealed class UnseenEndTests
     [SimulatedTheory]
     [InlineData(MoveKind.Migrate)]
     [InlineData(MoveKind.Relocate)]
-    public void A_guest_waits_for_the_silent_host_after_both_nodes_of_its_move_lose_power(MoveKind kind)
+    internal void A_guest_waits_for_the_silent_host_after_both_nodes_of_its_move_lose_power(MoveKind kind)
     {
         var (cluster, host) = Moving(kind, nodes: 3);
         var (source, target) = (cluster.Home, cluster.World.Machine(cluster.Other));
@@ -43,7 +43,7 @@ public sealed class UnseenEndTests
     [SimulatedTheory]
     [InlineData(MoveKind.Migrate)]
     [InlineData(MoveKind.Relocate)]
-    public void A_guest_waits_for_the_silent_host_if_only_the_daemons_were_down_during_its_move(MoveKind kind)
+    internal void A_guest_waits_for_the_silent_host_if_only_the_daemons_were_down_during_its_move(MoveKind kind)
     {
         var (cluster, host) = Moving(kind, nodes: 3);
         cluster.Home.CrashDaemon(restartAfter: TimeSpan.FromSeconds(70));

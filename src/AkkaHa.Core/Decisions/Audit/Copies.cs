@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
@@ -10,8 +9,7 @@ using AkkaHa.Core.State.MayRun;
 namespace AkkaHa.Core.Decisions.Audit;
 
 /// <summary>Compares the node reports with the log to find guests that run where they should not.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Copies
+internal static class Copies
 {
     /// <summary>
     /// The resources that more than one node reports as alive. A copy that waits for an incoming migration does not

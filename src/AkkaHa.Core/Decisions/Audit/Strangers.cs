@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
@@ -10,8 +9,7 @@ namespace AkkaHa.Core.Decisions.Audit;
 /// Unadmitted nodes that report guests: a cloned host, a boot that was declared lost, or a daemon that has just
 /// started. A guest that runs on one is not started anywhere else.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Strangers
+internal static class Strangers
 {
     internal static ILookup<ResourceId, NodeName> Guests(ClusterState state, Observations seen) => Of(state, seen)
         .SelectMany(LiveGuests, (report, id) => (Id: id, report.Session.Node))

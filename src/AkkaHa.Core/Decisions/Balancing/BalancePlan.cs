@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Decisions.Balancing;
@@ -8,13 +7,10 @@ namespace AkkaHa.Core.Decisions.Balancing;
 /// <param name="Nodes">The nodes that take part.</param>
 /// <param name="Moves">The migrations, in order.</param>
 /// <param name="IsBalanced">Whether all nodes are within the tolerance afterwards.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BalancePlan(ImmutableList<BalancedNode> Nodes, ImmutableList<BalanceMove> Moves, bool IsBalanced);
+internal sealed record BalancePlan(ImmutableList<BalancedNode> Nodes, ImmutableList<BalanceMove> Moves, bool IsBalanced);
 
 /// <summary>A node's load before and after a plan.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BalancedNode(NodeName Node, Usage Capacity, Usage Before, Usage After);
+internal sealed record BalancedNode(NodeName Node, Usage Capacity, Usage Before, Usage After);
 
 /// <summary>A live migration of one guest, or of several that a strict rule keeps together.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BalanceMove(ImmutableList<ResourceId> Guests, NodeName From, NodeName To);
+internal sealed record BalanceMove(ImmutableList<ResourceId> Guests, NodeName From, NodeName To);

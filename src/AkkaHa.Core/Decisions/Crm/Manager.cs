@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Decisions.Audit;
 using AkkaHa.Core.Decisions.Drills;
 using AkkaHa.Core.Decisions.Failures;
@@ -20,8 +19,7 @@ namespace AkkaHa.Core.Decisions.Crm;
 /// Decides what the active CRM proposes next, as a pure function of the projected state (the log plus all proposals)
 /// and the observations. No decision takes effect before it is committed.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Manager
+internal static class Manager
 {
     private static readonly Stage HandOvers = new(
         "hand-overs", (state, seen, _) => DirectHandOvers.Decide(state, seen));

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace AkkaHa.Core.Decisions.Failures;
 
 /// <summary>The result of a TCP connection attempt to a node's port.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum HostReply
+internal enum HostReply
 {
     /// <summary>No reply in time.</summary>
     Silent,

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 
@@ -11,8 +10,7 @@ namespace AkkaHa.Core.Decisions.Maintenance;
 /// <param name="Command">The name of the maintenance command; empty for none.</param>
 /// <param name="Reboots">Whether the run includes a reboot.</param>
 /// <param name="AllowsDowntime">Whether unmanaged guests may go down with the host.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record HostJob(
+internal sealed record HostJob(
     long Id, Boot Boot, RollingPhase Phase, string Command, bool Reboots, bool AllowsDowntime = false)
 {
     /// <summary>A delayed message must not reboot a node twice, or one whose guests have returned.</summary>
@@ -32,5 +30,4 @@ public sealed record HostJob(
 /// <summary>A job has ended.</summary>
 /// <param name="Id">The job.</param>
 /// <param name="Failure">Why it failed; null if it succeeded.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record HostJobResult(long Id, string? Failure);
+internal sealed record HostJobResult(long Id, string? Failure);

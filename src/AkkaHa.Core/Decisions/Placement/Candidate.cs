@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Decisions.Placement;
@@ -8,8 +7,7 @@ namespace AkkaHa.Core.Decisions.Placement;
 /// <param name="Node">The node.</param>
 /// <param name="Refusal">Why the resource cannot run there; null if it can.</param>
 /// <param name="Running">How many other guests run there or are bound to it.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Candidate(NodeName Node, string? Refusal, int Running) : IComparable<Candidate>
+internal sealed record Candidate(NodeName Node, string? Refusal, int Running) : IComparable<Candidate>
 {
     /// <summary>What keeps the resource from running there.</summary>
     public Obstacle Obstacle { get; init; }
@@ -42,8 +40,7 @@ public sealed record Candidate(NodeName Node, string? Refusal, int Running) : IC
 /// <param name="Resource">The resource.</param>
 /// <param name="Chosen">The chosen node; null if none is feasible.</param>
 /// <param name="Candidates">Every node with its reason, best first.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PlacementDecision(ResourceId Resource, Candidate? Chosen, ImmutableList<Candidate> Candidates)
+internal sealed record PlacementDecision(ResourceId Resource, Candidate? Chosen, ImmutableList<Candidate> Candidates)
 {
     /// <summary>The resource's group; null if it has none.</summary>
     public GroupName? Group { get; init; }

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 
@@ -10,8 +9,7 @@ namespace AkkaHa.Core.Decisions.Placement;
 /// <param name="Standing">Its status, as a sentence.</param>
 /// <param name="Rules">Its constraints: group, affinity rules and start dependencies.</param>
 /// <param name="Decision">Every node with its reason, as if it were placed now.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Explanation(
+internal sealed record Explanation(
     ResourceRecord Resource, string Standing, ImmutableList<string> Rules, PlacementDecision Decision)
 {
     /// <summary>Why it is not started.</summary>

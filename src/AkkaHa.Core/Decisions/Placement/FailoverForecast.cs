@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
@@ -11,8 +10,7 @@ namespace AkkaHa.Core.Decisions.Placement;
 /// <param name="Id">The guest.</param>
 /// <param name="Target">The node; null if it cannot fail over.</param>
 /// <param name="Problem">Why it cannot; otherwise empty.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record FailoverTarget(ResourceId Id, NodeName? Target, string Problem = "")
+internal sealed record FailoverTarget(ResourceId Id, NodeName? Target, string Problem = "")
 {
     /// <summary>The expendable guests that would be shut down for it.</summary>
     internal ImmutableList<ResourceId> Displaced { get; init; } = [];

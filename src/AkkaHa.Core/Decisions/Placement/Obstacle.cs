@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace AkkaHa.Core.Decisions.Placement;
 
 /// <summary>What keeps a resource from running on a node.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum Obstacle
+internal enum Obstacle
 {
     /// <summary>Nothing: it is feasible.</summary>
     None,

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Decisions.Audit;
 using AkkaHa.Core.Decisions.Starts;
 using AkkaHa.Core.Log;
@@ -13,8 +12,7 @@ namespace AkkaHa.Core.Decisions.Placement;
 /// Checks and places the guests that wait for a start, each under the load of those before it. Whatever decides,
 /// probes or explains a start reads <see cref="Check"/>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Plan
+internal sealed class Plan
 {
     private readonly StartCheck _check;
     private readonly BorrowedDisks _borrowed;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.Decisions.Placement;
@@ -12,8 +11,7 @@ namespace AkkaHa.Core.Decisions.Placement;
 /// <param name="Away">0 on the node where it last ran, otherwise 1.</param>
 /// <param name="Running">How many guests run there.</param>
 /// <param name="AtHome">How many guests that start together with it last ran there. Subtracted from Away.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct Rank(
+internal readonly record struct Rank(
     int Partial, int Failed, long Priority, int Absent, int Soft, int Away, int Running, int AtHome = 0)
     : IComparable<Rank>
 {

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using System.Net;
 
 namespace AkkaHa.Core.Model;
@@ -10,8 +9,7 @@ namespace AkkaHa.Core.Model;
 /// </summary>
 /// <param name="Key">The disk, without its servers.</param>
 /// <param name="Servers">The servers that each provide it; empty if the key alone identifies it.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DiskIdentity(string Key, ImmutableArray<string> Servers)
+internal sealed record DiskIdentity(string Key, ImmutableArray<string> Servers)
 {
     /// <summary>Whether the name identifies a disk.</summary>
     public bool IsKnown { get; init; } = true;

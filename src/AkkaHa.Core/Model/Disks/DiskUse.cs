@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using AkkaHa.Core.Model.Disks;
 using AkkaHa.Core.Model.Guests;
@@ -6,8 +5,7 @@ using AkkaHa.Core.Model.Guests;
 namespace AkkaHa.Core.Model;
 
 /// <summary>A guest's disk as it is defined, with its identity.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DiskUse(DiskDefinition Disk, DiskIdentity Identity)
+internal sealed record DiskUse(DiskDefinition Disk, DiskIdentity Identity)
 {
     // Cached, because each new definition is compared with all others.
     private static readonly ConditionalWeakTable<ResourceDefinition, DiskUse[]> _cache = [];

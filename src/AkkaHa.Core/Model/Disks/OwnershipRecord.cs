@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -77,8 +76,7 @@ public sealed record OwnershipRecord(Token Token, Boot Owner, DateTimeOffset At)
 }
 
 /// <summary>How a change of owner ended.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum OwnershipVerdict
+internal enum OwnershipVerdict
 {
     /// <summary>The record is written and read back.</summary>
     Taken,
@@ -100,8 +98,7 @@ public enum OwnershipVerdict
 /// <param name="Verdict">How it ended.</param>
 /// <param name="Detail">A sentence naming the VM, the storage and the cause.</param>
 /// <param name="Found">The previous record.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record OwnershipOutcome(OwnershipVerdict Verdict, string Detail, OwnershipRecord? Found = null)
+internal sealed record OwnershipOutcome(OwnershipVerdict Verdict, string Detail, OwnershipRecord? Found = null)
 {
     /// <summary>Whether an unreachable record may only wait for a dead node's lock or lease to expire.</summary>
     internal bool IsLocked { get; init; }

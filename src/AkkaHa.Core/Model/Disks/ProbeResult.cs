@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Core.Model.Disks;
 
 namespace AkkaHa.Core.Model;
@@ -9,8 +8,7 @@ namespace AkkaHa.Core.Model;
 /// <param name="Error">Why it failed; null if it did not.</param>
 /// <param name="TotalBytes">The size of the storage, if known.</param>
 /// <param name="UsedBytes">The used space, if known.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ProbeResult(
+internal sealed record ProbeResult(
     bool Succeeded, TimeSpan Latency, string? Error = null, long? TotalBytes = null, long? UsedBytes = null)
 {
     /// <summary>Why ownership records fail although the storage responds; null if they work.</summary>

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace AkkaHa.Core.Model;
 
 /// <summary>How storages are probed.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ProbeSettings
+internal sealed record ProbeSettings
 {
     /// <summary>The time between two probes of a storage.</summary>
     public TimeSpan Interval { get; init; } = TimeSpan.FromSeconds(5);

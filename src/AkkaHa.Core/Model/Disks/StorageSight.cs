@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace AkkaHa.Core.Model;
 
 /// <summary>The status of a storage on one node.</summary>
@@ -8,8 +6,7 @@ namespace AkkaHa.Core.Model;
 /// <param name="HasFailed">
 /// Whether it has been down so long that its guests count as failed. A short outage only blocks new starts.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct StorageSight(bool IsUp, bool IsShared = true, bool HasFailed = false)
+internal readonly record struct StorageSight(bool IsUp, bool IsShared = true, bool HasFailed = false)
 {
     /// <summary>Whether it has only just recovered here, so it may be about to on other nodes.</summary>
     public bool IsJustBack { get; init; }

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace AkkaHa.Core.Model;
 
 /// <summary>The conflicts recorded on the disks of all canaries.</summary>
@@ -7,5 +5,4 @@ namespace AkkaHa.Core.Model;
 /// <param name="IsOver">Whether they were read after the fault rather than before it.</param>
 /// <param name="Conflicts">The foreign writes that canaries have ever detected; null if a disk is unreadable.</param>
 /// <param name="Problem">Why a disk is unreadable; empty if all were read.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CanaryCount(long Drill, bool IsOver, long? Conflicts, string Problem);
+internal sealed record CanaryCount(long Drill, bool IsOver, long? Conflicts, string Problem);

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace AkkaHa.Core.Model;
 
 /// <summary>The actual state of a resource.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum ActualState
+internal enum ActualState
 {
     /// <summary>It runs nowhere, and no start is ordered.</summary>
     Stopped,

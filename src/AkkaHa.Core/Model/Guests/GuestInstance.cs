@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 
 namespace AkkaHa.Core.Model;
 
@@ -8,8 +7,7 @@ namespace AkkaHa.Core.Model;
 /// <param name="Boot">Where it runs.</param>
 /// <param name="Token">The newest order for it.</param>
 /// <param name="Disks">All disks that it writes, by storage and path alone.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record GuestInstance(ResourceId Id, Boot Boot, Token Token, ImmutableList<DiskDefinition> Disks)
+internal sealed record GuestInstance(ResourceId Id, Boot Boot, Token Token, ImmutableList<DiskDefinition> Disks)
 {
     /// <summary>Whether only its host's start guard keeps a second instance from starting there.</summary>
     internal bool NeedsGuard { get; init; }

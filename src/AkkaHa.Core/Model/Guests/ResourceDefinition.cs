@@ -1,12 +1,10 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model.Guests;
 
 namespace AkkaHa.Core.Model;
 
 /// <summary>The state that an operator requests for a resource.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum RequestedState
+internal enum RequestedState
 {
     /// <summary>It should run.</summary>
     Started,

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 
 namespace AkkaHa.Core.Model;
 
@@ -8,8 +7,7 @@ namespace AkkaHa.Core.Model;
 /// <param name="NeedsStorage">Whether the guests run only while the node can read all of its areas.</param>
 /// <param name="Ttl">How long the guests may run after the start of such a read.</param>
 /// <param name="Areas">The ids of the heartbeat areas in which the node checks for its denial.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record FreezeTerms(long Revision, bool NeedsStorage, TimeSpan Ttl, ImmutableSortedSet<Guid> Areas)
+internal sealed record FreezeTerms(long Revision, bool NeedsStorage, TimeSpan Ttl, ImmutableSortedSet<Guid> Areas)
 {
     /// <summary>Whether guests can outlive the lease at all.</summary>
     public bool KeepsGuests => !NeedsStorage || !Areas.IsEmpty;

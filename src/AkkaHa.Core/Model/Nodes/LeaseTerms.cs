@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace AkkaHa.Core.Model;
 
 /// <summary>
@@ -9,8 +7,7 @@ namespace AkkaHa.Core.Model;
 /// <param name="NodeTtl">How long a lease of this boot lasts from the first send of its request.</param>
 /// <param name="WatchdogTimeout">The timeout of its watchdog, as the driver reads it back; zero without one.</param>
 /// <param name="IsArmed">Whether a feeder holds a watchdog for this boot. Only then is time a proof.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LeaseTerms(TimeSpan NodeTtl, TimeSpan WatchdogTimeout, bool IsArmed)
+internal sealed record LeaseTerms(TimeSpan NodeTtl, TimeSpan WatchdogTimeout, bool IsArmed)
 {
     /// <summary>
     /// When its daemon announced a restart with guests running, on CLOCK_BOOTTIME; null otherwise. It identifies the

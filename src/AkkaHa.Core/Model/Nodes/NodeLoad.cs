@@ -1,13 +1,11 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 
 namespace AkkaHa.Core.Model;
 
 /// <summary>An amount of CPU and memory.</summary>
 /// <param name="Cpus">In cores.</param>
 /// <param name="MemoryMib">In MiB.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct Usage(double Cpus, double MemoryMib)
+internal readonly record struct Usage(double Cpus, double MemoryMib)
 {
     internal Usage Plus(Usage other, double times = 1) =>
         new(Cpus + (other.Cpus * times), MemoryMib + (other.MemoryMib * times));
@@ -18,6 +16,5 @@ public readonly record struct Usage(double Cpus, double MemoryMib)
 /// <param name="Capacity">What it has.</param>
 /// <param name="Used">What it uses in all.</param>
 /// <param name="Guests">The guests that could be measured.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record NodeLoad(
+internal sealed record NodeLoad(
     NodeName Node, Usage Capacity, Usage Used, ImmutableSortedDictionary<ResourceId, Usage> Guests);

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model.Disks;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.Model.Problems;
@@ -7,8 +6,7 @@ using AkkaHa.Core.Model.Problems;
 namespace AkkaHa.Core.Model;
 
 /// <summary>A guest's state as an LRM reports it.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum GuestState
+internal enum GuestState
 {
     /// <summary>It runs.</summary>
     Running,
@@ -42,8 +40,7 @@ public enum GuestState
 }
 
 /// <summary>Why a start failed. This decides whether a retry can help.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum FailureCause
+internal enum FailureCause
 {
     /// <summary>The guest itself, its definition or its hypervisor.</summary>
     Guest,
@@ -70,8 +67,7 @@ public enum FailureCause
 /// <param name="State">Its state on that node.</param>
 /// <param name="Token">The highest token that this session knows for it.</param>
 /// <param name="Reason">Why it failed; null if it did not.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record GuestReport(ResourceId Id, Guid Uuid, GuestState State, Token Token, string? Reason = null)
+internal sealed record GuestReport(ResourceId Id, Guid Uuid, GuestState State, Token Token, string? Reason = null)
 {
     /// <summary>The cause of the failure, if any.</summary>
     public FailureCause Cause { get; init; }
@@ -164,15 +160,13 @@ public sealed record GuestReport(ResourceId Id, Guid Uuid, GuestState State, Tok
 /// <summary>A second process on a guest's node that wrote the guest's disks.</summary>
 /// <param name="Id">The guest.</param>
 /// <param name="ProcessId">The process.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SecondCopy(ResourceId Id, int ProcessId);
+internal sealed record SecondCopy(ResourceId Id, int ProcessId);
 
 /// <summary>The resources used by a node's unmanaged guests.</summary>
 /// <param name="Guests">How many are running.</param>
 /// <param name="MemoryMib">Their memory, as far as it is known.</param>
 /// <param name="Cpus">Their vCPUs, as far as they are known.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ForeignLoad(int Guests, int MemoryMib, int Cpus)
+internal sealed record ForeignLoad(int Guests, int MemoryMib, int Cpus)
 {
     /// <summary>No such guest runs.</summary>
     public static ForeignLoad None { get; } = new(0, 0, 0);
@@ -184,8 +178,7 @@ public sealed record ForeignLoad(int Guests, int MemoryMib, int Cpus)
 /// <param name="Sequence">Increases with each report of the session, so that older ones are ignored.</param>
 /// <param name="MemoryMib">Memory that the node offers to guests, in MiB.</param>
 /// <param name="Guests">One entry for each resource.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record NodeReport(
+internal sealed record NodeReport(
     Session Session, string Identity, long Sequence, int MemoryMib, ImmutableSortedDictionary<ResourceId, GuestReport> Guests)
 {
     /// <summary>

@@ -1,12 +1,9 @@
-using System.ComponentModel;
-
 namespace AkkaHa.Core.Model;
 
 /// <summary>One run of the node daemon within a boot. An LRM refuses orders for any other session.</summary>
 /// <param name="Boot">The boot it runs in.</param>
 /// <param name="StartedAtNanos">CLOCK_BOOTTIME at the daemon's start, which orders the sessions of a boot.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct Session(Boot Boot, long StartedAtNanos)
+internal readonly record struct Session(Boot Boot, long StartedAtNanos)
 {
     /// <summary>The node it runs on.</summary>
     public NodeName Node => Boot.Node;

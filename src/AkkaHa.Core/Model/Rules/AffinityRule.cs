@@ -1,11 +1,9 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 
 namespace AkkaHa.Core.Model;
 
 /// <summary>What an affinity rule asks for.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum AffinityKind
+internal enum AffinityKind
 {
     /// <summary>Its resources run on one node.</summary>
     Together,
@@ -19,8 +17,7 @@ public enum AffinityKind
 /// <param name="Kind">What it asks for.</param>
 /// <param name="Strict">Whether it holds even if a resource then cannot run. A soft rule only ranks nodes.</param>
 /// <param name="Resources">At least two resources.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AffinityRule(RuleName Name, AffinityKind Kind, bool Strict, ImmutableSortedSet<ResourceId> Resources)
+internal sealed record AffinityRule(RuleName Name, AffinityKind Kind, bool Strict, ImmutableSortedSet<ResourceId> Resources)
 {
     /// <summary>Compares by value.</summary>
     public bool IsSameAs(AffinityRule other) =>

@@ -1,13 +1,11 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 
 namespace AkkaHa.Core.Model;
 
 /// <summary>Nodes that the resources of a group prefer, or are restricted to.</summary>
 /// <param name="Name">Its name.</param>
 /// <param name="Nodes">Its nodes with their priority: lower is preferred.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ResourceGroup(GroupName Name, ImmutableSortedDictionary<NodeName, int> Nodes)
+internal sealed record ResourceGroup(GroupName Name, ImmutableSortedDictionary<NodeName, int> Nodes)
 {
     /// <summary>Whether its resources run on no other node.</summary>
     public bool Restricted { get; init; }

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace AkkaHa.Core.Model;
 
 /// <summary>The name of a group of nodes.</summary>
@@ -22,8 +20,7 @@ public readonly record struct GroupName : IComparable<GroupName>
 }
 
 /// <summary>The name of an affinity rule.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct RuleName : IComparable<RuleName>
+internal readonly record struct RuleName : IComparable<RuleName>
 {
     private readonly string? _value;
 

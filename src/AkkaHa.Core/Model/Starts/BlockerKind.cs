@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace AkkaHa.Core.Model;
 
 /// <summary>The reasons why a guest that should run is not started. The status shows these names.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum BlockerKind
+internal enum BlockerKind
 {
     /// <summary>The cluster is disarmed.</summary>
     Disarmed,
@@ -89,8 +86,7 @@ public enum BlockerKind
 }
 
 /// <summary>What the CRM can do by itself to clear a blocker.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum BlockerProbe
+internal enum BlockerProbe
 {
     /// <summary>Nothing: an event, time or an operator clears it.</summary>
     None,

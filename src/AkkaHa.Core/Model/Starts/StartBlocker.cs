@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace AkkaHa.Core.Model;
 
 /// <summary>One reason why a guest that should run is not started.</summary>
 /// <param name="Kind">The reason.</param>
 /// <param name="Guest">The guest.</param>
 /// <param name="Host">The host that it concerns, if any.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record StartBlocker(BlockerKind Kind, ResourceId Guest, NodeName? Host = null)
+internal sealed record StartBlocker(BlockerKind Kind, ResourceId Guest, NodeName? Host = null)
 {
     /// <summary>Details, such as the name of a writer or the cause of an error.</summary>
     public string Detail { get; init; } = "";

@@ -1,12 +1,10 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.State;
 
 /// <summary>The fault that a drill injects. Each ends automatically.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum DrillKind
+internal enum DrillKind
 {
     /// <summary>A node is drained as for maintenance.</summary>
     Maintenance,
@@ -31,8 +29,7 @@ public enum DrillKind
 }
 
 /// <summary>The phases of a drill.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum DrillPhase
+internal enum DrillPhase
 {
     /// <summary>Guests that are not at risk move away.</summary>
     Preparing,
@@ -55,14 +52,12 @@ public enum DrillPhase
 /// <param name="Event">The event's name.</param>
 /// <param name="Subject">The node or resource it is about.</param>
 /// <param name="Text">The event as a sentence.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DrillMoment(DateTimeOffset At, string Event, string Subject, string Text);
+internal sealed record DrillMoment(DateTimeOffset At, string Event, string Subject, string Text);
 
 /// <summary>A guest that a drill affects.</summary>
 /// <param name="Id">The guest.</param>
 /// <param name="From">Where it ran.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DrillGuest(ResourceId Id, NodeName From)
+internal sealed record DrillGuest(ResourceId Id, NodeName From)
 {
     /// <summary>Where it recovered, or still ran at the end; null while it is down.</summary>
     public NodeName? To { get; init; }
@@ -76,8 +71,7 @@ public sealed record DrillGuest(ResourceId Id, NodeName From)
 /// <param name="Kind">The injected fault.</param>
 /// <param name="Node">The target node.</param>
 /// <param name="BegunAt">When it began.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Drill(long Index, DrillKind Kind, NodeName Node, DateTimeOffset BegunAt)
+internal sealed record Drill(long Index, DrillKind Kind, NodeName Node, DateTimeOffset BegunAt)
 {
     /// <summary>How many timeline events are kept.</summary>
     public const int MaxMoments = 200;

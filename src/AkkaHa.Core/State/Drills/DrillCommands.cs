@@ -1,13 +1,11 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.State;
 
 /// <summary>Begins a drill: a fault is injected on a node, observed and reverted.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BeginDrill(DrillKind Kind, NodeName Node) : LogCommand
+internal sealed record BeginDrill(DrillKind Kind, NodeName Node) : LogCommand
 {
     /// <summary>The recovery time objective.</summary>
     public TimeSpan Rto { get; init; } = TimeSpan.FromSeconds(60);
@@ -38,8 +36,7 @@ public sealed record BeginDrill(DrillKind Kind, NodeName Node) : LogCommand
 
 /// <summary>An operator stops the open drill. Its fault is reverted at once.</summary>
 /// <param name="Why">Why, for the report.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record StopDrill(string Why) : LogCommand;
+internal sealed record StopDrill(string Why) : LogCommand;
 
 /// <summary>
 /// Records observations of the open drill and advances its phase. The entry that begins a phase also injects or reverts
@@ -48,8 +45,7 @@ public sealed record StopDrill(string Why) : LogCommand;
 /// <param name="Drill">The entry that began the drill.</param>
 /// <param name="Phase">The new phase; the current one if the entry only records observations.</param>
 /// <param name="At">When, by the CRM's wall clock.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record StepDrill(long Drill, DrillPhase Phase, DateTimeOffset At) : LogCommand
+internal sealed record StepDrill(long Drill, DrillPhase Phase, DateTimeOffset At) : LogCommand
 {
     /// <summary>The observed events.</summary>
     public ImmutableList<DrillMoment> Moments { get; init; } = [];

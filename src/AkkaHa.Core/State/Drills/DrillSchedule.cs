@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 
@@ -8,8 +7,7 @@ namespace AkkaHa.Core.State;
 /// <param name="Kind">The injected fault.</param>
 /// <param name="Node">The target node. A CRM drill uses the CRM's current node instead.</param>
 /// <param name="Cron">When, as a cron expression in UTC.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DrillSchedule(DrillKind Kind, NodeName Node, string Cron)
+internal sealed record DrillSchedule(DrillKind Kind, NodeName Node, string Cron)
 {
     /// <summary>How long a due drill may wait for the cluster to be healthy.</summary>
     public TimeSpan Window { get; init; } = TimeSpan.FromHours(2);
@@ -28,17 +26,14 @@ public sealed record DrillSchedule(DrillKind Kind, NodeName Node, string Cron)
 }
 
 /// <summary>Schedules a drill, replacing a schedule with the same kind and node.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ScheduleDrill(DrillSchedule Schedule) : LogCommand;
+internal sealed record ScheduleDrill(DrillSchedule Schedule) : LogCommand;
 
 /// <summary>Removes the schedule with this kind and node.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record UnscheduleDrill(DrillKind Kind, NodeName Node) : LogCommand;
+internal sealed record UnscheduleDrill(DrillKind Kind, NodeName Node) : LogCommand;
 
 /// <summary>Skips a due drill, because the cluster was not healthy within its window.</summary>
 /// <param name="Kind">The kind of drill.</param>
 /// <param name="Node">The node.</param>
 /// <param name="At">When it was skipped, on the CRM's wall clock.</param>
 /// <param name="Why">Why, as a sentence.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SkipDrill(DrillKind Kind, NodeName Node, DateTimeOffset At, string Why) : LogCommand;
+internal sealed record SkipDrill(DrillKind Kind, NodeName Node, DateTimeOffset At, string Why) : LogCommand;

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace AkkaHa.Core.State;
 
 /// <summary>What happens to a node's guests at a planned shutdown or reboot (<c>shutdown-policy</c>).</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum ShutdownPolicy
+internal enum ShutdownPolicy
 {
     /// <summary>The default: <see cref="Freeze"/> for a reboot, <see cref="Failover"/> for a shutdown.</summary>
     Conditional,
@@ -20,8 +17,7 @@ public enum ShutdownPolicy
 }
 
 /// <summary>The kind of a node's planned departure.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum LeaveKind
+internal enum LeaveKind
 {
     /// <summary>It comes back by itself.</summary>
     Reboot,
@@ -33,8 +29,7 @@ public enum LeaveKind
 /// <summary>A node's announced departure.</summary>
 /// <param name="Kind">Reboot or shutdown.</param>
 /// <param name="Policy">What happens to its guests; never <see cref="ShutdownPolicy.Conditional"/>.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Leaving(LeaveKind Kind, ShutdownPolicy Policy)
+internal sealed record Leaving(LeaveKind Kind, ShutdownPolicy Policy)
 {
     /// <summary>Resolves the policy for this kind of departure.</summary>
     public static Leaving Of(LeaveKind kind, ShutdownPolicy policy) => new(kind, policy switch

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 
@@ -8,40 +7,32 @@ namespace AkkaHa.Core.State;
 /// <summary>
 /// Begins or ends a node's maintenance, during which its guests move away within the rules and none is placed there.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SetMaintenance(NodeName Node, bool Enable) : LogCommand;
+internal sealed record SetMaintenance(NodeName Node, bool Enable) : LogCommand;
 
 /// <summary>
 /// Announces a node's planned departure. The shutdown policy decides whether its guests are held for it, fail over or
 /// migrate.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BeginLeave(NodeName Node, LeaveKind Kind) : LogCommand;
+internal sealed record BeginLeave(NodeName Node, LeaveKind Kind) : LogCommand;
 
 /// <summary>Cancels a node's announced departure.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CancelLeave(NodeName Node) : LogCommand;
+internal sealed record CancelLeave(NodeName Node) : LogCommand;
 
 /// <summary>Sets the shutdown policy for departures that are announced from now on.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SetShutdownPolicy(ShutdownPolicy Policy) : LogCommand;
+internal sealed record SetShutdownPolicy(ShutdownPolicy Policy) : LogCommand;
 
 /// <summary>Lets a <c>Frozen</c> resource run again: its node is back, or is no longer awaited.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Thaw(ResourceId Id) : LogCommand;
+internal sealed record Thaw(ResourceId Id) : LogCommand;
 
 /// <summary>Cancels the return of a resource that was moved away for a maintenance.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ForgetReturn(ResourceId Id) : LogCommand;
+internal sealed record ForgetReturn(ResourceId Id) : LogCommand;
 
 /// <summary>Ends a node's quarantine, so that guests are placed there again.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ReleaseNode(NodeName Node) : LogCommand;
+internal sealed record ReleaseNode(NodeName Node) : LogCommand;
 
 /// <summary>Allows a replaced or reinstalled host: the next host with the node's name is admitted as it.</summary>
 /// <param name="Node">The node; it must be proven off.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ReplaceMachine(NodeName Node) : LogCommand;
+internal sealed record ReplaceMachine(NodeName Node) : LogCommand;
 
 /// <summary>
 /// Disarms the cluster, for example for network work, or arms it again. A disarmed CRM monitors and answers, but
@@ -49,8 +40,7 @@ public sealed record ReplaceMachine(NodeName Node) : LogCommand;
 /// </summary>
 /// <param name="Armed">True to arm.</param>
 /// <param name="Why">The reason, for operators.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SetArmed(bool Armed, string Why) : LogCommand
+internal sealed record SetArmed(bool Armed, string Why) : LogCommand
 {
     /// <summary>
     /// The guests that should run, but that their nodes do not report as running when the cluster is armed. They may

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 
@@ -9,8 +8,7 @@ namespace AkkaHa.Core.State;
 /// <param name="Nodes">The nodes in order. The CRM replaces an empty list with all hosts.</param>
 /// <param name="Command">A name in <c>akkaha.maintenance.commands</c>; empty for none.</param>
 /// <param name="Reboots">Whether each node is rebooted.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BeginRolling(ImmutableList<NodeName> Nodes, string Command, bool Reboots) : LogCommand
+internal sealed record BeginRolling(ImmutableList<NodeName> Nodes, string Command, bool Reboots) : LogCommand
 {
     /// <summary>The limit for each step.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromHours(1);
@@ -41,8 +39,7 @@ public sealed record BeginRolling(ImmutableList<NodeName> Nodes, string Command,
 
 /// <summary>Completes a step of rolling maintenance.</summary>
 /// <param name="Step">The <see cref="RollingRun.Step"/> that is complete.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AdvanceRolling(long Step) : LogCommand
+internal sealed record AdvanceRolling(long Step) : LogCommand
 {
     internal Applied Apply(ClusterState state, LogEntry entry)
     {
@@ -83,8 +80,7 @@ internal sealed record DismissRolling : LogCommand
 
 /// <summary>Stops rolling maintenance. A node that is in maintenance stays there, since it may be broken.</summary>
 /// <param name="Why">The reason.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record StopRolling(string Why) : LogCommand
+internal sealed record StopRolling(string Why) : LogCommand
 {
     /// <summary>The command as an operator gives it.</summary>
     public static StopRolling ByOperator { get; } = new("an operator stopped it");

@@ -1,12 +1,10 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.State;
 
 /// <summary>The steps that rolling maintenance takes on each node.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum RollingPhase
+internal enum RollingPhase
 {
     /// <summary>Checks that the cluster can spare the node.</summary>
     Checking,
@@ -30,8 +28,7 @@ public enum RollingPhase
 /// <summary>The committed progress of rolling maintenance, from which any CRM can continue.</summary>
 /// <param name="Index">The log index of its start.</param>
 /// <param name="Request">What the operator asked for.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RollingRun(long Index, BeginRolling Request)
+internal sealed record RollingRun(long Index, BeginRolling Request)
 {
     /// <summary>How many nodes are done.</summary>
     public int Done { get; init; }

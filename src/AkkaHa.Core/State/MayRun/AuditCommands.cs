@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 
@@ -11,8 +10,7 @@ namespace AkkaHa.Core.State;
 /// </summary>
 /// <param name="Id">The resource.</param>
 /// <param name="Copies">The sessions that report a copy.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DeclareSplit(ResourceId Id, ImmutableList<Session> Copies) : LogCommand
+internal sealed record DeclareSplit(ResourceId Id, ImmutableList<Session> Copies) : LogCommand
 {
     /// <summary>Whether it ends an aborted migration, which could wait hours for its destination's proof.</summary>
     public bool EndsMigration { get; init; }

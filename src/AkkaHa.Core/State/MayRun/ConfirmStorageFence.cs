@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State.MayRun;
@@ -12,8 +11,7 @@ namespace AkkaHa.Core.State;
 /// <param name="Id">The guest.</param>
 /// <param name="Boot">The lost boot.</param>
 /// <param name="Token">The newest order for the instance that was fenced.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ConfirmStorageFence(ResourceId Id, Boot Boot, Token Token) : LogCommand
+internal sealed record ConfirmStorageFence(ResourceId Id, Boot Boot, Token Token) : LogCommand
 {
     /// <summary>Whether the guest is noted in <see cref="NodeRecord.FencedGuests"/>; false before 0.6.0.</summary>
     internal bool NotesCopy { get; init; }

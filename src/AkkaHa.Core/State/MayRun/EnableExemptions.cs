@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Core.Log;
 
 namespace AkkaHa.Core.State;
@@ -8,5 +7,4 @@ namespace AkkaHa.Core.State;
 /// agree, and 0.1.0 exempts no host, so it is proposed only once all nodes are upgraded.
 /// It voids the start guards' acknowledgements, which replicas of that release have dropped.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record EnableExemptions : LogCommand;
+internal sealed record EnableExemptions : LogCommand;

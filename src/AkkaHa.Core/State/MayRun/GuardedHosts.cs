@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
@@ -10,15 +9,13 @@ namespace AkkaHa.Core.State;
 /// <summary>What a host's start guard has acknowledged.</summary>
 /// <param name="Identity">The host that holds the list. Its replacement does not inherit the record.</param>
 /// <param name="Entries">The fingerprints of the list entries.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record GuardRecord(string Identity, ImmutableSortedSet<long> Entries);
+internal sealed record GuardRecord(string Identity, ImmutableSortedSet<long> Entries);
 
 /// <summary>Changes a host's <see cref="GuardRecord"/>. Earlier versions read this command as a no-op.</summary>
 /// <param name="Node">The host.</param>
 /// <param name="Added">The entries that its guard now enforces.</param>
 /// <param name="Removed">The entries that its guard may drop.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AcknowledgeGuard(NodeName Node, ImmutableSortedSet<long> Added, ImmutableSortedSet<long> Removed)
+internal sealed record AcknowledgeGuard(NodeName Node, ImmutableSortedSet<long> Added, ImmutableSortedSet<long> Removed)
     : LogCommand;
 
 /// <summary>Which hosts cannot start which guests without the CRM's permit.</summary>

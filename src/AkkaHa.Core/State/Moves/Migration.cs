@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.State;
 
 /// <summary>How a resource is moved to another node.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum MoveKind
+internal enum MoveKind
 {
     /// <summary>It is stopped, and started on the other node.</summary>
     Relocate,
@@ -15,8 +13,7 @@ public enum MoveKind
 }
 
 /// <summary>The phases of a live migration.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum MigrationPhase
+internal enum MigrationPhase
 {
     /// <summary>The destination waits, paused; the source copies up to the switch-over, and owns the guest.</summary>
     Preparing,
@@ -38,8 +35,7 @@ public enum MigrationPhase
 /// <param name="Target">The session that receives it.</param>
 /// <param name="Phase">The current phase.</param>
 /// <param name="Why">The reason, for operators.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Migration(Session Source, Session Target, MigrationPhase Phase, string Why)
+internal sealed record Migration(Session Source, Session Target, MigrationPhase Phase, string Why)
 {
     /// <summary>Whether the boot is one of the two.</summary>
     public bool Involves(Boot boot) => Source.Boot == boot || Target.Boot == boot;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 
@@ -12,8 +11,7 @@ namespace AkkaHa.Core.State;
 /// <param name="Target">The destination.</param>
 /// <param name="Kind">How it moves.</param>
 /// <param name="Why">The reason, for operators.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MoveResource(ResourceId Id, NodeName Target, MoveKind Kind, string Why) : LogCommand
+internal sealed record MoveResource(ResourceId Id, NodeName Target, MoveKind Kind, string Why) : LogCommand
 {
     /// <summary>Whether it only makes way for a maintenance or a shutdown, and returns afterwards.</summary>
     public bool IsEvacuation { get; init; }
@@ -31,8 +29,7 @@ public sealed record MoveResource(ResourceId Id, NodeName Target, MoveKind Kind,
 /// Commits <c>owner = destination</c> with this entry's token, while the source is paused at the switch-over and the
 /// destination waits. From here on the source may hand over.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record HandOver(ResourceId Id) : LogCommand;
+internal sealed record HandOver(ResourceId Id) : LogCommand;
 
 /// <summary>Aborts a migration, ordering the destination to kill its copy with this entry's token.</summary>
 /// <param name="Id">The resource.</param>
@@ -41,5 +38,4 @@ public sealed record HandOver(ResourceId Id) : LogCommand;
 /// committed, when no other node can run the guest, or after the source has released it.
 /// </param>
 /// <param name="Reason">Why, as a sentence.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AbortMigration(ResourceId Id, Token SourceAnswer, string Reason) : LogCommand;
+internal sealed record AbortMigration(ResourceId Id, Token SourceAnswer, string Reason) : LogCommand;

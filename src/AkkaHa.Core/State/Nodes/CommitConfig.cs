@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 
@@ -9,8 +8,7 @@ namespace AkkaHa.Core.State;
 /// <param name="Generation">The generation of the votes, so that the side that an operator kept wins.</param>
 /// <param name="Number">Counts the changes.</param>
 /// <param name="Id">Distinguishes concurrent proposals. Random, because a hash would reveal weak secrets.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct ConfigRevision(long Generation, long Number, Guid Id)
+internal readonly record struct ConfigRevision(long Generation, long Number, Guid Id)
 {
     /// <summary>Whether it replaces the other one.</summary>
     public bool IsAfter(ConfigRevision other) =>
@@ -28,8 +26,7 @@ internal sealed record DisruptiveChange(NodeName? Node, string Text)
 }
 
 /// <summary>The part of a configuration change that concerns the cluster's state.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ConfigChange(
+internal sealed record ConfigChange(
     ImmutableList<AddNode> AddedNodes, ImmutableList<NodeName> RemovedNodes, ImmutableList<string> RemovedStorages)
 {
     /// <summary>Checked where the change is proposed. It is not part of the log.</summary>
@@ -54,8 +51,7 @@ public sealed record ConfigChange(
 }
 
 /// <summary>Makes staged configuration files current. They hold secrets, so they stay out of the log.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CommitConfig(ConfigRevision Revision, ConfigChange Change) : LogCommand
+internal sealed record CommitConfig(ConfigRevision Revision, ConfigChange Change) : LogCommand
 {
     /// <inheritdoc />
     public override string Describe() =>

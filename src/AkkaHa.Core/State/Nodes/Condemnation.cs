@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.State;
@@ -7,5 +6,4 @@ namespace AkkaHa.Core.State;
 /// <param name="Id">The guest's resource.</param>
 /// <param name="Since">Since when, on the CRM's wall clock.</param>
 /// <param name="Reason">The reason that the node reported.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Condemnation(ResourceId Id, DateTimeOffset Since, string Reason);
+internal sealed record Condemnation(ResourceId Id, DateTimeOffset Since, string Reason);

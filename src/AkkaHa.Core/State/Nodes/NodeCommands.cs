@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 
@@ -9,21 +8,18 @@ namespace AkkaHa.Core.State;
 /// one, and adds the boot to the may-run of the guests that it reports.
 /// </summary>
 /// <param name="Report">The node's full report, fresh for this admission.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AdmitBoot(NodeReport Report) : LogCommand;
+internal sealed record AdmitBoot(NodeReport Report) : LogCommand;
 
 /// <summary>Opens a new daemon session of the admitted boot. The node refuses orders to older ones.</summary>
 /// <param name="Report">The session's full report.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record OpenSession(NodeReport Report) : LogCommand;
+internal sealed record OpenSession(NodeReport Report) : LogCommand;
 
 /// <summary>
 /// Declares a node's admitted boot lost and denies it. It gets no more leases, and its guests wait for a proof.
 /// </summary>
 /// <param name="Boot">The boot that is lost.</param>
 /// <param name="Reason">The observation, as a sentence.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LoseNode(Boot Boot, string Reason) : LogCommand
+internal sealed record LoseNode(Boot Boot, string Reason) : LogCommand
 {
     /// <summary>When, by the CRM's wall clock.</summary>
     public DateTimeOffset At { get; init; } = DateTimeOffset.UnixEpoch;
@@ -61,20 +57,17 @@ public sealed record LoseNode(Boot Boot, string Reason) : LogCommand
 /// <param name="Session">The session that could not stop it.</param>
 /// <param name="Reason">The reason that the node reported.</param>
 /// <param name="At">When, by the CRM's wall clock.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CondemnNode(ResourceId Id, Session Session, string Reason, DateTimeOffset At) : LogCommand;
+internal sealed record CondemnNode(ResourceId Id, Session Session, string Reason, DateTimeOffset At) : LogCommand;
 
 /// <summary>Cancels a <see cref="CondemnNode"/>, because the guest has stopped after all.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PardonNode(NodeName Node) : LogCommand;
+internal sealed record PardonNode(NodeName Node) : LogCommand;
 
 /// <summary>
 /// Records a clean leave: the session runs nothing, refuses all further orders and releases its lease. Its guests may
 /// then run elsewhere.
 /// </summary>
 /// <param name="Report">The session's last full report.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LeaveNode(NodeReport Report) : LogCommand
+internal sealed record LeaveNode(NodeReport Report) : LogCommand
 {
     /// <inheritdoc cref="LoseNode.HoldsStrangers" />
     public bool HoldsStrangers { get; init; }
@@ -89,14 +82,12 @@ public sealed record LeaveNode(NodeReport Report) : LogCommand
 /// <summary>Records that a boot obeys its lease again after a disarming, so that time can prove it dead.</summary>
 /// <param name="Session">The session that answered.</param>
 /// <param name="ArmedAt">The entry with which it was notified. Earlier disarmings no longer apply.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RearmBoot(Session Session, long ArmedAt) : LogCommand;
+internal sealed record RearmBoot(Session Session, long ArmedAt) : LogCommand;
 
 /// <summary>Records an incident for operators, once.</summary>
 /// <param name="Subject">The node or resource it is about.</param>
 /// <param name="Text">What happened and what can be done, as a sentence.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RecordIncident(string Subject, string Text) : LogCommand
+internal sealed record RecordIncident(string Subject, string Text) : LogCommand
 {
     /// <summary>The guest for which it sets <see cref="ResourceRecord.HasRunTwice"/>, if any.</summary>
     internal ResourceId? RanTwice { get; init; }
@@ -112,12 +103,10 @@ public sealed record RecordIncident(string Subject, string Text) : LogCommand
 
 /// <summary>Starts a fence attempt; no device is asked before this is committed.</summary>
 /// <param name="Boot">The lost boot.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record StartFence(Boot Boot) : LogCommand;
+internal sealed record StartFence(Boot Boot) : LogCommand;
 
 /// <summary>An operator's approval to fence a lost node, although many nodes were lost at once.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ApproveFencing(NodeName Node) : LogCommand;
+internal sealed record ApproveFencing(NodeName Node) : LogCommand;
 
 /// <summary>
 /// Distrusts a fence device that read a live node as off, or trusts it again after a repair. The log must keep this,
@@ -127,13 +116,11 @@ public sealed record ApproveFencing(NodeName Node) : LogCommand;
 /// <param name="Device">The device's name.</param>
 /// <param name="IsBelieved">Whether it is trusted from now on.</param>
 /// <param name="Why">The observation, as a sentence.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record JudgeDevice(NodeName Node, string Device, bool IsBelieved, string Why) : LogCommand;
+internal sealed record JudgeDevice(NodeName Node, string Device, bool IsBelieved, string Why) : LogCommand;
 
 /// <summary>Records a proof that a lost boot runs nothing any more; its guests may run elsewhere.</summary>
 /// <param name="Proof">The proof; it must name the denial in force.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ProveBoot(Proof Proof) : LogCommand
+internal sealed record ProveBoot(Proof Proof) : LogCommand
 {
     /// <summary>
     /// Whether there was time to start its guests manually elsewhere. They then start only after every silent host that

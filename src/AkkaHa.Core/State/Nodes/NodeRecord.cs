@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Disks;
 using AkkaHa.Core.State.Nodes;
@@ -7,8 +6,7 @@ using AkkaHa.Core.State.Nodes;
 namespace AkkaHa.Core.State;
 
 /// <summary>A node's condition in the committed state.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum NodeCondition
+internal enum NodeCondition
 {
     /// <summary>Its admitted boot runs and is a member.</summary>
     Online,
@@ -21,8 +19,7 @@ public enum NodeCondition
 }
 
 /// <summary>How it was proven that a boot runs nothing any more.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum ProofKind
+internal enum ProofKind
 {
     /// <summary>A fence device switched the node off and read that back.</summary>
     Device,
@@ -51,8 +48,7 @@ public enum ProofKind
 /// <param name="Kind">What kind of proof it is.</param>
 /// <param name="By">The device or person that gave it.</param>
 /// <param name="DenialIndex">The denial it belongs to: void after a later admission.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Proof(Boot Boot, ProofKind Kind, string By, long DenialIndex)
+internal sealed record Proof(Boot Boot, ProofKind Kind, string By, long DenialIndex)
 {
     /// <summary>Separates the names of devices that gave a proof together.</summary>
     public const string And = " + ";
@@ -77,8 +73,7 @@ public sealed record Proof(Boot Boot, ProofKind Kind, string By, long DenialInde
 /// <param name="Boot">The boot to be fenced.</param>
 /// <param name="StartedIndex">The log index of its start, which orders attempts.</param>
 /// <param name="Open">False once it ended with a proof.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record FenceAttempt(Boot Boot, long StartedIndex, bool Open);
+internal sealed record FenceAttempt(Boot Boot, long StartedIndex, bool Open);
 
 /// <summary>The committed state of one node.</summary>
 /// <param name="Name">Its name.</param>
@@ -87,8 +82,7 @@ public sealed record FenceAttempt(Boot Boot, long StartedIndex, bool Open);
 /// it.
 /// </param>
 /// <param name="Condition">Its condition.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record NodeRecord(NodeName Name, string Identity, NodeCondition Condition)
+internal sealed record NodeRecord(NodeName Name, string Identity, NodeCondition Condition)
 {
     /// <summary>How many earlier boots are remembered.</summary>
     public const int MaxEarlierBoots = 64;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 
@@ -11,8 +10,7 @@ namespace AkkaHa.Core.State;
 /// <param name="Node">The node.</param>
 /// <param name="On">True to power it on, which is refused while the node is not proven off.</param>
 /// <param name="Why">Why, as a phrase.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SwitchPower(NodeName Node, bool On, string Why) : LogCommand
+internal sealed record SwitchPower(NodeName Node, bool On, string Why) : LogCommand
 {
     /// <summary>
     /// When an operator ordered it, on the CRM's wall clock; null if HA did, and in entries of earlier versions.
@@ -27,8 +25,7 @@ public sealed record SwitchPower(NodeName Node, bool On, string Why) : LogComman
 /// <param name="Node">The node.</param>
 /// <param name="Device">The fence device that reads it on, or <see cref="ByNetwork"/>.</param>
 /// <param name="AsOf">The newest committed entry when the reading began.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record NoticePower(NodeName Node, string Device, long AsOf) : LogCommand
+internal sealed record NoticePower(NodeName Node, string Device, long AsOf) : LogCommand
 {
     /// <summary>Replaces the device name if the host itself answers at its address.</summary>
     public const string ByNetwork = "the network";
@@ -38,15 +35,13 @@ public sealed record NoticePower(NodeName Node, string Device, long AsOf) : LogC
 /// <param name="Node">The node.</param>
 /// <param name="OrderIndex">The entry that made the request. A newer request is not affected.</param>
 /// <param name="Result">The devices' result, as a sentence.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record EndPower(NodeName Node, long OrderIndex, string Result) : LogCommand;
+internal sealed record EndPower(NodeName Node, long OrderIndex, string Result) : LogCommand;
 
 /// <summary>A committed request to switch the power of a node that runs nothing.</summary>
 /// <param name="IsOn">Whether it is to be on.</param>
 /// <param name="Index">The entry that ordered it.</param>
 /// <param name="Open">False once the devices have answered, or if the node was fenced for it.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PowerRequest(bool IsOn, long Index, bool Open)
+internal sealed record PowerRequest(bool IsOn, long Index, bool Open)
 {
     /// <summary>
     /// Whether the host was on again when it was ordered off. An order is no proof, so guests wait until it reads off.

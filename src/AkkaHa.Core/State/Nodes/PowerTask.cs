@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.State;
@@ -6,11 +5,9 @@ namespace AkkaHa.Core.State;
 /// <summary>A power request that the node's devices have not completed yet.</summary>
 /// <param name="Node">The node; nothing runs there.</param>
 /// <param name="Request">The committed request.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PowerTask(NodeName Node, PowerRequest Request);
+internal sealed record PowerTask(NodeName Node, PowerRequest Request);
 
 /// <summary>The result of a <see cref="PowerTask"/>.</summary>
 /// <param name="Task">The task.</param>
 /// <param name="Result">The devices' result, as a sentence.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PowerResult(PowerTask Task, string Result);
+internal sealed record PowerResult(PowerTask Task, string Result);

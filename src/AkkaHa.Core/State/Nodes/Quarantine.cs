@@ -1,11 +1,9 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 
 namespace AkkaHa.Core.State;
 
 /// <summary>Keeps guests off a node that fails repeatedly, until an operator releases it.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Quarantine
+internal static class Quarantine
 {
     /// <summary>How many of its losses a node's record keeps.</summary>
     public const int MaxLosses = 16;

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State.MayRun;
@@ -10,8 +9,7 @@ namespace AkkaHa.Core.State;
 /// <param name="Joining">They get a vote as soon as they are members.</param>
 /// <param name="Removed">They lose their vote, and are not admitted.</param>
 /// <param name="ReservedSlots">The heartbeat slots of former nodes, which may still write to them.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Roster(
+internal sealed record Roster(
     ImmutableSortedSet<NodeName> Joining,
     ImmutableSortedSet<NodeName> Removed,
     ImmutableSortedDictionary<NodeName, int> ReservedSlots)
@@ -26,8 +24,7 @@ public sealed record Roster(
 }
 
 /// <summary>Lets a node join, even if it was removed before.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AddNode(NodeName Node, bool Votes) : LogCommand
+internal sealed record AddNode(NodeName Node, bool Votes) : LogCommand
 {
     /// <inheritdoc />
     public override string Describe() => $"{Node} is added to the cluster";
@@ -41,8 +38,7 @@ public sealed record AddNode(NodeName Node, bool Votes) : LogCommand
 }
 
 /// <summary>Forgets a node on which no guest can be running.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RemoveNode(NodeName Node) : LogCommand
+internal sealed record RemoveNode(NodeName Node) : LogCommand
 {
     /// <inheritdoc />
     public override string Describe() => $"{Node} is removed from the cluster";

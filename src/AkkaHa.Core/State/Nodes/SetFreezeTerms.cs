@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 
@@ -10,8 +9,7 @@ namespace AkkaHa.Core.State;
 /// </summary>
 /// <param name="Session">The session that proposes them.</param>
 /// <param name="Terms">The terms.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SetFreezeTerms(Session Session, FreezeTerms Terms) : LogCommand
+internal sealed record SetFreezeTerms(Session Session, FreezeTerms Terms) : LogCommand
 {
     internal Applied Apply(ClusterState state, LogEntry entry)
     {

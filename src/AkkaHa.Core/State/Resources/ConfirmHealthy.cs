@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 
@@ -8,5 +7,4 @@ namespace AkkaHa.Core.State;
 /// <param name="Id">The resource.</param>
 /// <param name="Session">The session that reported it.</param>
 /// <param name="At">When the CRM received the report, on its wall clock.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ConfirmHealthy(ResourceId Id, Session Session, DateTimeOffset At) : LogCommand;
+internal sealed record ConfirmHealthy(ResourceId Id, Session Session, DateTimeOffset At) : LogCommand;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 
@@ -8,8 +7,7 @@ namespace AkkaHa.Core.State;
 /// Makes a guest highly available. HA did not know it before, so it may run on every unproven boot until that boot has
 /// answered.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AddResource(ResourceDefinition Definition, RequestedState Requested) : LogCommand
+internal sealed record AddResource(ResourceDefinition Definition, RequestedState Requested) : LogCommand
 {
     /// <summary>The node that it is configured on; null to leave the choice to the rules.</summary>
     public NodeName? Node { get; init; }
@@ -21,8 +19,7 @@ public sealed record AddResource(ResourceDefinition Definition, RequestedState R
 }
 
 /// <summary>Removes a resource from HA. It stays as a tombstone while a copy may be alive.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RemoveResource(ResourceId Id) : LogCommand
+internal sealed record RemoveResource(ResourceId Id) : LogCommand
 {
     /// <summary>Whether to remove it from rules and dependencies, which otherwise block the removal.</summary>
     public bool Purge { get; init; }
@@ -32,8 +29,7 @@ public sealed record RemoveResource(ResourceId Id) : LogCommand
 }
 
 /// <summary>Sets a resource's requested state.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SetRequested(ResourceId Id, RequestedState Requested) : LogCommand
+internal sealed record SetRequested(ResourceId Id, RequestedState Requested) : LogCommand
 {
     /// <summary>When the previous request returns; only for <see cref="RequestedState.Ignored"/>.</summary>
     public DateTimeOffset? Until { get; init; }
@@ -49,8 +45,7 @@ public sealed record SetRequested(ResourceId Id, RequestedState Requested) : Log
 
 /// <summary>Changes a resource's definition, and optionally its requested state.</summary>
 /// <param name="Definition">The whole new definition; its UUID stays that of the resource.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SetResource(ResourceDefinition Definition) : LogCommand
+internal sealed record SetResource(ResourceDefinition Definition) : LogCommand
 {
     /// <summary>The new requested state; null to keep it.</summary>
     public RequestedState? Requested { get; init; }
@@ -68,5 +63,4 @@ public sealed record SetResource(ResourceDefinition Definition) : LogCommand
 }
 
 /// <summary>Clears a resource's error (<c>akkaha clear</c>).</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ClearError(ResourceId Id) : LogCommand;
+internal sealed record ClearError(ResourceId Id) : LogCommand;

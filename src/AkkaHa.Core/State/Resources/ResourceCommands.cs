@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 
@@ -9,15 +8,13 @@ namespace AkkaHa.Core.State;
 /// <param name="Id">The resource.</param>
 /// <param name="Session">The chosen session.</param>
 /// <param name="Why">Why this node was chosen, for operators.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PlaceStart(ResourceId Id, Session Session, string Why) : LogCommand;
+internal sealed record PlaceStart(ResourceId Id, Session Session, string Why) : LogCommand;
 
 /// <summary>Records the node's report that the guest runs.</summary>
 /// <param name="Id">The resource.</param>
 /// <param name="Session">The session that reported it.</param>
 /// <param name="Token">The token it was started with.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ConfirmStart(ResourceId Id, Session Session, Token Token) : LogCommand
+internal sealed record ConfirmStart(ResourceId Id, Session Session, Token Token) : LogCommand
 {
     /// <summary>Whether its recovery time runs on until a <see cref="ConfirmHealthy"/>.</summary>
     public bool AwaitsHealth { get; init; }
@@ -28,8 +25,7 @@ public sealed record ConfirmStart(ResourceId Id, Session Session, Token Token) :
 
 /// <summary>Orders the owner to stop a resource, with this entry's token.</summary>
 /// <param name="Id">The resource.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record OrderStop(ResourceId Id) : LogCommand
+internal sealed record OrderStop(ResourceId Id) : LogCommand
 {
     /// <summary>Whether the guest was already stopped by an order, and has been started there since.</summary>
     public bool IsAgain { get; init; }
@@ -39,8 +35,7 @@ public sealed record OrderStop(ResourceId Id) : LogCommand
 }
 
 /// <summary>Why a guest no longer runs on a node.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum ReleaseCause
+internal enum ReleaseCause
 {
     /// <summary>It was stopped as ordered.</summary>
     Stopped,
@@ -63,8 +58,7 @@ public enum ReleaseCause
 /// <param name="UpTo">The highest token that it refuses; not below the newest committed order.</param>
 /// <param name="Cause">Why the guest no longer runs there.</param>
 /// <param name="Reason">The reason that the node reported, if any.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ReleaseGuest(ResourceId Id, Session Session, Token UpTo, ReleaseCause Cause, string? Reason)
+internal sealed record ReleaseGuest(ResourceId Id, Session Session, Token UpTo, ReleaseCause Cause, string? Reason)
     : LogCommand
 {
     /// <summary>The cause of a failed start.</summary>
@@ -103,8 +97,7 @@ public sealed record ReleaseGuest(ResourceId Id, Session Session, Token UpTo, Re
 /// <param name="Id">The resource.</param>
 /// <param name="Sessions">The sessions that answered; each must be its node's newest committed one.</param>
 /// <param name="AsOf">The log index that all the answers are newer than.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ReleaseUnheard(ResourceId Id, ImmutableArray<Session> Sessions, long AsOf) : LogCommand
+internal sealed record ReleaseUnheard(ResourceId Id, ImmutableArray<Session> Sessions, long AsOf) : LogCommand
 {
     /// <summary>
     /// Whether all online nodes are asked again. Other nodes answered earlier, and a copy that was found here may have
@@ -117,39 +110,33 @@ public sealed record ReleaseUnheard(ResourceId Id, ImmutableArray<Session> Sessi
 /// <param name="Id">The resource.</param>
 /// <param name="Session">The session that runs it.</param>
 /// <param name="Token">The token that the session knows for it.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AdoptGuest(ResourceId Id, Session Session, Token Token) : LogCommand;
+internal sealed record AdoptGuest(ResourceId Id, Session Session, Token Token) : LogCommand;
 
 /// <summary>Puts a resource into error: HA leaves it alone until an operator acts.</summary>
 /// <param name="Id">The resource.</param>
 /// <param name="Reason">Why, as a sentence.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ParkResource(ResourceId Id, string Reason) : LogCommand;
+internal sealed record ParkResource(ResourceId Id, string Reason) : LogCommand;
 
 /// <summary>Retries a resource whose error may have been transient.</summary>
 /// <param name="Id">The resource.</param>
 /// <param name="Due">The scheduled time of the retry, which identifies the error.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RetryError(ResourceId Id, DateTimeOffset Due) : LogCommand;
+internal sealed record RetryError(ResourceId Id, DateTimeOffset Due) : LogCommand;
 
 /// <summary>Ends an expired request.</summary>
 /// <param name="Id">The resource.</param>
 /// <param name="Until">The expiry time, which identifies the request.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record EndRequest(ResourceId Id, DateTimeOffset Until) : LogCommand;
+internal sealed record EndRequest(ResourceId Id, DateTimeOffset Until) : LogCommand;
 
 /// <summary>Records that a resource begins to wait for others to be ready, or for its start delay.</summary>
 /// <param name="Id">The resource.</param>
 /// <param name="At">The CRM's wall clock.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BeginWait(ResourceId Id, DateTimeOffset At) : LogCommand;
+internal sealed record BeginWait(ResourceId Id, DateTimeOffset At) : LogCommand;
 
 /// <summary>
 /// Before a late start, makes the resource wait until the silent hosts that may be on confirm that it was not started
 /// there manually.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SeekGuest(ResourceId Id) : LogCommand
+internal sealed record SeekGuest(ResourceId Id) : LogCommand
 {
     /// <summary>
     /// Whether its <see cref="ResourceRecord.AwaitedHosts"/> are asked too. False in entries of earlier versions.
@@ -160,8 +147,7 @@ public sealed record SeekGuest(ResourceId Id) : LogCommand
 /// <summary>
 /// Records a node's report that an unmanaged process writes a disk of a resource that waits to start.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record NoteDiskWriter(ResourceId Id, Session Session) : LogCommand;
+internal sealed record NoteDiskWriter(ResourceId Id, Session Session) : LogCommand;
 
 /// <summary>
 /// Records that a manual migration has paused the owner's copy, or that the copy runs again. While it is paused, the
@@ -170,15 +156,13 @@ public sealed record NoteDiskWriter(ResourceId Id, Session Session) : LogCommand
 /// <param name="Id">The resource.</param>
 /// <param name="Session">Its owner.</param>
 /// <param name="IsPaused">Whether it is paused from now on.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MarkPausedSource(ResourceId Id, Session Session, bool IsPaused) : LogCommand;
+internal sealed record MarkPausedSource(ResourceId Id, Session Session, bool IsPaused) : LogCommand;
 
 /// <summary>
 /// Adds a session that reports a copy besides the owner's, as during a manual migration, to may-run. The log then still
 /// knows of the copy if that node is lost.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record NoteCopy(ResourceId Id, Session Session) : LogCommand
+internal sealed record NoteCopy(ResourceId Id, Session Session) : LogCommand
 {
     /// <summary>Whether the node's start guard has asked before the copy exists. The guest may have no owner.</summary>
     public bool IsPermit { get; init; }
@@ -191,5 +175,4 @@ public sealed record NoteCopy(ResourceId Id, Session Session) : LogCommand
 /// Records a node's report that a guest was manually migrated away although the log does not place it there, for
 /// example after a manual start while HA ignored it.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record NoteDeparture(ResourceId Id, Session Session) : LogCommand;
+internal sealed record NoteDeparture(ResourceId Id, Session Session) : LogCommand;

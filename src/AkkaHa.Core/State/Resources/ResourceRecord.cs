@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Disks;
 using AkkaHa.Core.State.MayRun;
@@ -9,12 +8,10 @@ namespace AkkaHa.Core.State;
 /// <summary>The expiry of a request.</summary>
 /// <param name="Until">When it expires, on the wall clock, since that is what operators mean.</param>
 /// <param name="Then">The requested state afterwards.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RequestEnd(DateTimeOffset Until, RequestedState Then);
+internal sealed record RequestEnd(DateTimeOffset Until, RequestedState Then);
 
 /// <summary>The committed state of one resource.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ResourceRecord(ResourceDefinition Definition, RequestedState Requested, ActualState Actual)
+internal sealed record ResourceRecord(ResourceDefinition Definition, RequestedState Requested, ActualState Actual)
 {
     /// <summary>The time that an administrator needs to notice that a guest is down and start it.</summary>
     public static readonly TimeSpan TimeToAct = TimeSpan.FromSeconds(10);

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 
@@ -11,8 +10,7 @@ namespace AkkaHa.Core.State;
 /// <param name="Id">The resource.</param>
 /// <param name="Storage">The lost storage.</param>
 /// <param name="Target">The node to start it on; null to leave that to its policy.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LeaveStorage(ResourceId Id, string Storage, NodeName? Target) : LogCommand
+internal sealed record LeaveStorage(ResourceId Id, string Storage, NodeName? Target) : LogCommand
 {
     /// <summary>Whether only the guest's process has lost the storage, so that it can restart in place.</summary>
     internal bool AreWritesFailing { get; init; }

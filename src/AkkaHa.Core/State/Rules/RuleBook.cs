@@ -1,13 +1,11 @@
 using System.Collections;
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.State;
 
 /// <summary>All affinity rules, with a lazily built, deterministic index by resource.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RuleBook : IReadOnlyCollection<AffinityRule>
+internal sealed class RuleBook : IReadOnlyCollection<AffinityRule>
 {
     private readonly ImmutableSortedDictionary<RuleName, AffinityRule> _rules;
     private RuleIndex? _index;

@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Core.State;
 
 /// <summary>Adds a group, or replaces the one with the same name.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PutGroup(ResourceGroup Group) : LogCommand
+internal sealed record PutGroup(ResourceGroup Group) : LogCommand
 {
     /// <summary>Whether to refuse replacing a different group with the same name.</summary>
     public bool MustBeNew { get; init; }
@@ -17,14 +15,11 @@ public sealed record PutGroup(ResourceGroup Group) : LogCommand
 
 /// <summary>Removes a group that no resource is in.</summary>
 /// <param name="Name">The group.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RemoveGroup(GroupName Name) : LogCommand;
+internal sealed record RemoveGroup(GroupName Name) : LogCommand;
 
 /// <summary>Adds an affinity rule. It is refused if a different rule has the same name.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PutAffinity(AffinityRule Rule) : LogCommand;
+internal sealed record PutAffinity(AffinityRule Rule) : LogCommand;
 
 /// <summary>Removes an affinity rule.</summary>
 /// <param name="Name">The rule.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RemoveAffinity(RuleName Name) : LogCommand;
+internal sealed record RemoveAffinity(RuleName Name) : LogCommand;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drills.Canary;
 using AkkaHa.Devices.Linux.Processes;
@@ -10,8 +9,7 @@ using AkkaHa.Devices.Storage.San;
 namespace AkkaHa.Devices.Canary;
 
 /// <summary>Reads what canaries have found on their disks.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface ICanaryReader
+internal interface ICanaryReader
 {
     /// <summary>Counts how often these canaries detected a second writer.</summary>
     /// <returns>The count, or null and the reason.</returns>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using AkkaHa.Devices.Drivers.Commands;
 using AkkaHa.Devices.Processes;
@@ -19,8 +18,7 @@ internal enum GuestAction
 }
 
 /// <summary>A guest's status according to its command.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum GuestStatus
+internal enum GuestStatus
 {
     /// <summary>The command failed, hung or is missing. The guest must be treated as running.</summary>
     Unknown,

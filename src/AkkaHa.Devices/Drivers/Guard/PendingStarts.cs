@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Starts;
@@ -14,8 +13,7 @@ namespace AkkaHa.Devices.Guard;
 /// process that carries out the start has exited.
 /// </summary>
 /// <param name="runDirectory">The node's run directory.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PendingStarts(string runDirectory)
+internal sealed class PendingStarts(string runDirectory)
 {
     internal const string Suffix = ".start";
 

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
@@ -13,8 +12,7 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Health;
 
 /// <summary>The verdict of one health check.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum CheckVerdict
+internal enum CheckVerdict
 {
     /// <summary>The guest responded correctly.</summary>
     Passed,
@@ -32,16 +30,14 @@ public enum CheckVerdict
 /// <summary>The result of a check.</summary>
 /// <param name="Verdict">The verdict.</param>
 /// <param name="Detail">An explanation.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CheckOutcome(CheckVerdict Verdict, string Detail)
+internal sealed record CheckOutcome(CheckVerdict Verdict, string Detail)
 {
     /// <summary>Whether there was no response at all. A refused connection is a response.</summary>
     public bool IsSilent { get; init; }
 }
 
 /// <summary>Runs the health checks of this node's guests.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IGuestChecker
+internal interface IGuestChecker
 {
     /// <summary>Runs a check once. External failures are never thrown.</summary>
     Task<CheckOutcome> CheckAsync(ResourceId id, HealthCheck check, CancellationToken cancellationToken = default);
@@ -55,8 +51,7 @@ public interface IGuestChecker
 /// </param>
 /// <param name="tools">Runs them.</param>
 /// <param name="time">The clock.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class GuestChecker(
+internal sealed class GuestChecker(
     IGuestControl? control, IReadOnlyDictionary<string, IReadOnlyList<string>> commands, IToolRunner tools,
     TimeProvider time) : IGuestChecker, IDisposable
 {

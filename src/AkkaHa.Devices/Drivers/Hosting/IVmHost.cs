@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Hypervisors;
@@ -8,8 +7,7 @@ namespace AkkaHa.Devices.Hypervisors;
 /// <param name="AllDead">Whether all guests on this host are verified dead. If not, only the watchdog can help.</param>
 /// <param name="Killed">The guests that were killed.</param>
 /// <param name="Detail">A sentence that names whatever could not be killed.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record GateClosed(bool AllDead, IReadOnlyList<string> Killed, string Detail)
+internal sealed record GateClosed(bool AllDead, IReadOnlyList<string> Killed, string Detail)
 {
     /// <summary>
     /// Whether all guests have exited, though their last writes may still be pending. Those block only the guests that
@@ -22,8 +20,7 @@ public sealed record GateClosed(bool AllDead, IReadOnlyList<string> Killed, stri
 /// Owns a node's guests and the gate that admits their starts. It belongs to the process, so that it survives a restart
 /// of the actor system.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IVmHost
+internal interface IVmHost
 {
     /// <summary>Whether guests may start: the gate was opened, and the lease has not expired.</summary>
     bool IsGateOpen { get; }

@@ -1,11 +1,9 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Drivers.Guard;
 using AkkaHa.Devices.Drivers.Hosting;
-using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Drivers.Migration;
 using AkkaHa.Devices.Drivers.Rehearsals;
 using AkkaHa.Devices.Fencing;
@@ -19,8 +17,7 @@ using AkkaHa.Devices.Storage;
 namespace AkkaHa.Devices.Hypervisors;
 
 /// <inheritdoc cref="IVmHost" />
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class VmHost
+internal sealed class VmHost
     : IVmHost, IMigrationHost, IDirectHandOver, IGuestHost, IGuestSearch, ICopyFinder, IGuestFinder, IGuestRepair,
         IDiskErrorRecovery, IOperationEvents, IOperationAbort, IKillReasons, IUnmanagedCount, IAsyncDisposable
 {

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Xml.Linq;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Drills;
@@ -24,8 +23,7 @@ namespace AkkaHa.Devices.Hypervisors.Libvirt;
 /// Runs guests through libvirt. An adopted domain keeps its own definition. A guest that has only a
 /// hardware record runs as a transient domain that is generated from that record.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class LibvirtHypervisor
+internal sealed class LibvirtHypervisor
     : IHypervisor, IGuestControl, ILiveMigration, ILiveMoveCheck, IGuestFinder, ICopyFinder, IDiskErrorRecovery,
         IDriverReports, IRehearsalDriver, IGuestSearch, IOperationEvents, IOperationAbort, IRestoreCheck
 {

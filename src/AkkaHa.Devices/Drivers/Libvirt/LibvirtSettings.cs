@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Hypervisors.Qmp;
@@ -13,8 +12,7 @@ namespace AkkaHa.Devices.Hypervisors.Libvirt;
 /// The connection: <c>qemu:///system</c>, <c>qemu:///session</c> or <c>qemu+unix:///session?socket=PATH</c>.
 /// </param>
 /// <param name="RunDirectory">The directory for the guests' serial logs.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LibvirtSettings(NodeName Node, string Uri, string RunDirectory)
+internal sealed record LibvirtSettings(NodeName Node, string Uri, string RunDirectory)
 {
     /// <summary>The accelerator: <c>tcg</c> works everywhere, <c>kvm</c> only on hosts that support it.</summary>
     public string Accelerator { get; init; } = "tcg";

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 
@@ -86,8 +85,7 @@ public interface ILiveMigration
 }
 
 /// <summary>The part of a VM host that receives guests. An incoming migration passes the gate like a start.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IMigrationHost
+internal interface IMigrationHost
 {
     /// <summary>The source's side; null if the hypervisor does not migrate.</summary>
     ILiveMigration? Migration { get; }

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using AkkaHa.Devices.Linux.Host;
 
 namespace AkkaHa.Devices.Hypervisors.Qemu;
 
 /// <summary>The account that QEMU switches to once it has opened a guest's disks and sockets.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class QemuUser
+internal static class QemuUser
 {
     /// <summary>Selects the package's account, or <c>nobody</c> on a host without it.</summary>
     public const string Auto = "auto";

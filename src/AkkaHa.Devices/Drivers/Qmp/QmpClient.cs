@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Collections.Concurrent;
-using System.ComponentModel;
 using System.Globalization;
 using System.Net.Sockets;
 using System.Text;
@@ -11,8 +10,7 @@ using AkkaHa.Devices.Linux.Processes;
 namespace AkkaHa.Devices.Hypervisors.Qmp;
 
 /// <summary>QEMU refused a command, closed the connection or did not answer in time.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class QmpException(string message, bool isClosed = false) : Exception(message)
+internal sealed class QmpException(string message, bool isClosed = false) : Exception(message)
 {
     /// <summary>Whether the connection is closed, most likely because the guest has exited.</summary>
     public bool IsClosed { get; } = isClosed;

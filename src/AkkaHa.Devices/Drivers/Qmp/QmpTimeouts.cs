@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace AkkaHa.Devices.Hypervisors.Qmp;
 
 /// <summary>How long a guest's process may take to answer.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record QmpTimeouts
+internal sealed record QmpTimeouts
 {
     /// <summary>The timeout of a command that reads or writes files. A start uses its guest's limit.</summary>
     public TimeSpan Spawn { get; init; } = TimeSpan.FromSeconds(15);

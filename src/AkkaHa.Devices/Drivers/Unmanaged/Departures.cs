@@ -1,12 +1,10 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Hypervisors.ByHand;
 
 /// <summary>The state of a guest's outgoing migration.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum Leaving
+internal enum Leaving
 {
     /// <summary>HA is migrating it.</summary>
     Sending,
@@ -31,8 +29,7 @@ public enum Leaving
 /// </remarks>
 /// <param name="recalled">The previous daemon's entries.</param>
 /// <param name="keep">Saves the entries for the next daemon.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Departures(
+internal sealed class Departures(
     ImmutableSortedDictionary<ResourceId, Leaving> recalled,
     Action<ImmutableSortedDictionary<ResourceId, Leaving>> keep)
 {

@@ -1,5 +1,4 @@
 using System.Collections.ObjectModel;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
@@ -10,8 +9,7 @@ namespace AkkaHa.Devices.Hypervisors.ByHand;
 /// <param name="Id">The resource.</param>
 /// <param name="Uuid">Its identity.</param>
 /// <param name="Disks">The files and devices that it writes, as its definition names them.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record GuestTraits(ResourceId Id, Guid Uuid, IReadOnlyList<string> Disks)
+internal sealed record GuestTraits(ResourceId Id, Guid Uuid, IReadOnlyList<string> Disks)
 {
     /// <summary>All its disks, including read-only ones.</summary>
     public IReadOnlyList<string> AllDisks { get => field ?? Disks; init; }
@@ -83,8 +81,7 @@ public sealed record GuestTraits(ResourceId Id, Guid Uuid, IReadOnlyList<string>
 /// <summary>Identifies a process even after its PID is reused.</summary>
 /// <param name="Id">Its PID.</param>
 /// <param name="StartTicks">When it started.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct KnownProcess(int Id, long StartTicks)
+internal readonly record struct KnownProcess(int Id, long StartTicks)
 {
     /// <summary>The process that has this PID now; null if there is none.</summary>
     internal static KnownProcess? Of(int id) =>
@@ -94,8 +91,7 @@ public readonly record struct KnownProcess(int Id, long StartTicks)
 }
 
 /// <summary>Finds instances of guests that it did not start, by their fingerprints.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface ICopyFinder
+internal interface ICopyFinder
 {
     /// <summary>Registers the fingerprints of all resources, replacing the previous ones.</summary>
     void Know(IEnumerable<GuestTraits> guests);

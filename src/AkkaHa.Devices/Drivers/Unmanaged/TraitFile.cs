@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using AkkaHa.Core.Model;
@@ -10,8 +9,7 @@ namespace AkkaHa.Devices.Hypervisors.ByHand;
 /// <summary>The file of guest fingerprints. The watchdog feeder reads it to find guests without the daemon.</summary>
 /// <param name="runDirectory">The run directory of the node's guests.</param>
 /// <param name="copy">A per-boot directory that service managers do not empty, and the clock; null for no copy.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class TraitFile(string runDirectory, (string Folder, TimeProvider Time)? copy = null)
+internal sealed partial class TraitFile(string runDirectory, (string Folder, TimeProvider Time)? copy = null)
     : ITraitFile
 {
     private readonly BootFile _file = new("known-guests.json", runDirectory, copy);

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Volumes;
 using AkkaHa.Devices.Hypervisors.ByHand;
@@ -15,8 +14,7 @@ namespace AkkaHa.Devices.Hypervisors.Volumes;
 /// </summary>
 /// <param name="storages">The storages that this node has.</param>
 /// <param name="tools">Runs LVM's commands.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SharedVolumes(IEnumerable<StorageDefinition> storages, IToolRunner tools)
+internal sealed class SharedVolumes(IEnumerable<StorageDefinition> storages, IToolRunner tools)
 {
     private const string LockDaemon = "/run/lvm/lvmlockd.socket";
 

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using System.Globalization;
 using AkkaHa.Core.Model;
 
@@ -11,8 +10,7 @@ namespace AkkaHa.Devices.Fencing.Agents;
 /// <param name="Name">The name of the device in the configuration.</param>
 /// <param name="Agent">The agent's program.</param>
 /// <param name="Parameters">Its parameters, named as in its metadata, without secrets.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AgentSettings(string Name, string Agent, IReadOnlyDictionary<string, string> Parameters)
+internal sealed record AgentSettings(string Name, string Agent, IReadOnlyDictionary<string, string> Parameters)
     : IFenceSettings
 {
     // According to their source code, these read the power from the host's BMC, over IPMI, Redfish or RIBCL.

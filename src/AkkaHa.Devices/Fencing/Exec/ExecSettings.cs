@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Fencing.Exec;
@@ -9,8 +8,7 @@ namespace AkkaHa.Devices.Fencing.Exec;
 /// </summary>
 /// <param name="Name">The name of the device in the configuration.</param>
 /// <param name="Command">Program and leading arguments. All users can read them, so they must hold no secret.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ExecSettings(string Name, IReadOnlyList<string> Command) : IFenceSettings
+internal sealed record ExecSettings(string Name, IReadOnlyList<string> Command) : IFenceSettings
 {
     /// <summary>Whether the command supports <c>status</c>. Without it, an <c>off</c> cannot be verified.</summary>
     public bool HasStatus { get; init; } = true;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Fencing.Ipmi;
@@ -8,8 +7,7 @@ namespace AkkaHa.Devices.Fencing.Ipmi;
 /// <param name="Host">Address of the BMC.</param>
 /// <param name="User">User on the BMC.</param>
 /// <param name="PasswordFile">File with the password, mode 0600.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record IpmiSettings(string Name, string Host, string User, string PasswordFile) : IFenceSettings
+internal sealed record IpmiSettings(string Name, string Host, string User, string PasswordFile) : IFenceSettings
 {
     internal const int DefaultPort = 623;
 

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text;
 using AkkaHa.Core.Node;
 
@@ -7,8 +6,7 @@ namespace AkkaHa.Devices.Fencing.Sbd;
 /// <summary>The content of a node's mailbox on a disk.</summary>
 /// <param name="Command">The command.</param>
 /// <param name="Sender">The node that wrote it.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SbdMessage(SbdCommand Command, string Sender)
+internal sealed record SbdMessage(SbdCommand Command, string Sender)
 {
     /// <summary>Reads a sector.</summary>
     public static SbdMessage Parse(ReadOnlySpan<byte> sector) => new((SbdCommand)sector[0], SbdText.Read(sector[1..]));

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Node;
 using AkkaHa.Devices.Fencing.Sbd;
 using AkkaHa.Devices.Host;
@@ -8,8 +7,7 @@ using AkkaHa.Devices.Hypervisors;
 namespace AkkaHa.Devices.SelfFence;
 
 /// <summary>Reports a node's observations of the shared disks that hold its mailbox.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface ISentry
+internal interface ISentry
 {
     /// <summary>
     /// Subscribes to the disks' current health and all later observations, which the callback must only forward.
@@ -22,8 +20,7 @@ public interface ISentry
 /// Watches this node's mailboxes while the daemon runs, and powers off or resets the host on request. It belongs to the
 /// process, so it also works while the actor system hangs or restarts.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SbdSentry : ISentry, IAsyncDisposable
+internal sealed class SbdSentry : ISentry, IAsyncDisposable
 {
     private static readonly TimeSpan KillTimeout = TimeSpan.FromSeconds(5);
 

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Node;
 
@@ -10,8 +9,7 @@ namespace AkkaHa.Devices.Fencing.Sbd;
 /// One to seven disks, the same on every node. A message must reach a strict majority, so an even number gains nothing.
 /// </param>
 /// <param name="Self">This node, which sends messages and watches its own mailbox.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SbdSettings(string Name, IReadOnlyList<string> Disks, NodeName Self) : IFenceSettings
+internal sealed record SbdSettings(string Name, IReadOnlyList<string> Disks, NodeName Self) : IFenceSettings
 {
     private const int MaxDisks = 7;
 

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using AkkaHa.Core.Node;
 
 namespace AkkaHa.Devices.Fencing.Sbd;
 
 /// <summary>An observation that a node made on its SBD disks.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record SbdSight
+internal abstract record SbdSight
 {
     /// <summary>
     /// This node's mailbox holds a command. A fence command must be obeyed at once, and the watcher does not clear it.

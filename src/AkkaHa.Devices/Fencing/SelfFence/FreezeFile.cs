@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing.SelfFence;
@@ -9,12 +8,10 @@ namespace AkkaHa.Devices.SelfFence;
 /// <param name="State">The boot's state.</param>
 /// <param name="DaemonGrace">How long the feeder stands in for a daemon that is down.</param>
 /// <param name="Directories">Where the heartbeat areas are: directories and Ceph pools.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SavedFreeze(FreezeState State, TimeSpan DaemonGrace, IReadOnlyList<string> Directories);
+internal sealed record SavedFreeze(FreezeState State, TimeSpan DaemonGrace, IReadOnlyList<string> Directories);
 
 /// <summary>Keeps a <see cref="SavedFreeze"/> for the rest of the boot.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IFreezeStore
+internal interface IFreezeStore
 {
     /// <summary>What was saved; null if there is no permit, or it cannot be read.</summary>
     SavedFreeze? Load();

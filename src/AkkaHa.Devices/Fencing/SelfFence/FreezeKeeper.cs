@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
@@ -14,8 +13,7 @@ namespace AkkaHa.Devices.SelfFence;
 /// <param name="CoversAllStorages">Whether every shared storage of the node has a heartbeat area.</param>
 /// <param name="DaemonGrace">How long the watchdog feeder stands in for a daemon that is down.</param>
 /// <param name="Directories">Where the heartbeat areas are: directories, Ceph pools and disks.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record FreezeSettings(
+internal sealed record FreezeSettings(
     Boot Boot, LeaseSettings Lease, bool NeedsStorage, bool CoversAllStorages, TimeSpan DaemonGrace,
     IReadOnlyList<string> Directories)
 {
@@ -27,8 +25,7 @@ public sealed record FreezeSettings(
 /// Holds a boot's <see cref="FreezeState"/>, and decides for the lease guard whether guests outlive the lease. It
 /// belongs to the process, because actor systems terminate when quorum is lost.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class FreezeKeeper
+internal sealed class FreezeKeeper
 {
     // After a stall of this process, the first read gets this long. The watchdog enforces the deadline.
     private static readonly TimeSpan FirstReadTimeout = TimeSpan.FromSeconds(3);

@@ -1,11 +1,9 @@
 using System.Collections.Concurrent;
-using System.ComponentModel;
 
 namespace AkkaHa.Devices.SelfFence;
 
 /// <summary>The freeze events that are still to be reported. They outlive the actor systems that report them.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class FreezeNotices
+internal sealed class FreezeNotices
 {
     /// <summary>The names of guests that were killed for lack of a lease, each with the reason as a phrase.</summary>
     public ConcurrentQueue<(string Guest, string Reason)> Killed { get; } = new();

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace AkkaHa.Devices.SelfFence;
 
 /// <summary>Feeds the watchdog until the last deadline that it received.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IDeadlineFeeder
+internal interface IDeadlineFeeder
 {
     /// <summary>Sends the end of the lease (CLOCK_BOOTTIME nanoseconds).</summary>
     /// <returns>False if the feeder does not answer or refuses.</returns>

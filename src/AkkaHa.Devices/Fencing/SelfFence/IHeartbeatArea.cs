@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace AkkaHa.Devices.SelfFence;
 
 /// <summary>
@@ -7,8 +5,7 @@ namespace AkkaHa.Devices.SelfFence;
 /// storage. They may hang with the storage, and fail with <see cref="IOException"/>. At most one read and one write are
 /// in progress at a time.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IHeartbeatArea
+internal interface IHeartbeatArea
 {
     /// <summary>The name of the storage.</summary>
     string Storage { get; }

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 
@@ -13,8 +12,7 @@ namespace AkkaHa.Devices.SelfFence;
 /// <see cref="FreezeKeeper"/> can postpone the expiry, or leave the guests to a hold. The other nodes rely on this
 /// guard and the watchdog when they prove the boot dead by elapsed time (<c>BoundProof</c>).
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface ILeaseGuard
+internal interface ILeaseGuard
 {
     /// <summary>The boot that holds the lease.</summary>
     Boot Boot { get; }

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.SelfFence;
@@ -9,8 +8,7 @@ namespace AkkaHa.Devices.SelfFence;
 /// </summary>
 /// <param name="folder">A directory for this boot.</param>
 /// <param name="time">The clock.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class LeaseCopy(string folder, TimeProvider time)
+internal sealed class LeaseCopy(string folder, TimeProvider time)
 {
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(1);
 

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Linux.Processes;
@@ -9,8 +8,7 @@ namespace AkkaHa.Devices.SelfFence;
 /// <param name="Until">Its expiry on CLOCK_BOOTTIME; zero if there is none.</param>
 /// <param name="LeaseFreeSince">The index of the disarm command under which guests need no lease; else null.</param>
 /// <param name="Grantor">The cluster that granted it; null while disarmed, or if an older version wrote it.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct LeaseLeft(TimeSpan Until, long? LeaseFreeSince, LeaseGrantor? Grantor = null);
+internal readonly record struct LeaseLeft(TimeSpan Until, long? LeaseFreeSince, LeaseGrantor? Grantor = null);
 
 /// <summary>
 /// Stores the lease expiry for a later daemon of the same boot, which inherits the guests and their deadline. The file
@@ -18,8 +16,7 @@ public readonly record struct LeaseLeft(TimeSpan Until, long? LeaseFreeSince, Le
 /// </summary>
 /// <param name="folder">A directory for this boot, usually the guests' run directory.</param>
 /// <param name="copy">A copy in case that directory is emptied; null for none.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class LeaseFile(string folder, LeaseCopy? copy = null)
+internal sealed class LeaseFile(string folder, LeaseCopy? copy = null)
 {
     private const string Name = "lease";
 

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.SelfFence;
@@ -7,8 +6,7 @@ namespace AkkaHa.Devices.SelfFence;
 /// <summary>The cluster that granted a lease. It relies on the guests being dead once it stops renewing.</summary>
 /// <param name="Cluster">The id of the cluster.</param>
 /// <param name="Voters">Its voters.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LeaseGrantor(Guid Cluster, ImmutableSortedSet<NodeName> Voters)
+internal sealed record LeaseGrantor(Guid Cluster, ImmutableSortedSet<NodeName> Voters)
 {
     /// <summary>
     /// The voters that may still run this cluster when a node takes its lease from the next grantor; none if that is

@@ -1,7 +1,7 @@
 namespace AkkaHa.Devices.SelfFence;
 
 /// <summary>While the cluster is disarmed, guests run without a lease from the voters.</summary>
-public sealed partial class LeaseGuard
+internal sealed partial class LeaseGuard
 {
     private readonly Lock _fileLock = new();
     private long? _leaseFree;

@@ -6,7 +6,7 @@ namespace AkkaHa.Devices.SelfFence;
 /// A node that has lost its journal may found or join another cluster. The previous cluster still assumes that the
 /// guests die when its own lease expires.
 /// </summary>
-public sealed partial class LeaseGuard
+internal sealed partial class LeaseGuard
 {
     private volatile LeaseGrantor? _grantor;
     private volatile string? _otherClusterRefusal;

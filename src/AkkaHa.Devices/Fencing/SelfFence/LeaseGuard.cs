@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing.Hold;
 using AkkaHa.Devices.Hypervisors;
@@ -6,8 +5,7 @@ using AkkaHa.Devices.Hypervisors;
 namespace AkkaHa.Devices.SelfFence;
 
 /// <inheritdoc cref="ILeaseGuard" />
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class LeaseGuard : ILeaseGuard, IDisposable
+internal sealed partial class LeaseGuard : ILeaseGuard, IDisposable
 {
     private const long NanosPerTick = 100;
     private static readonly TimeSpan KillTimeout = TimeSpan.FromSeconds(5);

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
@@ -11,8 +10,7 @@ namespace AkkaHa.Devices.SelfFence;
 /// <param name="areas">One area for each shared storage.</param>
 /// <param name="bootTime">CLOCK_BOOTTIME.</param>
 /// <param name="newId">Generates the id of a new area.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class StorageHeartbeat(IEnumerable<IHeartbeatArea> areas, Func<TimeSpan> bootTime, Func<Guid> newId)
+internal sealed class StorageHeartbeat(IEnumerable<IHeartbeatArea> areas, Func<TimeSpan> bootTime, Func<Guid> newId)
 {
     // A storage that stays down leaves the terms, or it would stop the guests of all others at the next loss of quorum.
     private static readonly TimeSpan DropAfter = TimeSpan.FromSeconds(30);

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Fencing.Ssh;
@@ -8,8 +7,7 @@ namespace AkkaHa.Devices.Fencing.Ssh;
 /// </summary>
 /// <param name="Name">The name of the device in the configuration.</param>
 /// <param name="KeyFile">The private key, mode 0600, without a passphrase.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SshSettings(string Name, string KeyFile) : IFenceSettings
+internal sealed record SshSettings(string Name, string KeyFile) : IFenceSettings
 {
     /// <summary>The user on the nodes; must be allowed to switch them off.</summary>
     public string User { get; init; } = "root";

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using System.Net.Sockets;
 using System.Text;
@@ -15,15 +14,13 @@ namespace AkkaHa.Devices.Watchdog;
 /// <param name="DeadlineNanos">The last lease expiry that it received (CLOCK_BOOTTIME).</param>
 /// <param name="Timeout">The watchdog's timeout, as read back from its driver.</param>
 /// <param name="Identity">The name that the driver reports.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record FeederStatus(bool IsFed, string Reason, long DeadlineNanos, TimeSpan Timeout, string Identity);
+internal sealed record FeederStatus(bool IsFed, string Reason, long DeadlineNanos, TimeSpan Timeout, string Identity);
 
 /// <summary>The daemon's side of the feeder process.</summary>
 /// <param name="settings">The feeder.</param>
 /// <param name="command">Program and leading arguments that invoke <see cref="WatchdogFeeder.RunAsync"/>.</param>
 /// <param name="time">The clock.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class FeederClient(FeederSettings settings, IReadOnlyList<string> command, TimeProvider time) : IDeadlineFeeder
+internal sealed class FeederClient(FeederSettings settings, IReadOnlyList<string> command, TimeProvider time) : IDeadlineFeeder
 {
     // A busy host can miss one answer.
     private const int Attempts = 3;

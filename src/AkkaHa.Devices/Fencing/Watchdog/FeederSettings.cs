@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using AkkaHa.Core.Model;
 
@@ -9,8 +8,7 @@ namespace AkkaHa.Devices.Watchdog;
 /// <param name="Timeout">Its timeout, whole seconds.</param>
 /// <param name="Folder">The directory for its lock and socket. A socket's path is limited to 107 bytes.</param>
 /// <param name="RunDirectory">The guests' run directory, which shows the feeder whether any is alive.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record FeederSettings(string Device, TimeSpan Timeout, string Folder, string RunDirectory)
+internal sealed record FeederSettings(string Device, TimeSpan Timeout, string Folder, string RunDirectory)
 {
     /// <summary>
     /// The guests' control groups, one per hierarchy. Any process in or below them counts as a guest, whatever its

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using System.Globalization;
 using AkkaHa.Core.Decisions.Maintenance;
 using AkkaHa.Core.State;
@@ -9,8 +8,7 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Host;
 
 /// <summary>Runs a host's part in rolling maintenance.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IHostJobs
+internal interface IHostJobs
 {
     /// <summary>Starts the job unless this boot already has. Returns its result, or null while it runs.</summary>
     Task<HostJobResult?> PollAsync(HostJob job);
@@ -19,8 +17,7 @@ public interface IHostJobs
 /// <summary>The commands that rolling maintenance may run, each a program with its arguments.</summary>
 /// <param name="Commands">The maintenance commands by name.</param>
 /// <param name="Reboot">Reboots the host; empty if that is not allowed.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MaintenanceSettings(
+internal sealed record MaintenanceSettings(
     ImmutableSortedDictionary<string, ImmutableList<string>> Commands, ImmutableList<string> Reboot)
 {
     /// <summary>Ends a cluster shutdown on this host; empty if that is not allowed.</summary>
@@ -38,8 +35,7 @@ public sealed record MaintenanceSettings(
 /// <param name="bootDirectory">A directory that lasts as long as this boot.</param>
 /// <param name="logFile">Receives the output.</param>
 /// <param name="time">The clock.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class HostJobs(Func<MaintenanceSettings> settings, string bootDirectory, string logFile, TimeProvider time)
+internal sealed class HostJobs(Func<MaintenanceSettings> settings, string bootDirectory, string logFile, TimeProvider time)
     : IHostJobs
 {
     private const string Wrapper = """echo "== $(date): $1"; (exec "$@"); echo $? >"$0" """;

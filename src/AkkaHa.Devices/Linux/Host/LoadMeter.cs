@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using System.Globalization;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Linux.Processes;
@@ -7,16 +6,14 @@ using AkkaHa.Devices.Linux.Processes;
 namespace AkkaHa.Devices.Host;
 
 /// <summary>Measures what a host and its guests use.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface ILoadMeter
+internal interface ILoadMeter
 {
     /// <summary>The load since the previous call; null if there is nothing to compare with yet.</summary>
     Task<NodeLoad?> MeasureAsync(IReadOnlyList<RunningGuest> guests);
 }
 
 /// <summary>Reads the load from <c>/proc</c>, which works for every driver whose guests are processes.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class LoadMeter(NodeName node, TimeProvider time, string proc = "/proc") : ILoadMeter
+internal sealed class LoadMeter(NodeName node, TimeProvider time, string proc = "/proc") : ILoadMeter
 {
     // Fields of /proc/PID/stat, counted from the one after the command name.
     private const int UserTime = 11, SystemTime = 12, StartTime = 19, ResidentPages = 21;

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Microsoft.Data.Sqlite;
 
 namespace AkkaHa.Devices.Host;
 
 /// <summary>A state log file is missing, is damaged, or would be overwritten.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class StateException(string message) : Exception(message);
+internal sealed class StateException(string message) : Exception(message);
 
 /// <summary>Copies, checks and renames the SQLite database that holds a node's state log.</summary>
 internal static class StateFile

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace AkkaHa.Devices.Host;
 
 /// <summary>
@@ -7,8 +5,7 @@ namespace AkkaHa.Devices.Host;
 /// (Documentation/admin-guide/sysrq.rst).
 /// </summary>
 /// <param name="path">The trigger; a lab machine has a file for it, which the lab reads.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SysRq(string path)
+internal sealed class SysRq(string path)
 {
     /// <summary>The path of the kernel's trigger.</summary>
     public const string KernelTrigger = "/proc/sysrq-trigger";

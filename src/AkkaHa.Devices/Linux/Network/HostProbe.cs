@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net;
 using System.Net.Sockets;
 using AkkaHa.Core.Decisions.Failures;
@@ -13,8 +12,7 @@ namespace AkkaHa.Devices.Network;
 /// </summary>
 /// <param name="nodes">Where each node listens.</param>
 /// <param name="time">The clock.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class HostProbe(ILookup<NodeName, ProbeAddress> nodes, TimeProvider time) : IHostProbe
+internal sealed class HostProbe(ILookup<NodeName, ProbeAddress> nodes, TimeProvider time) : IHostProbe
 {
     private static readonly TimeSpan DnsTimeout = TimeSpan.FromSeconds(1);
 

@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Network;
 
 /// <summary>Checks whether another node's host is reachable, even if its daemon is down.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IHostProbe
+internal interface IHostProbe
 {
     /// <summary>Whether the host's kernel answers in time, which shows that it is on. Silence proves nothing.</summary>
     Task<bool> AnswersAsync(NodeName node, TimeSpan patience, CancellationToken cancellationToken = default);

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Devices.Network;
@@ -7,8 +6,7 @@ namespace AkkaHa.Devices.Network;
 /// Checks the reachability of other nodes with UDP probes. Packet loss can stall a TCP stream, and the heartbeats in
 /// it, for many seconds although both ends are healthy.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface ILinkWitness
+internal interface ILinkWitness
 {
     /// <summary>Whether a node has answered within the failure detector's tolerance.</summary>
     bool Answers(NodeName node);

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
@@ -13,8 +12,7 @@ namespace AkkaHa.Devices.Network;
 /// survive and remoting is unaffected.
 /// </summary>
 /// <remarks>Needs <c>ip</c> from iproute2, and root or CAP_NET_ADMIN and CAP_NET_RAW.</remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
+internal sealed class LinkMonitor : ILinkWitness, IAsyncDisposable
 {
     private static readonly TimeSpan RepairInterval = TimeSpan.FromSeconds(1);
 

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Linux.Network;
@@ -8,15 +7,13 @@ namespace AkkaHa.Devices.Network;
 /// <summary>A node's address on each of the two links.</summary>
 /// <param name="First">Where its remoting listens.</param>
 /// <param name="Second">Its address on the second link, of the same family.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LinkPair(IPAddress First, IPAddress Second);
+internal sealed record LinkPair(IPAddress First, IPAddress Second);
 
 /// <summary>The two links of a node to every other.</summary>
 /// <param name="Self">This node's addresses.</param>
 /// <param name="Peers">The addresses of every other node that has two.</param>
 /// <param name="Port">The UDP port of the probes.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LinkSettings(LinkPair Self, IReadOnlyDictionary<NodeName, LinkPair> Peers, int Port)
+internal sealed record LinkSettings(LinkPair Self, IReadOnlyDictionary<NodeName, LinkPair> Peers, int Port)
 {
     /// <summary>The interval between probes while an answer is missing; see <see cref="ProbePace"/>.</summary>
     public TimeSpan ProbeInterval { get; init; } = TimeSpan.FromMilliseconds(100);

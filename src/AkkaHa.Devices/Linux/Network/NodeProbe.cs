@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.ComponentModel;
 using System.Net;
 using System.Net.Sockets;
 using AkkaHa.Core.Model;
@@ -11,21 +10,18 @@ namespace AkkaHa.Devices.Network;
 /// <summary>Where a node is probed.</summary>
 /// <param name="Host">The address or name that its remoting listens on.</param>
 /// <param name="Port">The UDP port, which has the same number as its remoting port.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ProbeAddress(string Host, int Port);
+internal sealed record ProbeAddress(string Host, int Port);
 
 /// <summary>The settings of a <see cref="NodeProbe"/>.</summary>
 /// <param name="Self">This node.</param>
 /// <param name="Peers">The others.</param>
 /// <param name="Interval">The interval between probes while an answer is missing; see <see cref="ProbePace"/>.</param>
 /// <param name="SilentAfter">A node is unreachable after this long without an answer.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record NodeProbeSettings(
+internal sealed record NodeProbeSettings(
     ProbeAddress Self, IReadOnlyDictionary<NodeName, ProbeAddress> Peers, TimeSpan Interval, TimeSpan SilentAfter);
 
 /// <summary>Probes every other node over a single cluster link. <see cref="LinkMonitor"/> handles two links.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class NodeProbe : ILinkWitness, IAsyncDisposable
+internal sealed class NodeProbe : ILinkWitness, IAsyncDisposable
 {
     // The minimum interval between attempts to resolve names and reopen the socket.
     private static readonly TimeSpan RepairInterval = TimeSpan.FromSeconds(1);

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using AkkaHa.Devices.Linux.Processes;
 
@@ -10,8 +9,7 @@ namespace AkkaHa.Devices.Processes;
 /// <param name="ParentId">The parent's id.</param>
 /// <param name="SessionId">The session.</param>
 /// <param name="StartTicks">The start time in clock ticks since boot. With the id, it identifies the process.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ProcessStat(int Id, char State, int ParentId, int SessionId, long StartTicks)
+internal sealed record ProcessStat(int Id, char State, int ParentId, int SessionId, long StartTicks)
 {
     /// <summary>Clock ticks in a second; the kernel's interface has fixed it at 100.</summary>
     public const int TicksPerSecond = 100;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using AkkaHa.Devices.Fencing;
@@ -10,8 +9,7 @@ namespace AkkaHa.Devices.Security;
 /// <param name="Certificate">PKCS#12 with the key and any intermediate certificates.</param>
 /// <param name="PasswordFile">A file with its password; null if it has none.</param>
 /// <param name="Authority">The roots (PEM) that the peer's certificate must chain to; null for the system's.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CertificateFiles(string Certificate, string? PasswordFile, string? Authority)
+internal sealed record CertificateFiles(string Certificate, string? PasswordFile, string? Authority)
 {
     /// <summary>Checks that the files can be used.</summary>
     /// <exception cref="InvalidOperationException">A file cannot be used.</exception>

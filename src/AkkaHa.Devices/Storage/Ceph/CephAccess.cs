@@ -1,11 +1,8 @@
-using System.ComponentModel;
-
 namespace AkkaHa.Devices.Storage.Ceph;
 
 /// <summary>How a host reaches a Ceph pool. Whatever is null comes from Ceph's own configuration.</summary>
 /// <param name="Pool">The pool.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CephAccess(string Pool)
+internal sealed record CephAccess(string Pool)
 {
     /// <summary>The namespace in the pool; empty for the default one.</summary>
     public string Namespace { get; init; } = "";

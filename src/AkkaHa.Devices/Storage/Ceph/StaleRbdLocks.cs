@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Linux.Processes;
 
@@ -12,8 +11,7 @@ namespace AkkaHa.Devices.Storage.Ceph;
 /// <param name="timeout">The limit for each request.</param>
 /// <param name="time">The clock.</param>
 /// <param name="log">Reports each broken lock and each failure.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class StaleRbdLocks(
+internal sealed class StaleRbdLocks(
     IReadOnlyCollection<StorageDefinition> storages, TimeSpan timeout, TimeProvider time, Action<string> log)
 {
     // All disks of all guests that start at once wait for their pings in parallel.

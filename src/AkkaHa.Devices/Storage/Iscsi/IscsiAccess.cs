@@ -1,12 +1,9 @@
-using System.ComponentModel;
-
 namespace AkkaHa.Devices.Storage.Iscsi;
 
 /// <summary>How QEMU's own initiator reaches an iSCSI target.</summary>
 /// <param name="Portal"><c>HOST</c> or <c>HOST:PORT</c>.</param>
 /// <param name="Target">The target's IQN.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record IscsiAccess(string Portal, string Target)
+internal sealed record IscsiAccess(string Portal, string Target)
 {
     /// <summary>The CHAP user; null without CHAP.</summary>
     public string? User { get; init; }

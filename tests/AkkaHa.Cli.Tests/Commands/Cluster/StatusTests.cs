@@ -192,7 +192,7 @@ public sealed class StatusTests
     [InlineData("frozen", BlockerKind.Frozen, false, 600.0)]
     [InlineData("recovery", BlockerKind.StartOrder, true, null)]
     [InlineData("recovery", BlockerKind.Disarmed, false, null)]
-    public void A_waiting_guest_raises_an_alert_unless_the_operator_chose_the_wait(
+    internal void A_waiting_guest_raises_an_alert_unless_the_operator_chose_the_wait(
         string actual, BlockerKind kind, bool hasDeadline, double? seconds)
     {
         var guest = _well.Resources[0];

@@ -22,7 +22,7 @@ public sealed class SettingsUpgradeTests : IDisposable
         foreach (var _ in Enumerable.Range(0, 2))
             Assert.Equal(0, (await Akkaha.Run(_scratch.Folder, "keep-old-defaults", file)).ExitCode);
 
-        Assert.Equal(expected, SettingsReader.ReadFile(file).Hypervisor.Accelerator);
+        Assert.Equal(expected, SettingsReader.ReadFile(file).Accelerator);
         var lines = await File.ReadAllLinesAsync(file);
         Assert.Equal(added, lines.Count(line => line == "akkaha.hypervisor.qemu.accelerator = tcg"));
     }

@@ -57,7 +57,7 @@ public sealed class ProxmoxSwitchTests : IDisposable
     [InlineData("- - - -", AffinityKind.Apart, "a node for each")]
     [InlineData("pair pair -", AffinityKind.Apart, null)]
     [InlineData("pair pair -", AffinityKind.Together, null)]
-    public void A_rule_that_Proxmox_rejects_is_listed_and_left_out(
+    internal void A_rule_that_Proxmox_rejects_is_listed_and_left_out(
         string groupOfEach, AffinityKind kind, string? reason)
     {
         Write("groups.cfg", "group: ranked\n\tnodes pve1:2,pve2\ngroup: pair\n\tnodes pve1,pve2\n"

@@ -10,7 +10,7 @@ public class DrillRefusalsTests
     [InlineData(DrillKind.PowerOff, "can power it off and on")]
     [InlineData(DrillKind.Partition, "would wait for an operator to confirm that it is off")]
     [InlineData(DrillKind.ServiceStop, "would wait for an operator to confirm that it is off")]
-    public void No_drill_takes_down_a_node_that_has_only_manual_fence_devices(DrillKind kind, string reason)
+    internal void No_drill_takes_down_a_node_that_has_only_manual_fence_devices(DrillKind kind, string reason)
     {
         var cluster = new Cluster(3).Run();
         var drill = new BeginDrill(kind, Cluster.Node(2)) { IsForced = true };

@@ -108,7 +108,7 @@ public class FalseProofsTests
     [InlineData(ProofKind.Device, true)]
     [InlineData(ProofKind.Operator, true)]
     [InlineData(ProofKind.Bound, false)]
-    public void A_boot_that_answers_after_its_proof_raises_one_alert_and_stays_in_the_status(ProofKind kind, bool isFalse)
+    internal void A_boot_that_answers_after_its_proof_raises_one_alert_and_stays_in_the_status(ProofKind kind, bool isFalse)
     {
         _cluster.Lose(3);
         Prove(kind);

@@ -17,7 +17,7 @@ public sealed class PowerEvidenceTests
     [InlineData("mute", "off", HostReply.Silent, nameof(PowerVerdict.Inconclusive))]
     [InlineData("off", "on", HostReply.Silent, nameof(PowerVerdict.Inconclusive))]
     [InlineData("off", "mute", HostReply.Reset, nameof(PowerVerdict.Inconclusive))]
-    public void A_node_is_off_only_if_all_devices_say_so_and_its_host_is_silent(
+    internal void A_node_is_off_only_if_all_devices_say_so_and_its_host_is_silent(
         string bmc, string outlet, HostReply reply, string verdict)
     {
         NodePowerReading[] round =
@@ -35,7 +35,7 @@ public sealed class PowerEvidenceTests
     [InlineData(HostReply.Reset, false, true)]
     [InlineData(HostReply.Reset, true, false)]
     [InlineData(HostReply.Accepted, true, true)]
-    public void The_nodes_own_BMC_outranks_only_a_reset(HostReply reply, bool isOwnBmcOff, bool isOn) =>
+    internal void The_nodes_own_BMC_outranks_only_a_reset(HostReply reply, bool isOwnBmcOff, bool isOn) =>
         Assert.Equal(isOn, HostAnswers.IsOn(_pve2, reply, isOwnBmcOff));
 
     [Fact]

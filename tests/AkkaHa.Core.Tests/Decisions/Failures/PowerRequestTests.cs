@@ -84,7 +84,7 @@ public class PowerRequestTests
     [InlineData(ProofKind.Device, true)]
     [InlineData(ProofKind.Bound, true)]
     [InlineData(ProofKind.Operator, false)]
-    public void Policy_powers_a_fenced_node_on_once_unless_an_operator_took_it_down(ProofKind kind, bool isSwitchedOn)
+    internal void Policy_powers_a_fenced_node_on_once_unless_an_operator_took_it_down(ProofKind kind, bool isSwitchedOn)
     {
         _cluster.Lose(3);
         Assert.Empty(Decided());

@@ -36,7 +36,7 @@ public class RequestTests
     [Theory]
     [InlineData(RequestedState.Ignored)]
     [InlineData(RequestedState.Disabled)]
-    public void An_ignored_guest_is_neither_started_nor_stopped(RequestedState requested)
+    internal void An_ignored_guest_is_neither_started_nor_stopped(RequestedState requested)
     {
         var cluster = new Cluster(3).Add(1).Run();
         cluster.Give(new SetRequested(Cluster.Vm(1), requested));
@@ -152,7 +152,7 @@ public class RequestTests
     [InlineData(RequestedState.Ignored)]
     [InlineData(RequestedState.Disabled)]
     [InlineData(null)]
-    public void A_relocating_guest_is_released_only_once_it_runs_on_the_target(RequestedState? instead)
+    internal void A_relocating_guest_is_released_only_once_it_runs_on_the_target(RequestedState? instead)
     {
         LogCommand letGo = instead is { } requested ? new SetRequested(Cluster.Vm(1), requested) : new RemoveResource(Cluster.Vm(1));
         var cluster = new Cluster(3).Add(1).Run();

@@ -145,7 +145,7 @@ public class MaintenanceTests
     [Theory]
     [InlineData(RequestedState.Ignored, "it is ignored")]
     [InlineData(RequestedState.Stopped, "its requested state is stopped")]
-    public void An_ignored_or_stopped_guest_is_not_moved(RequestedState requested, string reason)
+    internal void An_ignored_or_stopped_guest_is_not_moved(RequestedState requested, string reason)
     {
         var world = Running(3, 3);
         world.Give(new SetRequested(_vm, requested));

@@ -2,7 +2,6 @@ using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
-using AkkaHa.Core.State.Maintenance;
 using AkkaHa.Core.Tests.Decisions.Placement;
 
 namespace AkkaHa.Core.Tests.Decisions.Maintenance;
@@ -35,7 +34,7 @@ public sealed class SavedMemoryTests
     [InlineData(ShutdownPolicy.Freeze)]
     [InlineData(ShutdownPolicy.Failover)]
     [InlineData(ShutdownPolicy.Migrate)]
-    public void It_waits_for_its_rebooting_host_and_is_restored_there(ShutdownPolicy policy)
+    internal void It_waits_for_its_rebooting_host_and_is_restored_there(ShutdownPolicy policy)
     {
         Leave(policy);
         _cluster.Storages(1, ("nfs", false));

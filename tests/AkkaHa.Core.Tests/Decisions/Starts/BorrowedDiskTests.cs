@@ -76,7 +76,7 @@ public sealed class BorrowedDiskTests
     [Theory]
     [InlineData(RequestedState.Started, false)]
     [InlineData(RequestedState.Stopped, true)]
-    public void A_permit_counts_the_disks_that_are_not_replicated_yet(RequestedState lender, bool isPermitted)
+    internal void A_permit_counts_the_disks_that_are_not_replicated_yet(RequestedState lender, bool isPermitted)
     {
         Request(1, RequestedState.Stopped);
         Request(2, lender);

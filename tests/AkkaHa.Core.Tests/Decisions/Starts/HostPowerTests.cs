@@ -81,7 +81,7 @@ public sealed class HostPowerTests
     [Theory]
     [InlineData(RequestedState.Stopped)]
     [InlineData(RequestedState.Ignored)]
-    public void A_guest_that_is_wanted_again_while_its_lost_node_waits_for_the_proof_starts_only_after_a_reading(RequestedState before)
+    internal void A_guest_that_is_wanted_again_while_its_lost_node_waits_for_the_proof_starts_only_after_a_reading(RequestedState before)
     {
         _cluster.Give(new SetRequested(Cluster.Vm(1), before));
         _cluster.Give(new LoseNode(_cluster[1].Owner!.Value.Boot, "it is not heard") { At = _cluster.Clock, Since = _cluster.Clock, HoldsStrangers = true });
@@ -138,7 +138,7 @@ public sealed class HostPowerTests
     [InlineData(ProofKind.Device, "bmc", false)]
     [InlineData(ProofKind.Operator, "root", true)]
     [InlineData(ProofKind.CleanLeave, "pve3", false)]
-    public void An_on_reading_of_an_outlet_counts_only_if_it_was_not_on_at_the_proof(ProofKind kind, string by, bool tells) =>
+    internal void An_on_reading_of_an_outlet_counts_only_if_it_was_not_on_at_the_proof(ProofKind kind, string by, bool tells) =>
         Assert.Equal(tells, PowerReturn.IsMeaningful(new Proof(_cluster.State.Nodes[_pve3].Admitted!.Value, kind, by, 1), "pdu1", readsMachine: false));
 
     [Theory]

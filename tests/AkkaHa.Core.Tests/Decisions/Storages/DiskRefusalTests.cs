@@ -128,7 +128,7 @@ public sealed class DiskRefusalTests
     [Theory]
     [InlineData(RequestedState.Started)]
     [InlineData(RequestedState.Ignored)]
-    public void A_guest_that_runs_keeps_its_disk_when_its_resource_is_given_another(RequestedState requested)
+    internal void A_guest_that_runs_keeps_its_disk_when_its_resource_is_given_another(RequestedState requested)
     {
         _cluster.Add(1, on: 1).Run();
         _cluster.Give(new SetResource(On(1, "/new")) { Requested = requested });

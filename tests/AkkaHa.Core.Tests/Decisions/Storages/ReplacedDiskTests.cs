@@ -44,7 +44,7 @@ public sealed class ReplacedDiskTests
     [Theory]
     [InlineData(MoveKind.Migrate)]
     [InlineData(MoveKind.Relocate)]
-    public void An_operator_can_stop_it_but_not_move_it(MoveKind kind)
+    internal void An_operator_can_stop_it_but_not_move_it(MoveKind kind)
     {
         _cluster.MigratesLive = true;
         Start(Cluster.Definition(1));

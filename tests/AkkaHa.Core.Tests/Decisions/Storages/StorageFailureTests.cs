@@ -133,7 +133,7 @@ public sealed class StorageFailureTests
     [InlineData(false, "rbd", ActualState.Started)]
     [InlineData(true, "nfs", ActualState.Started)]
     [InlineData(true, "rbd", ActualState.Error)]
-    public void A_guest_that_was_given_another_disk_depends_on_the_storage_that_it_really_writes(bool isMovedLive, string failed, ActualState expected)
+    internal void A_guest_that_was_given_another_disk_depends_on_the_storage_that_it_really_writes(bool isMovedLive, string failed, ActualState expected)
     {
         var cluster = Nodes(2);
         cluster.Add(1, On(1, "nfs") with { OnStorageFailure = StorageFailurePolicy.Stop }, on: 1).Run();

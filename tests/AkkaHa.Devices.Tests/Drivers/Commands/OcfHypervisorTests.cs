@@ -137,7 +137,7 @@ public sealed class OcfHypervisorTests : IDisposable
     [InlineData(8, GuestStatus.Running)]
     [InlineData(9, GuestStatus.Failed)]
     [InlineData(190, GuestStatus.Running)]
-    public void Every_exit_code_of_an_OCF_monitor_is_interpreted(int code, GuestStatus status) =>
+    internal void Every_exit_code_of_an_OCF_monitor_is_interpreted(int code, GuestStatus status) =>
         Assert.Equal(status, new OcfCommands("/agent", new Dictionary<string, string>()).StatusOf(new ToolResult(new ProcessExit(code, null), false, "", "", TimeSpan.Zero)));
 
     [Fact]

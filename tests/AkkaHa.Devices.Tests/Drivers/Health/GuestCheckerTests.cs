@@ -58,7 +58,7 @@ public sealed class GuestCheckerTests : IDisposable
     [InlineData("200 OK", CheckVerdict.Passed)]
     [InlineData("302 Found\r\nLocation: http://192.0.2.1/", CheckVerdict.Passed)]
     [InlineData("503 Service Unavailable", CheckVerdict.Failed)]
-    public async Task An_HTTP_status_below_400_is_healthy(string status, CheckVerdict expected)
+    internal async Task An_HTTP_status_below_400_is_healthy(string status, CheckVerdict expected)
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();

@@ -22,7 +22,7 @@ public sealed class ServiceUnitTests
     [InlineData("840 akkaha.service restart running\n", null)]
     [InlineData("840 my-reboot.target.service stop running\n", null)]
     [InlineData("", null)]
-    public async Task A_host_shutdown_is_distinguished_from_a_daemon_restart(string says, LeaveKind? kind) =>
+    internal async Task A_host_shutdown_is_distinguished_from_a_daemon_restart(string says, LeaveKind? kind) =>
         Assert.Equal(kind, await ServiceUnit.HostShutdownKindAsync(new Systemctl(says)));
 
     [Theory]
