@@ -39,7 +39,7 @@ internal sealed class FreezeActor : TimedActor
             $"{node.Self} stops its guests without quorum: a guest in a migration cannot be held",
         { Freeze: { Hold: { IsInPlace: true } hold, SparesGuests: true } } => Describe(node, hold, now),
         { Freeze: { KeepsGuests: true, SparesGuests: true } } =>
-            $"{node.Self} is frozen: its guests keep running; nothing is started, moved or recovered without quorum",
+            $"{node.Self} rides through: its guests keep running; nothing starts, moves or recovers without quorum",
         { Freeze.SparesGuests: true } => $"{node.Self} is about to hold its guests until quorum returns",
         { Freeze: var keeper } => $"{node.Self} stops its guests without quorum: {keeper.StopReason}",
     };

@@ -60,7 +60,7 @@ public sealed class FreezeTests
 
         cluster.AssertUntouched(cluster.Home);
         Assert.Single(cluster.Home.Guests);
-        Assert.Contains(cluster.Status(cluster.Home).Problems, p => p.Contains("is frozen", StringComparison.Ordinal));
+        Assert.Contains(cluster.Status(cluster.Home).Problems, p => p.Contains("rides through", StringComparison.Ordinal));
     }
 
     [SimulatedTheory]

@@ -110,7 +110,7 @@ internal sealed class FreezeKeeper
         { DeniedAsOf: not null } => "the other nodes have declared it lost, and take over its guests",
         _ when Hold is { } hold && hold.Describe(hold.WhyEnds(_state, _bootTime())) is { } why => why,
         _ when !_settings.Lease.Freezes => "akkaha.lease.on-quorum-loss is stop",
-        { Permit: null } => "no CRM has given it a permit to freeze yet",
+        { Permit: null } => "no CRM has given it a permit to ride through yet",
         _ => string.Join("; ", Heartbeat.Problems().Prepend("it has no working storage heartbeat")),
     };
 
