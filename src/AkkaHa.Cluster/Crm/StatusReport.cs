@@ -254,9 +254,9 @@ internal sealed class StatusReport(
         _ => ("", NodeFacts.Known),
     };
 
-    // A disarmed cluster declares no node lost, so one that joins again looks healthy before it has reported.
+    // A node that was away without being declared lost looks healthy from its join until its first report.
     private static bool MayHaveRebooted(ClusterState state, Observations observed, Session owner) =>
-        !state.IsArmed && observed.Members.Contains(owner.Node)
+        (state.IsArmed ? observed.Latecomers : observed.Members).Contains(owner.Node)
         && observed.Reports.GetValueOrDefault(owner.Node)?.Session.Boot != owner.Boot;
 
     private static string Condition(NodeRecord? record) => record switch

@@ -19,6 +19,9 @@ internal sealed partial record Observations
     private ImmutableSortedDictionary<NodeName, TimeSpan> SilentBefore { get; init; } =
         ImmutableSortedDictionary<NodeName, TimeSpan>.Empty;
 
+    /// <summary>The members that this CRM saw join for the first time since the cluster formed.</summary>
+    internal ImmutableSortedSet<NodeName> Latecomers { get; private init; } = [];
+
     // The time of the CRM's last tick.
     private TimeSpan TickedAt { get; init; }
 
@@ -43,6 +46,7 @@ internal sealed partial record Observations
             Members = members,
             Unreachable = unreachable,
             Absences = absences,
+            Latecomers = Members.IsEmpty ? [] : Latecomers.Union(members.Where(HasNeverSeen)).Intersect(members),
             WithoutPower = WithoutPower.Except(members),
             Panicked = Panicked.Except(members.Except(unreachable)),
             Reports = Reports.RemoveRange(Reports.Keys.Where(n => !members.Contains(n))),

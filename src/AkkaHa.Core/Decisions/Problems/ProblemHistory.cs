@@ -48,7 +48,8 @@ internal sealed record ProblemHistory
 
     /// <summary>Whether a problem that is present now belongs in the list.</summary>
     public bool IsListed(Problem problem) =>
-        !problem.Kind.IsDebounced || Entries.GetValueOrDefault(problem.Key) is { HasLasted: true };
+        !problem.Kind.IsDebounced || Entries.GetValueOrDefault(problem.Key) is { HasLasted: true }
+        || ContinuesOutage(problem);
 
     /// <summary>The subjects whose problem has lasted, and has not cleared yet.</summary>
     public IEnumerable<string> Lasting(ProblemKind kind) =>
@@ -70,6 +71,8 @@ internal sealed record ProblemHistory
         foreach (var problem in problems.OrderBy(problem => problem.AlertAfter is null).DistinctBy(problem => problem.Key))
         {
             var entry = Present(EntryOf(problem.Key, seen), problem, seen.Now);
+            if (!entry.HasLasted && ContinuesOutage(problem))
+                entry = entry with { PresentSince = seen.Now - AlertRule.Debounce };
             var isDue = !entry.Shared.IsAnnounced && problem.NeedsAttention
                 && seen.Now - entry.AlertFrom >= problem.AlertAfter;
             next[problem.Key] = isDue ? Announced(entry) : entry;
@@ -96,6 +99,12 @@ internal sealed record ProblemHistory
         var merged = alerts.GroupBy(each => (each.Kind, each.Alert.Event), each => each.Alert).SelectMany(Merge);
         return (this with { Entries = next.ToImmutable() }, [.. merged]);
     }
+
+    // A guest that was down and turns out to be halted has not been well in between.
+    private bool ContinuesOutage(Problem problem) =>
+        (problem.Kind == ProblemKinds.GuestPaused || problem.Kind == ProblemKinds.GuestSaved
+            || problem.Kind == ProblemKinds.GuestUnresponsive)
+        && Entries.GetValueOrDefault(new(ProblemKinds.GuestDown.Name, problem.Subject)) is { HasLasted: true };
 
     private Entry EntryOf(ProblemKey key, Observations seen) =>
         Entries.GetValueOrDefault(key) ?? new Entry(new(key, seen.Clock, IsAnnounced: false), seen.Now);
