@@ -43,8 +43,11 @@ public sealed class DeadClientTests : IDisposable
     public void An_image_on_NFS_is_locked_wherever_the_lock_of_a_dead_node_can_be_released(
         string options, bool isPowerRead, bool releasesLocks, bool isLocked)
     {
-        var storage = StorageDefinition.Create("vms", StorageType.Nfs, "/vms")
-            with { IsNodePowerRead = isPowerRead, ReleasesLocks = releasesLocks };
+        var storage = StorageDefinition.Create("vms", StorageType.Nfs, "/vms") with
+        {
+            IsNodePowerRead = isPowerRead,
+            ReleasesLocks = releasesLocks,
+        };
         string[] mounts = [$"nas:/vms /vms nfs4 rw,{options},proto=tcp,addr=192.0.2.1 0 0"];
 
         Assert.Equal(isLocked, ImageLocks.AreUsed("/vms/100.raw", [storage], mounts));
