@@ -62,7 +62,8 @@ public sealed class ApiService : BackgroundService
                 : await Serve(endpoint.ToString(), "listen", () => ApiServer.OnNetwork(
                     endpoint, certificate, api.Users, peers, gateway, _time, stoppingToken, site))
                     .ConfigureAwait(false);
-            await Task.Delay(Timeout.InfiniteTimeSpan, _time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(Timeout.InfiniteTimeSpan, _time, stoppingToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
         {

@@ -61,7 +61,8 @@ internal sealed class ClusterFiles(SetupFiles files)
 
         var watchdog = await InheritedWatchdog.FindAsync(settings, invitee).ConfigureAwait(false);
         if (request.Replaces
-            && !await MachineReplacement.TryPrepareAsync(settings, invitee, request.IsOldMachineOff).ConfigureAwait(false))
+            && !await MachineReplacement.TryPrepareAsync(settings, invitee, request.IsOldMachineOff)
+                .ConfigureAwait(false))
             return MachineReplacement.NeedsConfirmation;
         if (!settings.Nodes.TryGetValue(invitee, out var peer))
         {

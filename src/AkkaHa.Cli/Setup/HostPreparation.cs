@@ -17,7 +17,8 @@ internal static class HostPreparation
             return;
         var settings = SettingsReader.ReadFile(nodeFile);
         var loadsOwnWatchdog = !settings.Self.IsArbiter && settings.DefaultDriver.Setup is not IClusterPlatform;
-        if (loadsOwnWatchdog && settings.Watchdog.Device is { } device && await Softdog.ProvideAsync(device).ConfigureAwait(false))
+        if (loadsOwnWatchdog && settings.Watchdog.Device is { } device
+            && await Softdog.ProvideAsync(device).ConfigureAwait(false))
             await Softdog.KeepAsync(device).ConfigureAwait(false);
         foreach (var driver in settings.OwnDrivers)
             await driver.Setup.PrepareAsync(settings.SetupHost(), stop).ConfigureAwait(false);

@@ -77,7 +77,8 @@ internal sealed record JoinRequest(NodeName Node, string? Address, string? Fqdn,
         {
             var question = $"Is the old {Node} without power, or was this machine the old {Node}?";
             return await questions.ConfirmOrDefaultAsync(question, byDefault: false).ConfigureAwait(false)
-                ? await (this with { IsOldMachineOff = true }).SendAsync(host, platform, questions, stop).ConfigureAwait(false)
+                ? await (this with { IsOldMachineOff = true }).SendAsync(host, platform, questions, stop)
+                    .ConfigureAwait(false)
                 : throw new OperatorException($"{Node} was not replaced. Power the old machine off, and try again.");
         }
 

@@ -40,7 +40,8 @@ internal static class MachineReplacement
             }
 
             // Forced, because the new machine answers at the old one's address, and may have its BMC.
-            await client.Ask(endpoint, new ConfirmOff(node, new BootId(old.Boot)) { IsForced = true }).ConfigureAwait(false);
+            await client.Ask(endpoint, new ConfirmOff(node, new BootId(old.Boot)) { IsForced = true })
+                .ConfigureAwait(false);
         }
 
         // An arbiter has never been admitted to run guests.

@@ -115,7 +115,8 @@ internal sealed class SetupFiles(string directory)
         }
     }
 
-    private string OwnText(NodeName node, string address, string accelerator) => string.Create(CultureInfo.InvariantCulture, $$"""
+    private string OwnText(NodeName node, string address, string accelerator) =>
+        string.Create(CultureInfo.InvariantCulture, $$"""
         akkaha {
           node = {{node}}
           data-directory = /var/lib/akkaha

@@ -62,7 +62,8 @@ internal static class SetupSan
         if (offer is null)
         {
             return await questions.AskOrDefaultAsync(
-                "An empty LUN for it, empty for none", typed => typed == "" ? null : Device(typed)).ConfigureAwait(false);
+                "An empty LUN for it, empty for none", typed => typed == "" ? null : Device(typed))
+                    .ConfigureAwait(false);
         }
 
         var question = $"Create {offer} (4 MiB) for it?";

@@ -87,12 +87,16 @@ internal sealed record SetupWatchdog(bool AcceptsSoftdog, bool AcceptsVirtualHos
         (AcceptsSoftdog ? $"{prefix}watchdog.proves-with-softdog = on\n" : "")
         + (AcceptsVirtualHost ? $"{prefix}watchdog.proves-on-virtual-host = on\n" : "");
 
-    /// <summary>Loads softdog if the host has no watchdog, and returns the lines for the node's configuration.</summary>
+    /// <summary>
+    /// Loads softdog if the host has no watchdog, and returns the lines for the node's configuration.
+    /// </summary>
     public async Task<string> PrepareAsync(SetupFiles files)
     {
         var hasDevice = IsUsed && (!files.IsOfThisHost || await Softdog.ProvideAsync(Device).ConfigureAwait(false));
         return (hasDevice && !IsOfPlatform ? $"akkaha.watchdog.device = {Conversions.Quoted(Device)}\n" : "")
-            + (Timeout is { } own ? FormattableString.Invariant($"akkaha.watchdog.timeout = {own.TotalSeconds}s\n") : "");
+            + (Timeout is { } own
+                ? FormattableString.Invariant($"akkaha.watchdog.timeout = {own.TotalSeconds}s\n")
+                : "");
     }
 
     private static bool IsMissing(string device) => Path.IsPathRooted(device) && !File.Exists(device);

@@ -15,7 +15,9 @@ internal static class Softdog
 
     private static readonly TimeSpan ModprobeTimeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>Loads it if that supplies a missing device. Prints the reason and returns false if that fails.</summary>
+    /// <summary>
+    /// Loads it if that supplies a missing device. Prints the reason and returns false if that fails.
+    /// </summary>
     public static async Task<bool> ProvideAsync(string device)
     {
         if (device != Device || File.Exists(Device) || await LoadAsync().ConfigureAwait(false) is not { } problem)
@@ -37,7 +39,8 @@ internal static class Softdog
     {
         try
         {
-            var result = await new ToolRunner(SystemClock.Instance).RunAsync(new("modprobe", ["softdog"], ModprobeTimeout))
+            var result = await new ToolRunner(SystemClock.Instance)
+                .RunAsync(new("modprobe", ["softdog"], ModprobeTimeout))
                 .ConfigureAwait(false);
             return result.Succeeded ? null : result.LastWords;
         }

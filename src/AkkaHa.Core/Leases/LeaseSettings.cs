@@ -8,7 +8,8 @@ namespace AkkaHa.Core.Leases;
 /// <param name="RoundTimeout">How long a node waits for the voters' answers before it sends another request.</param>
 /// <param name="Drift">How much faster one node's clock may run than another's: 0.01 is one percent.</param>
 /// <param name="Margin">Added to the bound for delays that no clock measures.</param>
-internal sealed record LeaseSettings(TimeSpan Renew, TimeSpan NodeTtl, TimeSpan RoundTimeout, double Drift, TimeSpan Margin)
+internal sealed record LeaseSettings(
+    TimeSpan Renew, TimeSpan NodeTtl, TimeSpan RoundTimeout, double Drift, TimeSpan Margin)
 {
     /// <summary>The defaults: with a watchdog of 3 s the bound is 14 s.</summary>
     public static LeaseSettings Default { get; } = new(

@@ -8,7 +8,8 @@ namespace AkkaHa.Core.Log;
 /// <param name="Next">The next state.</param>
 /// <param name="Send">Requests to send at once, in order.</param>
 /// <param name="Outcomes">Notifications for the caller, in order.</param>
-internal sealed record LeaderStep(Leader Next, ImmutableArray<OutgoingRequest> Send, ImmutableArray<LeaderOutcome> Outcomes);
+internal sealed record LeaderStep(
+    Leader Next, ImmutableArray<OutgoingRequest> Send, ImmutableArray<LeaderOutcome> Outcomes);
 
 /// <summary>A notification from a leader to its caller.</summary>
 internal abstract record LeaderOutcome;
@@ -43,7 +44,8 @@ internal sealed record ProposalRefused(string Reason) : LeaderOutcome;
 /// <param name="Replica">The replica that replied on that node.</param>
 /// <param name="StartCounter">Its start counter.</param>
 /// <param name="Reason">Why it has no vote.</param>
-internal sealed record LearnerFound(NodeName Node, Guid Replica, long StartCounter, LearnerReason Reason) : LeaderOutcome;
+internal sealed record LearnerFound(
+    NodeName Node, Guid Replica, long StartCounter, LearnerReason Reason) : LeaderOutcome;
 
 /// <summary>Why a leader was deposed.</summary>
 internal abstract record DeposedReason

@@ -10,4 +10,5 @@ namespace AkkaHa.Core.Log;
 /// <param name="Next">The next state. It may handle further inputs before the events are durable.</param>
 /// <param name="Persist">Events for the journal, in order.</param>
 /// <param name="ThenSend">Replies to send once the events are durable.</param>
-internal sealed record ReplicaStep(Replica Next, ImmutableArray<JournalEvent> Persist, ImmutableArray<OutgoingReply> ThenSend);
+internal sealed record ReplicaStep(
+    Replica Next, ImmutableArray<JournalEvent> Persist, ImmutableArray<OutgoingReply> ThenSend);

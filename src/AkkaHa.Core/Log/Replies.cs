@@ -62,7 +62,8 @@ internal sealed record Mismatch(ReplyHeader Header, long PreviousIndex, long Hin
 /// <param name="FromIndex">The requested index.</param>
 /// <param name="Snapshot">The replica's snapshot, if it covers the requested index.</param>
 /// <param name="Entries">The entries that follow, as many as fit in one message.</param>
-internal sealed record Fetched(ReplyHeader Header, long FromIndex, LogSnapshot? Snapshot, ImmutableArray<LogEntry> Entries)
+internal sealed record Fetched(
+    ReplyHeader Header, long FromIndex, LogSnapshot? Snapshot, ImmutableArray<LogEntry> Entries)
     : ReplicaReply(Header);
 
 /// <summary>The replica refuses the request.</summary>

@@ -11,7 +11,8 @@ namespace AkkaHa.Core.Log;
 /// <param name="Addressee">
 /// The voter which that configuration names on the receiving node; null if there is none or no configuration is known.
 /// </param>
-internal readonly record struct RequestHeader(NodeName From, Epoch Epoch, ConfigurationVersion Configuration, Voter? Addressee);
+internal readonly record struct RequestHeader(
+    NodeName From, Epoch Epoch, ConfigurationVersion Configuration, Voter? Addressee);
 
 /// <summary>A message from a candidate or leader to a replica.</summary>
 internal abstract record ReplicaRequest(RequestHeader Header);

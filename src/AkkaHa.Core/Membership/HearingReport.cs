@@ -8,7 +8,8 @@ namespace AkkaHa.Core.Membership;
 /// <param name="Hears">The members that it can reach.</param>
 /// <param name="Votes">Whether its replica of the state log can vote, unlike a learner.</param>
 /// <param name="Electorate">The newest voters that it knows.</param>
-internal sealed record HearingReport(Peer From, long Sequence, ImmutableSortedSet<Peer> Hears, bool Votes, Electorate Electorate)
+internal sealed record HearingReport(
+    Peer From, long Sequence, ImmutableSortedSet<Peer> Hears, bool Votes, Electorate Electorate)
 {
     /// <summary>
     /// The members that answer link probes but whose heartbeats are missing. Their reports must be relayed.

@@ -22,7 +22,8 @@ internal enum MemberStage
 /// <param name="IsHeard">Whether this node can reach it.</param>
 /// <param name="IsStalled">Whether its heartbeats are missing although its node answers link probes.</param>
 /// <param name="IsMissing">Whether it has stopped answering link probes.</param>
-internal sealed record MemberSight(Peer Peer, MemberStage Stage, bool MayHostCrm, bool IsHeard, bool IsStalled, bool IsMissing);
+internal sealed record MemberSight(
+    Peer Peer, MemberStage Stage, bool MayHostCrm, bool IsHeard, bool IsStalled, bool IsMissing);
 
 /// <summary>One member's own view of the cluster at one moment.</summary>
 internal sealed record Surroundings

@@ -30,7 +30,9 @@ internal class DriverSetup
     /// <summary>Tries a new host against the other nodes, and prints the results.</summary>
     public virtual Task TestAsync(SetupHost host, CancellationToken stop) => Task.CompletedTask;
 
-    /// <summary>Undoes <see cref="PrepareAsync"/>. The daemon has stopped its work, and has let the watchdog go.</summary>
+    /// <summary>
+    /// Undoes <see cref="PrepareAsync"/>. The daemon has stopped its work, and has let the watchdog go.
+    /// </summary>
     /// <exception cref="InvalidOperationException">A step has failed.</exception>
     public virtual Task UninstallAsync(DriverNode node, string file, IToolRunner tools) => Task.CompletedTask;
 

@@ -8,7 +8,8 @@ namespace AkkaHa.Devices.Fencing;
 /// <summary>
 /// One round of readings from the devices of nodes that had long been offline, by node and device name.
 /// </summary>
-internal sealed record AwayReadings(ImmutableSortedDictionary<NodeName, ImmutableSortedDictionary<string, PowerState>> Nodes);
+internal sealed record AwayReadings(
+    ImmutableSortedDictionary<NodeName, ImmutableSortedDictionary<string, PowerState>> Nodes);
 
 /// <summary>
 /// Records which host each fence device controls, as reported by devices and nodes. The daily tests and each

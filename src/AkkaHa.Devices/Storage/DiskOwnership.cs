@@ -49,7 +49,8 @@ internal interface IDiskOwnership
 /// <param name="storages">The storages that this node has.</param>
 /// <param name="timeout">How long a storage may take.</param>
 /// <param name="time">The clock.</param>
-internal sealed class DiskOwnership(Boot self, IEnumerable<StorageDefinition> storages, TimeSpan timeout, TimeProvider time)
+internal sealed class DiskOwnership(
+    Boot self, IEnumerable<StorageDefinition> storages, TimeSpan timeout, TimeProvider time)
     : IDiskOwnership
 {
     private volatile ImmutableSortedDictionary<string, OwnershipFile> _records = Records([.. storages], timeout, time);

@@ -6,4 +6,5 @@ namespace AkkaHa.Node.Remoting;
 /// <param name="Remote">The other system.</param>
 /// <param name="Reason">The reason, as a sentence.</param>
 /// <param name="IsRefusal">Whether either side refused the other.</param>
-internal sealed record ConnectionFailed(Address Remote, string Reason, bool IsRefusal) : INoSerializationVerificationNeeded;
+internal sealed record ConnectionFailed(
+    Address Remote, string Reason, bool IsRefusal) : INoSerializationVerificationNeeded;

@@ -94,7 +94,8 @@ internal static class SettingsReader
             EventRetention = root.Number("event-retention", 1000, 100_000_000),
             FlapLimit = root.Number("flap-limit", 0, Quarantine.MaxLosses),
             InitialShutdownPolicy = Enum.Parse<ShutdownPolicy>(
-                root.Choice("initial-shutdown-policy", "conditional", "freeze", "failover", "migrate"), ignoreCase: true),
+                root.Choice("initial-shutdown-policy", "conditional", "freeze", "failover", "migrate"),
+                ignoreCase: true),
             SwitchedOnAgain = FenceSettingsReader.SwitchedOnAgain(root),
             FenceStormLimit = root.Child("fencing").Number("storm-limit", 0, 1000),
             FencesIsolatedNodes = root.Child("fencing").Choice("isolated-node", "fence", "alert") == "fence",

@@ -62,7 +62,8 @@ internal enum NodeFacts
 /// <param name="Actual">The actual state.</param>
 /// <param name="Node">The assigned node; null if there is none.</param>
 /// <param name="Reason">Why it is not running, or why it last failed; otherwise empty.</param>
-internal sealed record ResourceStatus(ResourceId Id, string Name, string Requested, string Actual, NodeName? Node, string Reason)
+internal sealed record ResourceStatus(
+    ResourceId Id, string Name, string Requested, string Actual, NodeName? Node, string Reason)
 {
     /// <summary>Why it is not started, the most important first.</summary>
     public ImmutableList<BlockerStatus> Blockers { get; init; } = [];

@@ -46,7 +46,8 @@ public static class PlannedDrill
     /// <exception cref="FormatException">
     /// The node is unknown, the log has no cluster, or the copy did not settle.
     /// </exception>
-    internal static DrillAnswer Run(string configuration, StateContent content, FaultKind fault, NodeName node, long seed)
+    internal static DrillAnswer Run(
+        string configuration, StateContent content, FaultKind fault, NodeName node, long seed)
     {
         var settings = SettingsReader.ReadFile(configuration);
         if (!settings.Nodes.ContainsKey(node))

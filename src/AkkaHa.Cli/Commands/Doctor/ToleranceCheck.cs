@@ -92,7 +92,8 @@ internal static class ToleranceCheck
     }
 
     private static string Ends(NodeSettings settings, bool holds, string guests) => holds
-        ? $"holds {guests} for up to {LongText(settings.Lease.HoldLimit)}, starting after {Text(settings.Lease.NodeTtl)}"
+        ? $"holds {guests} for up to {LongText(settings.Lease.HoldLimit)}, "
+            + $"starting after {Text(settings.Lease.NodeTtl)}"
         : $"kills {guests} after {Text(settings.Lease.NodeTtl)}";
 
     private static Finding Open(string text) => new(false, text) { IsOpen = true };

@@ -6,7 +6,8 @@ namespace AkkaHa.Cli.Commands.Host;
 
 /// <summary>
 /// A step of the package's upgrade from 0.5.0: writes down what that version assumed, so that the node still starts,
-/// the others still accept it, and its guests still migrate. The package's script cannot evaluate HOCON and its includes.
+/// the others still accept it, and its guests still migrate. The package's script cannot evaluate HOCON and
+/// its includes.
 /// </summary>
 internal static class SettingsUpgrade
 {

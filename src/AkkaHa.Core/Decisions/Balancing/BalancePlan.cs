@@ -7,7 +7,8 @@ namespace AkkaHa.Core.Decisions.Balancing;
 /// <param name="Nodes">The nodes that take part.</param>
 /// <param name="Moves">The migrations, in order.</param>
 /// <param name="IsBalanced">Whether all nodes are within the tolerance afterwards.</param>
-internal sealed record BalancePlan(ImmutableList<BalancedNode> Nodes, ImmutableList<BalanceMove> Moves, bool IsBalanced);
+internal sealed record BalancePlan(
+    ImmutableList<BalancedNode> Nodes, ImmutableList<BalanceMove> Moves, bool IsBalanced);
 
 /// <summary>A node's load before and after a plan.</summary>
 internal sealed record BalancedNode(NodeName Node, Usage Capacity, Usage Before, Usage After);

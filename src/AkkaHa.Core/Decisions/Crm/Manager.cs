@@ -146,7 +146,8 @@ internal static class Manager
         state is { ExemptsHosts: false, FeatureLevel: >= FeatureLevel.Release02 } ? [new EnableExemptions()] : [];
 
     // Only before the first admission, so that it never overrides an operator or changes an upgraded cluster.
-    private static IEnumerable<LogCommand> InitialPolicy(ClusterState state, Observations seen, ManagerSettings settings) =>
+    private static IEnumerable<LogCommand> InitialPolicy(
+        ClusterState state, Observations seen, ManagerSettings settings) =>
         state.Nodes.IsEmpty && state.ShutdownPolicy != settings.InitialShutdownPolicy
             ? [new SetShutdownPolicy(settings.InitialShutdownPolicy)]
             : [];

@@ -20,7 +20,8 @@ internal static class StorageFailures
         PlacementRound? round = null;
         foreach (var (resource, storage) in Stranded(state, seen))
         {
-            if (state.OpenDrill?.FeignsLossBeside(resource, seen.Clock) == true || seen.HasReplacedDisk(state, resource))
+            if (state.OpenDrill?.FeignsLossBeside(resource, seen.Clock) == true
+                || seen.HasReplacedDisk(state, resource))
                 continue;
             if (resource.Definition.OnStorageFailure == StorageFailurePolicy.Stop)
             {

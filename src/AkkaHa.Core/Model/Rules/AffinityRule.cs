@@ -17,7 +17,8 @@ internal enum AffinityKind
 /// <param name="Kind">What it asks for.</param>
 /// <param name="Strict">Whether it holds even if a resource then cannot run. A soft rule only ranks nodes.</param>
 /// <param name="Resources">At least two resources.</param>
-internal sealed record AffinityRule(RuleName Name, AffinityKind Kind, bool Strict, ImmutableSortedSet<ResourceId> Resources)
+internal sealed record AffinityRule(
+    RuleName Name, AffinityKind Kind, bool Strict, ImmutableSortedSet<ResourceId> Resources)
 {
     /// <summary>Compares by value.</summary>
     public bool IsSameAs(AffinityRule other) =>

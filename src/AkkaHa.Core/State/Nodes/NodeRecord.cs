@@ -209,7 +209,9 @@ internal sealed record NodeRecord(NodeName Name, string Identity, NodeCondition 
     /// <summary>The newest fence attempt.</summary>
     public FenceAttempt? Fence { get; init; }
 
-    /// <summary>The guests that only their storages have fenced there. Their processes may live until its proof.</summary>
+    /// <summary>
+    /// The guests that only their storages have fenced there. Their processes may live until its proof.
+    /// </summary>
     internal ImmutableSortedSet<ResourceId> FencedGuests { get; init; } = [];
 
     /// <summary>The latest power request since it was last declared lost; null if there is none.</summary>

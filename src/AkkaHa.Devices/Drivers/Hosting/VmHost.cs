@@ -48,7 +48,8 @@ internal sealed class VmHost
     }
 
     internal VmHost(
-        IHypervisor hypervisor, HostSystem host, IDiskOwnership? ownership, SharedVolumes? volumes, Departures? departures)
+        IHypervisor hypervisor, HostSystem host, IDiskOwnership? ownership, SharedVolumes? volumes,
+        Departures? departures)
     {
         _hypervisor = hypervisor;
         _records = ownership as DiskOwnership;
@@ -258,7 +259,8 @@ internal sealed class VmHost
             ? await finder.FindAsync(known, cancellationToken).ConfigureAwait(false)
             : [];
         var uuids = described.Select(guest => guest.Definition.Uuid).Concat(known).ToHashSet();
-        return [.. described.Concat(_catalog.Copies.FindForeign(uuids)).Where(guest => !RehearsalCopy.IsOne(guest.Name))];
+        return [.. described.Concat(_catalog.Copies.FindForeign(uuids))
+            .Where(guest => !RehearsalCopy.IsOne(guest.Name))];
     }
 
     /// <inheritdoc />

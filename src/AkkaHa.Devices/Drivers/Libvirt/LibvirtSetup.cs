@@ -22,7 +22,9 @@ internal sealed class LibvirtSetup : DriverSetup
 
     /// <summary>Installs the guard, also if libvirt does not run yet.</summary>
     public override Task PrepareAsync(SetupHost host, CancellationToken stop) =>
-        LibvirtDriverType.Hook(host.Node, host.Time) is { } hook ? InstallGuardAsync(host, hook, stop) : Task.CompletedTask;
+        LibvirtDriverType.Hook(host.Node, host.Time) is { } hook
+            ? InstallGuardAsync(host, hook, stop)
+            : Task.CompletedTask;
 
     /// <summary>Migrates an empty test domain to each other node.</summary>
     public override async Task TestAsync(SetupHost host, CancellationToken stop)

@@ -31,7 +31,9 @@ internal sealed class ProxmoxSetup(ProxmoxHost proxmox) : DriverSetup, IClusterP
         {
             var ha = ProxmoxFile.Guest(ProxmoxHost.Lines(proxmox.Etc + "/datacenter.cfg")).GetValueOrDefault("ha", "");
             var word = ProxmoxValue.Parse(ha).Option("shutdown_policy");
-            return Enum.TryParse<ShutdownPolicy>(word, ignoreCase: true, out var policy) ? policy : ShutdownPolicy.Conditional;
+            return Enum.TryParse<ShutdownPolicy>(word, ignoreCase: true, out var policy)
+                ? policy
+                : ShutdownPolicy.Conditional;
         }
     }
 

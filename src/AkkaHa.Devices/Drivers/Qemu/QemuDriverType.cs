@@ -35,7 +35,9 @@ internal sealed class QemuDriverType : DriverType
         var qemu = section.Child("qemu");
         return new QemuDriverOptions(
             qemu.Text("program"),
-            qemu.Choice("accelerator", "auto", "tcg", "kvm") is var chosen and not "auto" ? chosen : HostFacts.Accelerator,
+            qemu.Choice("accelerator", "auto", "tcg", "kvm") is var chosen and not "auto"
+                ? chosen
+                : HostFacts.Accelerator,
             qemu.Text("machine"),
             qemu.Flag("allow-host-cache"),
             qemu.Text("cpu") is var cpu and not "auto" ? cpu : null,

@@ -20,7 +20,8 @@ internal sealed record FeederStatus(bool IsFed, string Reason, long DeadlineNano
 /// <param name="settings">The feeder.</param>
 /// <param name="command">Program and leading arguments that invoke <see cref="WatchdogFeeder.RunAsync"/>.</param>
 /// <param name="time">The clock.</param>
-internal sealed class FeederClient(FeederSettings settings, IReadOnlyList<string> command, TimeProvider time) : IDeadlineFeeder
+internal sealed class FeederClient(
+    FeederSettings settings, IReadOnlyList<string> command, TimeProvider time) : IDeadlineFeeder
 {
     // A busy host can miss one answer.
     private const int Attempts = 3;

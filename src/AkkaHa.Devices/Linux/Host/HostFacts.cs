@@ -61,7 +61,8 @@ internal static class HostFacts
     {
         try
         {
-            var flags = File.ReadLines(cpuInfoFile).FirstOrDefault(line => line.StartsWith("flags", StringComparison.Ordinal));
+            var flags = File.ReadLines(cpuInfoFile)
+                .FirstOrDefault(line => line.StartsWith("flags", StringComparison.Ordinal));
             if (flags?.Split(' ').Any(flag => flag is "vmx" or "svm") != true)
                 return "tcg";
             File.OpenHandle(kvmDevice, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite).Dispose();
@@ -73,7 +74,9 @@ internal static class HostFacts
         }
     }
 
-    /// <summary>The memory for guests, in MiB: all but a tenth and at least 1 GiB, unless that leaves less than 1 GiB.</summary>
+    /// <summary>
+    /// The memory for guests, in MiB: all but a tenth and at least 1 GiB, unless that leaves less than 1 GiB.
+    /// </summary>
     public static int GuestMemoryMib(string memInfoFile = "/proc/meminfo")
     {
         const int Gib = 1024;

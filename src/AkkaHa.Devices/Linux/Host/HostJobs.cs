@@ -35,7 +35,8 @@ internal sealed record MaintenanceSettings(
 /// <param name="bootDirectory">A directory that lasts as long as this boot.</param>
 /// <param name="logFile">Receives the output.</param>
 /// <param name="time">The clock.</param>
-internal sealed class HostJobs(Func<MaintenanceSettings> settings, string bootDirectory, string logFile, TimeProvider time)
+internal sealed class HostJobs(
+    Func<MaintenanceSettings> settings, string bootDirectory, string logFile, TimeProvider time)
     : IHostJobs
 {
     private const string Wrapper = """echo "== $(date): $1"; (exec "$@"); echo $? >"$0" """;
