@@ -42,17 +42,17 @@ public sealed class QemuHypervisorTests : HypervisorContract
     }
 
     [Theory]
-    [InlineData("file=x,file.locking=off")]
-    [InlineData("file=x,cache=unsafe")]
-    [InlineData("-snapshot")]
-    public async Task An_argument_that_would_break_the_one_writer_rule_is_refused(string argument)
+    [InlineData("file=x,file.locking=off", "'locking=off'")]
+    [InlineData("file=x,cache=unsafe", "'cache=unsafe'")]
+    [InlineData("-snapshot", "'-snapshot'")]
+    public async Task An_argument_that_would_break_the_one_writer_rule_is_refused(string argument, string named)
     {
         using var folder = new TempFolder();
         await using var hypervisor = Make(folder["run"], "pve1");
         var definition = new VmDefinition(ResourceId.Vm(1), Guid.Empty, [new VmDisk(folder["d.raw"])]) { ExtraArguments = [argument] };
         var outcome = await hypervisor.SpawnPausedAsync(definition, Real.Token(1));
         Assert.Equal(StartVerdict.Failed, outcome.Verdict);
-        Assert.Contains(argument, outcome.Detail);
+        Assert.Contains(named, outcome.Detail);
     }
 
     [Fact]
