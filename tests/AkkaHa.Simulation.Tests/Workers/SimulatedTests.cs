@@ -35,7 +35,8 @@ public static class SimulatedTests
         try
         {
             var type = typeof(SimulatedTests).Assembly.GetType(test.Class, throwOnError: true)!;
-            var method = type.GetMethod(test.Method)!;
+            // A test with a parameter of an internal type is internal itself.
+            var method = type.GetRuntimeMethods().Single(each => each.Name == test.Method);
             var instance = Activator.CreateInstance(type, type.GetConstructors()[0].GetParameters().Length == 0 ? [] : [output]);
             var arguments = method.GetParameters().Zip(test.Arguments, (p, value) => value.Deserialize(p.ParameterType)).ToArray();
             method.Invoke(instance, BindingFlags.DoNotWrapExceptions, null, arguments, null);
