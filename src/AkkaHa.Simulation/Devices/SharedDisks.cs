@@ -26,6 +26,9 @@ internal static partial class SharedDisks
     /// <summary>The usual name of a disk.</summary>
     public static string Name(string disk) => string.Format(null, NamesOf(disk)[0], disk);
 
+    /// <summary>Its name as a file of the shared storage.</summary>
+    public static string File(string disk) => string.Format(null, Files[0], disk);
+
     public static string AnyName(Chance chance, string disk) => string.Format(null, chance.Of(NamesOf(disk)), disk);
 
     /// <summary>The disk that a name refers to.</summary>

@@ -45,6 +45,9 @@ public sealed partial class ScenarioRun
                 FenceTime = TimeSpan.FromSeconds(21),
                 // Nor do they have a storage heartbeat, which a node needs in order to freeze.
                 NodeConfiguration = "lease.on-quorum-loss = stop",
+                // An existing guest is added only if its disk is on a shared storage.
+                HasStorage = scenario.Steps.SelectMany(step => step)
+                    .Any(command => command.StartsWith("create ", StringComparison.Ordinal)),
                 // Fixed times, so that concurrent starts and stops finish in the order in which they were issued.
                 GuestStartMin = GuestStart,
                 GuestStartMax = GuestStart,

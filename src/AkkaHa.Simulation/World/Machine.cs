@@ -472,9 +472,11 @@ internal sealed class Machine
         return guest;
     }
 
-    /// <summary>Starts a guest that HA does not know.</summary>
+    /// <summary>Starts a guest that HA does not know. Its disk is on the storage, so it can be added.</summary>
     public void Create(FoundGuest guest)
     {
+        var disk = new DiskDefinition("shared", SharedDisks.File(VmDefinition.NameOf(guest.Definition.Id)));
+        guest = guest with { Definition = guest.Definition with { Disks = [disk] } };
         Created.Add(guest);
         Continue(Spawn(VmDefinitions.Of(guest.Definition), Token.None));
     }

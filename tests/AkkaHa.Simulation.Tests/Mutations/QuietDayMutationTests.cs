@@ -69,7 +69,7 @@ public sealed class QuietDayMutationTests
     public void The_oracle_finds_a_guest_that_is_added_although_it_has_opted_out()
     {
         using var mistake = Mistake.Make(nameof(QuietDayMistakes.NoGuestOptsOut));
-        var cluster = new ScriptedCluster(hasManualTools: true);
+        var cluster = new ScriptedCluster(hasManualTools: true, shape: world => world with { HasStorage = true });
         cluster.Hosts[0].Create(new("web", ScriptedCluster.Vm(1)) { HasId = true, Exemption = "It has opted out." });
 
         cluster.Commit(new SetOptions(AutoProtect: true, AutoProtectAfter: TimeSpan.FromSeconds(5)));

@@ -10,7 +10,8 @@ namespace AkkaHa.Simulation.Tests.World;
 
 public sealed class AutoProtectionTests
 {
-    private ScriptedCluster Cluster => field ??= new(hasManualTools: true);
+    private ScriptedCluster Cluster =>
+        field ??= new(hasManualTools: true, shape: world => world with { HasStorage = true });
 
     [SimulatedFact]
     public void A_suitable_guest_is_added_after_the_delay_and_stays_out_once_it_was_removed()
@@ -59,7 +60,7 @@ public sealed class AutoProtectionTests
     public void A_tag_adds_a_guest_without_the_option_and_does_not_undo_a_removal()
     {
         var cluster = new ScriptedCluster(
-            hasManualTools: true, shape: world => world with { Drivers = [DriverDefinition.Proxmox] });
+            hasManualTools: true, shape: world => world with { HasStorage = true, Drivers = [DriverDefinition.Proxmox] });
         cluster.Hosts[1].Create(new("web", Vm(1)) { HasId = true, IsTagged = true });
         cluster.Hosts[1].Create(new("test", Vm(2)) { HasId = true });
 
