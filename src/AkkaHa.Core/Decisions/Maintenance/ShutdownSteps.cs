@@ -15,7 +15,9 @@ internal static class ShutdownSteps
             || MemberBoots(seen).Except(shutdown.Boots).ToList() is not [_, ..] rebooted)
             return [];
 
-        var isOverdue = shutdown.Elapsed(seen.Clock) >= shutdown.Within;
+        // The clock that timed the beginning may have been ahead. A host has rebooted after it, by any clock.
+        var longestBack = rebooted.Max(boot => seen.Now - seen.ReachedSince.GetValueOrDefault(boot.Node, seen.Now));
+        var isOverdue = shutdown.Elapsed(seen.Clock) >= shutdown.Within || longestBack >= shutdown.Within;
         // A host that has crashed and returned while others still stop their guests goes down with them.
         if (!isOverdue && seen.Reports.Values.Any(report => IsStoppingGuests(shutdown, report)))
             return [shutdown with { Boots = shutdown.Boots.Union(rebooted) }];
@@ -27,8 +29,7 @@ internal static class ShutdownSteps
 
         // Hosts take different times to boot, and the first ones should not get all guests.
         var areAllBack = state.Nodes.Values.All(node => seen.ReportOf(node) is not null);
-        var hasWaited = rebooted.Exists(
-            boot => seen.Now - seen.ReachedSince.GetValueOrDefault(boot.Node, seen.Now) >= settings.ReturnGrace);
+        var hasWaited = longestBack >= settings.ReturnGrace;
         return isPowerBack && (areAllBack || hasWaited) ? [new EndShutdown(IsCancelled: false)] : [];
     }
 
