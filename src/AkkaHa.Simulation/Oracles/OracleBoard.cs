@@ -167,6 +167,7 @@ internal sealed class OracleBoard
         _log.Rewind(lastIndex);
         _mayRun.Begin(_log.CommittedEntries.Aggregate(
             ClusterState.Empty, (state, entry) => ClusterStateMachine.Apply(state, entry).State));
+        _writers.Rewind();
         VotersChanged(_log.Voters.Keys);
     }
 

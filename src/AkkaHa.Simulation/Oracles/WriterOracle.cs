@@ -33,6 +33,16 @@ internal sealed class WriterOracle(OracleBoard board, SimulatedWorld world)
             _inPlaceWithoutRoom.Add((id, node));
     }
 
+    /// <summary>A restored log knows only where each guest ran until its backup.</summary>
+    public void Rewind()
+    {
+        foreach (var guest in board.State.Resources.Values)
+        {
+            if ((guest.Owner?.Node ?? guest.LastNode) is { } node)
+                _lastNodes[guest.Id] = node;
+        }
+    }
+
     public void Runs(Machine machine, Guest guest)
     {
         _lastNodes[guest.Id] = machine.Name;

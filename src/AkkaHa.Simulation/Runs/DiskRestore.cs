@@ -79,7 +79,8 @@ internal sealed class DiskRestore(SimulatedWorld world, Chance chance)
     {
         var voters = world.Oracles.Log.Voters;
         var intact = from other in voters.Keys
-                     where other != node && world.Machine(other).Disk.Health != DiskHealth.Broken
+                     where other != node
+                     where world.Machine(other) is { IsUnplugged: false, Disk.Health: not DiskHealth.Broken }
                      let replica = Read(other, world.Machine(other).Disk.Copy(ReplicaActor.Id))
                      where replica is { Learns: null, Committed: { } committed }
                          && committed.Voters.Values.All(v => voters.GetValueOrDefault(v.Node)?.Replica == v.Replica)
