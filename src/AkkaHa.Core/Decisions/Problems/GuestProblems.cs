@@ -58,6 +58,8 @@ internal static class GuestProblems
         ResourceRecord guest, NodeName node, ClusterState state, Observations seen)
     {
         var host = state.Nodes.GetValueOrDefault(node) is { } record ? seen.ReportOf(record) : null;
+        if (host is null && seen.Reached.Contains(node))
+            return (ProblemKinds.GuestUnresponsive, $"{node} is reachable, but has not reported on it yet");
         if (host?.Of(guest.Id) is not { } report)
             return null;
         if (Pause(report, node, seen) is { } pause)

@@ -100,11 +100,14 @@ internal sealed record ProblemHistory
         return (this with { Entries = next.ToImmutable() }, [.. merged]);
     }
 
-    // A guest that was down and turns out to be halted has not been well in between.
+    // A guest that was down, or whose node was, and that turns out to be halted has not been well in between.
     private bool ContinuesOutage(Problem problem) =>
         (problem.Kind == ProblemKinds.GuestPaused || problem.Kind == ProblemKinds.GuestSaved
             || problem.Kind == ProblemKinds.GuestUnresponsive)
-        && Entries.GetValueOrDefault(new(ProblemKinds.GuestDown.Name, problem.Subject)) is { HasLasted: true };
+        && (HasLasted(ProblemKinds.GuestDown, problem.Subject) || HasLasted(ProblemKinds.NodeDown, $"{problem.Node}"));
+
+    private bool HasLasted(ProblemKind kind, string subject) =>
+        Entries.GetValueOrDefault(new(kind.Name, subject)) is { HasLasted: true };
 
     private Entry EntryOf(ProblemKey key, Observations seen) =>
         Entries.GetValueOrDefault(key) ?? new Entry(new(key, seen.Clock, IsAnnounced: false), seen.Now);
