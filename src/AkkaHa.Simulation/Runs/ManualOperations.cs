@@ -289,8 +289,10 @@ internal sealed class ManualOperations(SimulatedWorld world, OperatorClient clie
     private bool IsAllowedOn(Machine machine, Guest guest) =>
         !world.Settings.Arbiters.Contains(machine.Name) && world.Oracles.Log.MayRunOn(guest.Id, machine.Name);
 
+    // A saved guest is about to take its memory again.
     private bool HasRoom(Machine machine, Guest guest) =>
-        machine.Guests.Values.Sum(g => g.Definition.MemoryMib) + guest.Definition.MemoryMib
+        machine.Guests.Values.Concat(machine.Saved.Values).Append(guest).DistinctBy(g => g.Id)
+            .Sum(g => g.Definition.MemoryMib)
         <= world.Settings.MemoryOf.GetValueOrDefault(machine.Name, world.Settings.MemoryMib);
 
     private static bool IsAlive(Machine machine, Guest guest) => machine.Guests.GetValueOrDefault(guest.Id) == guest;
