@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Hosting;
 using AkkaHa.Devices.Fencing.Hold;
 using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Fencing.SelfFence.Disk;
-using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Storage;
@@ -33,20 +33,18 @@ internal static class FreezeSetup
         };
     }
 
-    public static FreezeKeeper Keeper(
-        NodeSettings settings, Boot boot, LeaseTerms terms, FeederClient? feeder, TimeProvider time, Func<Guid> newId)
+    /// <summary>The real devices that the lease guard works with.</summary>
+    public static LeaseStage Devices(
+        NodeSettings settings, HostSystem host, LeaseFile lease, FeederClient? feeder, Func<Guid> newId)
     {
         var hold = new HoldFile(settings.Hypervisor.RunDirectory);
         // A run directory on a disk may still have the hold of an earlier boot, and no feeder would replace it.
         if (feeder is null)
             hold.Write(null);
-        var areas = Areas(settings).Select(area => area.Open(time));
-        return new FreezeKeeper(
-            Of(settings, boot, terms), new FreezeFile(settings.Hypervisor.RunDirectory),
-            new StorageHeartbeat(areas, HostClock.BootTime, newId), HostClock.BootTime)
-        {
-            Feeder = feeder is null ? null : new FeederHold(feeder, hold),
-        };
+        var areas = Areas(settings).Select(area => area.Open(host.Time));
+        return new(
+            host, lease, new FreezeFile(settings.Hypervisor.RunDirectory), new(areas, host.BootTime, newId), feeder,
+            feeder is null ? null : new FeederHold(feeder, hold));
     }
 
     public static void Reconfigure(ILeaseGuard guard, NodeSettings before, NodeSettings after, TimeProvider time)

@@ -1,51 +1,19 @@
-using System.Collections.Immutable;
 using System.Globalization;
-using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Event;
 using Akka.Persistence.Sql.Config;
 using AkkaHa.Cluster;
-using AkkaHa.Cluster.ConfigSync;
-using AkkaHa.Cluster.Drivers;
-using AkkaHa.Cluster.Events;
-using AkkaHa.Cluster.Fencing;
 using AkkaHa.Cluster.Supervision;
-using AkkaHa.Core.Model;
-using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
-using AkkaHa.Devices.Canary;
-using AkkaHa.Devices.Drivers;
-using AkkaHa.Devices.Drivers.Qmp;
-using AkkaHa.Devices.Drivers.Rehearsals;
-using AkkaHa.Devices.Drivers.Unmanaged;
-using AkkaHa.Devices.Events;
-using AkkaHa.Devices.Fencing;
-using AkkaHa.Devices.Fencing.SelfFence;
-using AkkaHa.Devices.Guard;
-using AkkaHa.Devices.Host;
-using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.ByHand;
-using AkkaHa.Devices.Hypervisors.Volumes;
 using AkkaHa.Devices.Linux.Host;
-using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Linux.Processes;
-using AkkaHa.Devices.Network;
-using AkkaHa.Devices.SelfFence;
-using AkkaHa.Devices.Storage;
-using AkkaHa.Devices.Storage.Ceph;
-using AkkaHa.Devices.Storage.Fingerprints;
-using AkkaHa.Devices.Storage.Marks;
-using AkkaHa.Devices.Storage.Nfs;
 using AkkaHa.Node.Checks;
-using AkkaHa.Node.Credentials;
 using AkkaHa.Node.Diagnostics;
-using AkkaHa.Node.Guard;
 using AkkaHa.Node.Reload;
 using AkkaHa.Node.Remoting;
 using AkkaHa.Node.Settings;
 using AkkaHa.Node.State;
-using AkkaHa.Protocol.Operator;
 using Microsoft.Extensions.Logging;
 
 namespace AkkaHa.Node;
@@ -57,12 +25,11 @@ namespace AkkaHa.Node;
 internal sealed class NodeDaemon
 {
     private static readonly TimeSpan IncarnationPause = TimeSpan.FromMilliseconds(300);
-    private static readonly TimeSpan HypervisorPause = TimeSpan.FromSeconds(5);
 
     // Short, because the node no longer renews its lease: the next daemon must start before the lease expires.
     private static readonly TimeSpan StuckTimeout = TimeSpan.FromSeconds(1);
 
-    private NodeSettings _settings;
+    private readonly NodeSettings _initial;
     private readonly DeviceFactory _devices;
     private readonly TimeProvider _time;
     private readonly ILogger _log = NodeLog.StandardError;
@@ -70,11 +37,12 @@ internal sealed class NodeDaemon
 
     // Shared by all incarnations, so that a new one waits for a write that hangs in the previous one.
     private readonly Lazy<DataOptionsSetup> _journal;
+    private NodeStages? _stages;
 
     /// <summary>Creates a node. Nothing starts before <see cref="RunAsync"/>.</summary>
     public NodeDaemon(NodeSettings settings, DeviceFactory devices, TimeProvider time)
     {
-        _settings = settings;
+        _initial = settings;
         _devices = devices;
         _time = time;
         _journal = new(() => StateJournal.Setup(StateStore.JournalIn(settings.DataDirectory)));
@@ -93,11 +61,10 @@ internal sealed class NodeDaemon
     /// <summary>The entry point to the node for other code in this process.</summary>
     public NodeGateway Gateway { get; } = new();
 
-    /// <summary>Whether no resource of the node can outlive its process.</summary>
-    private bool AreGuestsInProcess => _settings.Drivers.All(driver => driver.IsInProcess);
+    private NodeSettings Settings => _stages?.Settings ?? _initial;
 
-    // The last host of a cluster has no quorum to which it could announce its shutdown.
-    private string ShutdownFile => Path.Combine(_settings.DataDirectory, "shut-down-boot");
+    /// <summary>Whether no resource of the node can outlive its process.</summary>
+    private bool AreGuestsInProcess => Settings.Drivers.All(driver => driver.IsInProcess);
 
     /// <summary>Runs the node until it is canceled. Guests keep running.</summary>
     /// <exception cref="InvalidOperationException">
@@ -105,8 +72,8 @@ internal sealed class NodeDaemon
     /// </exception>
     public async Task RunAsync(CancellationToken stop)
     {
-        using var daemonLock = DaemonLock.Take(_settings.DataDirectory);
-        var uninstall = new HostUninstall(_settings, Gateway, _devices.Tools, _time, _log.Warn);
+        using var daemonLock = DaemonLock.Take(Settings.DataDirectory);
+        var uninstall = new HostUninstall(Settings, Gateway, _devices.Tools, _time, _log.Warn);
         if (!uninstall.IsDone)
             await RunNodeAsync(uninstall, stop).ConfigureAwait(false);
         if (uninstall.IsDone)
@@ -115,289 +82,26 @@ internal sealed class NodeDaemon
 
     private async Task RunNodeAsync(HostUninstall uninstall, CancellationToken stop)
     {
-        _settings = new TlsMemory(_settings.DataDirectory).Keep(_settings, _log.Warn);
-        if (TlsRequirement.Problem(_settings) is { } open)
-            throw new InvalidOperationException($"{_settings.Node} cannot start: {open}");
-        CloseDirectories();
-        var credentials = _settings.Tls is null
-            ? null
-            : new NodeCredentials(() => _settings, Gateway, _time, _log.Warn);
-        Gateway.Access = credentials?.List;
-        var names = new NameMonitor(_settings.Node, Path.Combine(_settings.DataDirectory, "addresses"));
-        _ = names.RunAsync(() => _settings.Nodes.Values.Select(node => node.Host), _time, stop);
-        // First, because probe replies show the other nodes that a crashed daemon is back and need not be fenced.
-        await using var links = await _devices.LinksAsync(_settings, stop).ConfigureAwait(false);
-        await using var probe = links is null ? _devices.Probe(_settings) : null;
-        _ = JournalWarmUp.Start();
-        var journal = StateStore.JournalIn(_settings.DataDirectory);
-        if (StateFile.EnableWriteAheadLog(journal) is { } problem)
-            _log.Warn(
-                $"{journal} has no write-ahead log, so a power failure can lose the latest writes of "
-                + $"{_settings.Node}. Fix the cause and restart the daemon: {problem}");
-        if (await DeviceFactory.FenceAddressClashAsync(_settings, stop).ConfigureAwait(false) is { } clash)
-            throw new InvalidOperationException($"{_settings.Node} cannot start: {clash}");
-        // In the background, because running guests are waiting for their lease.
-        var unitIsChecked = LogUnitProblemsAsync(stop);
-        var boot = new Boot(_settings.Node, HostFacts.ReadBootId(_settings.BootIdFile));
-        var bootDirectory = BootDirectory.Create(_settings.DataDirectory, boot.Id);
-        var live = new LiveDevices(_settings, _devices, _time);
-        await using var hypervisor = _devices.Hypervisor(_settings, live.AllStorages, Gateway.HasMemberBelow);
-        var place = new GuestSettingsRecord(_settings.DataDirectory);
-        if (!_settings.Self.IsArbiter)
-            place.Record(boot.Id, string.Join('+', _settings.Hypervisor.Types), _settings.Hypervisor.RunDirectory, boot.Node);
-        else if (place.ArbiterProblem(boot.Id, _settings.Hypervisor.RunDirectory, boot.Node) is { } guests)
-            throw new InvalidOperationException(guests);
-        var diskInspector = _devices.DiskSight(_settings, live.AllStorages);
-        var (storages, storageDeadline) = (live.OwnStorages, _settings.StorageProbing.Deadline);
-        var canaries = new CanaryReader(storageDeadline, _time) { Storages = storages };
-        var maintenanceLog = Path.Combine(_settings.DataDirectory, "maintenance.log");
-        var jobs = new HostJobs(() => _settings.Maintenance, bootDirectory, maintenanceLog, _time);
-        var shutdownHost =
-            new ShutdownHost(() => _settings.Maintenance, Path.Combine(bootDirectory, "shutdown"), _devices.Tools);
-        var ownership = new DiskOwnership(boot, storages, storageDeadline, _time)
+        await using var node = _stages = new NodeStages(_initial, _devices, Gateway, _time, _log.Warn, stop);
+        var config = await node.BuildAsync(uninstall).ConfigureAwait(false);
+        for (var isFirst = true; !stop.IsCancellationRequested && !File.Exists(config.RemovalMarker); isFirst = false)
         {
-            StaleLocks = new StaleRbdLocks(storages, storageDeadline, _time, _log.Warn),
-        };
-        var pendingStarts = new PendingStarts(_settings.Hypervisor.RunDirectory);
-        var volumes = new SharedVolumes(_settings.DefaultDriver.ActivatesVolumes ? [] : storages, _devices.Tools)
-        {
-            Activated = new(Path.Combine(_settings.Hypervisor.RunDirectory, "volumes")),
-            IsStartPending = id => pendingStarts.List().Any(start => start.Id == id),
-        };
-        using var released = hypervisor.Watch(
-            exit => _ = exit is { Id: { } id, Successor: null } ? volumes.EndedAsync(id) : Task.CompletedTask);
-        var migratedAway = OutgoingMigrationFile.Open(_settings.Hypervisor.RunDirectory, (bootDirectory, _time));
-        var rehearsals = Rehearsals(hypervisor);
-        rehearsals.Recover();
-        var vmHost = new VmHost(
-            hypervisor, _time, ownership: ownership,
-            known: new TraitFile(_settings.Hypervisor.RunDirectory, (bootDirectory, _time)),
-            volumes: volumes, departures: migratedAway)
-        {
-            PendingStarts = pendingStarts,
-            Rehearsals = rehearsals,
-            Hold = new(_settings.Hypervisor.RunDirectory),
-        };
-        vmHost.Recall();
-        // Awaited later: the query is slow on a busy host, and running guests are waiting for their lease.
-        var capabilitiesQuery = vmHost.CapabilitiesAsync(stop);
-        using var checker = _devices.GuestChecker(_settings, vmHost.Control);
-        var leaseFile = new LeaseFile(_settings.Hypervisor.RunDirectory, new LeaseCopy(bootDirectory, _time));
-        var isLeaseFree = leaseFile.Read(boot.Id).LeaseFreeSince is not null;
-        var feeder = _settings.Self.IsArbiter
-            ? null
-            : await _devices.WatchdogAsync(_settings, isLeaseFree, stop).ConfigureAwait(false);
-        var watchdog = feeder is null ? null : (await feeder.TryStatusAsync(stop).ConfigureAwait(false))?.Identity;
-        var reason = feeder is null ? null : _settings.Watchdog.Doubt(watchdog);
-        Problem[] watchdogProblems = feeder is not null && _settings.Watchdog.WhyNoReset(watchdog) is { } noReset
-            ? [new(ProblemKinds.WatchdogNoReset, boot.Node.Value, $"{boot.Node}: {noReset}") { Node = boot.Node }]
-            : [];
-        if (reason is not null)
-            _log.Warn($"{_settings.Node}: its watchdog is active, but provides no time proof: {reason}");
-        var armed = feeder?.ArmedTimeout ?? TimeSpan.Zero;
-        if (feeder is not null && armed != _settings.Watchdog.Timeout)
-        {
-            _log.Warn(string.Create(
-                CultureInfo.InvariantCulture,
-                $"{_settings.Node}: its watchdog has a timeout of {armed.TotalSeconds:0} s, "
-                + $"not the {_settings.Watchdog.Timeout.TotalSeconds:0} s of akkaha.watchdog.timeout. Either the "
-                + $"driver supports no shorter timeout, or an earlier daemon armed it with another. In that case the "
-                + $"setting applies after a reboot, or after stopping the daemon while no guest is running here."));
-        }
-
-        var terms = new LeaseTerms(_settings.Lease.NodeTtl, armed, feeder is not null && reason is null);
-        var freeze = FreezeSetup.Keeper(_settings, boot, terms, feeder, _time, NewUuid);
-        using var guard = new LeaseGuard(
-            boot, terms, vmHost, leaseFile, feeder, HostClock.BootTime, _time, _log.Warn, freeze);
-        await using var watchdogRelease = new WatchdogRelease(guard, feeder);
-        if (feeder is not null)
-            await feeder.InheritAsync(guard.Until, stop).ConfigureAwait(false);
-        var unfencing = new Unfencing(
-            boot,
-            new(() => live.Fences, vmHost.IsEmptyAsync, vmHost.IsStarting, HostClock.BootTime,
-                () => guard.Until - terms.NodeTtl),
-            _time, _log.Warn, () => Gateway.Publish(new ReservationChanged()));
-        vmHost.Unfencing = unfencing;
-        _ = unfencing.RetryAsync(stop);
-        var frozen = new FrozenGuests(freeze, guard, vmHost, HostClock.BootTime);
-        await using var heartbeat = _time.CreateTimer(_ => _ = frozen.TickAsync(), null, TimeSpan.Zero, FreezeKeeper.Interval);
-        var capabilities = await capabilitiesQuery.ConfigureAwait(false);
-        var capabilitiesPoll = PollCapabilitiesAsync();
-        var events = new SqliteEventStore(Path.Combine(_settings.DataDirectory, "events.db"), _settings.EventRetention, _time);
-        var migrationHost = _settings.Network.MigrationHost(_settings.Self);
-        await using var sentry = _devices.Sentry(_settings, vmHost);
-        await using var startGuard = _settings.StartGuard(_time) is { } hook
-            ? new GuardService(
-                boot, _settings.ForDrivers.GuardFiles, hook, vmHost,
-                () => [.. storages.Where(s => s.IsShared && Path.IsPathRooted(s.Path)).Select(s => s.Path)],
-                Gateway, _time)
-            : null;
-        var systemUuid = HostFacts.ReadSystemUuid(_settings.SystemUuidFile);
-        var sources = DriverSet.Members(hypervisor).Select(driver => driver.Definitions).OfType<IDiskSources>();
-        await using var drivers = new DriverServices(
-            new(_settings.Node, storages, Gateway.AskAsync, Gateway.Record, _time)
-            {
-                IsArmed = () => guard.LeaseFreeSince is null,
-            },
-            hypervisor,
-            vmHost,
-            new DiskFingerprinter(storages, sources.FirstOrDefault(), _settings.DataDirectory, _devices.Tools, _time));
-        var marks = new MarkStore(Path.Combine(_settings.DataDirectory, "marks.json"), _time);
-        var reports = DriverSet.Members(hypervisor).OfType<IDriverReports>().ToList();
-        using var alerts = new LiveAlerts(_devices, _time, _log.Warn);
-        alerts.Configure(_settings);
-        var uplinks = new UplinkCheck(reports, new Uplinks(), _time);
-        var nfs = new NfsLocks(storages, _time);
-        var ceph = new CephHost(storages, new CephScanner(), _time);
-        var lastShutDownBoot = HintFile.Read(ShutdownFile);
-        var concerns = new Concerns(_settings.Tls is null ? () => [] : new CertificateCheck(_settings, _time).All)
-        {
-            OfGuard = () => startGuard?.Problems ?? [],
-            OfGuests = () => reports.SelectMany(driver => driver.Warnings(_settings.Node)),
-            OfHost = () =>
-            [
-                .. drivers.Problems, .. names.Problems, .. alerts.ProblemsOf(boot.Node), .. watchdogProblems,
-                .. nfs.Mounted.Select(on => NfsLockCheck.Of(_settings, live.Fences).ProblemOf(on.Storage, on.Mount))
-                    .OfType<Problem>(),
-                .. links?.ProblemsOf(boot.Node) ?? probe?.ProblemsOf(boot.Node) ?? [],
-            ],
-        };
-        var reloadable = Reloadable();
-        var configHost = new DaemonConfigHost(_settings, _devices, _time, Reload);
-        var configStore = new ConfigStore(_settings, configHost);
-        if (_settings.DefaultDriver.Setup is IClusterPlatform platform && !_settings.Self.IsArbiter)
-            _ = new PlatformStorageMonitor(platform, configStore, _time).RunAsync(stop);
-        var report = new NodeDiagnostics(() => _settings, Gateway, _devices.Tools, _time);
-        _ = credentials?.RenewWhenDueAsync(stop);
-        var history = DriverSet.Members(hypervisor).OfType<IPlatformHistory>().FirstOrDefault();
-        var parts = new HostUninstall.Parts(guard, feeder, drivers.AwaitReleaseAsync, configHost.Retire);
-        _ = DaemonExit.MixedStop(_settings, guard, _time)
-            .ArmAsync((request, timeout) => Gateway.AskAsync(request, timeout, stop), stop);
-        var isFirst = true;
-        while (!stop.IsCancellationRequested && !File.Exists(configHost.RemovalMarker))
-        {
-            var context = Reloadable() with
-            {
-                Reloaded = () => reloadable,
-                ConfigStore = configStore,
-                Credentials = credentials,
-                AnswerHostRequest = request => request switch
-                {
-                    DiagnosticsRequest diagnostics => report.AnswerAsync(diagnostics),
-                    UninstallRequest order => uninstall.AnswerAsync(order, parts),
-                    _ => credentials?.AnswerAsync(request)
-                        ?? throw new InvalidOperationException("akkaha.tls is not set."),
-                },
-                AwaitRelease = drivers.AwaitReleaseAsync,
-                SendDisks = limit => drivers.SendDisksAsync(_log.Warn, limit),
-                OnIntervention =
-                    history is null ? null : done => history.Add(done, _settings.Api.PageOf(_settings.Self.Host)),
-                MigratesLive = capabilities.LiveMigration,
-                HasManualTools = hypervisor is not QmpHypervisor && !AreGuestsInProcess,
-                GuestDefaults = () => (capabilities.Machine, capabilities.Cpu),
-                Events = events,
-                HostJobs = jobs,
-                ShutdownHost = shutdownHost,
-                Rehearsals = rehearsals,
-                LoadMeter = new LoadMeter(_settings.Node, _time),
-                Checklist = new DaemonChecklist(() => _settings, Gateway, _devices.Tools, _time).GetAsync,
-                DiskCheck = _devices.DiskCheck(),
-                DiskSight = diskInspector,
-                Canaries = canaries,
-                DiskOwnership = ownership,
-                StorageFence = new CephFence(storages, _time),
-                SystemUuid = systemUuid,
-                Migration = _settings.Hypervisor.Migration,
-                MigrationHost = migrationHost,
-                GuestChecker = checker,
-                Sentry = sentry,
-                Concerns = concerns,
-                Alert = alerts,
-                Uplinks = uplinks,
-                NfsLocks = nfs,
-                Ceph = ceph,
-                OnCommitted = unfencing.Follow,
-                HostCpus = Environment.ProcessorCount,
-                AwaitsCrashDump = () => _settings.WaitsForCrashDump && KernelPanic.IsCrashKernelLoaded,
-                LastShutDownBoot = lastShutDownBoot,
-                CannotRun = () => drivers.CannotRun,
-                CannotReceive = () => drivers.CannotReceive,
-                Disks = () => drivers.Disks,
-                Marks = marks,
-                Replicas = () => reports.Select(driver => driver.Replicas).FirstOrDefault(found => found is not null),
-                ReplicaDeadlines =
-                    () => reports.Select(driver => driver.ReplicaDeadlines).FirstOrDefault(found => found is not null),
-                Witness = (ILinkWitness?)links ?? probe,
-            };
-            await RunIncarnation(context, configHost, isFirst, stop).ConfigureAwait(false);
-            isFirst = false;
+            await RunIncarnation(node.NextContext(), config, isFirst, stop).ConfigureAwait(false);
             await Task.Delay(IncarnationPause, _time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        heartbeat.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        freeze.Heartbeat.Close();
-        await alerts.DrainAsync().ConfigureAwait(false);
-        await uninstall.ReleaseAsync(parts).ConfigureAwait(false);
+        await node.ExitAsync().ConfigureAwait(false);
         if (uninstall.IsDone)
             return;
         if (!stop.IsCancellationRequested)
         {
             // If the process exited, systemd would keep restarting it.
-            _log.Warn($"{_settings.Node} was removed from the cluster, and stays idle while {configHost.RemovalMarker} "
+            _log.Warn($"{Settings.Node} was removed from the cluster, and stays idle while {config.RemovalMarker} "
                 + "exists. Run: systemctl disable --now akkaha");
             await Task.Delay(Timeout.InfiniteTimeSpan, _time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        await Task.WhenAll(unitIsChecked, capabilitiesPoll).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-
-        NodeContext Reloadable() => live.AddTo(Context(boot, vmHost, guard, live.Fences, capabilities.Description));
-
-        void Reload(NodeSettings next)
-        {
-            var hasNewFences = live.Reload(next);
-            alerts.Configure(next);
-            ownership.Reconfigure(storages);
-            FreezeSetup.Reconfigure(guard, _settings, next, _time);
-            probe?.SetPeers(DeviceFactory.PeersOf(next));
-            links?.SetPeers(next.Network.Links(next.Self, next.Nodes.Values)!.Peers);
-            Gateway.Reloaded = _settings = next;
-            reloadable = Reloadable();
-            Gateway.Publish(new SettingsReloaded(hasNewFences));
-        }
-
-        async Task PollCapabilitiesAsync()
-        {
-            while (_settings.DefaultDriver.ReportsDefaultsLate && capabilities.Machine is null)
-            {
-                await Task.Delay(HypervisorPause, _time, stop).ConfigureAwait(false);
-                capabilities = await vmHost.CapabilitiesAsync(stop).ConfigureAwait(false);
-            }
-        }
-    }
-
-    // Only a warning, because running guests are waiting for their lease.
-    private void CloseDirectories()
-    {
-        string[] run = _settings.Self.IsArbiter ? [] : [_settings.Hypervisor.RunDirectory];
-        foreach (var directory in run.Append(_settings.DataDirectory))
-        {
-            if (PrivateDirectory.Close(directory, _settings.PathsOfOthers) is { } problem)
-                _log.Warn($"{_settings.Node}: other users may be able to read {directory}: {problem}");
-        }
-    }
-
-    private RehearsalHost Rehearsals(IHypervisor drivers) =>
-        new(_settings.Node, drivers, Path.Combine(_settings.DataDirectory, "rehearsal"), _devices.Tools, _time)
-        {
-            Settings = () => _settings.Rehearsal,
-            Address = () => _settings.Network.MigrationHost(_settings.Self),
-            Tls = () => _settings.Tls is { } tls ? new(tls.Files, [], _log.Warn) { Access = Gateway.Access } : null,
-        };
-
-    private async Task LogUnitProblemsAsync(CancellationToken stop)
-    {
-        foreach (var problem in await _devices.UnitProblemsAsync(_settings, stop).ConfigureAwait(false))
-            _log.Warn(problem);
+        await node.Background.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private async Task RunIncarnation(NodeContext context, DaemonConfigHost config, bool isFirst, CancellationToken stop)
@@ -405,7 +109,7 @@ internal sealed class NodeDaemon
         ActorSystem system;
         try
         {
-            var bootstrap = BootstrapSetup.Create().WithConfig(AkkaConfiguration.Of(_settings));
+            var bootstrap = BootstrapSetup.Create().WithConfig(AkkaConfiguration.Of(Settings));
             var setup = _logging.And(bootstrap).And(new NodeSetup(context)).And(new AccessListSetup(Gateway.Access));
             system = ActorSystem.Create(AkkaConfiguration.SystemName, setup.And(_journal.Value));
         }
@@ -416,33 +120,33 @@ internal sealed class NodeDaemon
                 return;
             throw new InvalidOperationException(
                 FormattableString.Invariant(
-                    $"{_settings.Node} cannot start: it cannot listen on {_settings.Self.Host}:{_settings.Self.Port}. {Root(e).Message}"),
+                    $"{Settings.Node} cannot start: it cannot listen on {Settings.Self.Host}:{Settings.Self.Port}. {Root(e).Message}"),
                 e);
         }
 
         var isStuck = false;
         try
         {
-            if (_settings.Quorum.Warning is { } warning)
-                system.Log.Warning("{0}: {1}", _settings.Node, warning);
-            foreach (var settingsWarning in _settings.Warnings.Concat(_settings.Doubts))
+            if (Settings.Quorum.Warning is { } warning)
+                system.Log.Warning("{0}: {1}", Settings.Node, warning);
+            foreach (var settingsWarning in Settings.Warnings.Concat(Settings.Doubts))
                 system.Log.Warning("{0}", settingsWarning);
-            if (FenceGapCheck.Problem(_settings, context.FenceLevels) is { } gap)
+            if (FenceGapCheck.Problem(Settings, context.FenceLevels) is { } gap)
                 system.Log.Warning("{0}", gap);
-            if (_settings.Tls is null)
+            if (Settings.Tls is null)
                 system.Log.Warning(
                     "{0}: akkaha.tls is not set: anyone who can reach port {1} is trusted as a node or an operator",
-                    _settings.Node,
-                    _settings.Self.Port);
+                    Settings.Node,
+                    Settings.Self.Port);
             NodeActors.Start(system, context);
             Gateway.Open(system);
-            _settings.Plugins.StartActors(system);
-            var stuck = StuckServices.Watch(system, _settings.Node, _settings.Timing.FreezeTolerance);
+            Settings.Plugins.StartActors(system);
+            var stuck = StuckServices.Watch(system, Settings.Node, Settings.Timing.FreezeTolerance);
             var stopping = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             await using var registration = stop.Register(() => stopping.TrySetResult());
             await Task.WhenAny(system.WhenTerminated, stopping.Task, stuck, config.Retired).ConfigureAwait(false);
             var hostShutdown = stop.IsCancellationRequested ? await HostShutdownKindAsync().ConfigureAwait(false) : null;
-            if (hostShutdown is { } kind && !system.WhenTerminated.IsCompleted && !_settings.Self.IsArbiter)
+            if (hostShutdown is { } kind && !system.WhenTerminated.IsCompleted && !Settings.Self.IsArbiter)
                 await EvacuateHostAsync(context, kind).ConfigureAwait(false);
             Gateway.Close();
             if (stuck.IsCompletedSuccessfully)
@@ -464,7 +168,7 @@ internal sealed class NodeDaemon
                 var cause = hostShutdown is null
                     ? await DaemonExitCauseAsync().ConfigureAwait(false)
                     : ExitCause.HostShutdown;
-                await new DaemonExit(_settings, system, context.VmHost, context.LeaseGuard, _time, _log)
+                await new DaemonExit(Settings, system, context.VmHost, context.LeaseGuard, _time, _log)
                     .LeaveAsync(cause).ConfigureAwait(false);
                 await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance).ConfigureAwait(false);
             }
@@ -486,7 +190,7 @@ internal sealed class NodeDaemon
 
     // In-process services end with the daemon. Only a restart lease lets them fail over if it does not return.
     private async Task<ExitCause> DaemonExitCauseAsync() =>
-        _settings.Drivers.Any(driver => driver.IsInProcess) || await _devices.IsRestartingAsync().ConfigureAwait(false)
+        Settings.Drivers.Any(driver => driver.IsInProcess) || await _devices.IsRestartingAsync().ConfigureAwait(false)
             ? ExitCause.Restart
             : ExitCause.Stop;
 
@@ -494,9 +198,9 @@ internal sealed class NodeDaemon
     {
         try
         {
-            _ = HintFile.WriteAsync(ShutdownFile, context.LeaseGuard.Boot.Id.Value);
+            _ = HintFile.WriteAsync(NodeStages.ShutdownFileOf(Settings), context.LeaseGuard.Boot.Id.Value);
             Task<object> Ask(object message, TimeSpan timeout) => Gateway.AskAsync(message, timeout, CancellationToken.None);
-            var shutdown = new HostShutdown(_settings.Node, Ask, context.VmHost, _time, _log.Warn)
+            var shutdown = new HostShutdown(Settings.Node, Ask, context.VmHost, _time, _log.Warn)
             {
                 SendDisks = context.SendDisks,
             };
@@ -507,7 +211,7 @@ internal sealed class NodeDaemon
         catch (Exception e) when (e is IOException or InvalidOperationException)
         {
             _log.Warn(
-                $"{_settings.Node}: cannot list the running guests, so they are not shut down before the "
+                $"{Settings.Node}: cannot list the running guests, so they are not shut down before the "
                 + $"host ({e.Message}).");
         }
     }
@@ -528,25 +232,6 @@ internal sealed class NodeDaemon
                 + $"Start the daemon again to adopt the running guests."));
         }
     }
-
-    private NodeContext Context(
-        Boot boot, VmHost vmHost, LeaseGuard guard,
-        ImmutableSortedDictionary<NodeName, ImmutableList<ImmutableList<IFenceDevice>>> fences, string hypervisor) =>
-        NodeContexts.Of(_settings, new NodeHost(
-            boot,
-            HostClock.BoottimeNanos,
-            HostFacts.ReadMachineId(_settings.MachineIdFile),
-            vmHost,
-            guard,
-            hypervisor,
-            fences,
-            NewUuid,
-            () => BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))) & long.MaxValue)
-        {
-            StopTimeout = _settings.Drivers.Max(driver => driver.StopTimeout),
-        });
-
-    private static Guid NewUuid() => new(RandomNumberGenerator.GetBytes(16));
 
     private static Exception Root(Exception e) => e.InnerException is { } inner ? Root(inner) : e;
 }

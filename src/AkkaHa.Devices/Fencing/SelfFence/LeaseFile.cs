@@ -1,5 +1,6 @@
 using System.Globalization;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.SelfFence;
@@ -16,7 +17,7 @@ internal readonly record struct LeaseLeft(TimeSpan Until, long? LeaseFreeSince, 
 /// </summary>
 /// <param name="folder">A directory for this boot, usually the guests' run directory.</param>
 /// <param name="copy">A copy in case that directory is emptied; null for none.</param>
-internal sealed class LeaseFile(string folder, LeaseCopy? copy = null)
+internal sealed class LeaseFile(string folder, LeaseCopy? copy = null) : ILeaseFile
 {
     private const string Name = "lease";
 

@@ -1,5 +1,6 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing.Hold;
+using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Hypervisors;
 
 namespace AkkaHa.Devices.SelfFence;
@@ -18,7 +19,7 @@ internal sealed partial class LeaseGuard : ILeaseGuard, IDisposable
     private readonly SemaphoreSlim _expiryLock = new(1, 1);
     private readonly IVmHost _vmHost;
     private readonly UnheldGuests? _unheld;
-    private readonly LeaseFile _file;
+    private readonly ILeaseFile _file;
     private readonly IDeadlineFeeder? _feeder;
     private readonly Func<TimeSpan> _bootTime;
     private readonly Action<string> _report;
@@ -49,7 +50,7 @@ internal sealed partial class LeaseGuard : ILeaseGuard, IDisposable
     /// <param name="tell">Receives messages for the operator.</param>
     /// <param name="freeze">Decides whether guests outlive the lease; null if they never do.</param>
     public LeaseGuard(
-        Boot boot, LeaseTerms terms, IVmHost vmHost, LeaseFile file, IDeadlineFeeder? feeder, Func<TimeSpan> bootTime,
+        Boot boot, LeaseTerms terms, IVmHost vmHost, ILeaseFile file, IDeadlineFeeder? feeder, Func<TimeSpan> bootTime,
         TimeProvider time, Action<string> tell, FreezeKeeper? freeze = null)
     {
         Boot = boot;
@@ -122,9 +123,17 @@ internal sealed partial class LeaseGuard : ILeaseGuard, IDisposable
     /// <inheritdoc />
     public async Task ExtendAsync(TimeSpan until)
     {
-        // If another deadline is being sent, the next heartbeat follows soon enough.
-        if (_feeder is null || !await _expiryLock.WaitAsync(FrozenSleep).ConfigureAwait(false))
+        if (_feeder is null)
             return;
+        using (var timeout = new CancellationTokenSource(FrozenSleep, _time))
+        {
+            var turn = _expiryLock.WaitAsync(timeout.Token);
+            await turn.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            // If another deadline is being sent, the next heartbeat follows soon enough.
+            if (!turn.IsCompletedSuccessfully)
+                return;
+        }
+
         try
         {
             await _feeder.SendDeadlineAsync(Math.Max(until.Ticks, Until.Ticks) * NanosPerTick).ConfigureAwait(false);
