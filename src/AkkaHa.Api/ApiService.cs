@@ -101,7 +101,7 @@ public sealed class ApiService : BackgroundService
             try
             {
                 var status = await _node.AskAsync(StatusRequest.Instance, MaxStartDelay, stop).ConfigureAwait(false);
-                if (status is ClusterStatus { IsStale: false })
+                if (status is StatusReply { IsStale: false })
                     return;
             }
             catch (TimeoutException)

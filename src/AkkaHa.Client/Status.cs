@@ -37,6 +37,12 @@ public sealed record ClusterStatus(
 {
     /// <summary>What happens to the guests of a host that reboots or shuts down; null if it is not known.</summary>
     public ShutdownPolicy? ShutdownPolicy { get; init; }
+
+    /// <summary>ok, warning or critical, as in <c>akkaha status --check</c>.</summary>
+    public string? Health { get; init; }
+
+    /// <summary>All problems as data, also the muted and minor ones.</summary>
+    public IReadOnlyList<ClusterProblem> Findings { get => field ?? []; init; }
 }
 
 /// <summary>A node's status.</summary>
@@ -61,7 +67,22 @@ public sealed record NodeStatus(
 /// </param>
 /// <param name="Node">The assigned node; null if there is none.</param>
 /// <param name="Reason">Why it is not running, or why it last failed; otherwise empty.</param>
-public sealed record ResourceStatus(string Id, string Name, string Requested, string Actual, string? Node, string Reason);
+public sealed record ResourceStatus(
+    string Id, string Name, string Requested, string Actual, string? Node, string Reason)
+{
+    /// <summary>Up to three reasons why it is not started, the most important first.</summary>
+    public IReadOnlyList<Blocker> Blockers { get => field ?? []; init; }
+}
+
+/// <summary>A reason why a guest is not started.</summary>
+/// <param name="Kind">For example <c>fence-pending</c>. Later versions add kinds.</param>
+/// <param name="Host">The host that it concerns, if any.</param>
+/// <param name="Probe">The probe that can clear it.</param>
+/// <param name="Deadline">When the start stops waiting for it; null without a deadline.</param>
+/// <param name="Text">What the guest waits for.</param>
+/// <param name="Remedy">What an operator can do; empty if the cluster clears it automatically.</param>
+public sealed record Blocker(
+    string Kind, string? Host, string Probe, DateTimeOffset? Deadline, string Text, string Remedy);
 
 /// <summary>An abnormal event.</summary>
 /// <param name="Index">The log entry that records it.</param>

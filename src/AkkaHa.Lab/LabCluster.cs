@@ -351,11 +351,11 @@ internal sealed class LabCluster : IAsyncDisposable
         }
     }
 
-    public bool AllRun(ClusterStatus status) =>
+    public bool AllRun(StatusReply status) =>
         !status.IsStale && Plan.Vms.All(vm => status.Resources.Any(r => r.Id == vm && r.Actual == "started"));
 
     /// <summary>Waits until every VM runs and has written its disk. Before that, a canary can detect nothing.</summary>
-    public async Task<ClusterStatus> WaitForVms(CancellationToken stop)
+    public async Task<StatusReply> WaitForVms(CancellationToken stop)
     {
         var status = await WaitFor(AllRun, Plan.Nodes, TimeSpan.FromSeconds(60 + Plan.VmCount), "all VMs to run", stop)
             .ConfigureAwait(false);
@@ -374,7 +374,7 @@ internal sealed class LabCluster : IAsyncDisposable
     }
 
     /// <summary>The status from the first of these nodes that answers; null if none does.</summary>
-    public async Task<ClusterStatus?> Status(IEnumerable<NodeName> nodes, TimeSpan timeout)
+    public async Task<StatusReply?> Status(IEnumerable<NodeName> nodes, TimeSpan timeout)
     {
         foreach (var node in nodes)
         {
@@ -408,12 +408,12 @@ internal sealed class LabCluster : IAsyncDisposable
 
     /// <summary>Polls the status until it meets the condition. The timeout restarts when the progress changes.</summary>
     /// <exception cref="LabException">It timed out; the message describes the last status.</exception>
-    public async Task<ClusterStatus> WaitFor(
-        Func<ClusterStatus, bool> wanted, IEnumerable<NodeName> nodes, TimeSpan timeout, string what,
+    public async Task<StatusReply> WaitFor(
+        Func<StatusReply, bool> wanted, IEnumerable<NodeName> nodes, TimeSpan timeout, string what,
         CancellationToken stop, Func<long>? progress = null)
     {
         var (began, started, mark) = (_time.GetTimestamp(), _time.GetTimestamp(), progress?.Invoke());
-        ClusterStatus? last = null;
+        StatusReply? last = null;
         while (_time.GetElapsedTime(started) < timeout)
         {
             last = await Status(nodes, AskTimeout).ConfigureAwait(false) ?? last;

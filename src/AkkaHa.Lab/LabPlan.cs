@@ -192,7 +192,7 @@ internal sealed record LabPlan(
         ["tls"] = HasTls,
         ["quarantine"] = HasQuarantine,
         ["settings"] = Settings,
-    }.ToJsonString(StatusJson.Indented));
+    }.ToJsonString(new() { WriteIndented = true }));
 
     public static LabPlan Load(string directory)
     {

@@ -118,7 +118,7 @@ internal sealed class HostShutdown(
     private async Task<List<ResourceId>> AwaitedAsync(IReadOnlyList<RunningGuest> before)
     {
         var running = (await vmHost.ListAsync().ConfigureAwait(false)).Select(guest => guest.Id).ToHashSet();
-        return await AskAsync(StatusRequest.Instance).ConfigureAwait(false) is ClusterStatus { IsStale: false } status
+        return await AskAsync(StatusRequest.Instance).ConfigureAwait(false) is StatusReply { IsStale: false } status
             ? [.. status.Resources.Where(r => IsToBeMoved(r) || IsUnfinished(r)).Select(r => r.Id)]
             : [];
 

@@ -46,7 +46,7 @@ internal sealed class MixedClusterStop(NodeName node, string file, Func<long?> l
     private async Task<bool> IsSettledAsync(Func<object, TimeSpan, Task<object>> ask, long index)
     {
         var answer = await TryAsync(ask, StatusRequest.Instance).ConfigureAwait(false);
-        if (answer is not ClusterStatus { IsStale: false } status)
+        if (answer is not StatusReply { IsStale: false } status)
             return false;
         var isOperators = leaseFreeSince() is { } since && since != index;
         if (isOperators || !ProblemList.Of(status).Exists(problem => problem.Kind == ProblemKinds.Disarmed))

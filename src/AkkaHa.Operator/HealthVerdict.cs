@@ -11,11 +11,12 @@ internal sealed record HealthVerdict(int ExitCode, string Line)
     /// <summary>The exit code if no node answered.</summary>
     public const int Unknown = 3;
 
-    public static HealthVerdict Of(ClusterStatus status)
+    public static HealthVerdict Of(StatusReply status)
     {
         var problems = ProblemList.Of(status).Where(problem => problem.NeedsAttention)
             .OrderByDescending(problem => problem.Kind.Severity).ToList();
-        if (problems is not [{ Kind.Severity: var worst }, ..])
+        var worst = ProblemList.Worst(problems);
+        if (worst == Severity.Info)
             return new(0, FormattableString.Invariant($"OK: {status.Resources.Count} guests, {status.Nodes.Count} nodes"));
         var unknown = status.Resources.Where(guest => guest.Actual == "unknown").Select(g => $"{g.Id}").ToHashSet();
         var parts = problems.GroupBy(problem => HeadingOf(problem, unknown)).SelectMany(same => same.Key is { } heading

@@ -11,7 +11,7 @@ internal static class NextSteps
 {
     private const int MaxSteps = 3;
 
-    public static IReadOnlyList<Remedy> Of(ClusterStatus status)
+    public static IReadOnlyList<Remedy> Of(StatusReply status)
     {
         var problems = ProblemList.Of(status).FindAll(problem => problem.NeedsAttention);
         var steps = problems.Select(problem => problem.Remedy).Concat(problems.Select(problem => problem.Alternative))

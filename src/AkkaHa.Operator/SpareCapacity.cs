@@ -7,7 +7,7 @@ namespace AkkaHa.Operator;
 internal static class SpareCapacity
 {
     /// <summary>The guests that are down now and may need an operator, one line for each cause.</summary>
-    public static IEnumerable<string> Blocked(ClusterStatus status) =>
+    public static IEnumerable<string> Blocked(StatusReply status) =>
         from guest in status.Resources
         let blocker = guest.Blockers.Find(blocker => blocker.Remedy.Length > 0)
         where blocker is not null

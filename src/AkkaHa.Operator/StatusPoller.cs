@@ -10,7 +10,7 @@ internal sealed class StatusPoller(OperatorClient client, NodeEndpoint node, Tim
 
     /// <summary>The first status from an active CRM that meets the condition. Failed requests are retried.</summary>
     /// <exception cref="OperatorException">The timeout expired.</exception>
-    public async Task<ClusterStatus> Until(Func<ClusterStatus, bool> wanted, string what, CancellationToken stop)
+    public async Task<StatusReply> Until(Func<StatusReply, bool> wanted, string what, CancellationToken stop)
     {
         var started = time.GetTimestamp();
         var lastProblem = "";

@@ -14,7 +14,7 @@ internal static class StatusText
     private const int LongestReason = 220;
     private const int ReasonEnd = 120;
 
-    public static void Write(IAnsiConsole console, ClusterStatus status)
+    public static void Write(IAnsiConsole console, StatusReply status)
     {
         var quorum = string.Create(CultureInfo.InvariantCulture, $"{status.Votes} of {status.ExpectedVotes} votes");
         if (!status.IsQuorate && 2 * status.Votes > status.ExpectedVotes)

@@ -48,7 +48,7 @@ internal static class Answers
         Health = new HealthCheck(HealthKind.Tcp, "10.0.0.5:80") { Interval = TimeSpan.FromSeconds(9), Resets = 7 },
     };
 
-    public static ClusterStatus Status { get; } = new()
+    public static StatusReply Status { get; } = new()
     {
         AnsweredBy = Node,
         IsQuorate = true,

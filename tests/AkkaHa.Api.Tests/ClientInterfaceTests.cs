@@ -131,7 +131,7 @@ public sealed class ClientInterfaceTests
     public async Task The_health_check_follows_the_status(bool quorate, bool stale, int problems, HealthStatus expected)
     {
         var services = new ServiceCollection().AddLogging().AddSingleton(InProcess(request =>
-            (Protocol.Operator.ClusterStatus)Answers.To(request) with
+            (Protocol.Operator.StatusReply)Answers.To(request) with
             {
                 IsQuorate = quorate,
                 IsStale = stale,

@@ -53,7 +53,7 @@ public sealed class RedactionTests
         {
             ResourceReply reply => reply with { Resources = [reply.Resources[0] with { Definition = guest }] },
             FoundGuestsReport => new FoundGuestsReport([new(Answers.Node, [new FoundGuest("web01", guest)])], []),
-            ClusterStatus status => status with { Problems = [Text] },
+            StatusReply status => status with { Problems = [Text] },
             EventsReply reply => new EventsReply([reply.Events[0] with { Text = Text }]),
             ExplainReply reply when reply.Id == guest.Id => new ExplainReply(guest.Id, Text, "", [Text], []),
             _ => new CommandRefused(Text),

@@ -177,7 +177,7 @@ public sealed class HostShutdownTests
         _time,
         _told.Add).AwaitAsync(kind, isArmed, _stopWithin, _migrations);
 
-    private static ClusterStatus Status() => new()
+    private static StatusReply Status() => new()
     {
         AnsweredBy = _node,
         Resources = [new(_web, "web", "started", "started", _node, ""), new(_ignored, "db", "ignored", "started", _node, "")],

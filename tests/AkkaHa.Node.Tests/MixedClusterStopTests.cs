@@ -58,7 +58,7 @@ public sealed class MixedClusterStopTests : IDisposable
             return Task.FromResult<object>(new CommandAccepted(OwnDisarming));
         }
 
-        var status = new ClusterStatus
+        var status = new StatusReply
         {
             AnsweredBy = _node,
             IsQuorate = true,

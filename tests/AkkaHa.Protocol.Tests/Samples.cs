@@ -590,7 +590,7 @@ internal static class Samples
         new SetAnswer(_peer, 12, null),
         new SetAnswer(_peer, 12, "it is bound"),
         StatusRequest.Instance,
-        new ClusterStatus
+        new StatusReply
         {
             AnsweredBy = _pve1,
             IsStale = true,
@@ -636,7 +636,7 @@ internal static class Samples
         {
             Displaced = [_vm],
         },
-        new ClusterStatus { AnsweredBy = _pve1 },
+        new StatusReply { AnsweredBy = _pve1 },
         .. Commands.Select(c => new Submit(c) { By = "root@pve1" }),
         new CommandAccepted(12),
         new ConfirmOff(_pve1, new BootId("b1")) { By = "root@pve2", IsForced = true },

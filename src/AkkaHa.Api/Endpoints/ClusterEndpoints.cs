@@ -56,10 +56,10 @@ internal static class ClusterEndpoints
 
     private static void MapNodes(RouteGroupBuilder nodes, Gateway gateway, Func<HttpContext, NodeClient> client)
     {
-        nodes.MapGet("", async (HttpContext http) =>
+        nodes.MapGet("", async (HttpContext http, CancellationToken stop) =>
         {
-            var status = await Status(http, gateway).ConfigureAwait(false);
-            return new NodeList(status.AnsweredBy.Value, status.IsStale, StatusAnswers.Nodes(status));
+            var status = await client(http).GetStatusAsync(stop).ConfigureAwait(false);
+            return new NodeList(status.AnsweredBy, status.Stale, status.Nodes);
         }).WithName("listNodes").WithSummary("List all nodes.");
         nodes.MapPut("/{name}/maintenance",
                 (HttpContext http, string name, Client.Maintenance maintenance, CancellationToken stop) =>
@@ -132,7 +132,4 @@ internal static class ClusterEndpoints
                 gateway.Commit(http, new ChangeVoter(VoterChange.Replace, new NodeName(name))))
             .WithName("replaceVoter").WithSummary("Transfer a node's vote to its current state log replica.");
     }
-
-    private static Task<Protocol.Operator.ClusterStatus> Status(HttpContext http, Gateway gateway) =>
-        gateway.Ask(http, StatusRequest.Instance);
 }

@@ -3,9 +3,7 @@ using System.Text.Json.Nodes;
 using AkkaHa.Client;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
-using AkkaHa.Node.Answers;
 using AkkaHa.Node.Embedding;
-using AkkaHa.Protocol.Operator;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Mvc;
@@ -19,10 +17,10 @@ internal static class ResourceEndpoints
     public static void Map(IEndpointRouteBuilder api, Gateway gateway, Func<HttpContext, NodeClient> client)
     {
         var resources = api.MapGroup("/v1/resources").WithTags("resources");
-        resources.MapGet("", async (HttpContext http) =>
+        resources.MapGet("", async (HttpContext http, CancellationToken stop) =>
         {
-            var status = await gateway.Ask(http, StatusRequest.Instance).ConfigureAwait(false);
-            return new ResourceList(status.AnsweredBy.Value, status.IsStale, StatusAnswers.Resources(status));
+            var status = await client(http).GetStatusAsync(stop).ConfigureAwait(false);
+            return new ResourceList(status.AnsweredBy, status.Stale, status.Resources);
         }).WithName("listResources").WithSummary("List all resources. Without quorum, returns the last known list.");
         resources.MapPost("", (HttpContext http, NewResource resource, CancellationToken stop) =>
                 client(http).AddResourceAsync(resource, stop))

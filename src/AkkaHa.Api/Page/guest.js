@@ -20,15 +20,14 @@ export function build(root, id) {
   const force = forceBox();
   root.append(h('p', {}, h('a', { href: '#/' }, '← All guests')), head, force.element, live, rehearsal, about, why, past);
   let known;
-  const getProblems = cached('/v1/problems', 0);
   const [getActivity, getProtection] = [cached('/v1/activity', 0), cached('/v1/protection', 10000)];
 
   return ({ status }) => Promise.all([showGuest(status), showLive(status), showRehearsal(status)]);
 
   async function showLive(status) {
-    const [activity, protection, problems] = await Promise.all([getActivity, getProtection, getProblems].map(load => load(status)));
+    const [activity, protection] = await Promise.all([getActivity(status), getProtection(status)]);
     const guest = status.resources.find(r => r.id === id);
-    const own = problems?.filter(p => guest && [id, guest.node].includes(p.subject)) ?? [];
+    const own = status.findings.filter(p => guest && [id, guest.node].includes(p.subject));
     const remark = guest?.actual !== 'migrating' && !own.some(p => p.subject === id) && guest?.reason;
     showNew(live, [activity?.migrations.find(m => m.id === id), protection?.find(p => p.id === id), own, remark], ([move, forecast]) => [
       own.length > 0 && problemList(own), remark && h('p', { class: 'banner warn' }, remark),

@@ -68,7 +68,7 @@ async function look(changed = false) {
   if (document.hidden) return;
   try {
     const status = await getStatus();
-    document.title = status.resources.some(r => r.actual === 'error') || !status.quorate ? '✕ AkkaHa' : 'AkkaHa';
+    document.title = status.health === 'critical' ? '✕ AkkaHa' : 'AkkaHa';
     showAway(null);
     const current = update;
     await current({ status, changed });

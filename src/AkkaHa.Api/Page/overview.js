@@ -16,15 +16,14 @@ export function build(root) {
   root.append(head, others, nodes);
   const showGuests = guests.build(root);
   const [getActivity, getProtection] = [cached('/v1/activity', 0), cached('/v1/protection', 10000)];
-  const [getProblems, getHistory] = [cached('/v1/problems', 0), cached('/v1/history?limit=1000', 10000)];
+  const getHistory = cached('/v1/history?limit=1000', 10000);
   const getUnmanaged = unmanagedGuests();
   let status, problems, incidents, activity, protection;
 
   return async function update(news) {
-    const found = await getProblems(news.status);
-    const hosts = hostsDown(news.status, found);
+    const hosts = hostsDown(news.status, news.status.findings);
     incidents = hosts.length > 0 ? incidentsOf(hosts, news.status, await getHistory(news.status)) : [];
-    [status, problems] = [news.status, found];
+    [status, problems] = [news.status, news.status.findings];
     if (status.stale) protection = null;
     render();
     [activity, protection] = await Promise.all([getActivity(status), getProtection(status)]);
@@ -51,7 +50,6 @@ export function build(root) {
 }
 
 function headline(status, problems, running) {
-  if (!problems) return h('h1', { class: 'bad' }, 'Problems are unknown: the node did not answer.');
   const online = status.nodes.filter(n => n.condition === 'online').length;
   const found = problems.filter(needsAttention);
   const more = [...found.slice(mostProblems), ...problems.filter(p => !needsAttention(p))];

@@ -340,7 +340,7 @@ internal sealed class CrmActor : TimedActor
         _observer.Observed = Observed.WithoutSettled(committed, PowerRequests.Open(committed));
     }
 
-    private ClusterStatus Status()
+    private StatusReply Status()
     {
         var seen = _observer.Current();
         var status = _status.Of(_log.Committed, _view, _node.Self, seen, _fencing.Progress(), seen.Clock, _voters.Silent);

@@ -18,7 +18,7 @@ namespace AkkaHa.Cluster.Crm;
 /// <param name="concerns">Keeps what the previous CRM has announced.</param>
 /// <param name="rawStatus">The status with all findings, however brief.</param>
 internal sealed class ProblemMonitor(
-    CrmContext crm, CrmLog log, CrmObserver observer, Concerns? concerns, Func<ClusterStatus> rawStatus)
+    CrmContext crm, CrmLog log, CrmObserver observer, Concerns? concerns, Func<StatusReply> rawStatus)
 {
     private ProblemHistory _history = new();
     private TimeSpan _polledAt;
@@ -45,7 +45,7 @@ internal sealed class ProblemMonitor(
         observer.Observed = observer.Observed with { CrashCauses = causes };
     }
 
-    public ClusterStatus Status()
+    public StatusReply Status()
     {
         var status = rawStatus();
         return status.WithFindings(status.Findings.Where(_history.IsListed)) with { Tracked = _history.Tracked };

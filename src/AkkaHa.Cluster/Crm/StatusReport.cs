@@ -28,14 +28,14 @@ internal sealed class StatusReport(
     private ImmutableList<Problem> OwnProblems => concerns?.ProblemsOf(local.Self) ?? [];
 
     /// <summary>Marks the CRM's status as this node's, and adds its concerns: an arbiter has no LRM for them.</summary>
-    public ClusterStatus Relayed(ClusterStatus status)
+    public StatusReply Relayed(StatusReply status)
     {
         var known = ProblemList.FindingsOf(status).ToList();
         var own = OwnProblems.Where(problem => !problem.Kind.IsDebounced && !known.Exists(k => k.Text == problem.Text));
         return status.WithFindings(known.Concat(own)) with { AnsweredBy = local.Self, Hypervisor = hypervisor };
     }
 
-    public ClusterStatus Of(
+    public StatusReply Of(
         ClusterState state, MembershipView view, NodeName? crm, Observations? observed,
         IReadOnlyDictionary<NodeName, FenceProgress> fencing, DateTimeOffset now,
         ImmutableSortedSet<NodeName>? silent = null)
@@ -47,7 +47,7 @@ internal sealed class StatusReport(
             ? state.Resources.Values.Select(r => new CheckedStart(r, [.. StartCheck.InLog(state, r)]))
             : Plan.Check(state, observed, settings().Placement);
         var blockers = verdicts.ToDictionary(verdict => verdict.Guest.Id, verdict => verdict.Blockers);
-        var status = new ClusterStatus
+        var status = new StatusReply
         {
             AnsweredBy = local.Self,
             Votes = votes,

@@ -32,7 +32,7 @@ internal sealed class GatewayActor : ReceiveActor
 {
     private sealed record Formed(IActorRef Asker, BootstrapStatus Bootstrap);
 
-    private sealed record CrmAnswered(IActorRef Asker, ClusterStatus Status);
+    private sealed record CrmAnswered(IActorRef Asker, StatusReply Status);
 
     private sealed record AnswerLocally(IActorRef Asker, string WaitsFor, BootstrapStatus? Bootstrap);
 
@@ -263,7 +263,7 @@ internal sealed class GatewayActor : ReceiveActor
             return;
         }
 
-        _crm.Ask<ClusterStatus>(StatusRequest.Instance, _node.Times.StatusTimeout).PipeTo(
+        _crm.Ask<StatusReply>(StatusRequest.Instance, _node.Times.StatusTimeout).PipeTo(
             Self, Self,
             status => new CrmAnswered(m.Asker, _status.Relayed(status)),
             _ => new AnswerLocally(m.Asker, NoCrm, null));
@@ -293,7 +293,7 @@ internal sealed class GatewayActor : ReceiveActor
                 $"{_node.Self}: {m.WaitsFor}, and its replica of the state log is busy; try again in a moment"));
     }
 
-    private ClusterStatus Stale(ReplicaStatus replica, MembershipView view, LocalGuests local, DateTimeOffset now)
+    private StatusReply Stale(ReplicaStatus replica, MembershipView view, LocalGuests local, DateTimeOffset now)
     {
         var m = local.Request;
         var noFencing = ImmutableDictionary<NodeName, FenceProgress>.Empty;

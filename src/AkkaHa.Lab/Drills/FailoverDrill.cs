@@ -29,7 +29,7 @@ internal sealed class FailoverDrill(LabCluster lab, NodeFault fault, TimeSpan li
         // The status is polled afterwards, because that takes CPU time from the failover that is being timed.
         var vms = await FirstWrites.Watch(lab, before, [victim], injectedAt, Timeout, stop).ConfigureAwait(false);
         var issues = ImmutableList.CreateBuilder<string>();
-        ClusterStatus? after = null;
+        StatusReply? after = null;
         try
         {
             after = await lab.WaitFor(
@@ -70,7 +70,7 @@ internal sealed class FailoverDrill(LabCluster lab, NodeFault fault, TimeSpan li
             Issues = issues.ToImmutable(),
         };
 
-        bool IsVictimOffline(ClusterStatus status) => status.Nodes.Any(n => n.Name == victim && n.Condition == "offline");
+        bool IsVictimOffline(StatusReply status) => status.Nodes.Any(n => n.Name == victim && n.Condition == "offline");
     }
 
     private void CheckTimeline(

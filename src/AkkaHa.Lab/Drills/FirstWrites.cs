@@ -11,7 +11,7 @@ internal static class FirstWrites
 
     /// <summary>Polls the disks of the victims' VMs until another node has written each, or the time is up.</summary>
     public static async Task<ImmutableList<VmRecovery>> Watch(
-        LabCluster lab, ClusterStatus before, IReadOnlyList<NodeName> victims, DateTimeOffset fault, TimeSpan timeout,
+        LabCluster lab, StatusReply before, IReadOnlyList<NodeName> victims, DateTimeOffset fault, TimeSpan timeout,
         CancellationToken stop)
     {
         var vms = before.Resources.Where(vm => vm.Node is { } node && victims.Contains(node))

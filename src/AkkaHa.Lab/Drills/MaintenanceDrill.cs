@@ -19,7 +19,7 @@ internal sealed class MaintenanceDrill(LabCluster lab)
         var date = lab.Time.GetUtcNow();
         var began = lab.Time.GetTimestamp();
         var issues = ImmutableList.CreateBuilder<string>();
-        ClusterStatus? empty = null;
+        StatusReply? empty = null;
         await lab.SubmitUntilCommitted(node, new SetMaintenance(node, true), stop).ConfigureAwait(false);
         progress($"{node} is in maintenance");
         try

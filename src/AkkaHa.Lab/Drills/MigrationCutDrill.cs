@@ -30,7 +30,7 @@ internal sealed class MigrationCutDrill(LabCluster lab)
         progress($"{moved.Id} moves from {moved.Node} to {target} ({state}); cutting the CRM's node {crm}");
         var injectedAt = lab.Time.GetUtcNow();
         await lab.Machine(crm).PowerOffAsync(stop).ConfigureAwait(false);
-        ClusterStatus? after = null;
+        StatusReply? after = null;
         try
         {
             after = await lab.WaitFor(

@@ -127,7 +127,7 @@ internal sealed class MigrationSoak(LabCluster lab, int rounds)
     /// <summary>
     /// Waits until the VM runs on the target. Retries a migration that HA aborted, as it may on an overloaded host.
     /// </summary>
-    private async Task<(ClusterStatus Status, int Attempts)> WaitForArrival(
+    private async Task<(StatusReply Status, int Attempts)> WaitForArrival(
         ResourceId vm, NodeName source, NodeName target, CancellationToken stop)
     {
         for (var attempt = 1; ; attempt++)
@@ -145,14 +145,14 @@ internal sealed class MigrationSoak(LabCluster lab, int rounds)
             await lab.SubmitUntilCommitted(healthy.CrmNode!.Value, move, stop).ConfigureAwait(false);
         }
 
-        bool HasArrivedOrAborted(ClusterStatus status) =>
+        bool HasArrivedOrAborted(StatusReply status) =>
             status.Resources.Any(r => r.Id == vm && r.Actual == "started" && (r.Node == target || r.Reason.Length > 0));
     }
 
-    private Task<ClusterStatus> WaitUntilHealthy(string what, CancellationToken stop) =>
+    private Task<StatusReply> WaitUntilHealthy(string what, CancellationToken stop) =>
         lab.WaitFor(IsHealthy, lab.Plan.Hosts, Timeout, what, stop);
 
-    private bool IsHealthy(ClusterStatus status) =>
+    private bool IsHealthy(StatusReply status) =>
         lab.AllRun(status)
         && status.CrmNode is not null
         && status.Nodes.Count(n => n.Condition == "online") == lab.Plan.Nodes.Count();

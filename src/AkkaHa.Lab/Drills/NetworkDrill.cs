@@ -75,8 +75,8 @@ internal sealed class NetworkDrill(LabCluster lab, NetworkFault fault, TimeSpan 
         };
     }
 
-    private async Task<ClusterStatus?> Expect(
-        ImmutableList<string>.Builder issues, Func<ClusterStatus, bool> wanted, ImmutableList<NodeName> nodes,
+    private async Task<StatusReply?> Expect(
+        ImmutableList<string>.Builder issues, Func<StatusReply, bool> wanted, ImmutableList<NodeName> nodes,
         string what, CancellationToken stop)
     {
         try

@@ -16,7 +16,7 @@ internal sealed record SecondFault(
     string Method,
     int MinNodes,
     Func<LabMachine, CancellationToken, Task> First,
-    Func<ClusterStatus, NodeName, IReadOnlySet<ResourceId>, bool> IsDue,
+    Func<StatusReply, NodeName, IReadOnlySet<ResourceId>, bool> IsDue,
     Func<LabCluster, NodeName, NodeName, CancellationToken, Task> Second)
 {
     /// <summary>The CRM's node fails during the recovery of another node's VMs.</summary>

@@ -23,7 +23,7 @@ internal sealed class SecondFaultDrill(LabCluster lab, SecondFault fault)
         var date = lab.Time.GetUtcNow();
         var issues = ImmutableList.CreateBuilder<string>();
         await fault.First(lab.Machine(victim), stop).ConfigureAwait(false);
-        ClusterStatus? after = null;
+        StatusReply? after = null;
         try
         {
             await lab.WaitFor(

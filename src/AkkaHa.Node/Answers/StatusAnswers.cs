@@ -1,4 +1,6 @@
 using AkkaHa.Client;
+using AkkaHa.Core.Model.Problems;
+using static AkkaHa.Core.Model.EnumWords;
 using Operators = AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Node.Answers;
@@ -6,25 +8,34 @@ namespace AkkaHa.Node.Answers;
 /// <summary>Converts a node's replies to the API's records.</summary>
 internal static class StatusAnswers
 {
-    public static ClusterStatus Of(Operators.ClusterStatus s) => new(
-        s.AnsweredBy.Value, s.IsStale, s.IsQuorate, s.Votes, s.ExpectedVotes, s.CrmNode?.Value, s.Epoch.ToString(),
-        s.CommittedIndex, s.WaitsFor, s.Hypervisor,
-        Nodes(s), Resources(s), s.Problems, [.. s.Incidents.Select(i => new Incident(i.Index, i.Subject, i.Text))])
+    /// <summary>The one JSON form of the status: for the API, the web page and the commands' <c>--json</c>.</summary>
+    public static ClusterStatus Of(Operators.StatusReply s)
     {
-        ShutdownPolicy = (ShutdownPolicy?)s.ShutdownPolicy,
-    };
+        var problems = Operators.ProblemList.Of(s);
+        return new(
+            s.AnsweredBy.Value, s.IsStale, s.IsQuorate, s.Votes, s.ExpectedVotes, s.CrmNode?.Value, s.Epoch.ToString(),
+            s.CommittedIndex, s.WaitsFor, s.Hypervisor, s.Nodes.ConvertAll(Of), s.Resources.ConvertAll(Of), s.Problems,
+            s.Incidents.ConvertAll(i => new Incident(i.Index, i.Subject, i.Text)))
+        {
+            ShutdownPolicy = (ShutdownPolicy?)s.ShutdownPolicy,
+            Health = Operators.ProblemList.Worst(problems) is > Severity.Info and var worst ? worst.Word() : "ok",
+            Findings = problems.ConvertAll(Of),
+        };
+    }
 
-    public static IReadOnlyList<ClusterProblem> Problems(Operators.ClusterStatus s) =>
-        Operators.ProblemList.Of(s).ConvertAll(p => new ClusterProblem(
-            p.Kind.Name, Core.Model.EnumWords.Word(p.Kind.Severity), Core.Model.EnumWords.Word(p.Kind.Scope), p.Subject,
-            p.Node?.Value, p.Since, p.Text, p.Remedy is { } r ? $"{r.Command}  # {r.Why}" : "", p.MutedUntil));
+    private static ClusterProblem Of(Problem p) => new(
+        p.Kind.Name, p.Kind.Severity.Word(), p.Kind.Scope.Word(), p.Subject, p.Node?.Value, p.Since, p.Text,
+        p.Remedy is { } r ? $"{r.Command}  # {r.Why}" : "", p.MutedUntil);
 
-    public static IReadOnlyList<NodeStatus> Nodes(Operators.ClusterStatus s) =>
-        [.. s.Nodes.Select(n =>
-            new NodeStatus(n.Name.Value, n.Condition, n.Boot, n.IsMember, n.IsReachable, n.Fence, n.IsCrm, n.Reason))];
+    private static NodeStatus Of(Operators.NodeStatus n) =>
+        new(n.Name.Value, n.Condition, n.Boot, n.IsMember, n.IsReachable, n.Fence, n.IsCrm, n.Reason);
 
-    public static IReadOnlyList<ResourceStatus> Resources(Operators.ClusterStatus s) =>
-        [.. s.Resources.Select(r => new ResourceStatus(r.Id.ToString(), r.Name, r.Requested, r.ShownState, r.Node?.Value, r.Reason))];
+    private static ResourceStatus Of(Operators.ResourceStatus r) =>
+        new(r.Id.ToString(), r.Name, r.Requested, r.ShownState, r.Node?.Value, r.Reason)
+        {
+            Blockers = r.Blockers.ConvertAll(
+                b => new Blocker(b.Kind, b.Host?.Value, b.Probe, b.Deadline, b.Text, b.Remedy)),
+        };
 
     public static StorageReport Of(Operators.StorageStatusReport r) => new(
         r.AnsweredBy.Value,

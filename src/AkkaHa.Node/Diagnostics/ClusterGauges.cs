@@ -8,13 +8,13 @@ using AkkaHa.Protocol.Operator;
 namespace AkkaHa.Node.Diagnostics;
 
 /// <summary>The data that the gauges read.</summary>
-internal sealed record ClusterSample(ClusterStatus Status, StorageStatusReport Storages)
+internal sealed record ClusterSample(StatusReply Status, StorageStatusReport Storages)
 {
     public IReadOnlyList<Client.GuestRehearsal> Rehearsals { get; init; } = [];
 
     public static async Task<ClusterSample> TakeAsync(NodeRequests node, CancellationToken stop)
     {
-        var status = node.AskAsync(() => StatusRequest.Instance, (ClusterStatus reply) => reply, stop);
+        var status = node.AskAsync(() => StatusRequest.Instance, (StatusReply reply) => reply, stop);
         var storages = node.AskAsync(() => StorageStatusRequest.Instance, (StorageStatusReport reply) => reply, stop);
         await Task.WhenAll(status, storages).ConfigureAwait(false);
         return new(status.Result, storages.Result)
@@ -62,7 +62,7 @@ internal static class ClusterGauges
         OfCluster("akkaha_daemon_memory_bytes", "Resident memory of this daemon.", _ => Environment.WorkingSet),
     ];
 
-    private static ClusterGauge OfCluster(string name, string help, Func<ClusterStatus, long> read) =>
+    private static ClusterGauge OfCluster(string name, string help, Func<StatusReply, long> read) =>
         new(name, help, sample => [Tagged(read(sample.Status))]);
 
     private static ClusterGauge OfNodes(string name, string help, Func<NodeStatus, bool> read) =>
@@ -93,7 +93,7 @@ internal static class ClusterGauges
         ("outdated", guest.Outdated ? "true" : "false"),
         ("lower_bound", guest.FenceSeconds is null || guest.BootSeconds is null ? "true" : "false"));
 
-    private static IEnumerable<Measurement<long>> Problems(ClusterStatus status) =>
+    private static IEnumerable<Measurement<long>> Problems(StatusReply status) =>
         ProblemList.Of(status).DistinctBy(problem => problem.Key).Select(problem => Tagged(
             1,
             ("kind", problem.Kind.Name),
@@ -101,7 +101,7 @@ internal static class ClusterGauges
             ("subject", problem.Subject),
             ("muted", problem.MutedUntil is null ? "false" : "true")));
 
-    private static IEnumerable<Measurement<long>> Running(ClusterStatus status)
+    private static IEnumerable<Measurement<long>> Running(StatusReply status)
     {
         var halted = ProblemList.Of(status)
             .Where(p => p.Kind is { Scope: ProblemScope.Guest, Severity: Severity.Critical })

@@ -26,8 +26,8 @@ internal sealed class NodeDiagnostics(
         var journal = ServiceUnit.OwnName() is { } unit ? report.JournalAsync(unit) : Task.FromResult<string[]>([]);
         await report.AddVersionsAndSettingsAsync().ConfigureAwait(false);
         report.Add("clock", [$"{time.GetUtcNow():O}"]);
-        report.Add("status", Lines<ClusterStatus>(await status.ConfigureAwait(false), StatusLines));
-        report.Add("problems", Lines<ClusterStatus>(await status.ConfigureAwait(false), ProblemLines));
+        report.Add("status", Lines<StatusReply>(await status.ConfigureAwait(false), StatusLines));
+        report.Add("problems", Lines<StatusReply>(await status.ConfigureAwait(false), ProblemLines));
         report.Add(
             "events", Lines<EventsReply>(await events.ConfigureAwait(false), reply => reply.Events.Select(Line)));
         report.Add("log", await journal.ConfigureAwait(false) is [_, ..] lines ? lines : gateway.RecentLog.Lines);
@@ -37,7 +37,7 @@ internal sealed class NodeDiagnostics(
     private static IEnumerable<string> Lines<T>(object reply, Func<T, IEnumerable<string>> lines) =>
         reply is T expected ? lines(expected) : [$"(not available: {(reply as CommandRefused)?.Reason})"];
 
-    private static IEnumerable<string> StatusLines(ClusterStatus status) =>
+    private static IEnumerable<string> StatusLines(StatusReply status) =>
     [
         FormattableString.Invariant($"{status.Votes} of {status.ExpectedVotes} votes, entry {status.CommittedIndex}, ")
             + (status.IsStale ? $"stale: {status.WaitsFor}" : $"CRM on {status.CrmNode} in epoch {status.Epoch}"),
@@ -48,7 +48,7 @@ internal sealed class NodeDiagnostics(
         .. status.Incidents.Select(i => $"incident {i.Subject}: {i.Text}"),
     ];
 
-    private static IEnumerable<string> ProblemLines(ClusterStatus status) =>
+    private static IEnumerable<string> ProblemLines(StatusReply status) =>
         ProblemList.Of(status).Select(problem => $"{problem.Kind.Name} {problem.Subject}: {problem.Text}");
 
     private static string Line(EventRecord e) =>

@@ -139,7 +139,7 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
         node.AskAsync(() => new ProtectionQuery(), LoadAnswers.Of, stop);
 
     public Task<IReadOnlyList<ClusterProblem>> GetProblemsAsync(CancellationToken stop) =>
-        node.AskAsync(() => StatusRequest.Instance, StatusAnswers.Problems, stop);
+        node.AskAsync(() => StatusRequest.Instance, reply => StatusAnswers.Of(reply).Findings, stop);
 
     public Task<Committed> MuteProblemAsync(ProblemMute mute, CancellationToken stop) =>
         SubmitAsync(() => new MuteProblems(mute.Kind, mute.Subject ?? "", TimeSpan.FromSeconds(mute.Seconds)), stop);

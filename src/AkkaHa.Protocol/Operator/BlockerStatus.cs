@@ -4,12 +4,6 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Protocol.Operator;
 
 /// <summary>A <see cref="StartBlocker"/> in the status. Kinds are text, so that later versions can add some.</summary>
-/// <param name="Kind">The <see cref="BlockerKind"/>, such as <c>fence-pending</c>.</param>
-/// <param name="Host">The host that it concerns, if any.</param>
-/// <param name="Probe">The <see cref="BlockerProbe"/> that can clear it.</param>
-/// <param name="Deadline">When the start stops waiting for it; null without a deadline.</param>
-/// <param name="Text">What the guest waits for.</param>
-/// <param name="Remedy">What an operator can do; empty if the cluster clears it automatically.</param>
 internal sealed record BlockerStatus(
     string Kind, NodeName? Host, string Probe, DateTimeOffset? Deadline, string Text, string Remedy)
 {

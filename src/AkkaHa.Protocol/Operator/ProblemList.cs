@@ -15,7 +15,7 @@ internal sealed record AnnouncedProblems(ImmutableList<TrackedProblem> Problems)
 internal static class ProblemList
 {
     /// <summary>All problems, with causes before their effects: the cluster, then nodes, then guests.</summary>
-    public static ImmutableList<Problem> Of(ClusterStatus status)
+    public static ImmutableList<Problem> Of(StatusReply status)
     {
         var isShuttingDown = status.Findings.Exists(problem => problem.Kind == ProblemKinds.ClusterShutdown);
         var since = status.Tracked.ToLookup(problem => problem.Key, problem => (DateTimeOffset?)problem.Since);
@@ -30,17 +30,21 @@ internal static class ProblemList
         ];
     }
 
-    public static IEnumerable<Problem> FindingsOf(ClusterStatus status) =>
+    /// <summary>The cluster's health: the severity of its worst problem that is not muted.</summary>
+    public static Severity Worst(IEnumerable<Problem> problems) =>
+        problems.Where(p => p.NeedsAttention).Max(p => (Severity?)p.Kind.Severity) ?? Severity.Info;
+
+    public static IEnumerable<Problem> FindingsOf(StatusReply status) =>
         status.Findings.IsEmpty ? status.Problems.Select(Problem.Untyped) : status.Findings;
 
     /// <summary>Sets the findings, and their texts for the clients that read those.</summary>
-    public static ClusterStatus WithFindings(this ClusterStatus status, IEnumerable<Problem> findings)
+    public static StatusReply WithFindings(this StatusReply status, IEnumerable<Problem> findings)
     {
         ImmutableList<Problem> all = [.. findings];
         var urgent = all.Where(problem => problem.NeedsAttention && MutedUntil(status, problem) is null);
         return status with { Findings = all, Problems = [.. urgent.Select(problem => problem.Text).Distinct()] };
     }
 
-    private static DateTimeOffset? MutedUntil(ClusterStatus status, Problem problem) =>
+    private static DateTimeOffset? MutedUntil(StatusReply status, Problem problem) =>
         status.Mutes.Where(mute => mute.Covers(problem.Key)).Max(mute => (DateTimeOffset?)mute.Until);
 }

@@ -7,7 +7,7 @@ namespace AkkaHa.Protocol.Operator;
 /// <summary>The problems that follow from the states in a status. Derived, so they add nothing to its size.</summary>
 internal static class StateProblems
 {
-    public static IEnumerable<Problem> Of(ClusterStatus status)
+    public static IEnumerable<Problem> Of(StatusReply status)
     {
         if (!status.IsQuorate)
         {
@@ -25,7 +25,7 @@ internal static class StateProblems
             yield return problem;
     }
 
-    private static Problem? OfNode(NodeStatus node, ClusterStatus status)
+    private static Problem? OfNode(NodeStatus node, StatusReply status)
     {
         if (status.Findings.Exists(p => p.Kind == ProblemKinds.DaemonStopped && p.Subject == node.Name.Value))
             return null;
@@ -52,7 +52,7 @@ internal static class StateProblems
         };
     }
 
-    private static Remedy? RemedyOf(NodeStatus node, ClusterStatus status)
+    private static Remedy? RemedyOf(NodeStatus node, StatusReply status)
     {
         if (node.Facts.HasFlag(NodeFacts.NeedsConfirmation))
             return new(
@@ -73,7 +73,7 @@ internal static class StateProblems
     }
 
     // An arbiter has no key of the authority, and so cannot invite.
-    private static string Join(NodeStatus node, ClusterStatus status)
+    private static string Join(NodeStatus node, StatusReply status)
     {
         var hosts = status.Nodes.Where(n => n is { IsReachable: true, Condition: not "arbiter" }).Select(n => n.Name);
         var inviter = hosts.OrderBy(name => name != status.AnsweredBy).FirstOrDefault(status.AnsweredBy);

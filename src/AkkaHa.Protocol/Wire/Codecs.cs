@@ -120,7 +120,7 @@ internal static class Codecs
         Codec.Of<SetAnswer, SetAnswerPb>("down.answer", m => m.ToWire(), SetAnswerPb.Parser, w => w.FromWire()),
         Codec.Of<StatusRequest, StatusRequestPb>(
             "op.status?", _ => new StatusRequestPb(), StatusRequestPb.Parser, _ => StatusRequest.Instance),
-        Codec.Of<ClusterStatus, ClusterStatusPb>("op.status", m => m.ToWire(), ClusterStatusPb.Parser, w => w.FromWire()),
+        Codec.Of<StatusReply, ClusterStatusPb>("op.status", m => m.ToWire(), ClusterStatusPb.Parser, w => w.FromWire()),
         Codec.Of<Submit, SubmitPb>(
             "op.submit",
             m => new()

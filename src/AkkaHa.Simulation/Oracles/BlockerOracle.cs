@@ -18,7 +18,7 @@ internal sealed class BlockerOracle(OracleBoard board, SimulatedWorld world)
 
     private sealed record Wait(ResourceRecord Record, Epoch Epoch, TimeSpan Since);
 
-    public void Shown(ClusterStatus status)
+    public void Shown(StatusReply status)
     {
         board.Checked();
         var before = _waits;
@@ -43,7 +43,7 @@ internal sealed class BlockerOracle(OracleBoard board, SimulatedWorld world)
         guest.Blockers.Exists(b => b.Text.Length > 0 && guest.Reason.Contains(b.Text, StringComparison.Ordinal));
 
     // A member that holds the guest is carrying out an order, which has a timeout of its own.
-    private bool IsWaiting(ResourceStatus guest, ClusterStatus status)
+    private bool IsWaiting(ResourceStatus guest, StatusReply status)
     {
         var isInProgress = guest.Actual is not ("recovery" or "fence" or "frozen" or "error")
             && status.Nodes.Exists(node => node.Name == guest.Node && node.IsMember);

@@ -29,7 +29,7 @@ internal sealed class ProblemOracle(OracleBoard board, SimulatedWorld world)
     private (Epoch Epoch, TimeSpan Since) _crm;
     private TimeSpan _nextPoll;
 
-    public static Problem? LeftAfterHealing(ClusterStatus status)
+    public static Problem? LeftAfterHealing(StatusReply status)
     {
         var problems = ProblemList.Of(status);
         // A distrusted device also fails its tests until an operator confirms the repair.
@@ -47,7 +47,7 @@ internal sealed class ProblemOracle(OracleBoard board, SimulatedWorld world)
             .Except(Writers()).ToDictionary(id => id, id => _haltedSince.GetValueOrDefault(id, world.Elapsed));
     }
 
-    public void Shown(ClusterStatus status)
+    public void Shown(StatusReply status)
     {
         // A stale status is itself listed as a problem.
         if (status.IsStale)

@@ -12,7 +12,7 @@ namespace AkkaHa.Simulation.Runs;
 /// <summary>An operator who requests the status and submits commands through any node's gateway.</summary>
 internal sealed class OperatorClient(SimulatedWorld world)
 {
-    private readonly Dictionary<NodeName, (long Question, ClusterStatus? Status)> _statuses = [];
+    private readonly Dictionary<NodeName, (long Question, StatusReply? Status)> _statuses = [];
     private long _questions;
     private readonly SortedSet<ResourceId> _guests = [];
 
@@ -32,7 +32,7 @@ internal sealed class OperatorClient(SimulatedWorld world)
     };
 
     /// <summary>Returns the node's latest status, and requests a new one.</summary>
-    public ClusterStatus? Status(NodeName node)
+    public StatusReply? Status(NodeName node)
     {
         var question = ++_questions;
         AskStatus(node, status =>
@@ -45,7 +45,7 @@ internal sealed class OperatorClient(SimulatedWorld world)
     }
 
     /// <summary>Requests the status. Only an answer from an acting CRM is passed on.</summary>
-    public void Ask(NodeName node, Action<ClusterStatus> onStatus) => AskStatus(node, status =>
+    public void Ask(NodeName node, Action<StatusReply> onStatus) => AskStatus(node, status =>
     {
         if (!status.IsStale)
             onStatus(status);
@@ -116,10 +116,10 @@ internal sealed class OperatorClient(SimulatedWorld world)
             }
         });
 
-    private void AskStatus(NodeName node, Action<ClusterStatus> onStatus) =>
+    private void AskStatus(NodeName node, Action<StatusReply> onStatus) =>
         world.Machine(node).Daemon?.Ask(StatusRequest.Instance, reply =>
         {
-            if (reply is not ClusterStatus status)
+            if (reply is not StatusReply status)
                 return;
             world.Oracles.Blockers.Shown(status);
             world.Oracles.Problems.Shown(status);

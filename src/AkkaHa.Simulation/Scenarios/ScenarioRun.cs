@@ -29,7 +29,7 @@ public sealed partial class ScenarioRun
     private readonly FencedNodes _fenced;
     private readonly List<string> _differences = [];
     private ClusterState _state = ClusterState.Empty;
-    private ClusterStatus? _status;
+    private StatusReply? _status;
 
     private ScenarioRun(Scenario scenario, long seed, Action<string>? sink, string? actorLogLevel)
     {

@@ -46,17 +46,18 @@ public sealed class EndpointTests
     }
 
     [Fact]
-    public async Task The_status_has_the_same_fields_as_the_status_command()
+    public async Task The_status_has_the_blockers_the_problems_and_the_health()
     {
+        var blocker = new BlockerStatus("fence-pending", Answers.Node, "none", null, "pve1 is not fenced", "");
+        var waiting = Answers.Status.Resources[0] with { Actual = "fence", Blockers = [blocker] };
         await using var api = await ServedApi.Start();
-        var status = JsonNode.Parse(await api.Http.GetStringAsync("/v1/status"))!.AsObject();
-        Assert.Equal(
-            ["answeredBy", "stale", "quorate", "votes", "expectedVotes", "crmNode", "epoch", "committedIndex", "waitsFor", "hypervisor", "nodes", "resources", "problems", "incidents", "shutdownPolicy"],
-            status.Select(f => f.Key));
-        Assert.Equal("migrate", (string?)status["shutdownPolicy"]);
-        Assert.Equal(["name", "condition", "boot", "member", "reachable", "fence", "crm", "reason"], status["nodes"]![0]!.AsObject().Select(f => f.Key));
-        Assert.Equal(["id", "name", "requested", "actual", "node", "reason"], status["resources"]![0]!.AsObject().Select(f => f.Key));
-        Assert.Equal(Answers.Definition.Name, (string?)status["resources"]![0]!["name"]);
+        api.Answer = _ => Answers.Status with { Resources = [waiting] };
+
+        var status = JsonNode.Parse(await api.Http.GetStringAsync("/v1/status"))!;
+
+        Assert.Equal("fence-pending", (string?)status["resources"]![0]!["blockers"]![0]!["kind"]);
+        Assert.Equal("guest-down", (string?)status["findings"]![0]!["kind"]);
+        Assert.Equal("critical", (string?)status["health"]);
     }
 
     [Fact]

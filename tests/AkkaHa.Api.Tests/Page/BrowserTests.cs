@@ -200,7 +200,7 @@ public sealed class BrowserTests
         var (node, percent) = (Answers.Node, 42);
         api.Answer = message => Answers.To(message) switch
         {
-            ClusterStatus status => status with
+            StatusReply status => status with
             {
                 Problems = [],
                 Resources = [.. ids.Select(id => new ResourceStatus(id, "web", "started", "started", node, ""))],

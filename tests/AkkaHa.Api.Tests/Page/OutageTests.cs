@@ -164,7 +164,7 @@ public sealed class OutageTests
         Assert.StartsWith("pve1 failed", await browser.Page.InnerTextAsync(".failover figcaption"), StringComparison.Ordinal);
     }
 
-    private static ClusterStatus Healthy => Cluster(Up(3), _ => ("started", Pve3)) with { Votes = 3 };
+    private static StatusReply Healthy => Cluster(Up(3), _ => ("started", Pve3)) with { Votes = 3 };
 
     private static NodeStatus Up(int number) => new(new($"pve{number}"), "online", $"b{number}", "", true, true, "", number == 1);
 
@@ -172,7 +172,7 @@ public sealed class OutageTests
         new(Pve3, condition, "b3", "it has left the cluster", false, false, fence, false) { Facts = facts | NodeFacts.Known };
 
     /// <summary>Three nodes with 20 guests each. Those from 140 on belong to the third.</summary>
-    private static ClusterStatus Cluster(NodeStatus third, Func<int, (string State, NodeName? Node)> ofThird)
+    private static StatusReply Cluster(NodeStatus third, Func<int, (string State, NodeName? Node)> ofThird)
     {
         string[] roles = ["web", "app", "db", "mail", "dns"];
         var guests =

@@ -36,7 +36,7 @@ public sealed class PowerOffDrillTests
     public void The_cluster_learns_of_the_cut_only_by_missing_the_node(bool isCrm)
     {
         var cluster = new ScriptedCluster();
-        var crm = cluster.Ask<ClusterStatus>(StatusRequest.Instance).CrmNode;
+        var crm = cluster.Ask<StatusReply>(StatusRequest.Instance).CrmNode;
         var target = cluster.Hosts.First(host => host.Name == crm == isCrm);
 
         cluster.Commit(new BeginDrill(DrillKind.PowerOff, target.Name));

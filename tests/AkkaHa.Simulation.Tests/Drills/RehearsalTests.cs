@@ -26,7 +26,7 @@ public sealed class RehearsalTests
     private FailoverTarget Forecast => Lab.Ask<ProtectionReply>(new ProtectionQuery()).Guests.Single();
 
     private IEnumerable<ProblemKind> Problems =>
-        ProblemList.Of(Lab.Ask<ClusterStatus>(StatusRequest.Instance)).Select(problem => problem.Kind);
+        ProblemList.Of(Lab.Ask<StatusReply>(StatusRequest.Instance)).Select(problem => problem.Kind);
 
     private List<RehearsalJob> Jobs => [.. Lab.Hosts.Where(host => host.IsOn).SelectMany(host => host.Rehearsals.Jobs)];
 

@@ -30,7 +30,7 @@ public sealed class AutoProtectionTests
         Cluster.Run(15);
         Assert.Equal(ActualState.Started, Assert.Single(Cluster.State.Resources.Values).Actual);
         Assert.Same(process, host.Guests[id]);
-        var problem = Assert.Single(ProblemList.Of(Cluster.Ask<ClusterStatus>(StatusRequest.Instance)));
+        var problem = Assert.Single(ProblemList.Of(Cluster.Ask<StatusReply>(StatusRequest.Instance)));
         Assert.Equal("local on n2 cannot be protected. Its disk is local.", problem.Text);
 
         // Its tombstone goes when it stops.

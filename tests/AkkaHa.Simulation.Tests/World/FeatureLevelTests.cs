@@ -53,7 +53,7 @@ public sealed class FeatureLevelTests
     }
 
     private static IEnumerable<string> HoldingBack(ScriptedCluster lab) =>
-        from problem in ProblemList.Of(lab.Ask<ClusterStatus>(StatusRequest.Instance))
+        from problem in ProblemList.Of(lab.Ask<StatusReply>(StatusRequest.Instance))
         where problem.Kind == ProblemKinds.UpgradePending
         select problem.Subject;
 }

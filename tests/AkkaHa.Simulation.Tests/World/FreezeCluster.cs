@@ -102,7 +102,7 @@ internal sealed class FreezeCluster
         return reply;
     }
 
-    public ClusterStatus Status(Machine machine) => Assert.IsType<ClusterStatus>(Ask(machine, StatusRequest.Instance));
+    public StatusReply Status(Machine machine) => Assert.IsType<StatusReply>(Ask(machine, StatusRequest.Instance));
 
     /// <summary>The simulated seconds until the guest of <see cref="Home"/> runs elsewhere.</summary>
     public double Failover()

@@ -48,12 +48,12 @@ public sealed class PartialFailureTests
     {
         Inject(FaultKind.GuestsPaused, 150, Home);
         Run(60);
-        var before = Ask<ClusterStatus>(StatusRequest.Instance);
+        var before = Ask<StatusReply>(StatusRequest.Instance);
 
         Inject(FaultKind.DaemonRestart, 5, before.CrmNode!.Value);
         Run(80);
 
-        var after = Ask<ClusterStatus>(StatusRequest.Instance);
+        var after = Ask<StatusReply>(StatusRequest.Instance);
         Assert.NotEqual(before.Epoch, after.Epoch);
         Assert.Equal(Assert.Single(ProblemList.Of(before)), Assert.Single(ProblemList.Of(after)));
         Assert.Empty(World.RunningOn(OneGuestCluster.Vm));
@@ -87,7 +87,7 @@ public sealed class PartialFailureTests
     [SimulatedFact]
     public void The_status_shows_a_pause_while_the_hypervisor_is_unresponsive()
     {
-        string Reason() => Assert.Single(Ask<ClusterStatus>(StatusRequest.Instance).Resources).Reason;
+        string Reason() => Assert.Single(Ask<StatusReply>(StatusRequest.Instance).Resources).Reason;
         Inject(FaultKind.GuestsPaused, 90, Home);
         Run(50);
 
@@ -112,7 +112,7 @@ public sealed class PartialFailureTests
 
         Run(60);
         Assert.Empty(Alerts);
-        Assert.Empty(Ask<ClusterStatus>(StatusRequest.Instance).Problems);
+        Assert.Empty(Ask<StatusReply>(StatusRequest.Instance).Problems);
         Run(20);
         Assert.Equal([EventKinds.Problem], GuestAlerts);
     }
@@ -120,10 +120,10 @@ public sealed class PartialFailureTests
     [SimulatedFact]
     public void The_oracle_notices_a_status_that_hides_a_paused_guest()
     {
-        var well = Ask<ClusterStatus>(StatusRequest.Instance);
+        var well = Ask<StatusReply>(StatusRequest.Instance);
         Inject(FaultKind.GuestsPaused, 150, Home);
         Run(65);
-        World.Oracles.Problems.Shown(Ask<ClusterStatus>(StatusRequest.Instance));
+        World.Oracles.Problems.Shown(Ask<StatusReply>(StatusRequest.Instance));
         Assert.Null(World.Oracles.Violation);
 
         using (ViolationWatch.Expect())
@@ -282,7 +282,7 @@ public sealed class PartialFailureTests
         Assert.True(World.RunFor(TimeSpan.FromSeconds(seconds)), $"{World.Oracles.Violation}");
 
     private List<string> Problems() =>
-        [.. ProblemList.Of(Ask<ClusterStatus>(StatusRequest.Instance)).Select(problem => problem.Kind.Name)];
+        [.. ProblemList.Of(Ask<StatusReply>(StatusRequest.Instance)).Select(problem => problem.Kind.Name)];
 
     private FailoverTarget Protection() => Assert.Single(Ask<ProtectionReply>(new ProtectionQuery()).Guests);
 

@@ -41,7 +41,7 @@ internal sealed class ScriptedCluster
 
     public IEnumerable<string> Alerts => World.Oracles.Availability.Alerts.Select(alert => alert.Kind);
 
-    public List<Problem> Problems => [.. ProblemList.Of(Ask<ClusterStatus>(StatusRequest.Instance))];
+    public List<Problem> Problems => [.. ProblemList.Of(Ask<StatusReply>(StatusRequest.Instance))];
 
     public List<int> Running =>
         [.. Hosts.SelectMany(host => host.Guests.Values).Where(guest => guest.CanWrite)

@@ -90,7 +90,7 @@ public sealed class StartAvailabilityTests
         cluster.Home.ExitGuest(cluster.Guest, GuestExitReason.Crashed, "it crashed");
 
         Assert.False(cluster.World.RunUntil(() => cluster.Runs, TimeSpan.FromSeconds(40)));
-        var blocker = Assert.Single(Ask<ClusterStatus>(cluster, StatusRequest.Instance).Resources[0].Blockers);
+        var blocker = Assert.Single(Ask<StatusReply>(cluster, StatusRequest.Instance).Resources[0].Blockers);
         Assert.Equal(("host-may-be-on", cluster.Third, "power"), (blocker.Kind, blocker.Host!.Value, blocker.Probe));
         var explained = Ask<ExplainReply>(cluster, new ExplainRequest(_vm)).Standing;
         Assert.Contains($"{blocker.Text}; {blocker.Remedy}", explained, StringComparison.Ordinal);
@@ -158,9 +158,9 @@ public sealed class StartAvailabilityTests
         return (T)answer!;
     }
 
-    private static ClusterStatus AwaitStatus(OneGuestCluster cluster, Func<ClusterStatus, bool> isExpected, int seconds)
+    private static StatusReply AwaitStatus(OneGuestCluster cluster, Func<StatusReply, bool> isExpected, int seconds)
     {
-        ClusterStatus? status = null;
+        StatusReply? status = null;
         var hasCome = cluster.World.RunUntil(
             () => (status = cluster.Client.Status(cluster.Other)) is { IsStale: false } now && isExpected(now),
             TimeSpan.FromSeconds(seconds));

@@ -208,7 +208,7 @@ public sealed class StoppedDaemonTests
     }
 
     private static IEnumerable<Problem> Problems(OneGuestCluster cluster) =>
-        ProblemList.Of(Assert.IsType<ClusterStatus>(Ask(cluster, StatusRequest.Instance)));
+        ProblemList.Of(Assert.IsType<StatusReply>(Ask(cluster, StatusRequest.Instance)));
 
     private static object? Ask(OneGuestCluster cluster, object request)
     {

@@ -32,7 +32,7 @@ public sealed class TruthfulStatusTests
     [InlineData(-915)]
     public void A_drill_that_changes_the_CRM_reports_its_true_time_and_the_skew_is_a_problem(int skewSeconds)
     {
-        var crm = Cluster.Ask<ClusterStatus>(StatusRequest.Instance).CrmNode!.Value;
+        var crm = Cluster.Ask<StatusReply>(StatusRequest.Instance).CrmNode!.Value;
         Cluster.World.Machine(crm).SetClockSkew(TimeSpan.FromSeconds(skewSeconds));
         Cluster.Run(60);
         Assert.Contains(Cluster.Problems, problem => problem.Kind == ProblemKinds.ClockSkew);

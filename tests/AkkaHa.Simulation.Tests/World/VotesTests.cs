@@ -175,7 +175,7 @@ public sealed class VotesTests(ITestOutputHelper output)
 
     private static NodeName? Crm(SimulatedWorld world) => Status(world, _n1)?.CrmNode;
 
-    private static ClusterStatus? Status(SimulatedWorld world, NodeName node) => Call(world, node, StatusRequest.Instance) as ClusterStatus;
+    private static StatusReply? Status(SimulatedWorld world, NodeName node) => Call(world, node, StatusRequest.Instance) as StatusReply;
 
     private static QuorumStatus Quorum(SimulatedWorld world, NodeName node) =>
         Call(world, node, QuorumRequest.Instance) as QuorumStatus

@@ -102,7 +102,7 @@ internal static class MaintenanceCommands
     /// <summary>
     /// Refuses to replace a reachable node that runs guests, since powering it off would kill them. Null otherwise.
     /// </summary>
-    internal static string? RunningGuestsRefusal(ClusterStatus status, NodeName node)
+    internal static string? RunningGuestsRefusal(StatusReply status, NodeName node)
     {
         var guests = status.Resources
             .Count(r => r.Node == node && r.Actual is "started" or "starting" or "migrating" or "stopping");
@@ -190,7 +190,7 @@ internal static class MaintenanceCommands
             stop).ConfigureAwait(false);
     }
 
-    private static bool IsEmpty(NodeStatus node, ClusterStatus status)
+    private static bool IsEmpty(NodeStatus node, StatusReply status)
     {
         var isDraining = node.Condition == "maintenance" || node.Facts.HasFlag(NodeFacts.IsLeaving);
         return !status.IsStale && (node.Facts == NodeFacts.Unknown

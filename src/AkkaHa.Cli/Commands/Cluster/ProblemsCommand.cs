@@ -44,7 +44,7 @@ internal static class ProblemsCommand
     private static async Task<int> List(OperatorClient client, NodeEndpoint endpoint, bool isJson)
     {
         var status = await client.Ask(endpoint, StatusRequest.Instance).ConfigureAwait(false);
-        var problems = StatusAnswers.Problems(status);
+        var problems = StatusAnswers.Of(status).Findings;
         if (isJson)
         {
             await JsonOption.Write(problems).ConfigureAwait(false);

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using System.CommandLine;
 using System.Globalization;
-using System.Text.Json.Nodes;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
+using AkkaHa.Node.Answers;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
 using Spectre.Console;
@@ -146,7 +146,7 @@ internal static class QuorumCommands
         {
             var status = await client.Ask(endpoint, QuorumRequest.Instance).ConfigureAwait(false);
             if (parsed.GetValue(json))
-                await Console.Out.WriteLineAsync(Json(status)).ConfigureAwait(false);
+                await JsonOption.Write(StatusAnswers.Of(status)).ConfigureAwait(false);
             else
                 Write(AnsiConsole.Console, status);
             return ExitCodes.Ok;
@@ -180,23 +180,4 @@ internal static class QuorumCommands
         // Scripts written for 'pvecm status' look for this line.
         console.WriteLine($"Quorate:          {(status.IsQuorate ? "Yes" : "No")}");
     }
-
-    private static string Json(QuorumStatus status) => new JsonObject
-    {
-        ["answeredBy"] = status.AnsweredBy.Value,
-        ["clusterId"] = status.ClusterId == Guid.Empty ? null : status.ClusterId.ToString(),
-        ["quorate"] = status.IsQuorate,
-        ["votes"] = status.Votes,
-        ["expectedVotes"] = status.Electorate.Voters.Count,
-        ["majority"] = status.Electorate.Majority,
-        ["generation"] = status.Electorate.Version.Generation,
-        ["configurationIndex"] = status.Electorate.Version.Index,
-        ["waitsFor"] = status.WaitsFor,
-        ["resolver"] = status.Resolver,
-        ["ownReplica"] = status.OwnReplica,
-        ["voters"] = new JsonArray([.. status.Voters.Select(v => (JsonNode)new JsonObject
-        {
-            ["name"] = v.Node.Value, ["heard"] = v.IsHeard, ["arbiter"] = v.IsArbiter, ["replica"] = v.Replica,
-        })]),
-    }.ToJsonString(StatusJson.Indented);
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using AkkaHa.Node.Answers;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
 using Spectre.Console;
@@ -13,7 +14,7 @@ internal static class StatusCommand
     public static Command Create()
     {
         var node = new NodeOption();
-        var json = new Option<bool>("--json") { Description = "Print JSON instead of tables." };
+        var json = JsonOption.Create();
         var check = new Option<bool>("--check")
         {
             Description =
@@ -33,7 +34,7 @@ internal static class StatusCommand
             if (parsed.GetValue(check))
                 return await Check(status).ConfigureAwait(false);
             if (parsed.GetValue(json))
-                await Console.Out.WriteLineAsync(StatusJson.Of(status)).ConfigureAwait(false);
+                await JsonOption.Write(StatusAnswers.Of(status)).ConfigureAwait(false);
             else
                 StatusText.Write(Terminal.Page, status);
             return ExitCodes.Ok;
@@ -41,7 +42,7 @@ internal static class StatusCommand
         return command;
     }
 
-    private static async Task<int> Check(ClusterStatus status)
+    private static async Task<int> Check(StatusReply status)
     {
         var verdict = HealthVerdict.Of(status);
         await Console.Out.WriteLineAsync(verdict.Line).ConfigureAwait(false);

@@ -55,7 +55,7 @@ internal sealed class UninstallCommand(OperatorClient client, NodeEndpoint endpo
         return ExitCodes.Ok;
     }
 
-    private static string? Refusal(ClusterStatus status, ImmutableList<ResourceRecord> guests, bool isArmed)
+    private static string? Refusal(StatusReply status, ImmutableList<ResourceRecord> guests, bool isArmed)
     {
         static bool IsBusy(ResourceRecord guest) => guest.Requested != RequestedState.Ignored
             && guest.Actual is not (ActualState.Started or ActualState.Stopped or ActualState.Error);

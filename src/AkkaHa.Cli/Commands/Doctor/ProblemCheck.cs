@@ -33,7 +33,7 @@ internal static class ProblemCheck
         }
     }
 
-    public static IEnumerable<Finding> Findings(ClusterStatus status, Func<ProblemKind, bool> isWanted) =>
+    public static IEnumerable<Finding> Findings(StatusReply status, Func<ProblemKind, bool> isWanted) =>
         from problem in ProblemList.Of(status)
         where isWanted(problem.Kind)
         select ToFinding(problem);

@@ -7,7 +7,7 @@ namespace AkkaHa.Cli.Commands.Guests;
 /// <summary>Resolves guest names for the running command. The cluster is asked only if a name was typed.</summary>
 internal static class GuestNames
 {
-    private static readonly AsyncLocal<Lazy<Task<ClusterStatus>>> _status = new();
+    private static readonly AsyncLocal<Lazy<Task<StatusReply>>> _status = new();
 
     /// <summary>Sets the node that the current command asks.</summary>
     public static void Use(Func<NodeEndpoint> node) => _status.Value = new(async () =>

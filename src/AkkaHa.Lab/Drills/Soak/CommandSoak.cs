@@ -105,7 +105,7 @@ internal sealed class CommandSoak(LabCluster lab, TimeSpan duration, int seed)
         return await CheckCanaries(status, issues, stop).ConfigureAwait(false);
     }
 
-    private async Task<long> CheckCanaries(ClusterStatus status, ImmutableList<string>.Builder issues, CancellationToken stop)
+    private async Task<long> CheckCanaries(StatusReply status, ImmutableList<string>.Builder issues, CancellationToken stop)
     {
         // The writers' names are not checked: a live-migrated guest keeps the name of the node that started it.
         await Task.Delay(PollInterval, lab.Time, stop).ConfigureAwait(false);
@@ -122,8 +122,8 @@ internal sealed class CommandSoak(LabCluster lab, TimeSpan duration, int seed)
         return conflicts;
     }
 
-    private async Task<ClusterStatus> RepairUntil(
-        SoakFaults faults, Func<ClusterStatus, bool> wanted, string what, CancellationToken stop)
+    private async Task<StatusReply> RepairUntil(
+        SoakFaults faults, Func<StatusReply, bool> wanted, string what, CancellationToken stop)
     {
         for (var began = lab.Time.GetTimestamp(); lab.Time.GetElapsedTime(began) < Timeout;)
         {
@@ -137,7 +137,7 @@ internal sealed class CommandSoak(LabCluster lab, TimeSpan duration, int seed)
         return await lab.WaitFor(wanted, lab.Plan.Hosts, PollInterval, what, stop).ConfigureAwait(false);
     }
 
-    private bool IsSettled(ClusterStatus status) =>
+    private bool IsSettled(StatusReply status) =>
         !status.IsStale && status.CrmNode is not null
         && lab.Plan.Hosts.All(host => status.Nodes.Any(n => n.Name == host && IsBack(n)))
         && status.Resources.All(IsStable);

@@ -61,7 +61,7 @@ internal sealed class SoakOperator(LabCluster lab, Chance chance)
     public IEnumerable<string> RuleNames => Enumerable.Range(0, Rules).Select(n => FormattableString.Invariant($"soak{n}"));
 
     /// <summary>Describes the acknowledged commands that are not in effect.</summary>
-    public IEnumerable<string> LostCommands(ClusterStatus status, ResourceReply resources)
+    public IEnumerable<string> LostCommands(StatusReply status, ResourceReply resources)
     {
         foreach (var subject in Acknowledged.Subjects.ToList())
         {

@@ -8,7 +8,7 @@ namespace AkkaHa.Protocol.Wire.Operator;
 /// <summary>The wire form of the cluster status and of events.</summary>
 internal static class OperatorMapping
 {
-    public static ClusterStatusPb ToWire(this ClusterStatus status)
+    public static ClusterStatusPb ToWire(this StatusReply status)
     {
         var wire = new ClusterStatusPb
         {
@@ -58,7 +58,7 @@ internal static class OperatorMapping
         return wire;
     }
 
-    public static ClusterStatus FromWire(this ClusterStatusPb wire) => new()
+    public static StatusReply FromWire(this ClusterStatusPb wire) => new()
     {
         AnsweredBy = ModelMapping.Node(wire.AnsweredBy),
         IsStale = wire.Stale,

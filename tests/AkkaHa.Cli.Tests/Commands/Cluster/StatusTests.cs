@@ -1,6 +1,8 @@
+using AkkaHa.Cli.Commands;
 using AkkaHa.Cli.Commands.Cluster;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
+using AkkaHa.Node.Answers;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
 using Spectre.Console;
@@ -9,7 +11,7 @@ namespace AkkaHa.Cli.Tests.Commands.Cluster;
 
 public sealed class StatusTests
 {
-    private static readonly ClusterStatus _well = new()
+    private static readonly StatusReply _well = new()
     {
         AnsweredBy = new("pve1"),
         IsQuorate = true,
@@ -19,7 +21,7 @@ public sealed class StatusTests
         Resources = [new(ResourceId.Parse("vm:100"), "web", "started", "started", new("pve1"), "")],
     };
 
-    private static readonly ClusterStatus _ill = _well with
+    private static readonly StatusReply _ill = _well with
     {
         Nodes = [Node("pve1", "online"), Node("pve2", "lost") with { IsReachable = false, Reason = "did not answer for 3 s; what it ran waits for a proof that it is off" }],
         Resources =
@@ -47,7 +49,8 @@ public sealed class StatusTests
         var status = _well with { ShutdownPolicy = Core.State.ShutdownPolicy.Conditional };
 
         Assert.Contains("shutdown policy: conditional", Text(status), StringComparison.Ordinal);
-        Assert.Contains("\"shutdownPolicy\": \"conditional\"", StatusJson.Of(status), StringComparison.Ordinal);
+        var json = JsonOption.Text(StatusAnswers.Of(status));
+        Assert.Contains("\"shutdownPolicy\": \"conditional\"", json, StringComparison.Ordinal);
         Assert.DoesNotContain("policy", Text(_well), StringComparison.Ordinal);
     }
 
@@ -208,13 +211,13 @@ public sealed class StatusTests
 
     private static NodeStatus Node(string name, string condition) => new(new(name), condition, "", "", IsMember: true, IsReachable: true, "", IsCrm: false);
 
-    private static (int Code, string Line) Check(ClusterStatus status)
+    private static (int Code, string Line) Check(StatusReply status)
     {
         var verdict = HealthVerdict.Of(status);
         return (verdict.ExitCode, verdict.Line);
     }
 
-    private static string Text(ClusterStatus status)
+    private static string Text(StatusReply status)
     {
         using var written = new StringWriter();
         var console = AnsiConsole.Create(new AnsiConsoleSettings { Ansi = AnsiSupport.No, ColorSystem = ColorSystemSupport.NoColors, Out = new AnsiConsoleOutput(written) });

@@ -6,7 +6,7 @@ using AkkaHa.Core.State;
 namespace AkkaHa.Protocol.Operator;
 
 /// <summary>Asks a node for the cluster status.</summary>
-internal sealed record StatusRequest : IOperatorQuery<ClusterStatus>
+internal sealed record StatusRequest : IOperatorQuery<StatusReply>
 {
     /// <summary>The shared instance.</summary>
     public static StatusRequest Instance { get; } = new();
@@ -75,7 +75,7 @@ internal sealed record ResourceStatus(
 }
 
 /// <summary>The cluster status, as seen by one node.</summary>
-internal sealed record ClusterStatus
+internal sealed record StatusReply
 {
     /// <summary>The node that answers.</summary>
     public required NodeName AnsweredBy { get; init; }
