@@ -16,8 +16,8 @@ using AkkaHa.Cluster.Storage;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Linux.Host;
-using AkkaHa.Devices.SelfFence;
 
 namespace AkkaHa.Cluster;
 

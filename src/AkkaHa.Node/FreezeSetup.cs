@@ -1,15 +1,14 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers.Hosting;
 using AkkaHa.Devices.Fencing.Hold;
 using AkkaHa.Devices.Fencing.SelfFence;
-using AkkaHa.Devices.Fencing.SelfFence.Disk;
+using AkkaHa.Devices.Fencing.Watchdog;
+using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Processes;
-using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Storage.Ceph;
+using AkkaHa.Devices.Storage.Heartbeats;
 using AkkaHa.Devices.Storage.San;
-using AkkaHa.Devices.Watchdog;
 using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Node;

@@ -1,6 +1,7 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
-using AkkaHa.Devices.Drivers;
+using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Protocol.Operator;
 

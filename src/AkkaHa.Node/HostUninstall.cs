@@ -1,8 +1,8 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Fencing.SelfFence;
+using AkkaHa.Devices.Fencing.Watchdog;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Processes;
-using AkkaHa.Devices.SelfFence;
-using AkkaHa.Devices.Watchdog;
 using AkkaHa.Node.Settings;
 using AkkaHa.Protocol.Operator;
 

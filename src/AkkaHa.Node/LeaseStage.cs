@@ -1,9 +1,7 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers.Hosting;
 using AkkaHa.Devices.Fencing.Hold;
 using AkkaHa.Devices.Fencing.SelfFence;
-using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.SelfFence;
+using AkkaHa.Devices.Host;
 
 namespace AkkaHa.Node;
 

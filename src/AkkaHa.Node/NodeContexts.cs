@@ -7,8 +7,8 @@ using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Node;
 using AkkaHa.Devices.Fencing;
-using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.SelfFence;
+using AkkaHa.Devices.Fencing.SelfFence;
+using AkkaHa.Devices.Host;
 using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Node;

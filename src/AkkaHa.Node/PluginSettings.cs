@@ -1,4 +1,4 @@
-using AkkaHa.Devices.Fencing;
+using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Node;

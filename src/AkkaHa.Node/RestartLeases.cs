@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Cluster;
 using AkkaHa.Cluster;
 using AkkaHa.Cluster.Leases;
-using AkkaHa.Devices.SelfFence;
+using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaCluster = Akka.Cluster.Cluster;
 
 namespace AkkaHa.Node;

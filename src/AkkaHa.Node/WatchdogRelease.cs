@@ -1,5 +1,5 @@
-using AkkaHa.Devices.SelfFence;
-using AkkaHa.Devices.Watchdog;
+using AkkaHa.Devices.Fencing.SelfFence;
+using AkkaHa.Devices.Fencing.Watchdog;
 
 namespace AkkaHa.Node;
 

@@ -1,4 +1,4 @@
-using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Node.Settings;
 using Spectre.Console;

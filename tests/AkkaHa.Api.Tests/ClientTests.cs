@@ -29,7 +29,7 @@ public sealed class ClientTests
     {
         await using var api = await ServedApi.Start();
         using var node = AkkaHaClient.Local(api.Socket);
-        var guest = new Guest { Uuid = Devices.Drivers.Proxmox.ProxmoxHost.UuidOf(Core.Model.ResourceId.Vm(100)) };
+        var guest = new Guest { Uuid = Devices.Inventory.Proxmox.ProxmoxHost.UuidOf(Core.Model.ResourceId.Vm(100)) };
         var other = new Guest { Disks = [new Disk { Storage = "nfs", Path = "/a" }] };
         var found = new NewResource { Id = "vm:100", Guest = guest, Node = "pve1", TakeOver = true };
 

@@ -1,9 +1,9 @@
 using System.Text.Json.Nodes;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drills.Canary;
+using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Processes;
-using AkkaHa.Devices.SelfFence;
 
 namespace AkkaHa.Cli.Tests;
 

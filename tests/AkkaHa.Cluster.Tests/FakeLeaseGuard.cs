@@ -1,6 +1,6 @@
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.SelfFence;
+using AkkaHa.Devices.Fencing.SelfFence;
 
 namespace AkkaHa.Cluster.Tests;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Inventory;
 
 namespace AkkaHa.Cluster.Tests;
 

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing;
-using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Host;
 
 namespace AkkaHa.Cluster.Tests;
 

@@ -1,7 +1,8 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
-using AkkaHa.Devices.Drivers;
+using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Protocol.Operator;
 using AkkaHa.TestSupport;

@@ -15,7 +15,7 @@ public sealed class PluginBoundaryTests
     private static readonly string[] _mayTestNames =
     [
         // Stored state, and the records of running guests, carry only the name.
-        "Core/Model/Guests/DriverCapabilities.cs", "Devices/Drivers/Inventory/Platforms.cs",
+        "Core/Model/Guests/DriverCapabilities.cs", "Devices/Inventory/Platforms.cs",
         // An embedder's device can say only through its Kind that an operator does the fencing.
         "Cluster/Fencing/FenceGap.cs",
         // The error message names the one driver that can run beside Proxmox.
@@ -27,7 +27,7 @@ public sealed class PluginBoundaryTests
         // They create a guest of the one driver that has replicas.
         "Simulation/Runs/ReplicaSteps.cs", "Simulation/Runs/Run.cs",
         // The same words with other meanings: QEMU's ssh block driver, its program, and libvirt's URI scheme.
-        "Core/Model/Disks/", "Devices/Drivers/Hosting/UnsentWrites.cs", "Devices/Drivers/Inventory/HostProcess.cs",
+        "Core/Model/Disks/", "Devices/Inventory/UnsentWrites.cs", "Devices/Inventory/HostProcess.cs",
         "Devices/Drivers/Libvirt/LibvirtSettings.cs",
     ];
 

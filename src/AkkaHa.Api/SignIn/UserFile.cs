@@ -1,4 +1,3 @@
-using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Linux.Security;
 
 namespace AkkaHa.Api.SignIn;

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Devices.Drivers.Qemu;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Cli.Import;
 

@@ -3,10 +3,9 @@ using System.Security.Cryptography;
 using System.Text;
 using AkkaHa.Cli.Commands.Doctor;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Fencing;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Linux.Security;
-using AkkaHa.Devices.Storage;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;
 

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using AkkaHa.Cli.Commands.Doctor;
 using AkkaHa.Cli.Commands.Drills;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Node.Checks;
 using AkkaHa.Node.Settings;

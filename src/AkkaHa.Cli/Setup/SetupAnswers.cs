@@ -4,7 +4,7 @@ using System.Net;
 using AkkaHa.Cli.Import;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
-using AkkaHa.Devices.Drivers;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Node.Hocon;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using AkkaHa.Cli.Commands.Doctor;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Node.Embedding;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;

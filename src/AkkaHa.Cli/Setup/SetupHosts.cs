@@ -1,4 +1,4 @@
-using AkkaHa.Devices.Drivers;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;

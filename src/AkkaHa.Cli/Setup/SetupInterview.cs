@@ -1,9 +1,10 @@
 using System.Collections.Immutable;
 using System.CommandLine;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Fencing;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Linux.Network;
+using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Operator;
 
 namespace AkkaHa.Cli.Setup;

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using AkkaHa.Devices.Drivers;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Node.Embedding;
 
 namespace AkkaHa.Cli.Setup;

@@ -1,6 +1,6 @@
 using System.CommandLine;
-using AkkaHa.Devices.Fencing.SelfFence.Disk;
 using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Storage.Heartbeats;
 using AkkaHa.Devices.Storage.San;
 using AkkaHa.Operator;
 using static AkkaHa.Node.Hocon.Conversions;

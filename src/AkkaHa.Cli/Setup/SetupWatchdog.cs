@@ -1,7 +1,7 @@
 using System.CommandLine;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Fencing.Watchdog;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Node.Hocon;
 using AkkaHa.Node.Settings;

@@ -17,7 +17,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Drills;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.Nodes;
-using AkkaHa.Devices.SelfFence;
+using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Protocol.ConfigSync;
 using AkkaHa.Protocol.Lrm;
 using AkkaHa.Protocol.Operator;

@@ -3,7 +3,7 @@ using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
-using AkkaHa.Devices.Canary;
+using AkkaHa.Devices.Drills.Canary;
 using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Cluster.Crm;

@@ -6,7 +6,7 @@ using AkkaHa.Core.Decisions.Audit;
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Decisions.Moves;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.SelfFence;
+using AkkaHa.Devices.Fencing.SelfFence;
 
 namespace AkkaHa.Cluster.Crm;
 

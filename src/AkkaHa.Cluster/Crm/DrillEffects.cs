@@ -3,7 +3,7 @@ using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Drills;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
-using AkkaHa.Devices.Canary;
+using AkkaHa.Devices.Drills.Canary;
 
 namespace AkkaHa.Cluster.Crm;
 

@@ -4,7 +4,7 @@ using AkkaHa.Core.Model.Disks;
 using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.Resources;
-using AkkaHa.Devices.Drivers;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Drivers;

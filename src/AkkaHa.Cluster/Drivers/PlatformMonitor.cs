@@ -1,4 +1,4 @@
-using AkkaHa.Devices.Drivers;
+using AkkaHa.Devices.Host.Hypervisors;
 
 namespace AkkaHa.Cluster.Drivers;
 

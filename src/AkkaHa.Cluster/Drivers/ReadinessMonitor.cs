@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 using AkkaHa.Cluster.Lrm;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
-using AkkaHa.Devices.Drivers.Migration;
-using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Host.Migration;
 
 namespace AkkaHa.Cluster.Drivers;
 

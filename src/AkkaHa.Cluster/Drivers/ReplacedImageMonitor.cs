@@ -3,8 +3,8 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
-using AkkaHa.Devices.Drivers.Hosting;
-using AkkaHa.Devices.Drivers.Inventory;
+using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Inventory;
 
 namespace AkkaHa.Cluster.Drivers;
 

@@ -3,8 +3,8 @@ using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Fencing;
-using AkkaHa.Devices.Network;
-using AkkaHa.Devices.SelfFence;
+using AkkaHa.Devices.Fencing.SelfFence;
+using AkkaHa.Devices.Linux.Network;
 
 namespace AkkaHa.Cluster.Fencing;
 

@@ -9,7 +9,7 @@ using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
 using AkkaHa.Devices.Fencing;
-using AkkaHa.Devices.SelfFence;
+using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Fencing;

@@ -3,7 +3,6 @@ using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Node;
 using AkkaHa.Devices.Fencing.Sbd;
-using AkkaHa.Devices.SelfFence;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Fencing;

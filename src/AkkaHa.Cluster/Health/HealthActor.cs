@@ -4,8 +4,8 @@ using Akka.Event;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Node;
-using AkkaHa.Devices.Health;
-using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Host.Health;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Health;

@@ -3,7 +3,7 @@ using Akka.Actor;
 using Akka.Event;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Leases;
-using AkkaHa.Devices.SelfFence;
+using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Leases;

@@ -1,6 +1,6 @@
 using Akka.Actor;
 using AkkaHa.Core.Leases;
-using AkkaHa.Devices.SelfFence;
+using AkkaHa.Devices.Fencing.SelfFence;
 
 namespace AkkaHa.Cluster.Leases;
 

@@ -3,7 +3,7 @@ using Akka.Actor;
 using Akka.Event;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.SelfFence;
+using AkkaHa.Devices.Fencing.SelfFence;
 
 namespace AkkaHa.Cluster.Leases;
 

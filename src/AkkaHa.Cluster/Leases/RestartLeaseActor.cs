@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
 using AkkaHa.Core.Leases;
-using AkkaHa.Devices.SelfFence;
+using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaCluster = Akka.Cluster.Cluster;
 
 namespace AkkaHa.Cluster.Leases;

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Node;
-using AkkaHa.Devices.Drivers.Migration;
+using AkkaHa.Devices.Host.Migration;
 using AkkaHa.Devices.Hypervisors;
 
 namespace AkkaHa.Cluster.Lrm;

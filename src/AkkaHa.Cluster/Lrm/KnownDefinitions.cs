@@ -4,7 +4,7 @@ using AkkaHa.Cluster.Events;
 using AkkaHa.Cluster.StateLog;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Node;
-using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Inventory;
 using AkkaHa.Protocol.Lrm;
 
 namespace AkkaHa.Cluster.Lrm;

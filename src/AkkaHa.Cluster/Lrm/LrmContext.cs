@@ -2,11 +2,12 @@ using Akka.Actor;
 using Akka.Event;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drills;
-using AkkaHa.Devices.Drivers;
-using AkkaHa.Devices.Health;
+using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Host.Health;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.SelfFence;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Cluster.Lrm;

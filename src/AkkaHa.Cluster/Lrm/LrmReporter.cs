@@ -6,8 +6,8 @@ using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Disks;
 using AkkaHa.Core.Node;
-using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.SelfFence;
+using AkkaHa.Devices.Fencing.SelfFence;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Lrm;

@@ -1,6 +1,6 @@
 using Akka.Actor;
 using AkkaHa.Core.Model.Drills;
-using AkkaHa.Devices.Drivers.Rehearsals;
+using AkkaHa.Devices.Host.Rehearsals;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Lrm;

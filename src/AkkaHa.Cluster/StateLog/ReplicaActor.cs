@@ -5,7 +5,7 @@ using AkkaHa.Cluster.Leases;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.State;
-using AkkaHa.Devices.SelfFence;
+using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.StateLog;

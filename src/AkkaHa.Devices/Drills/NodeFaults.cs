@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using AkkaHa.Devices.Fencing.Watchdog;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Processes;
-using AkkaHa.Devices.Watchdog;
 
 namespace AkkaHa.Devices.Drills;
 

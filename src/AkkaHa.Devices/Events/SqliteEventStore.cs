@@ -1,6 +1,6 @@
 using System.Data;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
 using Microsoft.Data.Sqlite;
 

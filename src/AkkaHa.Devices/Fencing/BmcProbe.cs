@@ -3,6 +3,7 @@ using System.Text;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing.Ipmi;
 using AkkaHa.Devices.Fencing.Redfish;
+using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Fencing;

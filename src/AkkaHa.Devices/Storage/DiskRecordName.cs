@@ -3,6 +3,7 @@ using System.Text;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Disks;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Linux.Host;
 
 namespace AkkaHa.Devices.Storage;
 

@@ -4,6 +4,7 @@ using System.Net;
 using System.Net.Sockets;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Disks;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Storage.San;
 

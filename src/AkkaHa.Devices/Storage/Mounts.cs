@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using AkkaHa.Devices.Linux.Host;
 
 namespace AkkaHa.Devices.Storage;
 

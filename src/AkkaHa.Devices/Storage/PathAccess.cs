@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
 using Microsoft.Win32.SafeHandles;
 

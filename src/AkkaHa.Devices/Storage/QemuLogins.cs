@@ -1,6 +1,6 @@
-using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Linux.Processes;
+using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Devices.Storage.Ceph;
 using AkkaHa.Devices.Storage.Iscsi;
 

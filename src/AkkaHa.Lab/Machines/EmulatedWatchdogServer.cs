@@ -1,6 +1,5 @@
 using System.Globalization;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Processes;
 

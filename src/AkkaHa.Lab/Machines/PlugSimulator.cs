@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
-using AkkaHa.Devices.Fencing;
+using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Devices.Processes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;

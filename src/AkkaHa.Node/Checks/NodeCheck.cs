@@ -1,5 +1,6 @@
 using AkkaHa.Devices.Events;
 using AkkaHa.Devices.Fencing.Watchdog;
+using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;

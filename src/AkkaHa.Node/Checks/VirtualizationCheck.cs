@@ -1,4 +1,4 @@
-using AkkaHa.Devices.Drivers;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Node.Checks;

@@ -1,5 +1,5 @@
 using AkkaHa.Core.State.Credentials;
-using AkkaHa.Devices.Fencing;
+using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Protocol.Operator;
 using AkkaHa.Protocol.Wire;
 

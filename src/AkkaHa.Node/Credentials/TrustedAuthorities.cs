@@ -1,9 +1,7 @@
 using System.Collections.Immutable;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Linux.Security;
-using AkkaHa.Devices.Security;
 
 namespace AkkaHa.Node.Credentials;
 

@@ -1,5 +1,5 @@
 using AkkaHa.Devices;
-using AkkaHa.Devices.Drivers;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Hypervisors.Services;
 using AkkaHa.Node.Settings;

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
-using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Drivers.Commands;
 using AkkaHa.Devices.Drivers.Embedded;
 using AkkaHa.Devices.Drivers.Libvirt;
@@ -16,6 +15,7 @@ using AkkaHa.Devices.Fencing.Plugs;
 using AkkaHa.Devices.Fencing.Redfish;
 using AkkaHa.Devices.Fencing.Sbd;
 using AkkaHa.Devices.Fencing.Ssh;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Hypervisors;
 
 namespace AkkaHa.Node.Embedding;

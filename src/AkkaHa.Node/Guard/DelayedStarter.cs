@@ -1,6 +1,6 @@
 using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Decisions.Guard;
-using AkkaHa.Devices.Drivers.Guard;
+using AkkaHa.Devices.Host.Guard;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Node.Guard;

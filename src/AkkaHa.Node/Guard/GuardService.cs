@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 using AkkaHa.Core.Decisions.Guard;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Starts;
-using AkkaHa.Devices.Drivers.Guard;
-using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Host.Guard;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Storage.Ceph;
 

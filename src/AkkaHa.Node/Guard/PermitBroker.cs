@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Decisions.Guard;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Host;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Node.Guard;

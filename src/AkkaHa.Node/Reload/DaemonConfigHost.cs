@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using AkkaHa.Devices.Fencing;
+using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Node.Checks;
 using AkkaHa.Node.Hocon;

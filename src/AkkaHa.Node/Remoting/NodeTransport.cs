@@ -8,7 +8,6 @@ using Akka.Event;
 using Akka.Remote.Transport;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Linux.Security;
-using AkkaHa.Devices.Security;
 using Google.Protobuf;
 
 namespace AkkaHa.Node.Remoting;

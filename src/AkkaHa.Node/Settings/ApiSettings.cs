@@ -1,5 +1,4 @@
 using System.Net;
-using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Linux.Security;
 

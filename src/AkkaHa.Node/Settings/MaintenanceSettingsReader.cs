@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Linux.Host;
 
 namespace AkkaHa.Node.Settings;
 

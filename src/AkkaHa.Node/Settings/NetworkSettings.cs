@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
 using AkkaHa.Devices.Linux.Network;
-using AkkaHa.Devices.Network;
 
 namespace AkkaHa.Node.Settings;
 

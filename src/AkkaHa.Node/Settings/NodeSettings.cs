@@ -3,15 +3,13 @@ using System.Net;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers;
-using AkkaHa.Devices.Drivers.Guard;
-using AkkaHa.Devices.Drivers.Rehearsals;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Fencing.Watchdog;
-using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Host.Guard;
+using AkkaHa.Devices.Host.Hypervisors;
+using AkkaHa.Devices.Host.Rehearsals;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Storage;
-using AkkaHa.Devices.Watchdog;
 using AkkaHa.Node.Embedding;
 
 namespace AkkaHa.Node.Settings;

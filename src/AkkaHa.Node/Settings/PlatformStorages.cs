@@ -1,4 +1,4 @@
-using AkkaHa.Devices.Drivers;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Node.Hocon;
 

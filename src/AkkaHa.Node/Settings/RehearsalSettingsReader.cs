@@ -1,4 +1,4 @@
-using AkkaHa.Devices.Drivers.Rehearsals;
+using AkkaHa.Devices.Host.Rehearsals;
 
 namespace AkkaHa.Node.Settings;
 

@@ -1,4 +1,4 @@
-using AkkaHa.Devices.Fencing;
+using AkkaHa.Devices.Linux.Security;
 
 namespace AkkaHa.Node.Settings;
 

@@ -7,7 +7,6 @@ using AkkaHa.Core.Leases;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
-using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Linux.Host;
 
 namespace AkkaHa.Node.State;

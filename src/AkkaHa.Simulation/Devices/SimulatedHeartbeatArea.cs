@@ -1,5 +1,5 @@
-using AkkaHa.Devices.Fencing.SelfFence.Disk;
-using AkkaHa.Devices.SelfFence;
+using AkkaHa.Devices.Fencing.SelfFence;
+using AkkaHa.Devices.Storage.Heartbeats;
 using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Devices;

@@ -1,6 +1,6 @@
 using AkkaHa.Core.Decisions.Maintenance;
 using AkkaHa.Core.State;
-using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Devices;

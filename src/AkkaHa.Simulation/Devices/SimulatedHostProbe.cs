@@ -1,6 +1,6 @@
 using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Network;
+using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Devices;

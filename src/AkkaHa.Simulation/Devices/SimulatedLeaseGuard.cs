@@ -2,8 +2,7 @@ using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing.Hold;
 using AkkaHa.Devices.Fencing.SelfFence;
-using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.SelfFence;
+using AkkaHa.Devices.Host;
 using AkkaHa.Node;
 using AkkaHa.Simulation.World;
 

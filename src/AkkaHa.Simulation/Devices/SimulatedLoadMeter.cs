@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Devices;

@@ -1,5 +1,4 @@
-using AkkaHa.Devices.Fencing.SelfFence;
-using AkkaHa.Devices.Fencing.SelfFence.Disk;
+using AkkaHa.Devices.Storage.Heartbeats;
 using AkkaHa.Devices.Storage.San;
 
 namespace AkkaHa.Simulation.Devices;

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model.Drills;
-using AkkaHa.Devices.Drivers.Rehearsals;
+using AkkaHa.Devices.Host.Rehearsals;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Simulation.World;
 

@@ -1,5 +1,5 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers.Migration;
+using AkkaHa.Devices.Host.Migration;
 using AkkaHa.Devices.Hypervisors;
 
 namespace AkkaHa.Simulation.Devices;

@@ -1,9 +1,10 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
-using AkkaHa.Devices.Drivers;
+using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Host.Hypervisors;
+using AkkaHa.Devices.Host.Unmanaged;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Devices;

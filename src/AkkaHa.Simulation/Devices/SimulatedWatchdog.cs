@@ -2,8 +2,6 @@ using AkkaHa.Core.Leases;
 using AkkaHa.Devices.Fencing.Hold;
 using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Fencing.Watchdog;
-using AkkaHa.Devices.SelfFence;
-using AkkaHa.Devices.Watchdog;
 using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Devices;

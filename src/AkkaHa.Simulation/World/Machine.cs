@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 using AkkaHa.Cluster.Lrm;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing;
+using AkkaHa.Devices.Host.Unmanaged;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.ByHand;
 using AkkaHa.Simulation.Devices;
 using AkkaHa.Simulation.Persistence;
 

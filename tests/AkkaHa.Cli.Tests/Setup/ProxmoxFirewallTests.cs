@@ -1,6 +1,7 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Drivers.Proxmox;
+using AkkaHa.Devices.Host.Hypervisors;
+using AkkaHa.Devices.Inventory.Proxmox;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Cli.Tests.Setup;

@@ -3,6 +3,7 @@ using AkkaHa.Cli.Import;
 using AkkaHa.Cli.Setup;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Proxmox;
+using AkkaHa.Devices.Inventory.Proxmox;
 using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Cli.Tests.Setup;

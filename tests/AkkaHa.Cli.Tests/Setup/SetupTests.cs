@@ -1,6 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
 using AkkaHa.Cli.Commands.Doctor;
 using AkkaHa.Cli.Setup;
+using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Cli.Tests.Setup;
@@ -54,7 +55,7 @@ public sealed class SetupTests : IDisposable
         Assert.True(File.Exists(node.Tls!.Certificate));
         using var certificate = X509CertificateLoader.LoadPkcs12FromFile(node.Tls.Certificate, null);
         Assert.True(certificate.MatchesHostname("pve2.example.org"));
-        Assert.Null(Devices.Fencing.SecretFile.Problem(Path.Combine(second, "authority", "ca-key.pem")));
+        Assert.Null(SecretFile.Problem(Path.Combine(second, "authority", "ca-key.pem")));
     }
 
     [Fact]

@@ -3,7 +3,7 @@ using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
-using AkkaHa.Devices.Drivers;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cluster.Tests.Drivers;

@@ -1,5 +1,5 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Health;
+using AkkaHa.Devices.Host.Health;
 
 namespace AkkaHa.Cluster.Tests.Health;
 

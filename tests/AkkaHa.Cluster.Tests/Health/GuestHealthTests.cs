@@ -3,7 +3,7 @@ using Akka.Actor;
 using Akka.TestKit;
 using AkkaHa.Cluster.Tests.Lrm;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Health;
+using AkkaHa.Devices.Host.Health;
 using AkkaHa.Protocol.Lrm;
 
 namespace AkkaHa.Cluster.Tests.Health;

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.TestKit;
 using AkkaHa.Core.Leases;
-using AkkaHa.Devices.SelfFence;
+using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaCluster = Akka.Cluster.Cluster;
 
 namespace AkkaHa.Cluster.Tests.Leases;

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using AkkaHa.Devices.Drills;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Tests.Linux.Network;
 
 namespace AkkaHa.Devices.Tests.Drills;

@@ -6,6 +6,7 @@ using AkkaHa.Devices.Drills.Canary;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Storage.Ceph;
+using AkkaHa.Devices.Storage.Heartbeats;
 
 namespace AkkaHa.Devices.Tests.Storage;
 

@@ -1,5 +1,4 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Canary;
 using AkkaHa.Devices.Drills.Canary;
 using AkkaHa.Devices.Drivers.Qemu;
 using AkkaHa.Devices.Hypervisors;

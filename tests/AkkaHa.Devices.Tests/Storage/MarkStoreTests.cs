@@ -1,8 +1,8 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Disks;
 using AkkaHa.Core.Node;
-using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Storage;
+using AkkaHa.Devices.Storage.Heartbeats;
 using AkkaHa.Devices.Storage.Marks;
 
 namespace AkkaHa.Devices.Tests.Storage;

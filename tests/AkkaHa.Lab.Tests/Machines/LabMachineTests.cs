@@ -4,7 +4,6 @@ using AkkaHa.Devices.Drivers.Qemu;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Linux.Processes;
-using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Tests;
 using AkkaHa.Lab.Machines;
 

@@ -2,6 +2,7 @@ using System.Runtime.Versioning;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Fencing.Plugs;
+using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Lab.Machines;
 using Microsoft.AspNetCore.Builder;

@@ -1,9 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State.Credentials;
-using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Linux.Security;
-using AkkaHa.Devices.Security;
 using AkkaHa.Node.Credentials;
 using AkkaHa.Protocol.Operator;
 

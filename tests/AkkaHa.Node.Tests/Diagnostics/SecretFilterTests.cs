@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaHa.Devices.Fencing;
+using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Node.Diagnostics;
 using AkkaHa.Node.Settings;
 

@@ -1,6 +1,6 @@
 using AkkaHa.Core.Decisions.Guard;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers.Guard;
+using AkkaHa.Devices.Host.Guard;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Node.Guard;
 

@@ -1,7 +1,7 @@
 using AkkaHa.Core.Decisions.Guard;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers;
-using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Node.Guard;
 using AkkaHa.Protocol.Operator;
 

@@ -1,7 +1,6 @@
 using System.Text;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
-using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Node.Hocon;

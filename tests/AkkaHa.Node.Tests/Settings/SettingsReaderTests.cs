@@ -10,6 +10,7 @@ using AkkaHa.Devices.Fencing.Ipmi;
 using AkkaHa.Devices.Fencing.Manual;
 using AkkaHa.Devices.Fencing.Sbd;
 using AkkaHa.Devices.Fencing.Ssh;
+using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Node.Hocon;
 using AkkaHa.Node.Settings;
 
@@ -218,7 +219,7 @@ public sealed class SettingsReaderTests : IDisposable
     public void The_example_configuration_is_valid()
     {
         var certificate = Path.Combine(_folder, "pve1.p12");
-        Devices.Fencing.SecretFile.Write(certificate, [1]);
+        SecretFile.Write(certificate, [1]);
         var text = File.ReadAllText(Path.Combine(Root(), "config", "node.conf"));
 
         var settings = Read(text.Replace("/etc/akkaha/secrets/pve1.p12", certificate, StringComparison.Ordinal));

@@ -5,7 +5,7 @@ using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Events;
-using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Inventory;
 using AkkaHa.Node.State;
 using Microsoft.Data.Sqlite;
 

@@ -3,12 +3,11 @@ using Akka.Actor;
 using AkkaHa.Cluster;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Fencing;
+using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Host;
-using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Linux.Host;
-using AkkaHa.Devices.SelfFence;
 using AkkaHa.Node.State;
 using Microsoft.Data.Sqlite;
 

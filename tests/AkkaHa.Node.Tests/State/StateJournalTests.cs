@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Persistence;
 using AkkaHa.Core.Log;
-using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Node.State;
 using Microsoft.Data.Sqlite;
 

@@ -3,7 +3,7 @@ using AkkaHa.Cluster.StateLog;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Node.State;
 using Microsoft.Data.Sqlite;
 

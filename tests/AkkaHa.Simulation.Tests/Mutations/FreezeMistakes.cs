@@ -2,7 +2,6 @@ using AkkaHa.Cluster.Leases;
 using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Leases;
 using AkkaHa.Devices.Fencing.SelfFence;
-using AkkaHa.Devices.SelfFence;
 using HarmonyLib;
 
 namespace AkkaHa.Simulation.Tests.Mutations;

@@ -1,5 +1,5 @@
 using AkkaHa.Devices.Fencing.Hold;
-using AkkaHa.Devices.SelfFence;
+using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Simulation.Devices;
 using HarmonyLib;
 

@@ -1,6 +1,6 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
-using AkkaHa.Devices.Fencing.SelfFence.Disk;
+using AkkaHa.Devices.Storage.Heartbeats;
 using AkkaHa.Protocol.Operator;
 using AkkaHa.Simulation.Devices;
 using AkkaHa.Simulation.Tests.Workers;

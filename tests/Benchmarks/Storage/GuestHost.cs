@@ -3,10 +3,11 @@ using System.Net.Sockets;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drills.Canary;
 using AkkaHa.Devices.Drivers.Qemu;
-using AkkaHa.Devices.Fencing.SelfFence;
+using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage;
+using AkkaHa.Devices.Storage.Heartbeats;
 
 namespace AkkaHa.Benchmarks;
 

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
-using AkkaHa.Devices.Fencing.SelfFence.Disk;
+using AkkaHa.Devices.Storage.Heartbeats;
 using AkkaHa.Node.Answers;
 using AkkaHa.Node.Hocon;
 using AkkaHa.Operator;

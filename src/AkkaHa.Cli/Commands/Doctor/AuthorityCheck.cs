@@ -1,5 +1,5 @@
 using AkkaHa.Core.State.Credentials;
-using AkkaHa.Devices.Drivers;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Node.Settings;
 using AkkaHa.Protocol.Operator;

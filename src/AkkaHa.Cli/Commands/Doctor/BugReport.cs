@@ -1,6 +1,6 @@
 using System.Text;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Fencing;
+using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Node.Diagnostics;
 using AkkaHa.Node.Settings;

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.CommandLine;
 using AkkaHa.Cli.Setup;
-using AkkaHa.Devices.Drivers;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;

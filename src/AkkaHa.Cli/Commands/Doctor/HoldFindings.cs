@@ -1,9 +1,9 @@
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Fencing.Hold;
+using AkkaHa.Devices.Fencing.SelfFence;
+using AkkaHa.Devices.Inventory;
 using AkkaHa.Devices.Linux.Network;
-using AkkaHa.Devices.SelfFence;
 using AkkaHa.Node;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;

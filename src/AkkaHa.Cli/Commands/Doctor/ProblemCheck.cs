@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model.Problems;
-using AkkaHa.Devices.Drivers;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Protocol.Operator;
 

@@ -1,7 +1,7 @@
-using AkkaHa.Devices.Fencing.SelfFence.Disk;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Storage.Heartbeats;
 using AkkaHa.Devices.Storage.San;
 using AkkaHa.Node;
 using AkkaHa.Node.Settings;

@@ -1,7 +1,7 @@
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Linux.Network;
-using AkkaHa.Devices.SelfFence;
 using AkkaHa.Node.Settings;
 
 namespace AkkaHa.Cli.Commands.Doctor;

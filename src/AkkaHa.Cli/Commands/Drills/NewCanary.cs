@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using AkkaHa.Cli.Commands.Guests;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
-using AkkaHa.Devices.Drivers;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;
 

@@ -1,7 +1,7 @@
 using AkkaHa.Cli.Setup;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
-using AkkaHa.Devices.Drivers;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Node.Embedding;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;

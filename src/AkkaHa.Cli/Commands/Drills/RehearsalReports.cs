@@ -1,6 +1,6 @@
 using AkkaHa.Client;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Fencing;
+using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Node.Answers;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;

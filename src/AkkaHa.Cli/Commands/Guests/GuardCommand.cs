@@ -1,8 +1,9 @@
 using System.CommandLine;
 using AkkaHa.Cli.Setup;
-using AkkaHa.Devices.Drivers.Guard;
 using AkkaHa.Devices.Drivers.Libvirt;
 using AkkaHa.Devices.Drivers.Proxmox;
+using AkkaHa.Devices.Host.Guard;
+using AkkaHa.Devices.Inventory.Proxmox;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;

@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Text;
 using AkkaHa.Cli.Commands.Cluster;
 using AkkaHa.Cli.Setup;
-using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Node.Reload;

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Operator;
 

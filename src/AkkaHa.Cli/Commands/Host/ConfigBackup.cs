@@ -1,7 +1,6 @@
 using AkkaHa.Cli.Setup;
-using AkkaHa.Devices.Fencing;
-using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Node.Credentials;
 using AkkaHa.Node.Diagnostics;
 using AkkaHa.Node.Hocon;

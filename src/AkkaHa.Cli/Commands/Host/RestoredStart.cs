@@ -3,7 +3,6 @@ using AkkaHa.Cli.Setup;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
-using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Node.Settings;
 using AkkaHa.Node.State;

@@ -1,12 +1,11 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drills.Canary;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Storage.Ceph;
 using AkkaHa.Devices.Storage.San;
 
-namespace AkkaHa.Devices.Canary;
+namespace AkkaHa.Devices.Drills.Canary;
 
 /// <summary>Reads what canaries have found on their disks.</summary>
 internal interface ICanaryReader

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Commands;
 
 namespace AkkaHa.Devices.Drivers.Commands;
 

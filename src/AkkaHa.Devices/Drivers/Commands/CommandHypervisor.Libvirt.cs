@@ -1,6 +1,7 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers.Inventory;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Inventory;
+using AkkaHa.Devices.Inventory.Records;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Drivers.Commands;
 

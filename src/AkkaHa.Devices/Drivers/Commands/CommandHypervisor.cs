@@ -1,8 +1,9 @@
 using System.Collections.Concurrent;
 using System.ComponentModel;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Commands;
+using AkkaHa.Devices.Inventory.Records;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;

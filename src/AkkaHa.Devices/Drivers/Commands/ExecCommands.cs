@@ -1,4 +1,5 @@
-using AkkaHa.Devices.Hypervisors.Commands;
+using AkkaHa.Devices.Inventory;
+using AkkaHa.Devices.Inventory.Records;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Drivers.Commands;

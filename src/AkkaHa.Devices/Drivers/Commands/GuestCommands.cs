@@ -1,8 +1,8 @@
 using System.Globalization;
-using AkkaHa.Devices.Drivers.Commands;
+using AkkaHa.Devices.Inventory.Records;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Commands;
+namespace AkkaHa.Devices.Drivers.Commands;
 
 internal enum GuestAction
 {

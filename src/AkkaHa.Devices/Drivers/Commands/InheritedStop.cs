@@ -1,4 +1,5 @@
-using AkkaHa.Devices.Drivers.Inventory;
+using AkkaHa.Devices.Inventory;
+using AkkaHa.Devices.Inventory.Records;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using AkkaHa.Devices.Inventory.Records;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Drivers.Commands;

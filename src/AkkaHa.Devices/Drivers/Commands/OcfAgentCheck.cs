@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using AkkaHa.Devices.Fencing.Agents;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Processes;
 

@@ -1,4 +1,5 @@
-using AkkaHa.Devices.Drivers.Qmp;
+using AkkaHa.Devices.Host.Hypervisors;
+using AkkaHa.Devices.Host.Qemu;
 using AkkaHa.Devices.Hypervisors;
 
 namespace AkkaHa.Devices.Drivers.Embedded;

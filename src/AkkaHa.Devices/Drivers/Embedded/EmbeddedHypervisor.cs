@@ -1,4 +1,4 @@
-using AkkaHa.Devices.Drivers.Qmp;
+using AkkaHa.Devices.Host.Qemu;
 
 namespace AkkaHa.Devices.Drivers.Embedded;
 

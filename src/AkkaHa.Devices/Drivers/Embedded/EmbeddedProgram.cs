@@ -1,6 +1,8 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers.Qmp;
+using AkkaHa.Devices.Host.Hypervisors;
+using AkkaHa.Devices.Host.Qemu;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Inventory.Qmp;
 using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Drivers.Embedded;

@@ -1,5 +1,5 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Hypervisors.Qmp;
+using AkkaHa.Devices.Host.Qemu;
 
 namespace AkkaHa.Devices.Drivers.Embedded;
 

@@ -1,6 +1,6 @@
 using System.Xml.Linq;
-using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
+using AkkaHa.Devices.Inventory;
 
 namespace AkkaHa.Devices.Drivers.Libvirt;
 

@@ -2,9 +2,8 @@ using System.Globalization;
 using System.Xml.Linq;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
-using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Libvirt;
+using AkkaHa.Devices.Inventory;
 using AkkaHa.Devices.Linux.Network;
 
 namespace AkkaHa.Devices.Drivers.Libvirt;

@@ -4,11 +4,12 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Drivers.Libvirt.Operations;
 using AkkaHa.Devices.Drivers.Libvirt.Rpc;
-using AkkaHa.Devices.Drivers.Qmp;
 using AkkaHa.Devices.Fencing.Hold;
+using AkkaHa.Devices.Host.Hypervisors;
+using AkkaHa.Devices.Host.Qemu;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Libvirt;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Inventory.Libvirt;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Drivers.Libvirt;
 

@@ -1,12 +1,13 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
-using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
 using AkkaHa.Devices.Drivers.Libvirt.Operations;
 using AkkaHa.Devices.Drivers.Libvirt.Rpc;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Libvirt;
+using AkkaHa.Devices.Inventory;
+using AkkaHa.Devices.Inventory.Libvirt;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
@@ -81,7 +82,7 @@ internal sealed class GuestTable(
         return guest is { Process.HasExited: false } ? guest : null;
     }
 
-    /// <inheritdoc cref="Guard.IRestoreCheck.HasCurrentMemoryAsync" />
+    /// <inheritdoc cref="Host.Guard.IRestoreCheck.HasCurrentMemoryAsync" />
     public async Task<bool> HasCurrentMemoryAsync(ResourceId id)
     {
         // A script may restore the guest before its save is reported.

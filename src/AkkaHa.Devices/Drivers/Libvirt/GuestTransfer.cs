@@ -1,7 +1,6 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Libvirt;
 
 namespace AkkaHa.Devices.Drivers.Libvirt;
 

@@ -1,9 +1,9 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
-using AkkaHa.Devices.Drivers.Migration;
-using AkkaHa.Devices.Fencing;
+using AkkaHa.Devices.Host.Migration;
 using AkkaHa.Devices.Linux.Processes;
+using AkkaHa.Devices.Linux.Security;
 
 namespace AkkaHa.Devices.Drivers.Libvirt;
 

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers.Migration;
-using AkkaHa.Devices.Hypervisors.Libvirt;
+using AkkaHa.Devices.Host.Migration;
+using AkkaHa.Devices.Inventory;
 
 namespace AkkaHa.Devices.Drivers.Libvirt;
 

@@ -1,12 +1,13 @@
-using AkkaHa.Devices.Drivers.Guard;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
 using AkkaHa.Devices.Drivers.Libvirt.Rpc;
 using AkkaHa.Devices.Drivers.Qemu;
+using AkkaHa.Devices.Fencing.Watchdog;
+using AkkaHa.Devices.Host.Guard;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Libvirt;
+using AkkaHa.Devices.Inventory.Libvirt;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
-using AkkaHa.Devices.Watchdog;
 
 namespace AkkaHa.Devices.Drivers.Libvirt;
 

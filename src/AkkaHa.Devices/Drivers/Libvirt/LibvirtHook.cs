@@ -1,10 +1,11 @@
 using System.Text.RegularExpressions;
-using AkkaHa.Devices.Drivers.Guard;
-using AkkaHa.Devices.Guard;
+using AkkaHa.Devices.Host.Guard;
+using AkkaHa.Devices.Inventory;
+using AkkaHa.Devices.Inventory.Libvirt;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
-using static AkkaHa.Devices.Drivers.Guard.GuardFiles;
+using static AkkaHa.Devices.Host.Guard.GuardFiles;
 
 namespace AkkaHa.Devices.Drivers.Libvirt;
 

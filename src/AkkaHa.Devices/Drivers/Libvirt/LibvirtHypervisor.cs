@@ -2,22 +2,22 @@ using System.Xml.Linq;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Drills;
 using AkkaHa.Core.Model.Guests;
-using AkkaHa.Devices.Drivers;
-using AkkaHa.Devices.Drivers.Guard;
-using AkkaHa.Devices.Drivers.Inventory;
-using AkkaHa.Devices.Drivers.Libvirt;
 using AkkaHa.Devices.Drivers.Libvirt.Checks;
 using AkkaHa.Devices.Drivers.Libvirt.Copies;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
 using AkkaHa.Devices.Drivers.Libvirt.Operations;
 using AkkaHa.Devices.Drivers.Libvirt.Rpc;
-using AkkaHa.Devices.Drivers.Migration;
-using AkkaHa.Devices.Drivers.Qemu;
-using AkkaHa.Devices.Drivers.Rehearsals;
-using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Host.Guard;
+using AkkaHa.Devices.Host.Hypervisors;
+using AkkaHa.Devices.Host.Migration;
+using AkkaHa.Devices.Host.Qemu;
+using AkkaHa.Devices.Host.Rehearsals;
+using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Inventory;
+using AkkaHa.Devices.Inventory.Libvirt;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt;
+namespace AkkaHa.Devices.Drivers.Libvirt;
 
 /// <summary>
 /// Runs guests through libvirt. An adopted domain keeps its own definition. A guest that has only a

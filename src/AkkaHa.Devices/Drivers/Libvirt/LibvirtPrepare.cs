@@ -1,8 +1,8 @@
 using System.Xml;
 using System.Xml.Linq;
 using AkkaHa.Core.Decisions.Guard;
-using AkkaHa.Devices.Drivers.Guard;
-using AkkaHa.Devices.Guard;
+using AkkaHa.Devices.Host.Guard;
+using AkkaHa.Devices.Inventory;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Storage;
 

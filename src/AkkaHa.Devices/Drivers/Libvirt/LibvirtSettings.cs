@@ -1,8 +1,8 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
-using AkkaHa.Devices.Hypervisors.Qmp;
+using AkkaHa.Devices.Host.Qemu;
 
-namespace AkkaHa.Devices.Hypervisors.Libvirt;
+namespace AkkaHa.Devices.Drivers.Libvirt;
 
 /// <summary>The settings of the libvirt driver on this node.</summary>
 /// <param name="Node">

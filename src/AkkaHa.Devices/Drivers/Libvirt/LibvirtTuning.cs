@@ -1,6 +1,6 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Libvirt.Rpc;
-using AkkaHa.Devices.Drivers.Migration;
+using AkkaHa.Devices.Host.Migration;
 
 namespace AkkaHa.Devices.Drivers.Libvirt;
 

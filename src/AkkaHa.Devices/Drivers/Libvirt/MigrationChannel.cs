@@ -1,5 +1,5 @@
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
-using AkkaHa.Devices.Drivers.Migration;
+using AkkaHa.Devices.Host.Migration;
 
 namespace AkkaHa.Devices.Drivers.Libvirt;
 

@@ -1,8 +1,9 @@
 using System.Security.Cryptography;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
-using AkkaHa.Devices.Drivers.Migration;
+using AkkaHa.Devices.Host.Hypervisors;
+using AkkaHa.Devices.Host.Migration;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Libvirt;
+using AkkaHa.Devices.Inventory.Libvirt;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Processes;
 

@@ -2,8 +2,7 @@ using System.Globalization;
 using System.Xml.Linq;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
 using AkkaHa.Devices.Drivers.Libvirt.Rpc;
-using AkkaHa.Devices.Drivers.Migration;
-using AkkaHa.Devices.Hypervisors.Libvirt;
+using AkkaHa.Devices.Host.Migration;
 
 namespace AkkaHa.Devices.Drivers.Libvirt;
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Inventory;
 
 namespace AkkaHa.Devices.Drivers.Libvirt;
 

@@ -1,5 +1,6 @@
 using AkkaHa.Devices.Drivers.Libvirt.Rpc;
-using AkkaHa.Devices.Hypervisors.Qmp;
+using AkkaHa.Devices.Host.Qemu;
+using AkkaHa.Devices.Inventory.Libvirt;
 using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Drivers.Libvirt;

@@ -2,6 +2,8 @@ using System.Collections.Concurrent;
 using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State.Nodes;
+using AkkaHa.Devices.Host.Hypervisors;
+using AkkaHa.Devices.Inventory.Proxmox;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 

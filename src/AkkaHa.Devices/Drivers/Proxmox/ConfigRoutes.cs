@@ -1,4 +1,5 @@
 using AkkaHa.Core.State.Nodes;
+using AkkaHa.Devices.Host.Hypervisors;
 
 namespace AkkaHa.Devices.Drivers.Proxmox;
 

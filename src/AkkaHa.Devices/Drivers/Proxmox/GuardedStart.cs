@@ -1,10 +1,11 @@
 using System.Globalization;
 using System.Text;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers.Inventory;
+using AkkaHa.Devices.Inventory;
+using AkkaHa.Devices.Inventory.Proxmox;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
-using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Devices.Drivers.Proxmox;
 

@@ -1,7 +1,9 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers.Inventory;
-using AkkaHa.Devices.Drivers.Qmp;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Host.Hypervisors;
+using AkkaHa.Devices.Host.Qemu;
+using AkkaHa.Devices.Inventory;
+using AkkaHa.Devices.Inventory.Proxmox;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Drivers.Proxmox;
 

@@ -2,9 +2,11 @@ using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Qmp;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Inventory.Proxmox;
+using AkkaHa.Devices.Inventory.Qmp;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Drivers.Proxmox;
 

@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers.Guard;
-using AkkaHa.Devices.Guard;
+using AkkaHa.Devices.Host.Guard;
+using AkkaHa.Devices.Inventory;
+using AkkaHa.Devices.Inventory.Proxmox;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 

@@ -1,5 +1,6 @@
 using System.Text;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Inventory.Proxmox;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 

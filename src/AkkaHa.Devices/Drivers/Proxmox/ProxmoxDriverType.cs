@@ -1,6 +1,8 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers.Guard;
+using AkkaHa.Devices.Host.Guard;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Inventory.Proxmox;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Drivers.Proxmox;

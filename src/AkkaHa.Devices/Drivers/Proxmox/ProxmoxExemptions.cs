@@ -1,3 +1,5 @@
+using AkkaHa.Devices.Host.Hypervisors;
+
 namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>Recognizes the Proxmox guests that automatic protection leaves alone.</summary>

@@ -1,6 +1,8 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using AkkaHa.Devices.Host.Hypervisors;
+using AkkaHa.Devices.Inventory.Proxmox;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Processes;
 

@@ -1,7 +1,8 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Starts;
-using AkkaHa.Devices.Drivers.Guard;
-using AkkaHa.Devices.Guard;
+using AkkaHa.Devices.Host.Guard;
+using AkkaHa.Devices.Inventory;
+using AkkaHa.Devices.Inventory.Proxmox;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Processes;
 

@@ -4,6 +4,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Inventory.Proxmox;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
 

@@ -1,8 +1,8 @@
 using System.Runtime.InteropServices;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
+using AkkaHa.Devices.Inventory.Proxmox;
 using AkkaHa.Devices.Linux.Processes;
-using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Devices.Drivers.Proxmox;

@@ -1,4 +1,6 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Host.Hypervisors;
+using AkkaHa.Devices.Inventory.Proxmox;
 
 namespace AkkaHa.Devices.Drivers.Proxmox;
 

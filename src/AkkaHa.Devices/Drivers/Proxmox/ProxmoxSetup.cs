@@ -3,6 +3,8 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Drills.Canary;
 using AkkaHa.Devices.Drivers.Qemu;
+using AkkaHa.Devices.Host.Hypervisors;
+using AkkaHa.Devices.Inventory.Proxmox;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Processes;

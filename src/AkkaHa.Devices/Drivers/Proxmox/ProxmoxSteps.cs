@@ -1,3 +1,4 @@
+using AkkaHa.Devices.Inventory.Proxmox;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Drivers.Proxmox;

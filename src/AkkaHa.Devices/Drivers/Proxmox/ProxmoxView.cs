@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Inventory.Proxmox;
 
 namespace AkkaHa.Devices.Drivers.Proxmox;
 

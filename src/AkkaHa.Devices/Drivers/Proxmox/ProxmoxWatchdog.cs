@@ -1,4 +1,5 @@
 using AkkaHa.Devices.Fencing.Watchdog;
+using AkkaHa.Devices.Inventory.Proxmox;
 
 namespace AkkaHa.Devices.Drivers.Proxmox;
 

@@ -1,5 +1,6 @@
 using System.Threading.Channels;
 using AkkaHa.Core.Model.Guests;
+using AkkaHa.Devices.Inventory.Proxmox;
 
 namespace AkkaHa.Devices.Drivers.Proxmox;
 

@@ -1,4 +1,4 @@
-using AkkaHa.Devices.Drivers.Migration;
+using AkkaHa.Devices.Host.Migration;
 using AkkaHa.Devices.Hypervisors;
 
 namespace AkkaHa.Devices.Drivers.Qemu;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
-using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Linux.Processes;
+using AkkaHa.Devices.Linux.Security;
 
 namespace AkkaHa.Devices.Drivers.Qemu;
 

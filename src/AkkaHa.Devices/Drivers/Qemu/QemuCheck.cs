@@ -1,4 +1,6 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Host.Hypervisors;
+using AkkaHa.Devices.Host.Qemu;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;

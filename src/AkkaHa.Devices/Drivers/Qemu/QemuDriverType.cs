@@ -1,8 +1,9 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers.Qmp;
+using AkkaHa.Devices.Fencing.Watchdog;
+using AkkaHa.Devices.Host.Hypervisors;
+using AkkaHa.Devices.Host.Qemu;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Linux.Host;
-using AkkaHa.Devices.Watchdog;
 
 namespace AkkaHa.Devices.Drivers.Qemu;
 

@@ -1,10 +1,10 @@
 using System.Text.Json.Nodes;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers.Inventory;
-using AkkaHa.Devices.Drivers.Migration;
-using AkkaHa.Devices.Drivers.Qmp;
+using AkkaHa.Devices.Host.Migration;
+using AkkaHa.Devices.Host.Qemu;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Qmp;
+using AkkaHa.Devices.Inventory;
+using AkkaHa.Devices.Inventory.Qmp;
 using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Drivers.Qemu;

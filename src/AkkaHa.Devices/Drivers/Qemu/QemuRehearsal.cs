@@ -1,9 +1,10 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Drills;
 using AkkaHa.Core.Model.Guests;
-using AkkaHa.Devices.Drivers.Qmp;
-using AkkaHa.Devices.Drivers.Rehearsals;
+using AkkaHa.Devices.Host.Hypervisors;
+using AkkaHa.Devices.Host.Rehearsals;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Inventory.Qmp;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Drivers.Qemu;

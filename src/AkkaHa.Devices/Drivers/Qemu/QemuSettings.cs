@@ -1,8 +1,6 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
-using AkkaHa.Devices.Drivers.Qmp;
-using AkkaHa.Devices.Hypervisors.Qemu;
-using AkkaHa.Devices.Hypervisors.Qmp;
+using AkkaHa.Devices.Host.Qemu;
 using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Devices.Drivers.Qemu;

@@ -1,5 +1,5 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Hypervisors.Qemu;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Linux.Network;
 
 namespace AkkaHa.Devices.Drivers.Qemu;

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
-using AkkaHa.Devices.Drivers.Migration;
-using AkkaHa.Devices.Drivers.Qmp;
-using AkkaHa.Devices.Hypervisors.Qmp;
+using AkkaHa.Devices.Host.Migration;
+using AkkaHa.Devices.Host.Qemu;
+using AkkaHa.Devices.Inventory.Qmp;
 
 namespace AkkaHa.Devices.Drivers.Qemu;
 

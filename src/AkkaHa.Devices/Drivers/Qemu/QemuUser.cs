@@ -1,6 +1,6 @@
 using AkkaHa.Devices.Linux.Host;
 
-namespace AkkaHa.Devices.Hypervisors.Qemu;
+namespace AkkaHa.Devices.Drivers.Qemu;
 
 /// <summary>The account that QEMU switches to once it has opened a guest's disks and sockets.</summary>
 internal static class QemuUser

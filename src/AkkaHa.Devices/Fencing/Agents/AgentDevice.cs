@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Text;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Fencing.Agents;

@@ -1,5 +1,5 @@
 using AkkaHa.Core.Leases;
-using AkkaHa.Devices.Watchdog;
+using AkkaHa.Devices.Fencing.Watchdog;
 
 namespace AkkaHa.Devices.Fencing.Hold;
 

@@ -1,5 +1,4 @@
-using AkkaHa.Devices.Drivers;
-using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Inventory;
 
 namespace AkkaHa.Devices.Fencing.Hold;
 

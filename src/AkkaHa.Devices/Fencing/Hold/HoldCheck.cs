@@ -1,5 +1,6 @@
 using System.Globalization;
-using AkkaHa.Devices.Drivers.Inventory;
+using AkkaHa.Devices.Inventory;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Storage;
 

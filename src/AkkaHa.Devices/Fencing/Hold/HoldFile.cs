@@ -1,6 +1,6 @@
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Fencing.SelfFence;
+using AkkaHa.Devices.Storage.Heartbeats;
 
 namespace AkkaHa.Devices.Fencing.Hold;
 

@@ -1,12 +1,9 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Fencing.Watchdog;
-using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Inventory;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Linux.Processes;
-using AkkaHa.Devices.Processes;
-using AkkaHa.Devices.Watchdog;
 
 namespace AkkaHa.Devices.Fencing.Hold;
 

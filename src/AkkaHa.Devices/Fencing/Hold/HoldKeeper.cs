@@ -1,5 +1,5 @@
 using AkkaHa.Core.Leases;
-using AkkaHa.Devices.SelfFence;
+using AkkaHa.Devices.Fencing.SelfFence;
 
 namespace AkkaHa.Devices.Fencing.Hold;
 

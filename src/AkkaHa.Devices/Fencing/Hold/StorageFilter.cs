@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using AkkaHa.Devices.Drivers.Hosting;
+using AkkaHa.Devices.Inventory;
 using AkkaHa.Devices.Linux.Network;
 
 namespace AkkaHa.Devices.Fencing.Hold;

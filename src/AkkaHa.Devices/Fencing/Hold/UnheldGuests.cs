@@ -1,7 +1,8 @@
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Fencing.SelfFence;
+using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.SelfFence;
 
 namespace AkkaHa.Devices.Fencing.Hold;
 

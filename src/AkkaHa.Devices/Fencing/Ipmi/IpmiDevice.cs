@@ -2,6 +2,7 @@ using System.Globalization;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Linux.Processes;
+using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Fencing.Ipmi;

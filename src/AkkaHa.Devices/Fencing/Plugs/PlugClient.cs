@@ -1,4 +1,5 @@
 using System.Net;
+using AkkaHa.Devices.Linux.Security;
 
 namespace AkkaHa.Devices.Fencing.Plugs;
 

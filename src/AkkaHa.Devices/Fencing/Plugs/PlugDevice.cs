@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Linux.Security;
 
 namespace AkkaHa.Devices.Fencing.Plugs;
 

@@ -1,5 +1,6 @@
 using System.Net;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Linux.Security;
 
 namespace AkkaHa.Devices.Fencing.Redfish;
 

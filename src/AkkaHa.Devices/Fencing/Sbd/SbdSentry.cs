@@ -1,10 +1,9 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Node;
-using AkkaHa.Devices.Fencing.Sbd;
 using AkkaHa.Devices.Host;
-using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Linux.Host;
 
-namespace AkkaHa.Devices.SelfFence;
+namespace AkkaHa.Devices.Fencing.Sbd;
 
 /// <summary>Reports a node's observations of the shared disks that hold its mailbox.</summary>
 internal interface ISentry

@@ -1,5 +1,5 @@
 using AkkaHa.Core.Leases;
-using AkkaHa.Devices.SelfFence;
+using AkkaHa.Devices.Storage.Heartbeats;
 
 namespace AkkaHa.Devices.Fencing.SelfFence;
 

@@ -1,8 +1,8 @@
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Fencing.SelfFence;
+using AkkaHa.Devices.Storage.Heartbeats;
 
-namespace AkkaHa.Devices.SelfFence;
+namespace AkkaHa.Devices.Fencing.SelfFence;
 
 /// <summary>What a daemon leaves for its successor and for the watchdog feeder.</summary>
 /// <param name="State">The boot's state.</param>

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace AkkaHa.Devices.SelfFence;
+namespace AkkaHa.Devices.Fencing.SelfFence;
 
 /// <summary>The freeze events that are still to be reported. They outlive the actor systems that report them.</summary>
 internal sealed class FreezeNotices

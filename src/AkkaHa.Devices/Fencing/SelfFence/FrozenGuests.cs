@@ -1,6 +1,5 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.SelfFence;
+using AkkaHa.Devices.Host;
 
 namespace AkkaHa.Devices.Fencing.SelfFence;
 

@@ -1,4 +1,4 @@
-namespace AkkaHa.Devices.SelfFence;
+namespace AkkaHa.Devices.Fencing.SelfFence;
 
 /// <summary>Feeds the watchdog until the last deadline that it received.</summary>
 internal interface IDeadlineFeeder

@@ -1,5 +1,4 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.SelfFence;
 
 namespace AkkaHa.Devices.Fencing.SelfFence;
 

@@ -1,7 +1,7 @@
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Devices.SelfFence;
+namespace AkkaHa.Devices.Fencing.SelfFence;
 
 /// <summary>
 /// Enforces this boot's lease. At expiry the VM host's gate closes, every guest is killed, and the watchdog is no

@@ -1,6 +1,6 @@
 using AkkaHa.Devices.Linux.Processes;
 
-namespace AkkaHa.Devices.SelfFence;
+namespace AkkaHa.Devices.Fencing.SelfFence;
 
 /// <summary>
 /// A second copy of the lease file, on disk, where service managers do not delete it. That disk may hang without

@@ -1,9 +1,8 @@
 using System.Globalization;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Linux.Processes;
 
-namespace AkkaHa.Devices.SelfFence;
+namespace AkkaHa.Devices.Fencing.SelfFence;
 
 /// <summary>The lease that a daemon inherits from an earlier daemon of the same boot.</summary>
 /// <param name="Until">Its expiry on CLOCK_BOOTTIME; zero if there is none.</param>

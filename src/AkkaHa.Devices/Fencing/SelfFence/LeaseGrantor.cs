@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Devices.SelfFence;
+namespace AkkaHa.Devices.Fencing.SelfFence;
 
 /// <summary>The cluster that granted a lease. It relies on the guests being dead once it stops renewing.</summary>
 /// <param name="Cluster">The id of the cluster.</param>

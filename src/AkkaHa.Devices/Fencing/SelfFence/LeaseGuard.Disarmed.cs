@@ -1,4 +1,4 @@
-namespace AkkaHa.Devices.SelfFence;
+namespace AkkaHa.Devices.Fencing.SelfFence;
 
 /// <summary>While the cluster is disarmed, guests run without a lease from the voters.</summary>
 internal sealed partial class LeaseGuard

@@ -1,6 +1,6 @@
 using AkkaHa.Core.Membership;
 
-namespace AkkaHa.Devices.SelfFence;
+namespace AkkaHa.Devices.Fencing.SelfFence;
 
 /// <summary>
 /// A node that has lost its journal may found or join another cluster. The previous cluster still assumes that the

@@ -1,9 +1,8 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing.Hold;
-using AkkaHa.Devices.Fencing.SelfFence;
-using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Host;
 
-namespace AkkaHa.Devices.SelfFence;
+namespace AkkaHa.Devices.Fencing.SelfFence;
 
 /// <inheritdoc cref="ILeaseGuard" />
 internal sealed partial class LeaseGuard : ILeaseGuard, IDisposable

@@ -2,9 +2,9 @@ using System.Collections.Immutable;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
-using AkkaHa.Devices.Fencing.SelfFence;
+using AkkaHa.Devices.Storage.Heartbeats;
 
-namespace AkkaHa.Devices.SelfFence;
+namespace AkkaHa.Devices.Fencing.SelfFence;
 
 /// <summary>Reads and writes a node's heartbeat areas, and reports what they show about the other nodes.</summary>
 /// <param name="areas">One area for each shared storage.</param>

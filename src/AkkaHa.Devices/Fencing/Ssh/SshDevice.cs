@@ -3,6 +3,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Linux.Processes;
+using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Fencing.Ssh;

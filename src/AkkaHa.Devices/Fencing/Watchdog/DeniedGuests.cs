@@ -1,11 +1,9 @@
 using AkkaHa.Core.Leases;
-using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Fencing.SelfFence;
+using AkkaHa.Devices.Inventory;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Processes;
-using AkkaHa.Devices.SelfFence;
-using AkkaHa.Devices.Storage;
-using AkkaHa.Devices.Watchdog;
+using AkkaHa.Devices.Storage.Heartbeats;
 
 namespace AkkaHa.Devices.Fencing.Watchdog;
 

@@ -1,12 +1,11 @@
 using System.Globalization;
 using System.Net.Sockets;
 using System.Text;
-using AkkaHa.Devices.Fencing.Watchdog;
+using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
-using AkkaHa.Devices.SelfFence;
 
-namespace AkkaHa.Devices.Watchdog;
+namespace AkkaHa.Devices.Fencing.Watchdog;
 
 /// <summary>The status that the feeder reports.</summary>
 /// <param name="IsFed">Whether the watchdog is being fed.</param>

@@ -1,7 +1,7 @@
 using System.Globalization;
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Devices.Watchdog;
+namespace AkkaHa.Devices.Fencing.Watchdog;
 
 /// <summary>The feeder process of a node's watchdog.</summary>
 /// <param name="Device">The watchdog device.</param>

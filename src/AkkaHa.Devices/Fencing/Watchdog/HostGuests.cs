@@ -1,9 +1,6 @@
 using System.Collections.Frozen;
-using AkkaHa.Devices.Drivers.Hosting;
-using AkkaHa.Devices.Drivers.Inventory;
-using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Inventory;
 using AkkaHa.Devices.Linux.Host;
-using AkkaHa.Devices.Watchdog;
 
 namespace AkkaHa.Devices.Fencing.Watchdog;
 

@@ -1,6 +1,5 @@
 using System.Collections.Frozen;
-using AkkaHa.Devices.Drivers.Inventory;
-using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Inventory;
 
 namespace AkkaHa.Devices.Fencing.Watchdog;
 

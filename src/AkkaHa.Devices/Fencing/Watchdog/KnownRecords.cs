@@ -1,4 +1,4 @@
-using AkkaHa.Devices.Drivers.Commands;
+using AkkaHa.Devices.Inventory.Records;
 using AkkaHa.Devices.Linux.Host;
 
 namespace AkkaHa.Devices.Fencing.Watchdog;

@@ -1,6 +1,6 @@
 using System.Globalization;
-using AkkaHa.Devices.Drivers.Inventory;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Inventory;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Fencing.Watchdog;
 

@@ -2,15 +2,12 @@ using System.Globalization;
 using System.Net.Sockets;
 using System.Text;
 using AkkaHa.Core.Leases;
-using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Fencing.Hold;
 using AkkaHa.Devices.Fencing.SelfFence;
-using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Inventory;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
-using AkkaHa.Devices.SelfFence;
-using AkkaHa.Devices.Storage;
-using AkkaHa.Devices.Watchdog;
+using AkkaHa.Devices.Storage.Heartbeats;
 
 namespace AkkaHa.Devices.Fencing.Watchdog;
 

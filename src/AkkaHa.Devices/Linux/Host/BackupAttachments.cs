@@ -1,4 +1,3 @@
-using AkkaHa.Devices.Host;
 using Microsoft.Data.Sqlite;
 
 namespace AkkaHa.Devices.Linux.Host;

@@ -5,7 +5,7 @@ using AkkaHa.Core.State;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Host;
+namespace AkkaHa.Devices.Linux.Host;
 
 /// <summary>Runs a host's part in rolling maintenance.</summary>
 internal interface IHostJobs

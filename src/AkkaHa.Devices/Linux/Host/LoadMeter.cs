@@ -3,7 +3,7 @@ using System.Globalization;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Linux.Processes;
 
-namespace AkkaHa.Devices.Host;
+namespace AkkaHa.Devices.Linux.Host;
 
 /// <summary>Measures what a host and its guests use.</summary>
 internal interface ILoadMeter

@@ -1,4 +1,4 @@
-using AkkaHa.Devices.Drivers.Inventory;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Linux.Host;
 

@@ -1,4 +1,3 @@
-using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 

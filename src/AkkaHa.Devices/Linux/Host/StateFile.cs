@@ -1,6 +1,7 @@
+using AkkaHa.Devices.Linux.Security;
 using Microsoft.Data.Sqlite;
 
-namespace AkkaHa.Devices.Host;
+namespace AkkaHa.Devices.Linux.Host;
 
 /// <summary>A state log file is missing, is damaged, or would be overwritten.</summary>
 internal sealed class StateException(string message) : Exception(message);
@@ -75,7 +76,7 @@ internal static class StateFile
             throw new StateException($"{to} already exists; choose another name, or remove it.");
         if (!File.Exists(from))
             throw new StateException($"{from} does not exist.");
-        Fencing.SecretFile.Write(to, []);
+        SecretFile.Write(to, []);
         try
         {
             Copy(from, to);
@@ -125,7 +126,7 @@ internal static class StateFile
     public static void CreatePrivate(string file)
     {
         if (!Path.Exists(file))
-            Fencing.SecretFile.Write(file, []);
+            SecretFile.Write(file, []);
     }
 
     public static SqliteConnection Connect(string file, SqliteOpenMode mode = SqliteOpenMode.ReadWriteCreate)

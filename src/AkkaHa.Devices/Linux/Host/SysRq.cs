@@ -1,4 +1,4 @@
-namespace AkkaHa.Devices.Host;
+namespace AkkaHa.Devices.Linux.Host;
 
 /// <summary>
 /// Powers off or resets this host at once through the kernel's SysRq trigger, bypassing services and file systems

@@ -2,9 +2,8 @@ using System.Net;
 using System.Net.Sockets;
 using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Linux.Network;
 
-namespace AkkaHa.Devices.Network;
+namespace AkkaHa.Devices.Linux.Network;
 
 /// <summary>
 /// Connects to the port of a node's daemon. The kernel accepts or refuses the connection, so it answers even if the

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using AkkaHa.Devices.Network;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Linux.Network;

@@ -1,7 +1,7 @@
 using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Devices.Network;
+namespace AkkaHa.Devices.Linux.Network;
 
 /// <summary>Checks whether another node's host is reachable, even if its daemon is down.</summary>
 internal interface IHostProbe

@@ -1,6 +1,6 @@
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Devices.Network;
+namespace AkkaHa.Devices.Linux.Network;
 
 /// <summary>
 /// Checks the reachability of other nodes with UDP probes. Packet loss can stall a TCP stream, and the heartbeats in

@@ -1,5 +1,3 @@
-using AkkaHa.Devices.Network;
-
 namespace AkkaHa.Devices.Linux.Network;
 
 /// <summary>

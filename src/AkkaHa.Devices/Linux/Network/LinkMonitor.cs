@@ -1,10 +1,9 @@
 using System.Net;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
-using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Network;
+namespace AkkaHa.Devices.Linux.Network;
 
 /// <summary>
 /// Keeps nodes reachable while either of two links works. It probes both links to every node. If only the second

@@ -1,8 +1,7 @@
 using System.Net;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Linux.Network;
 
-namespace AkkaHa.Devices.Network;
+namespace AkkaHa.Devices.Linux.Network;
 
 /// <summary>A node's address on each of the two links.</summary>
 /// <param name="First">Where its remoting listens.</param>

@@ -1,8 +1,8 @@
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using System.Text;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
-using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Devices.Linux.Network;
 

@@ -1,5 +1,5 @@
 using System.Runtime.ExceptionServices;
-using AkkaHa.Devices.Drivers.Inventory;
+using AkkaHa.Devices.Inventory;
 using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Linux.Network;

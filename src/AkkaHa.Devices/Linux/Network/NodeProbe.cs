@@ -3,9 +3,8 @@ using System.Net;
 using System.Net.Sockets;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
-using AkkaHa.Devices.Linux.Network;
 
-namespace AkkaHa.Devices.Network;
+namespace AkkaHa.Devices.Linux.Network;
 
 /// <summary>Where a node is probed.</summary>
 /// <param name="Host">The address or name that its remoting listens on.</param>

@@ -1,5 +1,4 @@
 using System.Globalization;
-using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Linux.Processes;
 

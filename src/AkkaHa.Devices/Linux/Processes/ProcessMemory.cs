@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Linux.Processes;
 

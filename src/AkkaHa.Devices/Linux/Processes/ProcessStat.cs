@@ -1,7 +1,6 @@
 using System.Globalization;
-using AkkaHa.Devices.Linux.Processes;
 
-namespace AkkaHa.Devices.Processes;
+namespace AkkaHa.Devices.Linux.Processes;
 
 /// <summary>A process as described by <c>/proc/PID/stat</c>.</summary>
 /// <param name="Id">Process id.</param>

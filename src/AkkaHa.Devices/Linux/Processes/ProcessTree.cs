@@ -1,5 +1,3 @@
-using AkkaHa.Devices.Processes;
-
 namespace AkkaHa.Devices.Linux.Processes;
 
 /// <summary>A process with all its descendants, including those in other process groups.</summary>

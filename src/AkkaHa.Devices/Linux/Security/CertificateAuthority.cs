@@ -2,8 +2,6 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using AkkaHa.Core.State.Credentials;
-using AkkaHa.Devices.Fencing;
-using AkkaHa.Devices.Security;
 
 namespace AkkaHa.Devices.Linux.Security;
 

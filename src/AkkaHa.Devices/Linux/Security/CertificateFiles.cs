@@ -1,9 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using AkkaHa.Devices.Fencing;
-using AkkaHa.Devices.Linux.Security;
 
-namespace AkkaHa.Devices.Security;
+namespace AkkaHa.Devices.Linux.Security;
 
 /// <summary>The files with which one side of a connection authenticates itself and verifies its peer.</summary>
 /// <param name="Certificate">PKCS#12 with the key and any intermediate certificates.</param>

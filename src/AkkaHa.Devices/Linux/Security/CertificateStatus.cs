@@ -1,5 +1,4 @@
 using System.Security.Cryptography.X509Certificates;
-using AkkaHa.Devices.Security;
 
 namespace AkkaHa.Devices.Linux.Security;
 

@@ -1,5 +1,5 @@
 using AkkaHa.Devices.Linux.Processes;
-using AkkaHa.Devices.SelfFence;
+using AkkaHa.Devices.Storage.Heartbeats;
 
 namespace AkkaHa.Devices.Storage.Ceph;
 

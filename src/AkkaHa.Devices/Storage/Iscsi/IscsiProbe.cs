@@ -1,5 +1,5 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Fencing;
+using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Storage.Iscsi;

@@ -1,7 +1,7 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Storage.Ceph;
+using AkkaHa.Devices.Storage.Heartbeats;
 using Microsoft.Win32.SafeHandles;
 
 namespace AkkaHa.Devices.Storage.Marks;

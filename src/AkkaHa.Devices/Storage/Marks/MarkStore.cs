@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Disks;
 using AkkaHa.Core.Node;
-using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Linux.Processes;
+using AkkaHa.Devices.Storage.Heartbeats;
 
 namespace AkkaHa.Devices.Storage.Marks;
 

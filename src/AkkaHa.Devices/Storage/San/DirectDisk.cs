@@ -1,3 +1,4 @@
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
 using Microsoft.Win32.SafeHandles;
 

@@ -2,7 +2,6 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using AkkaHa.Client;
-using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Linux.Security;
 using AkkaHa.TestSupport;
 

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Linux.Security;
 
 namespace AkkaHa.Cli.Tests.Commands.Host;

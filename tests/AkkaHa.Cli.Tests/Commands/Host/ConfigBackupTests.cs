@@ -1,4 +1,3 @@
-using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Linux.Security;
 using AkkaHa.TestSupport;
 

@@ -1,6 +1,6 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Linux.Host;
-using AkkaHa.Devices.SelfFence;
 using AkkaHa.Node.State;
 using AkkaHa.TestSupport;
 

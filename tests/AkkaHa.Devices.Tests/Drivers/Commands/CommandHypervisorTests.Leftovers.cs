@@ -1,7 +1,8 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Commands;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Commands;
+using AkkaHa.Devices.Inventory.Records;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Tests.Drivers.Commands;

@@ -1,7 +1,9 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Commands;
+using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Inventory;
+using AkkaHa.Devices.Inventory.Records;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Tests.Storage;
 using AkkaHa.TestSupport;

@@ -1,7 +1,7 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Commands;
+using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Commands;
 
 namespace AkkaHa.Devices.Tests.Drivers.Commands;
 

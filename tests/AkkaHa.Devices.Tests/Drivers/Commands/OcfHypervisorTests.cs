@@ -1,7 +1,7 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Commands;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Commands;
+using AkkaHa.Devices.Inventory.Records;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Tests.Drivers.Commands;

@@ -1,9 +1,10 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Node;
 using AkkaHa.Devices.Drivers.Commands;
-using AkkaHa.Devices.Drivers.Inventory;
+using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Inventory;
+using AkkaHa.Devices.Inventory.Records;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Tests.Drivers.Libvirt;
 

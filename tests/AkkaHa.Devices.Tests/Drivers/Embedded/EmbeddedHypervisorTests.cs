@@ -1,6 +1,7 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Embedded;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Tests.Host.Hypervisors;
 
 namespace AkkaHa.Devices.Tests.Drivers.Embedded;
 

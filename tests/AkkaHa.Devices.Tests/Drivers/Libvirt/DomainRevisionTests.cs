@@ -1,7 +1,7 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers;
+using AkkaHa.Devices.Drivers.Libvirt;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
-using AkkaHa.Devices.Hypervisors.Libvirt;
+using AkkaHa.Devices.Host.Hypervisors;
 
 namespace AkkaHa.Devices.Tests.Drivers.Libvirt;
 

@@ -1,11 +1,12 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drills.Canary;
-using AkkaHa.Devices.Drivers.Hosting;
+using AkkaHa.Devices.Drivers.Libvirt;
 using AkkaHa.Devices.Drivers.Libvirt.Rpc;
+using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.ByHand;
-using AkkaHa.Devices.Hypervisors.Libvirt;
+using AkkaHa.Devices.Inventory;
 using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Tests.Host.Hypervisors;
 
 namespace AkkaHa.Devices.Tests.Drivers.Libvirt;
 

@@ -1,16 +1,17 @@
 using System.Globalization;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drills.Canary;
-using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Drivers.Commands;
-using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Drivers.Libvirt;
 using AkkaHa.Devices.Drivers.Libvirt.Rpc;
+using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.ByHand;
-using AkkaHa.Devices.Hypervisors.Libvirt;
+using AkkaHa.Devices.Inventory;
+using AkkaHa.Devices.Inventory.Libvirt;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Tests.Host.Hypervisors;
 using AkkaHa.TestSupport;
 
 namespace AkkaHa.Devices.Tests.Drivers.Libvirt;

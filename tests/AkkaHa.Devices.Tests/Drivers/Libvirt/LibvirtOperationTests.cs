@@ -2,11 +2,11 @@ using System.Threading.Channels;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Drills.Canary;
-using AkkaHa.Devices.Drivers;
-using AkkaHa.Devices.Drivers.Guard;
+using AkkaHa.Devices.Drivers.Libvirt;
+using AkkaHa.Devices.Host.Guard;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.ByHand;
-using AkkaHa.Devices.Hypervisors.Libvirt;
+using AkkaHa.Devices.Inventory;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.TestSupport;
 

@@ -6,10 +6,9 @@ using AkkaHa.Devices.Drills.Canary;
 using AkkaHa.Devices.Drivers.Libvirt;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
 using AkkaHa.Devices.Drivers.Libvirt.Rpc;
-using AkkaHa.Devices.Drivers.Migration;
+using AkkaHa.Devices.Host.Migration;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.ByHand;
-using AkkaHa.Devices.Hypervisors.Libvirt;
+using AkkaHa.Devices.Inventory;
 
 namespace AkkaHa.Devices.Tests.Drivers.Libvirt;
 

@@ -1,8 +1,8 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drills.Canary;
+using AkkaHa.Devices.Drivers.Libvirt;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.ByHand;
-using AkkaHa.Devices.Hypervisors.Libvirt;
+using AkkaHa.Devices.Inventory;
 
 namespace AkkaHa.Devices.Tests.Drivers.Libvirt;
 

@@ -1,11 +1,11 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Libvirt;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
-using AkkaHa.Devices.Drivers.Migration;
+using AkkaHa.Devices.Host.Migration;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Libvirt;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Tests.Host.Hypervisors;
 using AkkaHa.TestSupport;
 
 namespace AkkaHa.Devices.Tests.Drivers.Libvirt;

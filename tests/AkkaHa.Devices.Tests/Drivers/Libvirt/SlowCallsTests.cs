@@ -1,6 +1,7 @@
 using AkkaHa.Devices.Drivers.Libvirt;
 using AkkaHa.Devices.Drivers.Libvirt.Rpc;
-using AkkaHa.Devices.Hypervisors.Qmp;
+using AkkaHa.Devices.Host.Qemu;
+using AkkaHa.Devices.Inventory.Libvirt;
 
 namespace AkkaHa.Devices.Tests.Drivers.Libvirt;
 

@@ -2,9 +2,10 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Starts;
-using AkkaHa.Devices.Drivers.Guard;
 using AkkaHa.Devices.Drivers.Proxmox;
-using AkkaHa.Devices.Guard;
+using AkkaHa.Devices.Host.Guard;
+using AkkaHa.Devices.Inventory;
+using AkkaHa.Devices.Inventory.Proxmox;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 

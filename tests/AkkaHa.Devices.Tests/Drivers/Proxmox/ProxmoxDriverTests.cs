@@ -3,7 +3,9 @@ using AkkaHa.Core.Model.Starts;
 using AkkaHa.Core.State.Nodes;
 using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Inventory.Proxmox;
+using AkkaHa.Devices.Linux.Processes;
+using AkkaHa.Devices.Tests.Host.Hypervisors;
 
 namespace AkkaHa.Devices.Tests.Drivers.Proxmox;
 

@@ -3,6 +3,7 @@ using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State.Nodes;
 using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Inventory.Proxmox;
 
 namespace AkkaHa.Devices.Tests.Drivers.Proxmox;
 

@@ -1,9 +1,9 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.Nodes;
-using AkkaHa.Devices.Drivers;
-using AkkaHa.Devices.Drivers.Proxmox;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Inventory.Proxmox;
 
 namespace AkkaHa.Devices.Tests.Drivers.Proxmox;
 

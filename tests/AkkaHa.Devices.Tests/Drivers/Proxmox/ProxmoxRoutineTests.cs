@@ -1,9 +1,10 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Drills;
 using AkkaHa.Core.Model.Guests;
-using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Drivers.Proxmox;
-using AkkaHa.Devices.Drivers.Rehearsals;
+using AkkaHa.Devices.Host.Hypervisors;
+using AkkaHa.Devices.Host.Rehearsals;
+using AkkaHa.Devices.Inventory.Proxmox;
 
 namespace AkkaHa.Devices.Tests.Drivers.Proxmox;
 

@@ -1,8 +1,8 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State.Nodes;
 using AkkaHa.Devices.Drills.Canary;
-using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Drivers.Proxmox;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Tests.Drivers.Proxmox;

@@ -1,10 +1,11 @@
 using System.Threading.Channels;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers;
-using AkkaHa.Devices.Drivers.Guard;
 using AkkaHa.Devices.Drivers.Proxmox;
+using AkkaHa.Devices.Host.Guard;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Inventory;
+using AkkaHa.Devices.Inventory.Proxmox;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Tests.Drivers.Proxmox;

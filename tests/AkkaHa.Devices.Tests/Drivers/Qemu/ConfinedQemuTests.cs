@@ -3,10 +3,9 @@ using System.Net.Sockets;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drills.Canary;
 using AkkaHa.Devices.Drivers.Qemu;
-using AkkaHa.Devices.Drivers.Qmp;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Qemu;
-using AkkaHa.Devices.Hypervisors.Qmp;
+using AkkaHa.Devices.Inventory.Qmp;
+using AkkaHa.Devices.Tests.Host.Hypervisors;
 using AkkaHa.Devices.Tests.Linux.Network;
 
 namespace AkkaHa.Devices.Tests.Drivers.Qemu;

@@ -1,11 +1,13 @@
 using System.Globalization;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drills.Canary;
-using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Drivers.Qemu;
+using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Qmp;
+using AkkaHa.Devices.Inventory.Qmp;
 using AkkaHa.Devices.Linux.Processes;
+using AkkaHa.Devices.Tests.Host.Hypervisors;
 using AkkaHa.TestSupport;
 
 namespace AkkaHa.Devices.Tests.Drivers.Qemu;

@@ -1,5 +1,6 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Qemu;
+using AkkaHa.Devices.Host.Qemu;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Linux.Processes;
 

@@ -1,9 +1,10 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drills.Canary;
 using AkkaHa.Devices.Drivers.Qemu;
-using AkkaHa.Devices.Drivers.Qmp;
+using AkkaHa.Devices.Host.Qemu;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Qmp;
+using AkkaHa.Devices.Inventory.Qmp;
+using AkkaHa.Devices.Tests.Host.Hypervisors;
 
 namespace AkkaHa.Devices.Tests.Drivers.Qemu;
 

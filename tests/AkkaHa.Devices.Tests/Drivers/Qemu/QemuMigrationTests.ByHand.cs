@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Qmp;
+using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Inventory.Qmp;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 

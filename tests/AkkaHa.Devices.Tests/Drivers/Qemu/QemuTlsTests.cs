@@ -1,7 +1,8 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers.Migration;
 using AkkaHa.Devices.Drivers.Qemu;
+using AkkaHa.Devices.Host.Migration;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Tests.Host.Hypervisors;
 using AkkaHa.TestSupport;
 
 namespace AkkaHa.Devices.Tests.Drivers.Qemu;

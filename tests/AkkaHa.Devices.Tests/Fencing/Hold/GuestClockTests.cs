@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
-using AkkaHa.Devices.Drivers.Qmp;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Inventory.Qmp;
 
 namespace AkkaHa.Devices.Tests.Fencing.Hold;
 

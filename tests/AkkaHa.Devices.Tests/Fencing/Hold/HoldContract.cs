@@ -3,14 +3,14 @@ using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drills.Canary;
 using AkkaHa.Devices.Fencing.Hold;
 using AkkaHa.Devices.Fencing.SelfFence;
+using AkkaHa.Devices.Fencing.Watchdog;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
-using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Storage;
+using AkkaHa.Devices.Storage.Heartbeats;
 using AkkaHa.Devices.Tests.Fencing.Watchdog;
-using AkkaHa.Devices.Watchdog;
 
 namespace AkkaHa.Devices.Tests.Fencing.Hold;
 

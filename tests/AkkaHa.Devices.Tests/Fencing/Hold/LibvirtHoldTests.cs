@@ -1,7 +1,7 @@
+using AkkaHa.Devices.Drivers.Libvirt;
+using AkkaHa.Devices.Fencing.Watchdog;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Libvirt;
 using AkkaHa.Devices.Tests.Drivers.Libvirt;
-using AkkaHa.Devices.Watchdog;
 
 namespace AkkaHa.Devices.Tests.Fencing.Hold;
 

@@ -1,6 +1,6 @@
 using AkkaHa.Devices.Drivers.Qemu;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Qmp;
+using AkkaHa.Devices.Inventory.Qmp;
 using AkkaHa.Devices.Tests.Drivers.Qemu;
 
 namespace AkkaHa.Devices.Tests.Fencing.Hold;

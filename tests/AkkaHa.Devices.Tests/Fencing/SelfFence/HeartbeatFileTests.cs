@@ -1,8 +1,8 @@
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing.SelfFence;
-using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Storage;
+using AkkaHa.Devices.Storage.Heartbeats;
 
 namespace AkkaHa.Devices.Tests.Fencing.SelfFence;
 

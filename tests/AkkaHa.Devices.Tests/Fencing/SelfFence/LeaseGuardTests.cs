@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Fencing.SelfFence;
+using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.SelfFence;
 using AkkaHa.TestSupport;
 
 namespace AkkaHa.Devices.Tests.Fencing.SelfFence;

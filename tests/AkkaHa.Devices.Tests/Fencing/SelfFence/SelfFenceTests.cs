@@ -1,13 +1,15 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drills.Canary;
 using AkkaHa.Devices.Drivers.Embedded;
+using AkkaHa.Devices.Fencing.SelfFence;
+using AkkaHa.Devices.Fencing.Watchdog;
+using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
-using AkkaHa.Devices.SelfFence;
 using AkkaHa.Devices.Tests.Fencing.Watchdog;
 using AkkaHa.Devices.Tests.Storage;
-using AkkaHa.Devices.Watchdog;
 
 namespace AkkaHa.Devices.Tests.Fencing.SelfFence;
 

@@ -1,4 +1,4 @@
-using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Lab.Machines;
 
 namespace AkkaHa.Devices.Tests.Fencing.Watchdog;

@@ -1,12 +1,12 @@
 using System.Net;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Hypervisors.ByHand;
+using AkkaHa.Devices.Fencing.Watchdog;
+using AkkaHa.Devices.Inventory;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
-using AkkaHa.Devices.Tests.Drivers;
+using AkkaHa.Devices.Tests.Host.Hypervisors;
 using AkkaHa.Devices.Tests.Linux.Network;
-using AkkaHa.Devices.Watchdog;
 using AkkaHa.TestSupport;
 
 namespace AkkaHa.Devices.Tests.Fencing.Watchdog;

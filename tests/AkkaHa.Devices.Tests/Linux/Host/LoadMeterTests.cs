@@ -1,5 +1,4 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Linux.Host;
 
 namespace AkkaHa.Devices.Tests.Linux.Host;

@@ -1,4 +1,4 @@
-using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Linux.Host;
 using Microsoft.Data.Sqlite;
 
 namespace AkkaHa.Devices.Tests.Linux.Host;

@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Network;
+using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Lab.Machines;
 
 namespace AkkaHa.Devices.Tests.Linux.Network;

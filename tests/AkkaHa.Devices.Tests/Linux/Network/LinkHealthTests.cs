@@ -1,7 +1,6 @@
 using System.Net;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Linux.Network;
-using AkkaHa.Devices.Network;
 
 namespace AkkaHa.Devices.Tests.Linux.Network;
 

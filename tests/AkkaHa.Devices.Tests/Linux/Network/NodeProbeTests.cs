@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Network;
+using AkkaHa.Devices.Linux.Network;
 using AkkaHa.TestSupport;
 
 namespace AkkaHa.Devices.Tests.Linux.Network;

@@ -1,7 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Health;
+using AkkaHa.Devices.Host.Health;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 using Microsoft.Win32.SafeHandles;
 

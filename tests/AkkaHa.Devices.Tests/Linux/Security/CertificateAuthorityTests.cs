@@ -1,5 +1,4 @@
 using System.Security.Cryptography.X509Certificates;
-using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Linux.Security;
 
 namespace AkkaHa.Devices.Tests.Linux.Security;

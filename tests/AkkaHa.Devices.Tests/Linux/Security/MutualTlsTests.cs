@@ -3,7 +3,6 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using AkkaHa.Devices.Linux.Security;
-using AkkaHa.Devices.Security;
 
 namespace AkkaHa.Devices.Tests.Linux.Security;
 

@@ -1,5 +1,6 @@
 using System.Xml.Linq;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
+using AkkaHa.Devices.Host.Hypervisors;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Checks;
 

@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
 using System.Xml.Linq;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
-using AkkaHa.Devices.Drivers.Qemu;
+using AkkaHa.Devices.Host.Hypervisors;
+using AkkaHa.Devices.Host.Qemu;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Checks;

@@ -1,5 +1,6 @@
 using System.Xml.Linq;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
+using AkkaHa.Devices.Inventory.Libvirt;
 using AkkaHa.Devices.Linux.Host;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Checks;

@@ -1,6 +1,6 @@
 using System.Globalization;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
-using AkkaHa.Devices.Drivers.Rehearsals;
+using AkkaHa.Devices.Host.Rehearsals;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Copies;
 

@@ -1,12 +1,13 @@
 using System.Globalization;
 using System.Xml.Linq;
 using AkkaHa.Core.Model.Drills;
-using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
 using AkkaHa.Devices.Drivers.Libvirt.Rpc;
-using AkkaHa.Devices.Drivers.Rehearsals;
+using AkkaHa.Devices.Host.Hypervisors;
+using AkkaHa.Devices.Host.Rehearsals;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Libvirt;
+using AkkaHa.Devices.Inventory;
+using AkkaHa.Devices.Inventory.Libvirt;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 

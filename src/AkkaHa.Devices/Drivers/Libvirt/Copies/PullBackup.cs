@@ -3,8 +3,7 @@ using System.Globalization;
 using System.Xml.Linq;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
 using AkkaHa.Devices.Drivers.Libvirt.Rpc;
-using AkkaHa.Devices.Drivers.Rehearsals;
-using AkkaHa.Devices.Hypervisors.Libvirt;
+using AkkaHa.Devices.Host.Rehearsals;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Copies;
 

@@ -1,8 +1,8 @@
-using AkkaHa.Devices.Drivers.Guard;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
 using AkkaHa.Devices.Drivers.Libvirt.Rpc;
-using AkkaHa.Devices.Drivers.Rehearsals;
-using AkkaHa.Devices.Hypervisors.Libvirt;
+using AkkaHa.Devices.Host.Guard;
+using AkkaHa.Devices.Host.Rehearsals;
+using AkkaHa.Devices.Inventory.Libvirt;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Copies;
 

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Xml.Linq;
-using AkkaHa.Devices.Drivers.Rehearsals;
+using AkkaHa.Devices.Host.Rehearsals;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Copies;
 

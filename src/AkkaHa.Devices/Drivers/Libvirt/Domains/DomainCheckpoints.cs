@@ -1,4 +1,5 @@
 using System.Xml.Linq;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 

@@ -1,6 +1,8 @@
 using System.Xml.Linq;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Libvirt.Rpc;
+using AkkaHa.Devices.Host.Hypervisors;
+using AkkaHa.Devices.Inventory.Libvirt;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 

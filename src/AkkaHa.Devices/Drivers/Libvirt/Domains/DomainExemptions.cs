@@ -1,4 +1,5 @@
 using System.Xml.Linq;
+using AkkaHa.Devices.Host.Hypervisors;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 

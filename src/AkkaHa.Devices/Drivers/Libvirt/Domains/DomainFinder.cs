@@ -1,6 +1,6 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers.Inventory;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Inventory;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Inventory;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 

@@ -1,5 +1,6 @@
 using System.Xml.Linq;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Inventory.Libvirt;
 using AkkaHa.Devices.Storage.Fingerprints;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Domains;

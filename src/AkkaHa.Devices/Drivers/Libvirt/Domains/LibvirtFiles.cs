@@ -1,6 +1,5 @@
 using System.Net.Sockets;
 using System.Web;
-using AkkaHa.Devices.Hypervisors.Libvirt;
 using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Domains;

@@ -1,6 +1,7 @@
 using System.Xml.Linq;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Disks;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Hypervisors;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Domains;

@@ -1,5 +1,6 @@
 using System.Xml.Linq;
 using AkkaHa.Devices.Drivers.Libvirt.Rpc;
+using AkkaHa.Devices.Inventory.Libvirt;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 

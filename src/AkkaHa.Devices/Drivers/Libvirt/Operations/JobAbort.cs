@@ -1,5 +1,7 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
+using AkkaHa.Devices.Host.Hypervisors;
+using AkkaHa.Devices.Inventory.Libvirt;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Operations;
 

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using AkkaHa.Devices.Hypervisors.Libvirt;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Operations;
 
@@ -39,7 +39,7 @@ internal sealed class SavedMemory
         var directory = isFollowed ? _settings.StateDirectory : _settings.RunDirectory;
         var mark = Path.Combine(directory, uuid + Suffix);
         if (_marks.TryAdd(uuid, mark))
-            Try(() => Domains.PrivateFile.Write(mark, []));
+            Try(() => PrivateFile.Write(mark, []));
     }
 
     public void Forget(Guid uuid)

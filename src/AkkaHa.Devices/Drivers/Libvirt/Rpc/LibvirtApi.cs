@@ -1,3 +1,5 @@
+using AkkaHa.Devices.Inventory.Libvirt;
+
 namespace AkkaHa.Devices.Drivers.Libvirt.Rpc;
 
 /// <summary>

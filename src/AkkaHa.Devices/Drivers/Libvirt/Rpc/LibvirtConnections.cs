@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using AkkaHa.Devices.Inventory.Libvirt;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Rpc;
 

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers.Rehearsals;
+using AkkaHa.Devices.Host.Rehearsals;
+using AkkaHa.Devices.Linux.Processes;
 using static AkkaHa.Core.Model.Guests.QemuOptions;
 
 namespace AkkaHa.Devices.Drivers.Proxmox.Copies;

@@ -1,9 +1,8 @@
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
-using AkkaHa.Devices.Drivers.Qmp;
-using AkkaHa.Devices.Drivers.Rehearsals;
+using AkkaHa.Devices.Host.Rehearsals;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Qmp;
+using AkkaHa.Devices.Inventory.Qmp;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Drivers.Proxmox.Copies;

@@ -2,9 +2,12 @@ using System.Collections.Immutable;
 using System.Globalization;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Drills;
-using AkkaHa.Devices.Drivers.Guard;
-using AkkaHa.Devices.Drivers.Rehearsals;
+using AkkaHa.Devices.Host.Guard;
+using AkkaHa.Devices.Host.Hypervisors;
+using AkkaHa.Devices.Host.Rehearsals;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Inventory.Proxmox;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage;
 

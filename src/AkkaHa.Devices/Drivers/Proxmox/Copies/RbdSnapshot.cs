@@ -1,5 +1,5 @@
-using AkkaHa.Devices.Drivers.Guard;
-using AkkaHa.Devices.Drivers.Rehearsals;
+using AkkaHa.Devices.Host.Guard;
+using AkkaHa.Devices.Host.Rehearsals;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Storage.Ceph;
 

@@ -1,6 +1,6 @@
 using System.Xml.Linq;
-using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Drivers.Libvirt.Checks;
+using AkkaHa.Devices.Host.Hypervisors;
 
 namespace AkkaHa.Devices.Tests.Drivers.Libvirt.Checks;
 

@@ -6,8 +6,9 @@ using AkkaHa.Devices.Drivers.Libvirt.Checks;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
 using AkkaHa.Devices.Drivers.Libvirt.Rpc;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Hypervisors.Libvirt;
+using AkkaHa.Devices.Inventory.Libvirt;
 using AkkaHa.Devices.Processes;
+using AkkaHa.Devices.Tests.Host.Hypervisors;
 using AkkaHa.TestSupport;
 
 namespace AkkaHa.Devices.Tests.Drivers.Libvirt.Checks;

@@ -1,0 +1,116 @@
+using System.Diagnostics;
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Inventory;
+
+namespace AkkaHa.Devices.Tests.Host;
+
+/// <summary>A real QEMU has an overlay, its backing file and an ISO open. Its definition lists one more disk.</summary>
+[Requires("qemu-system-x86_64", "qemu-img")]
+public sealed class ReplacedImagesTests : IDisposable
+{
+    private static readonly ResourceId Id = ResourceId.Vm(7113);
+
+    private readonly TempFolder _folder = new();
+    private Process? _process;
+
+    public void Dispose()
+    {
+        _process?.Kill();
+        _process?.WaitForExit();
+        _process?.Dispose();
+        _folder.Dispose();
+    }
+
+    [Theory]
+    [InlineData("true", null)]
+    [InlineData("rm disk", "disk")]
+    [InlineData("cp disk new && mv new disk", "disk")]
+    [InlineData("mv disk old", "disk")]
+    [InlineData("mv disk old && cp old disk", "disk")]
+    [InlineData("cp base new && mv new base", "base")]
+    [InlineData("rm base", "base")]
+    [InlineData("ln disk link && rm disk && mv link disk", null)]
+    [InlineData("cp iso new && mv new iso", null)]
+    [InlineData("rm unplugged", null)]
+    public async Task A_new_daemon_finds_the_file_that_a_script_has_taken_away(string script, string? name)
+    {
+        var qemu = await StartQemuAsync();
+        var before = name is null ? null : await File.ReadAllBytesAsync(_folder[name]);
+
+        await RunAsync(script);
+
+        var found = await Watch(qemu).CheckAsync(Id);
+        Assert.Equal(name is null ? null : _folder[name], found?.Path);
+        Assert.Equal(before, found is null ? null : await File.ReadAllBytesAsync(found.File.Link));
+    }
+
+    [Fact]
+    public async Task The_finding_ends_when_the_file_is_back_or_defined_or_the_guest_is_gone()
+    {
+        var images = Watch(await StartQemuAsync());
+        await RunAsync("mv disk old");
+        await images.CheckAllAsync();
+        Assert.Equal(Id, Assert.Single(images.Found).Guest);
+
+        images.NextDisks = _ => [_folder["old"]];
+        Assert.Null(await images.CheckAsync(Id));
+        images.NextDisks = _ => [];
+        await RunAsync("mv old disk");
+        Assert.Null(await images.CheckAsync(Id));
+
+        await RunAsync("rm disk");
+        Assert.NotNull(await images.CheckAsync(Id));
+        images.Note([], [], []);
+        Assert.Empty(images.Found);
+    }
+
+    [Fact]
+    public async Task A_guest_that_is_no_QEMU_is_found_by_its_deleted_disk()
+    {
+        await RunAsync("echo > disk");
+        await StartAsync("sh", "-c", "exec sleep 600 3<> disk");
+        var images = Watch(qemu: null);
+        Assert.Null(await images.CheckAsync(Id));
+
+        await RunAsync("cp disk new && mv new disk");
+
+        Assert.Equal(_folder["disk"], (await images.CheckAsync(Id))?.Path);
+    }
+
+    private ReplacedImages Watch(int? qemu)
+    {
+        var guest = new GuestTraits(Id, Guid.Empty, [_folder["disk"], _folder["unplugged"]]);
+        var images = new ReplacedImages(Real.Time, new HostDisks(Real.Time));
+        RunningGuest[] listed = [new("vm-7113", Guid.Empty, 0, RunState.Running)];
+        images.Note(listed, qemu is { } pid ? [new GuestCopy(pid, guest)] : [], [guest]);
+        return images;
+    }
+
+    private async Task<int> StartQemuAsync()
+    {
+        await RunAsync("truncate -s 1M base iso unplugged vars && qemu-img create -f qcow2 -F raw -b base disk");
+        await StartAsync(
+            "qemu-system-x86_64", "-S", "-nodefaults", "-display", "none", "-m", "16", "-cdrom", _folder["iso"],
+            "-drive", $"file={_folder["vars"]},format=raw,if=virtio", "-drive", $"file={_folder["disk"]},if=virtio",
+            "-qmp", "stdio");
+
+        // The monitor greets once all drives are open.
+        await _process!.StandardOutput.ReadLineAsync().WaitAsync(Real.Patience);
+        return _process.Id;
+    }
+
+    private Task<bool> StartAsync(string program, params string[] arguments)
+    {
+        var process = _process = Process.Start(new ProcessStartInfo(program, arguments)
+        {
+            WorkingDirectory = _folder.Path,
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+        })!;
+        return Real.EventuallyAsync(
+            () => Real.FilesWrittenBy(process.Id).Contains(_folder["disk"]), isOpen => isOpen, "the open disk");
+    }
+
+    private async Task RunAsync(string script) => await Real.RunAsync("sh", "-ec", $"cd '{_folder.Path}'; {script}");
+}
