@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Devices.Processes;
@@ -36,9 +37,19 @@ internal sealed class PlugSimulator(BmcSettings settings, PlugFirmware firmware,
         ["/rpc/Switch.GetConfig"] = """{"id": 0, "initial_state": "restore_last", "auto_on": false, "auto_off": false}""",
         ["/rpc/Schedule.List"] = """{"jobs": [], "rev": 0}""",
         ["PowerOnState"] = """{"PowerOnState": 3}""",
+        ["PowerLock"] = """{"PowerLock": "0"}""",
         ["PulseTime1"] = """{"PulseTime1": {"Set": 0, "Remaining": 0}}""",
         ["Timers"] = """{"Timers": "ON", "Timer1": {"Enable": 0, "Output": 1, "Action": 0}}""",
     };
+
+    /// <summary>With one, it redirects to HTTPS, as a Shelly does that was shipped with firmware 2.0.</summary>
+    public X509Certificate2? Certificate { get; init; }
+
+    /// <summary>The statuses with which it turns away the next logins: 429, or 401 for a stale nonce.</summary>
+    public ConcurrentQueue<int> Deferrals { get; } = new();
+
+    /// <summary>The address that Tasmota takes for its own. It differs behind NAT.</summary>
+    public string OwnAddress { get; set; } = settings.Address;
 
     /// <summary>Each of three consecutive machines has another firmware.</summary>
     public static PlugFirmware FirmwareOf(int machine) => (PlugFirmware)((machine - 1) % 3);
@@ -62,8 +73,14 @@ internal sealed class PlugSimulator(BmcSettings settings, PlugFirmware firmware,
     public WebApplication Server()
     {
         var builder = WebApplication.CreateEmptyBuilder(new());
-        builder.WebHost.UseKestrel(kestrel => kestrel.Listen(IPAddress.Parse(settings.Address), settings.Port));
+        builder.WebHost.UseKestrel(kestrel =>
+        {
+            kestrel.Listen(IPAddress.Parse(settings.Address), settings.Port);
+            if (Certificate is not null)
+                kestrel.Listen(IPAddress.Parse(settings.Address), 0, listener => listener.UseHttps(Certificate));
+        });
         var server = builder.Build();
+        server.Use(next => http => Certificate is null || http.Request.IsHttps ? next(http) : Redirect(http, server));
         server.Run(AnswerAsync);
         return server;
     }
@@ -72,13 +89,33 @@ internal sealed class PlugSimulator(BmcSettings settings, PlugFirmware firmware,
 
     private static string Json(bool flag) => flag ? "true" : "false";
 
+    private static Task Redirect(HttpContext http, WebApplication server)
+    {
+        var target = $"{server.Urls.Last()}{http.Request.Path}{http.Request.QueryString}";
+        http.Response.Redirect(target, permanent: false, preserveMethod: true);
+        return Task.CompletedTask;
+    }
+
     private async Task AnswerAsync(HttpContext http)
     {
         var request = http.Request;
+        if (firmware == PlugFirmware.Tasmota && request.GetTypedHeaders().Referer?.Host != OwnAddress)
+        {
+            http.Abort();
+            return;
+        }
+
         string? body;
         if (firmware != PlugFirmware.Tasmota && request.Path == "/shelly")
         {
             body = firmware == PlugFirmware.ShellyRpc ? """{"gen": 2, "auth_en": true}""" : """{"auth": true}""";
+        }
+        else if (Deferrals.TryDequeue(out var status))
+        {
+            http.Response.StatusCode = status;
+            if (status == StatusCodes.Status401Unauthorized)
+                http.Response.Headers.WWWAuthenticate = $"{Challenge()}, stale=true";
+            body = null;
         }
         else if (IsAuthorized(request))
         {

@@ -1,7 +1,10 @@
 using System.Runtime.Versioning;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Fencing.Plugs;
+using AkkaHa.Devices.Fencing.Redfish;
 using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Lab.Machines;
@@ -106,7 +109,15 @@ public sealed class PlugTests : IAsyncLifetime
     [InlineData(Tasmota, "Timers", """{"Timers": "OFF", "Timer7": {"Enable": 1, "Output": 1}}""", null)]
     [InlineData(Tasmota, "Rule2", """{"Rule2": {"State": "ON", "Rules": "ON a DO Backlog Delay 9;power 1"}}""", "Rule2")]
     [InlineData(Tasmota, "Rule2", """{"Rule2": {"State": "ON", "Rules": "ON Power1#State DO Publish a b"}}""", null)]
-    public async Task A_test_reports_what_can_switch_the_relay_by_itself(
+    [InlineData(First, "/settings/relay/0", """{"default_state": "off"}""", "settings/relay/0?default_state=last")]
+    [InlineData(Rpc, "/rpc/Switch.GetConfig", """{"initial_state": "off"}""", """{"initial_state":"restore_last"}""")]
+    [InlineData(Rpc, "/rpc/Switch.GetConfig", "", "did not show its settings")]
+    [InlineData(Tasmota, "PowerOnState", """{"PowerOnState": 0}""", "PowerOnState 3")]
+    [InlineData(Tasmota, "SetOption0", """{"SetOption0": "OFF"}""", "SetOption0 1")]
+    [InlineData(Tasmota, "PowerLock", """{"PowerLock": "01"}""", "PowerLock1 0")]
+    [InlineData(Tasmota, "PowerLock", """{"PowerLock": "10"}""", null)]
+    [InlineData(Tasmota, "PowerLock", """{"Command": "Unknown"}""", null)]
+    public async Task A_test_reports_each_unsafe_setting_with_its_fix(
         string firmware, string query, string reply, string? expected)
     {
         var device = Device(await StartAsync(firmware));
@@ -118,23 +129,79 @@ public sealed class PlugTests : IAsyncLifetime
         Assert.Contains(expected ?? "", problem ?? "", StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_Shelly_that_redirects_to_HTTPS_needs_no_setting_and_its_certificate_can_be_pinned()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using var certificate = new CertificateRequest("CN=shelly", key, HashAlgorithmName.SHA256)
+            .CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(100));
+        var settings = await StartAsync(Rpc, certificate);
+        var securePort = new Uri(_server.Urls.Last()).Port;
+        var secure = settings with { Port = securePort, Fingerprint = Fingerprint.Of(certificate) };
+
+        var off = await Device(settings).OffAsync(Node);
+        var mistaken = await Device(secure with { Fingerprint = new(new string('0', 64)) }).OnAsync(Node);
+
+        Assert.True(off.IsProof, off.Detail);
+        Assert.Contains($"fingerprint = \"{secure.Fingerprint}\"", mistaken.Detail, StringComparison.Ordinal);
+        Assert.Equal(PowerState.Off, (await Device(secure).StatusAsync(Node)).State);
+    }
+
+    [Theory]
+    [InlineData(429, 1)]
+    [InlineData(401, 3)]
+    public async Task A_Shelly_that_is_short_of_nonces_is_asked_again(int status, int times)
+    {
+        var device = Device(await StartAsync(Rpc));
+        Array.ForEach([.. Enumerable.Repeat(status, times)], _plug.Deferrals.Enqueue);
+
+        Assert.Equal(PowerState.On, (await device.StatusAsync(Node)).State);
+    }
+
+    [Fact]
+    public async Task Only_a_wrong_password_pauses_the_automatic_tests_of_a_Shelly()
+    {
+        var settings = await StartAsync(Rpc);
+        var device = Device(settings with { Timing = new() { CallTimeout = TimeSpan.FromSeconds(2) } });
+        _plug.Deferrals.Enqueue(429);
+
+        Assert.Equal(PowerState.Unknown, (await device.StatusAsync(Node)).State);
+        Assert.Null(device.Logins!.PauseReason);
+
+        _plug.Deferrals.Clear();
+        device = Device(settings);
+        SecretFile.Replace(settings.PasswordFile, "mistyped"u8);
+        await device.StatusAsync(Node);
+        Assert.NotNull(device.Logins!.PauseReason);
+    }
+
+    [Fact]
+    public async Task Tasmota_gets_its_own_address_as_the_referer_and_behind_NAT_the_fix_is_named()
+    {
+        var device = Device(await StartAsync(Tasmota) with { Host = "localhost" });
+
+        Assert.Equal(PowerState.On, (await device.StatusAsync(Node)).State);
+        _plug.OwnAddress = "192.0.2.7";
+        Assert.Contains("SetOption128 1", (await device.StatusAsync(Node)).Detail, StringComparison.Ordinal);
+    }
+
     private static IFenceDevice Device(PlugSettings settings) => settings.Create(
         new FenceHost(new ToolRunner(TimeProvider.System), TimeProvider.System, "", null, true, null, Node));
 
-    private async Task<PlugSettings> StartAsync(string name)
+    private async Task<PlugSettings> StartAsync(string name, X509Certificate2? certificate = null)
     {
         var firmware = Enum.Parse<PlugFirmware>(name);
         var plug = new BmcSettings("pve1", _directory, 0, $"{_directory}/power.sh") { Password = Password };
         await File.WriteAllTextAsync(plug.PowerScript, $"#!/bin/sh\necho $1 >> {Calls}\n");
         File.SetUnixFileMode(plug.PowerScript, UnixFileMode.UserRead | UnixFileMode.UserExecute);
         PlugSimulator.CreatePassword(plug);
-        _plug = new PlugSimulator(plug, firmware, new ToolRunner(TimeProvider.System));
+        _plug = new PlugSimulator(plug, firmware, new ToolRunner(TimeProvider.System)) { Certificate = certificate };
         _server = _plug.Server();
         await _server.StartAsync();
         var kind = firmware == PlugFirmware.Tasmota ? PlugKind.Tasmota : PlugKind.Shelly;
         return new("plug", kind, "127.0.0.1", $"{_directory}/password")
         {
-            Port = new Uri(_server.Urls.Single()).Port,
+            Port = new Uri(_server.Urls.First()).Port,
             Timing = new() { Retries = 0, Deadline = TimeSpan.FromSeconds(1), CallTimeout = TimeSpan.FromSeconds(30) },
         };
     }

@@ -7,9 +7,12 @@ internal interface IPlugApi
 
     Task SwitchAsync(bool on, CancellationToken stop);
 
-    /// <summary>The settings that make the plug switch the relay by itself, each as a phrase.</summary>
-    Task<IReadOnlyList<string>> AutomationsAsync(CancellationToken stop);
+    /// <summary>The settings that are wrong for a host's outlet, each as a phrase that says how to fix it.</summary>
+    Task<IReadOnlyList<string>> WrongSettingsAsync(CancellationToken stop);
 }
 
 /// <summary>A request failed. The message completes a sentence that begins with "the plug".</summary>
-internal sealed class PlugException(string message) : Exception(message);
+internal sealed class PlugException(string message) : Exception(message)
+{
+    public bool IsRefusedLogin { get; init; }
+}

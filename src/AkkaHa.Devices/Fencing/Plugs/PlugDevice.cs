@@ -9,15 +9,18 @@ internal sealed class PlugDevice : IFenceDevice
     private readonly PlugSettings _settings;
     private readonly IPlugApi _api;
     private readonly PowerSwitch _switch;
+    private readonly LoginBackoff? _logins;
 
     public PlugDevice(PlugSettings settings, TimeProvider time)
     {
         var client = new PlugClient(settings, time);
         _settings = settings;
         _api = settings.Kind == PlugKind.Shelly
-            ? new ShellyApi(client, settings.Relay)
+            ? new ShellyApi(client, settings.Origin, settings.Relay)
             : new TasmotaApi(client, settings.User, settings.Relay);
         _switch = new PowerSwitch(this, settings.Timing, time, SendCommandAsync);
+        // After repeated failures, a Shelly refuses correct logins too.
+        _logins = settings.Kind == PlugKind.Shelly ? new LoginBackoff([settings.PasswordFile], time) : null;
     }
 
     public string Name => _settings.Name;
@@ -26,6 +29,8 @@ internal sealed class PlugDevice : IFenceDevice
 
     public bool ProvesOff => true;
 
+    LoginBackoff? IFenceDevice.Logins => _logins;
+
     public Task<IReadOnlyList<string>> CheckAsync(
         IReadOnlyCollection<NodeName> nodes, CancellationToken cancellationToken = default) =>
         Task.FromResult<IReadOnlyList<string>>(
@@ -33,13 +38,17 @@ internal sealed class PlugDevice : IFenceDevice
 
     public async Task<PowerReading> StatusAsync(NodeName node, CancellationToken cancellationToken = default)
     {
+        var login = _logins?.Begin();
         try
         {
             var state = await _api.IsOnAsync(cancellationToken).ConfigureAwait(false) ? PowerState.On : PowerState.Off;
+            _logins?.Note(login!, LoginResult.Accepted);
             return new(state, About(node, $"reads {state.Word()}"));
         }
         catch (PlugException e)
         {
+            if (e.IsRefusedLogin)
+                _logins?.Note(login!, LoginResult.Refused, About(node, e.Message));
             return PowerReading.Unknown(About(node, e.Message));
         }
     }
@@ -52,17 +61,17 @@ internal sealed class PlugDevice : IFenceDevice
 
     async Task<string?> IFenceDevice.SwitchProblemAsync(NodeName node, CancellationToken cancellationToken)
     {
+        // A plug that does not work at all fails the test's own reading.
+        if ((await StatusAsync(node, cancellationToken).ConfigureAwait(false)).State == PowerState.Unknown)
+            return null;
         try
         {
-            var found = await _api.AutomationsAsync(cancellationToken).ConfigureAwait(false);
-            return found.Count == 0
-                ? null
-                : About(node, $"can switch its relay by itself: {string.Join("; ", found)}. Change that on the plug's page");
+            var found = await _api.WrongSettingsAsync(cancellationToken).ConfigureAwait(false);
+            return found.Count == 0 ? null : About(node, $"has unsafe settings: {string.Join("; ", found)}");
         }
-        catch (PlugException)
+        catch (PlugException e)
         {
-            // A plug that does not work at all fails the power reading.
-            return null;
+            return About(node, $"did not show its settings: it {e.Message}");
         }
     }
 

@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Fencing.Redfish;
 
 namespace AkkaHa.Devices.Fencing.Plugs;
 
@@ -13,11 +14,13 @@ internal enum PlugKind
 internal sealed record PlugSettings(string Name, PlugKind Kind, string Host, string PasswordFile) : IFenceSettings
 {
     private const int DefaultPort = 80;
+    private const int SecurePort = 443;
     private const int LastRelay = 32;
 
     private static readonly string[] Keys = ["host", "port", "user", "password-file", "relay"];
 
-    public static FenceDeviceType Shelly { get; } = new("shelly", entry => Read(entry, PlugKind.Shelly), Keys);
+    public static FenceDeviceType Shelly { get; } =
+        new("shelly", entry => Read(entry, PlugKind.Shelly), [.. Keys, "fingerprint"]);
 
     public static FenceDeviceType Tasmota { get; } = new("tasmota", entry => Read(entry, PlugKind.Tasmota), Keys);
 
@@ -31,7 +34,12 @@ internal sealed record PlugSettings(string Name, PlugKind Kind, string Host, str
 
     public FenceTiming Timing { get; init; } = new();
 
-    public Uri Origin => new UriBuilder(Uri.UriSchemeHttp, Host, Port).Uri;
+    /// <summary>The pinned certificate, with which only HTTPS is used; null to accept any, and plain HTTP.</summary>
+    public Fingerprint? Fingerprint { get; init; }
+
+    public Uri Origin => new UriBuilder(IsSecure ? Uri.UriSchemeHttps : Uri.UriSchemeHttp, Host, Port).Uri;
+
+    private bool IsSecure => Fingerprint is not null || Port == SecurePort;
 
     public IFenceDevice Create(FenceHost host) => new PlugDevice(this, host.Time);
 
@@ -43,7 +51,7 @@ internal sealed record PlugSettings(string Name, PlugKind Kind, string Host, str
     private static PlugSettings Read(DeviceEntry entry, PlugKind kind)
     {
         var section = entry.Section;
-        var (host, port) = entry.Address(DefaultPort);
+        var (host, port) = entry.Address(section.Has("fingerprint") ? SecurePort : DefaultPort);
         if (Uri.CheckHostName(host) == UriHostNameType.Unknown || port is < 1 or > ushort.MaxValue)
             throw section.Wrong("host", $"is '{section.Text("host")}'; expected a host name or an IP address");
         var plug = new PlugSettings(entry.Name, kind, host, section.Text("password-file"));
@@ -53,6 +61,10 @@ internal sealed record PlugSettings(string Name, PlugKind Kind, string Host, str
             User = section.Has("user") ? section.Text("user") : plug.User,
             // Tasmota's relay 0 stands for all of them.
             Relay = section.Has("relay") ? section.Number("relay", FirstRelay(kind), LastRelay) : plug.Relay,
+            Fingerprint = section.Has("fingerprint")
+                ? Fingerprint.Parse(section.Text("fingerprint"))
+                    ?? throw section.Wrong("fingerprint", "is not a SHA-256 fingerprint; copy it from a browser")
+                : null,
             Timing = entry.Timing(plug.Timing),
         };
     }

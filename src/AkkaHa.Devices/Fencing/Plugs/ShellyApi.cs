@@ -3,12 +3,11 @@ using System.Globalization;
 namespace AkkaHa.Devices.Fencing.Plugs;
 
 /// <summary>The HTTP API of Shelly's first generation, and the RPC of the later ones.</summary>
-internal sealed class ShellyApi(PlugClient client, int relay) : IPlugApi
+internal sealed class ShellyApi(PlugClient client, Uri origin, int relay) : IPlugApi
 {
-    private const string AutoOn = "a timer switches it back on (Auto ON)";
-    private const string AutoOff = "a timer switches it off (Auto OFF)";
-    private const string Schedule = "a schedule switches it";
-    private const string PowerOn = "it may switch on when the plug restarts (set it to restore the last state)";
+    private const string AutoOn = "a timer switches it back on (disable Auto ON on its page)";
+    private const string AutoOff = "a timer switches it off (disable Auto OFF on its page)";
+    private const string Schedule = "a schedule switches it (disable that on its page)";
 
     private string Id => relay.ToString(CultureInfo.InvariantCulture);
 
@@ -26,7 +25,7 @@ internal sealed class ShellyApi(PlugClient client, int relay) : IPlugApi
             : $"/relay/{Id}?turn={(on ? "on" : "off")}",
         stop).ConfigureAwait(false);
 
-    public async Task<IReadOnlyList<string>> AutomationsAsync(CancellationToken stop)
+    public async Task<IReadOnlyList<string>> WrongSettingsAsync(CancellationToken stop)
     {
         var found = await HasRpcAsync(stop).ConfigureAwait(false)
             ? OfRpc(
@@ -36,12 +35,12 @@ internal sealed class ShellyApi(PlugClient client, int relay) : IPlugApi
         return [.. found.OfType<string>()];
     }
 
-    private static string?[] OfFirstGeneration(PlugReply settings) =>
+    private string?[] OfFirstGeneration(PlugReply settings) =>
     [
         settings["auto_on"].Number > 0 ? AutoOn : null,
         settings["auto_off"].Number > 0 ? AutoOff : null,
         settings["schedule"].Flag == true ? Schedule : null,
-        settings["default_state"].Text is "on" or "switch" ? PowerOn : null,
+        OfRestart(settings["default_state"].Text, $"settings/relay/{Id}?default_state=last"),
     ];
 
     private string?[] OfRpc(PlugReply config, PlugReply schedules) =>
@@ -51,8 +50,18 @@ internal sealed class ShellyApi(PlugClient client, int relay) : IPlugApi
         schedules["jobs"].Items.Any(job => job["enable"].Flag != false && job["calls"].Items.Any(SwitchesRelay))
             ? Schedule
             : null,
-        config["initial_state"].Text is "on" or "match_input" ? PowerOn : null,
+        OfRestart(
+            config["initial_state"].Text,
+            $$"""rpc/Switch.SetConfig?id={{Id}}&config={"initial_state":"restore_last"}"""),
     ];
+
+    private string? OfRestart(string? state, string fix) => state switch
+    {
+        "off" => $"its host stays off after a mains failure (open {origin}{fix} in a browser)",
+        "on" or "switch" or "match_input" =>
+            $"it may switch on when the plug restarts (open {origin}{fix} in a browser)",
+        _ => null,
+    };
 
     private bool SwitchesRelay(PlugReply call) =>
         call["method"].Text?.StartsWith("Switch.", StringComparison.OrdinalIgnoreCase) == true

@@ -27,23 +27,34 @@ internal sealed class TasmotaApi(PlugClient client, string user, int relay) : IP
 
     public Task SwitchAsync(bool on, CancellationToken stop) => CommandAsync($"Power{Id} {(on ? 1 : 0)}", stop);
 
-    public async Task<IReadOnlyList<string>> AutomationsAsync(CancellationToken stop)
+    public async Task<IReadOnlyList<string>> WrongSettingsAsync(CancellationToken stop)
     {
         async Task<PlugReply> ReadAsync(string name) => (await CommandAsync(name, stop).ConfigureAwait(false))[name];
 
         List<string> found = [];
-        if ((await ReadAsync("PowerOnState").ConfigureAwait(false)).Number is not (null or StaysOff or RestoresState))
-            found.Add("it may switch on when the plug restarts (set PowerOnState 3)");
+        void Note(string effect, string command) => found.Add($"{effect} (type in its console: {command})");
+
+        // One binary digit for each relay, with the first one last.
+        if ((await ReadAsync("PowerLock").ConfigureAwait(false)).Text?.Reverse().ElementAtOrDefault(relay - 1) == '1')
+            Note("its relay is locked, and would ignore a fence", $"PowerLock{Id} 0");
+        var powerOnState = (await ReadAsync("PowerOnState").ConfigureAwait(false)).Number;
+        if (powerOnState is StaysOff)
+            Note("its host stays off after a mains failure", "PowerOnState 3");
+        else if (powerOnState is not (null or RestoresState))
+            Note("it may switch on when the plug restarts", "PowerOnState 3");
+        // SaveData is not read, because its query writes to the plug's flash memory.
+        if ((await ReadAsync("SetOption0").ConfigureAwait(false)).Text == "OFF")
+            Note("it forgets the relay's state in a mains failure", "SetOption0 1");
         if ((await ReadAsync($"PulseTime{Id}").ConfigureAwait(false))["Set"].Number > 0)
-            found.Add($"PulseTime{Id} switches it");
+            Note("a pulse timer switches it", $"PulseTime{Id} 0");
         var timers = await CommandAsync("Timers", stop).ConfigureAwait(false);
-        if (timers["Timers"].Text == "ON")
-            found.AddRange(timers.Properties.Where(t => SwitchesRelay(t.Value)).Select(t => $"{t.Name} switches it"));
+        foreach (var (name, _) in timers.Properties.Where(t => timers["Timers"].Text == "ON" && SwitchesRelay(t.Value)))
+            Note("a timer switches it", $"{name} 0");
         foreach (var name in Rules)
         {
             var rule = await ReadAsync(name).ConfigureAwait(false);
             if (rule["State"].Text == "ON" && SetsPower(rule["Rules"].Text ?? ""))
-                found.Add($"{name} may switch it");
+                Note("a rule may switch it", $"{name} 0");
         }
 
         return found;
