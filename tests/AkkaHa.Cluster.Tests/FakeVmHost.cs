@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Hypervisors;
 

@@ -1,13 +1,11 @@
 using AkkaHa.Core.Model;
-using Mono.Cecil;
+using AkkaHa.TestSupport.Layers;
 
 namespace AkkaHa.Core.Tests;
 
 /// <summary>The core's directories form an ordered list of layers. Each may use only those before it.</summary>
 public sealed class LayerTests
 {
-    private const string Core = "AkkaHa.Core";
-
     /// <summary>From the bottom up. docs/architecture.md describes each directory.</summary>
     private static readonly string[] Layers =
     [
@@ -18,44 +16,21 @@ public sealed class LayerTests
         "Node",
     ];
 
-    [Fact]
-    public void Every_type_uses_only_its_own_layer_and_those_below()
-    {
-        using var module = ModuleDefinition.ReadModule(typeof(NodeName).Assembly.Location);
-        List<string> wrong =
-        [
-            .. from type in module.Types.Where(IsOfCore)
-               from used in TypeUses.Of(type).Where(IsOfCore)
-               where LayerOf(used) > LayerOf(type)
-               select $"{Name(type)} uses {Name(used)}, which is in a layer above it. "
-                   + $"Move what needs {used.Name} out of {type.Name} to {Folder(used)}, or {used.Name} down to {Folder(type)} if it needs nothing of its own layer.",
-        ];
-
-        Assert.True(wrong.Count == 0, string.Join('\n', wrong));
-    }
+    private readonly ProjectTypes _types = new(typeof(NodeName));
 
     [Fact]
-    public void Every_directory_is_a_layer()
-    {
-        using var module = ModuleDefinition.ReadModule(typeof(NodeName).Assembly.Location);
-        var folders = module.Types.Where(IsOfCore).Select(Layer).Distinct();
+    public void Every_type_uses_only_its_own_layer_and_those_below() =>
+        _types.AssertUses((type, used) => Array.IndexOf(Layers, Layer(used)) <= Array.IndexOf(Layers, Layer(type)));
 
-        Assert.Equal(Layers.Order(StringComparer.Ordinal), folders.Order(StringComparer.Ordinal));
-    }
-
-    private static bool IsOfCore(TypeReference type) => type.Namespace == Core || type.Namespace.StartsWith(Core + ".", StringComparison.Ordinal);
-
-    private static int LayerOf(TypeReference type) => Array.IndexOf(Layers, Layer(type));
+    [Fact]
+    public void Every_directory_is_a_layer() => Assert.Equal(
+        Layers.Order(StringComparer.Ordinal), _types.All.Select(Layer).Distinct().Order(StringComparer.Ordinal));
 
     // Only the directories below Decisions are layers of their own.
-    private static string Layer(TypeReference type) => type.Namespace.Split('.') switch
+    private static string Layer(ProjectType type) => type.Directories switch
     {
-        [_, _, "Decisions", var layer, ..] => $"Decisions.{layer}",
-        [_, _, var layer, ..] => layer,
+        ["Decisions", var layer, ..] => $"Decisions.{layer}",
+        [var layer, ..] => layer,
         _ => "",
     };
-
-    private static string Name(TypeReference type) => $"{Layer(type)}.{type.Name}";
-
-    private static string Folder(TypeReference type) => $"src/{Core}/{Layer(type).Replace('.', '/')}";
 }

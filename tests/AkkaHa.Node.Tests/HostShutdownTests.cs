@@ -1,6 +1,7 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
+using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Hypervisors;

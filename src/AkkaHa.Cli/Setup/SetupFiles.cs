@@ -5,7 +5,6 @@ using System.Text;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Network;
-using AkkaHa.Devices.Storage;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;
 using static AkkaHa.Node.Hocon.Conversions;

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Host.Rehearsals;
+using AkkaHa.Devices.Drivers;
 using AkkaHa.Protocol.Wire.Guests;
 using Google.Protobuf;
 

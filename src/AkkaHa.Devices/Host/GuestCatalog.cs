@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers.Libvirt;
 using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Host.Unmanaged;
 using AkkaHa.Devices.Host.Volumes;
@@ -35,7 +34,7 @@ internal sealed class GuestCatalog
     {
         (_hypervisor, _file, _volumes) = (hypervisor, host.Known, volumes);
         _aliases = new DiskAliases(host.Disks);
-        var libvirt = DriverSet.Find<LibvirtHypervisor>(hypervisor)?.Uri ?? "qemu:///system";
+        var libvirt = DriverSet.Find<ILibvirtClient>(hypervisor)?.Uri ?? "qemu:///system";
         (Copies, Disks) = (host.Processes, host.Disks);
         Unmanaged = new UnmanagedInstances(host.Time, Copies, libvirt, outgoing, Publish);
         Shares = new ShareWrites(host.Time, Disks, Publish);

@@ -76,7 +76,7 @@ internal sealed class GuestSettingsRecord(string dataDirectory)
 
     // If both directories are new, only the processes left by start commands reveal the old ones.
     private static string? OtherDirectoryOfCommands(BootId boot, string runDirectory, NodeName node) =>
-        StartProcesses.RunDirectories().FirstOrDefault(other =>
+        StartMark.RunDirectories().FirstOrDefault(other =>
             other != runDirectory
             && ReadRecord(other) is [var earlier, _, _, var recorded] && (earlier, recorded) == (boot.Value, node.Value)
             && GuestRecords.HasAny(other));

@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Host.Unmanaged;
 using AkkaHa.Devices.Host.Volumes;

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using AkkaHa.Devices.Fencing.SelfFence;
 
 namespace AkkaHa.Devices.Host;
 

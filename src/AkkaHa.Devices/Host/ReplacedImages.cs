@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Inventory;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Storage;
 

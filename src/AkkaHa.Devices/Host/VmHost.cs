@@ -3,6 +3,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Fencing.Hold;
+using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Host.Guard;
 using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Host.Migration;

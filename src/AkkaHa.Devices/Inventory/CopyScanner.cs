@@ -1,5 +1,4 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Host.Rehearsals;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;

@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Storage.San;
 

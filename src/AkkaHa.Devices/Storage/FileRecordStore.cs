@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Storage;
@@ -43,7 +44,7 @@ internal sealed class FileRecordStore(StorageDefinition storage) : IRecordStore
 
     public bool TryUpdate(string name, Func<string?, string?> update)
     {
-        if (Mounts.Problem(storage) is { } problem)
+        if (storage.MountProblem() is { } problem)
             throw new IOException(problem);
         if (!Directory.Exists(storage.Path))
             throw new IOException($"{storage.Path} does not exist; is the storage mounted?");

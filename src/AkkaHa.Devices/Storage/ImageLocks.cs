@@ -1,3 +1,5 @@
+using AkkaHa.Devices.Linux.Host;
+
 namespace AkkaHa.Devices.Storage;
 
 /// <summary>Decides whether QEMU locks an image.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Storage;

@@ -1,4 +1,5 @@
 using System.Net;
+using AkkaHa.Devices.Linux.Host;
 
 namespace AkkaHa.Devices.Storage;
 

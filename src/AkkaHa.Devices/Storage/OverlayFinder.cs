@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model.Disks;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Storage;

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
 using Microsoft.Win32.SafeHandles;
 

@@ -1,3 +1,4 @@
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Storage.San;
 

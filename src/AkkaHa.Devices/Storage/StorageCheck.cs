@@ -42,7 +42,7 @@ internal static class StorageCheck
         // A volume group has no directory while none of its volumes is active.
         if (storage.VolumeGroup is { } group && await new Lvm(tools).GroupsAsync(group).ConfigureAwait(false) is [_])
             return null;
-        if (Mounts.Problem(storage) is { } problem)
+        if (storage.MountProblem() is { } problem)
             return $"The storage {storage.Name} is unavailable: {problem}.";
         var exists = await new PathProbe(storage.Path, tools, time)
             .RunAsync([PathAccess.Exists, storage.Path], Deadline, CancellationToken.None).ConfigureAwait(false);

@@ -53,6 +53,10 @@ internal sealed record StorageDefinition(string Name, StorageType Type, string P
     /// </summary>
     public string? MountPoint { get; init; } = IsShare(Type) ? Path : null;
 
+    /// <summary>Null if the storage is mounted or need not be, or else the problem.</summary>
+    public string? MountProblem() =>
+        MountPoint is { } point && !Mounts.IsPoint(point) ? $"{point} is not mounted" : null;
+
     /// <summary>The share or Ceph pool that keeps this storage's owner records; null if none is configured.</summary>
     public string? RecordsIn { get; init; }
 

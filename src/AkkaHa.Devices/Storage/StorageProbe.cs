@@ -47,7 +47,7 @@ internal sealed class StorageProbe(StorageDefinition storage, NodeName node, ITo
 
     public async Task<ProbeResult> ProbeAsync(TimeSpan deadline, CancellationToken cancellationToken = default)
     {
-        if (Mounts.Problem(storage) is { } problem)
+        if (storage.MountProblem() is { } problem)
             return new ProbeResult(false, TimeSpan.Zero, $"{storage.Name}: {problem}.");
         var started = time.GetTimestamp();
         var result = await RunAsync(deadline, cancellationToken).ConfigureAwait(false);

@@ -2,7 +2,6 @@ using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing.Hold;
 using AkkaHa.Devices.Fencing.SelfFence;
-using AkkaHa.Devices.Host;
 using AkkaHa.Node;
 using AkkaHa.Simulation.World;
 

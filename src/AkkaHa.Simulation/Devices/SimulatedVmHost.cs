@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
+using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Host.Unmanaged;

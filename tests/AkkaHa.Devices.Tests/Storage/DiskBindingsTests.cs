@@ -1,6 +1,7 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Disks;
 using AkkaHa.Core.State;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Storage.Fingerprints;

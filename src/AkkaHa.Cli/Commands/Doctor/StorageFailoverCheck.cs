@@ -1,4 +1,5 @@
 using AkkaHa.Devices.Host.Hypervisors;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage;

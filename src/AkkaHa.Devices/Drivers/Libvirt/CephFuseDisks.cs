@@ -1,5 +1,5 @@
 using System.Xml.Linq;
-using AkkaHa.Devices.Storage;
+using AkkaHa.Devices.Linux.Host;
 
 namespace AkkaHa.Devices.Drivers.Libvirt;
 

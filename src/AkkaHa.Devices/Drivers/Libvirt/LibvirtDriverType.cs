@@ -1,9 +1,9 @@
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
 using AkkaHa.Devices.Drivers.Libvirt.Rpc;
-using AkkaHa.Devices.Drivers.Qemu;
 using AkkaHa.Devices.Fencing.Watchdog;
 using AkkaHa.Devices.Host.Guard;
 using AkkaHa.Devices.Host.Hypervisors;
+using AkkaHa.Devices.Host.Qemu;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Inventory.Libvirt;
 using AkkaHa.Devices.Linux.Processes;

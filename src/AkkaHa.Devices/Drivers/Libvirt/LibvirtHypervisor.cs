@@ -12,6 +12,7 @@ using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Host.Migration;
 using AkkaHa.Devices.Host.Qemu;
 using AkkaHa.Devices.Host.Rehearsals;
+using AkkaHa.Devices.Host.Unmanaged;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Inventory;
 using AkkaHa.Devices.Inventory.Libvirt;
@@ -25,7 +26,7 @@ namespace AkkaHa.Devices.Drivers.Libvirt;
 /// </summary>
 internal sealed class LibvirtHypervisor
     : IHypervisor, IGuestControl, ILiveMigration, ILiveMoveCheck, IGuestFinder, ICopyFinder, IDiskErrorRecovery,
-        IDriverReports, IRehearsalDriver, IGuestSearch, IOperationEvents, IOperationAbort, IRestoreCheck
+        IDriverReports, IRehearsalDriver, IGuestSearch, IOperationEvents, IOperationAbort, IRestoreCheck, ILibvirtClient
 {
     private readonly LibvirtSettings _settings;
     private readonly Virsh _virsh;
@@ -91,7 +92,7 @@ internal sealed class LibvirtHypervisor
 
     bool IGuestSearch.HidesStrangers => false;
 
-    internal string Uri => _settings.Uri;
+    public string Uri => _settings.Uri;
 
     /// <inheritdoc />
     public async Task<HypervisorCapabilities> CapabilitiesAsync(CancellationToken cancellationToken = default)

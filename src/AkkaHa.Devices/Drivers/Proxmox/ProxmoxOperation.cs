@@ -2,8 +2,8 @@ using System.Runtime.InteropServices;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Inventory.Proxmox;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
-using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Devices.Drivers.Proxmox;
 
@@ -34,8 +34,8 @@ internal static class ProxmoxOperation
             return new(OperationKind.Lock, $"the Proxmox lock 'mounted' (end it with: pct unmount {vmid})");
         if (held is not null)
             return new(OperationKind.Lock, $"the Proxmox lock '{held}' (if nothing works on it: {tool} unlock {vmid})");
-        if (ContainerUnit.IsActive(host, id) && new ProxmoxProcesses(host).Find(id) is null)
-            return new(OperationKind.Task, $"its unit {ContainerUnit.NameOf(id)}");
+        if (host.IsUnitActive(id) && new ProxmoxProcesses(host).Find(id) is null)
+            return new(OperationKind.Task, $"its unit {ProxmoxHost.UnitOf(id)}");
         return id.Kind == ResourceKind.Ct
             && Mounts.Parse(File.ReadLines("/proc/self/mountinfo")).Contains(host.Rootfs(id))
             ? new(OperationKind.Lock, $"the mount of its volumes (end it with: umount -R {host.Rootfs(id)})")

@@ -4,6 +4,7 @@ using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Host.Rehearsals;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Inventory;
 using AkkaHa.Devices.Inventory.Qmp;
 using AkkaHa.Devices.Processes;
 

@@ -1,5 +1,6 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Host.Hypervisors;
+using AkkaHa.Devices.Host.Qemu;
 using AkkaHa.Devices.Linux.Network;
 
 namespace AkkaHa.Devices.Drivers.Qemu;

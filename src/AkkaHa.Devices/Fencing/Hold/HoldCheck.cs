@@ -2,7 +2,6 @@ using System.Globalization;
 using AkkaHa.Devices.Inventory;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
-using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Devices.Fencing.Hold;
 

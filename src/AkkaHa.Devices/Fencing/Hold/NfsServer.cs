@@ -1,4 +1,5 @@
 using System.Net;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Devices.Fencing.Hold;

@@ -1,7 +1,6 @@
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing.SelfFence;
-using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Hypervisors;
 
 namespace AkkaHa.Devices.Fencing.Hold;
@@ -10,7 +9,7 @@ namespace AkkaHa.Devices.Fencing.Hold;
 /// Kills the guests that a hold leaves out, before the watchdog fires. Awaits keep their context, because the simulation
 /// runs this code on its own loop.
 /// </summary>
-internal sealed class UnheldGuests(FreezeKeeper keeper, IVmHost host)
+internal sealed class UnheldGuests(FreezeKeeper keeper, IGuestGate host)
 {
     private TimeSpan? _killedFor;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Node;
-using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Linux.Host;
 
 namespace AkkaHa.Devices.Fencing.Sbd;
@@ -24,7 +24,7 @@ internal sealed class SbdSentry : ISentry, IAsyncDisposable
     private static readonly TimeSpan KillTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Lock _listenerLock = new();
-    private readonly IVmHost _vmHost;
+    private readonly IGuestGate _vmHost;
     private readonly SysRq _sysRq;
     private readonly Action<string> _report;
     private readonly CancellationTokenSource _stopped = new();
@@ -38,7 +38,8 @@ internal sealed class SbdSentry : ISentry, IAsyncDisposable
     /// <param name="machine">Powers off or resets the host.</param>
     /// <param name="time">The clock.</param>
     /// <param name="tell">Receives messages for the operator, possibly just before the host goes down.</param>
-    public SbdSentry(IReadOnlyList<SbdSettings> devices, IVmHost vmHost, SysRq machine, TimeProvider time, Action<string> tell)
+    public SbdSentry(
+        IReadOnlyList<SbdSettings> devices, IGuestGate vmHost, SysRq machine, TimeProvider time, Action<string> tell)
     {
         _vmHost = vmHost;
         _sysRq = machine;

@@ -1,5 +1,4 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Host;
 
 namespace AkkaHa.Devices.Fencing.SelfFence;
 
@@ -12,7 +11,7 @@ namespace AkkaHa.Devices.Fencing.SelfFence;
 /// <param name="guard">Its lease guard, which kills all guests when they may no longer run.</param>
 /// <param name="host">The owner of its guests.</param>
 /// <param name="bootTime">CLOCK_BOOTTIME.</param>
-internal sealed class FrozenGuests(FreezeKeeper keeper, ILeaseGuard guard, IVmHost host, Func<TimeSpan> bootTime)
+internal sealed class FrozenGuests(FreezeKeeper keeper, ILeaseGuard guard, IGuestGate host, Func<TimeSpan> bootTime)
 {
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(1);
 

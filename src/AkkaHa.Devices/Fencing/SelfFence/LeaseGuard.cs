@@ -1,6 +1,5 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing.Hold;
-using AkkaHa.Devices.Host;
 
 namespace AkkaHa.Devices.Fencing.SelfFence;
 
@@ -16,7 +15,7 @@ internal sealed partial class LeaseGuard : ILeaseGuard, IDisposable
 
     // Serializes changes of the expiry. Otherwise a longer lease in progress could undo a shortening.
     private readonly SemaphoreSlim _expiryLock = new(1, 1);
-    private readonly IVmHost _vmHost;
+    private readonly IGuestGate _vmHost;
     private readonly UnheldGuests? _unheld;
     private readonly ILeaseFile _file;
     private readonly IDeadlineFeeder? _feeder;
@@ -49,8 +48,8 @@ internal sealed partial class LeaseGuard : ILeaseGuard, IDisposable
     /// <param name="tell">Receives messages for the operator.</param>
     /// <param name="freeze">Decides whether guests outlive the lease; null if they never do.</param>
     public LeaseGuard(
-        Boot boot, LeaseTerms terms, IVmHost vmHost, ILeaseFile file, IDeadlineFeeder? feeder, Func<TimeSpan> bootTime,
-        TimeProvider time, Action<string> tell, FreezeKeeper? freeze = null)
+        Boot boot, LeaseTerms terms, IGuestGate vmHost, ILeaseFile file, IDeadlineFeeder? feeder,
+        Func<TimeSpan> bootTime, TimeProvider time, Action<string> tell, FreezeKeeper? freeze = null)
     {
         Boot = boot;
         Freeze = freeze;

@@ -1,6 +1,4 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers.Libvirt;
-using AkkaHa.Devices.Drivers.Libvirt.Rpc;
 
 namespace AkkaHa.Devices.Inventory.Libvirt;
 
@@ -21,9 +19,15 @@ internal record LibvirtAnswer(string? Problem)
 
     public bool IsUnknownDomain => ErrorNumber == LibvirtError.NoDomain;
 
-    /// <summary>The cause of a refused start, once <see cref="LibvirtRefusals"/> has found it.</summary>
+    /// <summary>The cause of a refused start, once <c>LibvirtRefusals</c> has found it.</summary>
     public StartVerdict Cause { get; init; } = StartVerdict.Failed;
 }
 
 /// <summary>The result of a query. After a failure, <c>Value</c> is the default of its type.</summary>
 internal sealed record LibvirtAnswer<T>(T? Value, string? Problem) : LibvirtAnswer(Problem);
+
+/// <summary>A refusal. <c>Number</c> is a virErrorNumber; <c>Text</c> is in the language of libvirt's daemon.</summary>
+internal sealed record LibvirtError(int Number, string Text)
+{
+    public const int NoDomain = 42;
+}

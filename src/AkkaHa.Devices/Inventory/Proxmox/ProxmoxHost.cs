@@ -38,6 +38,12 @@ internal sealed record ProxmoxHost(string Root = "")
     /// <summary>The file that a replication or a migration of the guest locks on its node.</summary>
     internal string MigrationLock(ResourceId id) => $"{Root}/var/lock/pve-manager/pve-migrate-{Vmid(id)}";
 
+    internal static string UnitOf(ResourceId id) => $"pve-container@{Vmid(id)}.service";
+
+    /// <summary>Asks no daemon, and misses the instant between the stop and the start of a restart.</summary>
+    internal bool IsUnitActive(ResourceId id) => id.Kind == ResourceKind.Ct
+        && new FileInfo($"{Root}/run/systemd/units/invocation:{UnitOf(id)}").LinkTarget is not null;
+
     internal string Rootfs(ResourceId id) => $"{Root}/var/lib/lxc/{Vmid(id)}/rootfs";
 
     /// <summary>Exists on a node whose migrations can carry the firewall's connection state.</summary>

@@ -13,7 +13,7 @@ internal sealed class ProxmoxProcesses(ProxmoxHost host)
         select guest.Id;
 
     public bool AnyManaged(TraitFile known, IReadOnlySet<int>? except = null) => Managed(known).Any(id =>
-        (Find(id) is { } process && except?.Contains(process.Id) != true) || ContainerUnit.IsActive(host, id));
+        (Find(id) is { } process && except?.Contains(process.Id) != true) || host.IsUnitActive(id));
 
     /// <summary>The containers that run on this node.</summary>
     public IEnumerable<ResourceId> Containers(HashSet<ResourceId> except) =>
@@ -34,7 +34,7 @@ internal sealed class ProxmoxProcesses(ProxmoxHost host)
         if (id.Kind == ResourceKind.Vm && Find(id) is { } qemu)
             LibC.Kill(qemu.Id, LibC.SigKill);
         // A container that is starting runs its hooks in the unit's cgroup, and then moves to the other two.
-        var starting = Members($@"system.slice/system-pve\x2dcontainer.slice/{ContainerUnit.NameOf(id)}");
+        var starting = Members($@"system.slice/system-pve\x2dcontainer.slice/{ProxmoxHost.UnitOf(id)}");
         var monitor = sparesMonitor ? [] : Members(MonitorCgroup(id));
         foreach (var process in starting.Concat(Members(Cgroup(id))).Concat(monitor))
             LibC.Kill(process.Id, LibC.SigKill);

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text.RegularExpressions;
-using AkkaHa.Devices.Storage;
+using AkkaHa.Devices.Linux.Host;
 
 namespace AkkaHa.Devices.Linux.Network;
 

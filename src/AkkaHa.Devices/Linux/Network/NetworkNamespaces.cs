@@ -1,5 +1,5 @@
 using System.Runtime.ExceptionServices;
-using AkkaHa.Devices.Inventory;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Linux.Network;
@@ -58,6 +58,7 @@ internal static class NetworkNamespaces
     public static bool IsOfAnotherMachine()
     {
         var own = ProcFs.LinkTarget("/proc/thread-self/ns/net");
-        return HostInventory.Processes().Any(process => process.Link("ns/net") == own && process.IsOfAnotherMachine);
+        return ProcessStat.ReadAll().Any(process =>
+            ProcFs.LinkTarget(ProcFs.PathOf(process.Id, "ns/net")) == own && MachineMark.IsOfAnother(process.Id));
     }
 }

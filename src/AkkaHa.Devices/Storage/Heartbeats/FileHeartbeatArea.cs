@@ -20,7 +20,7 @@ internal sealed class FileHeartbeatArea(StorageDefinition storage, TimeProvider 
 
     public Task CreateAsync(Guid cluster, byte[] header) => RunAsync(() =>
     {
-        if (Mounts.Problem(storage) is { } problem)
+        if (storage.MountProblem() is { } problem)
             throw new IOException(problem);
         // The storage probe creates the directory. The rename keeps an area without a header from ever appearing.
         var draft = $"{PathOf(cluster)}.{Path.GetRandomFileName()}";

@@ -22,7 +22,7 @@ internal sealed class FileMarkBlocks(string directory) : IMarkBlocks
 {
     public static FileMarkBlocks Open(StorageDefinition storage, string name)
     {
-        if (Mounts.Problem(storage) is { } problem)
+        if (storage.MountProblem() is { } problem)
             throw new IOException(problem);
         // The probe creates this directory, once it knows that the path is no empty mount point.
         var parent = Path.Combine(storage.Path, ".akkaha");

@@ -1,7 +1,6 @@
 using System.Xml.Linq;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
-using AkkaHa.Devices.Host.Rehearsals;
 using AkkaHa.Devices.Inventory;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Copies;

@@ -1,3 +1,5 @@
+using AkkaHa.Devices.Inventory.Libvirt;
+
 namespace AkkaHa.Devices.Drivers.Libvirt.Rpc;
 
 /// <summary>One message of libvirt's protocol; see <c>virnetprotocol.x</c>.</summary>
@@ -44,10 +46,4 @@ internal sealed record RpcMessage(int Program, int Number, bool IsReply, bool Is
             return read == count ? bytes : throw new IOException("it has closed the connection");
         }
     }
-}
-
-/// <summary>A refusal. <c>Number</c> is a virErrorNumber; <c>Text</c> is in the language of libvirt's daemon.</summary>
-internal sealed record LibvirtError(int Number, string Text)
-{
-    public const int NoDomain = 42;
 }

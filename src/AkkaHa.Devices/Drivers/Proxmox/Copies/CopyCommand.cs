@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Host.Rehearsals;
+using AkkaHa.Devices.Inventory;
 using AkkaHa.Devices.Linux.Processes;
 using static AkkaHa.Core.Model.Guests.QemuOptions;
 

@@ -6,6 +6,7 @@ using AkkaHa.Devices.Host.Guard;
 using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Host.Rehearsals;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Inventory;
 using AkkaHa.Devices.Inventory.Proxmox;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;

@@ -1,7 +1,7 @@
 using System.Xml.Linq;
+using AkkaHa.Devices.Drivers;
 using AkkaHa.Devices.Drivers.Libvirt.Copies;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
-using AkkaHa.Devices.Host.Rehearsals;
 
 namespace AkkaHa.Devices.Tests.Drivers.Libvirt.Copies;
 

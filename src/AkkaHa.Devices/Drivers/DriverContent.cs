@@ -1,7 +1,7 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
 
-namespace AkkaHa.Devices.Host.Rehearsals;
+namespace AkkaHa.Devices.Drivers;
 
 internal static class DriverContent
 {

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using AkkaHa.Core.Model;
 
-namespace AkkaHa.Devices.Host.Rehearsals;
+namespace AkkaHa.Devices.Inventory;
 
 /// <summary>What the copies of all drivers have in common.</summary>
 internal static class RehearsalCopy

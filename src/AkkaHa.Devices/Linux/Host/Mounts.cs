@@ -1,20 +1,12 @@
 using System.Text.RegularExpressions;
-using AkkaHa.Devices.Linux.Host;
 
-namespace AkkaHa.Devices.Storage;
+namespace AkkaHa.Devices.Linux.Host;
 
 /// <summary>The mounts of this host, read without touching any of them.</summary>
 internal static partial class Mounts
 {
-    /// <summary>
-    /// Null if the storage is mounted or need not be, or else the problem. An empty mount point would otherwise pass
-    /// for the storage.
-    /// </summary>
-    public static string? Problem(StorageDefinition storage) =>
-        storage.MountPoint is { } point
-        && !Parse(File.ReadLines("/proc/self/mountinfo")).Contains(Path.TrimEndingDirectorySeparator(point))
-            ? $"{point} is not mounted"
-            : null;
+    public static bool IsPoint(string path) =>
+        All().Exists(mount => mount.Point == Path.TrimEndingDirectorySeparator(path));
 
     /// <summary>Whether a path equals a directory or is below it, judging by the names alone.</summary>
     public static bool Contains(string directory, string path) =>

@@ -1,4 +1,4 @@
-namespace AkkaHa.Devices.Storage;
+namespace AkkaHa.Devices.Linux.Host;
 
 /// <summary>A line of the kernel's mount table.</summary>
 /// <param name="Id">Differs from that of every other mount that is still in use.</param>

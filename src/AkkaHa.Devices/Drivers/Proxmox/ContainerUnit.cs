@@ -1,8 +1,8 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Drivers.Proxmox;
+using AkkaHa.Devices.Inventory.Proxmox;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Inventory.Proxmox;
+namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>
 /// A container's systemd unit. A reboot from inside has no task and passes no hookscript: the unit restarts itself, and
@@ -13,26 +13,20 @@ internal sealed class ContainerUnit(ProxmoxCluster cluster, ResourceId id)
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
     private static readonly string[] IdleLines = ["", "Job=", "ActiveState=inactive", "ActiveState=failed"];
 
-    public static string NameOf(ResourceId id) => $"pve-container@{ProxmoxHost.Vmid(id)}.service";
-
-    /// <summary>Asks no daemon, and misses the instant between the stop and the start of a restart.</summary>
-    public static bool IsActive(ProxmoxHost host, ResourceId id) => id.Kind == ResourceKind.Ct
-        && new FileInfo($"{host.Root}/run/systemd/units/invocation:{NameOf(id)}").LinkTarget is not null;
-
     /// <summary>Whether it is cleaning up after the container, or may start it again.</summary>
     public async Task<bool> IsBusyAsync()
     {
-        var debug = NameOf(id).Replace("@", "-debug@", StringComparison.Ordinal);
-        var result = await SystemctlAsync(["show", "--property=ActiveState,Job", NameOf(id), debug])
-            .ConfigureAwait(false);
+        var unit = ProxmoxHost.UnitOf(id);
+        var debug = unit.Replace("@", "-debug@", StringComparison.Ordinal);
+        var result = await SystemctlAsync(["show", "--property=ActiveState,Job", unit, debug]).ConfigureAwait(false);
         return result is { Succeeded: true }
             ? result.Output.Split('\n').Except(IdleLines).Any()
-            : IsActive(cluster.Host, id);
+            : cluster.Host.IsUnitActive(id);
     }
 
     /// <summary>Withdraws a queued restart, and keeps the unit's stop script from queuing another.</summary>
     public Task PreventRestartAsync() =>
-        SystemctlAsync(["stop", "--no-block", "--job-mode=replace-irreversibly", NameOf(id)]);
+        SystemctlAsync(["stop", "--no-block", "--job-mode=replace-irreversibly", ProxmoxHost.UnitOf(id)]);
 
     private async Task<ToolResult?> SystemctlAsync(string[] arguments)
     {

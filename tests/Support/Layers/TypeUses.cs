@@ -1,6 +1,6 @@
 using Mono.Cecil;
 
-namespace AkkaHa.Core.Tests;
+namespace AkkaHa.TestSupport.Layers;
 
 /// <summary>
 /// The types that a compiled type uses in its base, members, attributes, method bodies and nested types. Constants are

@@ -1,8 +1,9 @@
-using AkkaHa.Devices.Drivers.Commands;
+using AkkaHa.Devices.Inventory;
+using AkkaHa.Devices.Inventory.Records;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
-namespace AkkaHa.Devices.Inventory.Records;
+namespace AkkaHa.Devices.Drivers.Commands;
 
 /// <summary>
 /// The processes of a guest's start command, and those that it has left. They outlive the command and the daemon, and
@@ -18,26 +19,18 @@ internal sealed class StartProcesses(
     GuestRecord record, Func<IEnumerable<GuestRecord>> guests, CommandSettings settings, TimeProvider time)
 {
     private const string Variable = "AKKAHA_START";
-    private const string RunDirectoryVariable = "AKKAHA_RUN_DIRECTORY";
 
     // A script may clean up after its guest.
     private static readonly TimeSpan LauncherGrace = TimeSpan.FromMilliseconds(500);
 
     private string Mark => $"{record.Name} {GuestToken.Format(record.Token)}";
 
-    /// <summary>The run directories of all starts on this host that have left a process.</summary>
-    public static IEnumerable<string> RunDirectories() => (
-        from process in HostInventory.Processes()
-        let directory = process.Variable(RunDirectoryVariable)
-        where directory is not null && !process.IsOfAnotherMachine
-        select directory).Distinct();
-
     public ToolCommand Marked(ToolCommand start) => start with
     {
         Environment = new Dictionary<string, string?>(start.Environment)
         {
             [Variable] = Mark,
-            [RunDirectoryVariable] = settings.RunDirectory,
+            [StartMark.Variable] = settings.RunDirectory,
         },
         Spares = Spared(ofAnyStart: false),
     };
@@ -110,7 +103,7 @@ internal sealed class StartProcesses(
         bool IsMeant(string? mark) =>
             mark == Mark || (ofAnyStart && mark?.StartsWith(record.Name + " ", StringComparison.Ordinal) == true);
         bool HasMark(HostProcess process) =>
-            process.Variable(RunDirectoryVariable) == settings.RunDirectory && IsMeant(process.Variable(Variable));
+            process.Variable(StartMark.Variable) == settings.RunDirectory && IsMeant(process.Variable(Variable));
         return [.. HostInventory.Processes().Where(HasMark)];
     }
 
