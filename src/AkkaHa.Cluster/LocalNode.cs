@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Akka.Actor;
 using AkkaHa.Core.Membership;
@@ -23,6 +24,9 @@ internal sealed class LocalNode(NodeContext context)
     public ClusterTimes Times => context.Times;
 
     public bool HasLinkProbe => context.Witness is not null;
+
+    /// <inheritdoc cref="Events.Concerns.OutdatedPeers" />
+    public ConcurrentDictionary<NodeName, long> OutdatedPeers => context.Concerns?.OutdatedPeers ?? new();
 
     public TimeSpan BootTime() => context.BootTime();
 

@@ -125,7 +125,6 @@ internal sealed class NodeProps(NodeContext context)
         Session session, long sequence, ImmutableSortedDictionary<ResourceId, GuestReport> guests)
     {
         var (machine, cpu) = context.GuestDefaults();
-        var problems = context.Concerns?.ProblemsOf(session.Node) ?? [];
         return new NodeReport(session, context.Identity, sequence, context.MemoryMib, guests)
         {
             SystemUuid = context.SystemUuid,
@@ -141,8 +140,7 @@ internal sealed class NodeProps(NodeContext context)
             TakesMovedGuests = context.HasManualTools,
             Machine = machine,
             Cpu = cpu,
-            Concerns = problems.ConvertAll(problem => problem.Text),
-            Problems = problems,
+            Problems = context.Concerns?.ProblemsOf(session.Node) ?? [],
             NfsClients = context.NfsLocks?.OwnClients ?? [],
             CephIdentities = context.Ceph?.OwnIdentities ?? [],
             AwaitsCrashDump = context.AwaitsCrashDump(),

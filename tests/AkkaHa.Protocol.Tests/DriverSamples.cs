@@ -42,7 +42,6 @@ internal static class DriverSamples
         new OwnGuests(_node, [new("web02", Guest) { IsTagged = true }]),
         new OwnGuests(_node, [new("web01", Guest) { IsOff = true, Exemption = "CD", IsInstaller = true, Changes = ["autostart"] }])
         {
-            KnowsDrivers = true,
         },
         new ReadinessRequest([Guest]),
         new NodeReadiness(_node, _cannotRun),

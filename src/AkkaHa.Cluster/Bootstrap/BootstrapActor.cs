@@ -56,6 +56,7 @@ internal sealed class BootstrapActor : TimedActor
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly AkkaCluster _cluster = AkkaCluster.Get(Context.System);
     private readonly ICanTell _membership;
+    private readonly Dictionary<NodeName, TimeSpan> _refusedUntil = [];
     private Formation _formation;
     private MembershipView _view = MembershipView.Empty;
     private ClusterStay? _stay;
@@ -76,10 +77,13 @@ internal sealed class BootstrapActor : TimedActor
             Agreement = agreement(),
             MayDiffer = mayDiffer,
             StartedAt = Now,
+            Outdated = [.. node.OutdatedPeers.Select(peer => (peer.Key, peer.Value))],
         };
         Receive<TickDue>(_ => OnTick());
         Receive<FormationQuestion>(question =>
         {
+            if (Now < _refusedUntil.GetValueOrDefault(question.Node))
+                return;
             var isLeaving = _cluster.SelfMember.Status is MemberStatus.Leaving or MemberStatus.Exiting;
             var uid = _cluster.SelfUniqueAddress.Uid;
             var standing = _formation.Standing(_view.Members, _view.Reachable, isLeaving);
@@ -130,7 +134,14 @@ internal sealed class BootstrapActor : TimedActor
             _fencing.Owners.Know(_node.Self, _agreement());
             _formation = _formation with { Agreement = _agreement() };
         });
-        Receive<MembershipView>(view => _view = view);
+        Receive<MembershipView>(view =>
+        {
+            _view = view;
+            // The view may show only a part of the members that a node learns of when it joins.
+            if (view.Levels.Values.Any(level => level < FeatureLevel.Oldest))
+                _cluster.SendCurrentClusterState(Self);
+        });
+        Receive<ClusterEvent.CurrentClusterState>(CheckLevels);
         Receive<ThisActorSystemQuarantinedEvent>(OnQuarantined);
         Receive<BootstrapStatusRequest>(_ => Sender.Tell(Status()));
     }
@@ -215,6 +226,35 @@ internal sealed class BootstrapActor : TimedActor
         // From here on the actor only monitors the cluster, so it can tick less often.
         Timers.StartPeriodicTimer("tick", new TickDue(), AskOthersEvery);
         _cluster.Join(_node.Nodes[contact]);
+    }
+
+    private void CheckLevels(ClusterEvent.CurrentClusterState state)
+    {
+        var members = state.Members
+            .Where(member => member.Status != MemberStatus.Down && _node.NodeAt(member.Address) is not null)
+            .ToDictionary(member => _node.NodeAt(member.Address)!.Value);
+        var outdated = members.Where(member => LevelRoles.IsOutdated(member.Value, _cluster)).ToDictionary();
+        if (outdated.Count == 0 || !members.TryGetValue(_node.Self, out var self))
+            return;
+        var wereThereFirst = outdated.Values.Any(old => old.Status != MemberStatus.Joining && old.IsOlderThan(self));
+        switch (OutdatedMembers.Decide(Votes, members.Keys.Except(outdated.Keys), wereThereFirst))
+        {
+            case OutdatedStep.Leave:
+                foreach (var (name, member) in outdated)
+                    _node.OutdatedPeers[name] = member.UniqueAddress.Uid;
+                _log.Error("{0} leaves the cluster: {1}", _node.Self, OutdatedMembers.WhyOutside(outdated.Keys));
+                _cluster.Down(_cluster.SelfAddress);
+                break;
+            case OutdatedStep.Refuse:
+                foreach (var (name, member) in outdated)
+                {
+                    _refusedUntil[name] = Now + OutdatedMembers.RefusalTime;
+                    _log.Warning("{0}", OutdatedMembers.Refusal(name));
+                    _cluster.Down(member.Address);
+                }
+
+                break;
+        }
     }
 
     private void OnQuarantined(ThisActorSystemQuarantinedEvent quarantine)

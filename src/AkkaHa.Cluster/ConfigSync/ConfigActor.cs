@@ -91,8 +91,7 @@ internal sealed class ConfigActor : TimedActor
     private void OnTick()
     {
         Scan();
-        if (_view.MembersBelow(FeatureLevel.Release02).IsEmpty)
-            _crm.Tell(new CommittedConfigRequest());
+        _crm.Tell(new CommittedConfigRequest());
 
         // The resolver ignores a removed node that has joined again. If it then dies, it would block all later joins.
         var cluster = Akka.Cluster.Cluster.Get(Context.System);
@@ -106,10 +105,8 @@ internal sealed class ConfigActor : TimedActor
     {
         _installError = scan.Gossip.Revision == _scan?.Gossip.Revision ? _installError : null;
         (_scan, _peers[_node.Self]) = (scan, scan.Gossip);
-        // Once a revision exists, all nodes understand gossip. A node that is behind may need it in order to join.
-        var peers = scan.Gossip.Revision == default
-            ? _view.Reachable.Except(_view.MembersBelow(FeatureLevel.Release02))
-            : _node.Nodes.Keys;
+        // A node that is behind may need a revision in order to join.
+        var peers = scan.Gossip.Revision == default ? _view.Reachable : _node.Nodes.Keys;
         foreach (var peer in peers.Where(peer => peer != _node.Self))
             Peer(peer).Tell(scan.Gossip);
         Report();

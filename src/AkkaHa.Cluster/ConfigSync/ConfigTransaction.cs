@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using AkkaHa.Cluster.Membership;
 using AkkaHa.Cluster.StateLog;
-using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Protocol.ConfigSync;
@@ -41,8 +40,6 @@ internal sealed class ConfigTransaction : UntypedActor
     {
         if (message is not ConfigProposal proposal)
             Finish(message);
-        else if (_view.MembersBelow(FeatureLevel.Release02) is { IsEmpty: false } older)
-            Finish(new CommandRefused(FeatureLevels.Refusal(FeatureLevel.Release02, older)) { IsInputWrong = true });
         else
             AskCrm<CommittedConfig>(new CommittedConfigRequest(), committed => Stage(proposal, committed));
     }

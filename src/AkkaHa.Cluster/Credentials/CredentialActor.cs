@@ -2,7 +2,6 @@ using Akka.Actor;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Cluster.Membership;
 using AkkaHa.Core.Decisions;
-using AkkaHa.Core.Model;
 using AkkaHa.Core.State.Credentials;
 using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Protocol.Operator;
@@ -50,9 +49,6 @@ internal sealed class CredentialActor : TimedActor
         Receive<CredentialUpdate>(OnUpdate);
     }
 
-    // A cluster that has never had the feature has revoked nothing, and its CRM may not understand the poll.
-    private bool IsBeforeUpgrade => _list.Book.ChangedIndex == 0 && !_view.MembersBelow(FeatureLevel.Release04).IsEmpty;
-
     private bool IsSweepDeferred => Timers.IsTimerActive(nameof(SweepDue));
 
     protected override void PreStart()
@@ -65,9 +61,7 @@ internal sealed class CredentialActor : TimedActor
     {
         var awaitsElection = _list.Standing == ListStanding.Current
             && AccessConfirmation.OutlastsElection(_view.Reachable, _node.Voters, Now - _answeredAt);
-        if (IsBeforeUpgrade)
-            _answeredAt = Now;
-        if (IsBeforeUpgrade || awaitsElection)
+        if (awaitsElection)
             _list.Confirm(_list.Timestamp());
         if (!IsSweepDeferred)
             _list.Sweep();
@@ -134,7 +128,7 @@ internal sealed class CredentialActor : TimedActor
     // The stored book may be from before a restore, so the first poll asks for the whole one.
     private void Poll()
     {
-        if (!_view.Members.IsEmpty && !IsBeforeUpgrade)
+        if (!_view.Members.IsEmpty)
             _crm.Tell(new CredentialPoll(_version is null ? null : _list.Book.ChangedIndex, _list.Timestamp(), _own));
     }
 }

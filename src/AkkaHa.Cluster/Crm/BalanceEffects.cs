@@ -30,8 +30,7 @@ internal sealed class BalanceEffects(
         if (isSampleDue)
         {
             _sampleAt = crm.Now + SampleInterval;
-            var measuring = observed.Reports.Keys.Where(node => observed.HasLevel(node, FeatureLevel.Release02));
-            foreach (var node in measuring.Except(observed.Unreachable))
+            foreach (var node in observed.Reports.Keys.Except(observed.Unreachable))
                 crm.TellLrm(node, new LoadRequest());
             _rebalancing.Watch(log.Projected, observed, settings, _loads);
         }

@@ -1,6 +1,4 @@
 using Akka.Actor;
-using AkkaHa.Core.Decisions;
-using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.Credentials;
 using AkkaHa.Protocol.Operator;
@@ -20,10 +18,7 @@ internal sealed class CredentialEffects(CrmContext crm, CrmLog log, CrmObserver 
             return;
         var book = log.Committed.Credentials;
         asker.Tell(Update(poll.KnownIndex == book.ChangedIndex ? null : book, poll.AskedAt));
-        if (poll.Own is { } own
-            && crm.Node.Nodes.ContainsKey(own.Node)
-            && own.Refusal(log.Projected) is null
-            && FeatureLevels.Allows(log.Projected, observer.Observed, own))
+        if (poll.Own is { } own && crm.Node.Nodes.ContainsKey(own.Node) && own.Refusal(log.Projected) is null)
             log.Offer([own]);
     }
 
@@ -34,8 +29,7 @@ internal sealed class CredentialEffects(CrmContext crm, CrmLog log, CrmObserver 
             || committed.Entry.Epoch != log.Epoch)
             return;
         var (seen, book) = (observer.Observed, log.Committed.Credentials);
-        var upgraded = seen.Members.Where(node => seen.HasLevel(node, FeatureLevel.Release04));
-        foreach (var node in upgraded.Where(book.Nodes.ContainsKey))
+        foreach (var node in seen.Members.Where(book.Nodes.ContainsKey))
             crm.Tell(node, ActorNames.Credentials, Update(book, askedAt: null));
     }
 

@@ -91,7 +91,7 @@ internal sealed class ProblemMonitor(
         {
             Clocks = new(crm.Node.Self, crm.HostClock, seen.Clock),
         };
-        foreach (var node in seen.Reached.Where(node => seen.HasLevel(node, FeatureLevel.Release03)))
+        foreach (var node in seen.Reached)
             crm.Tell(node, ActorNames.Gateway, announced);
     }
 }

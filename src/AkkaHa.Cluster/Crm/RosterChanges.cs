@@ -1,8 +1,5 @@
 using Akka.Actor;
-using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Maintenance;
-using AkkaHa.Core.Log;
-using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.Credentials;
 using AkkaHa.Protocol.ConfigSync;
@@ -24,8 +21,8 @@ internal sealed class RosterChanges(CrmContext crm, CrmLog log, CrmObserver obse
 
     public void OnCommit(Submit submit, IActorRef asker)
     {
-        if (Refusal(submit.Command, except: null) is { } refused)
-            asker.Tell(refused);
+        if (!log.HasAuthority)
+            asker.Tell(CrmLog.NoCrm);
         else if (ClusterStateMachine.Refusal(log.Projected, submit.Command) is { } reason)
             asker.Tell(BadInput(reason));
         else
@@ -36,16 +33,14 @@ internal sealed class RosterChanges(CrmContext crm, CrmLog log, CrmObserver obse
     {
         var name = request.Node;
         var isInLog = log.Projected.KnowsNode(name) || log.Projected.Roster.Removed.Contains(name);
-        LogCommand command = request.Removes ? new RemoveNode(name) : new AddNode(name, crm.Node.Voters.Contains(name));
-        var removesAbsentNode = request.Removes && !observer.Observed.Members.Contains(name);
-        if (Refusal(command, except: removesAbsentNode ? name : null) is { } refused)
-            asker.Tell(refused);
+        if (!log.HasAuthority)
+            asker.Tell(CrmLog.NoCrm);
         else if (!crm.Node.Nodes.ContainsKey(name) && !(request.Removes && isInLog))
             asker.Tell(BadInput($"{name} is not in akkaha.nodes ({string.Join(", ", crm.Node.Nodes.Keys)})."));
         else if (request.Removes)
             asker.Tell(Remove(request));
         else
-            log.Offer([command], asker, request.By);
+            log.Offer([new AddNode(name, crm.Node.Voters.Contains(name))], asker, request.By);
     }
 
     public void OnTick()
@@ -76,9 +71,4 @@ internal sealed class RosterChanges(CrmContext crm, CrmLog log, CrmObserver obse
             log.Offer([command], ActorRefs.Nobody, request.By);
         return step.Refusal is { } reason ? BadInput(reason) : new NodeChangeProgress(step.WaitsFor ?? "");
     }
-
-    private CommandRefused? Refusal(LogCommand command, NodeName? except) =>
-        !log.HasAuthority ? CrmLog.NoCrm
-        : FeatureLevels.Refusal(log.Projected, observer.Observed, command, except) is { } reason ? BadInput(reason)
-        : null;
 }

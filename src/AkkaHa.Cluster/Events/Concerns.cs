@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Akka.Actor;
 using AkkaHa.Core.Decisions;
@@ -15,10 +16,6 @@ namespace AkkaHa.Cluster.Events;
 internal sealed class Concerns(Func<IReadOnlyList<string>> look)
 {
     private volatile ImmutableList<string> _now = [];
-
-    /// <summary>All current concerns, including those of the last check and the last fence device test.</summary>
-    public ImmutableList<string> Now =>
-        [.. _now, .. OfDevices.Concat(OfHost()).Select(p => p.Text), .. OfGuests(), .. OfGuard(), .. OfConfig];
 
     /// <summary>Returns the hypervisor's warnings, without blocking.</summary>
     public Func<IEnumerable<string>> OfGuests { get; init; } = () => [];
@@ -39,11 +36,10 @@ internal sealed class Concerns(Func<IReadOnlyList<string>> look)
     /// <summary>The cluster's problems that have had their alert. Kept here to outlive the actor system.</summary>
     internal ImmutableList<TrackedProblem> Announced { get; set; } = [];
 
-    internal ClockReadings Clocks { get; private set; } = new();
+    /// <summary>The incarnation of each node that was too old to join. Kept here for the same reason.</summary>
+    internal ConcurrentDictionary<NodeName, long> OutdatedPeers { get; } = new();
 
-    /// <summary>Stores the result of a fence device test.</summary>
-    /// <param name="failing">One sentence per failed device, worded the same on every node.</param>
-    public void Tested(IEnumerable<string> failing) => OfDevices = [.. failing.Select(Problem.Untyped)];
+    internal ClockReadings Clocks { get; private set; } = new();
 
     /// <summary>Runs the periodic checks again.</summary>
     /// <returns>The new concerns.</returns>

@@ -8,7 +8,6 @@ using AkkaHa.Cluster.Leases;
 using AkkaHa.Cluster.Lrm;
 using AkkaHa.Cluster.Membership;
 using AkkaHa.Cluster.StateLog;
-using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Decisions.Guard;
 using AkkaHa.Core.Leases;
@@ -17,7 +16,6 @@ using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
-using AkkaHa.Core.State.Credentials;
 using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Protocol.Operator;
 
@@ -83,8 +81,7 @@ internal sealed class GatewayActor : ReceiveActor
         Receive<FoundGuestsRequest>(_ => FindGuests(Sender));
         Receive<ReadinessRequest>(request => CheckGuests(request, Sender));
         Receive<IHostRequest>(Forward);
-        Receive<CredentialsQuery>(query => IfAllHaveCredentials(() => Ask(query)));
-        Receive<Submit>(m => m.Command is CredentialCommand, m => IfAllHaveCredentials(() => Order(m)));
+        Receive<CredentialsQuery>(Ask);
         Receive<Submit>(submit => submit.TakesOver, Adopt);
         Receive<Submit>(submit => submit.Command is RemoveResource, Remove);
         Receive<Submit>(Order);
@@ -93,8 +90,8 @@ internal sealed class GatewayActor : ReceiveActor
         Receive<ExplainRequest>(Ask);
         Receive<PlanRequest>(Ask);
         Receive<DrillQuery>(Ask);
-        Receive<RehearsalQuery>(query => AskIfUpgraded(query, otherwise: new RehearsalReply([], [])));
-        Receive<RecoveryQuery>(query => AskIfUpgraded(query, otherwise: new RecoveryReply([])));
+        Receive<RehearsalQuery>(Ask);
+        Receive<RecoveryQuery>(Ask);
         Receive<ScreenshotRequest>(FetchScreenshot);
         Receive<RollingQuery>(Ask);
         Receive<ShutdownQuery>(Ask);
@@ -156,8 +153,7 @@ internal sealed class GatewayActor : ReceiveActor
     private void Remove(Submit submit)
     {
         var (asker, id) = (Sender, ((RemoveResource)submit.Command).Id);
-        var hosts = _view.Reachable.Intersect(_node.Nodes.Keys).Except(_node.Arbiters)
-            .Except(_view.MembersBelow(FeatureLevel.Release04));
+        var hosts = _view.Reachable.Intersect(_node.Nodes.Keys).Except(_node.Arbiters);
         var removal = Context.ActorOf(Props.Create(() => new GuestRemovalActor(_node, hosts, id, asker)));
         OrderAfter(TimeSpan.Zero, submit, removal);
     }
@@ -190,32 +186,12 @@ internal sealed class GatewayActor : ReceiveActor
             _ => refused);
     }
 
-    // A CRM of an earlier version would not answer.
-    private void AskIfUpgraded(object query, object otherwise)
-    {
-        if (!_view.MembersBelow(FeatureLevel.Release03).IsEmpty)
-            Sender.Tell(otherwise);
-        else
-            Ask(query);
-    }
-
-    private void IfAllHaveCredentials(Action send)
-    {
-        if (_view.MembersBelow(FeatureLevel.Release04) is { IsEmpty: false } older)
-            Sender.Tell(
-                new CommandRefused(FeatureLevels.Refusal(FeatureLevel.Release04, older)) { IsInputWrong = true });
-        else
-            send();
-    }
-
     private void Forward(IHostRequest request)
     {
         var node = request.Node;
         var unreachable = new CommandRefused($"{node} does not answer.") { MayBeCommitted = true };
         if (!_node.Nodes.ContainsKey(node))
             Sender.Tell(new CommandRefused($"{node} is not in akkaha.nodes.") { IsInputWrong = true });
-        else if (_view.MembersBelow(request.Level).Contains(node))
-            Sender.Tell(new CommandRefused($"{node} needs AkkaHa {request.Level.Version()} for this."));
         else if (node != _node.Self && _node.HasLinkProbe && !_node.HasAnswered(node)
             && !_view.Reachable.Contains(node))
             Sender.Tell(unreachable);

@@ -70,8 +70,6 @@ internal sealed class LeaseActor : TimedActor
         (_holder, var granted) = _holder.OnAnswer(answer);
         var freeze = _guard.Freeze;
         freeze?.Hear(answer);
-        if (_holder.Configuration is { } voters)
-            freeze?.CheckVoters(voters);
         if (granted is null || freeze?.AllowsLease(_holder.Until!.Value, _holder.Configuration!.ClusterId) == false)
             return;
         _guard.HoldAsync(_holder.Until!.Value, _holder.Configuration!).PipeTo(

@@ -41,7 +41,7 @@ internal sealed class GuestQueries(LrmContext lrm, NodeStorages storages)
     public void OnFound(Found found)
     {
         var guests = FoundGuests.Merge(found.Guests, found.Removed, storages.Definitions);
-        found.Asker.Tell(new OwnGuests(lrm.Node.Self, [.. guests]) { KnowsDrivers = true });
+        found.Asker.Tell(new OwnGuests(lrm.Node.Self, [.. guests]));
     }
 
     public void OnReadinessRequest(ReadinessRequest request, IActorRef asker) => lrm.Await(

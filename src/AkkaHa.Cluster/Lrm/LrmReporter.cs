@@ -55,7 +55,6 @@ internal sealed class LrmReporter(
             Terms = guard.Terms,
             Freeze = guard.Freeze?.State.Proposed,
             IsHolding = guard.Freeze?.Hold is { IsInPlace: true },
-            VotersKnowFreeze = guard.Freeze is { VotersKnowFreeze: true },
             LeaseFreeSince = guard.LeaseFreeSince,
             ArmedAt = guard.ArmedAt,
             IsLeaving = manager.IsLeaving,

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Akka.Cluster;
 using AkkaHa.Core.Model;
 
 namespace AkkaHa.Cluster.Membership;
@@ -6,20 +7,20 @@ namespace AkkaHa.Cluster.Membership;
 /// <summary>The Akka.NET roles by which a node announces its feature level.</summary>
 internal static class LevelRoles
 {
-    /// <summary>One role for each level up to this one, because an older node looks only for its own.</summary>
-    public static IEnumerable<string> Of(FeatureLevel level) => AboveFirst(level).Select(RoleOf);
+    /// <summary>One role for each level up to this one, because an older node looks only for those it knows.</summary>
+    public static IEnumerable<string> Of(FeatureLevel level) => UpTo(level).Select(RoleOf);
 
-    /// <summary>The highest level among these roles that this version knows.</summary>
+    /// <summary>The highest level among these roles that this version knows; 0 if it knows none.</summary>
     public static FeatureLevel Read(IReadOnlySet<string> roles) =>
-        AboveFirst(FeatureLevel.Current).LastOrDefault(level => roles.Contains(RoleOf(level)), FeatureLevel.Release01);
+        UpTo(FeatureLevel.Current).LastOrDefault(level => roles.Contains(RoleOf(level)));
 
-    private static IEnumerable<FeatureLevel> AboveFirst(FeatureLevel last) =>
-        Enumerable.Range((int)FeatureLevel.Release02, last - FeatureLevel.Release01).Select(n => (FeatureLevel)n);
+    /// <summary>Whether a member is too old to share a cluster with this node, which a test may make as old.</summary>
+    public static bool IsOutdated(Member member, Akka.Cluster.Cluster cluster) =>
+        Read(member.Roles) < FeatureLevel.Oldest && Read(cluster.SelfRoles) >= FeatureLevel.Oldest;
 
-    private static string RoleOf(FeatureLevel level) => level switch
-    {
-        FeatureLevel.Release02 => MembershipView.LogRole,
-        FeatureLevel.Release03 => "large-guests",
-        _ => string.Create(CultureInfo.InvariantCulture, $"level-{(int)level}"),
-    };
+    private static IEnumerable<FeatureLevel> UpTo(FeatureLevel last) =>
+        Enum.GetValues<FeatureLevel>().Distinct().Where(level => level <= last);
+
+    private static string RoleOf(FeatureLevel level) =>
+        string.Create(CultureInfo.InvariantCulture, $"level-{(int)level}");
 }

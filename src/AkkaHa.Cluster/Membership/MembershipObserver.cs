@@ -49,6 +49,8 @@ internal sealed class MembershipObserver : TimedActor
     public MembershipObserver(LocalNode node, IActorRef events)
     {
         (_node, _events) = (node, events);
+        var cluster = AkkaCluster.Get(Context.System);
+        Receive<ClusterEvent.IMemberEvent>(e => LevelRoles.IsOutdated(e.Member, cluster), OnOutdated);
         Receive<ClusterEvent.MemberUp>(e => Up(e.Member));
         Receive<ClusterEvent.MemberDowned>(e => Down(e.Member));
         Receive<ClusterEvent.MemberRemoved>(e => Remove(e.Member, e.PreviousStatus));
@@ -117,6 +119,13 @@ internal sealed class MembershipObserver : TimedActor
         }
     }
 
+    // It never counts as a member, so it is never admitted.
+    private void OnOutdated(ClusterEvent.IMemberEvent news)
+    {
+        if (news is ClusterEvent.MemberJoined or ClusterEvent.MemberUp && Name(news.Member) is { } name)
+            Publish(_view with { Levels = _view.Levels.SetItem(name, LevelRoles.Read(news.Member.Roles)) });
+    }
+
     private void Up(Member member)
     {
         if (Name(member) is not { } name)
@@ -132,7 +141,6 @@ internal sealed class MembershipObserver : TimedActor
             Members = _view.Members.Add(name),
             Absences = _view.Absences.Remove(name),
             Levels = _view.Levels.SetItem(name, LevelRoles.Read(member.Roles)),
-            Upgraded = member.HasRole(MembershipView.LogRole) ? _view.Upgraded.Add(name) : _view.Upgraded.Remove(name),
         });
         Record(EventKinds.NodeUp, name, $"{name} is a member of the cluster");
     }

@@ -13,7 +13,7 @@ internal sealed record WatchMembership
 }
 
 /// <summary>This node's view of the cluster's membership.</summary>
-/// <param name="Members">The nodes that are up.</param>
+/// <param name="Members">The nodes that are up, except those that are too old to be members.</param>
 /// <param name="Unreachable">The members that this node cannot reach, whether or not others can.</param>
 /// <param name="Absences">What is known about former members.</param>
 internal sealed record MembershipView(
@@ -21,14 +21,8 @@ internal sealed record MembershipView(
     ImmutableSortedSet<NodeName> Unreachable,
     ImmutableSortedDictionary<NodeName, Absence> Absences)
 {
-    /// <summary>The Akka.NET role of a node or arbiter that understands the log commands of 0.2.0.</summary>
-    public const string LogRole = "log-2";
-
     /// <summary>The view before any membership event.</summary>
     public static MembershipView Empty { get; } = new([], [], ImmutableSortedDictionary<NodeName, Absence>.Empty);
-
-    /// <summary>The nodes that had <see cref="LogRole"/> when they last joined.</summary>
-    public ImmutableSortedSet<NodeName> Upgraded { get; init; } = [];
 
     /// <summary>The level that each node announced when it last joined.</summary>
     internal ImmutableSortedDictionary<NodeName, FeatureLevel> Levels { get; init; } =

@@ -58,7 +58,7 @@ internal sealed class MarkActor : TimedActor
     private void OnMembership(MembershipView view)
     {
         var before = _peers;
-        _peers = view.Reachable.Except(view.MembersBelow(FeatureLevel.Release05)).Remove(_node.Self);
+        _peers = view.Reachable.Remove(_node.Self);
         foreach (var storage in Memory.Ledgers.Keys)
             Announce(storage, _peers.Except(before), advanced: null);
     }

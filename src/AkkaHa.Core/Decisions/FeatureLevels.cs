@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Log;
+using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
@@ -21,31 +22,23 @@ internal static class FeatureLevels
         return lowest > state.RecordedLevel ? [new RaiseFeatureLevel(lowest.Value)] : [];
     }
 
-    public static bool AllHave(ClusterState state, Observations seen, FeatureLevel level) =>
-        Below(state, seen, level).IsEmpty;
-
     /// <summary>
     /// Whether the CRM may propose a command of its own. It finishes what the committed level has begun, such as a
     /// cluster shutdown, even if an older node has joined since.
     /// </summary>
     public static bool Allows(ClusterState state, Observations seen, LogCommand command) =>
-        RequiredLevels.Of(command) is var level && (level <= state.FeatureLevel || AllHave(state, seen, level));
+        RequiredLevels.Of(command) is var level && (level <= state.FeatureLevel || Below(state, seen, level).IsEmpty);
 
     /// <summary>Why an operator's command must wait for an upgrade; null if it need not.</summary>
-    /// <param name="state">The projected state.</param>
-    /// <param name="seen">The CRM's observations.</param>
-    /// <param name="command">The command.</param>
-    /// <param name="except">A node that the command removes.</param>
-    public static string? Refusal(ClusterState state, Observations seen, LogCommand command, NodeName? except = null)
+    public static string? Refusal(ClusterState state, Observations seen, LogCommand command)
     {
+        // A node below the oldest level is no member, so it holds back only what is newer.
         var level = RequiredLevels.Of(command);
-        var older = Below(state, seen, level).RemoveAll(node => node == except);
-        return older.IsEmpty ? null : Refusal(level, older);
+        return level > FeatureLevel.Oldest && Below(state, seen, level) is { IsEmpty: false } older
+            ? $"Nothing was changed: this needs AkkaHa {level.Version()} or later on all nodes, and "
+                + $"{string.Join(", ", older)} did not join with it. Upgrade and start AkkaHa there, then try again."
+            : null;
     }
-
-    public static string Refusal(FeatureLevel level, IEnumerable<NodeName> older) =>
-        $"Nothing was changed: this needs AkkaHa {level.Version()} or later on all nodes, and "
-        + $"{string.Join(", ", older)} did not join with it. Upgrade and start AkkaHa there, then try again.";
 
     public static IEnumerable<Problem> Problems(ClusterState state, Observations seen)
     {
@@ -55,6 +48,8 @@ internal static class FeatureLevels
             var (kind, text) = version is null
                 ? (ProblemKinds.UpgradePending,
                     $"{node} has not joined with AkkaHa {FeatureLevel.Current.Version()}. New features wait for it")
+                : seen.Levels[node] < FeatureLevel.Oldest
+                ? (ProblemKinds.NodeOutdated, OutdatedMembers.Refusal(node))
                 : seen.Levels[node] < state.FeatureLevel
                 ? (ProblemKinds.NodeOutdated,
                     $"{node} has AkkaHa {version}, but the cluster uses the features of "

@@ -50,9 +50,6 @@ internal sealed partial record Observations
     /// <summary>Members that the failure detector cannot reach now: nothing new is placed there.</summary>
     public ImmutableSortedSet<NodeName> Unreachable { get; init; } = [];
 
-    /// <summary>Has no effect: the state log holds the cluster's feature level.</summary>
-    public bool AreAllUpgraded { get; init; }
-
     /// <summary>Each configured node's level when it last joined; null if this CRM's node has not seen it.</summary>
     internal ImmutableSortedDictionary<NodeName, FeatureLevel?> Levels { get; init; } =
         ImmutableSortedDictionary<NodeName, FeatureLevel?>.Empty;
@@ -155,9 +152,6 @@ internal sealed partial record Observations
     /// </summary>
     public Observations WithArming(ClusterState? before, ClusterState? after, TimeSpan now) =>
         before is { IsArmed: false } && after is { IsArmed: true } ? this with { ArmedAt = now, WithoutPower = [] } : this;
-
-    /// <summary>Whether a member understands the messages of a level, and reports its fields.</summary>
-    internal bool HasLevel(NodeName member, FeatureLevel level) => !(Levels.GetValueOrDefault(member) < level);
 
     /// <summary>Whether a node has not been a member since this CRM's node joined, as after a site power cut.</summary>
     public bool HasNeverSeen(NodeName node) => !Members.Contains(node) && !Absences.ContainsKey(node);

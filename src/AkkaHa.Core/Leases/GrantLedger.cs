@@ -58,7 +58,6 @@ internal sealed record GrantLedger(NodeName Node, TimeSpan StartedAt)
         var answer = new LeaseAnswer(self, request.Boot, request.Number, refusal, Roster?.Configuration, Roster?.Promised ?? Epoch.None)
         {
             Earlier = Roster?.Earlier ?? [],
-            KnowsFreeze = true,
             GapEpoch = Roster?.GapEpoch ?? 0,
             NodeTtl = refusal == LeaseRefusal.None ? Roster!.Nodes[request.Boot.Node].Ttl : TimeSpan.Zero,
             RestartsAt = refusal == LeaseRefusal.None ? Roster!.Nodes[request.Boot.Node].RestartsAt : null,

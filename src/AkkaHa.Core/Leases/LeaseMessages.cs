@@ -60,9 +60,6 @@ internal sealed record LeaseAnswer(
     /// <summary>Identifies the daemon restart that this TTL is for; null for a normal lease.</summary>
     public TimeSpan? RestartsAt { get; init; }
 
-    /// <summary>Whether the voter's version can read freeze terms in the log.</summary>
-    public bool KnowsFreeze { get; init; }
-
     /// <summary>A committed position at which the node could no longer be admitted with its guests.</summary>
     public LogPosition? DeniedAsOf { get; init; }
 

@@ -13,25 +13,20 @@ internal sealed record FormationAnswer(NodeName Node, long Incarnation, Formatio
     /// <summary>The voters according to its own replica, never to other nodes; null before genesis.</summary>
     public Electorate? Electorate { get; init; }
 
-    /// <summary>
-    /// The newest configuration that it knows to be committed; null before genesis and from older releases.
-    /// </summary>
+    /// <summary>The newest configuration that it knows to be committed; null before genesis.</summary>
     public Configuration? Committed { get; init; }
 
     /// <summary>Whether its replica is a learner, although its node may be a voter.</summary>
     public bool HasNoVote { get; init; }
 
-    /// <summary>
-    /// The replica that <see cref="Electorate"/> names for the asking node; empty if it names none, and from older
-    /// releases.
-    /// </summary>
+    /// <summary>The replica that <see cref="Electorate"/> names for the asking node; empty if it names none.</summary>
     public Guid YourReplica { get; init; }
 
     /// <summary>Its values of the settings that must match on all nodes.</summary>
     public Agreement Agreement { get; init; } = Agreement.None;
 
     /// <summary>
-    /// The configuration that the receiver must persist, if any. Older releases do not report which one is committed,
+    /// The configuration that the receiver must persist, if any. The sender may not know which one is committed,
     /// but the generation of a quorate cluster can never be undone.
     /// </summary>
     public Configuration? ToRemember => Committed
@@ -131,6 +126,9 @@ internal sealed record Formation(NodeName Self, ImmutableSortedSet<NodeName> Con
     /// </summary>
     public bool MayDiffer { get; init; }
 
+    /// <summary>The incarnations that an earlier actor system of this node found too old to share a cluster.</summary>
+    public ImmutableHashSet<(NodeName Node, long Incarnation)> Outdated { get; init; } = [];
+
     /// <summary>The node that has quarantined this actor system, and since when; null if none is known.</summary>
     public (NodeName By, TimeSpan Since)? Quarantine { get; private init; }
 
@@ -154,7 +152,7 @@ internal sealed record Formation(NodeName Self, ImmutableSortedSet<NodeName> Con
     // A leader may have restored this replica's vote and died before notifying it. A majority may then need this vote.
     private bool IsNamed => Replica != Guid.Empty && Named.Contains(Replica);
 
-    // The replicas that other nodes' newer configuration names for this node. Older releases do not report them.
+    // The replicas that other nodes' newer configuration names for this node.
     private ImmutableHashSet<Guid> Named { get; init; } = [];
 
     // Since when there have been enough candidates.
@@ -272,6 +270,8 @@ internal sealed record Formation(NodeName Self, ImmutableSortedSet<NodeName> Con
     /// <summary>What the node is waiting for, as a sentence for operators.</summary>
     public string WaitsFor(TimeSpan now)
     {
+        if (OutdatedCluster(now) is { IsEmpty: false } outdated)
+            return OutdatedMembers.WhyOutside(outdated);
         var differences = Differences(now);
         if (!differences.IsEmpty && !MayDiffer)
         {
@@ -313,6 +313,8 @@ internal sealed record Formation(NodeName Self, ImmutableSortedSet<NodeName> Con
             return (this, [new FormationStep.StartOver(
                 $"found no cluster because {quarantine.By} quarantined its actor system")]);
         var ask = ImmutableList.Create<FormationStep>(new FormationStep.Ask());
+        if (!OutdatedCluster(now).IsEmpty)
+            return (this, ask);
         if (Contact(now) is { } contact)
             return (this with { Settled = true }, [new FormationStep.Join(contact)]);
         var outside = Agreeing(now)
@@ -419,7 +421,13 @@ internal sealed record Formation(NodeName Self, ImmutableSortedSet<NodeName> Con
     private ImmutableList<string> DifferencesTo(FormationAnswer answer) => Agreement.DifferencesTo(
         answer.Agreement, answer.Node, hasGenesis: answer.Electorate is not null || Own.Version != ConfigurationVersion.None);
 
-    private IEnumerable<FormationAnswer> Agreeing(TimeSpan now) => Fresh(now).Where(a => AgreesWith(a.Node));
+    private IEnumerable<FormationAnswer> Agreeing(TimeSpan now) =>
+        Fresh(now).Where(a => AgreesWith(a.Node) && !IsOutdated(a));
+
+    private bool IsOutdated(FormationAnswer answer) => Outdated.Contains((answer.Node, answer.Incarnation));
+
+    private ImmutableList<NodeName> OutdatedCluster(TimeSpan now) =>
+        [.. Fresh(now).Where(a => a.Standing == FormationStanding.Quorate && IsOutdated(a)).Select(a => a.Node)];
 
     private IEnumerable<FormationAnswer> Fresh(TimeSpan now) =>
         from answer in Answers.Values

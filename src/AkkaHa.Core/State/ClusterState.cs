@@ -57,17 +57,19 @@ internal sealed record ClusterState : IStateSnapshot
     /// <summary>Whether <see cref="EnableExemptions"/> is committed.</summary>
     public bool ExemptsHosts { get; init; }
 
-    /// <summary>The level of the last <see cref="RaiseFeatureLevel"/>.</summary>
-    internal FeatureLevel RecordedLevel { get; init; } = FeatureLevel.Release01;
+    /// <summary>The level of the last <see cref="RaiseFeatureLevel"/>. It is 0 if there was none.</summary>
+    internal FeatureLevel RecordedLevel { get; init; }
 
     /// <summary>
     /// The epoch of the last restore or forced quorum, before which entries may be missing; 0 if there was none.
-    /// Replicas before 0.5.0 drop it, so no transition may depend on it.
+    /// Snapshots before 0.5.0 lack it, so no transition may depend on it.
     /// </summary>
     internal long GapEpoch { get; init; }
 
-    /// <summary>The level that every configured node is known to have reached.</summary>
-    internal FeatureLevel FeatureLevel => RequiredLevels.ReachedBy(this);
+    /// <summary>
+    /// The level that every configured node is known to have reached. An old log may record less than any member has.
+    /// </summary>
+    internal FeatureLevel FeatureLevel => RecordedLevel > FeatureLevel.Oldest ? RecordedLevel : FeatureLevel.Oldest;
 
     /// <summary>May include mutes that have expired.</summary>
     internal ImmutableList<Mute> Mutes { get; init; } = [];

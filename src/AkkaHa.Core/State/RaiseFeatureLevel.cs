@@ -4,7 +4,7 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Core.State;
 
 /// <summary>
-/// Records that every configured node has announced a level. Replicas before 0.4.0 read it as a no-op, so it may limit
+/// Records that every configured node has announced a level. Snapshots before 0.4.0 lack it, so it may limit
 /// what is proposed, but no transition may depend on it.
 /// </summary>
 internal sealed record RaiseFeatureLevel(FeatureLevel Level) : LogCommand

@@ -13,7 +13,7 @@ internal sealed record FormationQuestion(NodeName Node, long Incarnation)
     /// <summary>The newest voter set that the sender knows; null before genesis.</summary>
     public Electorate? Electorate { get; init; }
 
-    /// <summary>The newest voter set that it knows is committed; null before genesis or from older nodes.</summary>
+    /// <summary>The newest voter set that it knows is committed; null before genesis.</summary>
     public Configuration? Committed { get; init; }
 }
 

@@ -64,8 +64,6 @@ internal sealed record TrustAuthority(NodeName Node, string Root, bool IsSole)
 
     public string By { get; init; } = "";
 
-    FeatureLevel IHostRequest.Level => FeatureLevel.Release05;
-
     object IAttributedRequest.AttributedTo(string author) => this with { By = author };
 }
 

@@ -37,11 +37,7 @@ internal sealed record OwnGuestsRequest
 }
 
 /// <summary>The unmanaged guests on one node.</summary>
-internal sealed record OwnGuests(NodeName Node, ImmutableList<FoundGuest> Guests)
-{
-    /// <summary>Whether the node's version understands a <see cref="DriverDefinition"/>.</summary>
-    public bool KnowsDrivers { get; init; }
-}
+internal sealed record OwnGuests(NodeName Node, ImmutableList<FoundGuest> Guests);
 
 /// <summary>Asks a node to run one step of handing the guest with this UUID from its hypervisor to HA.</summary>
 internal sealed record HandOverRequest(Guid Guest, HandOverStep Step);

@@ -7,9 +7,6 @@ namespace AkkaHa.Protocol.Operator;
 internal interface IHostRequest : IOperatorRequest
 {
     NodeName Node { get; }
-
-    /// <summary>The first release that knows it.</summary>
-    FeatureLevel Level => FeatureLevel.Release04;
 }
 
 /// <summary>Asks a node for its part of a bug report, or to remove its secrets from <paramref name="Text"/>.</summary>
@@ -30,8 +27,6 @@ internal sealed record UninstallRequest(NodeName Node, bool IsCheck) : IHostRequ
 {
     /// <summary>Removed guests, which the node hands back to their platform before it answers.</summary>
     public ImmutableList<ResourceId> Released { get; init; } = [];
-
-    FeatureLevel IHostRequest.Level => FeatureLevel.Release05;
 
     TimeSpan IOperatorRequest.Timeout => Released.IsEmpty ? TimeSpan.FromSeconds(20) : TimeSpan.FromMinutes(5);
 }

@@ -91,12 +91,13 @@ public sealed class FenceTestActorTests : ActorTests
         var node = context with { Concerns = concerns, Times = context.Times with { FenceTestRepeat = TimeSpan.FromMilliseconds(1) } };
         var events = _events.Ref;
         var actor = Sys.ActorOf(new NodeProps(node).FenceTest(events));
-        Await(() => concerns.Now is [var concern] && concern.StartsWith("fence device bmc failed its test", StringComparison.Ordinal));
+        Await(() => concerns.OfDevices is [var concern]
+            && concern.Text.StartsWith("fence device bmc failed its test", StringComparison.Ordinal));
         device.ReadAgain = PowerState.On;
 
         await actor.Ask<FenceTestReport>(new FenceTestRequest(TestNode.Pve2, null), Patience);
 
-        Await(() => concerns.Now.IsEmpty);
+        Await(() => concerns.OfDevices.IsEmpty);
     }
 
     [Fact]

@@ -58,12 +58,12 @@ public sealed class RefusedLoginTests : ActorTests, IAsyncLifetime
             await TestAfterAsync(Minute);
 
         Assert.Equal(1, Logins);
-        Await(() => _concerns.Now is [var problem] && problem.Contains("refuses the login", StringComparison.Ordinal));
+        Await(() => _concerns.OfDevices is [var problem] && problem.Text.Contains("refuses the login"));
         Assert.Contains(Secret, (await TestAfterAsync(Minute)).Detail, StringComparison.Ordinal);
 
         _lab.Folder.Write("secret", LabPower.Password);
         Assert.True((await TestAfterAsync(Minute)).Works);
-        Await(() => _concerns.Now.IsEmpty);
+        Await(() => _concerns.OfDevices.IsEmpty);
     }
 
     [Theory]

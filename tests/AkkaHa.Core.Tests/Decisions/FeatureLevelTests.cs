@@ -17,11 +17,14 @@ public sealed class FeatureLevelTests
 
     private ResourceDefinition Guest => _cluster[1].Definition;
 
+    private static LogCommand NewCommand => new StopDaemon(Cluster.Node(1), null);
+
     [Fact]
     public void The_lowest_announced_level_is_committed_and_an_unseen_node_holds_it_back()
     {
-        Assert.Equal([new RaiseFeatureLevel(Release03)], Decide(Third(Release03)));
-        Assert.Empty(Decide(Third(null)));
+        Assert.Equal([new RaiseFeatureLevel(Current)], Decide(Third(Current)));
+        Assert.Equal([new RaiseFeatureLevel(Oldest)], Decide(Third(Oldest)));
+        Assert.Equal([new RaiseFeatureLevel(Oldest)], Decide(Third(null)));
     }
 
     [Fact]
@@ -41,25 +44,24 @@ public sealed class FeatureLevelTests
     }
 
     [Fact]
-    public void A_field_or_command_is_refused_with_the_name_of_the_node_that_would_lose_it()
+    public void A_command_is_refused_with_the_name_of_the_node_that_could_not_read_it()
     {
-        LogCommand[] commands =
-        [
-            new SetResource(Guest with { StartTimeout = TimeSpan.FromMinutes(20) }),
-            new SetResource(Guest with { StopTimeout = TimeSpan.FromMinutes(20) }),
-            new SetResource(Guest with { Priority = 5 }),
-            new SetResource(Guest with { IsExpendable = true }),
-        ];
+        Assert.Contains("0.6.0 or later on all nodes, and pve3 ", Refusal(NewCommand, Third(Oldest)));
+        Assert.Contains("pve3", Refusal(NewCommand, Third(null)));
+        Assert.Null(Refusal(NewCommand, Third(Release06)));
+    }
 
-        Assert.All(commands, command =>
-        {
-            Assert.Contains("0.3.0 or later on all nodes, and pve3 ", Refusal(command, Third(Release02)));
-            Assert.Contains("pve3", Refusal(command, Third(null)));
-            Assert.Null(Refusal(command, Third(Release03)));
-        });
-        Assert.Null(Refusal(new SetResource(Guest with { MaxRestart = 3 }), Third(Release01)));
-        var rolling = new BeginRolling([Cluster.Node(1)], "", Reboots: true);
-        Assert.Contains("0.2.0 or later on all nodes, and pve3 ", Refusal(rolling, Third(Release01)));
+    [Fact]
+    public void A_log_below_the_oldest_level_and_a_refused_node_hold_back_only_what_is_newer()
+    {
+        _cluster.Give(new RaiseFeatureLevel((FeatureLevel)3));
+        var seen = Third(default(FeatureLevel));
+
+        Assert.Equal(Oldest, _cluster.State.FeatureLevel);
+        Assert.Null(Refusal(new SetResource(Guest with { Priority = 5 }), seen));
+        Assert.NotNull(Refusal(NewCommand, seen));
+        var problem = Assert.Single(FeatureLevels.Problems(_cluster.State, seen));
+        Assert.Equal((ProblemKinds.NodeOutdated, "pve3"), (problem.Kind, problem.Subject));
     }
 
     [Fact]
@@ -67,26 +69,25 @@ public sealed class FeatureLevelTests
     {
         _cluster.Give(new RaiseFeatureLevel(Current));
 
-        Assert.Null(Refusal(new SetResource(Guest with { Priority = 5 }), Third(null)));
+        Assert.Null(Refusal(NewCommand, Third(null)));
         Assert.Empty(FeatureLevels.Problems(_cluster.State, Third(null)));
     }
 
     [Fact]
     public void The_CRM_holds_its_own_commands_back_until_the_level_is_reached()
     {
-        var command = new SetNfsFailure("vms", "no answer");
-        Assert.False(FeatureLevels.Allows(_cluster.State, Third(Release02), command));
+        Assert.False(FeatureLevels.Allows(_cluster.State, Third(Oldest), NewCommand));
 
-        _cluster.Give(new RaiseFeatureLevel(Release03));
-        Assert.True(FeatureLevels.Allows(_cluster.State, Third(null), command));
+        _cluster.Give(new RaiseFeatureLevel(Release06));
+        Assert.True(FeatureLevels.Allows(_cluster.State, Third(null), NewCommand));
     }
 
     [Fact]
     public void An_older_node_is_named_and_is_a_warning_only_below_the_committed_level()
     {
-        var pending = Assert.Single(FeatureLevels.Problems(_cluster.State, Third(Release03)));
+        var pending = Assert.Single(FeatureLevels.Problems(_cluster.State, Third(Oldest)));
         _cluster.Give(new RaiseFeatureLevel(Current));
-        var outdated = Assert.Single(FeatureLevels.Problems(_cluster.State, Third(Release03)));
+        var outdated = Assert.Single(FeatureLevels.Problems(_cluster.State, Third(Oldest)));
 
         Assert.Equal((ProblemKinds.UpgradePending, "pve3", false), (pending.Kind, pending.Subject, pending.NeedsAttention));
         Assert.Equal((ProblemKinds.NodeOutdated, "pve3", true), (outdated.Kind, outdated.Subject, outdated.NeedsAttention));
@@ -101,5 +102,5 @@ public sealed class FeatureLevelTests
     private ImmutableList<LogCommand> Decide(Observations seen) => Manager.Decide(_cluster.State, seen, _cluster.Manager);
 
     private string? Refusal(LogCommand command, Observations seen) =>
-        Submissions.Decide(_cluster.State, command, seen, _cluster.Manager).Refusal;
+        FeatureLevels.Refusal(_cluster.State, seen, command);
 }

@@ -58,19 +58,6 @@ public sealed class GuestOperationTests
     }
 
     [Fact]
-    public void An_older_node_makes_the_permit_request_the_start()
-    {
-        Stop();
-        var seen = _cluster.Seen();
-        seen = seen with { Levels = seen.Levels.SetItem(Cluster.Node(3), FeatureLevel.Release03) };
-
-        var commands = StartPermits.Decide(_cluster.State, _cluster.State, Request(), seen, _cluster.Settings).Commands;
-
-        Assert.Equal(new SetRequested(_vm, RequestedState.Started), commands[0]);
-        Assert.False(Assert.IsType<NoteCopy>(commands[1]).AwaitsRun);
-    }
-
-    [Fact]
     public void A_start_waits_for_the_backup_of_a_stopped_guest()
     {
         StartPaused();

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Leases;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
@@ -76,20 +75,6 @@ public sealed class FreezeStateTests
         var history = AreaHistory.After(AreaHistory.After(null, Image(1), default, default), Image(2), default, default);
 
         Assert.Equal(isVoter, history.IsSharedBy(new NodeName("pve2")));
-    }
-
-    [Fact]
-    public void No_terms_enter_the_log_before_all_voters_can_read_them()
-    {
-        var node = new NodeRecord(_session.Node, "id", NodeCondition.Online) { Session = _session };
-        var state = ClusterState.Empty.With(node);
-        var report = new NodeReport(_session, "id", 1, 0, ImmutableSortedDictionary<ResourceId, GuestReport>.Empty)
-        {
-            Freeze = _terms,
-        };
-
-        Assert.Null(FreezePermits.Proposal(state, node, report));
-        Assert.NotNull(FreezePermits.Proposal(state, node, report with { VotersKnowFreeze = true }));
     }
 
     private static TimeSpan? Extension(FreezeState state, params Guid[] read) =>

@@ -94,16 +94,6 @@ public sealed class CredentialTests
     }
 
     [Fact]
-    public void Credentials_wait_for_the_upgrade_of_all_nodes()
-    {
-        _seen = _seen with { Levels = _seen.Levels.Add(C, FeatureLevel.Release03) };
-
-        Assert.Contains("0.4.0", Submit(new RevokeCertificate("alice", "")), StringComparison.Ordinal);
-        Assert.Contains(
-            "0.4.0", Submit(new CreateToken("ci", "admin", Hash, TimeSpan.FromDays(1))), StringComparison.Ordinal);
-    }
-
-    [Fact]
     public void A_removed_node_is_revoked_once_it_has_left_and_can_return_with_a_new_certificate()
     {
         Remove(C);

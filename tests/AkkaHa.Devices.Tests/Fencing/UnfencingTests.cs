@@ -162,7 +162,7 @@ public sealed class UnfencingTests : IDisposable
                 Admitted = BootOf(node),
                 Session = new(BootOf(node), 1),
             });
-        _unfencing.Follow(ClusterState.Empty with { Nodes = nodes, RecordedLevel = FeatureLevel.Release04 });
+        _unfencing.Follow(ClusterState.Empty with { Nodes = nodes });
         _ = _unfencing.RetryAsync(_stop.Token);
         return StartAsync();
     }

@@ -10,11 +10,11 @@ public sealed class ConcernTests
         IReadOnlyList<string> found = ["in less than 30 days"];
         var concerns = new Concerns(() => found);
 
-        Assert.Empty(concerns.Now);
+        Assert.Empty(concerns.ProblemsOf(new("a")));
         Assert.Equal(found, concerns.Refresh());
         Assert.Empty(concerns.Refresh());
         found = ["in less than 7 days"];
         Assert.Equal(found, concerns.Refresh());
-        Assert.Equal(found, concerns.Now);
+        Assert.Equal(found, concerns.ProblemsOf(new("a")).Select(problem => problem.Text));
     }
 }

@@ -188,7 +188,7 @@ public sealed class ReleasedDataTests : IDisposable
         Assert.Equal((7, TimeSpan.FromSeconds(540), "libvirt"), (web.Priority, web.StartTimeout, web.Driver?.Name));
         var rehearsal = Assert.Single(state.Rehearsals.Standing[web.Id]);
         Assert.Equal(("pve2", "passed"), (rehearsal.Node?.Value, Word(rehearsal.Outcome.Verdict)));
-        Assert.Equal(FeatureLevel.Release03, state.FeatureLevel);
+        Assert.Equal(FeatureLevel.Oldest, state.FeatureLevel);
     }
 
     [Theory]
@@ -209,7 +209,7 @@ public sealed class ReleasedDataTests : IDisposable
         Assert.Equal([row], said.Rows("akkaha api token list", "token"));
         var rehearsal = Assert.Single(state.Rehearsals.Standing[ResourceId.Vm(200)]);
         Assert.Equal(("pve2", "passed"), (rehearsal.Node?.Value, Word(rehearsal.Outcome.Verdict)));
-        Assert.Equal(FeatureLevel.Release04, state.FeatureLevel);
+        Assert.Equal((4, FeatureLevel.Oldest), ((int)state.RecordedLevel, state.FeatureLevel));
     }
 
     [Theory]

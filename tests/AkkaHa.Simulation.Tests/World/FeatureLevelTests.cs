@@ -1,6 +1,5 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
-using AkkaHa.Core.State;
 using AkkaHa.Protocol.Operator;
 using AkkaHa.Simulation.Tests.Workers;
 
@@ -11,37 +10,29 @@ public sealed class FeatureLevelTests
     private static readonly NodeName Older = new("n3");
 
     [SimulatedFact]
-    public void An_absent_older_voter_holds_new_commands_back_across_a_CRM_restart_until_its_upgrade()
+    public void An_absent_older_voter_holds_the_level_back_across_a_CRM_restart_until_its_upgrade()
     {
-        var lab = new ScriptedCluster(prepare: world => world.Configuration.SetLevel(Older, FeatureLevel.Release02));
-        lab.Add(0, ScriptedCluster.Vm(100));
-        var guest = lab.State.Resources.Values.Single().Definition;
-        var setPriority = new SetResource(guest with { Priority = 5 });
-        var mute = new MuteProblems("node-down", "", TimeSpan.FromHours(1));
-        Assert.Equal(FeatureLevel.Release02, lab.State.FeatureLevel);
+        var lab = new ScriptedCluster(prepare: world => world.Configuration.SetLevel(Older, FeatureLevel.Oldest));
+        Assert.Equal(FeatureLevel.Oldest, lab.State.FeatureLevel);
 
         lab.World.Machines[Older].HoldDaemon();
         lab.Run(20);
-        Assert.Contains("n3 did not join with it", lab.Refusal(setPriority));
+        Assert.Equal(["n3"], HoldingBack(lab));
 
         RestartOtherDaemons(lab);
-        Assert.Contains("n3 did not join with it", lab.Refusal(setPriority));
-        Assert.Contains("n3 did not join with it", lab.Refusal(mute));
         Assert.Equal(["n3"], HoldingBack(lab));
 
         lab.World.Configuration.SetLevel(Older, FeatureLevel.Current);
         lab.World.Machines[Older].DaemonHeld = false;
         lab.World.Machines[Older].StartDaemon();
         lab.Await(() => lab.State.FeatureLevel == FeatureLevel.Current, 120);
-        lab.Commit(setPriority);
-        Assert.Equal(5, lab.State.Resources[guest.Id].Definition.Priority);
         Assert.Empty(HoldingBack(lab));
 
         // The level outlasts every node's memory of the others.
         lab.World.Machines[Older].HoldDaemon();
         lab.Run(20);
         RestartOtherDaemons(lab);
-        lab.Commit(new SetResource(guest with { Priority = 6 }));
+        Assert.Empty(HoldingBack(lab));
     }
 
     private static void RestartOtherDaemons(ScriptedCluster lab)

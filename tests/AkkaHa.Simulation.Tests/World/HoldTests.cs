@@ -221,21 +221,6 @@ public sealed class HoldTests
         Assert.Equal([cluster.Home.Name], cluster.World.RunningOn(OneGuestCluster.Vm));
     }
 
-    [SimulatedFact]
-    public void Nobody_holds_while_a_node_runs_the_release_before()
-    {
-        var cluster = new FreezeCluster(Fencing.Watchdogs);
-        cluster.World.Configuration.SetLevel(cluster.Third.Name, FeatureLevel.Release04);
-        cluster.Third.Daemon!.Stop(restartAfter: TimeSpan.FromSeconds(1));
-        cluster.Run(40);
-
-        cluster.Unplug(cluster.All);
-        cluster.Run(15);
-
-        Assert.All(cluster.All, machine => Assert.Empty(machine.Guests));
-        Assert.Null(cluster.World.Oracles.Violation);
-    }
-
     private static bool IsHeld(Machine machine) => machine.Guests.Values.Any(guest => guest.IsHeld);
 
     private static FreezeCluster HeldCluster()

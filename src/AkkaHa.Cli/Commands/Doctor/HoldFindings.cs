@@ -35,7 +35,7 @@ internal static class HoldFindings
         {
             yield return Open(state.Permit!.AllowsHold
                 ? "This node holds no guests until its next reboot: its watchdog feeder is of an earlier version."
-                : $"No node holds guests until all of them run {FeatureLevel.Release05.Version()} or later.");
+                : "This node has no permit to hold guests yet. Run 'akkaha doctor' again in a minute.");
             yield break;
         }
 

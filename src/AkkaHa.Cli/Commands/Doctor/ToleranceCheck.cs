@@ -18,8 +18,7 @@ internal static class ToleranceCheck
             return Of(settings, state);
         return
         [
-            Open("This node's timeouts are known once it has joined a cluster without nodes of version 0.1.0. "
-                + "Run 'akkaha doctor' again then."),
+            Open("This node's timeouts are known once it has joined a cluster. Run 'akkaha doctor' again then."),
         ];
     }
 

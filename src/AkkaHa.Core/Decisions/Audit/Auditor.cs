@@ -108,7 +108,7 @@ internal sealed class Auditor
 
     /// <summary>
     /// The nodes that report a copy from cached state: no event notifies them when a manual migration pauses it. A
-    /// round above the newest is another CRM's. A node of an earlier version reports no round, and is trusted.
+    /// round above the newest is another CRM's.
     /// </summary>
     private IEnumerable<NodeName> YetToScan(ResourceId id, Poll poll, IReadOnlyDictionary<NodeName, NodeReport> reports) =>
         from report in reports.Values

@@ -54,10 +54,6 @@ internal static class DriverRefusals
 
     private static string? OfNodes(ResourceId id, DriverDefinition driver, Observations seen)
     {
-        // An older node would show the content to viewers, and could not run the guest.
-        var older = seen.Reports.Where(report => report.Value.Drivers.IsEmpty).Select(report => report.Key).ToList();
-        if (older.Count > 0)
-            return $"{id}: upgrade AkkaHa on {string.Join(", ", older)} before adding a {driver.Name} guest.";
         var drivers = seen.Reports.Values.SelectMany(report => report.Drivers).Distinct().ToList();
         return drivers.Count == 0 || drivers.Contains(driver.Name)
             ? null

@@ -143,7 +143,7 @@ internal static class Manager
         ClusterStateMachine.Refusal(projected, command) is null;
 
     private static IEnumerable<LogCommand> Exemptions(ClusterState state, Observations seen, ManagerSettings _) =>
-        state is { ExemptsHosts: false, FeatureLevel: >= FeatureLevel.Release02 } ? [new EnableExemptions()] : [];
+        state.ExemptsHosts ? [] : [new EnableExemptions()];
 
     // Only before the first admission, so that it never overrides an operator or changes an upgraded cluster.
     private static IEnumerable<LogCommand> InitialPolicy(

@@ -99,9 +99,7 @@ internal static class Orders
         var hasLostStorage = resource.LostStorage is not null;
         // Its administrator prefers a fenced node to a guest that waits for a hung kill.
         var isFencedIfHung = hasLostStorage && guest.OnStopFailure == StopFailurePolicy.Fence;
-        // The node may spare the guest only if the log can record that.
-        var maySpare = committed.FeatureLevel >= FeatureLevel.Release04
-            && resource is { IsWanted: true, IsSplit: false, MayRun.Count: 1 };
+        var maySpare = resource is { IsWanted: true, IsSplit: false, MayRun.Count: 1 };
         return new Order.Stop(session, resource.Id, resource.Token)
         {
             Within = hasLostStorage

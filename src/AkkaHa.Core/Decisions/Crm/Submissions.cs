@@ -168,7 +168,7 @@ internal static class Submissions
             BeginShutdown shutdown => ShutdownPlans.Complete(projected, shutdown, seen, settings.StopTimeout),
             BeginRolling rolling => RollingChecks.Complete(projected, rolling, seen),
             BeginDrill drill =>
-                DrillPowerCut.WithMethod(drill with { At = seen.Clock, IsScheduled = false }, projected, seen, settings),
+                DrillPowerCut.WithMethod(drill with { At = seen.Clock, IsScheduled = false }, projected, settings),
             BeginRehearsal rehearsal => rehearsal with { At = seen.Clock, IsScheduled = false },
             ScheduleRehearsal c => new ScheduleRehearsal(c.Schedule with { After = seen.Clock, Skipped = null }),
             StopDrill stop when projected is { OpenDrill: null, Rehearsals.Open: not null } =>

@@ -40,7 +40,7 @@ internal static class DrillCalendar
                 At = seen.Clock,
                 IsScheduled = true,
             };
-            begin = DrillPowerCut.WithMethod(begin, state, seen, settings);
+            begin = DrillPowerCut.WithMethod(begin, state, settings);
             var refusal = DrillRefusals.Of(state, begin, seen, settings);
             if (seen.Clock - due > schedule.Window)
                 return [new SkipDrill(

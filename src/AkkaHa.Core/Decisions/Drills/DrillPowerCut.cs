@@ -13,12 +13,11 @@ namespace AkkaHa.Core.Decisions.Drills;
 internal sealed record DrillPowerCut(long Drill, ImmutableList<string> Distrusted)
 {
     /// <summary>Chooses how a power-off drill takes its node down.</summary>
-    public static BeginDrill WithMethod(BeginDrill drill, ClusterState state, Observations seen, ManagerSettings settings)
+    public static BeginDrill WithMethod(BeginDrill drill, ClusterState state, ManagerSettings settings)
     {
-        var cuts = drill.Kind == DrillKind.PowerOff && FeatureLevels.AllHave(state, seen, FeatureLevel.Release03);
+        var cuts = drill.Kind == DrillKind.PowerOff;
         var usesWatchdog = cuts && !settings.CanSwitch(drill.Node)
-            && state.Nodes.GetValueOrDefault(drill.Node) is { Terms.IsArmed: true }
-            && FeatureLevels.AllHave(state, seen, FeatureLevel.Release05);
+            && state.Nodes.GetValueOrDefault(drill.Node) is { Terms.IsArmed: true };
         return drill with { CutsPower = cuts, UsesWatchdog = usesWatchdog };
     }
 

@@ -84,10 +84,8 @@ internal static class DrillRefusals
         return command.Kind switch
         {
             DrillKind.PowerOff when !settings.CanSwitch(command.Node) && !command.UsesWatchdog =>
-                $"it has no fence device (akkaha.fencing.nodes.{command.Node}) that can power it off and on"
-                + (state.Nodes[command.Node].Terms.IsArmed
-                    ? $", and a reset by its watchdog needs AkkaHa {FeatureLevel.Release05.Version()} on all nodes."
-                    : ", and no proving watchdog. See: akkaha doctor"),
+                $"it has no fence device (akkaha.fencing.nodes.{command.Node}) that can power it off and on, "
+                + "and no proving watchdog. See: akkaha doctor",
             DrillKind.Crm when seen.Epoch.Node != command.Node =>
                 $"the CRM runs on {seen.Epoch.Node}; run this drill on that node.",
             DrillKind.Partition or DrillKind.ServiceStop

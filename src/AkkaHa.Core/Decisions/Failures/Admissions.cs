@@ -75,7 +75,7 @@ internal static class Admissions
             {
                 yield return command;
             }
-            else if (FreezePermits.Proposal(state, node, report) is { } terms)
+            else if (FreezePermits.Proposal(node, report) is { } terms)
             {
                 yield return terms;
             }

@@ -16,14 +16,10 @@ internal sealed class FreezePermits
     private TimeSpan _repeatAt;
 
     /// <summary>The command for terms that a node proposes; null if there is nothing to commit now.</summary>
-    public static SetFreezeTerms? Proposal(ClusterState state, NodeRecord node, NodeReport report)
-    {
-        if (report.Freeze is not { } terms || node.Freeze?.Revision >= terms.Revision || node.Terms.IsRestarting)
-            return null;
-        // A voter of an earlier version would stall on the command.
-        var isUnderstood = report.VotersKnowFreeze || state.Nodes.Values.Any(other => other.HeartbeatSlot > 0);
-        return isUnderstood ? new SetFreezeTerms(report.Session, terms) : null;
-    }
+    public static SetFreezeTerms? Proposal(NodeRecord node, NodeReport report) =>
+        report.Freeze is not { } terms || node.Freeze?.Revision >= terms.Revision || node.Terms.IsRestarting
+            ? null
+            : new SetFreezeTerms(report.Session, terms);
 
     /// <summary>The permits to send. They go out before the orders, so that a new guest is covered.</summary>
     public List<FreezePermit> Due(ClusterState committed, Observations seen)
@@ -52,9 +48,6 @@ internal sealed class FreezePermits
         var awaited = committed.Resources.Values.Where(r => r.Migration is not null)
             .ToLookup(r => (Boot?)r.Migration!.Target.Boot, r => r.Id);
         var migrating = awaited.SelectMany(guests => guests).ToImmutableSortedSet();
-        // An older CRM takes a proof by time to mean that no process is left.
-        var allowsHold = committed.FeatureLevel >= FeatureLevel.Release05
-            && FeatureLevels.AllHave(committed, seen, FeatureLevel.Release05);
         return
             from node in committed.Nodes.Values
             where node is { IsOnline: true, Freeze: not null }
@@ -67,7 +60,7 @@ internal sealed class FreezePermits
                 report.Session, committed.ClusterId, position, node.Freeze!, node.HeartbeatSlot, guests)
             {
                 IsInMaintenance = node.Maintenance,
-                AllowsHold = allowsHold,
+                AllowsHold = true,
                 Migrating = migrating.Intersect(guests),
                 // An empty node keeps terms that suit the guests that it may get.
                 Storages = StoragesOf(committed, guests.IsEmpty ? committed.Resources.Keys : guests),

@@ -58,11 +58,11 @@ internal sealed record KeyRegistration(ClusterState State, NodeName Self, IReadO
 
     /// <summary>
     /// The nodes whose keys a reservation waits for. An online node counts even without managed guests: it may have
-    /// others, or get one at any time. So does an absent node that may be too old to register when it returns.
+    /// others, or get one at any time. An absent node registers when it returns.
     /// </summary>
     public IEnumerable<NodeName> WouldCutOff(LunKeys lun) =>
         from node in Users
         where !lun.Registered.Contains(node)
-        where State.FeatureLevel < FeatureLevel.Release04 || State.Nodes.GetValueOrDefault(node) is { IsOnline: true }
+        where State.Nodes.GetValueOrDefault(node) is { IsOnline: true }
         select node;
 }

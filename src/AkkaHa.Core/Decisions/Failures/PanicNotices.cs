@@ -22,7 +22,6 @@ internal static class PanicNotices
     public static IEnumerable<Boot> Marked(ClusterState state, Observations seen) =>
         from report in seen.OnlineReports(state)
         where !report.AwaitsCrashDump && !seen.Unreachable.Contains(report.Session.Node)
-            && state.FeatureLevel >= FeatureLevel.Release04
         select report.Session.Boot;
 
     /// <summary>The command that records a mark; null if it is known already or no longer wanted.</summary>

@@ -74,14 +74,11 @@ internal static class StartPermits
             return Wait($"{first.Session.Node} has not answered for the disks of {id}.") with { Searches = searches };
         if ((refusal ?? OtherCopyRefusal(projected, guest, node, seen)) is { } refused)
             return refused;
-        var permit = new NoteCopy(id, session) { IsPermit = true };
-        // An older CRM would stop the guest once it runs, so its start is requested at once.
-        var awaiting = permit with { AwaitsRun = true };
-        var awaitsRun = !guest.IsWanted && FeatureLevels.Allows(projected, seen, awaiting);
-        var requested = awaitsRun ? RequestedState.Stopped : RequestedState.Started;
+        var permit = new NoteCopy(id, session) { IsPermit = true, AwaitsRun = !guest.IsWanted };
+        var requested = permit.AwaitsRun ? RequestedState.Stopped : RequestedState.Started;
         return guest.Requested == requested && guest.Actual != ActualState.Error
-            ? new([awaitsRun ? awaiting : permit])
-            : new([new SetRequested(id, requested), awaitsRun ? awaiting : permit]);
+            ? new([permit])
+            : new([new SetRequested(id, requested), permit]);
     }
 
     private static string StaleMemoryText(ResourceId id) =>

@@ -62,7 +62,7 @@ internal static class NextStep
                 Release(ReleaseCause.Stopped),
             // Its storage had returned when the order arrived.
             ActualState.Stopping or ActualState.Relocating when answer is { State: GuestState.Running }
-                && resource.LostStorage is not null && state.FeatureLevel >= FeatureLevel.Release04
+                && resource.LostStorage is not null
                 && ClusterStateMachine.Refusal(state, new WithdrawStop(resource.Id)) is null =>
                 new WithdrawStop(resource.Id),
             // It was stopped and then started manually. The completed order does not stop it again.
@@ -113,8 +113,7 @@ internal static class NextStep
                 At = seen.Clock,
                 // Whatever stopped it, even an order, it may just have been migrated away manually.
                 MayLiveOn = cause is not ReleaseCause.StartFailed,
-                AwaitsWrites = cause is ReleaseCause.Stopped or ReleaseCause.Died
-                    && state.FeatureLevel >= FeatureLevel.Release05,
+                AwaitsWrites = cause is ReleaseCause.Stopped or ReleaseCause.Died,
                 LostLately = cause is ReleaseCause.StartFailed ? [] : seen.LostLately(state, answer.EndedEarlier),
             };
     }

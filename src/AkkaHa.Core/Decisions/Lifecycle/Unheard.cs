@@ -6,9 +6,7 @@ namespace AkkaHa.Core.Decisions.Lifecycle;
 
 /// <summary>
 /// Resolves the boots that may run an unwatched resource. Once all that can answer have done so, those that do not run
-/// it are released together, and a boot that alone runs it adopts it. If the guest is known to run somewhere, a node
-/// that cannot find every copy cannot rule itself out. Such a node is released by a proof, by its answer after an
-/// upgrade, or when an operator clears the resource.
+/// it are released together, and a boot that alone runs it adopts it.
 /// </summary>
 internal static class Unheard
 {
@@ -22,8 +20,7 @@ internal static class Unheard
         var with = alive.LastOrDefault(answers.Nodes.Contains);
         var without = with is null && !resource.IsElsewhere
             ? answers.Sessions
-            : [.. answers.Nodes.Where(n => !alive.Contains(n) && (!resource.IsElsewhere || WouldFindCopy(n.Report!)))
-                .Select(n => n.Report!.Session)];
+            : [.. answers.Nodes.Where(n => !alive.Contains(n)).Select(n => n.Report!.Session)];
         if (!without.IsEmpty)
         {
             // Other boots were released while a copy was still alive here, so it may since have migrated to one.
@@ -40,10 +37,4 @@ internal static class Unheard
             ? nodes.Adoption(resource, with.Node.Session!.Value, with.Report!.Of(resource.Id)!)
             : null;
     }
-
-    /// <summary>
-    /// An earlier version finds copies that look like the result of HA's own migrations. Without live migration it
-    /// finds none that came from another node.
-    /// </summary>
-    private static bool WouldFindCopy(NodeReport report) => report.FindsCopies || report.MigratesLive;
 }

@@ -17,8 +17,7 @@ internal static class WithdrawnStops
             where guest is { Actual: ActualState.Stopping or ActualState.Relocating, LostStorage: null }
                 && IsStillRunning(guest, before, seen) && IsWithdrawn(guest, before, after.Value)
             let withdrawal = new WithdrawStop(guest.Id)
-            where FeatureLevels.Allows(before, seen, withdrawal)
-                && ClusterStateMachine.Refusal(before, withdrawal) is null
+            where ClusterStateMachine.Refusal(before, withdrawal) is null
             select withdrawal;
     }
 

@@ -40,7 +40,7 @@ internal sealed record NodeRemoval(string? WaitsFor = null, LogCommand? Command 
     private static NodeRemoval Revocation(ClusterState state, NodeName name, Observations seen)
     {
         var retire = new RetireCertificate(name, seen.Clock);
-        if (!retire.IsDue(state.Credentials) || FeatureLevels.Refusal(state, seen, retire) is not null)
+        if (!retire.IsDue(state.Credentials))
             return new();
         return RevocationChecks.Unreported(state, seen) is { IsEmpty: false } unknown
             ? new($"waiting for the certificate of {string.Join(", ", unknown)}")

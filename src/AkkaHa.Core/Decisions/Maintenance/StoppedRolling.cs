@@ -1,5 +1,4 @@
 using AkkaHa.Core.Log;
-using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
 
@@ -13,9 +12,7 @@ internal static class StoppedRolling
 
     public static IEnumerable<Problem> Problems(ClusterState state)
     {
-        // Below that level, the run may be one that could never be dismissed.
-        if (state is not { Rolling: { HasLeftNodeBehind: true } run, FeatureLevel: >= FeatureLevel.Release04 }
-            || !IsInMaintenance(state, run))
+        if (state.Rolling is not { HasLeftNodeBehind: true } run || !IsInMaintenance(state, run))
             yield break;
         var text = $"rolling maintenance has stopped, and {run.Node} is still in maintenance: {run.Problem}";
         yield return new(ProblemKinds.RollingStopped, run.Node.Value, text)

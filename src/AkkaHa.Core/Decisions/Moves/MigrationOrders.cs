@@ -27,7 +27,7 @@ internal static class MigrationOrders
                     yield return new Order.Send(migration.Source, id, token, address)
                     {
                         ReceivedAs = resource.IsStartInDoubt ? resource.Running : null,
-                        Target = FeatureLevels.AllHave(state, seen, FeatureLevel.Release03) ? migration.Target : null,
+                        Target = migration.Target,
                         MemoryMib = resource.Running.MemoryMib,
                     };
                 }

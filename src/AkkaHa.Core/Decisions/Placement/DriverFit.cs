@@ -18,8 +18,6 @@ internal static class DriverFit
         // Its first start and one in place are tried, so that a mistake in its record ends in an error.
         if (resource.Definition.Driver is not { } driver)
             return (resource.LastNode ?? node) == node ? null : report.CannotRun.GetValueOrDefault(resource.Id);
-        if (report.Drivers.IsEmpty)
-            return "it runs an older version of AkkaHa; upgrade it";
         if (!report.Drivers.Contains(driver.Name))
             return $"it does not have the driver {driver.Name}";
         return driver.BoundBecause is { } reason && driver.Source != node

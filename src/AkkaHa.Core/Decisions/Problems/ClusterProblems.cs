@@ -83,9 +83,7 @@ internal static class ClusterProblems
         bool IsExpected(Problem problem) =>
             problem.Kind == ProblemKinds.FenceDeviceFailed && problem.Node is { } node && !seen.Reached.Contains(node);
 
-        return report.Problems.IsEmpty
-            ? report.Concerns.Select(Problem.Untyped)
-            : report.Problems.Select(problem => IsExpected(problem) ? problem with { AlertAfter = null } : problem);
+        return report.Problems.Select(problem => IsExpected(problem) ? problem with { AlertAfter = null } : problem);
     }
 
     private static IEnumerable<Problem> UnusedStorages(ClusterState state, Observations seen) =>

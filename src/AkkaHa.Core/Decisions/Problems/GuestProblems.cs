@@ -81,8 +81,7 @@ internal static class GuestProblems
         // A large guest can take long to exit after a kill, and a new session adopts it meanwhile.
         if (report is { State: GuestState.Running, KnowsNoCopy: true, IsSeenRunning: false })
             return (ProblemKinds.GuestExiting, $"it is exiting on {node}");
-        var isExplained = !seen.HasLevel(node, FeatureLevel.Release03) || host.IsHypervisorDown;
-        return report.IsSeenRunning || isExplained
+        return report.IsSeenRunning || host.IsHypervisorDown
             ? null
             : (ProblemKinds.GuestUnresponsive, $"its hypervisor on {node} does not confirm that it runs");
     }

@@ -17,9 +17,7 @@ internal static class EvidenceNotes
     /// </summary>
     public static IEnumerable<LogCommand> Writers(ClusterState state, Observations seen)
     {
-        var reports = seen.OnlineReports(state);
-        // A node that does not find copies is too old to read the entry.
-        foreach (var report in reports.All(report => report.FindsCopies) ? reports : [])
+        foreach (var report in seen.OnlineReports(state))
         {
             foreach (var (id, guest) in report.Guests)
             {
@@ -62,7 +60,7 @@ internal static class EvidenceNotes
     }
 
     private static ResourceId? TrackedGuest(ClusterState state, string? writer, Boot boot) =>
-        state.FeatureLevel >= FeatureLevel.Release05 && ResourceId.TryParse(writer ?? "", out var id)
+        ResourceId.TryParse(writer ?? "", out var id)
         && state.Resources.GetValueOrDefault(id)
             is { Removed: false, Requested: RequestedState.Started or RequestedState.Stopped } guest
         && guest.MayRun.Contains(boot) ? id : null;

@@ -19,7 +19,7 @@ internal static class DiskErrors
 {
     public static IEnumerable<ResumeGuest> ToResume(ClusterState committed, Observations seen) =>
         from report in seen.OnlineReports(committed)
-        where committed.IsArmed && seen.HasLevel(report.Session.Node, FeatureLevel.Release03)
+        where committed.IsArmed
         from guest in report.Guests.Values
         where guest.Standstill == Standstill.DiskError
         let resource = committed.Resources.GetValueOrDefault(guest.Id)

@@ -97,8 +97,7 @@ internal static class DiskRefusals
     /// </summary>
     public static ImmutableArray<LogCommand> Borrowings(ClusterState state, LogCommand command, DiskSights seen)
     {
-        if (command is not SetResource { Definition: { Driver.IsFollowed: true } read }
-            || state.FeatureLevel < FeatureLevel.Release05 || IsKnown(state, read))
+        if (command is not SetResource { Definition: { Driver.IsFollowed: true } read } || IsKnown(state, read))
             return [];
         var wanted = DiskUse.Of(read, seen).GroupBy(use => use.Identity.Key, StringComparer.Ordinal)
             .ToDictionary(same => same.Key, same => same.ToList(), StringComparer.Ordinal);

@@ -6,11 +6,8 @@ namespace AkkaHa.Core.Model;
 /// </summary>
 internal enum FeatureLevel
 {
-    Release01 = 1,
-    Release02 = 2,
-    Release03 = 3,
-    Release04 = 4,
-    Release05 = 5,
+    /// <summary>The lowest level that a member may have. Old logs also hold lower numbers.</summary>
+    Oldest = 5,
     Release06 = 6,
     Current = Release06,
 }

@@ -182,8 +182,8 @@ internal sealed record NodeReport(
     Session Session, string Identity, long Sequence, int MemoryMib, ImmutableSortedDictionary<ResourceId, GuestReport> Guests)
 {
     /// <summary>
-    /// Whether the node finds every copy of a resource, even one started or migrated there manually. Earlier versions
-    /// find only copies that look like their own.
+    /// Whether the node finds every copy of a resource, even one started or migrated there manually. False in log
+    /// entries of the first version.
     /// </summary>
     public bool FindsCopies { get; init; }
 
@@ -198,7 +198,7 @@ internal sealed record NodeReport(
     /// <summary>Whether the node's hypervisor supports live migration.</summary>
     public bool MigratesLive { get; init; }
 
-    /// <summary>The node's drivers, the default one first. Empty from a version without driver definitions.</summary>
+    /// <summary>The node's drivers, the default one first.</summary>
     public ImmutableList<string> Drivers { get; init; } = [];
 
     /// <summary>The guests that the node has checked and could not start, each with the reason.</summary>
@@ -213,7 +213,7 @@ internal sealed record NodeReport(
     public ImmutableSortedDictionary<ResourceId, DateTimeOffset> Replicas { get; init; } =
         ImmutableSortedDictionary<ResourceId, DateTimeOffset>.Empty;
 
-    /// <summary>When each of the <see cref="Replicas"/> becomes overdue. Versions before 0.4.0 do not say.</summary>
+    /// <summary>When each of the <see cref="Replicas"/> becomes overdue.</summary>
     internal ImmutableSortedDictionary<ResourceId, DateTimeOffset> ReplicaDeadlines { get; init; } =
         ImmutableSortedDictionary<ResourceId, DateTimeOffset>.Empty;
 
@@ -278,7 +278,6 @@ internal sealed record NodeReport(
             Marks = other.Marks,
             Disks = other.Disks,
             Guests = other.Guests,
-            Concerns = other.Concerns,
             Problems = other.Problems,
             DeadUplinks = other.DeadUplinks,
             NfsClients = other.NfsClients,
@@ -291,7 +290,7 @@ internal sealed record NodeReport(
         && CannotReceive.SequenceEqual(other.CannotReceive) && Replicas.SequenceEqual(other.Replicas)
         && ReplicaDeadlines.SequenceEqual(other.ReplicaDeadlines)
         && KilledUnjoined.SequenceEqual(other.KilledUnjoined) && MovedByHand.SequenceEqual(other.MovedByHand)
-        && SecondCopies.SequenceEqual(other.SecondCopies) && Concerns.SequenceEqual(other.Concerns)
+        && SecondCopies.SequenceEqual(other.SecondCopies)
         && Problems.SequenceEqual(other.Problems) && DeadUplinks.SequenceEqual(other.DeadUplinks)
         && NfsClients.SequenceEqual(other.NfsClients) && CephIdentities.SequenceEqual(other.CephIdentities)
         && Marks.SequenceEqual(other.Marks) && Disks.SequenceEqual(other.Disks)
@@ -300,14 +299,11 @@ internal sealed record NodeReport(
     /// <summary>The node's self-fence parameters.</summary>
     public LeaseTerms Terms { get; init; } = LeaseTerms.None;
 
-    /// <summary>The freeze terms that the node proposes and already obeys; null from an earlier version.</summary>
+    /// <summary>The freeze terms that the node proposes and already obeys; null if it cannot freeze.</summary>
     public FreezeTerms? Freeze { get; init; }
 
     /// <summary>Whether the node holds guests, or holds back the last writes of guests that it has killed.</summary>
     internal bool IsHolding { get; init; }
-
-    /// <summary>Whether every voter has reported to this node that it can read freeze terms in the log.</summary>
-    public bool VotersKnowFreeze { get; init; }
 
     /// <summary>The disarming under which its guests run without a lease; null if they obey the lease.</summary>
     public long? LeaseFreeSince { get; init; }
@@ -323,10 +319,7 @@ internal sealed record NodeReport(
     /// </summary>
     public bool IsLeaving { get; init; }
 
-    /// <summary>The problems that need an operator, one sentence each.</summary>
-    public ImmutableList<string> Concerns { get; init; } = [];
-
-    /// <summary>The <see cref="Concerns"/> as data; empty from a version before 0.3.0.</summary>
+    /// <summary>The problems that only this node can see.</summary>
     internal ImmutableList<Problem> Problems { get; init; } = [];
 
     internal bool IsHypervisorDown => Problems.Exists(problem => problem.Kind == ProblemKinds.HypervisorDown);

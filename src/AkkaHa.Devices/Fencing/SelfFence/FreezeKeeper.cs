@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Leases;
-using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing.Hold;
 
@@ -37,7 +36,6 @@ internal sealed class FreezeKeeper
     private readonly IFreezeStore _store;
     private readonly Func<TimeSpan> _bootTime;
     private readonly Dictionary<Guid, TimeSpan> _readAt = [];
-    private readonly HashSet<NodeName> _capableVoters = [];
     private readonly TimeSpan _startedAt;
     private volatile FreezeSettings _settings;
     private volatile FreezeState _state;
@@ -75,9 +73,6 @@ internal sealed class FreezeKeeper
 
     /// <summary>The present state.</summary>
     public FreezeState State => _state;
-
-    /// <inheritdoc cref="NodeReport.VotersKnowFreeze" />
-    public bool VotersKnowFreeze { get; private set; }
 
     /// <summary>Whether the guests in the permit may run now, with or without a lease.</summary>
     public bool KeepsGuests
@@ -155,19 +150,11 @@ internal sealed class FreezeKeeper
     {
         lock (_lock)
         {
-            _ = answer.KnowsFreeze ? _capableVoters.Add(answer.From.Node) : _capableVoters.Remove(answer.From.Node);
             if (answer.DeniedAsOf is { } asOf && answer.Configuration?.ClusterId == _state.Permit?.Cluster)
                 Set(_state.Deny(asOf));
             if (answer.GapEpoch > _state.GapEpoch)
                 Set(_state with { GapEpoch = answer.GapEpoch });
         }
-    }
-
-    /// <summary>Checks whether all current voters have reported that they support freeze terms.</summary>
-    public void CheckVoters(Configuration voters)
-    {
-        lock (_lock)
-            VotersKnowFreeze = _state.Permit is not null || _capableVoters.IsSupersetOf(voters.Voters.Keys);
     }
 
     /// <summary>Whether a lease may be used. A late grant must not start guests after a known denial.</summary>

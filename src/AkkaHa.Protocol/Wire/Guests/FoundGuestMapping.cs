@@ -64,10 +64,10 @@ internal static class FoundGuestMapping
         wire.CannotRun.ToImmutableSortedDictionary(guest => ResourceId.Parse(guest.Key), guest => guest.Value));
 
     private static OwnGuestsPb ToWire(OwnGuests guests) =>
-        new() { Node = guests.Node.Value, Guests = { guests.Guests.Select(ToWire) }, KnowsDrivers = guests.KnowsDrivers };
+        new() { Node = guests.Node.Value, Guests = { guests.Guests.Select(ToWire) }, KnowsDrivers = true };
 
     private static OwnGuests FromWire(OwnGuestsPb wire) =>
-        new(ModelMapping.Node(wire.Node), [.. wire.Guests.Select(FromWire)]) { KnowsDrivers = wire.KnowsDrivers };
+        new(ModelMapping.Node(wire.Node), [.. wire.Guests.Select(FromWire)]);
 
     private static FoundGuestPb ToWire(FoundGuest guest)
     {

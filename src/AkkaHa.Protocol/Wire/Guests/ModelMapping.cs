@@ -147,7 +147,7 @@ internal static class ModelMapping
             Cpus = report.Cpus,
             Terms = report.Terms.ToWire(),
             Freeze = report.Freeze?.ToWire(),
-            VotersKnowFreeze = report.VotersKnowFreeze,
+            VotersKnowFreeze = true,
             Holding = report.IsHolding,
             Leaving = report.IsLeaving,
             Foreign = new ForeignLoadPb
@@ -184,7 +184,6 @@ internal static class ModelMapping
             wire.AuditRound = round;
         if (report.SystemUuid is { } machineUuid)
             wire.SystemUuid = machineUuid.ToString();
-        wire.Concerns.AddRange(report.Concerns);
         wire.KilledUnjoined.AddRange(report.KilledUnjoined.Select(id => id.ToString()));
         wire.MovedByHand.AddRange(report.MovedByHand.Select(id => id.ToString()));
         wire.SecondCopies.AddRange(report.SecondCopies.Select(
@@ -260,7 +259,6 @@ internal static class ModelMapping
                 Cpus = wire.Cpus,
                 Terms = wire.Terms.FromWire(),
                 Freeze = wire.Freeze?.FromWire(),
-                VotersKnowFreeze = wire.VotersKnowFreeze,
                 IsHolding = wire.Holding,
                 IsLeaving = wire.Leaving,
                 Storages = wire.Storages.ToImmutableSortedDictionary(
@@ -295,7 +293,6 @@ internal static class ModelMapping
                 AuditRound = wire.HasAuditRound ? wire.AuditRound : null,
                 FindsCopies = wire.FindsCopies,
                 TakesMovedGuests = wire.TakesMovedGuests,
-                Concerns = [.. wire.Concerns],
                 Problems = [.. wire.Problems.Select(ProblemMapping.Read)],
                 DeadUplinks = wire.DeadUplinks.ToImmutableSortedDictionary(g => ResourceId.Parse(g.Key), g => g.Value),
                 HasCheckedUplinks = wire.CheckedUplinks,

@@ -54,7 +54,7 @@ internal static class LeaseMapping
             Configuration = m.Configuration?.ToWire(),
             Promised = m.Promised.ToWire(),
             NodeTtlTicks = m.NodeTtl.Ticks,
-            KnowsFreeze = m.KnowsFreeze,
+            KnowsFreeze = true,
             GapEpoch = m.GapEpoch,
             DeniedAsOf = m.DeniedAsOf?.ToWire(),
         };
@@ -74,7 +74,6 @@ internal static class LeaseMapping
     {
         Earlier = [.. w.Earlier.Select(c => c.FromWire())],
         NodeTtl = TimeSpan.FromTicks(w.NodeTtlTicks),
-        KnowsFreeze = w.KnowsFreeze,
         GapEpoch = w.GapEpoch,
         DeniedAsOf = w.DeniedAsOf?.FromWire(),
         RestartsAt = w.HasRestartsAtTicks ? TimeSpan.FromTicks(w.RestartsAtTicks) : null,

@@ -62,7 +62,7 @@ internal static class ClusterStateMapping
             Credentials = CredentialMapping.Read(wire.Credentials),
             WasRestored = wire.Restored,
             ExemptsHosts = wire.ExemptsHosts,
-            RecordedLevel = wire.FeatureLevel > 0 ? (FeatureLevel)wire.FeatureLevel : FeatureLevel.Release01,
+            RecordedLevel = (FeatureLevel)wire.FeatureLevel,
             GapEpoch = wire.GapEpoch,
             NfsFailures = wire.NfsFailures.ToImmutableSortedDictionary(StringComparer.Ordinal),
             Shutdown = ShutdownMapping.Read(wire.Shutdown),

@@ -29,7 +29,9 @@ internal static class Constraints
                 // A resource is separated from its affinity partners only if it cannot join them.
                 var isShut = !isUsable(elsewhere) || resource.FailedNodes.Contains(elsewhere) || BrokenAlone(state, resource, elsewhere) is not null
                     || MayBeTaken(state, resource, elsewhere);
-                if (!isShut && !Tied(state, id).Any(p => NodesOf(state.Resources[p]).Contains(node)))
+                var joinsAnother = Tied(state, id).Select(p => state.Resources[p]).Any(p =>
+                    NodesOf(p).Contains(node) || (p.Actual == ActualState.Relocating && p.PreferredNode == node));
+                if (!isShut && !joinsAnother)
                     return $"it belongs together with {partner} on {elsewhere}";
             }
         }

@@ -255,29 +255,6 @@ public sealed class MovedByHandTests
     }
 
     [Fact]
-    public void An_old_node_cannot_rule_out_a_departed_guest_until_an_operator_clears_it()
-    {
-        var cluster = new Cluster(3).Add(1, on: 1).Run();
-        cluster.OldNodes.Add(Cluster.Node(3));
-        cluster.Depart(1, node: 1);
-        cluster.Run();
-        Assert.Equal((ActualState.Recovery, "pve3"), (cluster[1].Actual, Assert.Single(cluster[1].MayRun).Node.Value));
-
-        cluster.Give(new ClearError(Cluster.Vm(1)));
-        Assert.Equal("pve1", cluster.Run().Where(1));
-    }
-
-    [Fact]
-    public void A_crashed_guest_is_restarted_despite_an_old_node()
-    {
-        var cluster = new Cluster(3).Add(1, on: 1).Run();
-        cluster.OldNodes.Add(Cluster.Node(3));
-        cluster.Die(1, node: 1);
-
-        Assert.Equal("pve1", cluster.Run().Where(1));
-    }
-
-    [Fact]
     public void An_adopted_guest_takes_orders_again()
     {
         var cluster = MovedTo(2).Run();

@@ -121,16 +121,14 @@ internal sealed class DrillTranscript
 
     private void Give(LogCommand command)
     {
-        // Beside a node of 0.2.0, a power-off drill declares its target lost. PowerOffDrillTests covers the real cut.
-        var seen = _cluster.Seen();
-        seen = seen with { Levels = seen.Levels.Add(Cluster.Node(1), FeatureLevel.Release02) };
         var (commands, refusal) = Submissions.IsOperatorCommand(command)
-            ? Submissions.Decide(_cluster.State, command, seen, _cluster.Manager)
+            ? Submissions.Decide(_cluster.State, command, _cluster.Seen(), _cluster.Manager)
             : ([command], null);
         if (refusal is not null)
             _lines.Add($"refused: {refusal}");
+        // As in old logs, a power-off drill declares its target lost. PowerOffDrillTests covers the real cut.
         foreach (var given in commands)
-            _cluster.Give(given);
+            _cluster.Give(given is BeginDrill drill ? drill with { CutsPower = false, UsesWatchdog = false } : given);
     }
 
     private void Settle()

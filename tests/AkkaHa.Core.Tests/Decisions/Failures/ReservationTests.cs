@@ -25,24 +25,21 @@ public sealed class ReservationTests
     public void Only_an_empty_node_registers_and_no_online_node_is_cut_off(
         bool isEmpty, bool hasRegistered, string lun, string step)
     {
-        var state = new Cluster(3).State with { RecordedLevel = FeatureLevel.Release04 };
+        var state = new Cluster(3).State;
         var rule = new KeyRegistration(state, Self, [Self, Other]);
 
         Assert.Equal(step, $"{rule.Decide(Lun(lun), isEmpty, hasRegistered)}");
     }
 
-    [Theory]
-    [InlineData(false, nameof(KeyStep.AwaitOtherKeys))]
-    [InlineData(true, nameof(KeyStep.Reserve))]
-    public void A_reservation_waits_for_a_lost_node_only_until_all_nodes_are_upgraded(bool isUpgraded, string step)
+    [Fact]
+    public void A_reservation_does_not_wait_for_a_lost_node()
     {
         var cluster = new Cluster(3);
         cluster.Lose(2);
-        var state = cluster.State with { RecordedLevel = isUpgraded ? FeatureLevel.Release04 : FeatureLevel.Release03 };
 
-        var rule = new KeyRegistration(state, Self, [Self, Other]);
+        var rule = new KeyRegistration(cluster.State, Self, [Self, Other]);
 
-        Assert.Equal(step, $"{rule.Decide(Lun("1"), isEmpty: true, hasRegistered: true)}");
+        Assert.Equal(KeyStep.Reserve, rule.Decide(Lun("1"), isEmpty: true, hasRegistered: true));
     }
 
     [Fact]

@@ -62,9 +62,6 @@ internal sealed class Cluster
     /// <summary>Whether the nodes migrate live.</summary>
     public bool MigratesLive { get; set; }
 
-    /// <summary>Nodes of an earlier version, which find only guests that their own driver started.</summary>
-    public HashSet<NodeName> OldNodes { get; } = [];
-
     /// <summary>How long non-members have been absent.</summary>
     public TimeSpan AbsentFor { get; set; }
 
@@ -362,7 +359,7 @@ internal sealed class Cluster
             AsOf = _asOf[name],
             Cpus = Cpus,
             MigratesLive = MigratesLive,
-            FindsCopies = !OldNodes.Contains(name),
+            FindsCopies = true,
             Drivers =
                 [.. State.Resources.Values.Select(guest => guest.Definition.Driver?.Name).OfType<string>().Distinct()],
             TakesMovedGuests = _hasManualTools,

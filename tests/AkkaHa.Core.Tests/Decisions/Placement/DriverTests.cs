@@ -25,12 +25,12 @@ public class DriverTests
     private ResourceDefinition Guest => _cluster[1].Definition;
 
     [Fact]
-    public void Placement_avoids_an_older_node_and_one_whose_check_has_failed()
+    public void Placement_avoids_a_node_without_the_driver_and_one_whose_check_has_failed()
     {
-        var seen = Seen(older: 2, lacking: 3);
+        var seen = Seen(other: 2, lacking: 3);
         var round = new PlacementRound(_cluster.State, seen, _cluster.Settings);
 
-        Assert.Contains("older version", round.Refusal(_cluster[1], Cluster.Node(2)), StringComparison.Ordinal);
+        Assert.Contains("the driver", round.Refusal(_cluster[1], Cluster.Node(2)), StringComparison.Ordinal);
         Assert.Equal("no br0", round.Refusal(_cluster[1], Cluster.Node(3)));
         Assert.Null(round.Refusal(_cluster[1], Cluster.Node(1)));
     }
@@ -41,7 +41,7 @@ public class DriverTests
         static bool IsNoFailover(Problem each) => each.Kind == ProblemKinds.NoFailover;
 
         Assert.DoesNotContain(ClusterProblems.Of(_cluster.State, Seen(lacking: 3), _cluster.Manager), IsNoFailover);
-        var problem = Assert.Single(ClusterProblems.Of(_cluster.State, Seen(older: 2, lacking: 3), _cluster.Manager), IsNoFailover);
+        var problem = Assert.Single(ClusterProblems.Of(_cluster.State, Seen(other: 2, lacking: 3), _cluster.Manager), IsNoFailover);
         Assert.Contains("pve3: no br0", problem.Text, StringComparison.Ordinal);
         Assert.Equal("no-failover", problem.Kind.Alert.Event);
     }
@@ -83,14 +83,13 @@ public class DriverTests
     }
 
     [Fact]
-    public void A_guest_is_not_added_beside_an_older_node_or_above_the_size_limit()
+    public void A_guest_is_not_added_above_the_size_limit()
     {
         static AddResource Add(DriverDefinition driver) =>
             new(Cluster.Definition(2) with { Driver = driver }, RequestedState.Started);
         var large = _driver with { Content = new string('x', DriverDefinition.MaxContentLength + 1) };
 
         Assert.Null(Decide(Add(_driver)).Refusal);
-        Assert.Contains("upgrade AkkaHa on pve2", Decide(Add(_driver), older: 2).Refusal, StringComparison.Ordinal);
         Assert.Contains("512 KiB", Decide(Add(large)).Refusal, StringComparison.Ordinal);
     }
 
@@ -186,14 +185,14 @@ public class DriverTests
     private SetResource Update(int node, ResourceDefinition read) =>
         DefinitionDuties.Update(_cluster[1], read with { Driver = read.Driver! with { Source = Cluster.Node(node) } })!;
 
-    private (ImmutableArray<LogCommand> Commands, string? Refusal) Decide(LogCommand command, int older = 0) =>
-        Submissions.Decide(_cluster.State, command, Seen(older), _cluster.Manager);
+    private (ImmutableArray<LogCommand> Commands, string? Refusal) Decide(LogCommand command) =>
+        Submissions.Decide(_cluster.State, command, Seen(), _cluster.Manager);
 
-    private Observations Seen(int older = 0, int lacking = 0) => _cluster.Seen() with
+    private Observations Seen(int other = 0, int lacking = 0) => _cluster.Seen() with
     {
         Reports = _cluster.Seen().Reports.ToImmutableSortedDictionary(each => each.Key, each => each.Value with
         {
-            Drivers = each.Key == Cluster.Node(older) ? [] : ["libvirt"],
+            Drivers = each.Key == Cluster.Node(other) ? ["qemu"] : ["libvirt"],
             CannotRun = each.Key == Cluster.Node(lacking)
                 ? each.Value.CannotRun.Add(Guest.Id, "no br0")
                 : each.Value.CannotRun,

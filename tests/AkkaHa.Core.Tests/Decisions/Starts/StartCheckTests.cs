@@ -1,4 +1,3 @@
-using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
@@ -60,16 +59,15 @@ public sealed class StartCheckTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void The_log_exempts_a_silent_host_only_once_all_nodes_are_upgraded(bool areUpgraded)
+    public void The_log_exempts_a_silent_host_only_after_the_entry_that_enables_it(bool isEnabled)
     {
         var cluster = new Cluster(3, hasManualTools: false).Add(1, requested: RequestedState.Stopped).Run();
-        cluster.Give(new RaiseFeatureLevel(areUpgraded ? FeatureLevel.Release02 : FeatureLevel.Release01));
-        Manager.Decide(cluster.State, cluster.Seen(), cluster.Manager).ForEach(cluster.Give);
+        cluster.Change(state => state with { ExemptsHosts = isEnabled });
         cluster.Leave(3);
 
         cluster.Give(new SetRequested(Cluster.Vm(1), RequestedState.Started));
 
-        Assert.Equal(areUpgraded, cluster.Run().Where(1) is not null);
+        Assert.Equal(isEnabled, cluster.Run().Where(1) is not null);
     }
 
     [Fact]

@@ -131,7 +131,7 @@ public sealed class StorageFenceTests
     public void A_fenced_copy_is_a_problem_until_its_node_is_proven_off(bool isUpgraded)
     {
         var cluster = Running();
-        var level = isUpgraded ? FeatureLevel.Release06 : FeatureLevel.Release05;
+        var level = isUpgraded ? FeatureLevel.Release06 : FeatureLevel.Oldest;
         cluster.Change(state => state with { RecordedLevel = level });
         var instance = Instance(cluster)!;
         cluster.Lose(1);
