@@ -92,7 +92,7 @@ public sealed class TlsRequirementTests : IDisposable
         akkaha {
           node = pve1, data-directory = "{{_scratch.Folder}}", nodes.pve1.address = "{{host}}:4400"
           api.socket = "", hypervisor.run-directory = "{{_scratch.Folder}}/run"
-          hypervisor.qemu.accelerator = tcg
+          hypervisor.qemu.accelerator = tcg, timing.freeze-tolerance = 2s
           tls { {{tls}} }
         }
         """);

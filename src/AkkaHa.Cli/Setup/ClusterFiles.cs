@@ -97,7 +97,11 @@ internal sealed class ClusterFiles(SetupFiles files)
                 .Add(
                     Path.GetRelativePath(directory, files.Certificate(invitee)),
                     await File.ReadAllBytesAsync(issued).ConfigureAwait(false));
-            var invitation = new Invitation(invitee, peer.Host, all) { Watchdog = watchdog };
+            var invitation = new Invitation(invitee, peer.Host, all)
+            {
+                Watchdog = watchdog,
+                FreezeTolerance = settings.Timing.IsFreezeToleranceAuto ? null : settings.Timing.FreezeTolerance,
+            };
             ProtectOutput();
             await Console.Out.WriteLineAsync(invitation.Write()).ConfigureAwait(false);
         }
@@ -110,19 +114,7 @@ internal sealed class ClusterFiles(SetupFiles files)
     }
 
     /// <summary>The settings that an invitation gives this node; null if they cannot be read before it is saved.</summary>
-    public NodeSettings? Preview(Invitation invitation)
-    {
-        try
-        {
-            return invitation.Files.TryGetValue(Path.GetFileName(files.Cluster), out var cluster)
-                ? files.Preview(Encoding.UTF8.GetString(cluster), invitation.Node, invitation.Address)
-                : null;
-        }
-        catch (FormatException)
-        {
-            return null;
-        }
-    }
+    public NodeSettings? Preview(Invitation invitation) => Preview(invitation, InheritedTolerance(invitation));
 
     public void Accept(Invitation invitation, string ownSettings)
     {
@@ -134,7 +126,29 @@ internal sealed class ClusterFiles(SetupFiles files)
             SecretFile.Write(path, content);
         }
 
-        Write(files.Node, files.NodeText(invitation.Node, invitation.Address) + ownSettings);
+        var inherited = InheritedTolerance(invitation);
+        Write(files.Node, files.NodeText(invitation.Node, invitation.Address) + inherited + ownSettings);
+    }
+
+    // The nodes of an upgraded cluster have it in their own files.
+    private string InheritedTolerance(Invitation invitation) =>
+        invitation.FreezeTolerance is { } tolerance && Preview(invitation, "") is { Timing.IsFreezeToleranceAuto: true }
+            ? FormattableString.Invariant($"akkaha.timing.freeze-tolerance = {tolerance.TotalSeconds}s\n")
+            : "";
+
+    private NodeSettings? Preview(Invitation invitation, string ownSettings)
+    {
+        try
+        {
+            return invitation.Files.TryGetValue(Path.GetFileName(files.Cluster), out var cluster)
+                ? files.Preview(
+                    $"{Encoding.UTF8.GetString(cluster)}\n{ownSettings}", invitation.Node, invitation.Address)
+                : null;
+        }
+        catch (FormatException)
+        {
+            return null;
+        }
     }
 
     // With '> FILE', the shell has created a file that other users can usually read.

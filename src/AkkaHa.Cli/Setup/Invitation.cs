@@ -12,7 +12,12 @@ internal sealed record Invitation(NodeName Node, string Address, IReadOnlyDictio
 {
     private const int Version = 1;
 
+    private static readonly TimeSpan ToleranceOf050 = TimeSpan.FromSeconds(2);
+
     public InheritedWatchdog? Watchdog { get; init; }
+
+    /// <summary>The inviting node's, from which timeouts follow that all nodes must share. Null for auto.</summary>
+    public TimeSpan? FreezeTolerance { get; init; }
 
     public string Write() => new JsonObject
     {
@@ -20,6 +25,7 @@ internal sealed record Invitation(NodeName Node, string Address, IReadOnlyDictio
         ["node"] = Node.Value,
         ["address"] = Address,
         ["watchdog"] = Watchdog?.Write(),
+        ["freezeTolerance"] = FreezeTolerance?.TotalSeconds,
         ["files"] = new JsonObject(
             Files.Select(file => KeyValuePair.Create(file.Key, (JsonNode?)Convert.ToBase64String(file.Value)))),
     }.ToJsonString();
@@ -43,6 +49,8 @@ internal sealed record Invitation(NodeName Node, string Address, IReadOnlyDictio
                 : new Invitation(new NodeName((string)json["node"]!), (string)json["address"]!, files)
                 {
                     Watchdog = json["watchdog"] is { } watchdog ? InheritedWatchdog.Read(watchdog) : null,
+                    FreezeTolerance = !json.TryGetPropertyValue("freezeTolerance", out var seconds) ? ToleranceOf050
+                        : seconds is null ? null : TimeSpan.FromSeconds((double)seconds),
                 };
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException or NullReferenceException or ArgumentException)

@@ -132,6 +132,8 @@ internal sealed record TimingSettings(
 
     internal bool IsStopTimeoutAuto { get; init; }
 
+    internal bool IsFreezeToleranceAuto { get; init; }
+
     /// <summary>How long a node may be suspended or hung without being treated as dead.</summary>
     public TimeSpan FreezeTolerance { get; init; } = TimeSpan.FromSeconds(2);
 }

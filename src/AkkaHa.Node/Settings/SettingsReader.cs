@@ -319,9 +319,11 @@ internal static class SettingsReader
             Of("quorum-timeout", 1000));
         // Explicit detection times determine when a silent node is fenced, so no grace is added by default.
         var grace = pause is null && stable is null ? timing.SilentGrace : TimeSpan.Zero;
+        var tolerance = section.DurationOrAuto("freeze-tolerance", TimeSpan.Zero, Hour);
         return timing with
         {
-            FreezeTolerance = section.Duration("freeze-tolerance", TimeSpan.Zero, Hour),
+            FreezeTolerance = tolerance ?? timing.FreezeTolerance,
+            IsFreezeToleranceAuto = tolerance is null,
             BootGrace = section.Duration("boot-grace", TimeSpan.Zero, Hour),
             SilentGrace = section.DurationOrAuto("silent-grace", TimeSpan.Zero, Hour) ?? grace,
             IsRejoinGraceExplicit = rejoin is not null,

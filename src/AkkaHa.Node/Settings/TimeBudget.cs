@@ -14,15 +14,20 @@ internal static class TimeBudget
     /// <summary>The time that a resumed process needs to become reachable for all nodes again.</summary>
     public static readonly TimeSpan ResumeTime = TimeSpan.FromSeconds(2);
 
-    private static readonly TimeSpan ShortestWatchdog = TimeSpan.FromSeconds(3);
+    /// <summary>The stall that a lease and a watchdog outlast by default: about what Proxmox's HA tolerates.</summary>
+    public static readonly TimeSpan DefaultStall = TimeSpan.FromSeconds(10);
 
-    /// <summary>The default lease duration, which tolerates two lost renewals.</summary>
+    private static readonly TimeSpan ShortestWatchdog = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan LongestFeedInterval = TimeSpan.FromSeconds(1);
+
+    /// <summary>The default lease duration, which tolerates a stall or two lost renewals.</summary>
     public static TimeSpan NodeTtl(TimeSpan renew, TimeSpan roundTimeout, TimingSettings timing) =>
-        Longer((3 * renew) + roundTimeout, timing.FreezeTolerance + renew + roundTimeout);
+        Longer((3 * renew) + roundTimeout, Stall(timing) + renew + roundTimeout);
 
     /// <summary>The default watchdog timeout, in whole seconds.</summary>
-    public static TimeSpan WatchdogTimeout(TimingSettings timing) =>
-        Longer(ShortestWatchdog, TimeSpan.FromSeconds(Math.Ceiling(timing.FreezeTolerance.TotalSeconds * 5 / 4)));
+    public static TimeSpan WatchdogTimeout(TimingSettings timing) => timing.IsFreezeToleranceAuto
+        ? DefaultStall + LongestFeedInterval
+        : Longer(ShortestWatchdog, TimeSpan.FromSeconds(Math.Ceiling(timing.FreezeTolerance.TotalSeconds * 5 / 4)));
 
     /// <summary>The first conflict, as a key and a message with both values; null if there is none.</summary>
     public static (string Key, string What)? Refuse(
@@ -104,6 +109,10 @@ internal static class TimeBudget
         var ticks = 2 * ResolverSettings.TickInterval;
         return quorum.Resolver == QuorumSettings.VoteMajority && ticks > gossip ? ticks : gossip;
     }
+
+    // The failure detector stays fast, because a fence device needs no more. A silent node's grace covers the stall.
+    private static TimeSpan Stall(TimingSettings timing) =>
+        timing.IsFreezeToleranceAuto ? DefaultStall : timing.FreezeTolerance;
 
     private static TimeSpan Longer(TimeSpan one, TimeSpan other) => one > other ? one : other;
 

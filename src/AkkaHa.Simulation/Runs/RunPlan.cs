@@ -77,6 +77,9 @@ public sealed record RunPlan
     /// <summary>Settings under which even a short fault gets a node fenced.</summary>
     internal const string NoGrace = "timing { silent-grace = 0s, rejoin-grace = 10s }";
 
+    /// <summary>The lease and the watchdog that a real cluster has by default.</summary>
+    internal const string DefaultTolerance = "timing.freeze-tolerance = auto";
+
     /// <summary>Whether a migration's source exits as soon as the whole guest has arrived, as with libvirt.</summary>
     public bool SourcesEndEarly { get; init; }
 

@@ -187,7 +187,8 @@ public static class Swarm
             RepairSeconds = chance.Between(10, 90),
             Configuration = chance.Is(0.25)
                 ? "timing { heartbeat-interval = 300ms, acceptable-pause = 1200ms, stable-after = 1s, gossip-interval = 100ms, authority-ttl = 1200ms, freeze-tolerance = 500ms }"
-                : seed % 3 == 0 ? RunPlan.NoGrace : "",
+                : seed % 3 == 0 ? RunPlan.NoGrace
+                : seed % 3 == 1 ? RunPlan.DefaultTolerance : "",
             Faults = [.. Survivable(Times(chance, 5, options.SafetySeconds, pause)
                 .Select(at => DrawFault(chance, chance.Of(mix), at, names)))],
             Operator = [.. Times(chance, 30, options.SafetySeconds, chance.Between(5, 60))

@@ -71,8 +71,14 @@ internal sealed record WorldSettings
     /// <summary>Overrides of the nodes' default settings, as HOCON below <c>akkaha</c>.</summary>
     public string NodeConfiguration { get; init; } = "";
 
-    /// <summary>HOCON that is prepended to each node's settings file.</summary>
-    public string BaseConfiguration { get; init; } = "";
+    /// <summary>
+    /// HOCON that is prepended to each node's settings file. Short leases and watchdogs let more faults have an effect.
+    /// </summary>
+    public string BaseConfiguration
+    {
+        get => field ?? (Live is null ? "akkaha.timing.freeze-tolerance = 2s" : "");
+        init;
+    }
 
     /// <summary>A live node's settings, used for everything that is not simulated; null for the defaults.</summary>
     public Hocon.Config? Live { get; init; }

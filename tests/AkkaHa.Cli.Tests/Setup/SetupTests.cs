@@ -121,12 +121,35 @@ public sealed class SetupTests : IDisposable
     public void Doctor_offers_that_tolerance_to_a_running_cluster()
     {
         var node = SettingsReader.Read(
-            "akkaha { node = a, data-directory = /x, nodes.a.address = \"127.0.0.1:4400\", watchdog.device = /dev/watchdog }", "");
+            """
+            akkaha { node = a, data-directory = /x, nodes.a.address = "127.0.0.1:4400" }
+            akkaha { watchdog.device = /dev/watchdog, timing.freeze-tolerance = 2s }
+            """, "");
 
         var offer = Assert.Single(ToleranceCheck.Of(node, null), f => f.Text.Contains("stall", StringComparison.Ordinal));
 
         Assert.True(offer is { IsOpen: true, IsProblem: false });
         Assert.Matches("stall for 2.4 s.*watchdog.timeout = 11s, lease.node-ttl = 13s", offer.Text);
+    }
+
+    [Theory]
+    [InlineData("", 13)]
+    [InlineData("akkaha.timing.freeze-tolerance = 2s", 7)]
+    public async Task A_node_that_joins_gets_the_timeouts_that_an_upgrade_has_kept(string kept, double nodeTtl)
+    {
+        var folder = Path.Combine(_scratch.Folder, "new");
+        var file = Path.Combine(folder, "node.conf");
+        await Akkaha.Run(
+            _scratch.Folder, "setup", "--folder", folder, "--name", "pve1", "--storage", "none",
+            "--nodes", "pve1=127.98.7.1,pve2=127.98.7.2");
+        await File.AppendAllTextAsync(file, $"akkaha.api.socket = \"\"\n{kept}");
+        var invited = await Akkaha.Run(_scratch.Folder, "setup", "--folder", folder, "--invite", "pve2");
+
+        Directory.Delete(folder, recursive: true);
+        new ClusterFiles(new(folder)).Accept(Invitation.Read(invited.Output), "");
+
+        var joined = SettingsReader.ReadFile(file);
+        Assert.Equal(("pve2", nodeTtl), (joined.Node.Value, joined.Lease.NodeTtl.TotalSeconds));
     }
 
     [Fact]

@@ -413,10 +413,12 @@ public sealed class SettingsReaderTests : IDisposable
         Assert.Contains(message, Assert.Throws<SettingsException>(() => Read($"{Good}\nakkaha.{setting}")).Message, StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("", 7, 3)]
-    [InlineData("lease.node-ttl = AUTO, watchdog.timeout = \"auto\"", 7, 3)]
+    [InlineData("", 13, 11)]
+    [InlineData("watchdog.device = /dev/watchdog", 13, 11)]
+    [InlineData("timing.freeze-tolerance = 2s", 7, 3)]
+    [InlineData("lease.node-ttl = AUTO, watchdog.timeout = \"auto\"", 13, 11)]
     [InlineData("timing { freeze-tolerance = 4s, stable-after = 4s }", 7, 5)]
-    [InlineData("lease.renew = 3s", 10, 3)]
+    [InlineData("lease.renew = 5s", 16, 11)]
     [InlineData("lease.node-ttl = 10s, watchdog.timeout = 5s", 10, 5)]
     public void Default_times_adapt_to_the_configured_ones(string settings, double nodeTtl, double watchdog)
     {
@@ -456,8 +458,8 @@ public sealed class SettingsReaderTests : IDisposable
         var other = SharedSettings.Of(Read($"{Good}\nakkaha {{ lease.node-ttl = 12s, watchdog {{ device = /dev/watchdog, timeout = 9s }}, nodes.pve3.votes = 1 }}"));
         var pve2 = new NodeName("pve2");
 
-        Assert.Equal(["akkaha.lease.node-ttl is 7 s here and 12 s on pve2", "akkaha.nodes (votes) is pve1 pve2 here and pve1 pve2 pve3 on pve2"], own.DifferencesTo(other, pve2, hasGenesis: false));
-        Assert.Equal(["akkaha.lease.node-ttl is 7 s here and 12 s on pve2"], own.DifferencesTo(other, pve2, hasGenesis: true));
+        Assert.Equal(["akkaha.lease.node-ttl is 13 s here and 12 s on pve2", "akkaha.nodes (votes) is pve1 pve2 here and pve1 pve2 pve3 on pve2"], own.DifferencesTo(other, pve2, hasGenesis: false));
+        Assert.Equal(["akkaha.lease.node-ttl is 13 s here and 12 s on pve2"], own.DifferencesTo(other, pve2, hasGenesis: true));
         Assert.Empty(own.DifferencesTo(Core.Membership.Agreement.None, pve2, hasGenesis: false));
     }
 

@@ -2,6 +2,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
 using AkkaHa.Protocol.Operator;
+using AkkaHa.Simulation.Runs;
 using AkkaHa.Simulation.Tests.Workers;
 
 namespace AkkaHa.Simulation.Tests.World;
@@ -9,7 +10,7 @@ namespace AkkaHa.Simulation.Tests.World;
 /// <summary>Hosts with only watchdogs, and the timeouts that <c>akkaha setup</c> gives them.</summary>
 public sealed class SmallSiteTests
 {
-    private const string WithHeartbeat = "watchdog.timeout = 11s, lease.node-ttl = 13s";
+    private const string WithHeartbeat = RunPlan.DefaultTolerance;
     private const string WithoutHeartbeat = $"{WithHeartbeat}, timing {{ acceptable-pause = 9.5s, quorum-timeout = 14s }}";
 
     [SimulatedTheory]
@@ -28,6 +29,37 @@ public sealed class SmallSiteTests
             cluster.Run(70.7);
             cluster.AssertWhole();
         }
+    }
+
+    [SimulatedTheory]
+    [InlineData(Fencing.Watchdogs, "")]
+    [InlineData(Fencing.Both, "")]
+    [InlineData(Fencing.Both, "lease.hold = off")]
+    public void A_host_without_a_heartbeat_may_stall_for_ten_seconds_by_default(Fencing fencing, string more)
+    {
+        var cluster = new FreezeCluster(fencing, $"{RunPlan.DefaultTolerance}\n{more}", hasStorage: false);
+
+        foreach (var host in Enumerable.Repeat(cluster.All, 3).SelectMany(all => all))
+        {
+            host.Pause();
+            cluster.Run(9.9);
+            host.Resume();
+            cluster.Run(70.7);
+            cluster.AssertWhole();
+        }
+    }
+
+    [SimulatedFact]
+    public void The_longer_lease_does_not_delay_a_failover_by_BMC()
+    {
+        double Failover(string settings)
+        {
+            var cluster = new FreezeCluster(Fencing.Bmcs, settings);
+            cluster.Home.Pause();
+            return cluster.Failover();
+        }
+
+        Assert.Equal(Failover("timing.freeze-tolerance = 2s"), Failover(RunPlan.DefaultTolerance), tolerance: 1);
     }
 
     [SimulatedTheory]

@@ -21,7 +21,17 @@ internal static class SettingsUpgrade
         // A guest that runs under tcg cannot migrate to a node that has chosen KVM.
         if (root.Child("hypervisor").Child("qemu").Text("accelerator") == "auto")
             Add(file, "akkaha.hypervisor.qemu.accelerator = tcg", "An emulated CPU is many times slower than KVM.");
+        if (DerivesSharedTimeouts(root))
+            Add(file, "akkaha.timing.freeze-tolerance = 2s", "A watchdog resets a host that stalls for 3 s.");
         return ExitCodes.Ok;
+    }
+
+    // This changes only the defaults of these two, so values in cluster.conf take precedence later.
+    private static bool DerivesSharedTimeouts(Section root)
+    {
+        bool IsAuto(string section, string key) =>
+            root.Child(section).DurationOrAuto(key, TimeSpan.Zero, TimeSpan.MaxValue) is null;
+        return IsAuto("timing", "freeze-tolerance") && (IsAuto("lease", "node-ttl") || IsAuto("watchdog", "timeout"));
     }
 
     private static void Add(string file, string setting, string risk)

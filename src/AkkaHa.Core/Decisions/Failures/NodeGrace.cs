@@ -15,17 +15,19 @@ internal static class NodeGrace
         var signs = seen.LifeSigns.GetValueOrDefault(node.Name);
         // Held guests serve nobody, so they are worth waiting for only if all nodes have just lost quorum.
         var isLateHolder = node.Freeze is { Holds: true } && (absence is null || seen.HasJustResumed);
-        if (!KeepsGuests(node, seen) && !isLateHolder)
-            return false;
         if (node.Leaving is not null || absence is { IsWithoutPower: true })
             return false;
+        var silence = seen.Now - ((absence?.MissedSince - settings.DetectionTime) ?? absence?.Since);
+        // Without a heartbeat, the guests of a node with a watchdog still run until its lease ends. The self-fence
+        // bound includes that time anyway.
+        var mayHaveLease = node is { Terms.IsArmed: true, Freeze.KeepsGuests: false } && silence < node.Terms.NodeTtl;
+        if (!KeepsGuests(node, seen) && !isLateHolder)
+            return mayHaveLease && silence < settings.SilentGrace;
 
         // The ports of a rebooted switch come up one by one: the first majority waits for the others.
         if (absence is null)
             return seen.Now - seen.LeadingSince < settings.ReturnGrace;
 
-        var silentSince = (absence.MissedSince - settings.DetectionTime) ?? absence.Since;
-        var silence = seen.Now - silentSince;
         // A drill measures the failover of a node that is known not to return.
         var isDrilled = state.OpenDrill is { TakesNodeDown: true, StruckAt: not null } drill && drill.Node == node.Name;
         var mayReturn = (signs.IsDaemonExpected && silence < settings.ReturnGrace) || seen.HasJustResumed;
