@@ -58,6 +58,14 @@ internal static class Platforms
                 : null;
     }
 
+    /// <summary>The containers that the drivers of a run directory run.</summary>
+    /// <exception cref="IOException">The list of guests cannot be read.</exception>
+    public static IEnumerable<HostContainer> ContainersIn(string runDirectory)
+    {
+        var proxmox = new ProxmoxProcesses(new ProxmoxHost());
+        return proxmox.Managed(new TraitFile(runDirectory)).Select(proxmox.Container).OfType<HostContainer>();
+    }
+
     /// <summary>
     /// Whether a process that matches a guest is not the matcher's to report. The Proxmox driver finds Proxmox's own
     /// processes by their pidfiles, whatever the guests are called.

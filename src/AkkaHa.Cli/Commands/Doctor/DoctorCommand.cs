@@ -62,7 +62,7 @@ internal static class DoctorCommand
             .. await ProblemCheck.Run(cluster).ConfigureAwait(false),
             .. await AuthorityCheck.RunAsync(settings, cluster).ConfigureAwait(false),
             .. await Drivers(settings, driver => driver.CheckPlatformAsync(host, cluster)).ConfigureAwait(false),
-            .. ToleranceCheck.Run(settings), .. HoldFindings.Run(settings),
+            .. ToleranceCheck.Run(settings), .. await HoldFindings.RunAsync(settings).ConfigureAwait(false),
             .. await PanicCheck.RunAsync(settings).ConfigureAwait(false),
             .. StorageFailoverCheck.Run(settings), .. await SanCheck.RunAsync(settings).ConfigureAwait(false),
         ];

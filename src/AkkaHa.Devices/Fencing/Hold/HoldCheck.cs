@@ -5,7 +5,7 @@ using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Fencing.Hold;
 
-/// <summary>Whether a QEMU process can be held, judging by what it has open. It touches no storage.</summary>
+/// <summary>Whether a guest can be held, judging by what it has open. It touches no storage.</summary>
 /// <param name="Obstacle">Why it cannot be held, as a phrase; null if it can.</param>
 /// <param name="Servers">The NFS servers that it writes to.</param>
 /// <param name="UsesCeph">Whether it writes to Ceph through librbd.</param>
@@ -17,7 +17,7 @@ internal sealed record HoldCheck(string? Obstacle, IReadOnlyList<NfsServer> Serv
 
     // The hardware or the kernel works for the guest behind these, whether or not its process is frozen.
     private static readonly string[] HostDevices =
-        ["/dev/vfio/", "/dev/iommu", "/dev/vhost-scsi", "/dev/vhost-vdpa", "/dev/sg"];
+        ["/dev/vfio/", "/dev/iommu", "/dev/vhost-scsi", "/dev/vhost-vdpa", "/dev/sg", "/dev/infiniband/"];
 
     private static readonly string[] FabricLinks = ["/session", "/rport-", "/nvme-fabrics/"];
 
@@ -28,19 +28,44 @@ internal sealed record HoldCheck(string? Obstacle, IReadOnlyList<NfsServer> Serv
         var remote = process.CommandLine.WrittenDisks.Where(disk => disk is { Path: null, IsBelow: false }).ToList();
         var files = OpenFile.Of(process.Id).ToList();
         var mounts = MountsOf(process);
-        var disks = files.Where(file => file.MayBeWrittenDisk).Select(file => OfFile(file, mounts)).ToList();
+        var check = Of(files.Where(file => file.MayBeWrittenDisk).Select(file => OfFile(file, mounts)));
         var obstacle = OfProcess(process, files)
             ?? remote.Where(disk => !disk.Key.StartsWith("rbd:", StringComparison.Ordinal))
                 .Select(disk => $"its disk {disk.Key} would lose its session").FirstOrDefault()
-            ?? disks.Select(disk => disk.Obstacle).OfType<string>().FirstOrDefault();
-        return new(obstacle, [.. disks.Select(disk => disk.Server).OfType<NfsServer>().Distinct()], remote.Count > 0);
+            ?? check.Obstacle;
+        return new(obstacle, check.Servers, remote.Count > 0);
     }
+
+    public static HoldCheck Of(IEnumerable<WriteTarget> targets)
+    {
+        var all = targets.ToList();
+        return new(
+            all.Select(target => target.Obstacle).OfType<string>().FirstOrDefault(),
+            [.. all.Select(target => target.Server).OfType<NfsServer>().Distinct()],
+            UsesCeph: false);
+    }
+
+    /// <summary>The mounts that a process sees, with those of pNFS marked.</summary>
+    /// <param name="process">Its name below <c>/proc</c>.</param>
+    public static List<MountEntry> MountsOf(string process) => Mounts.Of(process) is var mounts
+        && mounts.Exists(entry => entry.Mount.Type.StartsWith("nfs", StringComparison.Ordinal))
+            ? ParallelNfs.Mark(mounts, File.ReadLines($"/proc/{process}/mountstats"))
+            : mounts;
+
+    public static string? OfHostDevice(OpenFile file) =>
+        HostDevices.Any(name => file.Path.StartsWith(name, StringComparison.Ordinal))
+            ? $"it has the host device {file.Path}"
+            : null;
+
+    public static WriteTarget OfMount(MountEntry on) =>
+        OfMount(on.Mount.Type, on.Options) is { } why ? new(why) : new(null, NfsServer.Of(on.Mount.Type, on.Options));
 
     /// <summary>Why a disk on this kind of mount prevents a hold; null if it does not.</summary>
     internal static string? OfMount(string type, IReadOnlyList<string> options) =>
         LocalFileSystems.Contains(type) ? null
         : type is not ("nfs" or "nfs4") ? $"on {type}, which would end the session or fail the writes"
         : !options.Contains("hard") ? "on an NFS mount without the option hard"
+        : options.Contains(ParallelNfs.Option) ? "on pNFS, whose writes go past the filter (mount it with vers=4.0)"
         : NfsServer.Of(type, options) is null ? "on an NFS mount without TCP, or on NFSv3 with noresvport and no port"
         : null;
 
@@ -72,28 +97,24 @@ internal sealed record HoldCheck(string? Obstacle, IReadOnlyList<NfsServer> Serv
         !process.IsQemu ? "it is not a QEMU process"
         : FrozenGroup.PathOf(process.Id) is null ? "it is in no cgroup of version 2"
         : process.Link("ns/net") != ProcFs.LinkTarget("/proc/self/ns/net") ? "it is in another network namespace"
-        : files.Find(file => HostDevices.Any(name => file.Path.StartsWith(name, StringComparison.Ordinal))) is { } device
-            ? $"it has the host device {device.Path}"
+        : files.Select(OfHostDevice).OfType<string>().FirstOrDefault() is { } device ? device
         : process.CommandLine.Mentions("vhost-user") ? "another process serves one of its devices (vhost-user)"
         : null;
 
-    private static (string? Obstacle, NfsServer? Server) OfFile(
-        OpenFile file, Dictionary<string, (Mount Mount, string[] Options)> mounts)
+    private static WriteTarget OfFile(OpenFile file, Dictionary<string, MountEntry> mounts)
     {
         if (file.MountId is not { } id || !mounts.TryGetValue(id, out var on))
-            return ($"its file {file.Path} is on a file system that is no longer mounted", null);
-        if (OfMount(on.Mount.Type, on.Options) is { } why)
-            return ($"its file {file.Path} is {why}", null);
-        if (NfsServer.Of(on.Mount.Type, on.Options) is { } server)
-            return (null, server);
+            return new($"its file {file.Path} is on a file system that is no longer mounted");
+        if (OfMount(on) is var target && target != default)
+            return target.As($"its file {file.Path}");
         return FileNumbers.Of(file.Link)?.Device is { } device && !IsLocalDevice($"/sys/dev/block/{device}")
-            ? ($"its block device {file.Path} is not a local disk", null)
-            : (null, null);
+            ? new($"its block device {file.Path} is not a local disk")
+            : default;
     }
 
     // Its parent or this daemon may have opened a file for it, each in a mount namespace of its own.
-    private static Dictionary<string, (Mount Mount, string[] Options)> MountsOf(HostProcess process) =>
+    private static Dictionary<string, MountEntry> MountsOf(HostProcess process) =>
         new[] { process.Id.ToString(CultureInfo.InvariantCulture), "self", "1" }
-            .SelectMany(owner => ProcFs.OrDefault(() => Mounts.WithOptions(owner)) ?? [])
+            .SelectMany(owner => ProcFs.OrDefault(() => MountsOf(owner)) ?? [])
             .DistinctBy(mount => mount.Mount.Id).ToDictionary(mount => mount.Mount.Id);
 }

@@ -2,45 +2,16 @@ using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing.Watchdog;
 using AkkaHa.Devices.Inventory;
-using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Fencing.Hold;
 
-/// <summary>Holds the QEMU processes of a Linux host. Only the feeder's thread uses it.</summary>
+/// <summary>Holds the VMs and containers of a Linux host. Only the feeder's thread uses it.</summary>
 internal sealed class HoldHost(FeederSettings settings, HostGuests guests, TimeProvider time, Action<string> log)
     : IHoldHost, IDisposable
 {
-    private sealed record Chosen(ResourceId Id, KnownProcess Process, HoldCheck Check, FrozenGroup Group)
-    {
-        // Null for a guest in a migration.
-        public GuestPause? Pause { get; init; }
-
-        // Null until it is frozen. One that was exiting by then may have unknown connections, and must be gone.
-        public List<TcpSocket>? Connections { get; private set; }
-
-        public bool IsAlive => Process.Exists() && ProcessStat.Read(Process.Id) is { IsDead: false };
-
-        // A process that has given up its memory is exiting, and runs no code of its own any more.
-        public bool CanRun => IsAlive && ProcessStat.Read(Process.Id) is { HasMemory: true };
-
-        public void Freeze()
-        {
-            try
-            {
-                Group.Freeze();
-                var connections = ProcessSockets.OutgoingConnections(Process.Id).ToList();
-                Connections = CanRun ? connections : null;
-            }
-            catch (IOException) when (!CanRun)
-            {
-                // One guest's death must not cost the others their hold.
-            }
-        }
-    }
-
     private readonly NfsLockRecovery _lockRecovery = new(time);
-    private List<Chosen> _chosen = [];
+    private List<ChosenGuest> _chosen = [];
     private StorageFilter? _filter;
 
     public ImmutableSortedSet<ResourceId> Resuming =>
@@ -48,7 +19,7 @@ internal sealed class HoldHost(FeederSettings settings, HostGuests guests, TimeP
 
     public bool IsAnyAlive => _chosen.Exists(guest => guest.IsAlive);
 
-    private List<Chosen> Held => _chosen.FindAll(guest => guest.Pause is not null);
+    private List<ChosenGuest> Held => _chosen.FindAll(guest => !guest.IsMigrating);
 
     /// <summary>Runs the steps of a hold that change nothing. This alone may be called from any thread.</summary>
     public void WarmUp()
@@ -56,57 +27,62 @@ internal sealed class HoldHost(FeederSettings settings, HostGuests guests, TimeP
         _ = StorageFilter.Problem();
         foreach (var vm in Platforms.VmsIn(settings.RunDirectory, settings.LibvirtUri, time).Take(1))
             _ = (HoldCheck.Of(vm.Process), ProcessSockets.OutgoingConnections(vm.Process.Id).ToList());
+        foreach (var container in Platforms.ContainersIn(settings.RunDirectory).Take(1))
+            _ = ContainerCheck.Of(container);
     }
 
     public ImmutableSortedSet<ResourceId> Choose(IReadOnlySet<ResourceId> permitted, IReadOnlySet<ResourceId> migrating)
     {
-        List<Chosen> chosen = [];
+        List<ChosenGuest> chosen = [];
         var vms = Platforms.VmsIn(settings.RunDirectory, settings.LibvirtUri, time);
         foreach (var vm in vms.Where(vm => permitted.Contains(vm.Id)))
         {
             var (process, check) = (new KnownProcess(vm.Process.Id, vm.Process.Stat.StartTicks), HoldCheck.Of(vm.Process));
-            if (check.Obstacle is { } why)
-            {
-                log($"{vm.Id} cannot be held: {why}");
+            if (!Passes(vm.Id, check))
                 continue;
-            }
-
             // The last hold may not have resumed it yet.
-            var pause = _chosen.Find(guest => guest.Process == process)?.Pause ?? new GuestPause(process, vm.Monitor, time);
-            var group = new FrozenGroup(process.Id);
-            chosen.Add(new(vm.Id, process, check, group) { Pause = migrating.Contains(vm.Id) ? null : pause });
+            var pause = _chosen.OfType<ChosenVm>().FirstOrDefault(guest => guest.Process == process)?.Pause
+                ?? new GuestPause(process, vm.Monitor, time);
+            var isMigrating = migrating.Contains(vm.Id);
+            chosen.Add(
+                new ChosenVm(vm.Id, process, check) { IsMigrating = isMigrating, Pause = isMigrating ? null : pause });
         }
 
+        chosen.AddRange(
+            from container in Platforms.ContainersIn(settings.RunDirectory)
+            where permitted.Contains(container.Id)
+            let check = ContainerCheck.Of(container)
+            where Passes(container.Id, check)
+            select new ChosenContainer(container, check) { IsMigrating = migrating.Contains(container.Id) });
         _chosen = chosen;
         return [.. Held.Select(guest => guest.Id)];
     }
 
-    public void FreezeMigrating() => _chosen.FindAll(guest => guest.Pause is null).ForEach(guest => guest.Freeze());
+    public void FreezeMigrating() => _chosen.FindAll(guest => guest.IsMigrating).ForEach(guest => guest.Freeze());
 
     public void Hold()
     {
+        guests.HasUnseenWrites = _chosen.Exists(guest => guest.MayLeaveWrites);
         // The watchdog is not fed meanwhile. A guest that has not stopped by then sees its clock jump, and no more.
-        _ = Task.WhenAll(Held.Select(guest => guest.Pause!.PauseAsync())).Wait(settings.FeedInterval);
+        _ = Task.WhenAll(Held.Select(guest => guest.Pause?.PauseAsync()).OfType<Task>()).Wait(settings.FeedInterval);
         Held.ForEach(guest => guest.Freeze());
         // Guests that are killed instead may leave writes behind too.
         var marked = guests.Known.SelectMany(guest => guest.WrittenOnShares).Select(NfsServer.Of).OfType<NfsServer>();
         _filter = new StorageFilter(
             settings.Name,
             [.. _chosen.SelectMany(guest => guest.Check.Servers).Union(marked)],
-            [.. _chosen.SelectMany(guest => guest.Connections ?? [])]);
+            [.. _chosen.SelectMany(guest => guest.Connections)]);
         _filter.Install();
     }
 
     public void Verify()
     {
-        if (_chosen.Find(guest => !guest.Group.IsFrozen && guest.CanRun) is { } thawed)
-            throw new IOException($"the cgroup of {thawed.Id} is not frozen");
+        _chosen.ForEach(guest => guest.Verify());
         _filter!.Verify();
     }
 
-    public bool IsAllElseGone() => guests.AreGone(
-        _chosen.Where(guest => guest is { Connections: not null, IsAlive: true }).Select(g => g.Process.Id).ToHashSet(),
-        _filter!.Covers);
+    public bool IsAllElseGone() =>
+        guests.AreGone(_chosen.SelectMany(guest => guest.Secured).ToHashSet(), _filter!.Covers);
 
     public bool IsEmpty() => guests.AreGone();
 
@@ -116,16 +92,20 @@ internal sealed class HoldHost(FeederSettings settings, HostGuests guests, TimeP
             _lockRecovery.Allow();
         _filter?.Lift();
         _filter = null;
-        foreach (var guest in _chosen)
-        {
-            guest.Group.Thaw();
-            guest.Pause?.Resume();
-        }
+        _chosen.ForEach(guest => guest.Release());
+        guests.HasUnseenWrites = false;
     }
 
     public void Dispose()
     {
         _filter?.Dispose();
         _lockRecovery.Dispose();
+    }
+
+    private bool Passes(ResourceId id, HoldCheck check)
+    {
+        if (check.Obstacle is { } why)
+            log($"{id} cannot be held: {why}");
+        return check.Obstacle is null;
     }
 }

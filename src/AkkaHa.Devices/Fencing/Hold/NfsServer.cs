@@ -14,7 +14,7 @@ internal sealed record NfsServer(IPAddress Address, int Port)
             return null;
         // NFSv3 asks rpcbind for the port, and the mount table does not show the answer.
         var hasPort = mount.Version != "3" || options.Any(option => option.StartsWith("port=", StringComparison.Ordinal));
-        var isRecognized = hasPort || !options.Contains("noresvport");
+        var isRecognized = (hasPort || !options.Contains("noresvport")) && !options.Contains(ParallelNfs.Option);
         return isRecognized && options.Any(option => option is "proto=tcp" or "proto=tcp6")
             ? new(server.Address, server.Port)
             : null;
@@ -22,5 +22,5 @@ internal sealed record NfsServer(IPAddress Address, int Port)
 
     /// <summary>The server of a file of this host. It touches no storage.</summary>
     public static NfsServer? Of(string path) =>
-        Mounts.EntryOf(path) is [_, _, var type, var options, ..] ? Of(type, options.Split(',')) : null;
+        MountEntry.Holding(path, HoldCheck.MountsOf("self")) is { } on ? Of(on.Mount.Type, on.Options) : null;
 }

@@ -134,6 +134,9 @@ internal sealed class FeederClient(
     /// <summary>Why <see cref="UninstallAsync"/> would fail; null if it would not.</summary>
     internal Task<string?> UninstallProblemAsync() => OrderAsync("can uninstall");
 
+    /// <summary>Why the feeder would hold no container; null if it would.</summary>
+    internal Task<string?> ContainerProblemAsync() => OrderAsync("can hold-containers");
+
     /// <summary>Lets the watchdog go although guests run. No time proof may depend on it any more.</summary>
     /// <returns>Null on success, or else the reason.</returns>
     internal Task<string?> UninstallAsync() => OrderAsync("uninstall");

@@ -10,7 +10,10 @@ internal sealed class HostGuests(FeederSettings settings, KnownCopies copies, Kn
     /// <inheritdoc cref="KnownCopies.Guests" />
     public IReadOnlyList<GuestTraits> Known => copies.Guests;
 
-    public bool AreGone() => AreGone(FrozenSet<int>.Empty, (_, _) => false);
+    /// <summary>Whether a hold filters writes that cannot be listed. Only a lease or a reset settles those.</summary>
+    public bool HasUnseenWrites { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    public bool AreGone() => !HasUnseenWrites && AreGone(FrozenSet<int>.Empty, (_, _) => false);
 
     /// <param name="held">The processes that do not count.</param>
     /// <param name="isFiltered">Whether the writes to a file, which went to an address, cannot leave the host.</param>

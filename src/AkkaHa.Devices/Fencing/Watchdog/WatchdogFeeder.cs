@@ -118,8 +118,9 @@ internal sealed class WatchdogFeeder : IDisposable
         // A run directory on a disk may have the file of an earlier boot.
         if (new HoldFile(settings.RunDirectory).Read() is not { IsInPlace: true } hold)
             return;
-        var vms = Platforms.VmsIn(settings.RunDirectory, settings.LibvirtUri, Time);
-        if (vms.Any(vm => hold.Guests.Contains(vm.Id)) || StorageFilter.IsLeftOver(settings.Name))
+        var guests = Platforms.VmsIn(settings.RunDirectory, settings.LibvirtUri, Time).Select(vm => vm.Id)
+            .Concat(Platforms.ContainersIn(settings.RunDirectory).Select(container => container.Id));
+        if (guests.Any(hold.Guests.Contains) || StorageFilter.IsLeftOver(settings.Name))
             throw new IOException("The last feeder died while it held guests, so the watchdog will reset this host.");
     }
 
@@ -391,7 +392,7 @@ internal sealed class WatchdogFeeder : IDisposable
                 lock (_feeding)
                     _withheldUntil = HostClock.BootTime() + TimeSpan.FromSeconds(Math.Min(seconds, LongestLimit.TotalSeconds));
                 return "ok";
-            case ["can", "uninstall"]:
+            case ["can", "uninstall" or "hold-containers"]:
                 return "ok";
             case ["uninstall"]:
                 return Release(isFinal: true);

@@ -13,7 +13,12 @@ internal sealed class ProxmoxProcesses(ProxmoxHost host)
         select guest.Id;
 
     public bool AnyManaged(TraitFile known, IReadOnlySet<int>? except = null) => Managed(known).Any(id =>
-        (Find(id) is { } process && except?.Contains(process.Id) != true) || host.IsUnitActive(id));
+        Find(id) is { } process ? except?.Contains(process.Id) != true : host.IsUnitActive(id));
+
+    /// <summary>Null for a VM, and for a container without a process.</summary>
+    public HostContainer? Container(ResourceId id) => id.Kind == ResourceKind.Ct && Find(id) is { } monitor
+        ? new(id, monitor, Array.Find(Hierarchies(Cgroup(id)), Directory.Exists) ?? Hierarchies(Cgroup(id))[0])
+        : null;
 
     /// <summary>The containers that run on this node.</summary>
     public IEnumerable<ResourceId> Containers(HashSet<ResourceId> except) =>
@@ -53,7 +58,8 @@ internal sealed class ProxmoxProcesses(ProxmoxHost host)
     private string[] Hierarchies(string cgroup) =>
         [$"{host.Root}/sys/fs/cgroup/{cgroup}", $"{host.Root}/sys/fs/cgroup/unified/{cgroup}"];
 
-    private static List<ProcessStat> Below(string directory)
+    /// <summary>The living processes in and below a cgroup.</summary>
+    public static List<ProcessStat> Below(string directory)
     {
         try
         {

@@ -43,7 +43,8 @@ internal static class GuestGroup
             .SelectMany(File.ReadLines)
             .Any(line => int.TryParse(line, NumberStyles.None, CultureInfo.InvariantCulture, out var pid)
                 && except?.Contains(pid) != true
-                && ProcessStat.Read(pid) is { IsDead: false }
+                // Older kernels put the workers of KVM and vhost beside their QEMU, which ends them before it is dead.
+                && ProcessStat.Read(pid) is { IsDead: false, IsKernelThread: false }
                 && !MachineMark.IsOfAnother(pid));
 
     internal static ToolCommand Within(ToolCommand command, IReadOnlyList<string> files)

@@ -27,18 +27,12 @@ internal static partial class Mounts
         .Where(mount => mount != "/" && Contains(mount, directory))
         .MaxBy(mount => mount.Length) ?? directory;
 
-    public static List<Mount> All() => WithOptions("self").ConvertAll(mount => mount.Mount);
+    public static List<Mount> All() => Of("self").ConvertAll(entry => entry.Mount);
 
-    /// <summary>The mounts that a process sees, each with the options of its file system.</summary>
+    /// <summary>The mounts that a process sees.</summary>
     /// <param name="process">Its name below <c>/proc</c>.</param>
-    public static List<(Mount Mount, string[] Options)> WithOptions(string process) =>
-    [
-        .. from line in File.ReadLines($"/proc/{process}/mountinfo")
-           let row = line.Split(' ')
-           let type = Array.IndexOf(row, "-", 6) + 1
-           let mount = new Mount(row[0], Unescape(row[4]), row[type], Unescape(row[type + 1]), Unescape(row[3]))
-           select (mount, row[^1].Split(',')),
-    ];
+    public static List<MountEntry> Of(string process) =>
+        [.. File.ReadLines($"/proc/{process}/mountinfo").Select(MountEntry.Parse)];
 
     /// <summary>The mount points: the fifth field.</summary>
     internal static IReadOnlySet<string> Parse(IEnumerable<string> mountInfo) =>

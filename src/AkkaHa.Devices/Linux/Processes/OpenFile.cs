@@ -14,7 +14,7 @@ internal sealed record OpenFile(string Path, string Link, FileAccess Access)
     private static readonly string[] _noDisks =
     [
         "/memfd:", "/dev/kvm", "/dev/null", "/dev/net/", "/dev/vhost", "/dev/vfio", "/dev/tap", "/dev/ptmx",
-        "/dev/pts/", "/dev/tty", "/dev/hugepages", "/dev/dri/",
+        "/dev/pts/", "/dev/tty", "/dev/hugepages", "/dev/dri/", "/dmabuf:",
     ];
 
     /// <summary>The id of its mount in the kernel's mount tables; null if it has been closed since.</summary>

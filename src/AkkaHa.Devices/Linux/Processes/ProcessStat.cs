@@ -13,6 +13,9 @@ internal sealed record ProcessStat(int Id, char State, int ParentId, int Session
     /// <summary>Clock ticks in a second; the kernel's interface has fixed it at 100.</summary>
     public const int TicksPerSecond = 100;
 
+    // PF_KTHREAD
+    private const uint KernelThreadFlag = 0x200000;
+
     /// <summary>
     /// Whether all its threads are zombies or gone, so that it holds no file and writes nothing. A thread that is
     /// blocked on a storage survives a kill, and may still write while the process looks like a zombie.
@@ -27,6 +30,9 @@ internal sealed record ProcessStat(int Id, char State, int ParentId, int Session
     /// for its last writes and closes its files.
     /// </summary>
     public bool HasMemory { get; init; }
+
+    /// <summary>Whether it is a kernel thread with an id of its own.</summary>
+    public bool IsKernelThread { get; init; }
 
     /// <summary>Its directory in <c>/proc</c>, or that of a surviving thread if the main thread has exited.</summary>
     internal string ProcDirectory => FormattableString.Invariant($"/proc/{Id}/{Thread}");
@@ -109,6 +115,7 @@ internal sealed record ProcessStat(int Id, char State, int ParentId, int Session
         {
             Name = text[(nameStart + 1)..nameEnd],
             HasMemory = fields[20] != "0",
+            IsKernelThread = (uint.Parse(fields[6], CultureInfo.InvariantCulture) & KernelThreadFlag) != 0,
             MemoryLayout = fields.Length > 48 && fields[48] != "0" ? $"{fields[25]} {fields[45]} {fields[48]}" : null,
         };
     }

@@ -18,6 +18,7 @@ public sealed class HoldFindingsTests
         var checks = new Dictionary<ResourceId, HoldCheck>
         {
             [_vm] = _holdable,
+            [ResourceId.Parse("ct:200")] = _holdable,
             [ResourceId.Vm(102)] = _holdable with { Obstacle = "it has the host device /dev/vfio/12" },
         };
 
@@ -25,7 +26,6 @@ public sealed class HoldFindingsTests
 
         Assert.Collection(
             texts,
-            text => Assert.Matches("^ct:200 cannot be held.*only virtual machines", text),
             text => Assert.Matches("^vm:102 cannot be held.*/dev/vfio/12", text),
             text => Assert.Matches("^vm:103 cannot be held.*no process", text));
     }

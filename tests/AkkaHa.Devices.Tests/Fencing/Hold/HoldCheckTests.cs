@@ -1,4 +1,5 @@
 using AkkaHa.Devices.Fencing.Hold;
+using AkkaHa.Devices.Linux.Host;
 
 namespace AkkaHa.Devices.Tests.Fencing.Hold;
 
@@ -23,6 +24,27 @@ public sealed class HoldCheckTests
 
         Assert.Equal(reason is null, obstacle is null);
         Assert.Contains(reason ?? "", obstacle ?? "", StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("LAYOUT_NFSV4_1_FILES", true)]
+    [InlineData("LAYOUT_SCSI", true)]
+    [InlineData("not configured", false)]
+    public void A_mount_with_a_pNFS_layout_is_neither_held_nor_taken_for_filtered(string layout, bool isParallel)
+    {
+        static MountEntry Entry(string source) =>
+            MountEntry.Parse($"1 0 0:50 / /mnt rw - nfs4 {source} rw,vers=4.2,hard,proto=tcp,addr=10.0.0.9");
+        string[] mountStats =
+        [
+            @"device nas:/all\040vms mounted on /mnt/a with fstype nfs4 statvers=1.1",
+            $"\tnfsv4:\tbm0=0xfdffbfff,bm1=0xf9be3e,bm2=0x60800,acl=0x3,sessions,pnfs={layout},lease_time=90",
+            "device nas:/other mounted on /mnt/b with fstype nfs4 statvers=1.1",
+        ];
+
+        var mounts = ParallelNfs.Mark([Entry(@"nas:/all\040vms"), Entry("nas:/other")], mountStats);
+
+        Assert.Equal([isParallel, false], mounts.Select(mount => HoldCheck.OfMount(mount).Obstacle is not null));
+        Assert.Equal(isParallel, NfsServer.Of("nfs4", mounts[0].Options) is null);
     }
 
     [Theory]
