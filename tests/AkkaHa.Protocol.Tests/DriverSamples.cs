@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Disks;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State.Nodes;
 using AkkaHa.Protocol.Lrm;
 using AkkaHa.Protocol.Operator;
@@ -29,6 +30,7 @@ internal static class DriverSamples
             Content = "secret",
             Revision = 7,
             PendingDisks = "/mnt/next.raw",
+            Claims = ClaimSet.Of([Claim.Port(5901, "127.0.0.1"), Claim.HugePages(2048, 32)]),
             Source = _node,
             BoundBecause = "USB",
             Startup = new(0, TimeSpan.FromSeconds(30), TimeSpan.FromSeconds(300)),

@@ -170,7 +170,15 @@ internal static class Samples
             .Add("nfs", new StorageSight(IsUp: true) { IsJustBack = true, IsFailing = true })
             .Add("local", new StorageSight(IsUp: false, IsShared: false, HasFailed: true))
             .Add("gluster", new StorageSight(IsUp: false) { RecordsFail = true, Space = StorageSpace.Low }),
-        Foreign = new ForeignLoad(2, 512, 3),
+        Foreign = ForeignLoad.Of([new(_uuid, 512, 3) { Claims = ClaimSet.Of([Claim.Pci("03:00.0")]) }], others: 1),
+        Standby = new()
+        {
+            Proofs = [new("libvirt", TimeSpan.FromMinutes(7), "no virtlogd"), new("qemu", null, null)],
+            Doubts = StandbyStatus.None.Doubts.Add(_vm, "no portgroup"),
+            Supplies = StandbyStatus.None.Supplies.Add(Claim.SmallPages, 4096),
+            CheckAge = TimeSpan.Zero,
+            CannotVote = true,
+        },
     };
 
     private static readonly ImmutableSortedDictionary<NodeName, Voter> _voters =
@@ -412,6 +420,7 @@ internal static class Samples
         new OrderStop(_vm) { IsAgain = true, YieldsTo = _vm },
         new ReleaseGuest(_vm, _session, _token, ReleaseCause.Died, "it crashed") { MayLiveOn = true, IsEarly = true, IsUntimed = true, IsMovedByHand = true, LostLately = [_session.Boot] },
         new ReleaseGuest(_vm, _session, _token, ReleaseCause.Stopped, null) { AwaitsWrites = true },
+        new ReleaseGuest(_vm, _session, _token, ReleaseCause.StartFailed, null) { WasDoubted = true },
         new ParkResource(_vm, "it would not stop"),
         new ClearError(_vm),
         new MoveResource(_vm, _pve1, MoveKind.Migrate, "an operator asked") { IsEvacuation = true, IsForced = true, IsLiveOnly = true },

@@ -46,7 +46,7 @@ internal static class RehearsalChecks
             .FirstOrDefault(forecast => forecast.Id == guest.Id)?.Target;
 
         // A node that lacks something for the guest is still asked, so that the rehearsal fails with the reason.
-        var reports = seen.Reports.ToImmutableSortedDictionary(
+        var reports = DriverFit.WithoutDoubts(seen).Reports.ToImmutableSortedDictionary(
             each => each.Key, each => each.Value with { CannotRun = each.Value.CannotRun.Clear() });
         var round = new PlacementRound(state, seen with { Reports = reports }, settings);
         var target = round.Choose(guest).Candidates

@@ -1,6 +1,7 @@
 using AkkaHa.Core.Decisions.Audit;
 using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Decisions.Moves;
+using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
@@ -105,6 +106,8 @@ internal static class NextStep
             new(resource.Id, owner!.Session!.Value, answer.Token, cause, answer.Reason)
             {
                 Failure = answer.Cause,
+                WasDoubted = cause == ReleaseCause.StartFailed && state.FeatureLevel >= FeatureLevel.Release06
+                    && DriverFit.DoubtOf(resource.Definition, view!.Report!) is not null,
                 IsEarly = cause == ReleaseCause.Died && answer.Cause == FailureCause.Guest
                     && (StartFailures.IsEarly(resource, seen.Clock)
                         || (!answer.IsShutDown && StartFailures.HasJustFailed(resource, seen.Clock))),

@@ -92,8 +92,13 @@ internal sealed class RollingSteps(ClusterState state, RollingRun run, Observati
         if (!isStable || Silent.Contains(run.Node))
             return $"{run.Node} to be a stable member";
         return Listed(report.Storages.Where(s => !s.Value.IsUp).Select(s => s.Key), $"to be available on {run.Node}")
-            ?? run.Guests.Where(report.CannotRun.ContainsKey)
-                .Select(id => $"{run.Node} to be able to run {id}: {report.CannotRun[id]}").FirstOrDefault();
+            ?? report.Standby.Proofs.Where(proof => proof is { Age: null } or { Failure: not null })
+                .Select(proof => $"{run.Node} to pass its trial start: {proof.Failure ?? "none has ended yet"}")
+                .FirstOrDefault()
+            ?? (from id in run.Guests
+                let finding = report.CannotRun.GetValueOrDefault(id) ?? report.Standby.Doubts.GetValueOrDefault(id)
+                where finding is not null
+                select $"{run.Node} to be able to run {id}: {finding}").FirstOrDefault();
     }
 
     private string? AbsentNodes() => Listed(

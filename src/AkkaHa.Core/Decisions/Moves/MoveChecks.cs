@@ -34,7 +34,7 @@ internal static class MoveChecks
             return null;
         var isLive = MoveRefusals.KindOf(projected, move) == MoveKind.Migrate;
         var (state, limits) = Widened(projected, move, settings);
-        var canForce = isLive && Infeasible(state, move, seen, limits) is null;
+        var canForce = isLive && Infeasible(state, move, DriverFit.WithoutDoubts(seen), limits) is null;
         if (move.IsForced && canForce)
             return null;
         return $"{move.Id}: it cannot run on {move.Target}: {infeasible}." + (move.IsForced

@@ -66,7 +66,8 @@ internal sealed record PlacementDecision(ResourceId Resource, Candidate? Chosen,
         var where = rank.Away == 0 ? "it ran there last"
             : rank.AtHome > 0 ? "the guests it is kept together with ran there last"
             : FormattableString.Invariant($"it has the fewest guests ({rank.Running}) of the best nodes");
-        var drawback = rank.IsCutOff ? ", though it has no uplink there"
+        var drawback = rank.IsDoubted ? ", though a check has failed there"
+            : rank.IsCutOff ? ", though it has no uplink there"
             : rank.HasFailedRehearsal ? ", though its rehearsal failed there"
             : rank.Failed > 0 ? ", though a start failed there"
             : "";

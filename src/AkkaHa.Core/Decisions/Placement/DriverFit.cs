@@ -8,7 +8,29 @@ namespace AkkaHa.Core.Decisions.Placement;
 /// <summary>Decides from the nodes' own checks where a guest's driver could start it.</summary>
 internal static class DriverFit
 {
-    public static string? Refusal(ResourceRecord resource, NodeReport report)
+    public static string? Refusal(ResourceRecord resource, NodeReport report) =>
+        CertainRefusal(resource, report) ?? Doubt(resource, report);
+
+    /// <summary>Why the start would probably fail, if only a real start can tell.</summary>
+    public static string? Doubt(ResourceRecord resource, NodeReport? report) =>
+        report is null || resource.Owner?.Node == report.Session.Node ? null : DoubtOf(resource.Definition, report);
+
+    /// <summary>The same, even on the guest's own node.</summary>
+    public static string? DoubtOf(ResourceDefinition guest, NodeReport report) =>
+        !report.Standby.Proofs.IsEmpty && report.ProofFor(guest)?.Failure is { } failure
+            ? $"it cannot start any guest: {failure}"
+            : report.Standby.Doubts.GetValueOrDefault(guest.Id);
+
+    /// <summary>The observations for an operator who overrides the nodes' doubts.</summary>
+    public static Observations WithoutDoubts(Observations seen) => seen with
+    {
+        Reports = seen.Reports.ToImmutableSortedDictionary(
+            each => each.Key,
+            each => each.Value with { Standby = StandbyStatus.None with { Supplies = each.Value.Standby.Supplies } }),
+    };
+
+    /// <summary>Why the start must not even be tried.</summary>
+    public static string? CertainRefusal(ResourceRecord resource, NodeReport report)
     {
         var node = report.Session.Node;
         if (resource.Owner?.Node == node)
@@ -35,12 +57,14 @@ internal static class DriverFit
     public static ImmutableSortedDictionary<ResourceId, string> WithoutFailover(ClusterState state, Observations seen)
     {
         var found = ImmutableSortedDictionary<ResourceId, string>.Empty;
-        var refused = seen.Reports.Values.SelectMany(report => report.CannotRun.Keys.Concat(report.Disks.Keys))
-            .ToHashSet();
+        var refused = seen.Reports.Values.SelectMany(
+            report => report.CannotRun.Keys.Concat(report.Disks.Keys).Concat(report.Standby.Doubts.Keys)).ToHashSet();
+        var isHostBroken = seen.Reports.Values
+            .Any(report => report.Standby.Proofs.Exists(each => each.Failure is not null));
         foreach (var (id, resource) in state.Resources)
         {
             var driver = resource.Definition.Driver;
-            var mayBeRefused = refused.Contains(id) || resource.Data.Disks.BoundBecause is not null;
+            var mayBeRefused = isHostBroken || refused.Contains(id) || resource.Data.Disks.BoundBecause is not null;
             if (resource.Removed || (driver is null && !(resource.IsWanted && mayBeRefused)))
                 continue;
             var others = seen.Reports.Where(report => report.Key != resource.LastNode)

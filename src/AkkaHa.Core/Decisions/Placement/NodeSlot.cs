@@ -33,10 +33,29 @@ internal sealed class NodeSlot(int index, NodeRecord node, NodeReport? report, O
 
     public long FreeCpus => _cpuLimit - _cpus;
 
-    public static NodeSlot Of(int index, NodeRecord node, Observations seen, PlacementSettings settings)
+    public NodeClaims Claims { get; private set; } = NodeClaims.None;
+
+    /// <param name="index">Its position among the slots.</param>
+    /// <param name="node">The node.</param>
+    /// <param name="seen">The CRM's observations.</param>
+    /// <param name="settings">The limits.</param>
+    /// <param name="resources">By UUID. Until its next scan, a node reports a new one as unmanaged.</param>
+    public static NodeSlot Of(
+        int index, NodeRecord node, Observations seen, PlacementSettings settings,
+        ILookup<Guid, ResourceDefinition> resources)
     {
         var report = seen.ReportOf(node);
-        return new NodeSlot(index, node, report, ObstacleOf(node, report, seen), settings);
+        var slot = new NodeSlot(index, node, report, ObstacleOf(node, report, seen), settings);
+        if (report is null or { Standby.Supplies.IsEmpty: true, Foreign.Sized.IsEmpty: true })
+            return slot;
+        var added = report.Foreign.Sized.FindAll(guest => resources.Contains(guest.Uuid));
+        slot.Running -= added.Count;
+        slot._memory -= added.Sum(guest => (long)guest.MemoryMib);
+        slot._cpus -= added.Sum(guest => (long)guest.Cpus);
+        slot.Claims = NodeClaims.Of(
+            report.Standby.Supplies, report.Foreign.Sized.RemoveRange(added),
+            added.SelectMany(guest => resources[guest.Uuid]), settings.MemoryOvercommit);
+        return slot;
     }
 
     public void Add(ResourceDefinition resource, int times = 1)
@@ -44,6 +63,7 @@ internal sealed class NodeSlot(int index, NodeRecord node, NodeReport? report, O
         Running += times;
         _memory += times * resource.MemoryMib;
         _cpus += times * resource.Cpus;
+        Claims = Claims.With(resource, times);
     }
 
     public void AddStart() => Starting++;

@@ -60,6 +60,9 @@ internal enum Obstacle
     /// <summary>Too few CPUs are free.</summary>
     Cpus,
 
+    /// <summary>Other guests there have a port, a device or the huge pages that it needs.</summary>
+    Claim,
+
     /// <summary>The node lacks its driver, or something that the driver needs to start it.</summary>
     Driver,
 

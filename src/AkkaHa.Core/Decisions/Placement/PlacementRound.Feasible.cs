@@ -32,6 +32,7 @@ internal sealed partial class PlacementRound
     private static Obstacle? Shortage(ResourceRecord resource, NodeSlot slot) =>
         resource.Definition.MemoryMib > slot.FreeMemoryMib ? Obstacle.Memory
         : resource.Definition.Cpus > slot.FreeCpus ? Obstacle.Cpus
+        : slot.Claims.ConflictOf(resource.Definition) is not null ? Obstacle.Claim
         : null;
 
     /// <summary>
@@ -58,6 +59,11 @@ internal sealed partial class PlacementRound
                 : null;
     }
 
+    // A start in place would be tried without AkkaHa, too.
+    private bool IsRuledOutByDoubt(ResourceRecord resource, NodeSlot slot) =>
+        DriverFit.Doubt(resource, slot.Report) is not null
+        && (HasFailedOn(resource, slot) || !(_triesDoubtedNodes || resource.LastNode == slot.Name));
+
     private bool WouldLoseOpenFile(ResourceRecord resource, NodeSlot slot) =>
         resource.LastNode != slot.Name && HasReplacedDisk(resource);
 
@@ -68,9 +74,9 @@ internal sealed partial class PlacementRound
             return Obstacle.Restricted;
         if (WouldLoseOpenFile(resource, slot))
             return Obstacle.Data;
-        if (slot.Report is not null && DriverFit.Refusal(resource, slot.Report) is not null)
+        if (slot.Report is not null && DriverFit.CertainRefusal(resource, slot.Report) is not null)
             return Obstacle.Driver;
-        if (ReplicaRefusal(resource, slot) is not null)
+        if (IsRuledOutByDoubt(resource, slot) || ReplicaRefusal(resource, slot) is not null)
             return Obstacle.Driver;
         if (IsForLiveMoves && DriverFit.LiveRefusal(resource, slot.Report) is not null)
             return Obstacle.Driver;
@@ -115,6 +121,8 @@ internal sealed partial class PlacementRound
         long memory = Occupies(resource, slot) ? 0 : resource.Definition.MemoryMib;
         long cpus = Occupies(resource, slot) ? 0 : resource.Definition.Cpus;
         var isInPlace = StartsInPlace(resource, slot);
+        var claims = Occupies(resource, slot) ? slot.Claims : slot.Claims.With(resource.Definition);
+        var hasConflict = false;
         foreach (var member in view.Unit)
         {
             if (Occupies(member, slot))
@@ -124,9 +132,11 @@ internal sealed partial class PlacementRound
                 return false;
             memory += member.Definition.MemoryMib;
             cpus += member.Definition.Cpus;
+            hasConflict |= claims.ConflictOf(member.Definition) is not null;
+            claims = claims.With(member.Definition);
         }
 
-        return isInPlace || (memory <= slot.FreeMemoryMib && cpus <= slot.FreeCpus);
+        return isInPlace || (memory <= slot.FreeMemoryMib && cpus <= slot.FreeCpus && !hasConflict);
     }
 
     private bool IsKeptApart(ResourceRecord resource, NodeSlot slot)

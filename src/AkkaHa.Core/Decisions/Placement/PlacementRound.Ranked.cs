@@ -47,6 +47,7 @@ internal sealed partial class PlacementRound
             partial, failed, priority, absent, view.SoftOn(slot.Index), resource.LastNode == slot.Name ? 0 : 1,
             slot.Running - (Occupies(resource, slot) ? 1 : 0), atHome)
         {
+            IsDoubted = DriverFit.Doubt(resource, slot.Report) is not null,
             IsCutOff = IsCutOff(resource, slot),
             HasFailedRehearsal = hasFailedRehearsal,
             DataLoss = NeedsReplica(resource) ? ReplicaLag.Of(resource, slot.Report, _seen.Clock) ?? default : default,

@@ -65,6 +65,7 @@ internal sealed partial class PlacementRound
             $"it has {Math.Max(slot.FreeMemoryMib, 0)} MiB of memory free and {resource.Definition.MemoryMib} MiB are needed"),
         Obstacle.Cpus => FormattableString.Invariant(
             $"it has room for {Math.Max(slot.FreeCpus, 0)} vCPUs and {resource.Definition.Cpus} are needed"),
+        Obstacle.Claim => slot.Claims.ConflictOf(resource.Definition)!.Text,
         Obstacle.Driver => DriverFit.Refusal(resource, slot.Report!) ?? ReplicaRefusal(resource, slot)
             ?? $"it cannot migrate there live: {DriverFit.LiveRefusal(resource, slot.Report)}",
         Obstacle.Data when WouldLoseOpenFile(resource, slot) =>

@@ -21,6 +21,7 @@ internal sealed partial class PlacementRound
     private readonly Dictionary<ResourceId, NodeSlot> _placed = [];
     private readonly Drill? _drill;
     private readonly DataFit _data;
+    private bool _triesDoubtedNodes;
 
     /// <summary>
     /// Computes the load. A resource counts on its owner, wherever an order lets it run, and wherever a copy is known.
@@ -31,7 +32,10 @@ internal sealed partial class PlacementRound
         _seen = seen;
         _drill = state.OpenDrill;
         _data = new DataFit(state, seen);
-        _slots = [.. state.Nodes.Values.Select((node, index) => NodeSlot.Of(index, node, seen, settings))];
+        var hasUnmanaged = seen.Reports.Values.Any(report => !report.Foreign.Sized.IsEmpty);
+        var byUuid = (hasUnmanaged ? state.Resources.Values : []).Where(resource => !resource.Removed)
+            .ToLookup(resource => resource.Definition.Uuid, resource => resource.Definition);
+        _slots = [.. state.Nodes.Values.Select((node, index) => NodeSlot.Of(index, node, seen, settings, byUuid))];
         _byName = _slots.ToDictionary(s => s.Name);
         foreach (var (_, resource) in state.Resources)
         {
@@ -180,6 +184,20 @@ internal sealed partial class PlacementRound
         }
 
         return best;
+    }
+
+    /// <summary>
+    /// The best of the nodes that only their own doubts rule out. A check can be wrong, so a guest that would otherwise
+    /// stay down is tried on each of them.
+    /// </summary>
+    internal Room? LastResort(ResourceRecord resource)
+    {
+        if (!Array.Exists(_slots, slot => DriverFit.Doubt(resource, slot.Report) is not null))
+            return null;
+        _triesDoubtedNodes = true;
+        var best = Best(resource, out var rank);
+        _triesDoubtedNodes = false;
+        return best is null ? null : new(best, rank, []);
     }
 
     /// <summary>

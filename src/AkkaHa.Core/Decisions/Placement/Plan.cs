@@ -95,8 +95,7 @@ internal sealed class Plan
         if (claim is { Room.Yielding.IsEmpty: false })
             return AwaitRoom(guest, claim);
 
-        var rank = claim?.Room.Rank ?? default;
-        if ((claim?.Room.Slot ?? _round.Best(guest, out rank)) is not { } slot)
+        if ((claim?.Room ?? BestRoom(guest)) is not var (slot, rank, _))
         {
             return placement is null
                 ? null
@@ -129,6 +128,9 @@ internal sealed class Plan
             Command = CommandFor(guest, blockers, slot, rank),
         };
     }
+
+    private Room? BestRoom(ResourceRecord guest) =>
+        _round.Best(guest, out var rank) is { } slot ? new(slot, rank, []) : _round.LastResort(guest);
 
     private CheckedStart AwaitRoom(ResourceRecord guest, RoomClaim claim)
     {

@@ -21,6 +21,9 @@ internal readonly record struct Rank(
     /// <summary>The writes that the node's replica lacks. Compared first.</summary>
     internal TimeSpan DataLoss { get; init; }
 
+    /// <summary>Whether the node doubts that it can start the resource.</summary>
+    internal bool IsDoubted { get; init; }
+
     /// <summary>Whether the node has no room for it, and is feasible only for a start in place.</summary>
     internal bool IsOvercommitted { get; init; }
 
@@ -34,6 +37,8 @@ internal readonly record struct Rank(
     public int CompareTo(Rank other)
     {
         var order = DataLoss.CompareTo(other.DataLoss);
+        if (order == 0)
+            order = IsDoubted.CompareTo(other.IsDoubted);
         if (order == 0)
             order = IsOvercommitted.CompareTo(other.IsOvercommitted);
         if (order == 0)

@@ -34,7 +34,9 @@ internal static class RoomClaims
             var placeable = blockers.Count == 0 ? guest : guest.Evidence.Assuming([]) with { Owner = null };
             bool MayDisplace() =>
                 blockers.Count == 0 && !guest.IsNewlyWanted && !check.BeforeStart(guest).Any(NeedsOperator);
-            if ((finder.Free(placeable) ?? (MayDisplace() ? finder.Displace(guest) : null)) is not { } room)
+            var room = finder.Free(placeable) ?? (MayDisplace() ? finder.Displace(guest) : null)
+                ?? round.LastResort(placeable);
+            if (room is null)
                 continue;
 
             claims[guest.Id] = new(room, isFull ? Explained(round.Choose(guest), room) : null);

@@ -39,6 +39,9 @@ public sealed record DriverDefinition(string Name)
     /// <summary>The paths of the disks that the running guest gets only at its next start, one per line.</summary>
     internal string PendingDisks { get; init; } = "";
 
+    /// <summary>Its ports, devices and huge pages. Empty until a node with 0.6.0 or later has read the guest.</summary>
+    internal ClaimSet Claims { get; init; } = ClaimSet.None;
+
     /// <summary>Whether the guest is edited with the platform's tools, and the cluster follows.</summary>
     public bool IsFollowed => Source is not null;
 

@@ -162,16 +162,6 @@ internal sealed record GuestReport(ResourceId Id, Guid Uuid, GuestState State, T
 /// <param name="ProcessId">The process.</param>
 internal sealed record SecondCopy(ResourceId Id, int ProcessId);
 
-/// <summary>The resources used by a node's unmanaged guests.</summary>
-/// <param name="Guests">How many are running.</param>
-/// <param name="MemoryMib">Their memory, as far as it is known.</param>
-/// <param name="Cpus">Their vCPUs, as far as they are known.</param>
-internal sealed record ForeignLoad(int Guests, int MemoryMib, int Cpus)
-{
-    /// <summary>No such guest runs.</summary>
-    public static ForeignLoad None { get; } = new(0, 0, 0);
-}
-
 /// <summary>A node's full report: its running guests, and every resource with an order in this session.</summary>
 /// <param name="Session">The daemon that reports.</param>
 /// <param name="Identity">The node's pinned identity.</param>
@@ -204,6 +194,16 @@ internal sealed record NodeReport(
     /// <summary>The guests that the node has checked and could not start, each with the reason.</summary>
     public ImmutableSortedDictionary<ResourceId, string> CannotRun { get; init; } =
         ImmutableSortedDictionary<ResourceId, string>.Empty;
+
+    /// <summary>Its trial starts, and what else it has found out about itself as a failover target.</summary>
+    public StandbyStatus Standby { get; init; } = StandbyStatus.None;
+
+    /// <summary>The evidence that it can start guests of this one's driver; null if that makes no trials.</summary>
+    public StartProof? ProofFor(ResourceDefinition guest)
+    {
+        var driver = guest.Driver?.Name ?? Drivers.FirstOrDefault();
+        return Standby.Proofs.Find(proof => proof.Driver == driver);
+    }
 
     /// <summary>The running guests that cannot migrate live to the node, each with the reason.</summary>
     internal ImmutableSortedDictionary<ResourceId, string> CannotReceive { get; init; } =

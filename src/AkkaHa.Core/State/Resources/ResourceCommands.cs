@@ -75,6 +75,9 @@ internal sealed record ReleaseGuest(ResourceId Id, Session Session, Token UpTo, 
     /// </summary>
     internal bool AwaitsWrites { get; init; }
 
+    /// <summary>Whether its node had doubted that this start would succeed.</summary>
+    internal bool WasDoubted { get; init; }
+
     /// <summary>Whether it exited so soon after its start that the start counts as failed.</summary>
     public bool IsEarly { get; init; }
 

@@ -53,6 +53,9 @@ internal static class StartFailures
             FailedAt = failure.At ?? resource.FailedAt,
             Reason = $"{node}: {reason}",
         };
+        // The guest is not at fault, and must still start by itself once a node has been repaired.
+        if (failure.WasDoubted)
+            return failed with { FailedStarts = 0, FailedNodes = failed.FailedNodes.Add(node) };
         // A hung guest has had its retries as resets. An unresponsive or unready hypervisor was already waited for.
         var hadRetries = failure.Failure is FailureCause.Hung or FailureCause.Dependency;
         if (!hadRetries && failed.FailedStarts <= failed.Definition.MaxRestart)

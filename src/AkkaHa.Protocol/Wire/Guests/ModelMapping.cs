@@ -150,12 +150,8 @@ internal static class ModelMapping
             VotersKnowFreeze = true,
             Holding = report.IsHolding,
             Leaving = report.IsLeaving,
-            Foreign = new ForeignLoadPb
-            {
-                Guests = report.Foreign.Guests,
-                MemoryMib = report.Foreign.MemoryMib,
-                Cpus = report.Foreign.Cpus,
-            },
+            Foreign = StandbyMapping.Write(report.Foreign),
+            Standby = StandbyMapping.Write(report.Standby),
             MigratesLive = report.MigratesLive,
             Drivers = { report.Drivers },
             Replicas = { report.Replicas.ToDictionary(r => r.Key.ToString(), r => (uint)r.Value.ToUnixTimeSeconds()) },
@@ -272,9 +268,8 @@ internal static class ModelMapping
                         Space = (StorageSpace)s.Space,
                     },
                     StringComparer.Ordinal),
-                Foreign = wire.Foreign is { } foreign
-                    ? new ForeignLoad(foreign.Guests, foreign.MemoryMib, foreign.Cpus)
-                    : ForeignLoad.None,
+                Foreign = StandbyMapping.Read(wire.Foreign),
+                Standby = StandbyMapping.Read(wire.Standby),
                 MigratesLive = wire.MigratesLive,
                 Drivers = [.. wire.Drivers],
                 Replicas = wire.Replicas.ToImmutableSortedDictionary(

@@ -110,6 +110,7 @@ internal static class ResourceCommandMapping
             Early = command.IsEarly,
             Untimed = command.IsUntimed,
             AwaitsWrites = command.AwaitsWrites,
+            Doubted = command.WasDoubted,
             MovedByHand = command.IsMovedByHand,
         };
         wire.LostLately.AddRange(command.LostLately.Select(b => b.ToWire()));
@@ -130,6 +131,7 @@ internal static class ResourceCommandMapping
             IsEarly = wire.Early,
             IsUntimed = wire.Untimed,
             AwaitsWrites = wire.AwaitsWrites,
+            WasDoubted = wire.Doubted,
             IsMovedByHand = wire.MovedByHand,
             LostLately = [.. wire.LostLately.Select(b => b.FromWire())],
         };
