@@ -170,7 +170,7 @@ internal static class Samples
             .Add("nfs", new StorageSight(IsUp: true) { IsJustBack = true, IsFailing = true })
             .Add("local", new StorageSight(IsUp: false, IsShared: false, HasFailed: true))
             .Add("gluster", new StorageSight(IsUp: false) { RecordsFail = true, Space = StorageSpace.Low }),
-        Foreign = ForeignLoad.Of([new(_uuid, 512, 3) { Claims = ClaimSet.Of([Claim.Pci("03:00.0")]) }], others: 1),
+        Foreign = ForeignLoad.Of([new(_uuid, 512, 3) { Claims = new([new("port", 2, "::1")]) }], others: 1),
         Standby = new()
         {
             Proofs = [new("libvirt", TimeSpan.FromMinutes(7), "no virtlogd"), new("qemu", null, null)],
