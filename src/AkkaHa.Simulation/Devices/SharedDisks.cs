@@ -32,7 +32,7 @@ internal static partial class SharedDisks
     public static string AnyName(Chance chance, string disk) => string.Format(null, chance.Of(NamesOf(disk)), disk);
 
     /// <summary>The disk that a name refers to.</summary>
-    public static string Resolve(string name) => Disk().Match(name).Value;
+    public static string Resolve(string name) => Disk().Match(name) is { Success: true } disk ? disk.Value : name;
 
     private static string[] NamesOf(string disk) => (disk[^1] - '0') % 2 == 0 ? Files : Exports;
 

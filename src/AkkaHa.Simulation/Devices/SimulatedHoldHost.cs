@@ -65,6 +65,8 @@ internal sealed class SimulatedHoldHost(Machine machine) : IHoldHost
 
     public bool IsEmpty() => machine.Guests.Count == 0 && _withWritesInFlight.Count == 0;
 
+    public bool HasLeftWrites(ResourceId id) => _withWritesInFlight.Exists(guest => guest.Id == id && !IsAlive(guest));
+
     public void Release()
     {
         World.Trace.Add(machine.Name.Value, "lifts its packet filter");

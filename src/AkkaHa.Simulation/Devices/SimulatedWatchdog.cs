@@ -73,6 +73,13 @@ internal sealed class SimulatedWatchdog(Machine machine, Coroutines loop) : IHol
             ScheduleCheck(TimeSpan.Zero);
     }
 
+    /// <summary>Gives a feeder without a deadline the lease that an earlier daemon has left.</summary>
+    public void Inherit(TimeSpan until)
+    {
+        if (_deadline == TimeSpan.Zero && until > machine.BootTime)
+            SendDeadline(until);
+    }
+
     public void Withhold(TimeSpan lasts)
     {
         _withheldUntil = machine.BootTime + lasts;

@@ -35,6 +35,8 @@ internal static class StateCopy
             Nodes = [.. settings.Nodes.Keys],
             Arbiters = settings.Arbiters,
             Live = live,
+            Drivers = [.. state.Resources.Values.Select(guest => guest.Definition.Driver?.Name).OfType<string>()
+                .Prepend("qemu").Distinct()],
             HasHeartbeatArea = state.Nodes.Values.Any(node => node.Freeze is { Areas.IsEmpty: false }),
             MemoryOf = state.Nodes.ToImmutableSortedDictionary(n => n.Key, n => n.Value.MemoryMib),
             Fenceable = [.. settings.FenceLevels.Where(n => !n.Value.IsEmpty).Select(n => n.Key)],
@@ -78,5 +80,6 @@ internal static class StateCopy
         {
             MemoryMib = definition.MemoryMib,
             Cpus = definition.Cpus,
+            Driver = definition.Driver,
         }, resource.Token);
 }

@@ -103,7 +103,7 @@ internal sealed class RoutineWork(SimulatedWorld world, OperatorClient client)
 
     private void Restore(Machine host, Guest saved)
     {
-        bool IsHeld() => host.Daemon?.VmHost.Saved.Find(saved.Id)?.ProcessId == saved.ProcessId;
+        bool IsHeld() => host.Daemon?.Driver.Saved.Find(saved.Id)?.ProcessId == saved.ProcessId;
         void RetryLater() => world.Loop.After(Retry, () => Restore(host, saved));
 
         // The guard's hook refuses saved memory that has another guest's disk, without asking the CRM.
@@ -192,7 +192,7 @@ internal sealed class RoutineWork(SimulatedWorld world, OperatorClient client)
             return;
         guest.Operation = operation;
         host.World.Trace.Add(host.Name.Value, $"{guest.Id} is in {operation?.Text ?? "no operation"}");
-        host.Daemon?.VmHost.ReportOperation();
+        host.Daemon?.Driver.ReportOperation();
     }
 
     private static bool IsAlive(Machine host, Guest guest) => host.Guests.GetValueOrDefault(guest.Id) == guest;

@@ -77,7 +77,7 @@ public sealed class Run
                     ? [.. Enumerable.Range(FirstVm, plan.Vms).Where(n => n % 3 == 0).Select(n => ResourceId.Vm(n))]
                     : [],
                 HasNfs = plan.HasNfs,
-                Drivers = plan.HasReplicas ? ["qemu", DriverDefinition.Proxmox] : [],
+                Drivers = plan.HasReplicas ? [DriverDefinition.Proxmox] : ["qemu"],
                 HasCeph = plan.HasCeph,
                 HasHeartbeatLun = plan.HasHeartbeatLun,
                 HasEventLogs = plan.HasEventLogs,

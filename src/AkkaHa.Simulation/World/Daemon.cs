@@ -6,6 +6,9 @@ using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Node;
 using AkkaHa.Devices.Fencing;
+using AkkaHa.Devices.Fencing.SelfFence;
+using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Node;
 using AkkaHa.Node.Reload;
@@ -18,8 +21,8 @@ using AkkaHa.Simulation.Persistence;
 namespace AkkaHa.Simulation.World;
 
 /// <summary>
-/// A node's daemon process. Like <see cref="NodeDaemon"/>, it runs the real actors in successive actor systems, but on
-/// simulated devices.
+/// A node's daemon process. Like <see cref="NodeDaemon"/>, it runs the real VM host and lease guard, and the real
+/// actors in successive actor systems, but on simulated devices.
 /// </summary>
 internal sealed class Daemon
 {
@@ -29,7 +32,6 @@ internal sealed class Daemon
     private readonly Concerns _concerns = new(() => []) { HasPeriodicChecks = false };
     private readonly SimulatedProcess _process;
     private readonly Coroutines _devices;
-    private readonly SimulatedLeaseGuard _leaseGuard;
     private readonly ConfigStore? _store;
     private NodeContext? _context;
     private ActorSystem? _system;
@@ -41,21 +43,23 @@ internal sealed class Daemon
         _machine = machine;
         _process = machine.World.EventLoop.StartProcess(machine.Name.Value);
         _devices = new Coroutines(_process);
-        VmHost = new SimulatedVmHost(machine, _devices);
         var settings = machine.World.Configuration.SettingsOf(machine.Name);
         Settings = machine.World.Settings.SharesConfig ? machine.Config.Load() : settings;
         _store = machine.World.Settings.SharesConfig ? new ConfigStore(Settings, machine.Config) : null;
-        var hasWatchdog = settings.Watchdog.Device is not null && !settings.Self.IsArbiter;
-        if (hasWatchdog)
-            machine.Watchdog.Arm(settings.Watchdog.Timeout);
-        var watchdogTimeout = hasWatchdog ? settings.Watchdog.Timeout : TimeSpan.Zero;
-        _leaseGuard = new SimulatedLeaseGuard(
-            machine, VmHost, _devices, new LeaseTerms(settings.Lease.NodeTtl, watchdogTimeout, hasWatchdog));
+        var kernel = new SimulatedKernel(machine);
+        var host = new HostSystem(_process.Time, () => machine.BootTime, kernel, kernel, machine.RunDirectory);
+        (VmHost, Driver) = HostGuests(host);
+        Guard = GuardLease(host, settings);
     }
 
     public NodeSettings Settings { get; private set; }
 
-    public SimulatedVmHost VmHost { get; }
+    public VmHost VmHost { get; }
+
+    /// <summary>The default driver, which also reports the machine's events.</summary>
+    public SimulatedDriver Driver { get; }
+
+    public LeaseGuard Guard { get; }
 
     public MigrationDeadline MigrationDeadline { get; } = new();
 
@@ -123,6 +127,41 @@ internal sealed class Daemon
         return true;
     }
 
+    private (VmHost, SimulatedDriver) HostGuests(HostSystem system)
+    {
+        var world = _machine.World.Settings;
+        List<SimulatedDriver> drivers = [.. world.Drivers.Select<string, SimulatedDriver>(kind => world.StartsByCommand
+            ? new SimulatedCommands(kind, _machine, _devices)
+            : new SimulatedQemu(kind, _machine, _devices))];
+        var host = new VmHost(
+            DriverSet.Of(drivers), system, new SimulatedOwnership(_machine, _devices), volumes: null,
+            _machine.RunDirectory.OpenDepartures());
+        host.Recall();
+        return (host, drivers[0]);
+    }
+
+    private LeaseGuard GuardLease(HostSystem system, NodeSettings settings)
+    {
+        var (world, ttl) = (_machine.World, settings.Lease.NodeTtl);
+        var watchdog = settings.Watchdog.Device is not null && !settings.Self.IsArbiter ? _machine.Watchdog : null;
+        watchdog?.Arm(settings.Watchdog.Timeout);
+        var terms = watchdog is null
+            ? new(ttl, TimeSpan.Zero, false)
+            : new LeaseTerms(ttl, settings.Watchdog.Timeout, true);
+        string[] storages = world.Settings.HasSecondStorage
+            ? [SimulatedHeartbeatArea.First, SimulatedHeartbeatArea.Second]
+            : world.Settings.HasHeartbeatArea ? [SimulatedHeartbeatArea.First] : [];
+        var areas = storages.Select(name => new SimulatedHeartbeatArea(_machine, _devices, name));
+        var stage = new LeaseStage(
+            system, _machine.RunDirectory, _machine.FreezeStore, new(areas, system.BootTime, _machine.Chance.NextGuid),
+            watchdog is null ? null : new SimulatedFeederClient(_machine, _devices, limit: 2 * ttl), watchdog);
+        var freeze = FreezeSetup.Of(settings, _machine.Boot, terms) with { Directories = storages };
+        var guard = stage.Guard(VmHost, freeze, terms, text => world.Trace.Add(_machine.Name.Value, text));
+        watchdog?.Inherit(guard.Until);
+        _ = stage.Beat(VmHost, guard);
+        return guard;
+    }
+
     private async Task ShutDown(ActorSystem system, bool isAnnounced)
     {
         var isArbiter = _machine.World.Settings.Arbiters.Contains(_machine.Name);
@@ -130,7 +169,7 @@ internal sealed class Daemon
         if (isLogged)
         {
             _machine.World.Trace.Add(_machine.Name.Value, "has left cleanly");
-            await _leaseGuard.DisarmAsync();
+            await Guard.DisarmAsync();
         }
 
         var boot = isArbiter || isLogged ? (Boot?)null : _machine.Boot;
@@ -139,10 +178,10 @@ internal sealed class Daemon
             _machine.World.Trace.Add(_machine.Name.Value, $"has announced its stop: {stop.Failure ?? "accepted"}");
         _machine.HasStoppedInOrder = stop == StopAnswer.Accepted && !isLogged;
         var isDisarmed = stop is not null && _machine.LeaseFreeSince is not null;
-        if (!isLogged && !isDisarmed && VmHost.HasGuests && !_machine.IsGoingDown)
+        if (!isLogged && !isDisarmed && !_machine.IsGoingDown && (await VmHost.ListAsync()).Count > 0)
         {
             var restartTtl = _machine.World.Configuration.SettingsOf(_machine.Name).Lease.RestartTtl;
-            isLogged = await RestartLeases.TryAsync(system, _leaseGuard, restartTtl);
+            isLogged = await RestartLeases.TryAsync(system, Guard, restartTtl);
             _machine.World.Trace.Add(_machine.Name.Value, isLogged ? "has a lease for its restart" : "has no lease for its restart");
             if (!isLogged)
                 _machine.World.Oracles.QuietDay?.HasNoRestartLease(_machine);
@@ -201,7 +240,7 @@ internal sealed class Daemon
     {
         var world = _machine.World;
         var node = NodeContexts.Of(settings, new NodeHost(
-            _machine.Boot, _machine.BoottimeNanos, _machine.Identity, VmHost, _leaseGuard, "simulated",
+            _machine.Boot, _machine.BoottimeNanos, _machine.Identity, VmHost, Guard, "simulated",
             FenceLevels().RemoveRange(world.Machines.Keys.Except(settings.Nodes.Keys)),
             _machine.Chance.NextGuid, () => (long)(_machine.Chance.NextBits() >> 1))) with
         {
@@ -225,7 +264,7 @@ internal sealed class Daemon
             AwaitsCrashDump = () => _machine.HasCrashKernel,
             Replicas = () => world.Replicated?.ReplicasOn(_machine),
             OnIntervention = world.Interventions.Add,
-            Uplinks = world.Settings.HasUplinks ? VmHost : null,
+            Uplinks = world.Settings.HasUplinks ? Driver : null,
         };
         if (world.Settings.HasStorage)
             node = node with { Storages = [new SimulatedStorageProbe(_machine, _devices)], Marks = Marks };

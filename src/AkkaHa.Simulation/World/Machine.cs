@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using AkkaHa.Cluster.Lrm;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing;
-using AkkaHa.Devices.Host.Unmanaged;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Simulation.Devices;
 using AkkaHa.Simulation.Persistence;
@@ -12,12 +11,15 @@ namespace AkkaHa.Simulation.World;
 /// <summary>A simulated host with its power, boots, guests, disk, power devices and daemon.</summary>
 internal sealed class Machine
 {
+    // Above the kernel's highest process id, so that the real VM host can never find or signal a real process.
+    private const int ProcessIdsAbove = 4_194_304;
+
     private readonly double _clockRate;
     private readonly HashSet<int> _outletsOff = [];
     private readonly HashSet<Guest> _startCalls = [];
     private BootId? _firstBoot;
     private int _boots;
-    private int _processIds = 100;
+    private int _processIds = ProcessIdsAbove;
     private TimeSpan _bootedAt;
     private long _lastBoottime;
     private Action? _onDaemonExited;
@@ -44,6 +46,7 @@ internal sealed class Machine
         Outlets = [Outlet(0), Outlet(1)];
         RunDown = new Chance(world.Settings.Seed, $"supplies {name}").Span(TimeSpan.Zero, TimeSpan.FromSeconds(2.5));
         Watchdog = new SimulatedWatchdog(this, world.Loop);
+        RunDirectory = new SimulatedRunDirectory(this);
         _clockRate = 1 + (world.Settings.ClockDrift * Chance.NextDouble());
     }
 
@@ -200,18 +203,16 @@ internal sealed class Machine
     /// <summary>The machine id, which distinguishes it from a clone.</summary>
     public string Identity { get; private set; }
 
-    /// <summary>The expiry of this boot's lease on CLOCK_BOOTTIME. It survives a daemon restart.</summary>
-    public TimeSpan LeaseUntil { get; set; }
+    public SimulatedRunDirectory RunDirectory { get; private set; }
+
+    /// <summary>The recorded expiry of this boot's lease on CLOCK_BOOTTIME.</summary>
+    public TimeSpan LeaseUntil => RunDirectory.Lease.Until;
 
     /// <summary>Whether that lease may be a restart lease.</summary>
-    public bool IsRestarting { get; set; }
+    public bool IsRestarting => RunDirectory.IsRestartLease;
 
-    /// <summary>The log index of the disarming that made this boot lease-free. It survives a daemon restart.</summary>
-    public long? LeaseFreeSince { get; set; }
-
-    /// <summary>The daemons' records of this boot's outgoing migrations.</summary>
-    public ImmutableSortedDictionary<ResourceId, Leaving> OutgoingMigrations { get; set; } =
-        ImmutableSortedDictionary<ResourceId, Leaving>.Empty;
+    /// <summary>The recorded log index of the disarming that made this boot lease-free.</summary>
+    public long? LeaseFreeSince => RunDirectory.Lease.LeaseFreeSince;
 
     /// <summary>CLOCK_BOOTTIME, which runs a little faster or slower on each machine.</summary>
     public TimeSpan BootTime => (World.Elapsed - _bootedAt) * _clockRate;
@@ -236,11 +237,8 @@ internal sealed class Machine
         _boots++;
         _bootedAt = World.Elapsed;
         _lastBoottime = 0;
-        LeaseUntil = TimeSpan.Zero;
-        LeaseFreeSince = null;
+        RunDirectory = new SimulatedRunDirectory(this);
         FreezeStore.Clear();
-        OutgoingMigrations = OutgoingMigrations.Clear();
-        IsRestarting = false;
         EventLog.NoteBoot();
         World.Network.PowerOn(Name.Value);
         World.Oracles.TopologyChanged();
@@ -268,7 +266,7 @@ internal sealed class Machine
     {
         (_firstBoot, Identity, IsOn, _boots) = (boot, identity, true, 1);
         _bootedAt = World.Elapsed - upSince;
-        LeaseUntil = BootTime + lease;
+        RunDirectory.Write(boot, BootTime + lease);
         World.Network.PowerOn(Name.Value);
         foreach (var (definition, token) in guests)
             Continue(Spawn(definition, token));
@@ -468,7 +466,7 @@ internal sealed class Machine
     {
         var guest = new Guest(definition, token, Boot, ++_processIds, World.Elapsed);
         Guests.Add(definition.Id, guest);
-        Daemon?.VmHost.Saved.Release(definition.Id, guest.ProcessId);
+        Daemon?.Driver.Saved.Release(definition.Id, guest.ProcessId);
         return guest;
     }
 
@@ -509,7 +507,7 @@ internal sealed class Machine
         World.Oracles.GuestExits(this, guest);
         if (reason == GuestExitReason.Killed)
             World.Oracles.QuietDay?.Killed(this, guest, detail);
-        Daemon?.VmHost.ReportExit(new GuestExit(
+        Daemon?.Driver.ReportExit(new GuestExit(
             guest.Definition.GuestName, guest.Definition.Uuid, guest.ProcessId,
             guest.MayHaveMigrated ? GuestExitReason.MigratedAway : reason, $"{guest.Id}: {detail}"));
     }
@@ -521,8 +519,8 @@ internal sealed class Machine
         Saved[guest.Id] = guest;
         World.Trace.Add(Name.Value, $"{guest.Id} is saved");
         World.Oracles.GuestExits(this, guest);
-        Daemon?.VmHost.Saved.Hold(guest.Id);
-        Daemon?.VmHost.ReportOperation();
+        Daemon?.Driver.Saved.Hold(guest.Id);
+        Daemon?.Driver.ReportOperation();
     }
 
     /// <summary>Kills every process that works on the start, not only the command.</summary>

@@ -53,8 +53,8 @@ internal sealed record WorldSettings
     /// <inheritdoc cref="NodeReport.TakesMovedGuests" />
     public bool HasManualTools { get; init; } = true;
 
-    /// <summary>The drivers that the nodes report. They decide which of the core's rules apply.</summary>
-    public IReadOnlyList<string> Drivers { get; init; } = [];
+    /// <summary>The nodes' drivers, the default first. They decide which of the core's rules apply.</summary>
+    public IReadOnlyList<string> Drivers { get; init; } = ["qemu"];
 
     /// <summary>The maximum difference between the machines' clock rates; 0.01 is one percent.</summary>
     public double ClockDrift { get; init; }

@@ -57,6 +57,29 @@ public sealed class PlannedDrillTests
         Assert.All(answer.Resources, guest => Assert.Equal("", guest.Reason));
     }
 
+    [SimulatedFact]
+    public void A_copy_recovers_guests_of_any_driver_with_disks_of_any_name()
+    {
+        var file = Path.GetTempFileName();
+        File.WriteAllText(file, Configuration);
+        var live = LiveCluster();
+        ResourceDefinition AsOnSite(ResourceDefinition guest) => guest with
+        {
+            Driver = new(guest.Id.Number < 104 ? "libvirt" : "exec"),
+            Disks = [new("shared", $"/srv/images/web{guest.Id.Number}.qcow2")],
+        };
+        var state = live.State.Resources.Values.Aggregate(
+            live.State, (next, guest) => next.With(guest with { Definition = AsOnSite(guest.Definition) }));
+
+        var answer =
+            PlannedDrill.Run(file, live with { State = state }, FaultKind.PowerCut, new NodeName("n2"), seed: 1);
+
+        File.Delete(file);
+        Assert.Null(answer.Violation);
+        Assert.NotEmpty(answer.Resources);
+        Assert.All(answer.Resources, guest => Assert.Equal("", guest.Reason));
+    }
+
     /// <summary>The state log of a cluster with three nodes and six VMs.</summary>
     private static StateContent LiveCluster()
     {

@@ -30,6 +30,7 @@ internal sealed class Mistake : IDisposable
         {
             typeof(Mistakes), typeof(FreezeMistakes), typeof(ReleaseMistakes), typeof(CapacityMistakes),
             typeof(QuietDayMistakes), typeof(WriterMistakes), typeof(DataMistakes), typeof(HoldMistakes),
+            typeof(HostMistakes),
         }.SelectMany(type => type.GetNestedTypes());
 
     /// <summary>Applies a mistake.</summary>

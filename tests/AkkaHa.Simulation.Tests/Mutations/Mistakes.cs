@@ -16,6 +16,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.Node;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.MayRun;
+using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Fencing.Watchdog;
 using AkkaHa.Simulation.Devices;
 using AkkaHa.Simulation.World;
@@ -214,10 +215,11 @@ internal static class Mistakes
     }
 
     /// <summary>A lease is counted from the voters' answer, not from the sending of the request.</summary>
-    [HarmonyPatch(typeof(SimulatedLeaseGuard), nameof(SimulatedLeaseGuard.HoldAsync))]
+    [HarmonyPatch(typeof(LeaseGuard), nameof(LeaseGuard.HoldAsync), typeof(TimeSpan), typeof(Configuration))]
     public static class LeaseFromReply
     {
-        public static void Prefix(SimulatedLeaseGuard __instance, Machine ____machine, ref TimeSpan until) => until = ____machine.BootTime + __instance.Terms.NodeTtl;
+        public static void Prefix(LeaseGuard __instance, Func<TimeSpan> ____bootTime, ref TimeSpan until) =>
+            until = ____bootTime() + __instance.Terms.NodeTtl;
     }
 
     /// <summary>One voter's grant makes a lease.</summary>
@@ -286,10 +288,10 @@ internal static class Mistakes
     }
 
     /// <summary>A migration destination resumes as soon as the copy is complete.</summary>
-    [HarmonyPatch(typeof(SimulatedVmHost), "HandOver")]
+    [HarmonyPatch(typeof(SimulatedQemu), "HandOver")]
     public static class DestinationNotPaused
     {
-        public static void Postfix(SimulatedVmHost __instance, Guest guest)
+        public static void Postfix(SimulatedQemu __instance, Guest guest)
         {
             var world = Traverse.Create(__instance).Property<SimulatedWorld>("World").Value;
             var there = world.Machine(new NodeName(guest.SendsTo!.Split(':')[0]));

@@ -37,7 +37,7 @@ public sealed class OldShareTests
     {
         Hosts[0].Mounted = Copy();
         Cluster.Run(25);
-        var found = ScriptedCluster.Vm(101) with { Driver = new("simulated") { Source = Hosts[2].Name } };
+        var found = ScriptedCluster.Vm(101) with { Driver = new("qemu") { Source = Hosts[2].Name } };
 
         var checks = Cluster.Ask<ReadinessReport>(new ReadinessRequest([found]));
 

@@ -57,7 +57,7 @@ public sealed class RoutineWorkTests
     public void A_rolling_reboot_waits_for_a_backup_without_an_alert()
     {
         Cluster.Guest.Operation = new(OperationKind.Backup, "a backup");
-        Cluster.Home.Daemon!.VmHost.ReportOperation();
+        Cluster.Home.Daemon!.Driver.ReportOperation();
         Cluster.Client.Submit(Cluster.Other, new BeginRolling([Cluster.Home.Name], "", Reboots: true));
         Run(300);
         Assert.True(Cluster.Guest.CanWrite && World.Oracles.State.Rolling!.IsActive);

@@ -1,8 +1,10 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Simulation.Runs;
 using AkkaHa.Simulation.Tests.Workers;
 using AkkaHa.Simulation.World;
+using HarmonyLib;
 using Xunit.Abstractions;
 
 namespace AkkaHa.Simulation.Tests.World;
@@ -21,8 +23,9 @@ public sealed class SelfFenceOracleTests(ITestOutputHelper output)
     public void The_oracle_finds_an_isolated_node_that_holds_its_lease_too_long()
     {
         var (world, alone) = WithLonelyNode();
-        alone.LeaseUntil = alone.BootTime + TimeSpan.FromHours(1);
-        alone.Watchdog.SendDeadline(alone.LeaseUntil);
+        var guard = alone.Daemon!.Guard;
+        _ = Traverse.Create(guard).Field<IDeadlineFeeder>("_feeder").Value.AllowAsync(TimeSpan.FromHours(2));
+        _ = guard.HoldAsync(alone.BootTime + TimeSpan.FromHours(1));
 
         using (ViolationWatch.Expect())
             world.RunFor(TimeSpan.FromSeconds(60));

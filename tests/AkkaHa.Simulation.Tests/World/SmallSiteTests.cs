@@ -133,6 +133,6 @@ public sealed class SmallSiteTests
             HasBmcs = false,
             BootTime = TimeSpan.FromSeconds(40),
             NodeConfiguration = $"watchdog.device = simulated, {WithoutHeartbeat}",
-            Drivers = replicated is null ? [] : [DriverDefinition.Proxmox],
+            Drivers = [replicated is null ? "qemu" : DriverDefinition.Proxmox],
         });
 }

@@ -1,110 +1,74 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Host.Migration;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Simulation.World;
 
 namespace AkkaHa.Simulation.Devices;
 
 /// <summary>
-/// Live migration as in QEMU. The guest's process copies its memory independently of the daemon, pauses at the
-/// switch-over, and resumes by itself if the hand-over fails. With libvirt, the source exits at the switch-over.
+/// Guests that are spawned paused, and migrate as in QEMU. The guest's process copies its memory independently of the
+/// daemon, pauses at the switch-over, and resumes by itself if the hand-over fails. With libvirt, the source exits at
+/// the switch-over.
 /// </summary>
-internal sealed partial class SimulatedVmHost : IMigrationHost, IDirectHandOver, ILiveMigration
+internal sealed class SimulatedQemu(string kind, Machine machine, Coroutines process)
+    : SimulatedDriver(kind, machine, process), ILiveMigration
 {
-    private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(50);
-
-    // How long an arrived guest waits for a hung storage before it resumes without its ownership records.
-    private static readonly TimeSpan StorageTimeout = TimeSpan.FromSeconds(20);
-
     /// <summary>
     /// The guests that have migrated away under this daemon and not returned. A later daemon does not know them.
     /// </summary>
     private readonly HashSet<ResourceId> _migratedAway = [];
 
-    public ILiveMigration? Migration => World.Settings.StartsByCommand ? null : this;
+    public override Task<StartOutcome> ContinueAsync(ResourceId id, CancellationToken cancellationToken = default)
+    {
+        var guest = Find(id);
+        if (guest is { State: RunState.Prelaunch or RunState.Arrived or RunState.Paused })
+            Machine.Continue(guest);
+        return Task.FromResult(guest is { State: RunState.Running }
+            ? Outcome(StartVerdict.Started, $"{id} runs.", guest)
+            : Outcome(StartVerdict.Failed, $"{id} is not here, or has not arrived.", guest));
+    }
 
     public Task<IncomingOutcome> PrepareIncomingAsync(
-        VmDefinition definition, Token token, string listen, CancellationToken cancellationToken = default)
-    {
-        if (Migration is null)
-            return Task.FromResult(new IncomingOutcome(new StartOutcome(
-                StartVerdict.Failed, $"{definition.Id} cannot be received: commands do not migrate.")));
-        if (!IsGateOpen)
-            return Task.FromResult(new IncomingOutcome(new StartOutcome(
-                StartVerdict.GateClosed, $"{definition.Id} is not received: the gate is closed.")));
-        if (machine.Guests.TryGetValue(definition.Id, out var known))
-            return Task.FromResult(new IncomingOutcome(new StartOutcome(
-                StartVerdict.Failed, $"{definition.Id}: a process of it is there already.", Describe(known))));
-        return process.Run(async () =>
+        VmDefinition definition, Token token, string listen, CancellationToken cancellationToken = default) =>
+        Process.Run<IncomingOutcome>(async () =>
         {
-            var gateGeneration = _gateGeneration;
-            _migratedAway.Remove(definition.Id);
-            _outgoingMigrations.Forget(definition.Id);
-            var guest = machine.Spawn(definition, token);
+            var id = definition.Id;
+            if (Find(id) is { } known)
+                return new(Outcome(StartVerdict.Failed, $"{id}: a process of it is there already.", known));
+            _migratedAway.Remove(id);
+            var guest = Machine.Spawn(definition, token);
             guest.State = RunState.Incoming;
-            await process.Delay(machine.Chance.Span(TimeSpan.FromMilliseconds(50), TimeSpan.FromMilliseconds(400)));
+            await Process.Delay(Machine.Chance.Span(TimeSpan.FromMilliseconds(50), TimeSpan.FromMilliseconds(400)));
             if (!IsAlive(guest))
-                return new IncomingOutcome(new StartOutcome(StartVerdict.Failed, $"{definition.Id} ended before it could receive."));
-            if (!IsGateOpen || gateGeneration != _gateGeneration || cancellationToken.IsCancellationRequested)
-            {
-                machine.ExitGuest(guest, GuestExitReason.Killed, "it is not to be received any more");
-                return new IncomingOutcome(new StartOutcome(
-                    StartVerdict.GateClosed, $"{definition.Id} is not received: the gate closed meanwhile."));
-            }
-
+                return new(new StartOutcome(StartVerdict.Failed, $"{id} ended before it could receive."));
+            KillIfCancelled(guest, cancellationToken);
             // libvirt creates the process only when the source sends, so its driver reports none.
-            var reported = World.Settings.SourcesEndEarly ? null : Describe(guest);
-            var started = new StartOutcome(StartVerdict.Started, $"{definition.Id} waits.", reported);
-            return new IncomingOutcome(started, $"{machine.Name}:{guest.ProcessId}");
+            var started = Outcome(StartVerdict.Started, $"{id} waits.", World.Settings.SourcesEndEarly ? null : guest);
+            return new(started, $"{Machine.Name}:{guest.ProcessId}");
         });
-    }
-
-    public Task<StartOutcome> ContinueIncomingAsync(
-        VmDefinition definition, Token token, CancellationToken cancellationToken = default)
-    {
-        World.Oracles.StartBegins(machine, definition, token);
-        if (!IsGateOpen || machine.Storage != StorageState.Hanging)
-            return Task.FromResult(ResumeArrived(definition.Id));
-        var arrival = process.Run(async () =>
-        {
-            bool MustWait() => machine.Storage == StorageState.Hanging && IsGateOpen;
-            for (var waited = TimeSpan.Zero; waited < StorageTimeout && MustWait(); waited += Poll)
-            {
-                await process.Delay(Poll);
-                cancellationToken.ThrowIfCancellationRequested();
-            }
-
-            return ResumeArrived(definition.Id);
-        });
-        _starting.Add(arrival);
-        return arrival;
-    }
-
-    public Task<StartOutcome> ResumeAsync(VmDefinition definition, Token token, CancellationToken cancellationToken) =>
-        Task.FromResult(ResumeArrived(definition.Id));
 
     public Task<MigrationOutcome> CopyToSwitchOverAsync(
         ResourceId id, string address, MigrationLimits limits, Action<MigrationProgress> onProgress,
         CancellationToken cancellationToken = default)
     {
-        var operation = machine.Guests.GetValueOrDefault(id)?.Operation ?? Saved.Find(id)?.Operation;
+        var operation = Machine.Guests.GetValueOrDefault(id)?.Operation ?? Saved.Find(id)?.Operation;
         if (operation is { Rule.DelaysMove: true } busy)
             return Task.FromResult(new MigrationOutcome(MigrationStage.Failed, $"{id} must wait for {busy.Text}."));
-        if (!machine.Guests.TryGetValue(id, out var guest) || guest.State != RunState.Running)
+        if (!Machine.Guests.TryGetValue(id, out var guest) || guest.State != RunState.Running)
             return Task.FromResult(guest is { IsLeftPaused: true }
                 ? new MigrationOutcome(MigrationStage.Failed, $"a migration by hand has left {id} paused")
                 : StageOf(id));
         if (limits.Disks?.Select(disk => disk.Path).SequenceEqual(guest.Definition.Disks.Select(disk => disk.Path)) == false)
             return Task.FromResult(
                 new MigrationOutcome(MigrationStage.Failed, $"{id} was started with other disks, and runs on here."));
-        _outgoingMigrations.Sending(id);
         guest.Stage = MigrationStage.Copying;
         guest.SendsTo = address;
-        var length = machine.Chance.Span(TimeSpan.FromSeconds(0.5), TimeSpan.FromSeconds(5));
-        var fails = World.BehaviourOf(id).FailsMigration(machine.Name);
-        World.Trace.Add(machine.Name.Value, $"{id} is being copied to {address}");
+        var length = Machine.Chance.Span(TimeSpan.FromSeconds(0.5), TimeSpan.FromSeconds(5));
+        var fails = World.BehaviourOf(id).FailsMigration(Machine.Name);
+        World.Trace.Add(Machine.Name.Value, $"{id} is being copied to {address}");
         _ = World.Loop.Run(() => Copy(guest, length, fails));
         var (tuner, began) = (new MigrationTuner(id, limits), World.Elapsed);
-        return process.Run(async () =>
+        return Process.Run(async () =>
         {
             while (IsAlive(guest) && guest.Stage == MigrationStage.Copying)
             {
@@ -114,7 +78,7 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, IDirectHandOver,
                     return StageOf(id) with { Detail = reason };
                 }
 
-                await process.Delay(Poll);
+                await Process.Delay(Poll);
                 if (cancellationToken.IsCancellationRequested && IsAlive(guest) && CanCancelMigration(guest))
                     AbortMigration(guest);
             }
@@ -124,37 +88,53 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, IDirectHandOver,
             if (!guest.OmitsSourceLeft)
                 limits.OnMigratedAway?.Invoke();
             // libvirt answers only when the source's process has exited.
-            await process.Delay(SlowPhase(id, World.Settings.SlowKillMax) + Poll);
+            await Process.Delay(SlowPhase(id, World.Settings.SlowKillMax) + Poll);
             return new MigrationOutcome(MigrationStage.AtSwitchOver, $"all of {id} has arrived at {address}");
         });
     }
 
     public Task<MigrationOutcome> CompleteAsync(ResourceId id, CancellationToken cancellationToken = default) =>
-        process.Run(async () =>
+        Process.Run(async () =>
         {
-            if (!machine.Guests.TryGetValue(id, out var guest) || guest.Stage != MigrationStage.AtSwitchOver)
+            if (!Machine.Guests.TryGetValue(id, out var guest) || guest.Stage != MigrationStage.AtSwitchOver)
                 return StageOf(id);
             if (!guest.IsHandingOver)
             {
                 guest.IsHandingOver = true;
-                var delay = machine.Chance.Span(TimeSpan.FromMilliseconds(10), TimeSpan.FromMilliseconds(300));
+                var delay = Machine.Chance.Span(TimeSpan.FromMilliseconds(10), TimeSpan.FromMilliseconds(300));
                 World.Loop.After(delay, () => HandOver(guest));
             }
 
             while (IsAlive(guest) && guest.Stage == MigrationStage.AtSwitchOver)
-                await process.Delay(Poll);
+                await Process.Delay(Poll);
             return StageOf(id);
         });
 
     public Task<MigrationOutcome> CancelMigrationAsync(ResourceId id, CancellationToken cancellationToken = default)
     {
-        if (machine.Guests.TryGetValue(id, out var guest) && CanCancelMigration(guest))
+        if (Machine.Guests.TryGetValue(id, out var guest) && CanCancelMigration(guest))
             AbortMigration(guest);
         return Task.FromResult(StageOf(id));
     }
 
     public Task<MigrationOutcome> MigrationAsync(ResourceId id, CancellationToken cancellationToken = default) =>
         Task.FromResult(StageOf(id));
+
+    protected override async Task<StartOutcome> Prepare(Guest guest, CancellationToken cancellationToken)
+    {
+        _migratedAway.Remove(guest.Id);
+        await Process.Delay(Machine.Chance.Span(World.Settings.GuestStartMin, World.Settings.GuestStartMax));
+        var ready = World.Elapsed + SlowPhase(guest.Id, World.Settings.SlowStartMax);
+        while (World.Elapsed < ready && IsAlive(guest) && !cancellationToken.IsCancellationRequested)
+            await Process.Delay(Poll * 5);
+        if (!IsAlive(guest) || guest.IsExiting)
+            return Outcome(StartVerdict.Failed, $"{guest.Id} ended before it ran.", guest);
+        KillIfCancelled(guest, cancellationToken);
+        if (!FailsStart(guest.Id))
+            return Outcome(StartVerdict.Started, $"{guest.Id} is paused.", guest);
+        Machine.ExitGuest(guest, GuestExitReason.Killed, "its start failed");
+        return new StartOutcome(StartVerdict.Failed, $"{guest.Id} did not start: the hypervisor reports an error.");
+    }
 
     private static bool CanCancelMigration(Guest guest) =>
         guest.Stage is MigrationStage.Copying or MigrationStage.AtSwitchOver;
@@ -169,17 +149,11 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, IDirectHandOver,
         return tuner.ReasonToAbort(elapsed);
     }
 
-    private StartOutcome ResumeArrived(ResourceId id)
+    private void KillIfCancelled(Guest guest, CancellationToken cancellationToken)
     {
-        if (!IsGateOpen)
-            return new StartOutcome(StartVerdict.GateClosed, $"{id} is not continued: the gate is closed.");
-        if (!machine.Guests.TryGetValue(id, out var guest))
-            return new StartOutcome(StartVerdict.Failed, $"{id} is not here.");
-        if (guest.State is RunState.Arrived or RunState.Paused)
-            machine.Continue(guest);
-        return guest.State == RunState.Running
-            ? new StartOutcome(StartVerdict.Started, $"{id} runs.", Describe(guest))
-            : new StartOutcome(StartVerdict.Failed, $"{id} has not arrived.", Describe(guest));
+        if (cancellationToken.IsCancellationRequested)
+            Machine.ExitGuest(guest, GuestExitReason.Killed, "its start was cancelled");
+        cancellationToken.ThrowIfCancellationRequested();
     }
 
     private async Task Copy(Guest guest, TimeSpan length, bool fails)
@@ -210,25 +184,25 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, IDirectHandOver,
 
         guest.Stage = MigrationStage.AtSwitchOver;
         guest.State = RunState.Paused;
-        World.Trace.Add(machine.Name.Value, $"{guest.Id} stands still at the switch-over");
+        World.Trace.Add(Machine.Name.Value, $"{guest.Id} stands still at the switch-over");
     }
 
     private void ExitAtSwitchOver(Guest guest)
     {
         var receiver = Receiver(guest);
         receiver?.State = RunState.Arrived;
-        if (receiver is null || machine.HandOversBreak)
+        if (receiver is null || Machine.HandOversBreak)
         {
             AbortMigration(guest);
             return;
         }
 
         // Only the daemon that began the migration learns that the guest has migrated away.
-        var isWatched = machine.Daemon?.VmHost == this;
+        var isWatched = Machine.Daemon?.Driver == this;
         if (isWatched)
             _migratedAway.Add(guest.Id);
         var reason = isWatched ? GuestExitReason.MigratedAway : GuestExitReason.Crashed;
-        machine.ExitGuest(guest, reason, $"all of it is on {guest.SendsTo}");
+        Machine.ExitGuest(guest, reason, $"all of it is on {guest.SendsTo}");
     }
 
     private void HandOver(Guest guest)
@@ -243,8 +217,8 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, IDirectHandOver,
         if (!IsAlive(guest) || guest.Stage != MigrationStage.AtSwitchOver)
             return;
         // The final state may arrive although the source gets no acknowledgement.
-        var receiver = Receiver(guest) ?? (machine.Chance.Is(0.3) ? Receiver(guest, mustBeReachable: false) : null);
-        var isAcknowledged = !machine.HandOversBreak && Receiver(guest) is not null;
+        var receiver = Receiver(guest) ?? (Machine.Chance.Is(0.3) ? Receiver(guest, mustBeReachable: false) : null);
+        var isAcknowledged = !Machine.HandOversBreak && Receiver(guest) is not null;
         receiver?.State = RunState.Arrived;
         if (receiver is null || !isAcknowledged)
         {
@@ -254,7 +228,7 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, IDirectHandOver,
 
         guest.Stage = MigrationStage.Completed;
         guest.State = RunState.Stopped;
-        World.Trace.Add(machine.Name.Value, $"{guest.Id} is handed over to {guest.SendsTo}");
+        World.Trace.Add(Machine.Name.Value, $"{guest.Id} is handed over to {guest.SendsTo}");
     }
 
     /// <summary>The copy that waits on the target. By default, the target must be reachable.</summary>
@@ -262,7 +236,8 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, IDirectHandOver,
     {
         var parts = guest.SendsTo!.Split(':');
         var other = World.Machine(new NodeName(parts[0]));
-        if (mustBeReachable && (!other.IsOn || World.Links.IsCut(machine.Name, other.Name) || World.Links.IsCut(other.Name, machine.Name)))
+        var isCut = World.Links.IsCut(Machine.Name, other.Name) || World.Links.IsCut(other.Name, Machine.Name);
+        if (mustBeReachable && (!other.IsOn || isCut))
             return null;
         return other.Guests.TryGetValue(guest.Id, out var copy) && copy.State == RunState.Incoming
             && copy.ProcessId.ToString(System.Globalization.CultureInfo.InvariantCulture) == parts[1] ? copy : null;
@@ -272,17 +247,17 @@ internal sealed partial class SimulatedVmHost : IMigrationHost, IDirectHandOver,
     {
         var wasPaused = guest.State != RunState.Running;
         guest.Stage = MigrationStage.Failed;
-        World.Trace.Add(machine.Name.Value, $"the migration of {guest.Id} failed");
+        World.Trace.Add(Machine.Name.Value, $"the migration of {guest.Id} failed");
         if (wasPaused)
-            machine.Continue(guest);
+            Machine.Continue(guest);
     }
 
     private MigrationOutcome StageOf(ResourceId id)
     {
-        var stage = machine.Guests.TryGetValue(id, out var guest) ? guest.Stage
+        var stage = Machine.Guests.TryGetValue(id, out var guest) ? guest.Stage
             : _migratedAway.Contains(id) ? MigrationStage.Completed
             : Saved.Find(id) is not null ? MigrationStage.None
             : MigrationStage.Unknown;
-        return _outgoingMigrations.Note(id, new MigrationOutcome(stage, $"the migration of {id} is {stage}"));
+        return new MigrationOutcome(stage, $"the migration of {id} is {stage}");
     }
 }
