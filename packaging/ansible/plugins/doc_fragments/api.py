@@ -6,7 +6,7 @@ options:
     type: path
     default: /run/akkaha/api.sock
   url:
-    description: The API of any node, such as C(https://10.0.0.1:4480), instead of the socket. It needs AkkaHa 0.4.0.
+    description: The API of any node, such as C(https://10.0.0.1:4480), instead of the socket.
     type: str
   token:
     description: An API token from C(akkaha api token create). Required with I(url).

@@ -75,7 +75,7 @@ internal static class ProblemKinds
     { Alert = None });
 
     public static ProblemKind NodeOutdated { get; } = Add(new(
-        "node-outdated", Warning, ProblemScope.Node, "Its version lacks features that the cluster already uses."));
+        "node-outdated", Warning, ProblemScope.Node, "Its version is too old to join, or for features in use."));
 
     public static ProblemKind VoteSilent { get; } = Add(new(
         "vote-silent", Warning, ProblemScope.Node, "Its replica of the state log does not respond.")
