@@ -118,7 +118,7 @@ public sealed record Guest
     public StorageFailurePolicy OnStorageFailure { get; set; }
 
     /// <summary>
-    /// The action after a clean shutdown that AkkaHa did not order. Responses omit the default, restart.
+    /// The action after a clean shutdown that AkkaHa did not order. Null means restart.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public GuestShutdownPolicy? OnShutdown { get; set; }

@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
 using AkkaHa.Protocol.Operator;
 using AkkaHa.Protocol.Wire;
@@ -53,7 +54,7 @@ public sealed class RedactionTests
         {
             ResourceReply reply => reply with { Resources = [reply.Resources[0] with { Definition = guest }] },
             FoundGuestsReport => new FoundGuestsReport([new(Answers.Node, [new FoundGuest("web01", guest)])], []),
-            StatusReply status => status with { Problems = [Text] },
+            StatusReply status => status.WithFindings([new(ProblemKinds.Other, "vm:100", Text)]),
             EventsReply reply => new EventsReply([reply.Events[0] with { Text = Text }]),
             ExplainReply reply when reply.Id == guest.Id => new ExplainReply(guest.Id, Text, "", [Text], []),
             _ => new CommandRefused(Text),

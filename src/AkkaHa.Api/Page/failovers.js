@@ -40,7 +40,7 @@ function failure(events, lost, index) {
   if (isOrdered && !proven) return null;
   const last = kind => events.slice(0, index)
     .findLast(e => e.kind === kind && e.subject === node && at(lost) - at(e) < minute);
-  // Versions before 0.4.0 record only the detection.
+  // The last heartbeat is not always known.
   const silent = last('node-silent') ?? last('node-unreachable');
   const isOver = events.slice(index + 1).some(e => e.subject === node && e.kind === 'node-admitted');
   return { node, isOrdered, isOver, began: at(silent ?? lost), lost, proven, placed: [], recovered: [] };

@@ -23,7 +23,7 @@ internal sealed record InheritedWatchdog(WatchdogSettings Settings, bool Proved)
         var endpoint = NodeEndpoint.Of(socket);
         await using var client = OperatorClient.Start(endpoint);
         var status = await client.Ask(endpoint, StatusRequest.Instance).ConfigureAwait(false);
-        var facts = status.Nodes.Find(known => known.Name == node)?.Facts ?? NodeFacts.Unknown;
+        var facts = status.Nodes.Find(known => known.Name == node)?.Facts ?? NodeFacts.None;
         return facts.HasFlag(NodeFacts.HasWatchdog)
             ? new(inviter.Watchdog, facts.HasFlag(NodeFacts.HasProvingWatchdog))
             : null;

@@ -30,7 +30,7 @@ internal sealed class StatusReport(
     /// <summary>Marks the CRM's status as this node's, and adds its concerns: an arbiter has no LRM for them.</summary>
     public StatusReply Relayed(StatusReply status)
     {
-        var known = ProblemList.FindingsOf(status).ToList();
+        var known = status.Findings.ToList();
         var own = OwnProblems.Where(problem => !problem.Kind.IsDebounced && !known.Exists(k => k.Text == problem.Text));
         return status.WithFindings(known.Concat(own)) with { AnsweredBy = local.Self, Hypervisor = hypervisor };
     }
@@ -215,7 +215,7 @@ internal sealed class StatusReport(
     {
         { IsArmed: true } => NodeFacts.HasWatchdog | NodeFacts.HasProvingWatchdog,
         { WatchdogTimeout.Ticks: > 0 } => NodeFacts.HasWatchdog,
-        _ => NodeFacts.Unknown,
+        _ => NodeFacts.None,
     };
 
     private (string, NodeFacts) FencingOf(

@@ -37,8 +37,8 @@ internal sealed record GuestSearch(
             select search];
 
     /// <summary>
-    /// The resources that may run on a boot, but are missing from the report of its unopened session. A node of an
-    /// earlier version cannot search, so its omissions count as answers.
+    /// The resources that may run on a boot, but are missing from the report of its unopened session. If a node
+    /// cannot search, its omissions count as answers.
     /// </summary>
     public static IEnumerable<ResourceRecord> Missing(ClusterState state, NodeReport report)
     {

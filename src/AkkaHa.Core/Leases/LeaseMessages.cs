@@ -80,7 +80,7 @@ internal sealed record LeaseAnswer(
 /// </param>
 internal sealed record BoundQuestion(Boot Boot, long DenialIndex, ConfigurationVersion Configuration, Epoch Epoch)
 {
-    /// <summary>Whether the CRM knows that the boot has heartbeat areas. One of an earlier version does not.</summary>
+    /// <summary>Whether the CRM knows that the boot has heartbeat areas.</summary>
     public bool CountsStorage { get; init; }
 }
 

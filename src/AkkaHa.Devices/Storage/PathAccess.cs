@@ -33,9 +33,6 @@ internal static class PathAccess
             {
                 [Exists, var path] => Result(FileNumbers.OwnerOf(path) is null ? $"{path} does not exist" : null),
                 [ReadDevices, var path] => Result(DeviceProblem(path)),
-                // A daemon of 0.4.0 names no storage, and runs this program between an upgrade and its restart.
-                [WriteRecord, var path, var node, var text, var marker] =>
-                    WriteAndRead(path, node, text, marker, storage: ""),
                 [WriteRecord, var path, var node, var text, var marker, var storage] =>
                     WriteAndRead(path, node, text, marker, storage),
                 _ => throw new ArgumentException(

@@ -132,11 +132,10 @@ internal static class GuestPropertyTable
                 Choice<StorageFailurePolicy>,
                 "relocate, stop or nothing: what happens when its node loses its storage.")
             .Shown("on storage failure", v => v.Word()),
-        // The default is left out of the API, because the client of 0.1.0 rejects unknown properties.
         Of(d => d.OnShutdown, (d, v) => d with { OnShutdown = v })
             .InApi(
                 g => (GuestShutdownPolicy)g.OnShutdown.GetValueOrDefault(),
-                (g, v) => g.OnShutdown = v == default ? null : (Client.GuestShutdownPolicy)v)
+                (g, v) => g.OnShutdown = (Client.GuestShutdownPolicy)v)
             .AsOption(
                 "--on-shutdown",
                 Choice<GuestShutdownPolicy>,

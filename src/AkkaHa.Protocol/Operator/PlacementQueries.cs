@@ -11,7 +11,7 @@ internal sealed record ResourceQuery(ResourceId? Id) : IOperatorQuery<ResourceRe
 {
     /// <summary>
     /// Asks only for the guests that name a driver. None is sent while their <see cref="ResourceReply.Digest"/> is
-    /// still this one. An earlier version sends all guests.
+    /// still this one.
     /// </summary>
     public long? DriverDigest { get; init; }
 
@@ -26,10 +26,10 @@ internal sealed record ResourceReply(
     /// <summary>Whether they come from the cache of a node without quorum.</summary>
     public bool IsStale { get; init; }
 
-    /// <summary>Answers <see cref="ResourceQuery.DriverDigest"/>; 0 if that was not given or not understood.</summary>
+    /// <summary>Answers <see cref="ResourceQuery.DriverDigest"/>; 0 if that was not given.</summary>
     public long Digest { get; init; }
 
-    /// <summary>Answers <see cref="ResourceQuery.DriverDigest"/>, too. Empty from a CRM before 0.3.0.</summary>
+    /// <summary>Answers <see cref="ResourceQuery.DriverDigest"/>, too.</summary>
     internal ImmutableSortedDictionary<NodeName, HostState> Hosts { get; init; } =
         ImmutableSortedDictionary<NodeName, HostState>.Empty;
 }

@@ -21,7 +21,7 @@ internal static class ProblemList
         var since = status.Tracked.ToLookup(problem => problem.Key, problem => (DateTimeOffset?)problem.Since);
         return
         [
-            .. StateProblems.Of(status).Concat(FindingsOf(status)).Select(problem => problem with
+            .. StateProblems.Of(status).Concat(status.Findings).Select(problem => problem with
             {
                 AlertAfter = isShuttingDown ? null : problem.AlertAfter,
                 Since = since[problem.Key].Min(),
@@ -33,9 +33,6 @@ internal static class ProblemList
     /// <summary>The cluster's health: the severity of its worst problem that is not muted.</summary>
     public static Severity Worst(IEnumerable<Problem> problems) =>
         problems.Where(p => p.NeedsAttention).Max(p => (Severity?)p.Kind.Severity) ?? Severity.Info;
-
-    public static IEnumerable<Problem> FindingsOf(StatusReply status) =>
-        status.Findings.IsEmpty ? status.Problems.Select(Problem.Untyped) : status.Findings;
 
     /// <summary>Sets the findings, and their texts for the clients that read those.</summary>
     public static StatusReply WithFindings(this StatusReply status, IEnumerable<Problem> findings)

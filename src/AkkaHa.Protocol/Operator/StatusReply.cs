@@ -39,8 +39,9 @@ internal sealed record NodeStatus(
 [Flags]
 internal enum NodeFacts
 {
-    /// <summary>The CRM is older than 0.3.0.</summary>
-    Unknown = 0,
+    None = 0,
+
+    /// <summary>Always set: the CLI of 0.5.0 ignores facts that are all unset.</summary>
     Known = 1,
     HasGuests = 2,
     IsLeaving = 4,

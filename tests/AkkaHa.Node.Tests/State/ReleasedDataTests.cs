@@ -3,6 +3,7 @@ using System.Globalization;
 using AkkaHa.Cluster.StateLog;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Disks;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Events;
 using AkkaHa.Devices.Inventory;
@@ -24,6 +25,7 @@ public sealed class ReleasedDataTests : IDisposable
     private const string Third = "9c9356f";
     private const string Fourth = "386129f";
     private const string Fifth = "91b67cd";
+    private const string Sixth = "df03b05a";
 
     private readonly string _folder = Directory.CreateTempSubdirectory("akkaha-released").FullName;
     private readonly Transcript _said;
@@ -101,6 +103,7 @@ public sealed class ReleasedDataTests : IDisposable
     [InlineData("pve1", Third)]
     [InlineData("pve1", Fourth)]
     [InlineData("pve1", Fifth)]
+    [InlineData("pve1", Sixth)]
     public async Task An_extended_journal_holds_old_and_new_entries(string node, string release)
     {
         var self = new NodeName(node);
@@ -213,6 +216,24 @@ public sealed class ReleasedDataTests : IDisposable
     }
 
     [Theory]
+    [InlineData("pve1")]
+    [InlineData("pve2")]
+    [InlineData("pve3")]
+    public async Task The_sixth_release_opens_with_its_marks_and_permits_to_hold(string node)
+    {
+        var said = Said(Sixth);
+
+        var state = await Follow(node, Sixth);
+
+        Assert.Equal(said.Rows("akkaha status", "resource"), state.Resources.Values.Select(r => Row(r)[..5]));
+        Assert.Equal(said.Rows("akkaha group list", "group"), state.Groups.Values.Select(g => Row(g, state)));
+        Assert.Equal(said.Rows("akkaha affinity list", "rule"), state.Affinity.Select(Row));
+        Assert.All(state.Resources.Values, guest => Assert.NotEqual(GuestData.Unknown, guest.Data));
+        Assert.All(state.Nodes.Values, host => Assert.True(host.Freeze?.Holds));
+        Assert.Equal(5, (int)state.RecordedLevel);
+    }
+
+    [Theory]
     [InlineData(Third)]
     [InlineData(Fourth)]
     [InlineData(Fifth)]
@@ -237,6 +258,7 @@ public sealed class ReleasedDataTests : IDisposable
     [InlineData(Third)]
     [InlineData(Fourth)]
     [InlineData(Fifth)]
+    [InlineData(Sixth)]
     public async Task A_backup_with_the_tables_of_a_release_can_be_restored(string release)
     {
         var (self, backup) = (new NodeName("pve1"), Path.Combine(_folder, "backup.db"));
@@ -310,7 +332,7 @@ public sealed class ReleasedDataTests : IDisposable
     private static string Seconds(TimeSpan time) => FormattableString.Invariant($"{time.TotalSeconds:0.###} s");
 
     private static long LastEntry(string release) =>
-        release switch { First => 56, Second => 51, Third => 58, Fourth => 65, _ => 73 };
+        release switch { First => 56, Second => 51, Third => 58, Fourth => 65, Fifth => 73, _ => 28 };
 
     private Transcript Said(string release) => new(File.ReadAllText(Path.Combine(_folder, release, "said.txt")));
 

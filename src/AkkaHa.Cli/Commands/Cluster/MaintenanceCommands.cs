@@ -193,10 +193,7 @@ internal static class MaintenanceCommands
     private static bool IsEmpty(NodeStatus node, StatusReply status)
     {
         var isDraining = node.Condition == "maintenance" || node.Facts.HasFlag(NodeFacts.IsLeaving);
-        return !status.IsStale && (node.Facts == NodeFacts.Unknown
-            // A CRM before 0.3.0 says so only in its text.
-            ? node.Reason.EndsWith("; empty", StringComparison.Ordinal)
-            : isDraining && !node.Facts.HasFlag(NodeFacts.HasGuests));
+        return !status.IsStale && isDraining && !node.Facts.HasFlag(NodeFacts.HasGuests);
     }
 
     private static Argument<string> Target() => new("name") { Description = "The node." };

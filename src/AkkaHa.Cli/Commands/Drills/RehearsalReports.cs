@@ -75,7 +75,7 @@ internal sealed class RehearsalReports(OperatorClient client, NodeEndpoint endpo
 
     private Task<RehearsalReply> StoredAsync() => OrElseAsync(new RehearsalQuery(), new RehearsalReply([], []));
 
-    // These only add to commands that must keep working with a daemon of an earlier version.
+    // These only add to commands that must keep working without a CRM.
     private async Task<T> OrElseAsync<T>(IOperatorRequest<T> query, T none)
     {
         try

@@ -23,9 +23,6 @@ internal sealed record Problem(ProblemKind Kind, string Subject, string Text)
     public ProblemKey Key => new(Kind.Name, Subject);
 
     public bool NeedsAttention => MutedUntil is null && Kind.Severity != Severity.Info;
-
-    /// <summary>A problem that an earlier version has sent as text.</summary>
-    public static Problem Untyped(string text) => new(ProblemKinds.Other, WholeCluster, text);
 }
 
 /// <summary>Identifies a problem while its text changes, and across the nodes that report it.</summary>

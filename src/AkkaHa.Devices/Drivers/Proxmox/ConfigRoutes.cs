@@ -42,11 +42,6 @@ internal static class ConfigRoutes
         return mayTake ? ConfigRoute.Take : ConfigRoute.AwaitProof;
     }
 
-    /// <summary>An older CRM sends no host states. Its start order still proves that the guest runs nowhere.</summary>
-    public static HostState StateOf(string node, FenceEvidence? evidence) => evidence switch
-    {
-        null => HostState.Unproven,
-        { Hosts.Count: 0 } => HostState.GuestsGone,
-        _ => evidence.Hosts.FirstOrDefault(host => host.Key.Value == node).Value,
-    };
+    public static HostState StateOf(string node, FenceEvidence? evidence) =>
+        evidence?.Hosts.FirstOrDefault(host => host.Key.Value == node).Value ?? HostState.Unproven;
 }

@@ -21,7 +21,7 @@ internal sealed class LinkProbe(IPAddress own, int port, ulong nonce, Action<IPE
     private const uint Question = 1;
     private const uint Answer = 2;
 
-    // A size probe adds the MTU of the host that answers, and padding. Versions before 0.3.0 ignore it.
+    // A size probe adds the MTU of the host that answers, and padding.
     private const uint SizeQuestion = 3;
     private const uint SizeAnswer = 4;
     private const int SmallSize = Size + sizeof(int);

@@ -182,10 +182,6 @@ public sealed class StatusTests
     }
 
     [Fact]
-    public void The_problems_of_an_older_daemon_still_count() =>
-        Assert.Equal((1, "WARNING: only a text"), Check(_well with { Problems = ["only a text"] }));
-
-    [Fact]
     public void A_node_that_is_about_to_reboot_is_a_warning() =>
         Assert.Equal(1, Check(_well with { Nodes = [_well.Nodes[0] with { Facts = NodeFacts.IsLeaving }] }).Code);
 

@@ -34,7 +34,7 @@ public sealed class HoldFindingsTests
     [InlineData(true, true, null, "All guests of this node can be held")]
     [InlineData(true, true, "the kernel does not support nftables", "does not support nftables")]
     [InlineData(false, true, null, "until its next reboot")]
-    [InlineData(false, false, null, "until all of them run 0.5.0")]
+    [InlineData(false, false, null, "no permit to hold")]
     public void A_node_that_cannot_hold_says_why(bool holds, bool isAllowed, string? filterProblem, string text)
     {
         var checks = new Dictionary<ResourceId, HoldCheck> { [_vm] = _holdable };
