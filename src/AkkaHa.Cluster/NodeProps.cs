@@ -141,6 +141,7 @@ internal sealed class NodeProps(NodeContext context)
             Machine = machine,
             Cpu = cpu,
             Problems = context.Concerns?.ProblemsOf(session.Node) ?? [],
+            FenceTestAge = context.Concerns?.FenceTestAge(),
             NfsClients = context.NfsLocks?.OwnClients ?? [],
             CephIdentities = context.Ceph?.OwnIdentities ?? [],
             AwaitsCrashDump = context.AwaitsCrashDump(),

@@ -162,6 +162,7 @@ internal static class Samples
         NfsClients = [new("vms", "10.0.0.9:2049", 2, "Linux NFSv4.2 pve1")],
         CephIdentities = [new("ceph", CephRole.Osd, "3") { UpFrom = 17 }],
         AwaitsCrashDump = true,
+        FenceTestAge = TimeSpan.FromMinutes(4),
         HostCpus = 48,
         LastShutDownBoot = "earlier",
         Machine = "pc-i440fx-7.2",

@@ -28,6 +28,9 @@ internal sealed class Concerns(Func<IReadOnlyList<string>> look)
 
     internal ImmutableList<Problem> OfDevices { get; set; } = [];
 
+    /// <inheritdoc cref="NodeReport.FenceTestAge" />
+    internal Func<TimeSpan> FenceTestAge { get; set; } = () => NodeReport.Untested;
+
     /// <summary>Returns the problems of the drivers, the network and the alert channels, without blocking.</summary>
     internal Func<IEnumerable<Problem>> OfHost { get; init; } = () => [];
 

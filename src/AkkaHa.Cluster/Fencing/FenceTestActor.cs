@@ -183,7 +183,7 @@ internal sealed partial class FenceTestActor : TimedActor
             m.Checked.AskedBy.Tell(report);
         if (m.Checked.IsByOperator)
             RetestOnOtherNodes(m.Checked.FailedLogins.Where(device => device.Logins?.Last is null));
-        RecordResults(report);
+        RecordResults(report, isComplete: m.Checked.AskedBy.Equals(Self));
     }
 
     // The account was repaired at the device, which the other nodes would notice only after their pause.
@@ -228,7 +228,7 @@ internal sealed partial class FenceTestActor : TimedActor
         && _fencing.DevicesOf(result.Node).Find(device => device.Name == result.Device)
             is { SwitchesPower: true } and not { Logins.Last.IsRefusal: true };
 
-    private void RecordResults(FenceTestReport report)
+    private void RecordResults(FenceTestReport report, bool isComplete)
     {
         // An isolated node cannot reach the devices either. Its loss of quorum has its own alert.
         if (_guard.Freeze is { Notices.IsLossReported: true } && report.Results.Any(r => !r.Works))
@@ -265,6 +265,10 @@ internal sealed partial class FenceTestActor : TimedActor
             .. from use in _tested.Failing
                select new Problem(ProblemKinds.FenceDeviceFailed, use.Device, ProblemText(use)) { Node = use.Node },
         ];
+        // Whole minutes, because a report that changes makes the CRM decide again.
+        var (node, testedAt) = (_node, _node.BootTime());
+        if (isComplete && _tested.IsConclusive)
+            _concerns?.FenceTestAge = () => TimeSpan.FromMinutes((long)(node.BootTime() - testedAt).TotalMinutes);
         if (_tested.NextTestIn(_node.Times.FenceTestRepeat, isAnyAway: !_away.IsEmpty) is { } soon)
             Timers.StartSingleTimer("again", TestAll.Instance, soon);
     }

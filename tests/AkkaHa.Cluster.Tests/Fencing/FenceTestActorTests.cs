@@ -93,6 +93,7 @@ public sealed class FenceTestActorTests : ActorTests
         var actor = Sys.ActorOf(new NodeProps(node).FenceTest(events));
         Await(() => concerns.OfDevices is [var concern]
             && concern.Text.StartsWith("fence device bmc failed its test", StringComparison.Ordinal));
+        Await(() => concerns.FenceTestAge() != NodeReport.Untested);
         device.ReadAgain = PowerState.On;
 
         await actor.Ask<FenceTestReport>(new FenceTestRequest(TestNode.Pve2, null), Patience);

@@ -33,6 +33,9 @@ internal sealed record TestedDevices
 
     private ImmutableSortedSet<DeviceUse> Suspected { get; init; } = [];
 
+    /// <summary>Whether each tested device either works or is known to fail.</summary>
+    public bool IsConclusive => Suspected.IsEmpty;
+
     internal TestedDevices Keep(Func<DeviceUse, bool> isConfigured) =>
         new() { Failing = [.. Failing.Where(isConfigured)], Suspected = [.. Suspected.Where(isConfigured)] };
 

@@ -337,6 +337,12 @@ internal sealed record NodeReport(
     /// <summary>The node's Ceph clients and daemons, which can be reported as dead once it is off.</summary>
     internal ImmutableList<CephIdentity> CephIdentities { get; init; } = [];
 
+    /// <summary>The <see cref="FenceTestAge"/> before the first test has ended.</summary>
+    internal static readonly TimeSpan Untested = TimeSpan.MaxValue;
+
+    /// <summary>Since the node last tested the fence devices, in whole minutes; null if it does not say.</summary>
+    internal TimeSpan? FenceTestAge { get; init; }
+
     /// <summary>Whether a crash kernel needs the grace period to save a dump after a panic.</summary>
     internal bool AwaitsCrashDump { get; init; }
 
