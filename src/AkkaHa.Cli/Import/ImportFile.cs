@@ -5,7 +5,7 @@ namespace AkkaHa.Cli.Import;
 /// <summary>Reads a Proxmox configuration file, or a saved copy of one.</summary>
 internal static class ImportFile
 {
-    /// <summary>The lines of a file, in whatever encoding it was saved.</summary>
+    /// <summary>The lines of a file.</summary>
     /// <exception cref="FormatException">The file does not exist, or is not text.</exception>
     public static string[] Lines(string path)
     {

@@ -89,7 +89,7 @@ internal sealed class FileRecordStore(StorageDefinition storage) : IRecordStore
                 return;
             SharedFile.Write(draft, 0, Encoding.UTF8.GetBytes(text));
             File.Move(draft, PathOf(name), overwrite: true);
-            DurableFile.SyncDirectoryOf(PathOf(name));
+            AtomicFile.SyncDirectoryOf(PathOf(name));
         }
         finally
         {

@@ -38,38 +38,29 @@ internal static class SourceFile
         }
     }
 
+    /// <summary>Decodes UTF-8, or what a byte order mark announces. Lines end with LF or CRLF.</summary>
+    /// <exception cref="IOException">It is anything else, which would be misread.</exception>
     public static string Decode(byte[] bytes)
     {
+        string text;
         try
         {
-            var text = new StreamReader(new MemoryStream(bytes), GuessEncoding(bytes)).ReadToEnd();
-            // With classic Mac line endings, a comment on the first line would swallow the whole file.
-            return text.Contains('\n', StringComparison.Ordinal) ? text : text.Replace('\r', '\n');
+            text = new StreamReader(new MemoryStream(bytes), Strict).ReadToEnd();
         }
         catch (DecoderFallbackException e)
         {
-            var line = 1 + LinesOf(bytes).TakeWhile(l => Utf8.IsValid(l.Span)).Count();
+            Utf8.ToUtf16(bytes, new char[bytes.Length], out var valid, out _, replaceInvalidSequences: false);
             throw new IOException(
-                $"line {line} is not valid UTF-8 and may use a legacy encoding: save the file as UTF-8, "
-                + "or convert it with 'iconv -f WINDOWS-1252 -t UTF-8'",
+                $"line {1 + bytes.AsSpan(0, valid).Count((byte)'\n')} is not valid UTF-8: save the file as UTF-8, "
+                + "or convert it with 'iconv -f ENCODING -t UTF-8'",
                 e);
         }
-    }
 
-    // A configuration begins with an ASCII character, so a zero byte reveals UTF-16 even without a byte order mark.
-    private static Encoding GuessEncoding(byte[] bytes) => bytes switch
-    {
-        [0, not 0, ..] => Encoding.BigEndianUnicode,
-        [not 0, 0, ..] => Encoding.Unicode,
-        _ => Strict,
-    };
-
-    private static IEnumerable<ReadOnlyMemory<byte>> LinesOf(byte[] bytes)
-    {
-        for (int start = 0, end; start < bytes.Length; start = end + 1)
-        {
-            end = Array.IndexOf(bytes, (byte)'\n', start) is >= 0 and var found ? found : bytes.Length;
-            yield return bytes.AsMemory(start, end - start);
-        }
+        if (text.Contains('\0', StringComparison.Ordinal))
+            throw new IOException("it has zero bytes, as UTF-16 without a byte order mark does: save it as UTF-8");
+        // A comment on the first line would swallow the whole file.
+        if (!text.Contains('\n', StringComparison.Ordinal) && text.TrimEnd().Contains('\r', StringComparison.Ordinal))
+            throw new IOException("its lines end with CR alone: save it with LF or CRLF");
+        return text;
     }
 }

@@ -29,7 +29,7 @@ internal static class PlatformStorages
     public static void Save(NodeSettings settings, string text)
     {
         if (!File.Exists(FileOf(settings)) || File.ReadAllText(FileOf(settings)) != text)
-            DurableFile.Replace(FileOf(settings), text);
+            AtomicFile.Write(FileOf(settings), text, FileStyle.Durable);
     }
 
     private static string FileOf(NodeSettings settings) =>

@@ -1,3 +1,4 @@
+using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Storage.Nfs;
 using AkkaHa.Devices.Tests.Storage.Contract;
@@ -58,8 +59,8 @@ public sealed class NfsReleaseTests
     [Trait("Tier", "Quick")]
     public async Task A_fragmented_reply_is_read_and_a_damaged_one_is_at_worst_an_io_error()
     {
-        var reply = Xdr.Words(8, 7, 1, 0x8000_0014, 0, 0, 0, 0, 42);
-        Assert.Equal(42u, (await RpcConnection.ReadReplyAsync(new MemoryStream(reply), 7, default)).Word());
+        var reply = new XdrWriter().Ints(8, 7, 1, int.MinValue | 0x14, 0, 0, 0, 0, 42).ToArray();
+        Assert.Equal(42, (await RpcConnection.ReadReplyAsync(new MemoryStream(reply), 7, default)).Int());
 
         var random = new Random(1);
         for (var round = 0; round < 2000; round++)

@@ -136,19 +136,31 @@ public sealed class IncludeTests : IDisposable
     }
 
     [Theory]
-    [InlineData("utf-16", true)]
-    [InlineData("utf-16", false)]
-    [InlineData("utf-16BE", false)]
-    [InlineData("utf-8", true)]
-    public void Windows_files_are_read_with_and_without_a_byte_order_mark(string name, bool isMarked)
+    [InlineData("utf-16")]
+    [InlineData("utf-16BE")]
+    [InlineData("utf-8")]
+    public void A_file_with_a_byte_order_mark_and_CRLF_keeps_its_text_and_so_its_digest(string encoding)
     {
-        var encoding = Encoding.GetEncoding(name);
-        File.WriteAllBytes(Path.Combine(_directory, "main.conf"), [.. isMarked ? encoding.GetPreamble() : [], .. encoding.GetBytes("# Büro\r\nx = 1\r\n")]);
-        Assert.Equal(1, HoconConfigurationFactory.FromFile(Path.Combine(_directory, "main.conf")).Number("x"));
+        const string Text = "# Büro\r\nx = 1\r\n";
+        var path = Path.Combine(_directory, "main.conf");
+        File.WriteAllText(path, Text, Encoding.GetEncoding(encoding));
+
+        Assert.Equal(Text, SourceFile.ReadIfExists(path));
+        Assert.Equal(1, HoconConfigurationFactory.FromFile(path).Number("x"));
     }
 
-    [Fact]
-    public void A_comment_ends_with_its_line_on_an_old_Mac_too() => Assert.Equal(1, Main("# one\rx = 1\r").Number("x"));
+    [Theory]
+    [InlineData("utf-16", "# one\nx = 1\n", "UTF-16 without a byte order mark")]
+    [InlineData("utf-16BE", "# Büro\nx = 1\n", "line 1 is not valid UTF-8")]
+    [InlineData("utf-8", "# one\rx = 1\r", "its lines end with CR alone")]
+    public void A_file_that_would_be_misread_is_refused_with_the_cause(string encoding, string text, string cause)
+    {
+        var path = Path.Combine(_directory, "main.conf");
+        File.WriteAllBytes(path, Encoding.GetEncoding(encoding).GetBytes(text));
+
+        Assert.Contains(
+            cause, Assert.Throws<HoconParserException>(() => HoconConfigurationFactory.FromFile(path)).Message);
+    }
 
     private void Write(string name, string text)
     {

@@ -1,3 +1,5 @@
+using AkkaHa.Devices.Linux.Processes;
+
 namespace AkkaHa.Cli.Commands.Proxmox;
 
 /// <summary>A snapshot of ha-manager's configuration for rollback, since its commands are not transactional.</summary>
@@ -17,8 +19,7 @@ internal sealed class HaFiles(string directory)
                 File.Delete(path);
             if (content is null || Read(path)?.SequenceEqual(content) == true)
                 continue;
-            File.WriteAllBytes(path + ".tmp.akkaha", content);
-            File.Move(path + ".tmp.akkaha", path, overwrite: true);
+            AtomicFile.Write(path, content, FileStyle.Pmxcfs);
         }
     }
 

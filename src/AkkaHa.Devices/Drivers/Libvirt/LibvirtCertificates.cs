@@ -1,9 +1,7 @@
-using System.Text;
 using System.Text.RegularExpressions;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
 using AkkaHa.Devices.Host.Migration;
 using AkkaHa.Devices.Linux.Processes;
-using AkkaHa.Devices.Linux.Security;
 
 namespace AkkaHa.Devices.Drivers.Libvirt;
 
@@ -23,9 +21,6 @@ internal sealed class LibvirtCertificates(LibvirtFiles files, Func<Task<uint?>> 
 
     private const UnixFileMode Readable =
         UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
-
-    private const UnixFileMode Searchable =
-        UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
 
     // By then no source still waits to use its ticket, so a former node's tickets can be made worthless.
     private static readonly TimeSpan ReplacedWhenUnusedFor = TimeSpan.FromHours(1);
@@ -86,38 +81,15 @@ internal sealed class LibvirtCertificates(LibvirtFiles files, Func<Task<uint?>> 
             ? MigrationIdentity.Decode(File.ReadAllText(file))
             : null;
 
-    private static void CreateDirectory(string path)
-    {
-        if (Directory.Exists(path) || OperatingSystem.IsWindows())
-            return;
-        CreateDirectory(Path.GetDirectoryName(path)!);
-        Directory.CreateDirectory(path).UnixFileMode = Readable | Searchable;
-    }
-
     // A QEMU may read the file at any moment, so it has its owner and mode before it gets its name.
-    private static void Replace(string path, string text, bool isPublic, uint? owner)
-    {
-        var next = $"{path}.{Path.GetRandomFileName()}";
-        try
-        {
-            SecretFile.Write(next, Encoding.ASCII.GetBytes(text));
-            if (owner is { } user && LibC.Chown(next, user, LibC.Unchanged) != 0)
-                throw new IOException($"{path} cannot be given to QEMU's user");
-            if (isPublic && !OperatingSystem.IsWindows())
-                File.SetUnixFileMode(next, Readable);
-            File.Move(next, path, overwrite: true);
-        }
-        finally
-        {
-            File.Delete(next);
-        }
-    }
+    private static void Replace(string path, string text, bool isPublic, uint? owner) => AtomicFile.Write(
+        path, text, FileStyle.GuestState with { Mode = isPublic ? Readable : null, Owner = owner, DraftSuffix = null });
 
     private string OwnDirectory()
     {
         var path = ConfiguredDirectory();
         var directory = files.Local(path);
-        CreateDirectory(directory);
+        AtomicFile.CreateDirectory(directory, Readable | FileStyle.Searchable);
         return Directory.EnumerateFiles(directory, "*.pem")
             .All(file => File.ReadAllText(file).StartsWith(Header, StringComparison.Ordinal))
             ? directory

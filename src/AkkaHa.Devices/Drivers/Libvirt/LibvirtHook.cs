@@ -71,7 +71,7 @@ internal sealed partial class LibvirtHook(
     {
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
         if (!File.Exists(path) || File.ReadAllText(path) != script)
-            DurableFile.Replace(path, script);
+            AtomicFile.Write(path, script, FileStyle.Durable);
         using var file = File.OpenHandle(path);
         if (!OperatingSystem.IsWindows())
             File.SetUnixFileMode(file, Executable);

@@ -30,7 +30,7 @@ internal sealed class DestroyedGuests(ProxmoxHost host, string directory)
                 foreach (var file in files.Except(guests.Select(FileOf)))
                     File.Delete(file);
                 foreach (var id in guests.Where(id => !File.Exists(FileOf(id))))
-                    DurableFile.Replace(FileOf(id), string.Join('\n', Tasks(id)));
+                    AtomicFile.Write(FileOf(id), string.Join('\n', Tasks(id)), FileStyle.Durable);
                 _earlier = guests.ToDictionary(id => id, id => File.ReadAllLines(FileOf(id)));
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)

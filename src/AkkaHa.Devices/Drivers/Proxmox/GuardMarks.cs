@@ -1,5 +1,6 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Inventory.Proxmox;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Drivers.Proxmox;
 
@@ -51,8 +52,7 @@ internal sealed class GuardMarks(ProxmoxHost host)
                 return text;
             }
 
-            File.WriteAllText(path + ".tmp", text);
-            File.Move(path + ".tmp", path, overwrite: true);
+            AtomicFile.Write(path, text, FileStyle.Pmxcfs);
             return text;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

@@ -19,7 +19,7 @@ internal static class HookFile
             {
                 Directory.CreateDirectory(Path.GetDirectoryName(path)!);
                 // A start may run it at any moment, so it must not appear without its mode.
-                DurableFile.Replace(path, text, isExecutable ? Executable : null);
+                AtomicFile.Write(path, text, FileStyle.Durable with { Mode = isExecutable ? Executable : null });
             }
 
             if (isExecutable && !OperatingSystem.IsWindows() && File.GetUnixFileMode(path) != Executable)

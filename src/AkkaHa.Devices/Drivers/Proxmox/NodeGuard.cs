@@ -190,7 +190,7 @@ internal sealed class NodeGuard(ProxmoxHost host, GuardFiles files, string progr
     {
         if (!File.Exists(path))
             return false;
-        DurableFile.Remove(path);
+        AtomicFile.DeleteDurably(path);
         return true;
     }
 }

@@ -65,8 +65,7 @@ internal sealed class ProxmoxCluster(ProxmoxHost host, IToolRunner tools, TimePr
         var lines = File.ReadAllText(path, Encoding.Latin1).Split('\n');
         var current = lines.TakeWhile(line => !line.StartsWith('[')).Count();
         var kept = lines.Where((line, at) => at >= current || !line.StartsWith("lock:", StringComparison.Ordinal));
-        File.WriteAllText(path + ".tmp.akkaha", string.Join('\n', kept), Encoding.Latin1);
-        File.Move(path + ".tmp.akkaha", path, overwrite: true);
+        AtomicFile.Write(path, Encoding.Latin1.GetBytes(string.Join('\n', kept)), FileStyle.Pmxcfs);
         return true;
     });
 

@@ -1,3 +1,5 @@
+using AkkaHa.Devices.Linux.Processes;
+
 namespace AkkaHa.Devices.Fencing.Ipmi;
 
 /// <summary>A home directory for ipmitool that overrides its vendor registry with a minimal one.</summary>
@@ -25,9 +27,7 @@ internal sealed class IpmitoolHome(string directory)
         {
             Directory.CreateDirectory(Path.GetDirectoryName(file)!);
             // Other processes may be reading it, so it is never truncated in place.
-            var draft = $"{file}.{Path.GetRandomFileName()}";
-            File.WriteAllText(draft, Registry);
-            File.Move(draft, file, overwrite: true);
+            AtomicFile.Write(file, Registry, FileStyle.Plain with { DraftSuffix = null });
             return new() { ["HOME"] = Path.GetFullPath(directory) };
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

@@ -40,8 +40,9 @@ internal sealed record GuardFiles(string DataDirectory, string RunDirectory)
     /// <summary>Stores a list that the CRM has just sent.</summary>
     public void WriteList(IEnumerable<GuardEntry> entries)
     {
-        DurableFile.Replace(List, string.Concat(entries.Select(
-            e => $"{e.Id} {e.Uuid}{string.Concat(e.Disks.Select(d => " " + Uri.EscapeDataString(d)))}\n")));
+        var text = string.Concat(entries.Select(
+            e => $"{e.Id} {e.Uuid}{string.Concat(e.Disks.Select(d => " " + Uri.EscapeDataString(d)))}\n"));
+        AtomicFile.Write(List, text, FileStyle.Durable);
         Directory.CreateDirectory(RunDirectory);
         AtomicFile.Write(Receipt, ThisBoot);
     }
@@ -49,7 +50,8 @@ internal sealed record GuardFiles(string DataDirectory, string RunDirectory)
     public void WriteSharedDirectories(IReadOnlyList<string> paths)
     {
         if (!paths.SequenceEqual(SharedDirectories))
-            DurableFile.Replace(Shares, string.Concat(paths.Select(path => Uri.EscapeDataString(path) + "\n")));
+            AtomicFile.Write(
+                Shares, string.Concat(paths.Select(path => Uri.EscapeDataString(path) + "\n")), FileStyle.Durable);
     }
 
     /// <summary>Asks the daemon whether an installed guard works.</summary>

@@ -130,7 +130,7 @@ internal sealed class RehearsalHost(
 
     private void SaveScreenshot(RehearsalId id, byte[] png)
     {
-        PrivateFile.Write(ScreenshotFile(id), png);
+        AtomicFile.Write(ScreenshotFile(id), png, FileStyle.GuestState);
         var files = Directory.GetFiles(directory, $"{VmDefinition.NameOf(id.Guest)}.*.png");
         foreach (var old in files.OrderByDescending(File.GetLastWriteTimeUtc).Skip(ScreenshotsPerGuest))
             File.Delete(old);

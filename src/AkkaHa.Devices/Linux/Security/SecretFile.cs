@@ -1,3 +1,5 @@
+using AkkaHa.Devices.Linux.Processes;
+
 namespace AkkaHa.Devices.Linux.Security;
 
 /// <summary>A file with a secret. It is refused if anyone but its owner can read or write it.</summary>
@@ -34,24 +36,12 @@ internal static class SecretFile
     /// <summary>Creates or replaces a file atomically and durably. A symbolic link is followed.</summary>
     public static void Replace(string path, ReadOnlySpan<byte> content)
     {
-        var target = File.Exists(path) ? File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path : path;
-        var next = target + ".new";
-        File.Delete(next);
-        Write(next, content);
-        File.Move(next, target, overwrite: true);
-        Devices.Linux.Processes.DurableFile.SyncDirectoryOf(target);
+        var target = File.Exists(path) ? File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName : null;
+        AtomicFile.Write(target ?? path, content, FileStyle.Secret);
     }
 
     /// <summary>Creates a new file.</summary>
     /// <exception cref="IOException">The file exists, or cannot be written.</exception>
-    public static void Write(string path, ReadOnlySpan<byte> content)
-    {
-        // The mode is set at creation, so that no other user can open the file in between.
-        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
-        if (!OperatingSystem.IsWindows())
-            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        using var file = new FileStream(path, options);
-        file.Write(content);
-        file.Flush(flushToDisk: true);
-    }
+    public static void Write(string path, ReadOnlySpan<byte> content) =>
+        AtomicFile.WriteInPlace(path, FileMode.CreateNew, content, FileStyle.Secret);
 }

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using AkkaHa.Core.Model.Disks;
+using AkkaHa.Devices.Linux.Network;
 
 namespace AkkaHa.Devices.Storage.Nfs;
 
@@ -9,18 +10,18 @@ namespace AkkaHa.Devices.Storage.Nfs;
 /// </summary>
 internal static class NfsClientRestart
 {
-    private const uint Program = 100003;
-    private const uint Version = 4;
-    private const uint Compound = 1;
+    private const int Program = 100003;
+    private const int Version = 4;
+    private const int Compound = 1;
 
     // SUPP_MOVED_REFER and BIND_PRINC_STATEID, as Linux sends. With a pNFS flag, Ganesha sees another client.
-    private const uint LinuxFlags = 0x101;
-    private const uint CallbackProgram = 0x4000_0000;
-    private const uint BufferBytes = 8192;
+    private const int LinuxFlags = 0x101;
+    private const int CallbackProgram = 0x4000_0000;
+    private const int BufferBytes = 8192;
     private const int IdBytes = 8;
     private const int SessionIdBytes = 16;
 
-    private enum Operation : uint
+    private enum Operation
     {
         ExchangeId = 42,
         CreateSession = 43,
@@ -33,40 +34,42 @@ internal static class NfsClientRestart
         // A new verifier marks the restart. There is no state protection and no implementation id.
         var exchange = await CallAsync(
             Operation.ExchangeId,
-            [.. RandomNumberGenerator.GetBytes(IdBytes), .. Xdr.Text(client.Owner), .. Xdr.Words(LinuxFlags, 0, 0)])
+            new XdrWriter().Bytes(RandomNumberGenerator.GetBytes(IdBytes)).Text(client.Owner).Ints(LinuxFlags, 0, 0))
             .ConfigureAwait(false);
-        var (id, sequence) = (exchange.Bytes(IdBytes), exchange.Word());
+        var (id, sequence) = (exchange.Bytes(IdBytes).ToArray(), exchange.Int());
         // No padding, the sizes of a request, a reply and a cached reply, 8 operations, 1 slot, no RDMA.
-        var channel = Xdr.Words(0, BufferBytes, BufferBytes, BufferBytes / 8, 8, 1, 0);
+        int[] channel = [0, BufferBytes, BufferBytes, BufferBytes / 8, 8, 1, 0];
         // The first session confirms the restart. Its callbacks have one security flavor, AUTH_NONE.
         var session = await CallAsync(
             Operation.CreateSession,
-            [.. id, .. Xdr.Words(sequence, 0), .. channel, .. channel, .. Xdr.Words(CallbackProgram, 1, 0)])
+            new XdrWriter().Bytes(id).Ints(sequence, 0).Ints(channel).Ints(channel).Ints(CallbackProgram, 1, 0))
             .ConfigureAwait(false);
         try
         {
-            await CallAsync(Operation.DestroySession, session.Bytes(SessionIdBytes)).ConfigureAwait(false);
-            await CallAsync(Operation.DestroyClientId, id).ConfigureAwait(false);
+            await CallAsync(Operation.DestroySession, new XdrWriter().Bytes(session.Bytes(SessionIdBytes)))
+                .ConfigureAwait(false);
+            await CallAsync(Operation.DestroyClientId, new XdrWriter().Bytes(id)).ConfigureAwait(false);
         }
         catch (Exception e) when (e is IOException or OperationCanceledException)
         {
             // The locks are free. The empty client expires with its lease.
         }
 
-        async Task<XdrReader> CallAsync(Operation operation, byte[] arguments)
+        async Task<XdrReader> CallAsync(Operation operation, XdrWriter arguments)
         {
-            byte[] request = [.. Xdr.Text(""), .. Xdr.Words((uint)client.MinorVersion, 1, (uint)operation), .. arguments];
+            var request = new XdrWriter().Text("").Ints(client.MinorVersion, 1, (int)operation)
+                .Bytes(arguments.ToArray()).ToArray();
             var reply = await connection.CallAsync(Program, Version, Compound, request).ConfigureAwait(false);
-            if (reply.Word() is not 0 and var status)
+            if (reply.Int() is not 0 and var status)
                 throw new IOException($"the server refused {operation} with {NameOf(status)}");
-            reply.SkipOpaque();
-            return (reply.Word(), reply.Word(), reply.Word()) == (1, (uint)operation, 0)
+            reply.Opaque();
+            return (reply.Int(), reply.Int(), reply.Int()) == (1, (int)operation, 0)
                 ? reply
                 : throw new IOException($"the reply lacks the result of {operation}");
         }
     }
 
-    private static string NameOf(uint status) => status switch
+    private static string NameOf(int status) => status switch
     {
         1 => "NFS4ERR_PERM",
         13 => "NFS4ERR_ACCESS",

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Network;
 
 namespace AkkaHa.Devices.Storage.Nfs;
 
@@ -9,11 +10,11 @@ namespace AkkaHa.Devices.Storage.Nfs;
 internal sealed class RpcConnection(IPEndPoint server, TimeSpan deadline, TimeProvider time) : IDisposable
 {
     private const uint LastFragment = 0x8000_0000;
-    private const uint Call = 0;
-    private const uint Reply = 1;
-    private const uint RpcVersion = 2;
-    private const uint AuthNone = 0;
-    private const uint AuthSys = 1;
+    private const int Call = 0;
+    private const int Reply = 1;
+    private const int RpcVersion = 2;
+    private const int AuthNone = 0;
+    private const int AuthSys = 1;
     private const int MaxReplyBytes = 64 * 1024;
     private const int FirstReservedPort = 665;
     private const int LastReservedPort = 1023;
@@ -30,13 +31,13 @@ internal sealed class RpcConnection(IPEndPoint server, TimeSpan deadline, TimePr
         deadline - HostClock.BootTime() is { TotalMilliseconds: >= 1 } left ? left : throw new OperationCanceledException();
 
     /// <summary>Reads one reply, and returns the procedure's results.</summary>
-    public static async Task<XdrReader> ReadReplyAsync(Stream stream, uint id, CancellationToken stop)
+    public static async Task<XdrReader> ReadReplyAsync(Stream stream, int id, CancellationToken stop)
     {
         var (record, header) = (Array.Empty<byte>(), new byte[sizeof(uint)]);
         for (var mark = 0u; mark < LastFragment;)
         {
             await stream.ReadExactlyAsync(header, stop).ConfigureAwait(false);
-            mark = new XdrReader(header).Word();
+            mark = (uint)new XdrReader(header).Int();
             var (start, length) = (record.Length, mark & ~LastFragment);
             if (start + length > MaxReplyBytes)
                 throw new IOException("the reply is too long");
@@ -45,17 +46,17 @@ internal sealed class RpcConnection(IPEndPoint server, TimeSpan deadline, TimePr
         }
 
         var reply = new XdrReader(record);
-        if (reply.Word() != id || reply.Word() != Reply)
+        if (reply.Int() != id || reply.Int() != Reply)
             throw new IOException("the reply does not belong to the call");
-        if (reply.Word() != 0)
+        if (reply.Int() != 0)
             throw new IOException("the server denies calls from root with AUTH_SYS");
         // The server's verifier: a flavor and a body.
-        reply.Word();
-        reply.SkipOpaque();
-        return reply.Word() == 0 ? reply : throw new IOException("the server does not accept the call");
+        reply.Int();
+        reply.Opaque();
+        return reply.Int() == 0 ? reply : throw new IOException("the server does not accept the call");
     }
 
-    public async Task<XdrReader> CallAsync(uint program, uint version, uint procedure, byte[] arguments)
+    public async Task<XdrReader> CallAsync(int program, int version, int procedure, byte[] arguments)
     {
         using var timeout = new CancellationTokenSource(Remaining, time);
         if (!_socket.Connected)
@@ -64,15 +65,12 @@ internal sealed class RpcConnection(IPEndPoint server, TimeSpan deadline, TimePr
             await _socket.ConnectAsync(server, timeout.Token).ConfigureAwait(false);
         }
 
-        var id = (uint)RandomNumberGenerator.GetInt32(int.MaxValue);
+        var id = RandomNumberGenerator.GetInt32(int.MaxValue);
         // A stamp, the machine's name, uid 0, gid 0 and no groups: the server compares this with the kernel's own.
-        byte[] credential = [.. Xdr.Words(0), .. Xdr.Text(Environment.MachineName), .. Xdr.Words(0, 0, 0)];
-        byte[] call =
-        [
-            .. Xdr.Words(id, Call, RpcVersion, program, version, procedure, AuthSys), .. Xdr.Opaque(credential),
-            .. Xdr.Words(AuthNone, 0), .. arguments,
-        ];
-        byte[] record = [.. Xdr.Words(LastFragment | (uint)call.Length), .. call];
+        var credential = new XdrWriter().Int(0).Text(Environment.MachineName).Ints(0, 0, 0).ToArray();
+        var call = new XdrWriter().Ints(id, Call, RpcVersion, program, version, procedure)
+            .Int(AuthSys).Opaque(credential).Ints(AuthNone, 0).Bytes(arguments).ToArray();
+        var record = new XdrWriter().Int((int)(LastFragment | (uint)call.Length)).Bytes(call).ToArray();
         using var stream = new NetworkStream(_socket);
         // The kernel stops retransmitting at the deadline, even if this process is suspended.
         _socket.SetRawSocketOption(

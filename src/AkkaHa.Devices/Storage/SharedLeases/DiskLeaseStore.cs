@@ -33,7 +33,7 @@ internal sealed class DiskLeaseStore(string directory, string leaseName, TimePro
             && time.GetElapsedTime(_seenSince) <= record.Duration * WaitFactor;
         if (isHeld)
             return false;
-        DurableFile.Replace(_file, new LeaseRecord(owner, token, 1, duration).ToText());
+        AtomicFile.Write(_file, new LeaseRecord(owner, token, 1, duration).ToText(), FileStyle.Durable);
         return true;
     });
 
@@ -41,7 +41,8 @@ internal sealed class DiskLeaseStore(string directory, string leaseName, TimePro
     {
         if (Read() is not { } record || record.Owner != owner || record.Token != token)
             return false;
-        DurableFile.Replace(_file, (record with { Sequence = record.Sequence + 1, Duration = duration }).ToText());
+        var renewed = record with { Sequence = record.Sequence + 1, Duration = duration };
+        AtomicFile.Write(_file, renewed.ToText(), FileStyle.Durable);
         return true;
     });
 
@@ -49,7 +50,7 @@ internal sealed class DiskLeaseStore(string directory, string leaseName, TimePro
     {
         if (Read() is not { } record || record.Owner != owner || record.Token != token)
             return false;
-        DurableFile.Remove(_file);
+        AtomicFile.DeleteDurably(_file);
         return true;
     });
 

@@ -1,5 +1,6 @@
 using AkkaHa.Devices.Drivers.Libvirt.Rpc;
 using AkkaHa.Devices.Inventory.Libvirt;
+using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Tests.Host.Hypervisors;
 
 namespace AkkaHa.Devices.Tests.Drivers.Libvirt;

@@ -30,7 +30,7 @@ internal sealed class DomainCheckpoints(
     public void Expect(DomainBundle committed)
     {
         if (committed.Checkpoints is not null && !ArePending)
-            PrivateFile.Write(PendingFile, []);
+            AtomicFile.Write(PendingFile, [], FileStyle.GuestState);
     }
 
     public void Forget() => File.Delete(PendingFile);

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Storage;
 
@@ -86,7 +85,7 @@ internal sealed class DomainRevision(Guid uuid, string directory, LibvirtFiles f
     {
         try
         {
-            PrivateFile.Write(_file, Encoding.ASCII.GetBytes(revision.ToString(CultureInfo.InvariantCulture)));
+            AtomicFile.Write(_file, revision.ToString(CultureInfo.InvariantCulture), FileStyle.GuestState);
         }
         catch (IOException)
         {

@@ -57,7 +57,7 @@ internal sealed class FirmwareState(LibvirtFiles files, XElement domain)
         foreach (var (role, path) in Paths)
         {
             if (state.TryGetValue(role, out var content) && !content.AsSpan().SequenceEqual(ReadFile(path)))
-                PrivateFile.Write(files.Local(path), content);
+                AtomicFile.Write(files.Local(path), content, FileStyle.GuestState);
         }
     }
 
@@ -68,7 +68,7 @@ internal sealed class FirmwareState(LibvirtFiles files, XElement domain)
         foreach (var (role, path) in PathsOf(files, other).Where(file => own.ContainsKey(file.Role)))
         {
             if ((replicated.GetValueOrDefault(role) ?? ReadFile(own[role])) is { } content)
-                PrivateFile.Write(files.Local(path), content);
+                AtomicFile.Write(files.Local(path), content, FileStyle.GuestState);
         }
     }
 

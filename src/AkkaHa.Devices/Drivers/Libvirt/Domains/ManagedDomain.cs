@@ -1,4 +1,3 @@
-using System.Text;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Hypervisors;
@@ -77,7 +76,7 @@ internal sealed class ManagedDomain(
         }
 
         if (bundle.Snapshots.Count > 0)
-            PrivateFile.Write(SnapshotsPending, []);
+            AtomicFile.Write(SnapshotsPending, [], FileStyle.GuestState);
         Checkpoints.Expect(bundle);
         HasShutDown = false;
         await client.DefineAsync(MarkerOf(id, committed).AddTo(domain).Text()).ConfigureAwait(false);
@@ -199,7 +198,7 @@ internal sealed class ManagedDomain(
         var names = before.Snapshots.Select(snapshot => snapshot.Name).ToHashSet();
         if (names.Count == 0)
             return true;
-        PrivateFile.Write(SnapshotsPending, []);
+        AtomicFile.Write(SnapshotsPending, [], FileStyle.GuestState);
         var present = await _cache.SnapshotsAsync().ConfigureAwait(false);
         await client.ForgetSnapshotsAsync(uuid, present.Where(each => names.Contains(each.Name))).ConfigureAwait(false);
         return true;
@@ -247,7 +246,7 @@ internal sealed class ManagedDomain(
     private string SaveXml(LocalDomain local)
     {
         var path = Path.Combine(settings.StateDirectory, $"{uuid}.xml");
-        PrivateFile.Write(path, Encoding.UTF8.GetBytes(local.Xml));
+        AtomicFile.Write(path, local.Xml, FileStyle.GuestState);
         return path;
     }
 

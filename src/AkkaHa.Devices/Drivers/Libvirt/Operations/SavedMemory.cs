@@ -39,7 +39,7 @@ internal sealed class SavedMemory
         var directory = isFollowed ? _settings.StateDirectory : _settings.RunDirectory;
         var mark = Path.Combine(directory, uuid + Suffix);
         if (_marks.TryAdd(uuid, mark))
-            Try(() => PrivateFile.Write(mark, []));
+            Try(() => AtomicFile.Write(mark, [], FileStyle.GuestState));
     }
 
     public void Forget(Guid uuid)

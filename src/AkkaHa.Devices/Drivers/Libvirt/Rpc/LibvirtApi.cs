@@ -1,4 +1,5 @@
 using AkkaHa.Devices.Inventory.Libvirt;
+using AkkaHa.Devices.Linux.Network;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Rpc;
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using AkkaHa.Devices.Inventory.Libvirt;
+using AkkaHa.Devices.Linux.Network;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Rpc;
 

@@ -1,3 +1,5 @@
+using AkkaHa.Devices.Linux.Network;
+
 namespace AkkaHa.Devices.Drivers.Libvirt.Rpc;
 
 /// <summary>The events that the driver tells apart.</summary>

@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Linux.Network;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Rpc;
 

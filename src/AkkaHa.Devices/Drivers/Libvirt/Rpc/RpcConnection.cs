@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using AkkaHa.Devices.Linux.Network;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Rpc;
 

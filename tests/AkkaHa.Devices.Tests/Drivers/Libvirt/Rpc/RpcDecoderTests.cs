@@ -1,4 +1,5 @@
 using AkkaHa.Devices.Drivers.Libvirt.Rpc;
+using AkkaHa.Devices.Linux.Network;
 
 namespace AkkaHa.Devices.Tests.Drivers.Libvirt.Rpc;
 
