@@ -25,24 +25,28 @@ internal sealed class AlertCommand(
 {
     public bool Tells(string kind) => kinds.Contains(kind);
 
-    public async Task<string?> RaiseAsync(NodeName node, StoredEvent happened)
+    public Task<string?> RaiseAsync(NodeName node, StoredEvent happened) =>
+        RunAsync(tools, new ToolCommand(command[0], [.. command.Skip(1), happened.Kind, happened.Subject], timeout)
+        {
+            IsOutputLog = true,
+            Input = happened.Text + "\n",
+            Environment = new Dictionary<string, string?>
+            {
+                ["AKKAHA_NODE"] = node.Value,
+                ["AKKAHA_TIME"] = happened.At.UtcDateTime.ToString("O", CultureInfo.InvariantCulture),
+            },
+        });
+
+    /// <returns>Null on success, or else the reason.</returns>
+    public static async Task<string?> RunAsync(IToolRunner tools, ToolCommand call)
     {
         try
         {
-            string[] arguments = [.. command.Skip(1), happened.Kind, happened.Subject];
-            var result = await tools.RunAsync(new ToolCommand(command[0], arguments, timeout)
-            {
-                IsOutputLog = true,
-                Input = happened.Text + "\n",
-                Environment = new Dictionary<string, string?>
-                {
-                    ["AKKAHA_NODE"] = node.Value,
-                    ["AKKAHA_TIME"] = happened.At.UtcDateTime.ToString("O", CultureInfo.InvariantCulture),
-                },
-            }).ConfigureAwait(false);
+            var result = await tools.RunAsync(call).ConfigureAwait(false);
             return result.Succeeded ? null
-                : result.TimedOut ? FormattableString.Invariant($"{command[0]} took longer than {timeout.TotalSeconds:0.#} s")
-                : $"{command[0]} failed ({result.Exit}): {result.LastWords}";
+                : result.TimedOut
+                    ? FormattableString.Invariant($"{call.Program} took longer than {call.Timeout.TotalSeconds:0.#} s")
+                : $"{call.Program} failed ({result.Exit}): {result.LastWords}";
         }
         catch (ToolMissingException missing)
         {

@@ -13,21 +13,11 @@ internal sealed class AlertMail(
 
     public bool Tells(string kind) => kinds.Contains(kind);
 
-    public async Task<string?> RaiseAsync(NodeName node, StoredEvent happened)
+    public Task<string?> RaiseAsync(NodeName node, StoredEvent happened)
     {
-        try
-        {
-            // -t: read the recipients from the message. -i: a line with a single dot does not end the input.
-            var command = new ToolCommand(program, ["-i", "-t"], timeout) { Input = Text(node, happened) };
-            var result = await tools.RunAsync(command).ConfigureAwait(false);
-            return result.Succeeded ? null
-                : result.TimedOut ? FormattableString.Invariant($"{program} took longer than {timeout.TotalSeconds:0.#} s")
-                : $"{program} failed ({result.Exit}): {result.LastWords}";
-        }
-        catch (ToolMissingException missing)
-        {
-            return missing.Message;
-        }
+        // -t: read the recipients from the message. -i: a line with a single dot does not end the input.
+        var command = new ToolCommand(program, ["-i", "-t"], timeout) { Input = Text(node, happened) };
+        return AlertCommand.RunAsync(tools, command);
     }
 
     private string Text(NodeName node, StoredEvent happened) => string.Create(CultureInfo.InvariantCulture, $"""

@@ -243,17 +243,9 @@ internal sealed class GuestCatalog
                 MayRespawn = [.. processes[guest.Id].Where(Unmanaged.MayRespawn)],
             });
             Copies.Register(fingerprints);
-            try
-            {
-                _file?.Write(fingerprints);
-                _isUnpublished = false;
-            }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-            {
-                // This daemon still finds instances. The feeder assumes a live guest until a later scan writes the
-                // file.
-                _isUnpublished = true;
-            }
+            // After a failure this daemon still finds instances. The feeder assumes a live guest until a later scan
+            // writes the file.
+            _isUnpublished = !BestEffort.Try(() => _file?.Write(fingerprints));
         }
     }
 

@@ -3,6 +3,7 @@ using AkkaHa.Devices.Fencing.Watchdog;
 using AkkaHa.Devices.Inventory;
 using AkkaHa.Devices.Inventory.Records;
 using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Host;
 
@@ -29,15 +30,9 @@ internal sealed class GuestSettingsRecord(string dataDirectory)
             throw new InvalidOperationException(problem);
         string[] now = [boot.Value, hypervisor, runDirectory, node?.Value ?? ""];
         WriteRecord(dataDirectory, now);
-        try
-        {
-            // The data directory may be lost, or replaced by a new one.
-            WriteRecord(runDirectory, now);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // A full run directory must not prevent the daemon from starting.
-        }
+        // The data directory may be lost, or replaced by a new one. A full run directory must not prevent the daemon
+        // from starting.
+        BestEffort.Try(() => WriteRecord(runDirectory, now));
     }
 
     /// <summary>Why a daemon with this configuration may not start now; null if it may.</summary>

@@ -84,9 +84,6 @@ internal sealed class VmHost
     /// <inheritdoc />
     public bool IsGateOpen => _gate.IsGateOpen;
 
-    /// <summary>Whether it is killing all guests right now.</summary>
-    internal bool IsClosingGate => _gate.IsClosing;
-
     /// <inheritdoc />
     public bool KnowsGuests => _catalog.Managed.Count > 0;
 
@@ -275,7 +272,7 @@ internal sealed class VmHost
     public void LeaveAlone(Func<ResourceId, bool> isLeftAlone) => (_hypervisor as IGuestRepair)?.LeaveAlone(isLeftAlone);
 
     /// <inheritdoc />
-    public IDisposable Watch(Action<GuestExit> onExit) => new Subscriptions(
+    public IDisposable Watch(Action<GuestExit> onExit) => Subscription.All(
         _hypervisor.Watch(exit => onExit(WithKillReason(WithOomKill(WithManualMigration(exit))))),
         _catalog.Unmanaged.Watch(exit => onExit(WithKillReason(exit))));
 
@@ -296,13 +293,4 @@ internal sealed class VmHost
         exit is { ProcessId: 0, Reason: GuestExitReason.Crashed, Id: { } id } && _outgoing.ByHand.Contains(id)
             ? exit with { Reason = GuestExitReason.MigratedAway, Detail = $"{exit.Detail} It was migrated manually." }
             : exit;
-
-    private sealed class Subscriptions(params IDisposable[] watches) : IDisposable
-    {
-        public void Dispose()
-        {
-            foreach (var watch in watches)
-                watch.Dispose();
-        }
-    }
 }

@@ -36,8 +36,7 @@ internal sealed class OpenImages(HostProcess process)
         public bool IsAlive => FileNumbers.OwnerOf(File.Link) is not null;
     }
 
-    public static bool IsFile(string path) => path is ['/', ..] && OpenFile.MayBeDisk(path)
-        && (!Mounts.Contains("/dev", path) || Mounts.Contains("/dev/shm", path));
+    public static bool IsFile(string path) => DiskPath.IsFile(path) && OpenFile.MayBeDisk(path);
 
     public bool Writes(string disk) =>
         NumbersAt(disk) is { } named && _open.Exists(image => image.IsWritten && image.Numbers.Inode == named.Inode);

@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Inventory;
 
@@ -61,20 +62,10 @@ internal sealed partial class TraitFile(string runDirectory, (string Folder, Tim
     }
 
     /// <summary>The guests' names by UUID; null if the file is missing or unreadable.</summary>
-    internal IReadOnlyDictionary<Guid, string>? Names()
-    {
-        try
-        {
-            return WrittenAt is null
-                ? null
-                : Read().Where(guest => !guest.IsRemoved).DistinctBy(guest => guest.Uuid)
-                    .ToDictionary(guest => guest.Uuid, guest => VmDefinition.NameOf(guest.Id));
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
-    }
+    internal IReadOnlyDictionary<Guid, string>? Names() => BestEffort.Read(() => WrittenAt is null
+        ? null
+        : Read().Where(guest => !guest.IsRemoved).DistinctBy(guest => guest.Uuid)
+            .ToDictionary(guest => guest.Uuid, guest => VmDefinition.NameOf(guest.Id)));
 
     internal sealed record Entry(
         string Id, Guid Uuid, IReadOnlyList<string> Disks, IReadOnlyList<string>? Aliases,

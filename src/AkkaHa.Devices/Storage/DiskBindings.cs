@@ -25,8 +25,9 @@ internal sealed class DiskBindings(
             return null;
 
         using var owner = ShareOwner.ForReading(disk.Path);
-        var real = DiskSight.WithoutLinks(disk.Path);
-        var (holder, target) = (HolderOf(disk.Path), HolderOf(real));
+        var real = DiskPath.WithoutLinks(disk.Path);
+        var (holder, target) =
+            (DiskPath.SharedStorageOf(disk.Path, storages), DiskPath.SharedStorageOf(real, storages));
         if (holder is { HasFiles: false })
             return OfVolume(holder, disk.Path, ifUnknown);
         if (target is { HasFiles: false })
@@ -43,12 +44,8 @@ internal sealed class DiskBindings(
                 + "Move the disk onto the storage.";
     }
 
-    private StorageDefinition? HolderOf(string path) => storages
-        .Where(storage => storage.IsShared && storage.Path != "" && storage.Holds(path))
-        .MaxBy(storage => storage.Path.Length);
-
     private bool IsWithin(StorageDefinition storage, string real) =>
-        DiskSight.WithoutLinks(storage.Path) is var root && Mounts.Contains(root, real)
+        DiskPath.WithoutLinks(storage.Path) is var root && Mounts.Contains(root, real)
         && Mount.Holding(real, mounts) == Mount.Holding(root, mounts);
 
     private string? OfVolume(StorageDefinition storage, string path, string? ifUnknown)

@@ -4,6 +4,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Disks;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Storage.San;
 
 namespace AkkaHa.Devices.Storage;
 
@@ -20,9 +21,9 @@ internal static class DiskRecordName
     /// different device on each node.
     /// </summary>
     public static List<string> OfDevice(StorageDefinition storage, VmDisk disk) =>
-        disk.Path.StartsWith('/') && FileNumbers.Of(disk.Path)?.Device is { } device
+        disk.Path.StartsWith('/') && BlockDevice.At(disk.Path) is { } device
             ? [
-                .. DiskSight.LinksOf(device).Where(IsStable).Append(DiskSight.FileBehind(device)).OfType<string>()
+                .. device.Links.Where(IsStable).Append(device.BackingFile).OfType<string>()
                     .Select(path => Of(storage, disk with { Path = path })).Except([Of(storage, disk)]),
             ]
             : [];

@@ -59,7 +59,7 @@ internal sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSigh
                         if (use.Identity.Path is { } path && !seen.ContainsKey(path))
                             seen[path] = [.. Identify(path, use.Disk.Format != DiskFormat.Raw), .. OnAnyMount(path, types)];
                         else if (use.Identity.Socket is var (socket, export))
-                            seen[use.Identity.Place!] = [DiskNames.NbdSocket(WithoutLinks(socket), export)];
+                            seen[use.Identity.Place!] = [DiskNames.NbdSocket(DiskPath.WithoutLinks(socket), export)];
                     }
 
                     return true;
@@ -100,12 +100,6 @@ internal sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSigh
         return [.. distinct.Select(address => new DiskIdentity($"{disk.Key} at {address}", []))];
     }
 
-    // A socket exists only while its server runs, and the same may be true of its directory.
-    internal static string WithoutLinks(string path) => LibC.RealPath(path)
-        ?? (Path.GetDirectoryName(path) is { Length: > 0 } directory
-            ? Path.Combine(WithoutLinks(directory), Path.GetFileName(path))
-            : path);
-
     /// <summary>The identities behind a path; none if it does not exist. May hang with its storage.</summary>
     internal static ImmutableArray<DiskIdentity> Identify(string path, bool isImage)
     {
@@ -113,10 +107,6 @@ internal sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSigh
         Collect(path, isImage, isBelow: false, found, 0);
         return [.. found.Values];
     }
-
-    internal static IEnumerable<string> LinksOf(DeviceNumber device) =>
-        Lines($"/run/udev/data/b{device}").Where(line => line.StartsWith("S:", StringComparison.Ordinal))
-            .Select(line => "/dev/" + line[2..]);
 
     /// <summary>
     /// The links that are unique to a device. Several devices can claim one link in <c>/dev/disk</c>: clones share a
@@ -126,10 +116,6 @@ internal sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSigh
     internal static IEnumerable<DiskIdentity> OwnNames(IEnumerable<string> links) =>
         links.Select(link => DiskNames.File("", link))
             .Where(name => !name.Key.StartsWith("/dev/disk/", StringComparison.Ordinal));
-
-    /// <summary>The file of a loop device; null for any other device.</summary>
-    internal static string? FileBehind(DeviceNumber device) =>
-        Lines($"/sys/dev/block/{device}/loop/backing_file").FirstOrDefault();
 
     /// <summary>
     /// Identifies a file across mounts of a share. Each mount may have its own device number, but the server keeps the
@@ -153,12 +139,12 @@ internal sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSigh
             return;
         if (file.Device is { } device)
         {
-            Collect(device, isBelow, found, depth);
+            Collect(BlockDevice.Of(device), isBelow, found, depth);
         }
         else
         {
             Add(new DiskIdentity(FormattableString.Invariant($"file {file.FileSystem}/{file.Inode}"), []), isBelow, found);
-            Collect(file.FileSystem, isBelow: true, found, depth + 1);
+            Collect(BlockDevice.Of(file.FileSystem), isBelow: true, found, depth + 1);
         }
 
         if (!isImage)
@@ -185,29 +171,18 @@ internal sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSigh
         }
     }
 
-    private static void Collect(DeviceNumber device, bool isBelow, Dictionary<string, DiskIdentity> found, int depth)
+    private static void Collect(BlockDevice? device, bool isBelow, Dictionary<string, DiskIdentity> found, int depth)
     {
-        var directory = $"/sys/dev/block/{device}";
         // Memory and network file systems have no block device.
-        if (depth > MaxDepth || !Directory.Exists(directory))
+        if (depth > MaxDepth || device is not { Number: not "" and var number })
             return;
-        Add(new DiskIdentity($"device {device}", []), isBelow, found);
-        foreach (var name in OwnNames(LinksOf(device)))
+        Add(new DiskIdentity($"device {number}", []), isBelow, found);
+        foreach (var name in OwnNames(device.Links))
             Add(name, isBelow, found);
-        if (FileBehind(device) is { } file)
+        if (device.BackingFile is { } file)
             Collect(file, isImage: false, isBelow, found, depth + 1);
-        var real = new DirectoryInfo(directory).ResolveLinkTarget(returnFinalTarget: true)?.FullName ?? directory;
-        var below = Directory.Exists(real + "/slaves")
-            ? Directory.GetDirectories(real + "/slaves").Select(slave => slave + "/dev")
-            : [];
-        if (File.Exists(real + "/partition"))
-            below = below.Append(Path.GetDirectoryName(real) + "/dev");
-        foreach (var numbers in below.SelectMany(Lines))
-        {
-            if (numbers.Split(':') is [var major, var minor]
-                && uint.TryParse(major, out var first) && uint.TryParse(minor, out var second))
-                Collect(new DeviceNumber(first, second), isBelow: true, found, depth + 1);
-        }
+        foreach (var lower in device.Lower)
+            Collect(lower, isBelow: true, found, depth + 1);
     }
 
     // An identity of the disk itself takes precedence over the same identity below it.
@@ -215,17 +190,5 @@ internal sealed class DiskSight(TimeSpan timeout, TimeProvider time) : IDiskSigh
     {
         if (!found.TryGetValue(identity.Key, out var known) || known.IsBelow)
             found[identity.Key] = identity with { IsBelow = isBelow };
-    }
-
-    private static string[] Lines(string path)
-    {
-        try
-        {
-            return File.ReadAllLines(path);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return [];
-        }
     }
 }

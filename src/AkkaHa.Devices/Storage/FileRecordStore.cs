@@ -66,7 +66,7 @@ internal sealed class FileRecordStore(StorageDefinition storage) : IRecordStore
         return true;
     }
 
-    public void Delete(string name) => SharedFile.TryDelete(PathOf(name));
+    public void Delete(string name) => BestEffort.Delete(PathOf(name));
 
     // The mount decides, and not the configured type: 'setup' defines every share as a directory.
     private LockedRecordFile? LockedFile(string name)

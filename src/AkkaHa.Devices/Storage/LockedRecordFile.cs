@@ -74,7 +74,7 @@ internal sealed partial class LockedRecordFile(string path, bool isOnGluster)
         }
         finally
         {
-            SharedFile.TryDelete(draft);
+            BestEffort.Delete(draft);
         }
     }
 

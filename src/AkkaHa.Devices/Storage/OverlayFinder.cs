@@ -23,7 +23,7 @@ internal sealed class OverlayFinder(TimeProvider time)
     /// <param name="isKnown">Whether a file has another purpose, as another guest's disk has.</param>
     public async Task<Dictionary<string, DiskOverlay>> FindAsync(IEnumerable<string> disks, Predicate<string> isKnown)
     {
-        var files = disks.Distinct().Where(IsFile).ToList();
+        var files = disks.Distinct().Where(DiskPath.IsFile).ToList();
         if (files.Count == 0)
             return [];
         var mounts = Mounts.All();
@@ -44,9 +44,6 @@ internal sealed class OverlayFinder(TimeProvider time)
             }
         }
     }
-
-    private static bool IsFile(string path) =>
-        path.StartsWith('/') && (!Mounts.Contains("/dev", path) || Mounts.Contains("/dev/shm", path));
 
     private static List<KeyValuePair<string, DiskOverlay>> Find(IEnumerable<string> paths, Predicate<string> isKnown)
     {

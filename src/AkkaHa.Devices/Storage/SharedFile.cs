@@ -47,19 +47,6 @@ internal static unsafe class SharedFile
         RandomAccess.Write(file, bytes, 0);
     }
 
-    /// <summary>Deletes a file that does no harm if it stays. A full sharded GlusterFS deletes nothing.</summary>
-    public static void TryDelete(string path)
-    {
-        try
-        {
-            File.Delete(path);
-        }
-        catch (IOException)
-        {
-            // It must not hide the result of the operation that used the file.
-        }
-    }
-
     private static SafeFileHandle OpenAsAsked(string path, int flags) =>
         LibC.Open(path, flags | LibC.OCloseOnExec, ReadWriteForAll) is >= 0 and var descriptor
             ? new SafeFileHandle(descriptor, ownsHandle: true)

@@ -35,17 +35,9 @@ internal static class PlatformStorages
     private static string FileOf(NodeSettings settings) =>
         Path.Combine(settings.DataDirectory, "platform-storages.conf");
 
-    private static string Saved(NodeSettings settings, IClusterPlatform platform)
-    {
-        try
-        {
-            return File.Exists(FileOf(settings)) ? File.ReadAllText(FileOf(settings)) : Read(platform);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return "";
-        }
-    }
+    private static string Saved(NodeSettings settings, IClusterPlatform platform) =>
+        BestEffort.Read(
+            () => File.Exists(FileOf(settings)) ? File.ReadAllText(FileOf(settings)) : Read(platform)) ?? "";
 
     // A storage that AkkaHa cannot use is left out, and its guests report that. It must not stop the daemon.
     private static Dictionary<string, StorageSettings> Parse(string text, NodeSettings settings)

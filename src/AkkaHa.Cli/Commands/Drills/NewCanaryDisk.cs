@@ -18,7 +18,8 @@ internal static class NewCanaryDisk
     public static async Task<DiskDefinition> CreateAsync(DiskDefinition disk, FileInfo? config)
     {
         var file = config?.FullName ?? NodeOption.DefaultFile;
-        List<StorageDefinition> storages = (!Path.IsPathRooted(disk.Path) || IsDevice(disk.Path)) && File.Exists(file)
+        List<StorageDefinition> storages =
+            (!Path.IsPathRooted(disk.Path) || DiskPath.IsDevice(disk.Path)) && File.Exists(file)
             ? [.. SettingsReader.ReadFile(file).Storages.Values.Select(storage => storage.Definition)]
             : [];
         var path = storages.Find(storage => storage.Name == disk.Storage)?.PathOf(disk.Path) ?? disk.Path;
@@ -27,7 +28,7 @@ internal static class NewCanaryDisk
             CanaryDisk.CreateNew(image);
         else if (storages.Find(s => s.VolumeGroup is not null && s.Holds(path)) is { VolumeGroup: { } group })
             await CanaryDevice.CreateNewAsync(path, group, lvm).ConfigureAwait(false);
-        else if (IsDevice(path))
+        else if (DiskPath.IsDevice(path))
             CanaryDevice.CreateNew(path);
         else if (!DiskUse.Of(disk with { Path = path }).Any(use => use.Identity.Path is null))
             CanaryDisk.CreateNew(path);
@@ -35,7 +36,4 @@ internal static class NewCanaryDisk
             throw new FormatException($"A canary's disk must be a file, a device or an RBD image, and {path} is none.");
         return disk with { Path = path };
     }
-
-    private static bool IsDevice(string path) =>
-        path.StartsWith("/dev/", StringComparison.Ordinal) && !path.StartsWith("/dev/shm/", StringComparison.Ordinal);
 }

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using AkkaHa.Devices.Inventory.Records;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Drivers.Commands;
@@ -43,14 +44,9 @@ internal sealed partial class LibvirtCallLog
     /// </summary>
     public void End()
     {
-        try
-        {
-            File.OpenHandle(_path, FileMode.Truncate, FileAccess.Write, FileShare.ReadWrite).Dispose();
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // The next start recreates it.
-        }
+        // If this fails, the next start recreates it.
+        BestEffort.Try(
+            () => File.OpenHandle(_path, FileMode.Truncate, FileAccess.Write, FileShare.ReadWrite).Dispose());
     }
 
     public ToolCommand WrittenBy(ToolCommand start) => start with

@@ -28,22 +28,10 @@ internal sealed partial class LibvirtHook(
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(5);
 
-    public bool IsInstalled
-    {
-        get
-        {
-            try
-            {
-                return File.Exists(path) && !OperatingSystem.IsWindows()
-                    && File.GetUnixFileMode(path).HasFlag(UnixFileMode.UserExecute)
-                    && File.ReadAllText(path).Contains(Directories, StringComparison.Ordinal);
-            }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-            {
-                return false;
-            }
-        }
-    }
+    public bool IsInstalled => BestEffort.Read(() =>
+        File.Exists(path) && !OperatingSystem.IsWindows()
+        && File.GetUnixFileMode(path).HasFlag(UnixFileMode.UserExecute)
+        && File.ReadAllText(path).Contains(Directories, StringComparison.Ordinal));
 
     private string Directories => $"{Quoted(files.DataDirectory)} {Quoted(files.RunDirectory)}";
 

@@ -7,6 +7,7 @@ using AkkaHa.Devices.Drivers.Libvirt.Rpc;
 using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Inventory.Libvirt;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Drivers.Libvirt;
 
@@ -48,7 +49,7 @@ internal sealed partial class LibvirtRefusals(LibvirtSettings settings, LibvirtA
 
     /// <summary>Whether libvirt has the status file of a run of the domain. It costs no call.</summary>
     public bool HasStatusFile(string domainXml) =>
-        OrFalse(() => File.Exists(_files.Local(_files.Status(DomainElements.Parse(domainXml).DomainName()))));
+        BestEffort.Read(() => File.Exists(_files.Local(_files.Status(DomainElements.Parse(domainXml).DomainName()))));
 
     public async Task<bool> IsActiveAsync(Guid uuid, CancellationToken cancellationToken) =>
         await libvirt.Until(cancellationToken).FindAsync(uuid).ConfigureAwait(false) is { Value.IsActive: true };
@@ -76,22 +77,11 @@ internal sealed partial class LibvirtRefusals(LibvirtSettings settings, LibvirtA
 
     private bool IsOutOfSpace(string name) =>
         _files.Logs(name).Append(_files.Status(name)).Select(file => Path.GetDirectoryName(file)!).Append(_files.Data)
-            .Any(directory => OrFalse(() => new DriveInfo(_files.Local(directory)).AvailableFreeSpace < FullBelowBytes));
+            .Any(directory =>
+                BestEffort.Read(() => new DriveInfo(_files.Local(directory)).AvailableFreeSpace < FullBelowBytes));
 
     private bool HasLockManager() =>
-        OrFalse(() => LockManager().IsMatch(File.ReadAllText(_files.Local(_files.DriverSettings))));
-
-    private static bool OrFalse(Func<bool> read)
-    {
-        try
-        {
-            return read();
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return false;
-        }
-    }
+        BestEffort.Read(() => LockManager().IsMatch(File.ReadAllText(_files.Local(_files.DriverSettings))));
 
     [GeneratedRegex("""^[ \t]*lock_manager[ \t]*=[ \t]*["'](lockd|sanlock)["']""", RegexOptions.Multiline)]
     private static partial Regex LockManager();

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Inventory;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Drivers.Libvirt;
 
@@ -43,43 +44,16 @@ internal sealed class MigrationMarks(string runDirectory)
         Forget(ArrivalOf(name));
     }
 
-    public LibvirtDestination? DestinationOf(LibvirtGuest guest)
-    {
-        try
-        {
-            return LibvirtDestination.Parse(File.ReadAllText(SendingOf(guest.Name)));
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
-    }
+    public LibvirtDestination? DestinationOf(LibvirtGuest guest) =>
+        BestEffort.ReadText(SendingOf(guest.Name)) is { } text ? LibvirtDestination.Parse(text) : null;
 
     private string ArrivalOf(string name) => Path.Combine(runDirectory, name + ".arrival");
 
     private string SendingOf(string name) => Path.Combine(runDirectory, name + ".sending");
 
-    private Token? ExpectedToken(string name)
-    {
-        try
-        {
-            return File.Exists(ArrivalOf(name)) ? GuestToken.Parse(File.ReadAllText(ArrivalOf(name))) : null;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
-    }
+    private Token? ExpectedToken(string name) =>
+        BestEffort.ReadText(ArrivalOf(name)) is { } text ? GuestToken.Parse(text) : null;
 
-    private static void Forget(string mark)
-    {
-        try
-        {
-            File.Delete(mark);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // The next poll retries.
-        }
-    }
+    // If this fails, the next poll retries.
+    private static void Forget(string mark) => BestEffort.Delete(mark);
 }

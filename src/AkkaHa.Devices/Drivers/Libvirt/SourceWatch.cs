@@ -1,4 +1,5 @@
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Drivers.Libvirt;
 
@@ -61,14 +62,8 @@ internal sealed class SourceWatch : IDisposable
 
     private void Read(string? file)
     {
-        try
-        {
-            if (file is not null && IsConfirmed(File.ReadLines(file)))
-                Confirm();
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // libvirt has finished and removed the file.
-        }
+        // libvirt removes the file when it has finished.
+        if (file is not null && BestEffort.Read(() => IsConfirmed(File.ReadLines(file))))
+            Confirm();
     }
 }

@@ -60,7 +60,11 @@ internal sealed class SbdSentry : ISentry, IAsyncDisposable
                 onSight(health);
         }
 
-        return new Subscription(this, onSight);
+        return new Subscription(() =>
+        {
+            lock (_listenerLock)
+                _listeners = _listeners.Remove(onSight);
+        });
     }
 
     /// <inheritdoc />
@@ -116,15 +120,6 @@ internal sealed class SbdSentry : ISentry, IAsyncDisposable
         {
             // Without certainty, a fence request must not be cleared.
             return true;
-        }
-    }
-
-    private sealed class Subscription(SbdSentry sentry, Action<SbdSight> listener) : IDisposable
-    {
-        public void Dispose()
-        {
-            lock (sentry._listenerLock)
-                sentry._listeners = sentry._listeners.Remove(listener);
         }
     }
 }

@@ -22,9 +22,4 @@ internal sealed class ExitWatchers
     }
 
     public void Clear() => Volatile.Write(ref _watchers, []);
-
-    private sealed class Subscription(Action unsubscribe) : IDisposable
-    {
-        public void Dispose() => unsubscribe();
-    }
 }

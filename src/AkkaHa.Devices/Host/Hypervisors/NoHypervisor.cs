@@ -31,7 +31,7 @@ internal sealed class NoHypervisor(NodeName node) : IHypervisor
     public Task<IReadOnlyList<RunningGuest>> ListAsync(CancellationToken cancellationToken = default) =>
         Task.FromResult<IReadOnlyList<RunningGuest>>([]);
 
-    public IDisposable Watch(Action<GuestExit> onExit) => NoWatch.Instance;
+    public IDisposable Watch(Action<GuestExit> onExit) => Subscription.None;
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
@@ -40,13 +40,4 @@ internal sealed class NoHypervisor(NodeName node) : IHypervisor
 
     private StopOutcome Gone(ResourceId id) =>
         new(StopVerdict.NotRunning, $"{id} does not run on {node}, which is an arbiter.");
-
-    private sealed class NoWatch : IDisposable
-    {
-        public static NoWatch Instance { get; } = new();
-
-        public void Dispose()
-        {
-        }
-    }
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Host.Qemu;
 
@@ -64,15 +65,9 @@ internal sealed class GuestCgroup(string root, string name, long memoryOverheadB
     {
         foreach (var hierarchy in Hierarchies)
         {
-            try
-            {
-                // A cgroup is removed with rmdir. Its files cannot be deleted.
-                Directory.Delete(Path.Combine(hierarchy, name, guestName), recursive: false);
-            }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-            {
-                // The group does not exist, or a process in it is still exiting. The next guest of that name reuses it.
-            }
+            // A cgroup is removed with rmdir; its files cannot be deleted. That fails if it does not exist, or a
+            // process in it is still exiting. The next guest of that name reuses it.
+            BestEffort.Try(() => Directory.Delete(Path.Combine(hierarchy, name, guestName), recursive: false));
         }
     }
 

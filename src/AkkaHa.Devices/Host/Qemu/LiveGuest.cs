@@ -160,14 +160,8 @@ internal sealed class LiveGuest(GuestFiles files, Guid uuid, WatchedProcess proc
     /// <summary>Records that the guest has run here, so that a later pause is not taken for an arrival.</summary>
     public RunState MarkRunning()
     {
-        try
-        {
-            File.Delete(files.Arrival);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // The next poll retries.
-        }
+        // If this fails, the next poll retries.
+        BestEffort.Delete(files.Arrival);
 
         return RunState.Running;
     }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Host.Unmanaged;
 
@@ -26,14 +27,9 @@ internal static class OutgoingMigrationFile
 
     private static void Save(BootFile file, ImmutableSortedDictionary<ResourceId, Leaving> guests)
     {
-        try
-        {
-            // Never empty, because an empty file marks a failed write.
-            file.Write(string.Join('\n', guests.Select(guest => $"{guest.Key} {guest.Value}")) + "\n");
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // This daemon still has the entries in memory, and the next one reads the copy.
-        }
+        // Never empty, because an empty file marks a failed write. After one, this daemon still has the entries in
+        // memory, and the next one reads the copy.
+        BestEffort.Try(
+            () => file.Write(string.Join('\n', guests.Select(guest => $"{guest.Key} {guest.Value}")) + "\n"));
     }
 }

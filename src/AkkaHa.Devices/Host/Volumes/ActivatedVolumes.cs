@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Host.Volumes;
 
@@ -32,14 +33,8 @@ internal sealed class ActivatedVolumes(string? directory)
 
     private void TryToChange(string volume, Action<string> change)
     {
-        try
-        {
-            if (FileOf(volume) is { } file)
-                change(file);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // At worst, the next daemon leaves the volume active.
-        }
+        // At worst, the next daemon leaves the volume active.
+        if (FileOf(volume) is { } file)
+            BestEffort.Try(() => change(file));
     }
 }

@@ -54,17 +54,8 @@ internal sealed partial class DomainStatus : IDisposable
 
     public void Dispose() => _directory?.Dispose();
 
-    private bool HasLine(Func<string, bool> matches, int within = HeadLines)
-    {
-        try
-        {
-            return _file is not null && File.ReadLines(_file).Take(within).Any(matches);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return false;
-        }
-    }
+    private bool HasLine(Func<string, bool> matches, int within = HeadLines) =>
+        BestEffort.Read(() => _file is not null && File.ReadLines(_file).Take(within).Any(matches));
 
     [GeneratedRegex("^<domstatus state='paused' reason='(migration|post-copy)")]
     private static partial Regex PausedByMigration();

@@ -1,3 +1,5 @@
+using AkkaHa.Devices.Linux.Processes;
+
 namespace AkkaHa.Devices.Inventory.Qmp;
 
 /// <summary>
@@ -46,15 +48,9 @@ internal sealed record GuestFiles(string RunDirectory, string Name)
     {
         foreach (var path in new[] { Serial, Log })
         {
-            try
-            {
-                if (new FileInfo(path) is { Exists: true, Length: > MaxLogBytes })
-                    File.WriteAllText(path, "");
-            }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-            {
-                // The next poll retries.
-            }
+            // If this fails, the next poll retries.
+            if (new FileInfo(path) is { Exists: true, Length: > MaxLogBytes })
+                BestEffort.Try(() => File.WriteAllText(path, ""));
         }
     }
 

@@ -104,7 +104,7 @@ internal sealed class GuestRecords
             _known.Remove(id, out var record);
             _changed.Add(id);
             // A remaining file means that the guest may be alive, and the next daemon queries it again.
-            var mayHaveFile = Problem(() => Delete(_directory, id)) is not null || _directoriesToRead.Contains(_second);
+            var mayHaveFile = !BestEffort.Try(() => Delete(_directory, id)) || _directoriesToRead.Contains(_second);
             if (mayHaveFile && record is not null)
                 _stopped[id] = record.Token;
         }
@@ -139,7 +139,7 @@ internal sealed class GuestRecords
         {
             ReadAll();
             foreach (var record in _known.Values.Where(record => !File.Exists(PathIn(_directory, record.Definition.Id))))
-                Problem(() => Write(_directory, record));
+                BestEffort.Try(() => Write(_directory, record));
             _ = _copies.UpdateAsync();
             return [.. _known.Values.OrderBy(record => record.Name, StringComparer.Ordinal)];
         }
@@ -166,7 +166,7 @@ internal sealed class GuestRecords
             _known[record.Definition.Id] = record;
             _stopped.Remove(record.Definition.Id);
             _changed.Add(record.Definition.Id);
-            return Problem(() => Write(_directory, record));
+            return BestEffort.FailureOf(() => Write(_directory, record));
         }
     }
 
@@ -187,7 +187,7 @@ internal sealed class GuestRecords
         Action Update(ResourceId id) =>
             known.TryGetValue(id, out var record) ? () => Write(second, record) : () => Delete(second, id);
         var failed = changed.Union(known.Keys.Where(id => !File.Exists(PathIn(second, id))))
-            .Where(id => Problem(Update(id)) is not null).ToList();
+            .Where(id => !BestEffort.Try(Update(id))).ToList();
         lock (_lock)
             _changed.UnionWith(failed);
         return failed;
@@ -199,19 +199,6 @@ internal sealed class GuestRecords
     private static string PathIn(string directory, ResourceId id) => Path.Combine(directory, VmDefinition.NameOf(id) + Suffix);
 
     private IEnumerable<string> PathsOf(ResourceId id) => _directoriesToRead.Select(directory => PathIn(directory, id));
-
-    private static Exception? Problem(Action write)
-    {
-        try
-        {
-            write();
-            return null;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return e;
-        }
-    }
 
     private static void Delete(string directory, ResourceId id)
     {

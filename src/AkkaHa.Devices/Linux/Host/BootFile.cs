@@ -42,17 +42,7 @@ internal sealed class BootFile(string name, string runDirectory, (string Directo
         }
     }
 
-    private bool Copy()
-    {
-        try
-        {
-            AtomicFile.Write(System.IO.Path.Combine(copy!.Value.Directory, name), _text);
-            return true;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // The next write retries.
-            return false;
-        }
-    }
+    // After a failure, the next write retries.
+    private bool Copy() =>
+        BestEffort.Try(() => AtomicFile.Write(System.IO.Path.Combine(copy!.Value.Directory, name), _text));
 }

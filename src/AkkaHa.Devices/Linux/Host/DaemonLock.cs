@@ -31,18 +31,11 @@ internal sealed class DaemonLock : IDisposable
         throw new InvalidOperationException($"Another daemon of this node holds {path}; stop it first.");
     }
 
-    public static bool IsHeld(string dataDirectory)
+    public static bool IsHeld(string dataDirectory) => BestEffort.Read(() =>
     {
-        try
-        {
-            using var file = new FileStream(FileIn(dataDirectory), FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
-            return FileLock.IsTaken(file.SafeFileHandle);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return false;
-        }
-    }
+        using var file = new FileStream(FileIn(dataDirectory), FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
+        return FileLock.IsTaken(file.SafeFileHandle);
+    });
 
     public void Dispose() => _file.Dispose();
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Linux.Host;
 
@@ -21,34 +22,15 @@ internal static class HostFacts
     /// </summary>
     public static bool MayBeVirtual(string cpuInfoFile = "/proc/cpuinfo")
     {
-        try
-        {
-            var flags = File.ReadLines(cpuInfoFile).Where(line => line.StartsWith("flags", StringComparison.Ordinal)).ToList();
-            return flags.Count == 0 || flags.Any(line => line.Split(' ').Contains("hypervisor"));
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return true;
-        }
+        var flags = CpuFlags(cpuInfoFile);
+        return flags.Count == 0 || flags.Exists(ofCpu => ofCpu.Contains("hypervisor"));
     }
 
     /// <summary>Whether KVM works. Its device file can exist without a module that the CPU supports.</summary>
-    public static bool HasKvm
-    {
-        get
-        {
-            try
-            {
-                File.OpenHandle("/dev/kvm", share: FileShare.ReadWrite).Dispose();
-                return true;
-            }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-            {
-                // The daemon may have the permission that this user lacks.
-                return e is UnauthorizedAccessException;
-            }
-        }
-    }
+    /// <remarks>The daemon may have a permission that this user lacks.</remarks>
+    public static bool HasKvm =>
+        BestEffort.FailureOf(() => File.OpenHandle("/dev/kvm", share: FileShare.ReadWrite).Dispose())
+            is null or UnauthorizedAccessException;
 
     /// <summary>The fastest accelerator that this process can use: <c>kvm</c> or <c>tcg</c>.</summary>
     public static string Accelerator => _accelerator.Value;
@@ -59,19 +41,10 @@ internal static class HostFacts
     /// </summary>
     internal static string DetectAccelerator(string cpuInfoFile, string kvmDevice)
     {
-        try
-        {
-            var flags = File.ReadLines(cpuInfoFile)
-                .FirstOrDefault(line => line.StartsWith("flags", StringComparison.Ordinal));
-            if (flags?.Split(' ').Any(flag => flag is "vmx" or "svm") != true)
-                return "tcg";
-            File.OpenHandle(kvmDevice, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite).Dispose();
-            return "kvm";
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return "tcg";
-        }
+        var canUseKvm = CpuFlags(cpuInfoFile) is [var flags, ..] && flags.Any(flag => flag is "vmx" or "svm")
+            && BestEffort.Try(
+                () => File.OpenHandle(kvmDevice, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite).Dispose());
+        return canUseKvm ? "kvm" : "tcg";
     }
 
     /// <summary>
@@ -89,36 +62,26 @@ internal static class HostFacts
 
     internal static int? AvailableMemoryMib() => MemInfoMib("/proc/meminfo", "MemAvailable:");
 
+    private static List<string[]> CpuFlags(string cpuInfoFile) =>
+    [
+        .. BestEffort.ReadLines(cpuInfoFile).Where(line => line.StartsWith("flags", StringComparison.Ordinal))
+            .Select(line => line.Split(' ')),
+    ];
+
     private static int? MemInfoMib(string memInfoFile, string key)
     {
-        try
-        {
-            var row =
-                File.ReadLines(memInfoFile).FirstOrDefault(line => line.StartsWith(key, StringComparison.Ordinal));
-            return row?.Split(' ', StringSplitOptions.RemoveEmptyEntries) is [_, var kib, "kB"]
-                && long.TryParse(kib, CultureInfo.InvariantCulture, out var count)
-                    ? (int)(count / 1024)
-                    : null;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
+        var row = BestEffort.ReadLines(memInfoFile)
+            .FirstOrDefault(line => line.StartsWith(key, StringComparison.Ordinal));
+        return row?.Split(' ', StringSplitOptions.RemoveEmptyEntries) is [_, var kib, "kB"]
+            && long.TryParse(kib, CultureInfo.InvariantCulture, out var count)
+                ? (int)(count / 1024)
+                : null;
     }
 
     /// <summary>The firmware's UUID of this host; null if it is unreadable or a placeholder.</summary>
     /// <param name="path">The kernel's file, or a lab machine's.</param>
-    public static SystemUuid? ReadSystemUuid(string path)
-    {
-        try
-        {
-            return SystemUuid.Parse(File.ReadAllText(path));
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
-    }
+    public static SystemUuid? ReadSystemUuid(string path) =>
+        BestEffort.ReadText(path) is { } text ? SystemUuid.Parse(text) : null;
 
     /// <summary>The id of this kernel boot.</summary>
     /// <param name="path">The kernel's file, or a lab machine's.</param>

@@ -65,18 +65,10 @@ internal sealed class LoadMeter(NodeName node, TimeProvider time, string proc = 
         return usage.ToImmutable();
     }
 
-    private string[]? Stat(int pid)
-    {
-        try
-        {
-            var text = File.ReadAllText(FormattableString.Invariant($"{proc}/{pid}/stat"));
-            return Fields(text[(text.LastIndexOf(')') + 1)..]);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
-    }
+    private string[]? Stat(int pid) =>
+        BestEffort.ReadText(FormattableString.Invariant($"{proc}/{pid}/stat")) is { } text
+            ? Fields(text[(text.LastIndexOf(')') + 1)..])
+            : null;
 
     private static string[] Fields(string line) => line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
 

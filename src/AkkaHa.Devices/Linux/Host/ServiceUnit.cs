@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using AkkaHa.Core.State;
+using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Linux.Host;
@@ -123,17 +124,7 @@ internal static class ServiceUnit
     }
 
     /// <summary>The service that this process belongs to; null if it belongs to none.</summary>
-    internal static string? OwnName()
-    {
-        try
-        {
-            return NameIn(File.ReadAllText("/proc/self/cgroup"));
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
-    }
+    internal static string? OwnName() => BestEffort.ReadText("/proc/self/cgroup") is { } text ? NameIn(text) : null;
 
     private static bool IsIn(string path, string directory) =>
         (Path.TrimEndingDirectorySeparator(path) + "/")

@@ -19,6 +19,7 @@ internal static class BestEffort
     /// <summary>The lines of a file; none if it cannot be read.</summary>
     public static string[] ReadLines(string path) => Read(() => File.ReadAllLines(path)) ?? [];
 
+    /// <summary>Deletes a file that does no harm if it stays. A full sharded GlusterFS deletes nothing.</summary>
     public static void Delete(string path) => Try(() => File.Delete(path));
 
     /// <summary>Returns whether it succeeded.</summary>

@@ -12,7 +12,6 @@ internal static unsafe partial class LibC
 
     public const int ENoEnt = 2;
     public const int ESrch = 3;
-    public const int EIntr = 4;
     public const int EAgain = 11;
     public const int EAcces = 13;
     public const int EInval = 22;
@@ -68,9 +67,6 @@ internal static unsafe partial class LibC
     [LibraryImport(Library, EntryPoint = "execve", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     public static partial int Execve(string path, byte** arguments, byte** environment);
 
-    [LibraryImport(Library, EntryPoint = "getpid")]
-    public static partial int GetPid();
-
     [LibraryImport(Library, EntryPoint = "geteuid")]
     public static partial uint GetEffectiveUserId();
 
@@ -111,9 +107,6 @@ internal static unsafe partial class LibC
         fixed (byte* pointer = buffer)
             return GetGroup(name, &entry, pointer, (nuint)buffer.Length, out var found) == 0 && found != 0 ? entry.Id : null;
     }
-
-    [LibraryImport(Library, EntryPoint = "setsid", SetLastError = true)]
-    public static partial int SetSid();
 
     [LibraryImport(Library, EntryPoint = "waitpid", SetLastError = true)]
     public static partial int WaitPid(int pid, out int status, int options);

@@ -19,15 +19,7 @@ internal static class OomScore
     /// <summary>Makes a process the first that is killed when memory runs out.</summary>
     public static void Sacrifice(int processId) => Set(processId, "1000");
 
-    private static void Set(int processId, string score)
-    {
-        try
-        {
-            File.WriteAllText(ProcFs.PathOf(processId, "oom_score_adj"), score);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // The child has already exited.
-        }
-    }
+    // It fails if the child has already exited.
+    private static void Set(int processId, string score) =>
+        BestEffort.Try(() => File.WriteAllText(ProcFs.PathOf(processId, "oom_score_adj"), score));
 }

@@ -30,18 +30,10 @@ internal static class PidFile
     internal static bool IsAlive(string path) =>
         Read(path) is var (pid, start) && ProcessStat.Read(pid) is { IsDead: false } stat && stat.StartTicks == start;
 
-    private static (int Pid, long Start)? Read(string path)
-    {
-        try
-        {
-            var parts = File.ReadAllText(path).Split((char[])[' ', '\n'], StringSplitOptions.RemoveEmptyEntries);
-            return parts.Length == 2
-                ? (int.Parse(parts[0], CultureInfo.InvariantCulture), long.Parse(parts[1], CultureInfo.InvariantCulture))
-                : null;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or FormatException)
-        {
-            return null;
-        }
-    }
+    private static (int Pid, long Start)? Read(string path) =>
+        BestEffort.ReadText(path)?.Split((char[])[' ', '\n'], StringSplitOptions.RemoveEmptyEntries) is [var id, var at]
+        && int.TryParse(id, CultureInfo.InvariantCulture, out var pid)
+        && long.TryParse(at, CultureInfo.InvariantCulture, out var start)
+            ? (pid, start)
+            : null;
 }

@@ -59,17 +59,6 @@ internal static class ToolPath
             : null;
     }
 
-    private static bool IsExecutable(string path)
-    {
-        try
-        {
-            return !OperatingSystem.IsWindows() && File.Exists(path)
-                && (File.GetUnixFileMode(path)
-                    & (UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute)) != 0;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return false;
-        }
-    }
+    private static bool IsExecutable(string path) => BestEffort.Read(() =>
+        !OperatingSystem.IsWindows() && File.Exists(path) && (File.GetUnixFileMode(path) & FileStyle.Searchable) != 0);
 }

@@ -114,17 +114,9 @@ internal sealed class CephHost(IEnumerable<StorageDefinition> storages, CephScan
     private static bool IsAmong(CephDaemon osd, IEnumerable<CephIdentity> dead) =>
         dead.Any(each => each.Name == osd.Name && each.UpFrom == osd.UpFrom);
 
-    private IEnumerable<CephIdentity> Scan(StorageDefinition storage)
-    {
-        try
-        {
-            return [.. scanner.Clients(storage), .. Daemons(storage)];
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return _own.Where(known => known.Storage == storage.Name);
-        }
-    }
+    private IEnumerable<CephIdentity> Scan(StorageDefinition storage) =>
+        BestEffort.Read<IEnumerable<CephIdentity>>(() => [.. scanner.Clients(storage), .. Daemons(storage)])
+        ?? _own.Where(known => known.Storage == storage.Name);
 
     private List<CephIdentity> Daemons(StorageDefinition storage)
     {

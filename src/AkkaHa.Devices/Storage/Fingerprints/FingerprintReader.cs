@@ -33,7 +33,7 @@ internal sealed class FingerprintReader(
                 found.Add(disk);
             if (source is { Role: DiskRole.Written, Path: { } file })
                 written.Add(new("", file));
-            if (source is { HasHeader: true, Path: { } path } && !IsDevicePath(path))
+            if (source is { HasHeader: true, Path: { } path } && !DiskPath.IsDevice(path))
                 NamedBy(source, path).ForEach(queue.Enqueue);
         }
 
@@ -47,9 +47,6 @@ internal sealed class FingerprintReader(
             : written.DistinctBy(disk => disk.Path)
                 .Select(disk => _bindings.Of(disk, ifUnknown: guest.Data.Disks.BoundBecause))
                 .FirstOrDefault(reason => reason is not null);
-
-    private static bool IsDevicePath(string path) =>
-        Mounts.Contains("/dev", path) && !Mounts.Contains("/dev/shm", path);
 
     private static List<DiskSource> NamedBy(DiskSource image, string path)
     {
@@ -71,7 +68,7 @@ internal sealed class FingerprintReader(
             return [];
         if (device.Read("device/cluster_fsid") is { Length: > 0 } ceph)
             return [$"rbd.{ceph}"];
-        if (device.Read("loop/backing_file") is { Length: > 0 } file)
+        if (device.BackingFile is { } file)
             return [$"loop.{file.Replace(' ', '_')}"];
         return new[] { device.Read("wwid"), device.Read("device/wwid") }
             .Where(id => id.Split('.')[0] is "naa" or "eui" or "uuid").Concat(device.Lower.SelectMany(IdsOf));
@@ -94,7 +91,7 @@ internal sealed class FingerprintReader(
         var missing = source.Role == DiskRole.Written ? null : unknown;
         if (source.Path is not { } path)
             return missing;
-        if (IsDevicePath(path))
+        if (DiskPath.IsDevice(path))
             return OfDevice(source.Name, path) ?? unknown;
         string real;
         using (ShareOwner.ForReading(source.Root + path))
@@ -154,7 +151,5 @@ internal sealed class FingerprintReader(
         return ids == "" ? null : new(name, FingerprintKind.Device, ids);
     }
 
-    private StorageDefinition? StorageOf(string path) => storages
-        .Where(storage => storage.IsShared && storage.Path != "" && storage.Holds(path))
-        .MaxBy(storage => storage.Path.Length);
+    private StorageDefinition? StorageOf(string path) => DiskPath.SharedStorageOf(path, storages);
 }

@@ -14,6 +14,16 @@ internal sealed record BlockDevice(string Directory)
     /// <summary>The kernel's name, such as <c>dm-3</c>.</summary>
     public string KernelName => Path.GetFileName(Directory);
 
+    /// <summary>Its major and minor number, such as <c>253:3</c>; empty if it is gone.</summary>
+    public string Number => Read("dev");
+
+    /// <summary>The links that udev has made for it.</summary>
+    public IEnumerable<string> Links => BestEffort.ReadLines($"/run/udev/data/b{Number}")
+        .Where(line => line.StartsWith("S:", StringComparison.Ordinal)).Select(line => "/dev/" + line[2..]);
+
+    /// <summary>The file of a loop device; null for any other device.</summary>
+    public string? BackingFile => Read("loop/backing_file") is { Length: > 0 } file ? file : null;
+
     public string MapName => Read("dm/name");
 
     public bool IsMultipath => Read("dm/uuid").StartsWith(MultipathPrefix, StringComparison.Ordinal);
@@ -41,10 +51,10 @@ internal sealed record BlockDevice(string Directory)
     public static IEnumerable<BlockDevice> All => Linked("/sys/block");
 
     /// <summary>The device at a path; null if there is none.</summary>
-    public static BlockDevice? At(string path) =>
-        FileNumbers.Of(path)?.Device is { } number && LibC.RealPath($"/sys/dev/block/{number}") is { } directory
-            ? new BlockDevice(directory)
-            : null;
+    public static BlockDevice? At(string path) => FileNumbers.Of(path)?.Device is { } number ? Of(number) : null;
+
+    public static BlockDevice? Of(DeviceNumber number) =>
+        LibC.RealPath($"/sys/dev/block/{number}") is { } directory ? new BlockDevice(directory) : null;
 
     /// <summary>The content of an attribute; empty if the device lacks it or is gone.</summary>
     public string Read(string attribute)

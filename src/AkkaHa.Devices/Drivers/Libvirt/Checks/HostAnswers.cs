@@ -25,7 +25,7 @@ internal sealed partial class HostAnswers(DomainClient client, LibvirtFiles file
     private string? _driverSettings;
 
     /// <summary>Whether the administrator has a hook, which may create what a domain needs when it starts.</summary>
-    public bool HasHook => _hasHook ??= OrDefault(FindHook);
+    public bool HasHook => _hasHook ??= BestEffort.Read(FindHook);
 
     public Task<VirshAnswer> AskAsync(string[] command, string input = "")
     {
@@ -91,7 +91,7 @@ internal sealed partial class HostAnswers(DomainClient client, LibvirtFiles file
 
     /// <summary>A value in <c>qemu.conf</c>; null if it has its default.</summary>
     public string? DriverSetting(string key) =>
-        Setting().Matches(_driverSettings ??= OrDefault(ReadDriverSettings) ?? "")
+        Setting().Matches(_driverSettings ??= BestEffort.Read(ReadDriverSettings) ?? "")
             .FirstOrDefault(line => line.Groups[1].Value == key)?.Groups[2].Value;
 
     private string ReadDriverSettings() => File.ReadAllText(files.Local(files.DriverSettings));
@@ -139,18 +139,6 @@ internal sealed partial class HostAnswers(DomainClient client, LibvirtFiles file
     }
 
     private static string[] Rows(VirshAnswer list) => list.Output.Split('\n', StringSplitOptions.TrimEntries);
-
-    private static T? OrDefault<T>(Func<T> read)
-    {
-        try
-        {
-            return read();
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return default;
-        }
-    }
 
     [GeneratedRegex("""^[ \t]*(\w+)[ \t]*=[ \t]*["']?([^"'\s#]*)""", RegexOptions.Multiline)]
     private static partial Regex Setting();

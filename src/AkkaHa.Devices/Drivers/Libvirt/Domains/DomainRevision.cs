@@ -1,6 +1,5 @@
 using System.Globalization;
 using AkkaHa.Devices.Linux.Processes;
-using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 
@@ -90,7 +89,7 @@ internal sealed class DomainRevision(Guid uuid, string directory, LibvirtFiles f
         catch (IOException)
         {
             // A full disk must not stop the replication. Without the file, the times decide.
-            SharedFile.TryDelete(_file);
+            BestEffort.Delete(_file);
         }
     }
 

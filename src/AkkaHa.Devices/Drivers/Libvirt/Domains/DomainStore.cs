@@ -63,17 +63,8 @@ internal sealed class DomainStore(
         }
     }
 
-    public string? Stamp()
-    {
-        try
-        {
-            return files.StampOfAll(_domains.Values.SelectMany(entry => entry.Domain.FirmwareFiles));
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
-    }
+    public string? Stamp() =>
+        BestEffort.Read(() => files.StampOfAll(_domains.Values.SelectMany(entry => entry.Domain.FirmwareFiles)));
 
     public Task DefineAsync(ResourceDefinition committed, CancellationToken cancellationToken) =>
         WithAsync(committed.Uuid, domain => domain.DefineAsync(committed.Id, committed.Driver!), cancellationToken);

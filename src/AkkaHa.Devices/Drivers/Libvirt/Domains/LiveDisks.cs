@@ -3,6 +3,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Disks;
 using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 
@@ -52,17 +53,8 @@ internal sealed class LiveDisks(LibvirtFiles files) : ILiveDisks
     private static Guid UuidOf(XElement domain) =>
         Guid.TryParse(domain.Element("uuid")?.Value, out var uuid) ? uuid : Guid.Empty;
 
-    private static XElement? Read(string status)
-    {
-        try
-        {
-            return DomainElements.Parse(File.ReadAllText(status)).Element("domain");
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
-    }
+    private static XElement? Read(string status) =>
+        BestEffort.Read(() => DomainElements.Parse(File.ReadAllText(status)).Element("domain"));
 
     // A failover asks for many guests at once, so the files are parsed only when one has changed.
     private List<(string Name, Guid Uuid, DiskIdentity Disk)> WrittenOnNetwork()
@@ -83,15 +75,6 @@ internal sealed class LiveDisks(LibvirtFiles files) : ILiveDisks
         return written;
     }
 
-    private string[] Statuses(string pattern)
-    {
-        try
-        {
-            return Directory.GetFiles(files.Local(files.Statuses), pattern);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return [];
-        }
-    }
+    private string[] Statuses(string pattern) =>
+        BestEffort.Read(() => Directory.GetFiles(files.Local(files.Statuses), pattern)) ?? [];
 }

@@ -2,6 +2,7 @@ using System.Xml.Linq;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Drivers.Libvirt.Copies;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
+using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Operations;
 
@@ -51,18 +52,11 @@ internal sealed class DomainOperations(LibvirtFiles files)
     private static bool IsRehearsal(XElement status) => status.Elements("backups").Elements("domainbackup")
         .Any(backup => Path.GetFileName(backup.Get("server", "socket")) == PullBackup.SocketName);
 
-    private XElement? ReadJobs(string domain)
+    private XElement? ReadJobs(string domain) => BestEffort.Read(() =>
     {
-        try
-        {
-            var text = File.ReadAllText(files.Local(files.Status(domain)));
-            var hasJobs = text.Contains("<job ", StringComparison.Ordinal)
-                || text.Contains("<blockjob ", StringComparison.Ordinal);
-            return hasJobs ? DomainElements.Parse(text) : null;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
-    }
+        var text = File.ReadAllText(files.Local(files.Status(domain)));
+        var hasJobs = text.Contains("<job ", StringComparison.Ordinal)
+            || text.Contains("<blockjob ", StringComparison.Ordinal);
+        return hasJobs ? DomainElements.Parse(text) : null;
+    });
 }

@@ -12,17 +12,11 @@ internal sealed class PausedStartMarks(string runDirectory)
 
     public void Set(LibvirtGuest guest, bool isPausedStart)
     {
-        try
-        {
-            if (!isPausedStart)
-                File.Delete(MarkOf(guest));
-            else if (!Has(guest))
-                File.WriteAllText(MarkOf(guest), $"{guest.Process.Id}");
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // The next poll retries.
-        }
+        // If this fails, the next poll retries.
+        if (!isPausedStart)
+            BestEffort.Delete(MarkOf(guest));
+        else if (!Has(guest))
+            BestEffort.Try(() => File.WriteAllText(MarkOf(guest), $"{guest.Process.Id}"));
     }
 
     private string MarkOf(LibvirtGuest guest) => Path.Combine(runDirectory, guest.Name + ".paused-start");

@@ -48,15 +48,6 @@ internal sealed class SavedMemory
             Try(() => File.Delete(mark));
     }
 
-    private static void Try(Action change)
-    {
-        try
-        {
-            change();
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // This daemon still knows. The next one also asks libvirt before it lets a guest wait.
-        }
-    }
+    // If it fails, this daemon still knows. The next one also asks libvirt before it lets a guest wait.
+    private static void Try(Action change) => BestEffort.Try(change);
 }
