@@ -20,6 +20,8 @@ internal sealed class HostGate(Func<TimeSpan> bootTime)
     /// <summary>Whether the lease has expired without the guests being killed.</summary>
     public bool HasLapsedLease => Read(() => _open && !IsOpen());
 
+    public bool IsClosing => Read(() => _closings > 0);
+
     public bool Open(TimeSpan until)
     {
         lock (_gate)

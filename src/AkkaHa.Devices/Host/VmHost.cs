@@ -84,6 +84,9 @@ internal sealed class VmHost
     /// <inheritdoc />
     public bool IsGateOpen => _gate.IsGateOpen;
 
+    /// <summary>Whether it is killing all guests right now.</summary>
+    internal bool IsClosingGate => _gate.IsClosing;
+
     /// <inheritdoc />
     public bool KnowsGuests => _catalog.Managed.Count > 0;
 

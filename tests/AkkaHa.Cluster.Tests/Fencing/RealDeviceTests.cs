@@ -22,6 +22,9 @@ namespace AkkaHa.Cluster.Tests.Fencing;
 [Requires("root", "/dev/fuse", "/usr/include/fuse3", "gcc", "ipmi_sim", "ipmitool", "fence_ipmilan", "snmpd")]
 public sealed class RealDeviceTests : ActorTests, IAsyncLifetime
 {
+    private static readonly SbdHeader QuickHeader =
+        new(Guid.Empty, 512) { Allocate = TimeSpan.FromSeconds(1), MessageWait = TimeSpan.FromSeconds(1) };
+
     private static readonly TimeSpan Bound = TimeSpan.FromSeconds(45);
     private static readonly FenceTiming Hasty = new() { Deadline = TimeSpan.FromSeconds(2), CallTimeout = TimeSpan.FromSeconds(1), Retries = 0 };
 
@@ -71,7 +74,7 @@ public sealed class RealDeviceTests : ActorTests, IAsyncLifetime
     {
         await using var disk = await FaultyDisk.StartAsync(_lab.Folder, "faulty");
         var sbd = new SbdDisk(disk.Path, TimeSpan.FromSeconds(1), Real.Time);
-        await sbd.CreateAsync(new SbdHeader(Guid.Empty, 512) { Allocate = TimeSpan.FromSeconds(1), MessageWait = TimeSpan.FromSeconds(1) });
+        await SbdFormatter.CreateAsync(sbd.Path, QuickHeader);
         await sbd.AllocateAsync(TestNode.Pve2.Value);
         if (hangs)
             disk.Hang(true);
@@ -86,7 +89,7 @@ public sealed class RealDeviceTests : ActorTests, IAsyncLifetime
     {
         var path = _lab.Folder.Write("disk", new string('\0', 1024 * 1024));
         var sbd = new SbdDisk(path, TimeSpan.FromSeconds(1), Real.Time);
-        await sbd.CreateAsync(new SbdHeader(Guid.Empty, 512) { Allocate = TimeSpan.FromSeconds(1), MessageWait = TimeSpan.FromSeconds(1) });
+        await SbdFormatter.CreateAsync(sbd.Path, QuickHeader);
         await sbd.AllocateAsync(TestNode.Pve2.Value);
         await FallsThrough(new SbdDevice(new SbdSettings("sbd1", [path], TestNode.Pve1), Real.Time));
     }

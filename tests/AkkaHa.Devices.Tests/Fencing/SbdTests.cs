@@ -49,7 +49,7 @@ public sealed class SbdTests : IAsyncLifetime
     {
         using (var file = File.Create(_folder[name]))
             file.SetLength(1024 * 1024);
-        await Disk(_folder[name]).CreateAsync(Header());
+        await SbdFormatter.CreateAsync(_folder[name], Header());
         return _folder[name];
     }
 
@@ -59,7 +59,7 @@ public sealed class SbdTests : IAsyncLifetime
     public async Task A_disk_made_here_is_read_by_the_sbd_tool()
     {
         var loop = await LoopAsync("disk");
-        await Disk(loop).CreateAsync(Header(messageWaitSeconds: 12));
+        await SbdFormatter.CreateAsync(loop, Header(messageWaitSeconds: 12));
         var dump = (await Real.RunAsync("sbd", "-d", loop, "dump")).Output;
         Assert.Contains("Header version     : 2.1", dump);
         Assert.Contains($"UUID               : {Uuid}", dump);
@@ -123,7 +123,7 @@ public sealed class SbdTests : IAsyncLifetime
     public async Task A_disk_that_fails_or_hangs_costs_bounded_time()
     {
         await using var disk = await FaultyDisk.StartAsync(_folder, "faulty");
-        await Disk(disk.Path).CreateAsync(Header());
+        await SbdFormatter.CreateAsync(disk.Path, Header());
         await Disk(disk.Path).AllocateAsync("pve2");
         disk.Fail(true);
         Assert.Contains("Input/output error", (await Device(disk.Path).OffAsync(new NodeName("pve2"))).Detail);
@@ -157,7 +157,7 @@ public sealed class SbdTests : IAsyncLifetime
     {
         await using var watchdog = await FuseWatchdog.StartAsync();
         var loop = await LoopAsync("disk");
-        await Disk(loop).CreateAsync(Header(messageWaitSeconds: 2));
+        await SbdFormatter.CreateAsync(loop, Header(messageWaitSeconds: 2));
         await Disk(loop).AllocateAsync("pve2");
         // In a PID namespace, reboot(2) ends the namespace. The signal that kills its first process shows the kind of
         // reboot.
@@ -209,7 +209,7 @@ public sealed class SbdTests : IAsyncLifetime
     public async Task A_hung_disk_does_not_delay_an_order_on_another_and_its_loss_is_reported()
     {
         await using var faulty = await FaultyDisk.StartAsync(_folder, "faulty");
-        await Disk(faulty.Path).CreateAsync(Header());
+        await SbdFormatter.CreateAsync(faulty.Path, Header());
         var disks = new[] { faulty.Path, await FileDiskAsync("b"), await FileDiskAsync("c") };
         await using var watching = new Watching(new SbdSettings("sbd1", disks, Real.Pve1) { IoTimeout = IoTimeout });
         await watching.SeesAsync(sight => sight is SbdSight.Health { Readable: 3 });
@@ -227,7 +227,7 @@ public sealed class SbdTests : IAsyncLifetime
     {
         var a = await FileDiskAsync("a");
         var b = await FileDiskAsync("b");
-        await Disk(b).CreateAsync(Header(messageWaitSeconds: 20));
+        await SbdFormatter.CreateAsync(b, Header(messageWaitSeconds: 20));
         var problems = await Device(a, b, _folder["none"]).CheckAsync([Real.Pve1]);
         Assert.Contains(problems, problem => problem.Contains("less than twice its watchdog timeout"));
         Assert.Contains(problems, problem => problem.Contains(b) && problem.Contains("differ"));

@@ -16,17 +16,6 @@ internal sealed class SbdDisk(string path, TimeSpan ioTimeout, TimeProvider time
 
     public string Path => path;
 
-    /// <summary>Overwrites the disk with a new header and empty slots.</summary>
-    public async Task<SbdHeader> CreateAsync(SbdHeader wanted, CancellationToken cancellationToken = default)
-    {
-        var header = wanted with { SectorSize = await _file.SectorSizeAsync(cancellationToken).ConfigureAwait(false) };
-        var emptySlots = new byte[2 * SbdHeader.Slots * header.SectorSize];
-        await _file.WriteAsync(SlotOffset(0, header.SectorSize), emptySlots, cancellationToken).ConfigureAwait(false);
-        // The header is written last, so that an interrupted format does not produce a valid disk.
-        await WriteAndCompareAsync(0, header.ToSector(), cancellationToken).ConfigureAwait(false);
-        return header;
-    }
-
     public async Task<SbdHeader> ReadHeaderAsync(CancellationToken cancellationToken = default)
     {
         var size = await _file.SectorSizeAsync(cancellationToken).ConfigureAwait(false);

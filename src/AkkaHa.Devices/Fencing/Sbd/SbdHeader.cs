@@ -8,7 +8,6 @@ internal sealed record SbdHeader(Guid Uuid, int SectorSize)
     public const int Slots = 255;
 
     private const byte Version = 2;
-    private const byte MinorVersion = 1;
 
     /// <summary>The watchdog timeout of every node that watches this disk.</summary>
     public TimeSpan Watchdog { get; init; } = TimeSpan.FromSeconds(5);
@@ -30,7 +29,7 @@ internal sealed record SbdHeader(Guid Uuid, int SectorSize)
     public static SbdHeader Parse(ReadOnlySpan<byte> sector)
     {
         if (!sector[..8].SequenceEqual(Magic))
-            throw new FormatException("no SBD header; initialise it with 'akkaha fence sbd create' or 'sbd create'");
+            throw new FormatException("no SBD header; initialise it with 'sbd -d DISK create'");
         if (sector[8] != Version || sector[9] != Slots)
             throw new FormatException(FormattableString.Invariant(
                 $"an SBD header of version {sector[8]} with {sector[9]} slots; version {Version} with {Slots} is expected"));
@@ -44,21 +43,5 @@ internal sealed record SbdHeader(Guid Uuid, int SectorSize)
             Loop = TimeSpan.FromSeconds(seconds[3]),
             MessageWait = TimeSpan.FromSeconds(seconds[4]),
         };
-    }
-
-    public byte[] ToSector()
-    {
-        var sector = new byte[SectorSize];
-        Magic.CopyTo(sector);
-        sector[8] = Version;
-        sector[9] = Slots;
-        BinaryPrimitives.WriteInt32BigEndian(sector.AsSpan(12), SectorSize);
-        BinaryPrimitives.WriteInt32BigEndian(sector.AsSpan(16), (int)Watchdog.TotalSeconds);
-        BinaryPrimitives.WriteInt32BigEndian(sector.AsSpan(20), (int)Allocate.TotalSeconds);
-        BinaryPrimitives.WriteInt32BigEndian(sector.AsSpan(24), (int)Loop.TotalSeconds);
-        BinaryPrimitives.WriteInt32BigEndian(sector.AsSpan(28), (int)MessageWait.TotalSeconds);
-        sector[32] = MinorVersion;
-        Uuid.TryWriteBytes(sector.AsSpan(33), bigEndian: true, out _);
-        return sector;
     }
 }
