@@ -4,6 +4,7 @@ using AkkaHa.TestSupport.Layers;
 namespace AkkaHa.Devices.Tests;
 
 /// <summary>The directories of Devices form an ordered list of layers. Each may use only those before it.</summary>
+[Trait("Tier", "Quick")]
 public sealed class LayerTests
 {
     /// <summary>From the bottom up, after the project's own directory. docs/architecture.md describes each.</summary>

@@ -15,7 +15,7 @@ public sealed class PluginBoundaryTests
     private static readonly string[] _mayTestNames =
     [
         // Stored state, and the records of running guests, carry only the name.
-        "Core/Model/Guests/DriverCapabilities.cs", "Devices/Inventory/Platforms.cs",
+        "Core/Model/Guests/DriverCapabilities.cs", "Devices/Inventory/Platforms.cs", "Devices/Inventory/Proxmox/",
         // An embedder's device can say only through its Kind that an operator does the fencing.
         "Cluster/Fencing/FenceGap.cs",
         // The error message names the one driver that can run beside Proxmox.
@@ -36,7 +36,7 @@ public sealed class PluginBoundaryTests
         // The registration.
         "Node/Embedding/Plugins.cs",
         // A node watches its own SBD mailboxes.
-        "Node/DeviceFactory.cs", "Cluster/Fencing/SentryActor.cs",
+        "Node/DeviceFactory.cs", "Cluster/Fencing/SentryActor.cs", "Cluster/NodeContext.cs",
         // Released commands.
         "Cli/Commands/Proxmox/", "Cli/Import/", "Cli/Commands/Guests/ImportCommand.cs",
         "Cli/Commands/Guests/GuardCommand.cs", "Cli/Commands/Guests/ConsoleCommand.cs",
@@ -54,7 +54,7 @@ public sealed class PluginBoundaryTests
             .Any(homes => !IsIn(file.Path, homes) && TestsName(file.Code, homes.Key))
         select file.Path);
 
-    // Within Devices, drivers build on each other: libvirt runs QEMU, and the host inventory knows every platform.
+    // Within Devices, its LayerTests keep the drivers apart.
     [Fact]
     public void Other_projects_use_no_type_of_a_driver_or_fence_device() => AssertOnlyIn(
         _mayUseTypes,

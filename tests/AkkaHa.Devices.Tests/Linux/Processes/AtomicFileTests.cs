@@ -4,6 +4,7 @@ using AkkaHa.Devices.Linux.Processes;
 namespace AkkaHa.Devices.Tests.Linux.Processes;
 
 [SupportedOSPlatform("linux")]
+[Trait("Tier", "Quick")]
 public sealed class AtomicFileTests : IDisposable
 {
     private readonly TempFolder _folder = new();
