@@ -18,6 +18,7 @@ using AkkaHa.Core.State;
 using AkkaHa.Core.State.MayRun;
 using AkkaHa.Devices.Fencing.SelfFence;
 using AkkaHa.Devices.Fencing.Watchdog;
+using AkkaHa.Devices.Host;
 using AkkaHa.Simulation.Devices;
 using AkkaHa.Simulation.World;
 using HarmonyLib;
@@ -207,11 +208,24 @@ internal static class Mistakes
         public static void StartUnasked(ref IEnumerable<StartBlocker> __result) => __result = [];
     }
 
-    /// <summary>A guest that is missing from a new session's first report counts as gone.</summary>
-    [HarmonyPatch(typeof(GuestSearch), nameof(GuestSearch.Missing))]
+    /// <summary>
+    /// A guest that is missing from a new session's first report counts as gone. The node does not scan for it either,
+    /// which would hide that.
+    /// </summary>
+    [HarmonyPatch]
     public static class SilenceTakenForGone
     {
-        public static void Postfix(ref IEnumerable<ResourceRecord> __result) => __result = [];
+        [HarmonyPatch(typeof(GuestSearch), nameof(GuestSearch.Missing))]
+        [HarmonyPostfix]
+        public static void MissNothing(ref IEnumerable<ResourceRecord> __result) => __result = [];
+
+        [HarmonyPatch(typeof(GuestScanner), nameof(GuestScanner.FindUnmanagedAsync))]
+        [HarmonyPrefix]
+        public static bool ScanNothing(ref Task<IReadOnlyList<RunningGuest>> __result)
+        {
+            __result = Task.FromResult<IReadOnlyList<RunningGuest>>([]);
+            return false;
+        }
     }
 
     /// <summary>A lease is counted from the voters' answer, not from the sending of the request.</summary>
