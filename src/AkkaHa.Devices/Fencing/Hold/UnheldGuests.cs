@@ -5,10 +5,7 @@ using AkkaHa.Devices.Hypervisors;
 
 namespace AkkaHa.Devices.Fencing.Hold;
 
-/// <summary>
-/// Kills the guests that a hold leaves out, before the watchdog fires. Awaits keep their context, because the simulation
-/// runs this code on its own loop.
-/// </summary>
+/// <summary>Kills the guests that a hold leaves out, before the watchdog fires.</summary>
 internal sealed class UnheldGuests(FreezeKeeper keeper, IGuestGate host)
 {
     private TimeSpan? _killedFor;
@@ -27,7 +24,7 @@ internal sealed class UnheldGuests(FreezeKeeper keeper, IGuestGate host)
         var reason = keeper.State.Permit?.Migrating.Contains(id) == true
             ? "a guest in a migration cannot be held"
             : "it cannot be held; 'akkaha doctor' names such guests";
-        if ((await host.KillAsync(id).ConfigureAwait(true)).Verdict != StopVerdict.NotRunning)
+        if ((await host.KillAsync(id).ConfigureAwait(false)).Verdict != StopVerdict.NotRunning)
             keeper.Notices.Killed.Enqueue((VmDefinition.NameOf(id), reason));
     }
 }

@@ -4,8 +4,7 @@ namespace AkkaHa.Devices.Fencing.SelfFence;
 
 /// <summary>
 /// Checks the guests of a node without a lease: kills the copies that its permit or its hold does not cover, and
-/// acknowledges a denial once nothing runs. Awaits keep their context, because the simulation runs this code on its
-/// own loop.
+/// acknowledges a denial once nothing runs.
 /// </summary>
 /// <param name="keeper">The node's freeze state.</param>
 /// <param name="guard">Its lease guard, which kills all guests when they may no longer run.</param>
@@ -33,8 +32,8 @@ internal sealed class FrozenGuests(FreezeKeeper keeper, ILeaseGuard guard, IGues
         try
         {
             if (keeper.SparesGuests)
-                await KillUnownedAsync().ConfigureAwait(true);
-            else if (keeper.OpenDenial() is { } denial && await IsEmptyAsync().ConfigureAwait(true))
+                await KillUnownedAsync().ConfigureAwait(false);
+            else if (keeper.OpenDenial() is { } denial && await IsEmptyAsync().ConfigureAwait(false))
                 keeper.Acknowledge(denial);
         }
         catch (Exception e) when (e is IOException or InvalidOperationException or TimeoutException)
@@ -49,12 +48,12 @@ internal sealed class FrozenGuests(FreezeKeeper keeper, ILeaseGuard guard, IGues
 
     private async Task KillUnownedAsync()
     {
-        foreach (var guest in await host.ListAsync().ConfigureAwait(true))
+        foreach (var guest in await host.ListAsync().ConfigureAwait(false))
         {
             if (guest.Id is not { } id || HasLease || IsOwned(id))
                 continue;
             var isBeforeFirstLease = guard.Until <= _startedAt;
-            if (!(await host.KillAsync(id).ConfigureAwait(true)).IsGone || guest.SeemsGone)
+            if (!(await host.KillAsync(id).ConfigureAwait(false)).IsGone || guest.SeemsGone)
                 continue;
             if (isBeforeFirstLease && !guest.IsWaiting)
                 keeper.Notices.KilledAtStart.Enqueue(guest.Name);
@@ -63,7 +62,7 @@ internal sealed class FrozenGuests(FreezeKeeper keeper, ILeaseGuard guard, IGues
         }
 
         // Some hypervisors list a manually started guest only after this scan.
-        await host.FindStrangersAsync().ConfigureAwait(true);
+        await host.FindStrangersAsync().ConfigureAwait(false);
     }
 
     private bool IsOwned(ResourceId id) =>
@@ -73,9 +72,9 @@ internal sealed class FrozenGuests(FreezeKeeper keeper, ILeaseGuard guard, IGues
     private bool IsPermitted(ResourceId id) => keeper.State.Permit?.Guests.Contains(id) == true;
 
     private async Task<bool> IsEmptyAsync() =>
-        (await host.FindStrangersAsync().ConfigureAwait(true)).Count == 0
-        && (await host.ListAsync().ConfigureAwait(true)).Count == 0
+        (await host.FindStrangersAsync().ConfigureAwait(false)).Count == 0
+        && (await host.ListAsync().ConfigureAwait(false)).Count == 0
         && keeper.OpenDenial() is not null
         && !HasLease
-        && (await host.CloseGateAsync("this node is denied", DrainTimeout).ConfigureAwait(true)).AllDead;
+        && (await host.CloseGateAsync("this node is denied", DrainTimeout).ConfigureAwait(false)).AllDead;
 }
