@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.RegularExpressions;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Storage.Ceph;
@@ -27,7 +28,7 @@ internal static partial class SetupStorages
         var tools = new ToolRunner(SystemClock.Instance);
         var pools = await StorageDiscovery.CephPoolsAsync("/etc/ceph", tools).ConfigureAwait(false);
         var san = await SetupSan.FindAsync().ConfigureAwait(false);
-        var found = Offers(StorageDiscovery.SharedMounts(File.ReadLines("/proc/self/mounts")), pools, san);
+        var found = Offers(StorageDiscovery.SharedMounts(Mounts.Table()), pools, san);
         // A path that was found may contain a separator, so the offer is not parsed.
         var offer = string.Join(", ", found.Select(each => $"{each.Key}={each.Value}").DefaultIfEmpty(None));
         return await questions.AskOrDefaultAsync(

@@ -10,7 +10,7 @@ internal static class ImageLocks
     /// keep a second guest out.
     /// </summary>
     public static bool AreUsed(
-        string path, IEnumerable<StorageDefinition> storages, IEnumerable<string>? mounts = null)
+        string path, IEnumerable<StorageDefinition> storages, IReadOnlyList<MountEntry>? mounts = null)
     {
         var storage = storages.Where(each => Mounts.Contains(each.Path, path)).MaxBy(each => each.Path.Length);
         return storage is not { KeepsRecords: true, ForcesImageLocks: false }

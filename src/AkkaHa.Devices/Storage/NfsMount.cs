@@ -21,9 +21,9 @@ internal sealed record NfsMount(string Version, bool HasServerLocks)
 
     /// <summary>The mount that a path is on; null if that is not NFS. It touches no storage.</summary>
     /// <param name="path">An absolute path. Links are not followed.</param>
-    /// <param name="mounts">The lines of a mount table; null for that of this process.</param>
-    public static NfsMount? Of(string path, IEnumerable<string>? mounts = null) =>
-        Mounts.EntryOf(path, mounts) is [_, _, "nfs" or "nfs4", var list, ..] ? Of(list.Split(',')) : null;
+    /// <param name="mounts">A mount table; null for that of this process.</param>
+    public static NfsMount? Of(string path, IReadOnlyList<MountEntry>? mounts = null) =>
+        Mounts.EntryOf(path, mounts) is { Mount.Type: "nfs" or "nfs4" } entry ? Of(entry.Options) : null;
 
     /// <summary>An NFS mount with these options.</summary>
     public static NfsMount Of(IReadOnlyList<string> options)

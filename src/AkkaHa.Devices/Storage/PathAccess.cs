@@ -134,14 +134,8 @@ internal static class PathAccess
 
     private static void TryCreate(string directory)
     {
-        try
-        {
-            Directory.CreateDirectory(directory);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // A full share still serves its guests.
-        }
+        // A full share still serves its guests.
+        BestEffort.Try(() => Directory.CreateDirectory(directory));
     }
 
     private static unsafe ProbeResult WithSpace(string path)

@@ -64,7 +64,7 @@ internal sealed class PathProbe(string path, IToolRunner tools, TimeProvider tim
         string[] request, TimeSpan deadline, CancellationToken cancellationToken)
     {
         // A thread cannot be killed. One that hangs on a lost server must not hide the mount that has replaced it.
-        var mount = string.Join(' ', Mounts.EntryOf(path) ?? []);
+        var mount = Mounts.EntryOf(path)?.Mount.Id ?? "";
         if (_thread?.Mount != mount)
             _thread = (mount, new DeviceThread("storage-probe", abandonedLimit: 2));
         try

@@ -21,12 +21,10 @@ internal static class StorageDiscovery
     public static bool IsSharedType(string type) => _sharedTypes.Contains(type);
 
     /// <summary>The mount points of writable shared file systems.</summary>
-    /// <param name="mounts">The lines of <c>/proc/self/mounts</c>.</param>
-    public static IEnumerable<string> SharedMounts(IEnumerable<string> mounts) => mounts
-        .Select(line => line.Split(' '))
-        .Where(fields => fields is [_, not "/", var type, var options, ..]
-            && _sharedTypes.Contains(type) && options.Split(',').Contains("rw"))
-        .Select(fields => Mounts.Unescape(fields[1]))
+    public static IEnumerable<string> SharedMounts(IEnumerable<MountEntry> mounts) => mounts
+        .Where(entry => entry.Mount.Point != "/" && IsSharedType(entry.Mount.Type))
+        .Where(entry => !entry.IsReadOnly && entry.Options.Contains("rw"))
+        .Select(entry => entry.Mount.Point)
         .Distinct();
 
     /// <summary>

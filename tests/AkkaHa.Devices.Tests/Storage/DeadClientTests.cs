@@ -1,4 +1,5 @@
 using AkkaHa.Devices.Storage;
+using AkkaHa.TestSupport;
 
 namespace AkkaHa.Devices.Tests.Storage;
 
@@ -29,7 +30,7 @@ public sealed class DeadClientTests : IDisposable
         ];
         var storage = new StorageDefinition("vms", StorageType.Dir, "/my vms/", true) { ForcesImageLocks = isForced };
 
-        Assert.Equal(isLocked, ImageLocks.AreUsed(image, [storage], mounts));
+        Assert.Equal(isLocked, ImageLocks.AreUsed(image, [storage], MountTable.Of(mounts)));
     }
 
     [Theory]
@@ -50,7 +51,7 @@ public sealed class DeadClientTests : IDisposable
         };
         string[] mounts = [$"nas:/vms /vms nfs4 rw,{options},proto=tcp,addr=192.0.2.1 0 0"];
 
-        Assert.Equal(isLocked, ImageLocks.AreUsed("/vms/100.raw", [storage], mounts));
+        Assert.Equal(isLocked, ImageLocks.AreUsed("/vms/100.raw", [storage], MountTable.Of(mounts)));
     }
 
     [Fact]

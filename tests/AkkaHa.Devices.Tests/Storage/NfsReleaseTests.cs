@@ -2,6 +2,7 @@ using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Storage.Nfs;
 using AkkaHa.Devices.Tests.Storage.Contract;
+using AkkaHa.TestSupport;
 
 namespace AkkaHa.Devices.Tests.Storage;
 
@@ -53,7 +54,7 @@ public sealed class NfsReleaseTests
     [InlineData("proto=tcp,port=0,clientaddr=10.0.0.1,addr=10.0.0.9", "10.0.0.9:2049")]
     [InlineData("proto=tcp6,port=12049,addr=fd00::9", "[fd00::9]:12049")]
     public void The_server_is_the_mounted_address(string options, string expected) =>
-        Assert.Equal(expected, $"{NfsMount.Of("/vm", [$"nas:/ /vm nfs4 vers=4.1,{options}"])!.Server}");
+        Assert.Equal(expected, $"{NfsMount.Of("/vm", MountTable.Of($"nas:/ /vm nfs4 vers=4.1,{options}"))!.Server}");
 
     [Fact]
     [Trait("Tier", "Quick")]

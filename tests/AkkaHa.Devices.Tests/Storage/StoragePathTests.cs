@@ -1,5 +1,6 @@
 using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Storage.Ceph;
+using AkkaHa.TestSupport;
 
 namespace AkkaHa.Devices.Tests.Storage;
 
@@ -47,9 +48,9 @@ public sealed class StoragePathTests
         string[] mounts =
         [
             "/dev/sda1 /srv ext4 rw 0 0", @"nas:/vm /mnt/vm\040images nfs4 rw,hard 0 0", "nas:/iso /iso nfs ro 0 0",
-            "/dev/sdb /san gfs2 rw 0 0", "nfsd /proc/fs/nfsd nfsd rw 0 0", "",
+            "/dev/sdb /san gfs2 rw 0 0", "nfsd /proc/fs/nfsd nfsd rw 0 0",
         ];
 
-        Assert.Equal(["/mnt/vm images", "/san"], StorageDiscovery.SharedMounts(mounts));
+        Assert.Equal(["/mnt/vm images", "/san"], StorageDiscovery.SharedMounts(MountTable.Of(mounts)));
     }
 }

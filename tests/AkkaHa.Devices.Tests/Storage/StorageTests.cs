@@ -1,8 +1,8 @@
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Tests.Linux.Network;
+using AkkaHa.TestSupport;
 
 namespace AkkaHa.Devices.Tests.Storage;
 
@@ -250,7 +250,7 @@ public sealed class StorageTests : IAsyncLifetime
 
     [Fact]
     public void Mount_points_with_blanks_are_read() =>
-        Assert.Equal(["/", "/mnt/my disk"], Mounts.Parse(["22 1 8:1 / / rw - ext4 /dev/vda rw", @"30 22 0:25 / /mnt/my\040disk rw - tmpfs tmpfs rw"]).Order());
+        Assert.Equal("/mnt/my disk", MountTable.Of(@"tmpfs /mnt/my\040disk tmpfs rw")[0].Mount.Point);
 
     private sealed class Says(string error) : IToolRunner
     {

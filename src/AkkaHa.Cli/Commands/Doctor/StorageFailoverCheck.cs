@@ -24,7 +24,8 @@ internal static class StorageFailoverCheck
 
         Finding?[] Findings(StorageDefinition storage) => storage.CephLogin is not null
             ? [OfCeph(storage, settings.Drivers), CephReleaseCheck.Of(storage, new CephScanner(), readsPower)]
-            : [Of(storage, NfsMount.Of(storage.Path), locks) ?? OfShare(storage, Mounts.EntryOf(storage.Path)?[2])];
+            : [Of(storage, NfsMount.Of(storage.Path), locks)
+                ?? OfShare(storage, Mounts.EntryOf(storage.Path)?.Mount.Type)];
     }
 
     /// <summary>Which of the node's guests Ceph can fence; null for a storage that fences none.</summary>

@@ -14,18 +14,13 @@ internal static class CephFuseDisks
     /// <c>ceph-fuse</c>, and all others are network disks, which that check accepts.
     /// </summary>
     /// <param name="domainXml">The running domain.</param>
-    /// <param name="mountTable">The lines of <c>/proc/self/mounts</c>. No share is touched, as it may hang.</param>
-    public static bool NeedOverride(string domainXml, IEnumerable<string> mountTable)
+    /// <param name="mounts">The mount table. No share is touched, as it may hang.</param>
+    public static bool NeedOverride(string domainXml, IReadOnlyList<MountEntry> mounts)
     {
-        var mounts = mountTable.Select(line => line.Split(' ')).Where(fields => fields.Length > 2)
-            .Select(fields => (Directory: Mounts.Unescape(fields[1]).TrimEnd('/') + "/", Type: fields[2]))
-            .OrderBy(mount => mount.Directory.Length).ToList();
         var files = XElement.Parse(domainXml).Elements("devices").Elements("disk")
             .Where(disk => disk.Element("readonly") is null && (string?)disk.Attribute("type") != "network")
             .Elements("source").Select(source => (string?)source.Attribute("file")).ToList();
-        return files.Count > 0 && files.All(file => file is not null && TypeAt(file) == "fuse.ceph-fuse");
-
-        string? TypeAt(string file) =>
-            mounts.LastOrDefault(mount => file.StartsWith(mount.Directory, StringComparison.Ordinal)).Type;
+        return files.Count > 0
+            && files.All(file => file is not null && Mounts.EntryOf(file, mounts)?.Mount.Type == "fuse.ceph-fuse");
     }
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Network;
 
 namespace AkkaHa.Devices.Drivers.Libvirt;
@@ -23,7 +24,7 @@ internal static class MigrateCommand
         .. limits.AutoConverge ? ["--auto-converge"] : Array.Empty<string>(),
         .. channel?.ServerName is { } server ? ["--tls", "--tls-destination", server] : Array.Empty<string>(),
         .. settings.MigratesOverTls ? ["--tls"] : Array.Empty<string>(),
-        .. CephFuseDisks.NeedOverride(domainXml, File.ReadLines("/proc/self/mounts"))
+        .. CephFuseDisks.NeedOverride(domainXml, Mounts.Table())
             ? ["--unsafe"]
             : Array.Empty<string>(),
         $"{uuid}", target.Uri,

@@ -37,7 +37,7 @@ internal static class ProxmoxOperation
         if (host.IsUnitActive(id) && new ProxmoxProcesses(host).Find(id) is null)
             return new(OperationKind.Task, $"its unit {ProxmoxHost.UnitOf(id)}");
         return id.Kind == ResourceKind.Ct
-            && Mounts.Parse(File.ReadLines("/proc/self/mountinfo")).Contains(host.Rootfs(id))
+            && Mounts.IsPoint(host.Rootfs(id))
             ? new(OperationKind.Lock, $"the mount of its volumes (end it with: umount -R {host.Rootfs(id)})")
             : null;
     }

@@ -20,7 +20,7 @@ internal static class GuestGroup
     public static void Enter(string group, int processId)
     {
         foreach (var file in Create(group))
-            Problem(() => File.WriteAllText(file, processId.ToString(CultureInfo.InvariantCulture)));
+            BestEffort.FailureOf(() => File.WriteAllText(file, processId.ToString(CultureInfo.InvariantCulture)));
     }
 
     /// <summary>Wraps a command so that it first enters the named group. All its children then start there.</summary>
@@ -69,20 +69,7 @@ internal static class GuestGroup
             ? [Root]
             : new[] { "systemd", "unified" }.Select(own => Path.Combine(Root, own)).Where(Directory.Exists);
         return [.. hierarchies.Select(hierarchy => Path.Combine(hierarchy, Name, group))
-            .Where(directory => Problem(() => Directory.CreateDirectory(directory)) is null)
+            .Where(directory => BestEffort.Try(() => Directory.CreateDirectory(directory)))
             .Select(directory => Path.Combine(directory, "cgroup.procs"))];
-    }
-
-    private static Exception? Problem(Action action)
-    {
-        try
-        {
-            action();
-            return null;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return e;
-        }
     }
 }

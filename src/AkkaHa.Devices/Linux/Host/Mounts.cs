@@ -12,12 +12,9 @@ internal static partial class Mounts
     public static bool Contains(string directory, string path) =>
         (path + "/").StartsWith(directory.TrimEnd('/') + "/", StringComparison.Ordinal);
 
-    /// <summary>The fields of a path's line in a mount table, by default this process's. Follows no link.</summary>
-    public static string[]? EntryOf(string path, IEnumerable<string>? mounts = null) =>
-        (mounts ?? File.ReadLines("/proc/self/mounts")).Select(line => line.Split(' '))
-        .Where(fields => fields.Length > 3 && Contains(Unescape(fields[1]), path))
-        .OrderBy(fields => fields[1].Length)
-        .LastOrDefault();
+    /// <summary>A path's entry in a mount table, by default this process's. Follows no link.</summary>
+    public static MountEntry? EntryOf(string path, IReadOnlyList<MountEntry>? mounts = null) =>
+        MountEntry.Holding(path, mounts ?? Table());
 
     /// <summary>
     /// The mount that a shared directory depends on. Without checking it, an empty mount point would be mistaken for
@@ -27,23 +24,19 @@ internal static partial class Mounts
         .Where(mount => mount != "/" && Contains(mount, directory))
         .MaxBy(mount => mount.Length) ?? directory;
 
-    public static List<Mount> All() => Of("self").ConvertAll(entry => entry.Mount);
+    /// <summary>The mounts that this process sees.</summary>
+    public static List<MountEntry> Table() => Of("self");
+
+    public static List<Mount> All() => Table().ConvertAll(entry => entry.Mount);
 
     /// <summary>The mounts that a process sees.</summary>
     /// <param name="process">Its name below <c>/proc</c>.</param>
     public static List<MountEntry> Of(string process) =>
         [.. File.ReadLines($"/proc/{process}/mountinfo").Select(MountEntry.Parse)];
 
-    /// <summary>The mount points: the fifth field.</summary>
-    internal static IReadOnlySet<string> Parse(IEnumerable<string> mountInfo) =>
-        mountInfo.Select(line => line.Split(' ')).Where(fields => fields.Length > 4)
-            .Select(fields => Unescape(fields[4]))
-            .ToHashSet(StringComparer.Ordinal);
-
-    /// <summary>Each mount's file system type (the field after the dash) by device number (the third field).</summary>
+    /// <summary>Each mount's file system type by device number.</summary>
     internal static ILookup<string, string> Types() =>
-        File.ReadLines("/proc/self/mountinfo").Select(line => line.Split(' '))
-            .ToLookup(fields => fields[2], fields => fields[Array.IndexOf(fields, "-", 6) + 1]);
+        Table().ToLookup(entry => entry.Device, entry => entry.Mount.Type);
 
     /// <summary>The type of the file system that holds a file, or would hold it. Follows links, and may hang.</summary>
     internal static string? TypeAt(string path) =>

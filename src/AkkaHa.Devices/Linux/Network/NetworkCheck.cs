@@ -89,7 +89,7 @@ internal static class NetworkCheck
 
     private static IEnumerable<(string Use, string? Device, string Where)> Storages()
     {
-        if (!File.Exists("/proc/self/mounts"))
+        if (!File.Exists("/proc/self/mountinfo"))
             yield break;
         foreach (var mount in NetworkMount.All().Where(mount => mount.Server.Length > 0))
             yield return ($"storage {mount.MountPoint}", DeviceToward(mount.Server), mount.Server);

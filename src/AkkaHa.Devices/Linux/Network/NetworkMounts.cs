@@ -13,31 +13,29 @@ internal sealed record NetworkMount(string MountPoint, string Server)
     /// </summary>
     public string Address { get => field ?? Server; init; }
 
-    public static IReadOnlyList<NetworkMount> All() => Parse(File.ReadLines("/proc/self/mounts"));
+    public static IReadOnlyList<NetworkMount> All() => In(Mounts.Table());
 
-    /// <summary>Parses a mount table (<c>/proc/self/mounts</c>), without accessing any mount.</summary>
-    public static IReadOnlyList<NetworkMount> Parse(IEnumerable<string> mounts) =>
-        [.. mounts.Select(line => line.Split(' ')).Where(fields => fields.Length > 2)
-            .Select(WithAddress).OfType<NetworkMount>()];
+    public static IReadOnlyList<NetworkMount> In(IEnumerable<MountEntry> mounts) =>
+    [
+        .. from entry in mounts
+           let server = ServerOf(entry.Mount)
+           where server is not null
+           select new NetworkMount(entry.Mount.Point, server) { Address = AddressOf(entry) ?? server },
+    ];
 
     // NFS only, because a CIFS mount may switch to another address by itself.
-    private static NetworkMount? WithAddress(string[] fields) =>
-        Of(fields) is { } mount
-        && fields is [_, _, "nfs" or "nfs4", var options, ..]
-        && Regex.Match(options, "(?:^|,)addr=([^,]+)") is { Success: true } address
-            ? mount with { Address = address.Groups[1].Value }
-            : Of(fields);
+    private static string? AddressOf(MountEntry entry) => entry.Mount.Type is "nfs" or "nfs4"
+        ? Array.Find(entry.Options, option => option.StartsWith("addr=", StringComparison.Ordinal))?["addr=".Length..]
+        : null;
 
-    private static NetworkMount? Of(string[] fields) => fields[2] switch
+    private static string? ServerOf(Mount mount) => mount.Type switch
     {
         // A volume file names the servers.
-        "glusterfs" or "fuse.glusterfs" when fields[0].StartsWith('/') => new(Mounts.Unescape(fields[1]), ""),
+        "glusterfs" or "fuse.glusterfs" when mount.Source.StartsWith('/') => "",
         // server:/export or [2001:db8::1]:/export. Ceph separates several servers by commas; the first is used.
-        "nfs" or "nfs4" or "ceph" or "glusterfs" or "fuse.glusterfs"
-            when ServerOf(fields[0].Split(',')[0]) is { } server => new(Mounts.Unescape(fields[1]), server),
-        "cifs" or "smb3" when fields[0].TrimStart('/').Split('/')[0] is { Length: > 0 } server =>
-            new(Mounts.Unescape(fields[1]), server),
-        "fuse.ceph-fuse" => new(Mounts.Unescape(fields[1]), ""),
+        "nfs" or "nfs4" or "ceph" or "glusterfs" or "fuse.glusterfs" => ServerOf(mount.Source.Split(',')[0]),
+        "cifs" or "smb3" when mount.Source.TrimStart('/').Split('/')[0] is { Length: > 0 } server => server,
+        "fuse.ceph-fuse" => "",
         _ => null,
     };
 

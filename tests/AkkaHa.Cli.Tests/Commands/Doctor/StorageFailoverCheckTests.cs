@@ -4,6 +4,7 @@ using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Node.Checks;
 using AkkaHa.Node.Embedding;
+using AkkaHa.TestSupport;
 
 namespace AkkaHa.Cli.Tests.Commands.Doctor;
 
@@ -62,7 +63,7 @@ public sealed class StorageFailoverCheckTests
     public void An_impossible_release_is_reported_with_its_cause(string options, bool isOn, bool hasBmc, string cause)
     {
         var storage = StorageDefinition.Create("nfs", StorageType.Nfs, "/mnt/vm") with { ReleasesLocks = isOn };
-        var mount = NfsMount.Of("/mnt/vm", [$"s:/ /mnt/vm nfs4 rw,vers=4.2,{options},addr=10.0.0.9"]);
+        var mount = NfsMount.Of("/mnt/vm", MountTable.Of($"s:/ /mnt/vm nfs4 rw,vers=4.2,{options},addr=10.0.0.9"));
 
         var finding = StorageFailoverCheck.Of(storage, mount, new("libvirt", hasBmc ? [] : [new("pve2")]))!;
 

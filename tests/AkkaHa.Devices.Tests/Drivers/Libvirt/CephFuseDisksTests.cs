@@ -1,4 +1,5 @@
 using AkkaHa.Devices.Drivers.Libvirt;
+using AkkaHa.TestSupport;
 
 namespace AkkaHa.Devices.Tests.Drivers.Libvirt;
 
@@ -23,5 +24,7 @@ public sealed class CephFuseDisksTests
     [InlineData(OnCeph + "<disk type='block'><source dev='/dev/vg/101'/></disk>", false)]
     [InlineData("", false)]
     public void Libvirts_check_is_skipped_only_if_it_has_no_other_disk_to_check(string disks, bool isSkipped) =>
-        Assert.Equal(isSkipped, CephFuseDisks.NeedOverride($"<domain><devices>{disks}</devices></domain>", _mounts));
+        Assert.Equal(
+            isSkipped,
+            CephFuseDisks.NeedOverride($"<domain><devices>{disks}</devices></domain>", MountTable.Of(_mounts)));
 }

@@ -1,4 +1,5 @@
 using AkkaHa.Devices.Linux.Network;
+using AkkaHa.TestSupport;
 
 namespace AkkaHa.Devices.Tests.Linux.Network;
 
@@ -39,7 +40,7 @@ public sealed class NetworkCheckTests
     [Fact]
     public void Network_mounts_are_found_in_the_table_of_mounts_with_the_server_they_come_from()
     {
-        var mounts = NetworkMount.Parse(
+        var mounts = NetworkMount.In(MountTable.Of(
         [
             "/dev/sda1 / ext4 rw 0 0",
             "nas:/export/vm /mnt/vm nfs4 rw,clientaddr=10.0.2.1,addr=10.0.2.9 0 0",
@@ -49,7 +50,7 @@ public sealed class NetworkCheckTests
             "ceph-fuse /mnt/fs fuse.ceph-fuse rw 0 0",
             "fd00::8:/vms /mnt/gluster fuse.glusterfs rw 0 0",
             "/etc/glusterfs/vms.vol /mnt/volume fuse.glusterfs rw 0 0",
-        ]);
+        ]));
 
         Assert.Equal(["nas", "2001:db8::9", "filer", "mon1", "", "fd00::8", ""], mounts.Select(m => m.Server));
         Assert.Equal(["10.0.2.9", "2001:db8::9", "filer", "mon1", "", "fd00::8", ""], mounts.Select(m => m.Address));
