@@ -42,11 +42,7 @@ internal sealed class ContainerStorage(IReadOnlyList<MountEntry> host, string de
     {
         var directory = $"{devices}/{number}";
         if (File.Exists(directory + "/loop/backing_file"))
-        {
-            return new ContainerStorage([.. host.Where(mount => mount.Device != number)], devices)
-                .OfImage(File.ReadAllText(directory + "/loop/backing_file").TrimEnd('\n'));
-        }
-
+            return new ContainerStorage([.. host.Where(mount => mount.Device != number)], devices).OfLoop(directory);
         return number.Length == 0 || !HoldCheck.IsLocalDevice(directory) ? new("on a device that is not a local disk")
             // A SAS enclosure that two hosts share looks like a local disk.
             : !isOfHost && !IsInPool(directory) ? new("on a disk or thick LVM volume, which another host may share")
@@ -55,26 +51,29 @@ internal sealed class ContainerStorage(IReadOnlyList<MountEntry> host, string de
 
     // Only one host at a time can use a thin pool or a ZFS pool.
     private static bool IsInPool(string directory) =>
-        Path.GetFileName(new DirectoryInfo(directory).LinkTarget)?.StartsWith("zd", StringComparison.Ordinal) == true
+        NameOf(directory).StartsWith("zd", StringComparison.Ordinal)
         || (Directory.Exists(directory + "/slaves") && Directory.GetDirectories(directory + "/slaves") is [var pool]
             && File.Exists(pool + "/dm/uuid")
             && File.ReadAllText(pool + "/dm/uuid").EndsWith("-tpool\n", StringComparison.Ordinal));
 
+    private static string NameOf(string directory) => Path.GetFileName(new DirectoryInfo(directory).LinkTarget) ?? "";
+
     private bool IsOfHost(MountEntry mount) => host.Any(each => each.Device == mount.Device
         && !ToolMounts.Any(directory => Mounts.Contains(directory, each.Mount.Point)));
 
-    private WriteTarget OfImage(string path)
+    private WriteTarget OfLoop(string directory)
     {
-        var unmounted = new WriteTarget($"in the image {path}, which is deleted or no longer mounted");
-        if (MountEntry.Holding(path, host) is not { } mount)
-            return unmounted;
-        var target = Of(mount);
-        // After a lazy unmount, the kernel reports only the end of the path, which then seems to be local.
-        return target != default ? target : FileNumbers.Of(path) switch
+        var path = File.ReadAllText(directory + "/loop/backing_file").TrimEnd('\n');
+        if (MountEntry.Holding(path, host) is { } named && Of(named) is var target && target != default)
+            return target;
+        if (FileNumbers.Of(path) is { } local)
+            return local.Device is { } device ? OfDevice(device.ToString()) : default;
+        // If the mount on which it was opened has been detached, the kernel reports only the rest of the path.
+        return LoopDevice.BackingOf("/dev/" + NameOf(directory)) switch
         {
-            null => unmounted,
             { Device: { } device } => OfDevice(device.ToString()),
-            _ => default,
+            { FileSystem: var number } when host.FirstOrDefault(each => each.Device == $"{number}") is { } on => Of(on),
+            _ => new($"in the image {path}, whose file system is no longer mounted"),
         };
     }
 }

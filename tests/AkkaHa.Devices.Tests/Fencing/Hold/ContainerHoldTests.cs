@@ -29,7 +29,8 @@ public sealed class ContainerHoldTests : IAsyncLifetime, IDisposable
         await Real.RunAsync("mkfs.ext4", "-q", _folder["image"], "4M");
         var script = _folder.Script("init", $"""
             set -e
-            cd {_folder.Path}
+            # This mount is detached below, so that sysfs shows no usable path of the image.
+            mount --bind {_folder.Path} {_folder.Path} && cd {_folder.Path}
             mkdir root && mount -o loop image root && cd root
             mkdir usr proc dev old mnt && ln -s usr/bin usr/lib usr/lib64 usr/sbin .
             mount --bind -o ro /usr usr && mount --bind /dev dev && mount -t proc proc proc

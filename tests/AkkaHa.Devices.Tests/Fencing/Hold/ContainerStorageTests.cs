@@ -51,7 +51,7 @@ public sealed class ContainerStorageTests : IDisposable
     [InlineData("zfs", "rw", "no longer mounted")]
     public void An_image_is_judged_by_the_mount_that_has_it(string type, string options, string? reason)
     {
-        var loop = Directory.CreateDirectory(_sysfs["devices/virtual/block/loop0/loop"]);
+        var loop = Directory.CreateDirectory(_sysfs["devices/virtual/block/loop-absent/loop"]);
         File.WriteAllText($"{loop}/backing_file", "/mnt/pve/nas/images/200/disk.raw\n");
         Publish(loop.Parent!.FullName);
 
