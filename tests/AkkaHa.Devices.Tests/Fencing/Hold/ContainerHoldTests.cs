@@ -1,5 +1,8 @@
+using System.Net;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing.Hold;
+using AkkaHa.Devices.Fencing.Watchdog;
+using AkkaHa.Devices.Inventory;
 using AkkaHa.Devices.Inventory.Proxmox;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Linux.Processes;
@@ -106,6 +109,19 @@ public sealed class ContainerHoldTests : IAsyncLifetime, IDisposable
         held.Release();
 
         Assert.False(IsPortUp);
+    }
+
+    [Fact]
+    public async Task The_writes_of_a_container_on_NFS_never_count_as_over_during_its_hold()
+    {
+        var check = new HoldCheck(null, [new NfsServer(IPAddress.Loopback, 2049)], UsesCeph: false);
+        var feeder = new FeederSettings("none", Real.Patience, _folder.Path, _folder.Path);
+        var guests = new HostGuests(feeder, new(new TraitFile(_folder.Path)), new(_folder.Path, null));
+        await Real.EventuallyAsync(() => guests.AreGone(), areGone => areGone, "an empty host");
+
+        guests.HasUnseenWrites = new ChosenContainer(_container, check).MayLeaveWrites;
+
+        Assert.False(guests.AreGone());
     }
 
     [Fact]
