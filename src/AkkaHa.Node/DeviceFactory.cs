@@ -69,6 +69,9 @@ internal sealed class DeviceFactory(
 
         if (watchdogFeeder is null)
             throw new InvalidOperationException("akkaha.watchdog.device names a watchdog, but this program cannot run its feeder.");
+        var providing = WatchdogDevices.OfThisHost.ProvideAsync(settings.Watchdog.Device, tools);
+        if (await providing.ConfigureAwait(false) is { } why)
+            Log.Warn($"{settings.Node} has no watchdog: {why}");
         await feeder.EnsureRunningAsync(stop).ConfigureAwait(false);
         return feeder;
     }
@@ -87,6 +90,7 @@ internal sealed class DeviceFactory(
         {
             LeaseLimit = settings.Lease.NodeTtl + settings.Lease.NodeTtl,
             Name = settings.Node.Value,
+            ResetFile = watchdog.ResetFile,
         };
         return settings.Drivers.Aggregate(feeder, (next, driver) => driver.AddToFeeder(next, settings.ForDrivers));
     }

@@ -250,9 +250,10 @@ internal sealed class NodeStages(
     {
         var (node, configured) = (settings.Node, settings.Watchdog);
         var watchdog = (await feeder.TryStatusAsync(stop).ConfigureAwait(false))?.Identity;
-        if (configured.WhyNoReset(watchdog) is { } noReset)
+        var armed = configured with { Timeout = feeder.ArmedTimeout };
+        if (armed.WhyNoReset(watchdog) is { } noReset)
             _problems.Add(() => [new(ProblemKinds.WatchdogNoReset, node.Value, $"{node}: {noReset}") { Node = node }]);
-        var reason = configured.Doubt(watchdog);
+        var reason = armed.Doubt(watchdog);
         if (reason is not null)
             warn($"{node}: its watchdog is active, but provides no time proof: {reason}");
         if (feeder.ArmedTimeout != configured.Timeout)
@@ -265,7 +266,8 @@ internal sealed class NodeStages(
                 + $"setting applies after a reboot, or after stopping the daemon while no guest is running here."));
         }
 
-        return new(settings.Lease.NodeTtl, feeder.ArmedTimeout, reason is null);
+        // Voters of any version count with this time, so it stands in for the timeout.
+        return new(settings.Lease.NodeTtl, armed.Reset(watchdog).Value, reason is null);
     }
 
     private DriverServices ServeDrivers(Guests guests, LeaseGuard guard)

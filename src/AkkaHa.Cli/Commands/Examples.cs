@@ -51,6 +51,7 @@ internal static class Examples
         new("preview a cluster shutdown", "akkaha cluster shutdown --within 5m --dry-run") { IsEveryday = false },
         new("replace a broken node", "akkaha node replace pve3") { AlsoAt = ["quorum", "voter", "fence", "cluster", "setup"] },
         new("change a cluster setting", "akkaha config edit") { IsEveryday = false },
+        new("add a BMC or a plug", "akkaha setup --bmc pve1=10.0.1.1") { IsEveryday = false },
         new("change the BMC password", "akkaha config apply --secret power-switches=FILE") { IsEveryday = false },
         new("add a read-only user", "akkaha api user anna --role viewer --file") { AlsoAt = ["certificate"] },
         new("create a token for Prometheus", "akkaha api token create prometheus --for 365d") { IsEveryday = false },

@@ -64,6 +64,8 @@ internal sealed class FirstStart(string file, Questions? questions, TimeProvider
             steps.Add($"akkaha add --all{(HasReplication(settings) ? " --replicated" : "")}");
         if (target is not null)
             steps.Add($"akkaha {string.Join(' ', drill)}");
+        if (target is { } host && settings.FenceLevels.ContainsKey(host) && FailureOutlook.HasProvingWatchdog(settings))
+            steps.Add($"akkaha drill run power-off {host} --watchdog --rto 90s");
         if (steps.Count > 0)
             Console.WriteLine($"{Environment.NewLine}Next:");
         foreach (var step in steps)

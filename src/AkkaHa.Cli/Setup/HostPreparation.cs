@@ -1,4 +1,3 @@
-using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;
 
@@ -16,10 +15,8 @@ internal static class HostPreparation
         if (nodeFile != NodeOption.DefaultFile)
             return;
         var settings = SettingsReader.ReadFile(nodeFile);
-        var loadsOwnWatchdog = !settings.Self.IsArbiter && settings.DefaultDriver.Setup is not IClusterPlatform;
-        if (loadsOwnWatchdog && settings.Watchdog.Device is { } device
-            && await Softdog.ProvideAsync(device).ConfigureAwait(false))
-            await Softdog.KeepAsync(device).ConfigureAwait(false);
+        if (!settings.Self.IsArbiter && settings.Watchdog.Device is { } device)
+            await SetupWatchdog.ProvideAsync(device).ConfigureAwait(false);
         foreach (var driver in settings.OwnDrivers)
             await driver.Setup.PrepareAsync(settings.SetupHost(), stop).ConfigureAwait(false);
     }

@@ -115,8 +115,8 @@ internal sealed record JoinRequest(NodeName Node, string? Address, string? Fqdn,
         if (ConfigCommand.Print(await client.Ask(endpoint, change).ConfigureAwait(false), Console.Error) != 0)
             throw new OperatorException($"Not all nodes know {Node} yet. Fix that, and run the same command again.");
         if (Bmc is null && !IsArbiter)
-            await Console.Error.WriteLineAsync($"!!  {Node} has no fence device. Add one: akkaha config edit")
-                .ConfigureAwait(false);
+            await Console.Error.WriteLineAsync(
+                $"!!  {Node} has no fence device. To add one: akkaha setup --bmc {Node}=ADDRESS").ConfigureAwait(false);
     }
 
     private string NodeEntry(NodeSettings cluster)
@@ -132,9 +132,10 @@ internal sealed record JoinRequest(NodeName Node, string? Address, string? Fqdn,
 
     private async Task<string> BmcEntries(NodeSettings cluster, string address)
     {
-        var model = cluster.FenceDevices.Values.FirstOrDefault(device => device.HasBmcLogin)
-            ?? throw new FormatException("--bmc copies the login of another BMC, and the cluster has none. "
-                + "Join without it, then add the device with 'akkaha config edit'.");
+        var model = cluster.FenceDevices.Values
+            .FirstOrDefault(device => device.HasBmcLogin && !SetupBmc.IsPlug(address))
+            ?? throw new FormatException("A join can only copy the login of another BMC. "
+                + $"Join without --bmc, then run: akkaha setup --bmc {Node}={address}");
         var values = SettingsDiff.Values(cluster);
         string? Copied(string key) => values.GetValueOrDefault($"akkaha.fencing.devices.{model.Name}.{key}")?.GetString();
         var file = Copied("password-file")!;
@@ -143,8 +144,7 @@ internal sealed record JoinRequest(NodeName Node, string? Address, string? Fqdn,
         if (SetupBmc.Refusal([bmc]) is { } refusal)
             throw new FormatException($"{refusal} Give it the login of the other BMCs, or join without --bmc.");
         bmc.Print(Console.Error);
-        var privilege = !bmc.Found.UsesRedfish && Copied("privilege") is { } level ? $", privilege = {level}" : "";
-        return $"\nakkaha.fencing.devices.bmc-{Node} {{ {bmc.Settings}{privilege} }}"
-            + $"\nakkaha.fencing.nodes.{Node} = [[bmc-{Node}]]";
+        var isIpmi = bmc.Found is { UsesRedfish: false };
+        return bmc.Entries(isIpmi && Copied("privilege") is { } level ? $", privilege = {level}" : "");
     }
 }

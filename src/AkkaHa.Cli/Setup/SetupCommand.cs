@@ -36,6 +36,13 @@ internal sealed class SetupCommand(
             throw new FormatException("--i-know-it-is-off is for --replace.");
         if (parsed.GetValue(options.Invite) is { } invitee)
             return await new ClusterFiles(_files).InviteAsync(Request(invitee, GivenFqdn)).ConfigureAwait(false);
+        Option[] ofDevices = [options.Bmcs, options.BmcUser, options.BmcPassword, options.Directory];
+        if (File.Exists(_files.Node) && IsGiven(options.Bmcs) && !options.All.Except(ofDevices).Any(IsGiven))
+        {
+            return await new FenceDeviceAddition(_files, new(options, parsed, _questions, stop))
+                .RunAsync(parsed.GetValue(options.Bmcs)!, options.Bmcs.Name, stop).ConfigureAwait(false);
+        }
+
         if (File.Exists(_files.Node))
         {
             throw new InvalidOperationException(

@@ -84,10 +84,10 @@ internal sealed class SetupFiles(string directory)
         {
             text.Append("  fencing {\n    devices {\n");
             foreach (var bmc in bmcs)
-                text.Append(CultureInfo.InvariantCulture, $"      bmc-{bmc.Node} {{ {bmc.Settings} }}\n");
+                text.Append(CultureInfo.InvariantCulture, $"      {bmc.Name} {{ {bmc.Settings} }}\n");
             text.Append("    }\n    nodes {\n");
-            foreach (var (name, _) in answers.Bmcs)
-                text.Append(CultureInfo.InvariantCulture, $"      {name} = [[bmc-{name}]]\n");
+            foreach (var bmc in bmcs)
+                text.Append(CultureInfo.InvariantCulture, $"      {bmc.Node} = [[{bmc.Name}]]\n");
             text.Append("    }\n  }\n");
         }
 

@@ -1,10 +1,8 @@
 using System.Collections.Immutable;
 using System.CommandLine;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Fencing;
 using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Linux.Network;
-using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Operator;
 
 namespace AkkaHa.Cli.Setup;
@@ -32,7 +30,8 @@ internal sealed class SetupInterview(
             : await AskForSiteAsync(answers).ConfigureAwait(false);
         const string BmcQuestion = "BMC addresses (pve1=10.0.1.1, …), empty for none";
         answers = await ReadAsync(options.Bmcs, BmcQuestion, typed => WithBmcs(answers, typed)).ConfigureAwait(false);
-        var (bmcs, password) = await LogInAsync(answers).ConfigureAwait(false);
+        var (bmcs, password) = await new BmcLogin(options, parsed, questions, stop)
+            .RunAsync(answers.Bmcs, _ => files.BmcPassword).ConfigureAwait(false);
         answers = answers with
         {
             Watchdog = await SetupWatchdog.ChooseAsync(answers, own, options, parsed, files, questions)
@@ -114,39 +113,8 @@ internal sealed class SetupInterview(
     private static SetupAnswers WithArbiter(SetupAnswers answers, NodeName name, string address) =>
         answers with { Nodes = answers.Nodes.SetItem(name, address), Arbiter = name };
 
-    private SetupAnswers WithBmcs(SetupAnswers answers, string[] typed)
-    {
-        var bmcs = SetupAnswers.Addresses(typed, options.Bmcs.Name);
-        if (bmcs.Keys.Except(answers.Nodes.Keys).ToList() is [var unknown, ..])
-            throw new FormatException($"--bmc: unknown node {unknown}; expected one of {Names(answers)}.");
-        foreach (var address in bmcs.Values)
-            BmcProbe.CheckAddress(address);
-        return answers with { Bmcs = bmcs };
-    }
-
-    private async Task<(SetupBmc[] Bmcs, string? Password)> LogInAsync(SetupAnswers answers)
-    {
-        if (answers.Bmcs.IsEmpty)
-            return ([], null);
-        var (user, file) = (parsed.GetValue(options.BmcUser)!, parsed.GetValue(options.BmcPassword));
-        if (file is null && questions is null)
-            throw new FormatException($"The BMC password is missing. Specify {options.BmcPassword.Name}.");
-        for (var asksUser = file is null && !IsGiven(options.BmcUser); ; asksUser = true)
-        {
-            if (asksUser)
-                user = await questions!.AskAsync("BMC user", typed => typed, user).ConfigureAwait(false);
-            var password = file is null
-                ? await questions!.SecretAsync($"BMC password for {user}:").ConfigureAwait(false)
-                : SecretFile.Read(file.FullName);
-            var bmcs = await Task.WhenAll(answers.Bmcs.Select(
-                bmc => SetupBmc.Detect(bmc.Key, bmc.Value, user, password, files.BmcPassword, stop))).ConfigureAwait(false);
-            if (SetupBmc.Refusal(bmcs) is not { } refusal)
-                return (bmcs, password);
-            if (file is not null)
-                throw new FormatException($"{refusal} Correct {options.BmcUser.Name} or {file.FullName}.");
-            Console.WriteLine($"!!  {refusal}");
-        }
-    }
+    private SetupAnswers WithBmcs(SetupAnswers answers, string[] typed) =>
+        answers with { Bmcs = SetupBmc.Addresses(typed, options.Bmcs.Name, answers.Nodes.Keys) };
 
     /// <exception cref="FormatException">The answers so far would give no valid configuration.</exception>
     private SetupAnswers Checked(SetupAnswers answers)

@@ -42,8 +42,10 @@ internal sealed class SetupOptions
         "A name and a shared directory, Ceph pool, volume group or LUN: nfs=/mnt/vm, "
         + "ceph=rbd:POOL:id=USER, san=lvm:GROUP, disk=lun:DEVICE; or none. Default: all that this host has.");
 
-    public Option<string[]> Bmcs { get; } =
-        List("--bmc", "The address of each node's BMC, with Redfish or IPMI: pve1=10.0.1.1,pve2=10.0.1.2.");
+    public Option<string[]> Bmcs { get; } = List(
+        "--bmc",
+        "The address of each node's BMC, with Redfish or IPMI, or of its smart plug: pve1=10.0.1.1, "
+        + "pve2=shelly:10.0.1.2, pve3=tasmota:10.0.1.3. In a running cluster, this adds them.");
 
     public Option<string> BmcUser { get; } = new("--bmc-user")
     {
@@ -52,7 +54,7 @@ internal sealed class SetupOptions
     };
 
     public Option<FileInfo?> BmcPassword { get; } =
-        new("--bmc-password-file") { Description = "A file with the BMC password." };
+        new("--bmc-password-file") { Description = "A file with the password of the BMCs or plugs." };
 
     public Option<string[]> Alerts { get; } =
         List("--alerts", "Where to send alerts: mail addresses, a webhook's URL, or both.");

@@ -3,6 +3,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Devices.Fencing.Watchdog;
 using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Processes;
 using AkkaHa.Node.Hocon;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;
@@ -20,10 +21,12 @@ internal sealed record SetupWatchdog(bool AcceptsSoftdog, bool AcceptsVirtualHos
         "This host is, or may be, a virtual machine. If it is ever paused, suspended or restored, its watchdog stands "
         + "still too, and a guest can run twice and corrupt its disks.";
 
-    // With the default, a cluster has not been set up for watchdogs.
-    private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(3);
+    // An upgraded cluster keeps this if it has not been set up for watchdogs.
+    private static readonly TimeSpan ShortTimeout = TimeSpan.FromSeconds(3);
 
     public static SetupWatchdog None { get; } = new(false, false);
+
+    private static ToolRunner Tools => new(SystemClock.Instance);
 
     /// <summary>Whether it will reset the host, even if its timeout is no proof.</summary>
     public bool IsUsed { get; init; }
@@ -33,12 +36,12 @@ internal sealed record SetupWatchdog(bool AcceptsSoftdog, bool AcceptsVirtualHos
     /// <summary>Whether the platform holds the device, and hands it over in a step of its own.</summary>
     private bool IsOfPlatform { get; init; }
 
-    private string Device { get; init; } = Softdog.Device;
+    private string Device { get; init; } = WatchdogDevices.Default;
 
     /// <summary>The timeout that the other nodes have, if the shared configuration lacks it.</summary>
     private TimeSpan? Timeout { get; init; }
 
-    public static Task<SetupWatchdog> ChooseAsync(
+    public static async Task<SetupWatchdog> ChooseAsync(
         SetupAnswers answers, NodeName own, SetupOptions options, ParseResult parsed, SetupFiles files,
         Questions? questions)
     {
@@ -46,10 +49,14 @@ internal sealed record SetupWatchdog(bool AcceptsSoftdog, bool AcceptsVirtualHos
         {
             IsOfPlatform = answers.Driver.Setup is IClusterPlatform,
         };
-        var (facts, lacksDevice) = (given.Facts(files), !answers.Bmcs.ContainsKey(own));
-        var isWanted = own != answers.Arbiter && (lacksDevice || (given.IsOfPlatform && facts is not null));
-        var mayAsk = given.IsOfPlatform || given.AcceptsSoftdog || parsed.GetResult(options.Bmcs) is null;
-        return isWanted ? given.AskAsync(facts, mayAsk ? questions : null) : Task.FromResult(given);
+        if (own == answers.Arbiter)
+            return given;
+        // A BMC dies with its host's mains, so every host gets a watchdog. Only one without a BMC is worth a risk.
+        var facts = await given.FindAsync(files).ConfigureAwait(false);
+        var mayAsk = answers.Bmcs.ContainsKey(own)
+            ? given.IsOfPlatform && facts is not null
+            : given.IsOfPlatform || given.AcceptsSoftdog || parsed.GetResult(options.Bmcs) is null;
+        return await given.AskAsync(facts, mayAsk ? questions : null).ConfigureAwait(false);
     }
 
     /// <summary>
@@ -67,13 +74,17 @@ internal sealed record SetupWatchdog(bool AcceptsSoftdog, bool AcceptsVirtualHos
             cluster.ProvesOnVirtualHost || trusted.ProvesOnVirtualHost || parsed.GetValue(options.VirtualHost))
         {
             IsOfPlatform = settings.DefaultDriver.Setup is IClusterPlatform,
-            Device = old?.Settings.Device is { } device && !IsMissing(device) ? device : Softdog.Device,
+            Device = old?.Settings.Device is { } device && !IsMissing(device) ? device : WatchdogDevices.Default,
             Timeout = old?.Settings.Timeout == cluster.Timeout ? null : old?.Settings.Timeout,
         };
         var lacksDevice = !settings.Self.IsArbiter && cluster.Device is null;
-        var isOnlyFence = cluster.Timeout > DefaultTimeout && !settings.FenceLevels.ContainsKey(settings.Node);
-        if (lacksDevice && (isOnlyFence || old is { Proved: true }))
-            choice = await choice.AskAsync(choice.Facts(files), questions).ConfigureAwait(false);
+        if (lacksDevice && (cluster.Timeout > ShortTimeout || old is { Proved: true }))
+        {
+            var mayAsk = old is { Proved: true } || !settings.FenceLevels.ContainsKey(settings.Node);
+            var facts = await choice.FindAsync(files).ConfigureAwait(false);
+            choice = await choice.AskAsync(facts, mayAsk ? questions : null).ConfigureAwait(false);
+        }
+
         return choice with
         {
             IsUsed = choice.IsUsed || (lacksDevice && old is not null),
@@ -92,21 +103,43 @@ internal sealed record SetupWatchdog(bool AcceptsSoftdog, bool AcceptsVirtualHos
     /// </summary>
     public async Task<string> PrepareAsync(SetupFiles files)
     {
-        var hasDevice = IsUsed && (!files.IsOfThisHost || await Softdog.ProvideAsync(Device).ConfigureAwait(false));
+        var hasDevice = IsUsed && (!files.IsOfThisHost || await ProvideAsync(Device).ConfigureAwait(false));
         return (hasDevice && !IsOfPlatform ? $"akkaha.watchdog.device = {Conversions.Quoted(Device)}\n" : "")
             + (Timeout is { } own
                 ? FormattableString.Invariant($"akkaha.watchdog.timeout = {own.TotalSeconds}s\n")
                 : "");
     }
 
+    /// <summary>Loads a driver if the device is missing. Prints the reason and returns false if that fails.</summary>
+    public static async Task<bool> ProvideAsync(string device)
+    {
+        await LoadHardwareAsync(device).ConfigureAwait(false);
+        var problem = await WatchdogDevices.OfThisHost.ProvideAsync(device, Tools).ConfigureAwait(false);
+        if (problem is not null)
+            Console.WriteLine($"!!  This host gets no watchdog: {problem}");
+        return problem is null;
+    }
+
+    // Also beside softdog, which Proxmox loads by itself.
+    private static Task LoadHardwareAsync(string device) =>
+        device == WatchdogDevices.Default ? WatchdogDevices.OfThisHost.LoadHardwareAsync(Tools) : Task.CompletedTask;
+
     private static bool IsMissing(string device) => Path.IsPathRooted(device) && !File.Exists(device);
 
-    private WatchdogFacts? Facts(SetupFiles files) => files.IsOfThisHost ? WatchdogFacts.Read(Device) : null;
+    /// <summary>The host's best watchdog; null if it has none that resets it.</summary>
+    private async Task<WatchdogFacts?> FindAsync(SetupFiles files)
+    {
+        if (!files.IsOfThisHost)
+            return null;
+        await LoadHardwareAsync(Device).ConfigureAwait(false);
+        return WatchdogDevices.OfThisHost.Facts(Device) is { IsAlarmOnly: false } facts ? facts : null;
+    }
 
     private async Task<SetupWatchdog> AskAsync(WatchdogFacts? facts, Questions? questions)
     {
         var holder = facts is null || IsOfPlatform ? null : WatchdogFacts.HolderOf(Device);
-        if ((holder is null ? facts?.Warning(trustsSoftware: true) : $"another program uses it ({holder})") is { } why)
+        var flaw = facts is null ? null : WatchdogAction.OfThisHost.WhyNoReset(facts) ?? facts.Warning(true);
+        if ((holder is null ? flaw : $"another program uses it ({holder})") is { } why)
         {
             Console.WriteLine($"!!  {Device} cannot fence this host: {why}.");
             return this;

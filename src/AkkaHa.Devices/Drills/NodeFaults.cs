@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using AkkaHa.Devices.Fencing.Watchdog;
+using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Processes;
 
@@ -14,13 +15,13 @@ internal sealed class NodeFaults(IReadOnlyCollection<string> peers, IToolRunner 
 
     private static readonly TimeSpan ToolTimeout = TimeSpan.FromSeconds(10);
 
-    // A separate process sends SIGCONT. It has its own session, so it outlives its parent, and it keeps no pipe open.
+    // A separate process ends the stop. It has its own session, so it outlives its parent, and it keeps no pipe open.
     private const string Pause = """
         exec < /dev/null > /dev/null 2>&1
         sleep 0.5
         kill -STOP "$1"
         sleep "$2"
-        kill -CONT "$1"
+        kill "-$3" "$1"
         """;
 
     public FeederClient? Feeder { get; init; }
@@ -51,16 +52,17 @@ internal sealed class NodeFaults(IReadOnlyCollection<string> peers, IToolRunner 
     {
         if (Feeder is null)
             return "it has no watchdog";
-        var problem = await Feeder.WithholdAsync(lasts).ConfigureAwait(false)
-            ?? await StandStillAsync(lasts).ConfigureAwait(false);
+        // A watchdog that lets the host outlive this is no proof. Only a new daemon says so, and systemd starts one.
+        var hang = Suspend(Environment.ProcessId, lasts, ServiceUnit.OwnName() is null ? "CONT" : "KILL");
+        var problem = await Feeder.WithholdAsync(lasts).ConfigureAwait(false) ?? await Run(hang).ConfigureAwait(false);
         if (problem is not null)
             await Feeder.WithholdAsync(TimeSpan.Zero).ConfigureAwait(false);
         return problem;
     }
 
-    internal static ToolCommand Suspend(int process, TimeSpan lasts) => new(
+    internal static ToolCommand Suspend(int process, TimeSpan lasts, string end = "CONT") => new(
         "setsid",
-        ["--fork", "sh", "-c", Pause, "drill-pause", Text(process), Text((long)Math.Ceiling(lasts.TotalSeconds))],
+        ["--fork", "sh", "-c", Pause, "drill-pause", Text(process), Text((long)Math.Ceiling(lasts.TotalSeconds)), end],
         ToolTimeout);
 
     /// <summary>

@@ -39,7 +39,7 @@ internal sealed class Checklist(NodeSettings settings, IToolRunner tools, TimePr
                 settings.Self.IsArbiter || settings.Watchdog.Device is not null
                     ? null
                     : "none is configured, so failover needs an operator if the fence device fails",
-                "Load the driver (iTCO_wdt, ipmi_watchdog), and set akkaha.watchdog.device = /dev/watchdog"),
+                "Set akkaha.watchdog.device = /dev/watchdog, and restart the daemon. It loads the board's driver"),
             VirtualizationCheck.Judge(
                 settings.DefaultDriver, settings.Accelerator, settings.Self.IsArbiter, HostFacts.HasKvm),
             new("Redundant cluster links",

@@ -105,6 +105,7 @@ internal sealed class NodeCheck(NodeSettings settings, DeviceFactory devices, IT
     private string? MissingWatchdog() =>
         settings.Watchdog.Device is { } device
         && !device.StartsWith(Watchdogs.EmulatedPrefix, StringComparison.Ordinal) && !File.Exists(device)
+        && !WatchdogDevices.IsLoadable(device)
             ? $"akkaha.watchdog.device is {device}, which does not exist on this host. "
                 + "Load the hardware watchdog driver, or run 'modprobe softdog'."
             : null;

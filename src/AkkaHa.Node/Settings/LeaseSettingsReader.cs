@@ -1,4 +1,5 @@
 using AkkaHa.Core.Leases;
+using AkkaHa.Devices.Fencing.Watchdog;
 
 namespace AkkaHa.Node.Settings;
 
@@ -29,7 +30,7 @@ internal static class LeaseSettingsReader
         };
     }
 
-    public static WatchdogSettings Watchdog(Section section, TimingSettings timing)
+    public static WatchdogSettings Watchdog(Section section, TimingSettings timing, string dataDirectory)
     {
         var device = section.Text("device");
         var timeout = section.DurationOrAuto("timeout", TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(5))
@@ -38,6 +39,7 @@ internal static class LeaseSettingsReader
             throw section.Wrong("timeout", $"is {timeout}; expected whole seconds, as watchdog drivers require");
         return new WatchdogSettings(device == "none" ? null : device, timeout)
         {
+            ResetFile = Path.Combine(dataDirectory, ResetFile.Name),
             ProvesOnVirtualHost = section.Flag("proves-on-virtual-host"),
             ProvesWithSoftdog = section.Flag("proves-with-softdog"),
         };

@@ -81,6 +81,9 @@ internal sealed record WatchdogSettings(string? Device, TimeSpan Timeout)
     /// <summary>Whether time proves this node dead even if its watchdog depends on its own kernel.</summary>
     public bool ProvesWithSoftdog { get; init; }
 
+    /// <summary>Where a drill's measurement of its reset is kept.</summary>
+    public string ResetFile { get; init; } = "";
+
     /// <summary>How often it is fed.</summary>
     public TimeSpan FeedInterval => FeederSettings.FeedIntervalOf(Timeout);
 
@@ -93,14 +96,25 @@ internal sealed record WatchdogSettings(string? Device, TimeSpan Timeout)
         if (!ProvesOnVirtualHost && HostFacts.MayBeVirtual())
             return "this host is or may be a virtual machine, which can be paused together with its watchdog "
                 + "(akkaha.watchdog.proves-on-virtual-host)";
-        return WatchdogFacts.Read(Device!, identity) is { } facts
+        return Facts(identity) is { } facts
             ? facts.Warning(ProvesWithSoftdog)
             : "its watchdog cannot be identified";
     }
 
     /// <summary>Why the watchdog would not reset this host at all; null if it would.</summary>
     internal string? WhyNoReset(string? identity) =>
-        WatchdogFacts.Read(Device!, identity) is { } facts ? WatchdogAction.OfThisHost.WhyNoReset(facts) : null;
+        Facts(identity) is not { } facts ? null
+        : Reset(facts.Identity).Basis == ResetBasis.NoReset
+            ? $"its watchdog ({facts.Identity}) did not reset it in a drill; enable it in the firmware's settings, "
+                + $"delete {ResetFile}, and restart the daemon"
+        : WatchdogAction.OfThisHost.WhyNoReset(facts);
+
+    /// <summary>How long after its last keepalive it resets this host, at the latest.</summary>
+    /// <param name="identity">The identity that the watchdog driver reports, if already known.</param>
+    public ResetTime Reset(string? identity = null) =>
+        new ResetFile(ResetFile, Facts(identity)?.Identity ?? "", Timeout).Read();
+
+    private WatchdogFacts? Facts(string? identity) => WatchdogDevices.OfThisHost.Facts(Device!, identity);
 }
 
 /// <summary>The configured intervals and timeouts.</summary>

@@ -102,7 +102,7 @@ internal static class SettingsReader
             WaitsForCrashDump = root.Child("fencing").Flag("wait-for-crash-dump"),
             HeartbeatDisk = StorageSettingsReader.HeartbeatDisk(root.Child("fencing")),
             Lease = LeaseSettingsReader.Lease(root.Child("lease"), timing),
-            Watchdog = LeaseSettingsReader.Watchdog(root.Child("watchdog"), timing),
+            Watchdog = LeaseSettingsReader.Watchdog(root.Child("watchdog"), timing, root.Text("data-directory")),
             Network = NetworkSettingsReader.Network(root.Child("network"), timing),
             Tls = tls,
             GoesWithoutTls = TlsSettingsReader.IsNone(root.Child("tls")),

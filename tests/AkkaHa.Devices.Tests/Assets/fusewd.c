@@ -1,9 +1,12 @@
 /* A FUSE file that behaves like a Linux watchdog device.
  *
- * usage: fusewd MOUNTPOINT COMMAND
+ * usage: fusewd MOUNTPOINT COMMAND [nowayout] [-i IDENTITY]
  * MOUNTPOINT/watchdog is the device; COMMAND runs when it expires. Opening arms it, a write or KEEPALIVE feeds it,
  * a close after 'V' disarms it, any other close leaves it running.
- * MOUNTPOINT/state reads "armed N", "disarmed N" or "fired N": N is how often it was fed. */
+ * MOUNTPOINT/state reads "armed N", "disarmed N" or "fired N": N is how often it was fed.
+ * -i or FUSEWD_IDENTITY names the driver that it passes for.
+ * An iLO has a pretimeout of 9 s, and IPMI announces no options.
+ * While the file MOUNTPOINT.fails exists, keepalives fail, and while MOUNTPOINT.blocks exists, they block. */
 #define FUSE_USE_VERSION 31
 #include <errno.h>
 #include <fuse.h>
@@ -13,12 +16,14 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
+#include <unistd.h>
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static int armed, fired, opened, magic, timeout = 60, magic_close = WDIOF_MAGICCLOSE;
 static double last;
 static long feeds;
-static const char *command;
+static int pretimeout;
+static const char *command, *mountpoint, *identity = "FUSE emulated";
 
 static double now(void)
 {
@@ -99,13 +104,33 @@ static int do_release(const char *path, struct fuse_file_info *fi)
     return 0;
 }
 
+static int is_marked(const char *suffix)
+{
+    char path[4096];
+    snprintf(path, sizeof path, "%s.%s", mountpoint, suffix);
+    /* The test learns that a keepalive has met the fault. */
+    FILE *marker = fopen(path, "r+");
+    if (marker) {
+        fputs("seen", marker);
+        fclose(marker);
+    }
+    return marker != NULL;
+}
+
 static int do_ioctl(const char *path, unsigned int request, void *arg, struct fuse_file_info *fi, unsigned int flags, void *data)
 {
     int result = 0;
+    while (request == WDIOC_KEEPALIVE && is_marked("blocks"))
+        usleep(20000);
+    if (request == WDIOC_KEEPALIVE && is_marked("fails"))
+        return -EINVAL;
     pthread_mutex_lock(&lock);
     switch (request) {
     case WDIOC_GETSUPPORT: {
-        struct watchdog_info info = {WDIOF_SETTIMEOUT | magic_close | WDIOF_KEEPALIVEPING, 0, "FUSE emulated"};
+        struct watchdog_info info = {WDIOF_SETTIMEOUT | magic_close | WDIOF_KEEPALIVEPING};
+        snprintf((char *)info.identity, sizeof info.identity, "%s", identity);
+        if (!strcmp(identity, "IPMI"))
+            info.options = 0;
         memcpy(data, &info, sizeof info);
         break;
     }
@@ -126,6 +151,9 @@ static int do_ioctl(const char *path, unsigned int request, void *arg, struct fu
     case WDIOC_GETTIMEOUT:
         *(int *)data = timeout;
         break;
+    case WDIOC_SETPRETIMEOUT:
+        pretimeout = *(int *)data;
+        break;
     default:
         result = -ENOTTY;
     }
@@ -142,7 +170,7 @@ static void *tick(void *unused)
         int expired = 0;
         nanosleep(&pause, NULL);
         pthread_mutex_lock(&lock);
-        if (armed && now() - last > timeout) {
+        if (armed && now() - last > timeout - pretimeout) {
             armed = 0;
             fired = expired = 1;
         }
@@ -169,10 +197,16 @@ int main(int argc, char **argv)
 {
     if (argc < 3)
         return 2;
-    /* A third argument makes it a driver that cannot be disarmed. */
-    if (argc > 3)
-        magic_close = 0;
+    identity = getenv("FUSEWD_IDENTITY") ?: identity;
+    for (int i = 3; i < argc; i++) {
+        if (!strcmp(argv[i], "-i") && i + 1 < argc)
+            identity = argv[++i];
+        else /* a driver that cannot be disarmed */
+            magic_close = 0;
+    }
+    mountpoint = argv[1];
     command = argv[2];
+    pretimeout = strstr(identity, "iLO") ? 9 : 0;
     char *arguments[] = {argv[0], "-f", argv[1], NULL};
     return fuse_main(3, arguments, &operations, NULL);
 }

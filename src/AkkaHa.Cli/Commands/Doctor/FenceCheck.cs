@@ -1,3 +1,4 @@
+using AkkaHa.Devices.Fencing.Watchdog;
 using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Node;
@@ -23,6 +24,17 @@ internal static class FenceCheck
                 $"Watchdog {device} cannot be trusted to fence {settings.Node}: {warning}.")
             : new Finding(
                 false, $"Watchdog {device} self-fences {settings.Node}, so failover works without a fence device.");
+        if (FailureOutlook.HasProvingWatchdog(settings))
+            yield return Reset(settings.Watchdog.Reset(), settings);
+    }
+
+    private static Finding Reset(ResetTime reset, NodeSettings settings)
+    {
+        var time = ToleranceCheck.Text(reset.Value);
+        return reset.Basis == ResetBasis.Measured
+            ? new(false, $"A drill has measured its reset: at most {time} after the last keepalive.")
+            : new(false, $"Its reset is not measured, so {time} are assumed. On another node, run: "
+                + $"akkaha drill run power-off {settings.Node} --watchdog --canary --rto 90s") { IsOpen = true };
     }
 
     private static async Task<IReadOnlyList<Finding>> Devices(NodeSettings settings)

@@ -67,7 +67,7 @@ internal static class ToleranceCheck
     public static TimeSpan WatchdogFailover(NodeSettings settings, bool freezes)
     {
         var ttl = settings.Lease.NodeTtl;
-        var bound = settings.Lease.Bound(new LeaseTerms(ttl, settings.Watchdog.Timeout, IsArmed: true));
+        var bound = settings.Lease.Bound(new LeaseTerms(ttl, settings.Watchdog.Reset().Value, IsArmed: true));
         return freezes ? Longer(ttl, Detection(settings.Timing)) + (2 * FreezeKeeper.Interval) + bound : bound;
     }
 

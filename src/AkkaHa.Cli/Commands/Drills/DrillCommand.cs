@@ -46,13 +46,20 @@ internal static class DrillCommand
             Description = "Run even if the cluster cannot tolerate losing the node. Prompts for the node's name.",
         };
         var canary = new Option<bool>("--canary") { Description = "First add a canary, unless the cluster has one." };
+        var watchdog = new Option<bool>("--watchdog")
+        {
+            Description = "For power-off: have the watchdog reset a node that has a fence device, and measure that.",
+        };
+        Option[] options = [rto, guests, force, canary, watchdog, _json];
         const string Description = "Run a drill and show its progress. The drill continues if this command exits.";
-        return OperatorCommand.Create("run", Description, [kind, name], [rto, guests, force, canary, _json], parsed =>
+        return OperatorCommand.Create("run", Description, [kind, name], options, parsed =>
         {
             var what = DrillTexts.Kind(parsed.GetValue(kind)!);
             var node = parsed.GetValue(name) is { } given ? Input.Node(given) : (NodeName?)null;
             if (node is null && what != DrillKind.Crm)
                 throw new FormatException($"Specify a node: akkaha drill run {DrillTexts.Name(what)} NODE");
+            if (parsed.GetValue(watchdog) && what != DrillKind.PowerOff)
+                throw new FormatException("--watchdog is for the drill power-off.");
             var limit = Input.Duration(parsed.GetValue(rto)!, rto.Name);
             if (parsed.GetValue(canary) && parsed.GetValue(_json))
                 throw new FormatException("--canary prints its progress. With --json, first run: akkaha drill canary");
@@ -70,6 +77,7 @@ internal static class DrillCommand
                     Rto = limit,
                     RisksAll = parsed.GetValue(guests) == "all",
                     IsForced = parsed.GetValue(force),
+                    UsesWatchdog = parsed.GetValue(watchdog),
                 };
                 var begun = await client.Ask(endpoint, new Submit(drill)).ConfigureAwait(false);
                 var watch = new DrillWatch(client, endpoint, parsed.GetValue(_json) ? _ => { } : Console.Out.WriteLine);

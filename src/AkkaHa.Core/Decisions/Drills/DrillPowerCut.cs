@@ -16,10 +16,16 @@ internal sealed record DrillPowerCut(long Drill, ImmutableList<string> Distruste
     public static BeginDrill WithMethod(BeginDrill drill, ClusterState state, ManagerSettings settings)
     {
         var cuts = drill.Kind == DrillKind.PowerOff;
-        var usesWatchdog = cuts && !settings.CanSwitch(drill.Node)
+        var isOnlyFence = !settings.CanSwitch(drill.Node)
             && state.Nodes.GetValueOrDefault(drill.Node) is { Terms.IsArmed: true };
-        return drill with { CutsPower = cuts, UsesWatchdog = usesWatchdog };
+        return drill with { CutsPower = cuts, UsesWatchdog = cuts && (drill.UsesWatchdog || isOnlyFence) };
     }
+
+    /// <summary>
+    /// Whether a drill is measuring the node's reset. A fence would cut that short, and pass for an early reset.
+    /// </summary>
+    public static bool AwaitsReset(ClusterState state, NodeRecord node) =>
+        state.OpenDrill is { UsesWatchdog: true, StruckSession: { } struck } && struck.Boot == node.Admitted;
 
     public static bool IsPending(Drill drill) =>
         drill is { CutsPower: true, UsesWatchdog: false, Phase: DrillPhase.Struck, Interrupted: null }

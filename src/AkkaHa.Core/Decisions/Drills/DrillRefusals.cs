@@ -86,6 +86,12 @@ internal static class DrillRefusals
             DrillKind.PowerOff when !settings.CanSwitch(command.Node) && !command.UsesWatchdog =>
                 $"it has no fence device (akkaha.fencing.nodes.{command.Node}) that can power it off and on, "
                 + "and no proving watchdog. See: akkaha doctor",
+            DrillKind.PowerOff when command.UsesWatchdog && !state.Nodes[command.Node].Terms.IsArmed =>
+                "it has no proving watchdog. Run there: akkaha doctor",
+            // An older CRM would power it off before the reset.
+            DrillKind.PowerOff when command.UsesWatchdog && settings.CanSwitch(command.Node)
+                && state.FeatureLevel < FeatureLevel.Release06 =>
+                $"--watchdog needs AkkaHa {FeatureLevel.Release06.Version()} on all nodes.",
             DrillKind.Crm when seen.Epoch.Node != command.Node =>
                 $"the CRM runs on {seen.Epoch.Node}; run this drill on that node.",
             DrillKind.Partition or DrillKind.ServiceStop

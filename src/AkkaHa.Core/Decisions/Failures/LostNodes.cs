@@ -1,3 +1,4 @@
+using AkkaHa.Core.Decisions.Drills;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
@@ -72,7 +73,8 @@ internal static class LostNodes
 
     private static bool IsFenceDue(ClusterState state, NodeRecord node, Observations seen, ManagerSettings settings) =>
         CanFence(state, node, settings) && !IsBack(node, seen, settings)
-        && !MayBeRejoining(node, seen, settings) && !MayBeBooting(state, node, seen, settings);
+        && !MayBeRejoining(node, seen, settings) && !MayBeBooting(state, node, seen, settings)
+        && !(DrillPowerCut.AwaitsReset(state, node) && EndsByTime(node));
 
     private static bool CanFence(ClusterState state, NodeRecord node, ManagerSettings settings) =>
         settings.Fenceable?.Contains(node.Name) != false || StorageFences.CanFenceAny(state, node, settings);

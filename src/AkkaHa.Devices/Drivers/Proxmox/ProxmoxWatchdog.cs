@@ -15,12 +15,11 @@ internal sealed class ProxmoxWatchdog(ProxmoxHost host, string nodeFile, Func<st
     private const string Device = "/dev/watchdog";
     private const string Setting = $"akkaha.watchdog.device = {Device} # set by 'akkaha proxmox watchdog'";
 
-    // Proxmox blacklists watchdog drivers, and watchdog-mux would have loaded this one.
+    // watchdog-mux would have loaded the operator's choice of driver. Without one, the daemon finds the board's.
     private const string LoadDriver = """
         [Service]
-        Environment=WATCHDOG_MODULE=softdog
         EnvironmentFile=-/etc/default/pve-ha-manager
-        ExecStartPre=-/bin/sh -c 'test -e /dev/watchdog || modprobe ${WATCHDOG_MODULE}'
+        ExecStartPre=-/bin/sh -c 'test -z "${WATCHDOG_MODULE}" || modprobe ${WATCHDOG_MODULE}'
 
         """;
 
@@ -29,7 +28,7 @@ internal sealed class ProxmoxWatchdog(ProxmoxHost host, string nodeFile, Func<st
     private string DropIn => host.Root + "/etc/systemd/system/akkaha.service.d/proxmox-watchdog.conf";
 
     private static WatchdogFacts? Facts(ProxmoxHost host) =>
-        WatchdogFacts.Read(Device, sysfsDirectory: host.Root + WatchdogFacts.SysfsDirectory);
+        new WatchdogDevices(host.Root + WatchdogFacts.SysfsDirectory).Facts(Device);
 
     public async Task<string> Take(string? configured, bool provesWithSoftdog, ProxmoxView view)
     {

@@ -10,6 +10,8 @@ namespace AkkaHa.Devices.Fencing.Watchdog;
 /// </summary>
 internal sealed class EmulatedWatchdog : IWatchdog
 {
+    public const string Name = "emulated watchdog of a lab machine";
+
     private readonly string _file;
     private readonly string _boot;
     private readonly LockFile _held;
@@ -22,7 +24,7 @@ internal sealed class EmulatedWatchdog : IWatchdog
         Timeout = timeout;
     }
 
-    public string Identity => "emulated watchdog of a lab machine";
+    public string Identity => Name;
 
     public TimeSpan Timeout { get; }
 

@@ -19,6 +19,9 @@ internal sealed record FeederSettings(string Device, TimeSpan Timeout, string Fo
     /// <summary>A directory with copies of the guests' records; null if they are only in the run directory.</summary>
     public string? SecondDirectory { get; init; }
 
+    /// <summary>Where a drill measures the reset; null if nowhere.</summary>
+    public string? ResetFile { get; init; }
+
     /// <summary>The node's name, which identifies its libvirt guests; null if it does not use libvirt.</summary>
     public NodeName? LibvirtNode { get; init; }
 
@@ -62,6 +65,7 @@ internal sealed record FeederSettings(string Device, TimeSpan Timeout, string Fo
         "--cgroup", string.Join(':', Cgroups),
         "--lease-limit", Seconds(LeaseLimit),
         "--second-directory", SecondDirectory ?? "",
+        "--reset-file", ResetFile ?? "",
         "--libvirt-node", LibvirtNode?.Value ?? "",
         "--libvirt-uri", LibvirtUri ?? "",
         "--name", Name,
@@ -81,6 +85,7 @@ internal sealed record FeederSettings(string Device, TimeSpan Timeout, string Fo
         {
             Cgroups = Of("--cgroup").Split(':', StringSplitOptions.RemoveEmptyEntries),
             SecondDirectory = Of("--second-directory") is { Length: > 0 } second ? second : null,
+            ResetFile = Of("--reset-file") is { Length: > 0 } file ? file : null,
             LibvirtNode = Of("--libvirt-node") is { Length: > 0 } node ? new NodeName(node) : null,
             LibvirtUri = Of("--libvirt-uri") is { Length: > 0 } uri ? uri : null,
             Name = NodeName.IsValid(Of("--name")) ? Of("--name") : "node",

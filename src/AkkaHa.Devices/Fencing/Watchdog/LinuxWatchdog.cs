@@ -11,9 +11,12 @@ internal sealed unsafe class LinuxWatchdog : IWatchdog
     private const nuint GetSupport = 0x80285700;
     private const nuint SetTimeout = 0xC0045706;
     private const nuint GetTimeout = 0x80045707;
+    private const nuint SetPretimeout = 0xC0045708;
+    private const nuint GetPretimeout = 0x80045709;
     private const nuint KeepAlive = 0x80045705;
     private const uint HasSetTimeout = 0x0080;
     private const uint HasMagicClose = 0x0100;
+    private const uint RaisesOnlyAlarms = 0x0400;
     private const int IdentityOffset = 8;
     private const int IdentityLength = 32;
 
@@ -103,8 +106,13 @@ internal sealed unsafe class LinuxWatchdog : IWatchdog
         var identity = new ReadOnlySpan<byte>(info + IdentityOffset, IdentityLength);
         var end = identity.IndexOf((byte)0);
         Identity = Encoding.ASCII.GetString(end < 0 ? identity : identity[..end]);
+        if (Identity == WatchdogDriver.Ipmi.Identity)
+            options |= HasSetTimeout | HasMagicClose;
+        if ((options & RaisesOnlyAlarms) != 0)
+            throw new IOException($"{_path} cannot fence this host: {WatchdogAction.AlarmOnly(Identity)}.");
         CanDisarm = (options & HasMagicClose) != 0 && WatchdogFacts.Read(_path, Identity)?.NoWayOut != true;
 
+        timeout += RemovePretimeout();
         var seconds = (int)Math.Round(timeout.TotalSeconds);
         if ((options & HasSetTimeout) != 0)
             NegotiateTimeout(seconds);
@@ -117,6 +125,19 @@ internal sealed unsafe class LinuxWatchdog : IWatchdog
                 $"The watchdog {_path} ({Identity}) has a timeout of {Timeout.TotalSeconds:0.#} s and does not accept "
                 + $"the configured {timeout.TotalSeconds:0.#} s."));
         }
+
+        // The IPMI driver starts its timer only now.
+        Feed();
+    }
+
+    /// <summary>A pretimeout would cut the tolerated stall short: <c>hpwdt</c> panics 9 s before its timeout.</summary>
+    /// <returns>What the driver keeps of it.</returns>
+    private TimeSpan RemovePretimeout()
+    {
+        var (none, seconds) = (0, 0);
+        // Most drivers have none, and refuse both requests.
+        _ = LibC.Ioctl(_descriptor, SetPretimeout, &none);
+        return TimeSpan.FromSeconds(LibC.Ioctl(_descriptor, GetPretimeout, &seconds) == 0 ? seconds : 0);
     }
 
     private void NegotiateTimeout(int seconds)

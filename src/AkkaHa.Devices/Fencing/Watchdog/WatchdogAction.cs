@@ -13,9 +13,14 @@ internal sealed partial class WatchdogAction(string root, Func<string> kernelLog
 
     public static WatchdogAction OfThisHost { get; } = new("/", KernelLog.Read);
 
+    public static string AlarmOnly(string identity) =>
+        $"its watchdog ({identity}) only raises an alarm; set akkaha.watchdog.device = {WatchdogDevices.Default}, "
+        + "which chooses one that resets the host";
+
     /// <summary>Why the watchdog resets nothing, with the remedy; null if nothing shows that.</summary>
     public string? WhyNoReset(WatchdogFacts watchdog) =>
-        watchdog.Identity == "IPMI" && Read("sys/module/ipmi_watchdog/parameters/action").Trim() == "none"
+        watchdog.IsAlarmOnly ? AlarmOnly(watchdog.Identity)
+        : watchdog.Identity == "IPMI" && Read("sys/module/ipmi_watchdog/parameters/action").Trim() == "none"
             ? "its watchdog (IPMI) has action=none, so it never resets the host; load ipmi_watchdog with action=reset"
         : watchdog.IsSoftware && IsSoftdogRebootOff()
             ? "its watchdog (softdog) has soft_noboot, so it never resets the host; load softdog without that option"

@@ -13,16 +13,20 @@ internal sealed record WatchdogFacts(string Identity, bool? NoWayOut, bool Stops
     /// <summary>See Documentation/ABI/testing/sysfs-class-watchdog.</summary>
     public const string SysfsDirectory = "/sys/class/watchdog";
 
-    private const string Softdog = "Software Watchdog";
     private const uint HasMagicClose = 0x0100;
+    private const uint RaisesOnlyAlarms = 0x0400;
 
     /// <summary>Whether it is a timer in the same kernel that it guards.</summary>
-    public bool IsSoftware => Identity.Contains(Softdog, StringComparison.OrdinalIgnoreCase);
+    public bool IsSoftware => WatchdogDriver.Of(Identity) == WatchdogDriver.Softdog;
+
+    /// <summary>Whether its expiry only notifies somebody, as that of <c>mei_wdt</c> does.</summary>
+    public bool IsAlarmOnly { get; init; }
 
     /// <summary>Why time cannot prove the node dead; null if it can.</summary>
     /// <param name="trustsSoftware">Whether the administrator accepts a software watchdog.</param>
     public string? Warning(bool trustsSoftware) =>
-        IsSoftware && !trustsSoftware
+        IsAlarmOnly ? WatchdogAction.AlarmOnly(Identity)
+        : IsSoftware && !trustsSoftware
             ? $"its watchdog ({Identity}) is a kernel timer, which does not fire if the kernel hangs; "
                 + "load a hardware watchdog driver, or accept the risk with akkaha.watchdog.proves-with-softdog"
         : StopsWhenClosed
@@ -33,16 +37,24 @@ internal sealed record WatchdogFacts(string Identity, bool? NoWayOut, bool Stops
     public static WatchdogFacts? Read(string device, string? identity = null, string sysfsDirectory = SysfsDirectory)
     {
         var directory = Path.Combine(sysfsDirectory, NameOf(device));
+        var ipmi = Path.GetFullPath(Path.Combine(sysfsDirectory, "../../module/ipmi_watchdog/parameters"));
+        var misc = Path.GetFullPath(Path.Combine(sysfsDirectory, "../misc/watchdog"));
+        // The IPMI driver registers the first device by itself, outside the watchdog class.
+        var mayBeIpmi = Target(device) == WatchdogDevices.Default && Path.Exists(ipmi) && Path.Exists(misc);
         identity ??= device.StartsWith(Watchdogs.EmulatedPrefix, StringComparison.Ordinal)
-            ? Watchdogs.EmulatedPrefix
-            : Text(directory, "identity");
+            ? EmulatedWatchdog.Name
+            : Text(directory, "identity") ?? (mayBeIpmi ? WatchdogDriver.Ipmi.Identity : null);
+        if (identity == WatchdogDriver.Ipmi.Identity)
+            return new(identity, Text(ipmi, "nowayout") is { } set ? set != "N" : null, StopsWhenClosed: false);
         var options = Text(directory, "options")?.Replace("0x", "", StringComparison.Ordinal) is { } hex
             && uint.TryParse(hex, NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var bits)
             ? bits
             : HasMagicClose;
         bool? noWayOut = Text(directory, "nowayout") is { } flag ? flag != "0" : null;
         var stopsWhenClosed = noWayOut != true && (options & HasMagicClose) == 0;
-        return identity is null ? null : new WatchdogFacts(identity, noWayOut, stopsWhenClosed);
+        return identity is null
+            ? null
+            : new(identity, noWayOut, stopsWhenClosed) { IsAlarmOnly = (options & RaisesOnlyAlarms) != 0 };
     }
 
     /// <summary>
@@ -51,7 +63,7 @@ internal sealed record WatchdogFacts(string Identity, bool? NoWayOut, bool Stops
     /// </summary>
     public static string? HolderOf(string device)
     {
-        var target = ResolveAlias(Target(device));
+        var target = ResolveAlias(Target(WatchdogDevices.OfThisHost.Resolve(device)));
         return OpenDisks.WritersOf(open => ResolveAlias(open) == target)
             .Select(id => FormattableString.Invariant($"{ProcessStat.Read(id)?.Name.Trim()}, process {id}"))
             .FirstOrDefault();

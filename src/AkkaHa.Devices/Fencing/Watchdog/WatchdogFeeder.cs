@@ -31,6 +31,7 @@ internal sealed class WatchdogFeeder : IDisposable
 
     private readonly FeederSettings _settings;
     private readonly IWatchdog _watchdog;
+    private readonly Keepalives _keepalives;
     private readonly CancellationTokenSource _stopping = new();
     private readonly Lock _feeding = new();
     private readonly KnownCopies _copies;
@@ -44,6 +45,7 @@ internal sealed class WatchdogFeeder : IDisposable
     private long _deadlineNanos;
     private long _extensionNanos;
     private TimeSpan _withheldUntil;
+    private Thread? _counter;
     private volatile bool _isUninstalled;
     private volatile bool _isReleased;
     private TimeSpan? _daemonHeardAt;
@@ -56,6 +58,7 @@ internal sealed class WatchdogFeeder : IDisposable
     {
         _settings = settings;
         _watchdog = watchdog;
+        _keepalives = new Keepalives(watchdog, Log);
         _leaseLimit = settings.LeaseLimit;
         _isReleased = settings.StartsReleased;
         _copies = new KnownCopies(new TraitFile(settings.RunDirectory));
@@ -236,7 +239,7 @@ internal sealed class WatchdogFeeder : IDisposable
             if (_isReleased)
             {
                 // This loads no code, because the package may be gone.
-                FeedReleased();
+                _keepalives.Send();
                 if (!_isUninstalled && !File.Exists(_settings.Socket))
                     StopListening();
                 continue;
@@ -250,15 +253,6 @@ internal sealed class WatchdogFeeder : IDisposable
             _records.Scan();
             if (!File.Exists(_settings.Socket))
                 StopListening();
-        }
-    }
-
-    private void FeedReleased()
-    {
-        lock (_feeding)
-        {
-            if (_isReleased && !_stopping.IsCancellationRequested)
-                _watchdog.Feed();
         }
     }
 
@@ -312,21 +306,54 @@ internal sealed class WatchdogFeeder : IDisposable
     {
         // Outside the lock, so that the daemon gets its answers meanwhile. Only this thread releases a hold.
         var isHeld = !HasLease() && _hold.Enforce();
+        FeedDecision decision, before;
         lock (_feeding)
         {
             if (_stopping.IsCancellationRequested)
                 return;
-            var decision = FeedDecision.Of(
+            decision = FeedDecision.Of(
                 HostClock.BoottimeNanos(), Math.Max(_deadlineNanos, _extensionNanos),
                 () => !_denied.AwaitsDaemon && _guests.AreGone(), isHeld);
             if (HostClock.BootTime() < _withheldUntil)
                 decision = new(IsFed: false, "drill");
-            // Feed before logging, so that a hung log cannot separate the decision from the feed.
-            if (decision.IsFed)
-                _watchdog.Feed();
-            if (decision != _last)
-                Log($"{(decision.IsFed ? "feeding" : "not feeding")} ({decision.Reason})");
-            _last = decision;
+            (before, _last) = (_last, decision);
+        }
+
+        // The driver may block, and the daemon would take a missing answer for the end of its lease.
+        if (decision.IsFed)
+            _keepalives.Send();
+        // Feed before logging, so that a hung log cannot separate the decision from the feed.
+        if (decision != before)
+            Log($"{(decision.IsFed ? "feeding" : "not feeding")} ({decision.Reason})");
+    }
+
+    private bool IsWithheld()
+    {
+        lock (_feeding)
+            return HostClock.BootTime() < _withheldUntil;
+    }
+
+    private void MeasureReset()
+    {
+        if (_settings.ResetFile is not { } path || !IsWithheld() || _counter is { IsAlive: true })
+            return;
+#pragma warning disable RS0030 // A late write voids the measurement, so it must not wait for a thread of the pool.
+        _counter = new Thread(Count) { IsBackground = true, Name = "reset" };
+#pragma warning restore RS0030
+        _counter.Start();
+
+        void Count()
+        {
+            _ = LibC.SetPriority(0, 0, Nice);
+            try
+            {
+                new ResetFile(path, _watchdog.Identity, _watchdog.Timeout)
+                    .Count(() => _keepalives.Last, IsWithheld, pause => _stopping.Token.WaitHandle.WaitOne(pause));
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException or ObjectDisposedException)
+            {
+                Log($"the reset is not measured: {e.Message}");
+            }
         }
     }
 
@@ -391,6 +418,7 @@ internal sealed class WatchdogFeeder : IDisposable
                 when double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds):
                 lock (_feeding)
                     _withheldUntil = HostClock.BootTime() + TimeSpan.FromSeconds(Math.Min(seconds, LongestLimit.TotalSeconds));
+                MeasureReset();
                 return "ok";
             case ["can", "uninstall" or "hold-containers"]:
                 return "ok";
@@ -427,7 +455,7 @@ internal sealed class WatchdogFeeder : IDisposable
             _isUninstalled = _isReleased && isFinal;
             if (_isReleased)
                 return "ok";
-            _watchdog.Disarm();
+            _keepalives.Disarm();
             _stopping.Cancel();
             return "ok";
         }
@@ -457,7 +485,7 @@ internal sealed class WatchdogFeeder : IDisposable
                 return "refused: guests live here";
             if (!_watchdog.CanDisarm)
                 return "refused: the driver cannot be disarmed (nowayout)";
-            _watchdog.Disarm();
+            _keepalives.Disarm();
             _stopping.Cancel();
             return "ok";
         }

@@ -11,5 +11,5 @@ internal static class Watchdogs
     public static IWatchdog Open(string device, TimeSpan timeout) =>
         device.StartsWith(EmulatedPrefix, StringComparison.Ordinal)
             ? EmulatedWatchdog.Open(device[EmulatedPrefix.Length..], timeout)
-            : LinuxWatchdog.Open(device, timeout);
+            : LinuxWatchdog.Open(WatchdogDevices.OfThisHost.Resolve(device), timeout);
 }

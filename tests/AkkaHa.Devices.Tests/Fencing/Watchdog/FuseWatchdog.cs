@@ -27,10 +27,13 @@ internal sealed class FuseWatchdog : IAsyncDisposable
 
     public int Feeds => State.Feeds;
 
-    public static async Task<FuseWatchdog> StartAsync(bool canDisarm = true)
+    public static async Task<FuseWatchdog> StartAsync(bool canDisarm = true, string? identity = null)
     {
         var folder = new TempFolder();
-        return new FuseWatchdog(folder, await FuseProgram.StartAsync(folder, "fusewd", folder["mnt"], $"touch {folder["fired"]}", "watchdog", canDisarm ? [] : ["nowayout"]));
+        string[] options =
+            [.. canDisarm ? [] : (string[])["nowayout"], .. identity is null ? [] : (string[])["-i", identity]];
+        var expiry = $"touch {folder["fired"]}";
+        return new(folder, await FuseProgram.StartAsync(folder, "fusewd", folder["mnt"], expiry, "watchdog", options));
     }
 
     /// <summary>Waits for the given number of further feeds.</summary>

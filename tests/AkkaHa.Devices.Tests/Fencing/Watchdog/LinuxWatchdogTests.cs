@@ -33,6 +33,28 @@ public sealed class LinuxWatchdogTests
     }
 
     [Fact]
+    public async Task The_IPMI_driver_takes_a_timeout_and_is_disarmed_although_it_announces_neither()
+    {
+        await using var fuse = await FuseWatchdog.StartAsync(identity: "IPMI");
+        using var watchdog = LinuxWatchdog.Open(fuse.Device, TimeSpan.FromSeconds(11));
+
+        Assert.Equal((11, true, 1), (watchdog.Timeout.TotalSeconds, watchdog.CanDisarm, fuse.Feeds));
+        watchdog.Disarm();
+    }
+
+    [Fact]
+    public async Task A_pretimeout_does_not_fire_the_watchdog_early()
+    {
+        await using var fuse = await FuseWatchdog.StartAsync(identity: "HPE iLO2+ HW Watchdog Timer");
+        var began = Real.Time.GetTimestamp();
+
+        LinuxWatchdog.Open(fuse.Device, TimeSpan.FromSeconds(10)).Dispose();
+
+        await fuse.FiredAsync();
+        Assert.InRange(Real.Time.GetElapsedTime(began).TotalSeconds, 10, double.MaxValue);
+    }
+
+    [Fact]
     public async Task An_unsupported_timeout_is_rounded_up()
     {
         await using var fuse = await FuseWatchdog.StartAsync();

@@ -35,7 +35,7 @@ internal static class SoftdogGuest
     }
 
     /// <summary>The program, its runtime and their shared libraries, at the paths that the loader searches.</summary>
-    private static async Task MakeDiskAsync(TempFolder folder)
+    public static async Task MakeDiskAsync(TempFolder folder, params string[] tools)
     {
         var runtime = Path.GetDirectoryName(typeof(object).Assembly.Location)!;
         var dotnet = Path.GetFullPath(Path.Combine(runtime, "../../.."));
@@ -52,9 +52,11 @@ internal static class SoftdogGuest
 
         await Real.RunAsync("cp", Path.Combine(dotnet, "dotnet"), Path.Combine(root, "dotnet"));
         await Real.RunAsync("cp", "-r", AppContext.BaseDirectory + ".", Path.Combine(root, "app"));
-        var linked = await Real.RunAsync("ldd", [.. new[] { "libcoreclr.so", "libclrjit.so", "libSystem.Native.so" }.Select(f => Path.Combine(runtime, f))]);
+        var linked = await Real.RunAsync(
+            "ldd", [.. tools, .. new[] { "libcoreclr.so", "libclrjit.so", "libSystem.Native.so" }
+            .Select(f => Path.Combine(runtime, f))]);
         var libraries = linked.Output.Split((char[])[' ', '\t', '\n']).Where(word => word.StartsWith('/') && !word.EndsWith(':')).Distinct();
-        foreach (var library in libraries)
+        foreach (var library in libraries.Concat(tools))
         {
             Directory.CreateDirectory(root + Path.GetDirectoryName(library));
             File.Copy(library, root + library, overwrite: true);
@@ -69,7 +71,7 @@ internal static class SoftdogGuest
     /// <summary>
     /// An initial file system for the kernel (Documentation/driver-api/early-userspace/buffer-format.rst, "newc").
     /// </summary>
-    private static byte[] Archive(IEnumerable<string> files)
+    public static byte[] Archive(IEnumerable<string> files)
     {
         using var archive = new MemoryStream();
         foreach (var file in files)

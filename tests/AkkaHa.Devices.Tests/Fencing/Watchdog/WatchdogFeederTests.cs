@@ -38,6 +38,7 @@ public sealed class WatchdogFeederTests : IAsyncLifetime
         var settings = new FeederSettings(_fuse.Device, TimeSpan.FromSeconds(timeoutSeconds), _fuse.Folder.Path, _fuse.Folder["run"])
         {
             SecondDirectory = _fuse.Folder["boot"],
+            ResetFile = _fuse.Folder[ResetFile.Name],
             LeaseLimit = leaseLimit ?? TimeSpan.FromMinutes(1),
             StartsReleased = isLeaseFree,
             Cgroups = cgroup is null ? [] : [cgroup],
@@ -147,6 +148,38 @@ public sealed class WatchdogFeederTests : IAsyncLifetime
         await _fuse.FiredAsync();
         Assert.Null(await _client.WithholdAsync(TimeSpan.Zero));
         await StatusAsync(status => status.IsFed, "feeding again");
+    }
+
+    [Theory]
+    [InlineData("fails")]
+    [InlineData("blocks")]
+    public async Task The_feeder_answers_and_feeds_again_after_a_keepalive_that(string fault)
+    {
+        _client = Client(timeoutSeconds: 30);
+        await _client.EnsureRunningAsync();
+        Assert.True(await _client.SendDeadlineAsync(In(50)));
+        await _fuse.FedAsync(times: 1);
+
+        var marker = _fuse.Folder.Write($"mnt.{fault}", "");
+        await Real.EventuallyAsync(() => File.ReadAllText(marker), seen => seen != "", "a keepalive");
+
+        await StatusAsync(status => status.IsFed, "an answer");
+        File.Delete(marker);
+        await _fuse.FedAsync(times: 2);
+    }
+
+    [Fact]
+    public async Task A_drill_that_outlasts_the_assumed_reset_shows_that_the_watchdog_resets_nothing()
+    {
+        await _client.EnsureRunningAsync();
+        var file = new ResetFile(_fuse.Folder[ResetFile.Name], "FUSE emulated", TimeSpan.FromSeconds(1));
+        Assert.Equal(new(TimeSpan.FromSeconds(3), ResetBasis.Assumed), file.Read());
+
+        Assert.Null(await _client.WithholdAsync(TimeSpan.FromMinutes(1)));
+        await Real.EventuallyAsync(file.Read, reset => reset.Value > TimeSpan.FromSeconds(6), "the count");
+        Assert.Null(await _client.WithholdAsync(TimeSpan.Zero));
+
+        await Real.EventuallyAsync(file.Read, reset => reset.Basis == ResetBasis.NoReset, "the verdict");
     }
 
     [Fact]

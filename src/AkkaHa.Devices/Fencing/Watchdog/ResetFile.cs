@@ -1,0 +1,94 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
+using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Processes;
+
+namespace AkkaHa.Devices.Fencing.Watchdog;
+
+/// <summary>Measures a host's reset with a flushed counter on the local disk, and reads that after the boot.</summary>
+/// <param name="path">The file.</param>
+/// <param name="identity">The name that the watchdog's driver reports.</param>
+/// <param name="timeout">The timeout that it reports.</param>
+/// <param name="sysfs">The directory that has the versions of the host's firmware.</param>
+internal sealed class ResetFile(string path, string identity, TimeSpan timeout, string sysfs = "/sys")
+{
+    public const string Name = "watchdog-reset";
+
+    // Less than a sector, so that a reset cannot tear a write.
+    private const int Length = 128;
+
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(25);
+
+    private static readonly string[] _firmware =
+    [
+        "class/dmi/id/product_uuid", "class/dmi/id/board_name", "class/dmi/id/bios_version", "class/dmi/id/bios_date",
+        "class/dmi/id/bios_release", "class/dmi/id/ec_firmware_release",
+    ];
+
+    public ResetTime Read() => ResetTime.Of(WatchdogDriver.Of(identity), timeout, Parse(Text(path)));
+
+    /// <summary>Counts until the reset, or until the keepalives are no longer withheld.</summary>
+    /// <param name="lastKeepalive">The time of the last keepalive, on CLOCK_BOOTTIME.</param>
+    /// <param name="isWithheld">Whether the drill continues.</param>
+    /// <param name="wait">Blocks for that long.</param>
+    /// <exception cref="IOException">The file cannot be written.</exception>
+    public void Count(Func<TimeSpan> lastKeepalive, Func<bool> isWithheld, Action<TimeSpan> wait)
+    {
+        var (board, earlier) = (Board(), Read() is (var value, ResetBasis.Measured) ? value : TimeSpan.Zero);
+        var count = new ResetCount(TimeSpan.Zero, TimeSpan.Zero, HasSurvived: false, earlier);
+        DurableFile.Replace(path, Line(board, count));
+        using var file = File.OpenHandle(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
+        for (var previous = HostClock.BootTime(); !count.HasSurvived; wait(Interval))
+        {
+            var (keepalive, now) = (lastKeepalive(), HostClock.BootTime());
+            var gap = now - previous > count.LongestGap ? now - previous : count.LongestGap;
+            count = isWithheld()
+                ? count with { Lasted = now - keepalive, LongestGap = gap }
+                : count with { HasSurvived = true };
+            RandomAccess.Write(file, Encoding.ASCII.GetBytes(Line(board, count)), 0);
+            RandomAccess.FlushToDisk(file);
+            previous = now;
+        }
+    }
+
+    private static string Line(string board, ResetCount count) => string.Create(
+        CultureInfo.InvariantCulture,
+        $"{board} {count.Lasted.TotalSeconds:0.000} {count.LongestGap.TotalSeconds:0.000} "
+        + $"{(count.HasSurvived ? "survived" : "counting")} {count.Earlier.TotalSeconds:0.000}")
+        .PadRight(Length) + "\n";
+
+    private ResetCount? Parse(string line) =>
+        line.TrimEnd().Split(' ') is [var board, var lasted, var gap, var state, var earlier] && board == Board()
+        && (Seconds(lasted), Seconds(gap), Seconds(earlier)) is ({ } time, { } longestGap, { } before)
+            ? new(time, longestGap, state != "counting", before)
+            : null;
+
+    private static TimeSpan? Seconds(string text) =>
+        double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds)
+        && seconds is >= 0 and < int.MaxValue
+            ? TimeSpan.FromSeconds(seconds)
+            : null;
+
+    // Another driver, timeout or firmware voids a measurement.
+    private string Board()
+    {
+        var files = WatchdogDriver.Of(identity) == WatchdogDriver.Ipmi
+            ? _firmware.Append("class/ipmi/ipmi0/device/bmc/firmware_revision")
+            : _firmware;
+        var facts = files.Select(file => Text(Path.Combine(sysfs, file))).Append(identity).Append($"{timeout:c}");
+        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', facts))), 0, 8);
+    }
+
+    private static string Text(string file)
+    {
+        try
+        {
+            return File.ReadAllText(file);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return "";
+        }
+    }
+}
