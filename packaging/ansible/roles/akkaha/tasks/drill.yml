@@ -19,5 +19,5 @@
 
     - name: Power a node off, and on again
       ansible.builtin.command:
-        argv: [akkaha, drill, run, power-off, "{{ akkaha_target }}"]
+        argv: [akkaha, drill, run, power-off, "{{ akkaha_target }}", --rto, 90s]
       changed_when: true
