@@ -14,7 +14,7 @@ public sealed class WatchdogDrillTests
     {
         var cluster = new ScriptedCluster(shape: world => world with
         {
-            BootTime = TimeSpan.FromSeconds(60),
+            BootTime = TimeSpan.FromSeconds(40),
             NodeConfiguration = $"watchdog.device = simulated, {RunPlan.DefaultTolerance}",
         });
         var host = cluster.Hosts[2];
