@@ -37,7 +37,7 @@ internal sealed class ResetFile(string path, string identity, TimeSpan timeout, 
     {
         var (board, earlier) = (Board(), Read() is (var value, ResetBasis.Measured) ? value : TimeSpan.Zero);
         var count = new ResetCount(TimeSpan.Zero, TimeSpan.Zero, HasSurvived: false, earlier);
-        DurableFile.Replace(path, Line(board, count));
+        AtomicFile.Write(path, Line(board, count), FileStyle.Durable);
         using var file = File.OpenHandle(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
         for (var previous = HostClock.BootTime(); !count.HasSurvived; wait(Interval))
         {
