@@ -72,6 +72,9 @@ public sealed record ResourceStatus(
 {
     /// <summary>Up to three reasons why it is not started, the most important first.</summary>
     public IReadOnlyList<Blocker> Blockers { get => field ?? []; init; }
+
+    /// <summary>Whether it would fail over; null if it is off as requested.</summary>
+    public GuestProtection? Protection { get; init; }
 }
 
 /// <summary>A reason why a guest is not started.</summary>
@@ -180,7 +183,11 @@ public sealed record Event(long Sequence, DateTimeOffset At, string Node, string
 /// <param name="Rules">The rules that affect its placement.</param>
 /// <param name="Nodes">Every node, best first.</param>
 public sealed record Explanation(
-    string Id, string Standing, string Why, IReadOnlyList<string> Rules, IReadOnlyList<ExplainedNode> Nodes);
+    string Id, string Standing, string Why, IReadOnlyList<string> Rules, IReadOnlyList<ExplainedNode> Nodes)
+{
+    /// <summary>Whether it would fail over; null if it is off as requested.</summary>
+    public GuestProtection? Protection { get; init; }
+}
 
 /// <summary>One node in an explanation.</summary>
 /// <param name="Node">The node.</param>
@@ -196,14 +203,22 @@ public sealed record ExplainedNode(
 /// <summary>The predicted placement of resources if the given nodes failed.</summary>
 /// <param name="KeepsQuorum">Whether the remaining nodes would keep quorum.</param>
 /// <param name="Resources">The resources that would have to move.</param>
-public sealed record Plan(bool KeepsQuorum, IReadOnlyList<PlannedResource> Resources);
+public sealed record Plan(bool KeepsQuorum, IReadOnlyList<PlannedResource> Resources)
+{
+    /// <summary>Whether quorum would be kept, and every guest is known to come back.</summary>
+    public bool? Survived { get; init; }
+}
 
 /// <summary>The predicted placement of one resource.</summary>
 /// <param name="Id">The resource.</param>
 /// <param name="From">Its current node; null if there is none.</param>
-/// <param name="To">The target node; null if it fits on none.</param>
-/// <param name="Why">Why that node was chosen, or why none was.</param>
-public sealed record PlannedResource(string Id, string? From, string? To, string Why);
+/// <param name="To">The target node; null if it would stay down.</param>
+/// <param name="Why">Why that node was chosen, or what speaks against a failover.</param>
+public sealed record PlannedResource(string Id, string? From, string? To, string Why)
+{
+    /// <summary>Its verdict for this failure.</summary>
+    public GuestProtection? Protection { get; init; }
+}
 
 /// <summary>The results of a fence device test.</summary>
 /// <param name="TestedBy">The node that queried its devices.</param>

@@ -14,12 +14,12 @@ internal static class SpareCapacity
         group guest.Id by (blocker.Text, blocker.Remedy) into cause
         select $"{string.Join(", ", cause)} cannot start: {cause.Key.Text.TrimEnd('.')}; {cause.Key.Remedy}";
 
-    /// <summary>What the node's failure would cost; null if the others could run everything.</summary>
+    /// <summary>What the others would lack without the node, apart from fencing; null if nothing.</summary>
     public static string? Problem(NodeName node, PlanReply reply)
     {
         if (!reply.KeepsQuorum)
             return $"Without {node} the others would have no majority of the votes.";
-        var stuck = reply.Resources.Where(r => r.To is null).ToList();
+        var stuck = reply.Resources.Select(r => r.Verdict).Where(verdict => verdict.Shortage is not null).ToList();
         return stuck.Count == 0
             ? null
             : $"If {node} fails, no node can run {string.Join(", ", stuck.Select(r => r.Id))}. "

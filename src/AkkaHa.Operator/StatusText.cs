@@ -1,7 +1,7 @@
 using System.Globalization;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
-using AkkaHa.Core.Model.Problems;
+using AkkaHa.Core.Model.Protection;
 using AkkaHa.Protocol.Operator;
 using Spectre.Console;
 
@@ -52,6 +52,9 @@ internal static class StatusText
             }
             console.Write(resources);
             console.WriteRemarks(status.Resources.Select(r => (GuestTitles.Of(r.Id, r.Name), Short(r))));
+            var verdicts = status.Resources.Select(r => r.ShownVerdict).OfType<GuestVerdict>();
+            foreach (var line in VerdictText.Summary([.. verdicts]))
+                console.WriteLine(line);
         }
 
         if (status.ShutdownPolicy is { } policy)
@@ -72,7 +75,7 @@ internal static class StatusText
             console.WriteLine($"muted: {problem.Kind.Name} {problem.Subject}, until {problem.MutedUntil:u}");
         foreach (var incident in status.Incidents)
             console.MarkupLineInterpolated($"[red]incident[/] {incident.Index} {incident.Subject}: {incident.Text}");
-        if (problems.TrueForAll(problem => problem.Kind.Severity == Severity.Info) && status.Incidents.IsEmpty)
+        if (ProblemList.IsAllWell(status))
             console.MarkupLine("[green]all is well[/]");
         foreach (var step in NextSteps.Of(status))
         {

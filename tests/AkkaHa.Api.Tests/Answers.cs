@@ -3,6 +3,7 @@ using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Drills;
+using AkkaHa.Core.Model.Protection;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.Credentials;
 using AkkaHa.Core.State.Drills;
@@ -64,6 +65,9 @@ internal static class Answers
         Incidents = [new Incident(3, "vm:100", "ran twice")],
     };
 
+    public static GuestVerdict Verdict(ResourceId id, Reason reason, string detail = "") =>
+        new(id, Node, [new(reason, TimeSpan.FromSeconds(7), detail)]) { Placed = new("pve2") };
+
     public static DateTimeOffset Fault { get; } = new(2026, 1, 1, 3, 0, 0, TimeSpan.Zero);
 
     public static Drill Drill(long index, double failoverSeconds) => new(index, DrillKind.PowerOff, Node, Fault.AddSeconds(-4))
@@ -116,7 +120,7 @@ internal static class Answers
             [new("<b>db01</b>", Node, SkipKind.Exempt, "It is transient.")]),
         ActivityQuery => new ActivityReply(
             [new(Node, new(8, 65_536), new(2, 49_152), ImmutableSortedDictionary<ResourceId, Usage>.Empty)], []),
-        ProtectionQuery => new ProtectionReply([new(Definition.Id, new("pve2"))]),
+        ProtectionQuery => new ProtectionReply([Verdict(Definition.Id, Reasons.DeviceOnly)]),
         ChecklistQuery => new ChecklistReply([new("Shared storage", null, "")], [new("Watchdog", "none is set", "Load one")]),
         RebalanceRequest request => new RebalanceReply(
             new([new(Node, new(8, 100), new(6, 70), new(3, 40))], [new([Definition.Id], Node, new("pve2"))], true),
@@ -138,7 +142,7 @@ internal static class Answers
             [new AffinityRule(new RuleName("pair"), AffinityKind.Apart, true, [ResourceId.Vm(100), ResourceId.Vm(101)])]),
         ExplainRequest request => new ExplainReply(request.Id, "it runs", "it is free", ["a rule"], [new ExplainedNode(Node, "", null, 1, 2048, true, true)]),
         DrillQuery => new DrillReply([Drill(5, 9), Drill(9, 6.25)], [new DrillSchedule(DrillKind.PowerOff, Node, "0 3 1 * *") { After = Fault, Skipped = "pve2 is lost." }]),
-        PlanRequest => new PlanReply(true, [new PlannedResource(ResourceId.Vm(100), Node, null, "no room")]),
+        PlanRequest => new PlanReply(true, [new PlannedResource(Verdict(Definition.Id, Reasons.NoRoom), "no room")]),
         LastFenceTestRequest => new FenceTestReport(Node, [new FenceTestResult(Node, 1, "bmc1", "ipmi", true, "on", true, "it is on")]) { At = DateTimeOffset.UnixEpoch },
         FenceTestRequest => new FenceTestReport(Node, [new FenceTestResult(Node, 1, "bmc1", "ipmi", true, "on", true, "it is on")]),
         _ => new CommandAccepted(77),

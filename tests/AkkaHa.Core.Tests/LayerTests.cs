@@ -11,8 +11,8 @@ public sealed class LayerTests
     [
         "Model", "Membership", "Log", "State", "Leases",
         "Decisions", "Decisions.Audit", "Decisions.Starts", "Decisions.Placement", "Decisions.Moves", "Decisions.Maintenance", "Decisions.Rules",
-        "Decisions.Balancing", "Decisions.Storages", "Decisions.Failures", "Decisions.Lifecycle", "Decisions.Drills",
-        "Decisions.Guard", "Decisions.Problems", "Decisions.Crm",
+        "Decisions.Balancing", "Decisions.Storages", "Decisions.Failures", "Decisions.Protection",
+        "Decisions.Lifecycle", "Decisions.Drills", "Decisions.Guard", "Decisions.Problems", "Decisions.Crm",
         "Node",
     ];
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Decisions.Maintenance;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Protection;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.Maintenance;
 using AkkaHa.Protocol.Operator;
@@ -13,6 +14,14 @@ internal static class OperationSamples
     private static readonly NodeName Node = new("pve1");
     private static readonly Boot Boot = new(Node, new BootId("boot"));
     private static readonly ResourceId Guest = ResourceId.Vm(100);
+
+    public static GuestVerdict Verdict =>
+        new(Guest, Node, [new(Reasons.DeviceOnly, TimeSpan.FromMinutes(4), "a BMC")])
+        {
+            Placed = Node,
+            Displaced = [Guest],
+            IsWaived = true,
+        };
 
     public static BeginShutdown Shutdown => new(TimeSpan.FromMinutes(5), PowersOff: true)
     {
@@ -43,7 +52,7 @@ internal static class OperationSamples
         new ShutdownStatus(new(3, Node, 4), Shutdown, TimeSpan.FromSeconds(9), 1),
         new OptionsQuery(),
         new OptionsReply(new(true, true, TimeSpan.FromHours(1)), [new("web01", Node, SkipKind.Exempt, "tag")]),
-        new ProtectionReply([new(Guest, Node) { Displaced = [Guest] }]),
+        new ProtectionReply([Verdict]),
         new RollingReply(Run with { Problem = null, Done = 0 }, "pve1 to report"),
         new HostJob(7, Boot, RollingPhase.Executing, "upgrade", true, true),
         new HostJobResult(7, "it failed"),
@@ -54,7 +63,7 @@ internal static class OperationSamples
         new RebalanceRequest(true, "root"),
         new RebalanceReply(new([new(Node, new(8, 9), new(3, 4), new(1, 2))], [new([Guest], Node, new("pve2"))], true), true),
         new ProtectionQuery(),
-        new ProtectionReply([new(Guest, Node), new(Guest, null, "no room")]),
+        new ProtectionReply([new(Guest, null, [new(Reasons.NoQuorum, null), new(Reasons.Comparing, null)])]),
         new ChecklistQuery(),
         new ChecklistReply([new("votes", null, "add one")], [new("watchdog", "none", "load it")]),
     ];

@@ -616,6 +616,7 @@ internal static class Samples
                 new ResourceStatus(_vm, "canary", "started", "fence", _pve1, "why")
                 {
                     Blockers = [new("fence-pending", _pve1, "power", DateTimeOffset.UnixEpoch, "text", "remedy")],
+                    Verdict = OperationSamples.Verdict,
                 },
             ],
             Incidents = [new Incident(5, "vm:100", "reported twice")],
@@ -636,13 +637,12 @@ internal static class Samples
         new ResourceReply([.. _state.Resources.Values], [_group], [_rule]) { IsStale = true },
         new ExplainRequest(_vm),
         new ExplainReply(_vm, "it runs", "the fewest", ["group web"],
-            [new ExplainedNode(_pve1, "", 2, 3, 4096, true, true), new ExplainedNode(_pve1, "it is offline", null, 0, 0, false, false)]),
-        new PlanRequest([_pve1]),
-        new PlanReply(
-            true, [new PlannedResource(_vm, _pve1, null, "no room"), new PlannedResource(_vm, null, _pve1, "room")])
+            [new ExplainedNode(_pve1, "", 2, 3, 4096, true, true), new ExplainedNode(_pve1, "it is offline", null, 0, 0, false, false)])
         {
-            Displaced = [_vm],
+            Verdict = OperationSamples.Verdict,
         },
+        new PlanRequest([_pve1]),
+        new PlanReply(true, [new PlannedResource(OperationSamples.Verdict, "room")]),
         new StatusReply { AnsweredBy = _pve1 },
         .. Commands.Select(c => new Submit(c) { By = "root@pve1" }),
         new CommandAccepted(12),

@@ -4,7 +4,7 @@ import { cached, get } from './api.js';
 import { count, field, h, row, select, show, showNew, state, table, time } from './dom.js';
 import { forceBox } from './options.js';
 import { button, may, order, sure } from './orders.js';
-import { failover, migration, title } from './indicators.js';
+import { failover, gaps, migration, steady, title } from './indicators.js';
 import { failoversIn } from './failovers.js';
 import { problemList } from './problems.js';
 import { ofGuest } from './rehearsals.js';
@@ -20,19 +20,21 @@ export function build(root, id) {
   const force = forceBox();
   root.append(h('p', {}, h('a', { href: '#/' }, '← All guests')), head, force.element, live, rehearsal, about, why, past);
   let known;
-  const [getActivity, getProtection] = [cached('/v1/activity', 0), cached('/v1/protection', 10000)];
+  const [getActivity, getExplained] = [cached('/v1/activity', 0), cached(`/v1/resources/${id}/explain`, 10000)];
 
   return ({ status }) => Promise.all([showGuest(status), showLive(status), showRehearsal(status)]);
 
   async function showLive(status) {
-    const [activity, protection] = await Promise.all([getActivity(status), getProtection(status)]);
+    const [activity, explained] = await Promise.all([getActivity(status), getExplained(status)]);
     const guest = status.resources.find(r => r.id === id);
     const own = status.findings.filter(p => guest && [id, guest.node].includes(p.subject));
     const remark = guest?.actual !== 'migrating' && !own.some(p => p.subject === id) && guest?.reason;
-    showNew(live, [activity?.migrations.find(m => m.id === id), protection?.find(p => p.id === id), own, remark], ([move, forecast]) => [
+    const [moving, protection] = [activity?.migrations.find(m => m.id === id), guest && steady(guest).protection];
+    showNew(live, [moving, protection, explained?.protection?.answers, own, remark], ([move, forecast, answers]) => [
       own.length > 0 && problemList(own), remark && h('p', { class: 'banner warn' }, remark),
       move && h('p', {}, migration(move)),
       forecast && h('p', {}, 'If its node fails: ', failover(forecast), forecast.problem && ` (${forecast.problem})`),
+      gaps([forecast]), forecast && answers && questions(answers),
     ]);
   }
 
@@ -40,7 +42,8 @@ export function build(root, id) {
     const guest = status.resources.find(r => r.id === id);
     if (!guest) { show(head, h('h1', {}, `${id} is not managed by HA`)); show(about); show(why); return; }
     const reason = guest.actual !== 'migrating' && guest.reason;
-    const now = JSON.stringify([{ ...guest, reason }, status.stale, status.nodes.map(n => n.condition)]);
+    const shown = { ...guest, reason, blockers: null, protection: null };
+    const now = JSON.stringify([shown, status.stale, status.nodes.map(n => n.condition)]);
     if (now === known) return;
     known = now;
     show(head, h('h1', {}, title(guest)), h('p', {}, state(guest.actual, status.stale && guest.node !== status.answeredBy), guest.node ? ` on ${guest.node}` : '', guest.requested !== guest.actual ? `, requested: ${guest.requested}` : ''),
@@ -99,6 +102,14 @@ function settings(guest) {
   };
   const known = Object.entries(rows).filter(([, value]) => value);
   return [h('h2', {}, 'Settings'), h('dl', { class: 'settings' }, known.map(([name, value]) => [h('dt', {}, name), h('dd', {}, value)]))];
+}
+
+function questions(answers) {
+  const columns = ['Question', 'OK', 'Answer', 'Evidence'];
+  const marks = { protected: 'yes', unprotected: 'no' };
+  return table('What its protection rests on', columns, answers.map(a => row(columns, [
+    a.question, state(marks[a.state] ?? a.state), a.text, a.ageSeconds === null ? 'none' : `${a.ageSeconds} s old`,
+  ])));
 }
 
 function explanation(explained) {

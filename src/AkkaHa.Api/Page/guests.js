@@ -1,7 +1,7 @@
 // The list of guests: filtered, sorted, and with actions on several at once.
 
 import { count, field, h, pager, row, select, showNew, state, table } from './dom.js';
-import { failover, migration, runs } from './indicators.js';
+import { failover, migration, runs, steady } from './indicators.js';
 import { button, may, orderEach, sure } from './orders.js';
 
 const collator = new Intl.Collator(undefined, { numeric: true });
@@ -27,28 +27,27 @@ export function build(root) {
   Object.assign(sort, { ariaLabel: 'Sort guests', onchange: () => { sorting = sort.value; pages.go(0); } });
   const add = may('admin') && h('a', { class: 'button', href: '#/add' }, 'Add');
   root.append(h('div', { class: 'row' }, h('h2', {}, 'Guests'), search, sort, add), actions, list);
-  let status, activity, protection;
+  let status, activity;
 
   return news => {
-    ({ status, activity, protection } = news);
+    ({ status, activity } = news);
     render();
   };
 
   function render() {
     if (!status) return;
-    const targets = new Map(protection?.map(p => [p.id, p]));
     const words = filter.toLowerCase().split(/\s+/).filter(Boolean);
-    const text = r => `${r.id} ${r.name} ${r.node ?? ''} ${r.actual} ${targets.get(r.id)?.problem ? 'unprotected' : ''}`;
+    const text = r => `${r.id} ${r.name} ${r.node ?? ''} ${r.actual} ${r.protection?.problem ? 'unprotected' : ''}`;
     const matching = status.resources.filter(r => words.every(word => text(r).toLowerCase().includes(word))).sort(orders[sorting]);
     const visible = pages.slice(matching)
-      .map(r => [r, targets.get(r.id), activity?.migrations.find(m => m.id === r.id), chosen.has(r.id)]);
+      .map(r => [steady(r), activity?.migrations.find(m => m.id === r.id), chosen.has(r.id)]);
     const columns = ['Guest', 'ID', 'State', 'Node', 'Failover', 'Details'];
     const empty = status.resources.length > 0 ? 'No guest matches.' : 'No guests are managed yet.';
     showNew(list, [visible, matching.length, status.stale, empty], () => matching.length === 0 ? h('p', {}, empty) : [
-      table('Guests', columns, visible.map(([r, target, move]) => row(columns, [
+      table('Guests', columns, visible.map(([r, move]) => row(columns, [
         [may('operator') && box(r), h('a', { id: `guest-${r.id}`, href: `#/guest/${r.id}` }, r.name || r.id)], r.name && r.id,
-        state(r.actual, status.stale && r.node !== status.answeredBy), r.node ?? '–', failover(target),
-        move ? migration(move) : r.reason || target?.problem,
+        state(r.actual, status.stale && r.node !== status.answeredBy), r.node ?? '–', failover(r.protection),
+        move ? migration(move) : r.reason || r.protection?.problem,
       ])), 'brief'),
       pages.controls(),
     ]);

@@ -5,6 +5,10 @@ import { count, h } from './dom.js';
 
 export const runs = guest => guest.actual === 'started' || guest.actual === 'migrating';
 
+// A guest without what changes by the second, so that it is redrawn only for news.
+export const steady = guest =>
+  ({ ...guest, blockers: null, protection: guest.protection && { ...guest.protection, evidenceAgeSeconds: null } });
+
 export const title = guest => guest.name ? `${guest.name} (${guest.id})` : guest.id;
 
 export function runningByNode(status) {
@@ -37,15 +41,24 @@ export const migration = ({ to, percent }) => h('span', { class: 'gauge' }, `Mig
 
 const displaced = ({ displaces }) => displaces ? `, where it shuts down ${displaces.join(', ')}` : '';
 
-export const failover = forecast => forecast
-  && (forecast.target ? `fails over to ${forecast.target}${displaced(forecast)}` : h('strong', { class: 'bad' }, '✕ cannot fail over'));
+export const failover = protection => protection && ({
+  protected: `fails over to ${protection.target}${displaced(protection)}`,
+  unprotected: h('strong', { class: 'bad' }, '✕ cannot fail over'),
+}[protection.state] ?? h('strong', { class: 'warn' }, '? unknown'));
 
-// The forecast is undefined while it loads, and null if the cluster gave none.
-export function verdict(forecast) {
+// The failures that protected guests would not survive.
+export const gaps = verdicts => [...new Set(verdicts.map(each => each?.notCovered).filter(Boolean))]
+  .map(gap => h('p', {}, `Not covered: ${gap}.`));
+
+// Sums up the guests' verdicts. It is green only while the cluster is healthy too.
+export function verdict(status) {
   const line = (kind, text) => h('p', { id: 'verdict', class: `verdict ${kind}` }, text);
-  if (forecast === null) return line('warn', '? Protection is unknown: the CRM did not answer.');
-  if (!forecast?.length) return null;
-  const exposed = forecast.filter(guest => !guest.target).length;
-  return exposed === 0 ? line('good', '✓ Protected: every managed guest that runs can fail over.')
-    : line('bad', `✕ Not protected: ${exposed} of ${count(forecast.length, 'running guest')} cannot fail over.`);
+  const states = status.resources.filter(r => r.protection).map(r => r.protection.state);
+  const share = state => `${states.filter(each => each === state).length} of ${count(states.length, 'guest')}`;
+  if (status.stale) return line('warn', '? Protection is unknown: the CRM did not answer.');
+  if (states.length === 0) return null;
+  if (states.includes('unprotected')) return line('bad', `✕ Not protected: ${share('unprotected')} cannot fail over.`);
+  if (states.includes('unknown')) return line('warn', `? Protection is unknown for ${share('unknown')}.`);
+  return status.health === 'ok' ? line('good', '✓ Protected: every managed guest that runs can fail over.')
+    : line('warn', '! The guests can fail over, but the cluster has problems.');
 }

@@ -15,18 +15,17 @@ export function build(root) {
   const nodes = h('section', { class: 'cards', 'aria-label': 'Nodes' });
   root.append(head, others, nodes);
   const showGuests = guests.build(root);
-  const [getActivity, getProtection] = [cached('/v1/activity', 0), cached('/v1/protection', 10000)];
+  const getActivity = cached('/v1/activity', 0);
   const getHistory = cached('/v1/history?limit=1000', 10000);
   const getUnmanaged = unmanagedGuests();
-  let status, problems, incidents, activity, protection;
+  let status, problems, incidents, activity;
 
   return async function update(news) {
     const hosts = hostsDown(news.status, news.status.findings);
     incidents = hosts.length > 0 ? incidentsOf(hosts, news.status, await getHistory(news.status)) : [];
     [status, problems] = [news.status, news.status.findings];
-    if (status.stale) protection = null;
     render();
-    [activity, protection] = await Promise.all([getActivity(status), getProtection(status)]);
+    activity = await getActivity(status);
     render();
   };
 
@@ -34,7 +33,7 @@ export function build(root) {
     const [running, unmanaged] = [runningByNode(status), getUnmanaged(status, render) ?? []];
     const total = status.resources.filter(runs).length;
     // While guests come back, a forecast says nothing about them.
-    const summary = incidents.every(each => each.back === each.guests) && verdict(protection);
+    const summary = incidents.every(each => each.back === each.guests) && verdict(status);
     showNew(head, [problems, total, status.nodes, status.waitsFor, summary?.textContent, incidents],
       () => [incidents.length > 0 ? outage(incidents, problems) : headline(status, problems, total), summary]);
     showNew(others, unmanaged.map(guest => guest.name), names => names.length > 0 && unmanagedLine(names));
@@ -45,7 +44,7 @@ export function build(root) {
       unmanaged: unmanaged.filter(guest => guest.node === node.name).length,
     }));
     showNew(nodes, cards, all => all.map(card));
-    showGuests({ status, activity, protection });
+    showGuests({ status, activity });
   }
 }
 

@@ -2,7 +2,7 @@
 
 import { cached, send } from './api.js';
 import { h, row, show, showNew, state, table, time } from './dom.js';
-import { title, verdict } from './indicators.js';
+import { gaps, steady, title, verdict } from './indicators.js';
 import * as options from './options.js';
 import { button } from './orders.js';
 
@@ -15,7 +15,7 @@ export function build(root) {
     h('p', {}, 'A failed node must be fenced before its guests restart elsewhere. A test only reads the power state.'),
     button('fence-test', 'Test all', 'operator', test), fencing, h('h2', {}, 'Storages'), stores);
   const parts = [
-    [summary, cached('/v1/protection', 10000), exposed], [checks, cached('/v1/checklist', 30000, 60000), checklists],
+    [summary, verdictsIn, exposed], [checks, cached('/v1/checklist', 30000, 60000), checklists],
     [automatic, cached(options.path, 10000), options.render],
     [fencing, cached('/v1/fencing/test', 30000), devices], [stores, cached('/v1/storages', 10000), storages],
   ];
@@ -30,11 +30,14 @@ export function build(root) {
   }
 }
 
-function exposed(forecast, status) {
-  const name = id => title(status.resources.find(r => r.id === id) ?? { id });
-  const guests = forecast.filter(guest => !guest.target);
-  const item = ({ id, problem }) => h('li', {}, h('a', { href: `#/guest/${id}` }, name(id)), `: ${problem}`);
-  return [verdict(forecast), guests.length > 0 && h('ul', {}, guests.slice(0, mostGuests).map(item)),
+const verdictsIn = ({ stale, health, resources }) =>
+  ({ stale, health, resources: resources.map(steady).map(({ id, name, protection }) => ({ id, name, protection })) });
+
+function exposed(status) {
+  const guests = status.resources.filter(r => r.protection?.problem);
+  const item = r => h('li', {}, h('a', { href: `#/guest/${r.id}` }, title(r)), `: ${r.protection.problem}`);
+  return [verdict(status), gaps(status.resources.map(r => r.protection)),
+    guests.length > 0 && h('ul', {}, guests.slice(0, mostGuests).map(item)),
     guests.length > mostGuests && h('p', {}, 'Filter the overview by "unprotected" to see them all.')];
 }
 

@@ -2,31 +2,32 @@
 
 import { get } from './api.js';
 import { count, h, show } from './dom.js';
+import { gaps } from './indicators.js';
 
 export function build(root) {
   const choice = h('div', { class: 'row', role: 'group', 'aria-label': 'Node that fails' });
   const drawn = h('section', { 'aria-live': 'polite' });
   root.append(h('h1', {}, 'What if …'), h('p', {}, 'Choose a node to simulate its failure. Nothing is changed.'), choice, drawn);
   let chosen;
-  let names = '';
+  let [status, names, known] = [];
 
-  return function update({ status }) {
-    const now = status.nodes.map(n => n.name).join();
-    if (now === names) return;
-    names = now;
-    show(choice, status.nodes.map(n => h('button', { type: 'button', id: `fail-${n.name}`, onclick: () => fail(n.name, status) }, `${n.name} fails`)));
-    if (!chosen && status.nodes.length > 0) fail(status.nodes[0].name, status);
+  return function update(news) {
+    ({ status } = news);
+    const [nodes, now] = [status.nodes.map(n => n.name), basis(status)];
+    const button = n => h('button', { type: 'button', id: `fail-${n}`, onclick: () => fail(n) }, `${n} fails`);
+    if (nodes.join() !== names) show(choice, nodes.map(button));
+    if (now !== known && nodes.length > 0) fail(chosen ?? nodes[0]);
+    [names, known] = [nodes.join(), now];
   };
 
-  async function fail(node, status) {
+  async function fail(node) {
     chosen = node;
     for (const button of choice.children) button.setAttribute('aria-pressed', String(button.id === `fail-${node}`));
     try {
       const plan = await get(`/v1/plan?fail=${encodeURIComponent(node)}`);
-      const forecast = await get('/v1/protection');
-      const moved = new Set(plan.resources.map(r => r.id));
-      const displaced = new Set(forecast.filter(guest => moved.has(guest.id)).flatMap(guest => guest.displaces ?? []));
-      show(drawn, verdict(node, plan),
+      if (chosen !== node) return;
+      const displaced = new Set(plan.resources.flatMap(r => r.protection.displaces ?? []));
+      show(drawn, verdict(node, plan), gaps(plan.resources.map(r => r.protection)),
         displaced.size > 0 && h('p', { class: 'banner warn' }, `These expendable guests would be shut down: ${[...displaced].join(', ')}.`),
         h('div', { class: 'cards' }, status.nodes.filter(n => n.condition !== 'arbiter').map(n => column(n.name, node, status, plan))));
     } catch (error) {
@@ -35,10 +36,19 @@ export function build(root) {
   }
 }
 
+// A plan is fetched again when any of this changes.
+const basis = ({ stale, votes, nodes, resources }) => JSON.stringify([
+  stale, votes, nodes.map(n => n.name), resources.map(r => [r.id, r.node, r.protection?.reason, r.protection?.target]),
+]);
+
 function verdict(node, plan) {
-  const stuck = plan.resources.filter(r => r.to === null);
+  const stuck = plan.resources.filter(r => r.protection.state !== 'protected');
   if (!plan.keepsQuorum) return h('h2', { class: 'bad' }, `Without ${node} there is no quorum, so nothing would fail over.`);
-  if (stuck.length > 0) return [h('h2', { class: 'bad' }, `${stuck.length} of ${count(plan.resources.length, 'guest')} could not fail over.`), h('ul', {}, stuck.map(r => h('li', {}, `${r.id}: ${r.why}`)))];
+  if (!plan.survived) {
+    const [look, verb] = stuck.some(r => r.protection.state === 'unprotected') ? ['bad', 'could'] : ['warn', 'might'];
+    const text = `${stuck.length} of ${count(plan.resources.length, 'guest')} ${verb} not fail over.`;
+    return [h('h2', { class: look }, text), h('ul', {}, stuck.map(r => h('li', {}, `${r.id}: ${r.why}`)))];
+  }
   return h('h2', { class: 'good' }, plan.resources.length === 0 ? `No guests on ${node} need to fail over.` : `Everything on ${node} would fail over: ${count(plan.resources.length, 'guest')}.`);
 }
 

@@ -4,7 +4,7 @@ using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Decisions.Guard;
 using AkkaHa.Core.Decisions.Maintenance;
-using AkkaHa.Core.Decisions.Placement;
+using AkkaHa.Core.Decisions.Protection;
 using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State.Nodes;

@@ -43,6 +43,7 @@ internal sealed class CrmActor : TimedActor
     private readonly CrmLog _log;
     private readonly CrmObserver _observer;
     private readonly CrmEvents _events;
+    private readonly VerdictSource _verdicts;
     private readonly ProblemMonitor _problems;
     private readonly LrmOrders _orders;
     private readonly FenceOperations _fencing;
@@ -77,14 +78,15 @@ internal sealed class CrmActor : TimedActor
             OnDeposed = OnDeposed,
         };
         _observer = new CrmObserver(crm, _log, fencing, guard, readsCanaries: devices.Canaries is not null, Advance);
-        _problems = new ProblemMonitor(crm, _log, _observer, status.Concerns, Status);
+        _voters = new VoterChanges(crm, _log, _observer);
+        _verdicts = new VerdictSource(crm, _log, _voters);
+        _problems = new ProblemMonitor(crm, _log, _observer, _verdicts, status.Concerns, Status);
         _events = new CrmEvents(crm, _log, _observer, _problems, devices);
         _orders = new LrmOrders(crm, _log, _observer);
         _fencing = new FenceOperations(crm, _log, fencing, devices);
         _confirmations = new FenceConfirmations(crm, _log, _observer, fencing, this);
         _power = new PowerProbes(crm, _log, _observer, fencing);
         _panics = new PanicWatch(crm, _log, _observer, fencing);
-        _voters = new VoterChanges(crm, _log, _observer);
         _roster = new RosterChanges(crm, _log, _observer, _voters);
         _credentials = new CredentialEffects(crm, _log, _observer);
         _drills = new DrillEffects(crm, _log, _observer, devices.Canaries, Advance);
@@ -92,7 +94,7 @@ internal sealed class CrmActor : TimedActor
         _rolling = new RollingEffects(crm, _log, _observer, _voters);
         _shutdown = new ShutdownEffects(crm, _log, _observer);
         _autoProtect = new AutoProtectEffects(crm, _log, _observer);
-        _forecasts = new Forecasts(crm, _log, _observer, _voters, fencing);
+        _forecasts = new Forecasts(crm, _log);
         _balance = new BalanceEffects(crm, _log, _observer, _forecasts, devices.MeasuresLoad);
         _recheck = new Recheck(node.Times.OrderRetry);
         Context.ActorOf(Props.Create(() => new LifeSignActor(node, fencing, replica, membership)), "life-signs");
@@ -196,10 +198,11 @@ internal sealed class CrmActor : TimedActor
         Answer<ShutdownQuery>(_shutdown.Answer);
         Answer<OptionsQuery>((_, state) => new OptionsReply(state.Options, [.. _autoProtect.Guests.Skipped]));
         Answer<ActivityQuery>((_, state) => _balance.Activity(state));
-        Receive<ProtectionQuery>(_ => _forecasts.OnProtectionQuery(Sender));
+        Answer<ProtectionQuery>((_, _) => new ProtectionReply([.. _verdicts.OfEachNode(_observer.Current())]));
         Answer<ResourceQuery>((m, state) => PlacementAnswers.Of(m, state));
-        Answer<ExplainRequest>((m, s) => PlacementAnswers.Of(m, s, _observer.Current(), _settings().Placement));
-        Answer<PlanRequest>((m, s) => PlacementAnswers.Of(m, s, _observer.Current(), _settings().Placement));
+        Answer<ExplainRequest>(
+            (m, s) => PlacementAnswers.Of(m, s, _observer.Current(), _settings().Placement, _verdicts));
+        Answer<PlanRequest>((m, s) => PlacementAnswers.Of(m, s, _verdicts.With(_observer.Current())));
         // Without authority these get no answer, because the state may be older than the start in question.
         Receive<DiskHolderQuestion>(m =>
         {
@@ -344,7 +347,7 @@ internal sealed class CrmActor : TimedActor
     {
         var seen = _observer.Current();
         var status = _status.Of(_log.Committed, _view, _node.Self, seen, _fencing.Progress(), seen.Clock, _voters.Silent);
-        status = status.WithFindings([.. status.Findings, .. _autoProtect.Guests.Problems, .. _problems.WithoutRoom]);
+        status = status.WithFindings([.. status.Findings, .. _autoProtect.Guests.Problems]);
         return status with { Epoch = _log.Epoch, IsStale = !_log.HasAuthority, WaitsFor = _log.WaitsFor };
     }
 }

@@ -78,5 +78,12 @@ internal sealed class CrmObserver(
         {
             Readable = [.. (fencing.HostProbe is null ? fencing.Levels.Keys : node.Nodes.Keys).Except(node.Arbiters)],
             Addressable = fencing.HostProbe is null ? [] : [.. node.Nodes.Keys.Except(node.Arbiters)],
+            ProvingLevels = (
+                from host in fencing.Levels
+                from level in host.Value
+                where level.TrueForAll(device => device.ProvesOff)
+                select (host.Key, Devices: level.ConvertAll(device => device.Name)))
+                .ToLookup(level => level.Key, level => level.Devices),
+            FencedManually = [.. fencing.Levels.Keys.Where(host => fencing.DevicesOf(host).Exists(FenceGap.IsManual))],
         };
 }

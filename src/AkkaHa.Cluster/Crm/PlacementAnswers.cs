@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Placement;
+using AkkaHa.Core.Decisions.Protection;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Node;
 using AkkaHa.Core.State;
@@ -31,7 +32,9 @@ internal static class PlacementAnswers
             : new ResourceReply([.. resources], [.. state.Groups.Values], [.. state.Affinity]);
     }
 
-    public static object Of(ExplainRequest request, ClusterState state, Observations observed, PlacementSettings settings)
+    public static object Of(
+        ExplainRequest request, ClusterState state, Observations observed, PlacementSettings settings,
+        VerdictSource verdicts)
     {
         if (Explain.Of(state, observed, settings, request.Id) is not { } explanation)
             return Unknown(request.Id);
@@ -50,10 +53,13 @@ internal static class PlacementAnswers
                         ?? (c.Rank.Failed > 0 ? "a start failed there recently, so other nodes are preferred" : ""),
                     c.Rank.Priority < Rank.OutOfGroup ? c.Rank.Priority : null, c.Running, c.FreeMemoryMib,
                     explanation.Resource.Owner?.Node == c.Node, decision.Chosen?.Node == c.Node)),
-            ]);
+            ])
+        {
+            Verdict = verdicts.OfEachNode(observed).FirstOrDefault(verdict => verdict.Id == request.Id),
+        };
     }
 
-    public static object Of(PlanRequest request, ClusterState state, Observations observed, PlacementSettings settings)
+    public static object Of(PlanRequest request, ClusterState state, Verdicts verdicts)
     {
         var unknown = request.Fail.Where(n => !state.KnowsNode(n)).ToList();
         if (unknown.Count > 0 || request.Fail.IsEmpty)
@@ -64,13 +70,9 @@ internal static class PlacementAnswers
             { IsInputWrong = true };
         }
 
-        var plan = WhatIf.Fail(state, observed, settings, request.Fail);
+        var plan = verdicts.If(request.Fail);
         return new PlanReply(
-            plan.KeepsQuorum,
-            [.. plan.Moves.Select(m => new PlannedResource(m.Resource, m.From, m.Decision.Chosen?.Node, m.Decision.Why))])
-        {
-            Displaced = [.. plan.Moves.SelectMany(move => move.Displaced)],
-        };
+            plan.KeepsQuorum, plan.Moves.ConvertAll(move => new PlannedResource(move.Verdict, move.Why)));
     }
 
     private static CommandRefused Unknown(ResourceId id) =>

@@ -15,17 +15,16 @@ namespace AkkaHa.Cluster.Crm;
 /// <param name="crm">The CRM.</param>
 /// <param name="log">Its log.</param>
 /// <param name="observer">Its observations.</param>
+/// <param name="verdicts">Its verdicts.</param>
 /// <param name="concerns">Keeps what the previous CRM has announced.</param>
 /// <param name="rawStatus">The status with all findings, however brief.</param>
 internal sealed class ProblemMonitor(
-    CrmContext crm, CrmLog log, CrmObserver observer, Concerns? concerns, Func<StatusReply> rawStatus)
+    CrmContext crm, CrmLog log, CrmObserver observer, VerdictSource verdicts, Concerns? concerns,
+    Func<StatusReply> rawStatus)
 {
     private ProblemHistory _history = new();
     private TimeSpan _polledAt;
-    private (ClusterState State, object Reports, PlacementSettings Settings)? _forecastOf;
-
-    /// <summary>The result of the last poll's forecast, which is too expensive for every status request.</summary>
-    public ImmutableList<Problem> WithoutRoom { get; private set; } = [];
+    private ImmutableList<Problem> _ofVerdicts = [];
 
     public void OnElected()
     {
@@ -48,7 +47,14 @@ internal sealed class ProblemMonitor(
     public StatusReply Status()
     {
         var status = rawStatus();
-        return status.WithFindings(status.Findings.Where(_history.IsListed)) with { Tracked = _history.Tracked };
+        var given = (status.IsStale ? [] : verdicts.OfEachNode(observer.Current())).ToDictionary(v => v.Id);
+        // What the last poll found may be over.
+        var findings = status.Findings.Concat(given.Values.Any(verdict => verdict.NeedsAttention) ? _ofVerdicts : []);
+        return status.WithFindings(findings.Where(_history.IsListed)) with
+        {
+            Tracked = _history.Tracked,
+            Resources = status.Resources.ConvertAll(r => r with { Verdict = given.GetValueOrDefault(r.Id)?.Brief() }),
+        };
     }
 
     public void OnTick()
@@ -57,8 +63,12 @@ internal sealed class ProblemMonitor(
             return;
         _polledAt = crm.Now;
         var seen = observer.Current();
-        Forecast(seen);
-        (_history, var alerts) = _history.Poll(ProblemList.Of(rawStatus()), seen);
+        var status = rawStatus();
+        _ofVerdicts = VerdictProblems.AreDue(log.Committed, seen)
+            ? [.. VerdictProblems.Of(log.Committed, seen, verdicts.OfEachNode(seen), status.Findings)]
+            : [];
+        status = status.WithFindings(status.Findings.Concat(_ofVerdicts));
+        (_history, var alerts) = _history.Poll(ProblemList.Of(status), seen);
         foreach (var alert in alerts)
             crm.Record(alert.Event, alert.Subject, alert.Text, log.Epoch);
         Share(seen);
@@ -72,16 +82,6 @@ internal sealed class ProblemMonitor(
         };
         foreach (var order in DiskErrors.ToResume(log.Committed, seen))
             crm.TellLrm(order.Session.Node, order);
-    }
-
-    private void Forecast(Observations seen)
-    {
-        var (state, settings) = (log.Committed, crm.Settings.Placement);
-        var isCurrent = _forecastOf is var (oldState, oldReports, oldSettings)
-            && ReferenceEquals(oldState, state) && ReferenceEquals(oldReports, seen.Reports) && oldSettings == settings;
-        if (!isCurrent)
-            WithoutRoom = [.. RoomProblems.Of(state, seen, settings)];
-        _forecastOf = seen.Unreachable.IsEmpty ? (state, seen.Reports, settings) : null;
     }
 
     // Repeated even when nothing is left, because a node may have been away when the last problem cleared.

@@ -15,7 +15,9 @@ internal static class FenceGap
         IReadOnlyCollection<NodeName> hosts) =>
         DistrustedDevices.HostsWithoutFencing(hosts, levels.SelectMany(
             node => node.Value,
-            (node, level) => (node.Key, level.Select(device => (device.ProvesOff, device.Kind == "manual")))));
+            (node, level) => (node.Key, level.Select(device => (device.ProvesOff, IsManual(device))))));
+
+    public static bool IsManual(IFenceDevice device) => device.Kind == "manual";
 
     public static string Text(IReadOnlyCollection<NodeName> nodes) =>
         $"Nothing can prove {string.Join(", ", nodes)} off after a failure: akkaha.fencing has no suitable device, "

@@ -28,6 +28,13 @@ internal sealed record HostEvidence
     /// <summary>The hosts whose address can be probed, including those that have never joined.</summary>
     public ImmutableSortedSet<NodeName> Addressable { get; init; } = [];
 
+    /// <summary>The device names of each fence level whose "off" proves a host off, as configured.</summary>
+    public ILookup<NodeName, ImmutableList<string>> ProvingLevels { get; init; } =
+        Enumerable.Empty<ImmutableList<string>>().ToLookup(_ => default(NodeName));
+
+    /// <summary>The hosts that have an operator as a fence device.</summary>
+    public ImmutableSortedSet<NodeName> FencedManually { get; init; } = [];
+
     public ImmutableDictionary<NodeName, HostReading> Power { get; private init; } = [];
 
     public ImmutableDictionary<NodeName, HostReading> Address { get; private init; } = [];

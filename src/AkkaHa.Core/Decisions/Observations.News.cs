@@ -38,6 +38,10 @@ internal sealed partial record Observations
         TickedAt = TimeSpan.Zero,
     };
 
+    /// <summary>How long ago a node last reported; null if it never has to this CRM.</summary>
+    public TimeSpan? ReportAge(NodeName node) =>
+        LastReportAt.TryGetValue(node, out var at) ? Now - at : Reports.ContainsKey(node) ? TimeSpan.Zero : null;
+
     /// <summary>Records the current membership.</summary>
     public Observations WithMembers(
         ImmutableSortedSet<NodeName> members, ImmutableSortedSet<NodeName> unreachable,

@@ -4,7 +4,7 @@ using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Node.Answers;
 
-/// <summary>Load, balancing and protection as the API returns them.</summary>
+/// <summary>Load, balancing and the checklists as the API returns them.</summary>
 internal static class LoadAnswers
 {
     public static ClusterActivity Of(ActivityReply reply) => new(
@@ -18,12 +18,6 @@ internal static class LoadAnswers
         [.. reply.Plan.Moves.SelectMany(m => m.Guests, (m, id) => new RebalanceMove(id.ToString(), m.From.Value, m.To.Value))],
         reply.Plan.IsBalanced,
         reply.IsRunning);
-
-    public static IReadOnlyList<GuestProtection> Of(ProtectionReply reply) =>
-        reply.Guests.ConvertAll(guest => new GuestProtection(guest.Id.ToString(), guest.Target?.Value, guest.Problem)
-        {
-            Displaces = guest.Displaced.IsEmpty ? null : guest.Displaced.ConvertAll(id => $"{id}"),
-        });
 
     public static IReadOnlyList<ChecklistItem> Of(ChecklistReply reply) =>
     [

@@ -35,6 +35,7 @@ internal static class StatusAnswers
         {
             Blockers = r.Blockers.ConvertAll(
                 b => new Blocker(b.Kind, b.Host?.Value, b.Probe, b.Deadline, b.Text, b.Remedy)),
+            Protection = r.ShownVerdict is { } verdict ? VerdictAnswers.Brief(verdict) : null,
         };
 
     public static StorageReport Of(Operators.StorageStatusReport r) => new(
@@ -57,10 +58,17 @@ internal static class StatusAnswers
     public static Explanation Of(Operators.ExplainReply e) => new(
         e.Id.ToString(), e.Standing, e.Why, e.Rules,
         [.. e.Nodes.Select(n => new ExplainedNode(
-            n.Node.Value, n.Refusal, n.Priority, n.Running, n.FreeMemoryMib, n.IsCurrent, n.IsChosen))]);
+            n.Node.Value, n.Refusal, n.Priority, n.Running, n.FreeMemoryMib, n.IsCurrent, n.IsChosen))])
+    { Protection = e.Verdict is null ? null : VerdictAnswers.Full(e.Verdict) };
 
     public static Plan Of(Operators.PlanReply p) =>
-        new(p.KeepsQuorum, [.. p.Resources.Select(r => new PlannedResource(r.Id.ToString(), r.From?.Value, r.To?.Value, r.Why))]);
+        new(p.KeepsQuorum, p.Resources.ConvertAll(Of)) { Survived = p.IsSurvived };
+
+    private static PlannedResource Of(Operators.PlannedResource r) =>
+        new($"{r.Verdict.Id}", r.Verdict.Host?.Value, r.Verdict.Target?.Value, r.Why)
+        {
+            Protection = VerdictAnswers.Full(r.Verdict),
+        };
 
     public static FenceTest Of(Operators.FenceTestReport f) => new(
         f.TestedBy.Value,

@@ -1,3 +1,4 @@
+using AkkaHa.Core.Model.Protection;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Node.Settings;
 using AkkaHa.Protocol.Operator;
@@ -27,7 +28,8 @@ internal sealed class DaemonChecklist(Func<NodeSettings> settings, NodeGateway g
         var fencing = (replies[0] as FenceTestReport)?.Results.Where(result => !result.Works)
             .Select(result => $"fence device {result.Device} of {result.Node}: {result.Detail}").FirstOrDefault();
         var capacity = replies[1] is ProtectionReply { Guests: var guests }
-            ? guests.Where(g => g.Target is null).Select(g => $"{g.Id} cannot fail over: {g.Problem}").FirstOrDefault()
+            ? guests.Where(g => g.Target is null && g.Objection?.Reason != Reasons.Disabled)
+                .Select(g => $"{g.Id} cannot fail over: {g.Problem}").FirstOrDefault()
             : Checklist.NoAnswer;
         return await new Checklist(settings(), tools, time).RunAsync(fencing, capacity, replies[2] as DrillReply)
             .ConfigureAwait(false);

@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
+using AkkaHa.Core.Model.Protection;
 using AkkaHa.Node.Answers;
 using AkkaHa.Node.Embedding;
 using AkkaHa.Protocol.Operator;
@@ -51,6 +52,8 @@ internal static class ClusterGauges
         OfResources("akkaha_resource_wanted", "Whether a resource should run.", r => r.Requested == "started"),
         new("akkaha_resource_running", "Whether a resource runs.", s => Running(s.Status)),
         new("akkaha_resource_info", "The name, node and states of a resource.", s => s.Status.Resources.Select(Info)),
+        OfVerdicts("akkaha_resource_protected", "Whether a resource is known to fail over.", Protected),
+        OfVerdicts("akkaha_resource_protection_info", "The state, reason and target of a resource's verdict.", Info),
         new("akkaha_rehearsal_info", "The result and target of a guest's rehearsal.", s => s.Rehearsals.Select(Info)),
         OfRehearsals(
             "akkaha_rehearsal_timestamp_seconds", "When a guest was rehearsed.", r => r.Date?.ToUnixTimeSeconds()),
@@ -71,6 +74,10 @@ internal static class ClusterGauges
     private static ClusterGauge OfResources(string name, string help, Func<ResourceStatus, bool> read) =>
         new(name, help, sample => sample.Status.Resources.Select(r => Tagged(Bit(read(r)), ("resource", $"{r.Id}"))));
 
+    private static ClusterGauge OfVerdicts(string name, string help, Func<GuestVerdict, Measurement<long>> read) =>
+        new(name, help, sample =>
+            sample.Status.Resources.Select(r => r.ShownVerdict).OfType<GuestVerdict>().Select(read));
+
     private static ClusterGauge OfStorages(string name, string help, Func<StorageStatus, long?> read) =>
         new(name, help, sample =>
             from storage in sample.Storages.Storages
@@ -84,6 +91,16 @@ internal static class ClusterGauges
             let value = read(guest)
             where value is not null
             select Tagged((long)Math.Ceiling(value.Value), ("resource", guest.Id)));
+
+    private static Measurement<long> Protected(GuestVerdict verdict) =>
+        Tagged(Bit(verdict.State == ProtectionState.Protected), ("resource", $"{verdict.Id}"));
+
+    private static Measurement<long> Info(GuestVerdict verdict) => Tagged(
+        1,
+        ("resource", $"{verdict.Id}"),
+        ("state", verdict.State.Word()),
+        ("reason", (verdict.Objection ?? verdict.Gap)?.Reason.Name ?? ""),
+        ("target", verdict.Target?.Value ?? ""));
 
     private static Measurement<long> Info(Client.GuestRehearsal guest) => Tagged(
         1,

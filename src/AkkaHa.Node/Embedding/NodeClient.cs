@@ -136,7 +136,7 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
         node.AskAsync(() => new ActivityQuery(), LoadAnswers.Of, stop);
 
     public Task<IReadOnlyList<GuestProtection>> GetProtectionAsync(CancellationToken stop) =>
-        node.AskAsync(() => new ProtectionQuery(), LoadAnswers.Of, stop);
+        node.AskAsync(() => new ProtectionQuery(), VerdictAnswers.Of, stop);
 
     public Task<IReadOnlyList<ClusterProblem>> GetProblemsAsync(CancellationToken stop) =>
         node.AskAsync(() => StatusRequest.Instance, reply => StatusAnswers.Of(reply).Findings, stop);

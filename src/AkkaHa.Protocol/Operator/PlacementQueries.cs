@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Protection;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.Nodes;
 
@@ -58,17 +59,19 @@ internal sealed record ExplainedNode(
 /// <param name="Rules">The rules that affect its placement.</param>
 /// <param name="Nodes">Every node, best first.</param>
 internal sealed record ExplainReply(
-    ResourceId Id, string Standing, string Why, ImmutableList<string> Rules, ImmutableList<ExplainedNode> Nodes);
+    ResourceId Id, string Standing, string Why, ImmutableList<string> Rules, ImmutableList<ExplainedNode> Nodes)
+{
+    /// <summary>Null for a guest that is off as requested.</summary>
+    public GuestVerdict? Verdict { get; init; }
+}
 
 /// <summary>Asks the CRM to predict the placement of resources if the given nodes failed.</summary>
 internal sealed record PlanRequest(ImmutableSortedSet<NodeName> Fail) : IOperatorQuery<PlanReply>;
 
 /// <summary>The predicted placement of one resource.</summary>
-/// <param name="Id">The resource.</param>
-/// <param name="From">Its current node; null if there is none.</param>
-/// <param name="To">The target node; null if it fits on none.</param>
-/// <param name="Why">Why that node was chosen, or why none was.</param>
-internal sealed record PlannedResource(ResourceId Id, NodeName? From, NodeName? To, string Why);
+/// <param name="Verdict">Whether and where it would come back.</param>
+/// <param name="Why">Why that node was chosen, or what speaks against a failover.</param>
+internal sealed record PlannedResource(GuestVerdict Verdict, string Why);
 
 /// <summary>The predicted placement of resources if the given nodes failed.</summary>
 /// <param name="KeepsQuorum">Whether the remaining nodes would keep quorum.</param>
@@ -76,5 +79,8 @@ internal sealed record PlannedResource(ResourceId Id, NodeName? From, NodeName? 
 internal sealed record PlanReply(bool KeepsQuorum, ImmutableList<PlannedResource> Resources)
 {
     /// <summary>The expendable guests that would be shut down to make room.</summary>
-    internal ImmutableList<ResourceId> Displaced { get; init; } = [];
+    public ImmutableList<ResourceId> Displaced => [.. Resources.SelectMany(r => r.Verdict.Displaced).Distinct()];
+
+    /// <summary>Whether the cluster would go on, and every guest is known to come back.</summary>
+    public bool IsSurvived => KeepsQuorum && Resources.TrueForAll(r => r.Verdict.State == ProtectionState.Protected);
 }

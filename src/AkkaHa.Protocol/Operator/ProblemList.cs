@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Model.Problems;
+using AkkaHa.Core.Model.Protection;
 
 namespace AkkaHa.Protocol.Operator;
 
@@ -29,6 +30,11 @@ internal static class ProblemList
             }),
         ];
     }
+
+    /// <summary>A problem is listed only once it has lasted, but "all is well" must hold at once.</summary>
+    public static bool IsAllWell(StatusReply status) =>
+        status.Incidents.IsEmpty && Of(status).TrueForAll(problem => problem.Kind.Severity == Severity.Info)
+        && !status.Resources.Exists(r => r.Verdict is { NeedsAttention: true, State: ProtectionState.Unprotected });
 
     /// <summary>The cluster's health: the severity of its worst problem that is not muted.</summary>
     public static Severity Worst(IEnumerable<Problem> problems) =>

@@ -1,13 +1,13 @@
 using System.Collections.Immutable;
-using AkkaHa.Core.Decisions.Placement;
+using AkkaHa.Core.Model.Protection;
 
 namespace AkkaHa.Protocol.Operator;
 
-/// <summary>Asks where each guest would fail over to.</summary>
+/// <summary>Asks whether and where each guest would fail over.</summary>
 internal sealed record ProtectionQuery : IOperatorQuery<ProtectionReply>;
 
-/// <summary>A forecast for each running guest.</summary>
-internal sealed record ProtectionReply(ImmutableList<FailoverTarget> Guests);
+/// <summary>A verdict for each guest that runs, or should.</summary>
+internal sealed record ProtectionReply(ImmutableList<GuestVerdict> Guests);
 
 /// <summary>Asks a node for the checklists of <c>akkaha doctor</c>.</summary>
 internal sealed record ChecklistQuery : IOperatorQuery<ChecklistReply>;

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
+using AkkaHa.Core.Model.Protection;
 using AkkaHa.Core.State;
 
 namespace AkkaHa.Protocol.Operator;
@@ -71,6 +72,13 @@ internal sealed record ResourceStatus(
 
     /// <summary>Whether it has just been added, and its host has yet to hand it over. It is not down.</summary>
     internal bool IsBeingAdded { get; init; }
+
+    /// <summary>Its brief verdict, if a CRM has given one.</summary>
+    internal GuestVerdict? Verdict { get; init; }
+
+    /// <summary>Null only for a guest that is not meant to run.</summary>
+    internal GuestVerdict? ShownVerdict =>
+        Verdict ?? (Requested == "started" ? new(Id, Node, [new(Reasons.NoVerdict, null)]) : null);
 
     internal string ShownState => IsBeingAdded ? "adding" : Actual;
 }

@@ -150,6 +150,8 @@ public sealed class Run
                     $"{LivenessBound.TotalSeconds} s after everything was healed {_missing}"));
             if (settled is not null && _plan.AwaitsNoProblems)
                 AwaitNoProblems();
+            if (settled is not null && !_plan.LastFaults.IsEmpty)
+                LastFailure.Perform(_plan, _world, _operator);
         }
 
         foreach (var machine in _world.Machines.Values)

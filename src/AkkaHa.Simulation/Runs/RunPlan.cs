@@ -145,6 +145,11 @@ public sealed record RunPlan
     /// <summary>The faults, in any order.</summary>
     public ImmutableArray<Fault> Faults { get; init; } = [];
 
+    /// <summary>
+    /// The faults that follow once the healed cluster has settled, timed from then. The last one tests the verdicts.
+    /// </summary>
+    public ImmutableArray<Fault> LastFaults { get => field.IsDefault ? [] : field; init; }
+
     /// <summary>The operator's commands, in any order.</summary>
     public ImmutableArray<OperatorStep> Operator { get; init; } = [];
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
+using AkkaHa.Core.Model.Protection;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.Drills;
 using AkkaHa.Core.State.Maintenance;
@@ -203,10 +204,16 @@ public sealed class BrowserTests
             StatusReply status => status with
             {
                 Problems = [],
-                Resources = [.. ids.Select(id => new ResourceStatus(id, "web", "started", "started", node, ""))],
+                Resources =
+                [
+                    .. ids.Select(id => new ResourceStatus(id, "web", "started", "started", node, "")
+                    {
+                        Verdict =
+                            Answers.Verdict(id, id == ids[1999] ? Reasons.NoRoom : Reasons.Fits, "<b>no room</b>"),
+                    }),
+                ],
             },
             ActivityReply activity => activity with { Migrations = [new(ids[0], node, new("pve3"), percent)] },
-            ProtectionReply => new ProtectionReply([new(ids[0], new("pve2")), new(ids[1999], null, "<b>no room</b>")]),
             var other => other,
         };
         await using var browser = await Browser.SignIn(api.Address, "viewer", "secret");
@@ -305,12 +312,14 @@ public sealed class BrowserTests
     {
         await using var api = await ServedApi.StartWithNetwork();
         IEnumerable<Submit> Submitted() => api.Asked.ToArray().OfType<Submit>();
+        var displacing = Answers.Verdict(ResourceId.Vm(100), Reasons.Fits) with { Displaced = [ResourceId.Vm(7)] };
         api.Answer = message => message switch
         {
             ShutdownQuery { DryRun: null } =>
                 new ShutdownStatus(default, Submitted().LastOrDefault()?.Command as BeginShutdown),
-            ProtectionQuery =>
-                new ProtectionReply([new(ResourceId.Vm(100), Answers.Node) { Displaced = [ResourceId.Vm(7)] }]),
+            StatusRequest =>
+                Answers.Status with { Resources = [Answers.Status.Resources[0] with { Verdict = displacing }] },
+            PlanRequest => new PlanReply(true, [new(displacing, "")]),
             _ => Answers.To(message),
         };
         await using var browser = await Browser.SignIn(api.Address, "admin", "secret");

@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Protection;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Protocol.Operator;
@@ -75,7 +76,6 @@ public sealed class OutageTests
         api.Answer = message => message switch
         {
             StatusRequest => Healthy,
-            ProtectionQuery => new ProtectionReply([new(ResourceId.Vm(100), Pve3)]),
             _ => Answers.To(message),
         };
         var port = new Uri(api.Address).Port;
@@ -164,6 +164,32 @@ public sealed class OutageTests
         Assert.StartsWith("pve1 failed", await browser.Page.InnerTextAsync(".failover figcaption"), StringComparison.Ordinal);
     }
 
+    [BrowserFact]
+    public async Task Nothing_is_green_beside_a_lost_node_an_ignored_guest_or_a_host_that_cannot_be_fenced()
+    {
+        await using var api = await ServedApi.StartWithNetwork();
+        var (status, id) = (Healthy, ResourceId.Vm(100));
+        api.Answer = message => message switch
+        {
+            StatusRequest => status,
+            PlanRequest => new PlanReply(true, [new(Answers.Verdict(id, Reasons.NoFencing), "no fence device")]),
+            _ => Answers.To(message),
+        };
+        await using var browser = await Browser.SignIn(api.Address, "viewer", "secret");
+        await browser.Sees("✓ Protected");
+
+        status = Cluster(Down("lost", "under way", NodeFacts.None), _ => ("started", Answers.Node));
+        await browser.Sees("The guests can fail over, but the cluster has problems");
+
+        var ignored =
+            Healthy.Resources[0] with { Requested = "ignored", Verdict = Answers.Verdict(id, Reasons.Ignored) };
+        status = Healthy with { Resources = Healthy.Resources.SetItem(0, ignored) };
+        await browser.Sees("Not protected: 1 of 60 guests");
+
+        await browser.Open("What if", "1 of 1 guest could not fail over");
+        Assert.Equal(0, await browser.Page.Locator("main .good").CountAsync());
+    }
+
     private static StatusReply Healthy => Cluster(Up(3), _ => ("started", Pve3)) with { Votes = 3 };
 
     private static NodeStatus Up(int number) => new(new($"pve{number}"), "online", $"b{number}", "", true, true, "", number == 1);
@@ -178,7 +204,10 @@ public sealed class OutageTests
         var guests =
             from n in Enumerable.Range(100, 60)
             let at = n >= 140 ? ofThird(n) : (State: "started", Node: Up(n < 120 ? 1 : 2).Name)
-            select new ResourceStatus(ResourceId.Vm(n), $"{roles[n % 5]}{n - 99}", "started", at.State, at.Node, "");
+            select new ResourceStatus(ResourceId.Vm(n), $"{roles[n % 5]}{n - 99}", "started", at.State, at.Node, "")
+            {
+                Verdict = Answers.Verdict(ResourceId.Vm(n), at.State == "started" ? Reasons.Fits : Reasons.NotRunning),
+            };
         return Answers.Status with { Nodes = [Up(1), Up(2), third], Resources = [.. guests], Problems = [], Incidents = [] };
     }
 

@@ -38,13 +38,32 @@ public sealed class PowerOffDrillTests
         var cluster = new ScriptedCluster();
         var crm = cluster.Ask<StatusReply>(StatusRequest.Instance).CrmNode;
         var target = cluster.Hosts.First(host => host.Name == crm == isCrm);
+        cluster.Add(cluster.Hosts.IndexOf(target), ScriptedCluster.Vm(100));
 
-        cluster.Commit(new BeginDrill(DrillKind.PowerOff, target.Name));
+        cluster.Commit(new BeginDrill(DrillKind.PowerOff, target.Name) { RisksAll = true });
         cluster.Await(() => !target.IsOn, 10);
         cluster.Run(0.5);
 
         Assert.True(cluster.State.Nodes[target.Name].IsOnline);
         cluster.Await(() => cluster.State.Drills is [{ HasPassed: true }], 200);
         Assert.Single(cluster.Log.OfType<LoseNode>());
+    }
+
+    [SimulatedTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_drill_in_which_nothing_fails_over_is_refused_or_has_not_passed(bool takesNodeDown)
+    {
+        var cluster = new ScriptedCluster();
+        cluster.Add(0, ScriptedCluster.Vm(100));
+        var drill = new BeginDrill(takesNodeDown ? DrillKind.PowerOff : DrillKind.Maintenance, cluster.Hosts[2].Name);
+        if (takesNodeDown)
+            Assert.Contains("No guest would fail over", cluster.Refusal(drill), StringComparison.Ordinal);
+
+        cluster.Commit(drill with { IsForced = takesNodeDown });
+
+        cluster.Await(() => cluster.State.Drills is [{ IsOpen: false }], 200);
+        var issue = Assert.Single(cluster.State.Drills[0].Issues);
+        Assert.StartsWith("nothing failed over", issue, StringComparison.Ordinal);
     }
 }

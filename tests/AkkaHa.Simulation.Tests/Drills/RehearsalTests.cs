@@ -1,8 +1,8 @@
 using AkkaHa.Core.Decisions.Drills;
-using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Drills;
 using AkkaHa.Core.Model.Problems;
+using AkkaHa.Core.Model.Protection;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.Drills;
 using AkkaHa.Protocol.Operator;
@@ -23,7 +23,7 @@ public sealed class RehearsalTests
 
     private RecoveryEstimate Estimate => Lab.Ask<RecoveryReply>(new RecoveryQuery(Web)).Guests.Single();
 
-    private FailoverTarget Forecast => Lab.Ask<ProtectionReply>(new ProtectionQuery()).Guests.Single();
+    private GuestVerdict Forecast => Lab.Ask<ProtectionReply>(new ProtectionQuery()).Guests.Single();
 
     private IEnumerable<ProblemKind> Problems =>
         ProblemList.Of(Lab.Ask<StatusReply>(StatusRequest.Instance)).Select(problem => problem.Kind);
@@ -39,8 +39,8 @@ public sealed class RehearsalTests
         Change(guest => guest with { Rto = TimeSpan.FromSeconds(22) });
         Assert.DoesNotContain(ProblemKinds.RtoAtRisk, Problems);
 
-        Lab.Commit(new BeginDrill(DrillKind.PowerOff, Lab.Hosts[0].Name));
-        Lab.Await(() => Lab.State.Drills is [{ HasPassed: true }], 200);
+        Lab.Commit(new BeginDrill(DrillKind.PowerOff, Lab.Hosts[0].Name) { IsForced = true });
+        Lab.Await(() => Lab.State.Drills is [{ IsOpen: false, Interrupted: null }], 200);
         Rehearse(Start);
 
         var result = Estimate.Result!;

@@ -31,6 +31,7 @@ internal sealed class Mistake : IDisposable
             typeof(Mistakes), typeof(FreezeMistakes), typeof(ReleaseMistakes), typeof(CapacityMistakes),
             typeof(QuietDayMistakes), typeof(WriterMistakes), typeof(DataMistakes), typeof(HoldMistakes),
             typeof(HostMistakes),
+            typeof(VerdictMistakes),
         }.SelectMany(type => type.GetNestedTypes());
 
     /// <summary>Applies a mistake.</summary>

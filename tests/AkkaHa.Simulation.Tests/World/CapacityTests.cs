@@ -38,7 +38,7 @@ public sealed class CapacityTests
         Cluster.Add(2, Vm(6, gib: 2));
         var plan = Cluster.Ask<PlanReply>(new PlanRequest([Cluster.Hosts[2].Name]));
         var forecast = Cluster.Ask<ProtectionReply>(new ProtectionQuery()).Guests.Single(guest => guest.Id.Number == 6);
-        Assert.Equal(Cluster.Hosts[1].Name, Assert.Single(plan.Resources).To);
+        Assert.Equal(Cluster.Hosts[1].Name, Assert.Single(plan.Resources).Verdict.Target);
         Assert.Equal([4, 5], plan.Displaced.Select(id => id.Number));
         Assert.Equal(plan.Displaced, forecast.Displaced);
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Protection;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Events;
 using AkkaHa.Protocol.Operator;
@@ -284,7 +284,7 @@ public sealed class PartialFailureTests
     private List<string> Problems() =>
         [.. ProblemList.Of(Ask<StatusReply>(StatusRequest.Instance)).Select(problem => problem.Kind.Name)];
 
-    private FailoverTarget Protection() => Assert.Single(Ask<ProtectionReply>(new ProtectionQuery()).Guests);
+    private GuestVerdict Protection() => Assert.Single(Ask<ProtectionReply>(new ProtectionQuery()).Guests);
 
     private T Ask<T>(object request)
     {

@@ -105,7 +105,7 @@ public sealed class StartAvailabilityTests
         Request(cluster, RequestedState.Ignored);
         Request(cluster, RequestedState.Started);
 
-        var planned = Assert.Single(Ask<PlanReply>(cluster, new PlanRequest([cluster.Home.Name])).Resources).To;
+        var planned = Assert.Single(Ask<PlanReply>(cluster, new PlanRequest([cluster.Home.Name])).Resources).Verdict.Target;
         Assert.NotNull(planned);
         cluster.Home.CutMains();
 

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Security.Cryptography;
 using AkkaHa.Cli.Commands.Proxmox;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Protection;
 using AkkaHa.Core.State;
 using AkkaHa.Node.Answers;
 using AkkaHa.Operator;
@@ -104,8 +105,22 @@ internal sealed class AddCommand
                 code = Math.Max(code, await until.ConfigureAwait(false));
             }
 
+            await WriteVerdicts(client, endpoint, [.. added.Select(add => add.Definition.Id)]).ConfigureAwait(false);
             return code;
         };
+    }
+
+    private static async Task WriteVerdicts(OperatorClient client, NodeEndpoint endpoint, HashSet<ResourceId> added)
+    {
+        if (added.Count == 0)
+            return;
+        var status = await client.Ask(endpoint, StatusRequest.Instance).ConfigureAwait(false);
+        var verdicts = status.Resources.Where(r => added.Contains(r.Id)).Select(r => r.ShownVerdict)
+            .OfType<GuestVerdict>().ToLookup(verdict => verdict.Objection?.Reason == Reasons.NotRunning);
+        foreach (var line in VerdictText.Summary([.. verdicts[false]]))
+            Console.WriteLine(line);
+        if (verdicts.Contains(true))
+            Console.WriteLine("A guest is protected only once it runs under HA. See: akkaha status");
     }
 
     private static async Task<List<AddResource>> AddNew(

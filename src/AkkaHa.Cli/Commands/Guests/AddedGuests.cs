@@ -9,7 +9,7 @@ namespace AkkaHa.Cli.Commands.Guests;
 /// <summary>The result of <c>akkaha add --all</c>: one table, and below it each remark once.</summary>
 internal sealed class AddedGuests
 {
-    private readonly Table _table = CommandRunner.Table("guest", "id", "node", "state", "can fail over to");
+    private readonly Table _table = CommandRunner.Table("guest", "id", "node", "state", "can also run on");
     private readonly List<(string About, string Text)> _remarks = [];
 
     public void Add(string name, AddResource command, ReadinessReport? checks)

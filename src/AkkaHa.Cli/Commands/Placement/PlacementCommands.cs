@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using AkkaHa.Cli.Commands.Drills;
 using AkkaHa.Cli.Commands.Guests;
+using AkkaHa.Core.Model.Protection;
 using AkkaHa.Node.Answers;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
@@ -45,7 +46,7 @@ internal static class PlacementCommands
             Required = true,
         };
         const string Description =
-            "Preview where guests would move if nodes failed. Also shows which would not fit. Changes nothing.";
+            "Preview where guests would move if nodes failed. Also shows which would stay down. Changes nothing.";
         return OperatorCommand.Create("plan", Description, [], [fail, _json], parsed =>
         {
             var nodes = parsed.GetValue(fail)!.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(Input.Node).ToList();
@@ -56,8 +57,7 @@ internal static class PlacementCommands
                     await JsonOption.Write(StatusAnswers.Of(reply)).ConfigureAwait(false);
                 else
                     Write(reply, await new RehearsalReports(client, endpoint).TimesAsync().ConfigureAwait(false));
-                return reply.KeepsQuorum
-                    && reply.Resources.All(r => r.To is not null) ? ExitCodes.Ok : ExitCodes.Failed;
+                return reply.IsSurvived ? ExitCodes.Ok : ExitCodes.Failed;
             };
         });
     }
@@ -85,26 +85,37 @@ internal static class PlacementCommands
         }
 
         AnsiConsole.Write(table);
+        if (reply.Verdict is { } verdict)
+            VerdictText.Write(AnsiConsole.Console, verdict);
     }
 
     private static void Write(PlanReply reply, IEnumerable<Client.GuestRehearsal> rehearsals)
     {
         var times = rehearsals.ToDictionary(guest => guest.Id, RehearsalText.Brief);
         var table = CommandRunner.Table("resource", "from", "to", "reason", "recovery time");
-        foreach (var r in reply.Resources)
+        foreach (var (r, why) in reply.Resources)
         {
-            var time = r.To is null ? "-" : times.GetValueOrDefault($"{r.Id}", "-");
-            table.AddText(r.Id.ToString(), r.From?.Value ?? "-", r.To?.Value ?? "NOWHERE", r.Why, time);
+            var time = r.Target is null ? "-" : times.GetValueOrDefault($"{r.Id}", "-");
+            var to = r.State == ProtectionState.Unknown ? "UNKNOWN" : r.Target?.Value ?? "NOWHERE";
+            table.AddText(r.Id.ToString(), r.Host?.Value ?? "-", to, why, time);
         }
 
         AnsiConsole.Write(table);
         if (reply is { KeepsQuorum: true, Displaced.IsEmpty: false })
             Console.Out.WriteLine($"These expendable guests would be shut down: {string.Join(", ", reply.Displaced)}.");
-        var stuck = reply.Resources.Count(r => r.To is null);
-        Console.Out.WriteLine(!reply.KeepsQuorum
-            ? "The remaining nodes would have no majority: nothing would be started, moved or recovered."
-            : stuck > 0
-                ? FormattableString.Invariant($"{stuck} of {reply.Resources.Count} resources would not fit.")
-                : FormattableString.Invariant($"All {reply.Resources.Count} resources would run."));
+        Console.Out.WriteLine(Outcome(reply));
+        foreach (var gap in VerdictText.Gaps(reply.Resources.ConvertAll(r => r.Verdict)))
+            Console.Out.WriteLine(gap);
+    }
+
+    private static string Outcome(PlanReply reply)
+    {
+        if (!reply.KeepsQuorum)
+            return "The remaining nodes would have no majority: nothing would be started, moved or recovered.";
+        var (all, byState) = (reply.Resources.Count, reply.Resources.ToLookup(r => r.Verdict.State));
+        var (down, unknown) = (byState[ProtectionState.Unprotected].Count(), byState[ProtectionState.Unknown].Count());
+        return down > 0 ? FormattableString.Invariant($"{down} of {all} resources would stay down.")
+            : unknown > 0 ? FormattableString.Invariant($"{unknown} of {all} resources are not known to come back.")
+            : FormattableString.Invariant($"All {all} resources would run.");
     }
 }

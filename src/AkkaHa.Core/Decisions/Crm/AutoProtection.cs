@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using AkkaHa.Core.Decisions.Placement;
+using AkkaHa.Core.Decisions.Protection;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.Model.Problems;

@@ -68,6 +68,17 @@ internal static class DrillProgress
                 + "check its driver and the firmware's settings";
     }
 
+    /// <summary>A drill that moved no guest to another node has shown nothing. That of the CRM moves none.</summary>
+    public static IEnumerable<string> IdleIssues(Drill drill, StepDrill last)
+    {
+        var hasMoved = drill.Guests.Concat(last.Recovered).Any(guest => guest.To is { } to && to != guest.From);
+        if (hasMoved || drill is not { Kind: not DrillKind.Crm, Interrupted: null, Issues.IsEmpty: true })
+            yield break;
+        yield return drill.Guests.IsEmpty
+            ? $"nothing failed over: no guest was left on {drill.Node}. Add a canary with --canary, or use --guests all"
+            : $"nothing failed over: the guests were started on {drill.Node} again";
+    }
+
     private static IEnumerable<DrillMoment> Moments(NodeRecord node, Drill drill, Observations seen)
     {
         if (drill.Kind == DrillKind.Crm && seen.Epoch != drill.StruckIn)

@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Decisions.Failures;
-using AkkaHa.Core.Decisions.Placement;
+using AkkaHa.Core.Decisions.Protection;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Protection;
 using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Drills;
@@ -57,18 +58,16 @@ internal static class DrillRefusals
     /// <summary>Whether a guest has no failover target yet because a node is still comparing its data.</summary>
     internal static bool AwaitsComparison(
         ClusterState state, Drill drill, Observations seen, ManagerSettings settings) =>
-        StrandedBy(state, drill, seen, settings).Any(IsComparing);
+        StrandedBy(state, drill, seen, settings).Any(IsPending);
 
     /// <summary>The guests that would stay down after the fault, and why; null if none.</summary>
     internal static string? WithoutFailover(
         ClusterState state, Drill drill, Observations seen, ManagerSettings settings) =>
-        DescribeStranded(state, drill.Node, StrandedBy(state, drill, seen, settings)) is { } stranded
-            ? $"no other node can take {stranded}"
-            : null;
+        DescribeStranded(state, drill.Node, StrandedBy(state, drill, seen, settings));
 
-    /// <summary>Why a migration or storage drill would pass without testing any guest; null if it has one.</summary>
+    /// <summary>Why the fault would test no guest; null if it has one, or was forced on a node without any.</summary>
     internal static string? NothingToTest(ClusterState state, Drill drill) =>
-        drill.Kind is DrillKind.Migrate or DrillKind.Storage
+        (drill.Kind is DrillKind.Migrate or DrillKind.Storage || drill is { TakesNodeDown: true, IsForced: false })
         && !state.Resources.Values.Any(
             r => r.IsWanted && IsOn(r, drill.Node) && (r.Definition.IsCanary || drill.RisksAll))
             ? $"no canary runs on {drill.Node}, and none could be migrated there. "
@@ -130,9 +129,11 @@ internal static class DrillRefusals
         ClusterState state, BeginDrill command, NodeRecord node, Observations seen, ManagerSettings settings)
     {
         // A pending comparison is no reason to refuse: the drill waits for it before the fault.
-        if (DescribeStranded(state, node.Name, Stranded(state, node.Name, seen, settings).Where(m => !IsComparing(m)))
-            is { } stranded)
-            yield return $"No other node can take {stranded}.";
+        var stranded = Stranded(state, command.Kind, node.Name, seen, settings).Where(verdict => !IsPending(verdict));
+        if (DescribeStranded(state, node.Name, stranded) is { } text)
+            yield return $"{text}.";
+        if (Drill.TakesDown(command.Kind) && !state.Resources.Values.Any(r => IsMovable(r, command)))
+            yield return "No guest would fail over: add a canary with --canary, or use --guests all.";
         if (!Drill.Empties(command.Kind))
             yield break;
         if (Drill.TakesDown(command.Kind) && !node.DoubtedDevices.IsEmpty)
@@ -145,29 +146,30 @@ internal static class DrillRefusals
             yield return $"{still} cannot migrate live and would be restarted on another node.";
     }
 
-    private static IEnumerable<PlannedMove> Stranded(
-        ClusterState state, NodeName node, Observations seen, ManagerSettings settings) =>
-        WhatIf.Fail(state, seen, settings.Placement, [node]).Moves.Where(move => move.Decision.Chosen is null);
+    // A node that stays up needs no fence, and keeps its vote.
+    private static IEnumerable<GuestVerdict> Stranded(
+        ClusterState state, DrillKind kind, NodeName node, Observations seen, ManagerSettings settings) =>
+        from move in new Verdicts(state, seen, settings).If([node]).Moves
+        let verdict = move.Verdict
+        where state.Resources[verdict.Id].IsWanted
+            && (verdict.Shortage is not null || (Drill.TakesDown(kind) && verdict.State == ProtectionState.Unprotected))
+        select verdict;
 
-    private static IEnumerable<PlannedMove> StrandedBy(
+    private static IEnumerable<GuestVerdict> StrandedBy(
         ClusterState state, Drill drill, Observations seen, ManagerSettings settings) =>
         !drill.IsForced && (drill.TakesNodeDown || drill.Kind == DrillKind.Storage)
-            ? Stranded(state, drill.Node, seen, settings).Where(move => move.From == drill.Node)
+            ? Stranded(state, drill.Kind, drill.Node, seen, settings).Where(verdict => verdict.Host == drill.Node)
             : [];
 
-    private static bool IsComparing(PlannedMove move) => move.Decision.Candidates.Exists(each => each.IsComparing);
+    private static bool IsPending(GuestVerdict verdict) => verdict.Shortage is { Reason.IsPending: true };
 
-    /// <summary>Names the guests, and gives one reason for the first.</summary>
-    private static string? DescribeStranded(ClusterState state, NodeName node, IEnumerable<PlannedMove> stranded)
+    /// <summary>Names the guests, and gives the reason for the first.</summary>
+    private static string? DescribeStranded(ClusterState state, NodeName node, IEnumerable<GuestVerdict> stranded)
     {
-        if (stranded.ToList() is not [var first, ..] moves)
+        if (stranded.ToList() is not [var first, ..] verdicts)
             return null;
-        var refusal = first.Decision.Candidates.Find(each => each.Node != node && !each.IsFeasible);
-        var reason = refusal is null || first.Decision.Candidates.Exists(each => each.IsFeasible)
-            ? first.Decision.Why
-            : $"{refusal.Node}: {refusal.Refusal}";
-        var guests = Summarize(moves.Select(move => state.Resources[move.Resource]));
-        return $"{guests} ({reason}; see 'akkaha plan --fail {node}')";
+        var guests = Summarize(verdicts.Select(verdict => state.Resources[verdict.Id]));
+        return $"{guests} would stay down ({first.Shortage?.Text ?? first.Problem}; see 'akkaha plan --fail {node}')";
     }
 
     private static IEnumerable<string> UnprotectedGuests(ClusterState state, NodeRecord node, Observations seen)

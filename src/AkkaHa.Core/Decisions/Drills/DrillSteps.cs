@@ -153,6 +153,7 @@ internal static class DrillSteps
                         .. isLostAgain ? (string[])[$"{drill.Node} came back, and was lost again"] : [],
                         .. away.Count == 0 ? [] : (string[])[$"{string.Join(", ", away)} did not come back to {drill.Node}"],
                         .. CanaryDuties.Issues(state, drill, seen),
+                        .. DrillProgress.IdleIssues(drill, step),
                     ],
                 };
             default:

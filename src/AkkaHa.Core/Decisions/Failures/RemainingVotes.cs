@@ -9,7 +9,7 @@ namespace AkkaHa.Core.Decisions.Failures;
 internal static class RemainingVotes
 {
     /// <summary>A node that the log has as lost or offline does not count, even if it is still reachable.</summary>
-    public static bool AreMajority(ClusterState state, Observations seen, NodeName without) =>
-        state.Configuration?.IsMajority(seen.Reached.Where(
-            name => name != without && state.Nodes.GetValueOrDefault(name)?.IsOnline != false)) == true;
+    public static bool AreMajority(ClusterState state, Observations seen, params IEnumerable<NodeName> without) =>
+        state.Configuration?.IsMajority(seen.Reached.Except(without).Where(
+            name => state.Nodes.GetValueOrDefault(name)?.IsOnline != false)) == true;
 }

@@ -1,125 +1,69 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
-using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
-using AkkaHa.Core.State.Maintenance;
 
 namespace AkkaHa.Core.Decisions.Placement;
 
-/// <summary>Where a guest would restart if its node failed.</summary>
+/// <summary>Where placement would put a guest after a failure.</summary>
 /// <param name="Id">The guest.</param>
-/// <param name="Target">The node; null if it cannot fail over.</param>
-/// <param name="Problem">Why it cannot; otherwise empty.</param>
-internal sealed record FailoverTarget(ResourceId Id, NodeName? Target, string Problem = "")
+/// <param name="From">Its node; null if it waits for one already.</param>
+/// <param name="Target">The new node; null if none takes it.</param>
+internal sealed record FailoverTarget(ResourceId Id, NodeName? From, NodeName? Target)
 {
     /// <summary>The expendable guests that would be shut down for it.</summary>
-    internal ImmutableList<ResourceId> Displaced { get; init; } = [];
+    public ImmutableList<ResourceId> Displaced { get; init; } = [];
 
-    /// <summary>Whether another node would take it with more free memory.</summary>
-    internal bool LacksMemory { get; init; }
+    /// <summary>The reason for each node, if it was asked for.</summary>
+    public PlacementDecision? Decision { get; init; }
 }
 
-/// <summary>
-/// Places the guests of each node as if that node had failed (N+1). Unlike <see cref="WhatIf"/> it does not replay the
-/// failover's log entries, so all nodes together cost one pass over the guests.
-/// </summary>
+/// <summary>Which targets of a forecast get a reason for each node. Those cost far more than the choice.</summary>
+internal enum Explains
+{
+    Nothing,
+    Refusals,
+    All,
+}
+
+/// <summary>Places the guests of failed nodes. All nodes together cost one pass over the guests.</summary>
 internal static class FailoverForecast
 {
-    // A reason names every node, so thousands of them would not fit into a message.
-    public const int MostExplained = 50;
-
-    /// <summary>The forecast for operators, which also considers quorum and fencing.</summary>
-    public static ImmutableList<FailoverTarget> Explained(
-        ClusterState state, Observations seen, PlacementSettings settings, ImmutableSortedSet<NodeName> silent,
-        IReadOnlyDictionary<NodeName, IEnumerable<IEnumerable<string>>> fenceLevels,
-        Func<ResourceRecord, bool>? isFencedByStorage = null)
-    {
-        var obstacles = state.Nodes.Values.ToDictionary(node => node.Name, Obstacle);
-        var fenceGaps = state.Nodes.Values.ToDictionary(
-            node => node.Name,
-            node => node.Terms.IsArmed ? null : FencingObstacle(node.Name, fenceLevels[node.Name], seen));
-        return
-        [
-            .. from target in Of(state, new PlacementRound(state, seen, settings), MostExplained)
-               let guest = state.Resources[target.Id]
-               let node = guest.Owner!.Value.Node
-               let obstacle = obstacles[node] ?? (isFencedByStorage?.Invoke(guest) == true ? null : fenceGaps[node])
-                   ?? FaultOf(target, state, seen)
-               select obstacle is null ? target : new FailoverTarget(target.Id, null, obstacle),
-        ];
-
-        string? Obstacle(NodeRecord node)
-        {
-            if (!state.IsArmed)
-                return "the cluster is disarmed";
-            if (state.Shutdown is not null)
-                return BeginShutdown.InProgress;
-            if (node.MayBeStopped)
-                return node.IsStopped ? $"the daemon on {node.Name} is stopped" : $"{node.Name} is not armed again yet";
-            return state.Configuration?.IsMajority(seen.Reached.Except(silent).Remove(node.Name)) == true
-                ? null
-                : $"the cluster would lose quorum without {node.Name}";
-        }
-    }
-
-    public static IEnumerable<FailoverTarget> Of(ClusterState state, PlacementRound current, int explained = 0)
+    /// <summary>The target of each guest if only its own node failed (N+1).</summary>
+    public static IEnumerable<FailoverTarget> Of(ClusterState state, PlacementRound current)
     {
         var expendable = RoomFinder.ExpendableIn(state);
-        var running = state.Resources.Values.Where(r => r is { IsWanted: true, Owner: not null, Actual: not ActualState.Error });
-        foreach (var node in running.GroupBy(guest => guest.Owner!.Value.Node))
-        {
-            var down = node.Select(guest => guest.Evidence.Assuming([]) with { Owner = null });
-            var guests = PlacementPriority.ByImportance(state, down).ToList();
-            var tied = guests.Where(guest => !state.Affinity.UnitOf(guest.Id).IsEmpty);
-            var round = current.Fork(tied.Aggregate(state, (next, guest) => next.With(guest)), failed: node.Key);
-            var finder = new RoomFinder(round, expendable);
-            foreach (var guest in guests)
-            {
-                if ((finder.Free(guest) ?? finder.Displace(guest)) is not { } room)
-                {
-                    yield return WithoutTarget(round, guest, node.Key, explained-- > 0);
-                    continue;
-                }
+        return GuestsByNode(state)
+            .SelectMany(node => Place(state, current, expendable, [node.Key], node, Explains.Nothing));
+    }
 
+    public static IEnumerable<IGrouping<NodeName, ResourceRecord>> GuestsByNode(ClusterState state) =>
+        state.Resources.Values.Where(r => r is { IsWanted: true, Owner: not null, Actual: not ActualState.Error })
+            .GroupBy(guest => guest.Owner!.Value.Node);
+
+    public static IEnumerable<FailoverTarget> Place(
+        ClusterState state, PlacementRound current, ILookup<NodeName, ResourceRecord> expendable,
+        ImmutableSortedSet<NodeName> failed, IEnumerable<ResourceRecord> affected, Explains explains)
+    {
+        // A guest in recovery needs more proof of a node's data than one that an operator moves.
+        var down = affected.Select(
+            guest => guest.Evidence.Assuming([]) with { Owner = null, Actual = ActualState.Recovery });
+        var guests = PlacementPriority.ByImportance(state, down).ToList();
+        var tied = guests.Where(guest => !state.Affinity.UnitOf(guest.Id).IsEmpty);
+        var after = tied.Aggregate(state, (next, guest) => next.With(guest));
+        var round = failed.Aggregate(current.Fork(after), (next, node) => next.Fork(after, failed: node));
+        var finder = new RoomFinder(round, expendable);
+        foreach (var guest in guests)
+        {
+            var room = finder.Free(guest) ?? finder.Displace(guest);
+            var isExplained = explains == Explains.All || (explains == Explains.Refusals && room is null);
+            var decision = isExplained ? round.Choose(guest) : null;
+            if (room is not null)
                 round.Reserve(guest, room.Slot.Name);
-                yield return new(guest.Id, room.Slot.Name) { Displaced = [.. room.Yielding.Select(other => other.Id)] };
-            }
+            yield return new(guest.Id, state.Resources[guest.Id].Owner?.Node, room?.Slot.Name)
+            {
+                Displaced = room?.Yielding.ConvertAll(other => other.Id) ?? [],
+                Decision = room is null || decision is null ? decision : RoomClaims.Explained(decision, room),
+            };
         }
-    }
-
-    private static string? FaultOf(FailoverTarget guest, ClusterState state, Observations seen)
-    {
-        if (guest.Target is not { } node)
-            return null;
-        if (state.Rehearsals.DoesNotBoot(guest.Id))
-            return "it did not boot in its last rehearsal";
-        if (state.Rehearsals.HasFailed(guest.Id, node))
-            return $"it would restart on {node}, where its rehearsal failed";
-        var report = seen.Reports[node];
-        if (report.DeadUplinks.TryGetValue(guest.Id, out var link))
-            return $"it would restart on {node}, where {link} has no uplink";
-        return report.IsHypervisorDown ? $"it would restart on {node}, whose hypervisor does not work" : null;
-    }
-
-    private static string? FencingObstacle(NodeName node, IEnumerable<IEnumerable<string>> levels, Observations seen)
-    {
-        // Only the other nodes would use the devices, and a host often cannot reach its own BMC.
-        var failed = seen.Reports.Remove(node).Values.SelectMany(report => report.Problems)
-            .Where(problem => problem.Kind == ProblemKinds.FenceDeviceFailed && problem.Node == node)
-            .Select(problem => problem.Subject).Distinct().ToList();
-        return !levels.Any() ? $"{node} has no trusted fence device or watchdog"
-            : levels.Any(level => !level.Any(failed.Contains)) ? null
-            : $"{node} cannot be fenced: {string.Join(", ", failed)} failed its test";
-    }
-
-    private static FailoverTarget WithoutTarget(
-        PlacementRound round, ResourceRecord guest, NodeName failed, bool explains)
-    {
-        var others = explains ? round.Choose(guest).Candidates.FindAll(c => c.Node != failed) : [];
-        var reasons = others.Select(c => $"{c.Node}: {c.Refusal}").Prepend("no other node can run it");
-        return new(guest.Id, null, string.Join("; ", reasons))
-        {
-            LacksMemory = others.Exists(c => c.Obstacle == Obstacle.Memory),
-        };
     }
 }

@@ -21,7 +21,7 @@ internal sealed partial class PlacementRound
     private Rank RankOf(ResourceRecord resource, NodeSlot slot, RuleView view, ResourceGroup? group)
     {
         var priority = Rank.PriorityOf(group, slot.Name);
-        var failed = HasFailedOn(resource, slot) ? 1 : 0;
+        var failed = HasFailedOn(resource, slot) || _drill?.HasTakenDown(resource, slot.Name) == true ? 1 : 0;
         var hasFailedRehearsal = HasFailedRehearsal(resource, slot);
         var partial = 0;
         var absent = 0;

@@ -54,7 +54,7 @@ internal static class RoomClaims
 
     private static bool NeedsOperator(StartBlocker blocker) => blocker.Remedy is not null;
 
-    private static PlacementDecision Explained(PlacementDecision decision, Room room) =>
+    public static PlacementDecision Explained(PlacementDecision decision, Room room) =>
         room.Yielding.IsEmpty
             ? decision
             : decision with { Chosen = decision.Candidates.Find(c => c.Node == room.Slot.Name) };

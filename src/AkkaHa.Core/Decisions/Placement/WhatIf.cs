@@ -1,46 +1,75 @@
 using System.Collections.Immutable;
+using AkkaHa.Core.Decisions.Starts;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Decisions.Placement;
 
-/// <summary>Where a resource of a failed node would go. <c>From</c> is null if it already waits for a node.</summary>
-internal sealed record PlannedMove(ResourceId Resource, NodeName? From, PlacementDecision Decision)
+/// <summary>Replays a failure on a copy of the state, and asks the start check about it.</summary>
+internal sealed class WhatIf(ClusterState state, Observations seen)
 {
-    public ImmutableArray<ResourceId> Displaced { get; init; } = [];
-}
+    // A proof by time takes about this long, and a late start has more to rule out.
+    private static readonly TimeSpan ProofByTime = TimeSpan.FromMinutes(1);
 
-/// <summary>
-/// What would happen if nodes failed now. The moves include guests that fit nowhere. Without quorum nothing starts.
-/// </summary>
-internal sealed record FailurePlan(bool KeepsQuorum, ImmutableList<PlannedMove> Moves);
+    private readonly bool _areAllHostsHeard = seen.Hosts.Addressable.Except(state.Roster.Removed)
+        .Union(state.Nodes.Keys)
+        .All(name => state.Nodes.GetValueOrDefault(name) is { IsOnline: true } node && seen.ReportOf(node) is not null);
 
-/// <summary>Simulates a failure on a copy of the current state.</summary>
-internal static class WhatIf
-{
-    public static FailurePlan Fail(
-        ClusterState state, Observations seen, PlacementSettings settings, ImmutableSortedSet<NodeName> nodes)
+    private readonly HashSet<ResourceId> _withFindings =
+    [
+        .. from report in seen.Reports.Values
+           from guest in report.Guests.Values
+           where guest.DiskWriter is not null || guest.Overlay is not null
+           select guest.Id,
+    ];
+
+    /// <summary>The blockers that would keep these guests down until an operator acts.</summary>
+    public Dictionary<ResourceId, StartBlocker> Blockers(
+        ImmutableSortedSet<NodeName> failed, IEnumerable<ResourceRecord> guests)
     {
-        var left = seen with { Members = seen.Members.Except(nodes), Reports = seen.Reports.RemoveRange(nodes) };
-        var after = nodes.Aggregate(state with { DisarmedSince = null }, (next, name) => Fence(next, name, seen.Clock));
-        after = WithAnswers(after, left);
-        var moves =
-            from verdict in Plan.Check(after, left, settings)
-            where verdict.Guest.Actual is ActualState.Recovery or ActualState.Fence
-            let before = state.Resources[verdict.Guest.Id]
-            // One that already waits for another node's proof is not affected by this failure.
-            where verdict.Placement is not null || before.Actual != ActualState.Fence
-            select new PlannedMove(before.Id, before.Owner?.Node, Outcome(verdict)) { Displaced = verdict.Displaced };
-        return new FailurePlan(state.Configuration?.IsMajority(left.Reached) == true, [.. moves]);
+        var doubtful = guests.Where(MayBeBlocked).ToImmutableSortedDictionary(guest => guest.Id, guest => guest);
+        if (doubtful.IsEmpty)
+            return [];
+        // Each entry costs a pass over the guests, so all others are left out.
+        var (after, left) = After(state with { Resources = doubtful }, seen, failed);
+        var check = new StartCheck(after, left);
+        bool Lasts(StartBlocker blocker) => blocker.Host is not { } host
+            ? blocker.Remedy is not null
+            : !failed.Contains(host) && (blocker.Remedy is not null
+                || (blocker.Kind == BlockerKind.NodeAbsent && after.Nodes[host].MayBeStopped));
+
+        return (
+            from guest in after.Resources.Values
+            where guest.Actual is ActualState.Recovery or ActualState.Fence
+            let blocker = check.BeforePlacement(guest).Concat(UnseenOverlays.BeforeStart(after, left, guest))
+                .Concat(check.BeforeStart(guest)).FirstOrDefault(Lasts)
+            where blocker is not null
+            select (guest.Id, blocker)).ToDictionary();
     }
 
-    // The entries of a real failover, so that the plan cannot differ from one.
+    /// <summary>The state and the observations once the nodes are lost and proven off.</summary>
+    public static (ClusterState State, Observations Seen) After(
+        ClusterState state, Observations seen, ImmutableSortedSet<NodeName> failed)
+    {
+        var left = seen with { Members = seen.Members.Except(failed), Reports = seen.Reports.RemoveRange(failed) };
+        var armed = state with { DisarmedSince = null, Shutdown = null };
+        return (WithAnswers(failed.Aggregate(armed, (next, name) => Fence(next, name, seen.Clock)), left), left);
+    }
+
+    // The end of a migration settles its copies, whichever node fails.
+    private bool MayBeBlocked(ResourceRecord guest) => guest.Migration is null
+        && (!_areAllHostsHeard || guest.Owner is null || !guest.Evidence.IsUndisputed
+            || _withFindings.Contains(guest.Id));
+
+    // The entries of a real failover, so that the forecast cannot differ from one.
     private static ClusterState Fence(ClusterState state, NodeName name, DateTimeOffset now)
     {
-        if (state.Nodes.GetValueOrDefault(name)?.Admitted is not { } boot)
+        if (state.Nodes.GetValueOrDefault(name) is not { Admitted: { } boot } node)
             return state;
-        var lost = Apply(state, new LoseNode(boot, "planned failure") { At = now, Since = now, HoldsStrangers = true });
+        var since = node.Terms.IsArmed ? now - ProofByTime : now;
+        var loss = new LoseNode(boot, "planned failure") { At = since, Since = since, HoldsStrangers = true };
+        var lost = Apply(state, loss);
         return lost.Nodes[name].ProvableIndex is { } denial
             ? Apply(lost, new ProveBoot(new Proof(boot, ProofKind.Device, "plan", denial)))
             : lost;
@@ -61,14 +90,5 @@ internal static class WhatIf
         }
 
         return state;
-    }
-
-    private static PlacementDecision Outcome(CheckedStart verdict)
-    {
-        var placement = verdict.Placement ?? new PlacementDecision(verdict.Guest.Id, null, []);
-        if (verdict.Blockers.FirstOrDefault(blocker => blocker.Remedy is not null) is { } lasting)
-            return placement with { Chosen = null, WaitsFor = lasting.Describe() };
-        var delay = verdict.Blockers.FirstOrDefault(b => !b.IsProbeDue && b.Kind != BlockerKind.StartLimit);
-        return placement with { WaitsFor = delay?.Text };
     }
 }

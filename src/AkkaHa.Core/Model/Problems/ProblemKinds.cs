@@ -77,6 +77,11 @@ internal static class ProblemKinds
     public static ProblemKind NodeOutdated { get; } = Add(new(
         "node-outdated", Warning, ProblemScope.Node, "Its version is too old to join, or for features in use."));
 
+    public static ProblemKind NotProtected { get; } = Add(new(
+        "not-protected", Warning, ProblemScope.Node,
+        "Its guests are not known to fail over, for a reason that no other problem gives.")
+    { IsDebounced = true, Alert = new(Usual, "no-failover") });
+
     public static ProblemKind VoteSilent { get; } = Add(new(
         "vote-silent", Warning, ProblemScope.Node, "Its replica of the state log does not respond.")
     { Alert = OwnEvent("vote-silent") });

@@ -168,6 +168,14 @@ internal sealed record Drill(long Index, DrillKind Kind, NodeName Node, DateTime
         Kind == DrillKind.Storage && resource.Owner?.Node == Node && clock - StruckAt < Lasts + TimeSpan.FromSeconds(30)
         && !IsAtStake(resource) && !Guests.Exists(hit => hit.Id == resource.Id);
 
+    /// <summary>
+    /// Whether the guest is down by this drill's fault on that node. It should then fail over, even if the node is
+    /// back before it has.
+    /// </summary>
+    public bool HasTakenDown(ResourceRecord resource, NodeName node) =>
+        node == Node && TakesNodeDown && resource.Owner is null
+        && Guests.Exists(hit => hit.Id == resource.Id && hit.RunsAt is null);
+
     /// <summary>Whether this drill keeps a resource off a node, or moves it away.</summary>
     public bool KeepsOff(ResourceRecord resource, NodeName node) =>
         IsOpen && Interrupted is null && node == Node && Kind switch

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Decisions.Balancing;
-using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model;
 using AkkaHa.Protocol.Operator;
 using AkkaHa.Protocol.Wire.Guests;
@@ -37,9 +36,9 @@ internal static class LoadMapping
             w => new(new([.. w.Nodes.Select(Read)], [.. w.Moves.Select(Read)], w.Balanced), w.Running)),
         Codec.Of<ProtectionReply, ProtectionReplyPb>(
             "op.protection",
-            m => new() { Guests = { m.Guests.Select(Write) } },
+            m => new() { Guests = { m.Guests.Select(VerdictMapping.Write) } },
             ProtectionReplyPb.Parser,
-            w => new([.. w.Guests.Select(Read)])),
+            w => new([.. w.Guests.Select(VerdictMapping.Read)])),
         Codec.Of<ChecklistReply, ChecklistReplyPb>(
             "op.checklist",
             m => new() { Minimum = { m.Minimum.Select(Write) }, Production = { m.Production.Select(Write) } },
@@ -80,20 +79,6 @@ internal static class LoadMapping
         new() { Guests = { m.Guests.Select(id => id.ToString()) }, From = m.From.Value, To = m.To.Value };
 
     private static BalanceMove Read(BalanceMovePb w) => new([.. w.Guests.Select(ResourceId.Parse)], new(w.From), new(w.To));
-
-    private static FailoverTargetPb Write(FailoverTarget m) => new()
-    {
-        Id = m.Id.ToString(),
-        Target = m.Target?.Value ?? "",
-        Problem = m.Problem,
-        Displaced = { m.Displaced.Select(id => $"{id}") },
-    };
-
-    private static FailoverTarget Read(FailoverTargetPb w) =>
-        new(ResourceId.Parse(w.Id), ModelMapping.NodeOrNull(w.Target), w.Problem)
-        {
-            Displaced = [.. w.Displaced.Select(ResourceId.Parse)],
-        };
 
     private static ReadinessPointPb Write(ReadinessPoint m) => new() { Name = m.Name, Problem = m.Problem ?? "", Remedy = m.Remedy };
 

@@ -49,6 +49,7 @@ internal static class OperatorMapping
             Reason = r.Reason,
             Blockers = { r.Blockers.Select(BlockerMapping.ToWire) },
             IsBeingAdded = r.IsBeingAdded,
+            Verdict = r.Verdict is null ? null : VerdictMapping.Write(r.Verdict),
         }));
         if (status.ShutdownPolicy is { } policy)
             wire.ShutdownPolicy = (int)policy;
@@ -87,6 +88,7 @@ internal static class OperatorMapping
             {
                 Blockers = [.. r.Blockers.Select(BlockerMapping.FromWire)],
                 IsBeingAdded = r.IsBeingAdded,
+                Verdict = r.Verdict is null ? null : VerdictMapping.Read(r.Verdict),
             }),
         ],
         Problems = [.. wire.Problems],

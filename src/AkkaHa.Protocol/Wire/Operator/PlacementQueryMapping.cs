@@ -45,6 +45,7 @@ internal static class PlacementQueryMapping
     public static ExplainReplyPb ToWire(this ExplainReply reply)
     {
         var wire = new ExplainReplyPb { Id = reply.Id.ToString(), Standing = reply.Standing, Why = reply.Why };
+        wire.Verdict = reply.Verdict is null ? null : VerdictMapping.Write(reply.Verdict);
         wire.Rules.AddRange(reply.Rules);
         foreach (var node in reply.Nodes)
         {
@@ -76,7 +77,10 @@ internal static class PlacementQueryMapping
                 n.FreeMemoryMib,
                 n.Current,
                 n.Chosen)),
-        ]);
+        ])
+    {
+        Verdict = wire.Verdict is null ? null : VerdictMapping.Read(wire.Verdict),
+    };
 
     public static PlanRequestPb ToWire(this PlanRequest request)
     {
@@ -93,21 +97,20 @@ internal static class PlacementQueryMapping
             new PlanReplyPb { KeepsQuorum = reply.KeepsQuorum, Displaced = { reply.Displaced.Select(id => $"{id}") } };
         wire.Resources.AddRange(reply.Resources.Select(r => new PlannedResourcePb
         {
-            Id = r.Id.ToString(),
-            From = r.From?.Value ?? "",
-            To = r.To?.Value ?? "",
+            Id = r.Verdict.Id.ToString(),
+            From = r.Verdict.Host?.Value ?? "",
+            To = r.Verdict.Target?.Value ?? "",
             Why = r.Why,
+            Verdict = VerdictMapping.Write(r.Verdict),
         }));
         return wire;
     }
 
-    public static PlanReply FromWire(this PlanReplyPb wire) => new(
-        wire.KeepsQuorum,
-        [
-            .. wire.Resources.Select(r => new PlannedResource(
-                ResourceId.Parse(r.Id), ModelMapping.NodeOrNull(r.From), ModelMapping.NodeOrNull(r.To), r.Why)),
-        ])
-    {
-        Displaced = [.. wire.Displaced.Select(ResourceId.Parse)],
-    };
+    public static PlanReply FromWire(this PlanReplyPb wire) => new(wire.KeepsQuorum, [.. wire.Resources.Select(Read)]);
+
+    // A CRM of 0.5.0 sends no verdict.
+    private static PlannedResource Read(PlannedResourcePb wire) => new(
+        VerdictMapping.Read(
+            wire.Verdict ?? new() { Id = wire.Id, Host = wire.From, Target = wire.To, Problem = wire.Why }),
+        wire.Why);
 }

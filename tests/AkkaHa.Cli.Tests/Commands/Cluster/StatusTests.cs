@@ -2,6 +2,7 @@ using AkkaHa.Cli.Commands;
 using AkkaHa.Cli.Commands.Cluster;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
+using AkkaHa.Core.Model.Protection;
 using AkkaHa.Node.Answers;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
@@ -52,6 +53,22 @@ public sealed class StatusTests
         var json = JsonOption.Text(StatusAnswers.Of(status));
         Assert.Contains("\"shutdownPolicy\": \"conditional\"", json, StringComparison.Ordinal);
         Assert.DoesNotContain("policy", Text(_well), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("device-only", "not covered: a loss of mains", true)]
+    [InlineData("device-untested", "protection unknown: vm:100 (", true)]
+    [InlineData("no-room", "unprotected: vm:100 (", false)]
+    public void The_verdict_is_shown_and_all_is_not_well_beside_an_unprotected_guest(
+        string reason, string line, bool isWell)
+    {
+        var guest = _well.Resources[0];
+        var verdict = new GuestVerdict(guest.Id, guest.Node, [new(Reasons.Find(reason)!, TimeSpan.Zero)]);
+        var status = _well with { Resources = [guest with { Verdict = verdict }] };
+
+        Assert.Contains(line, Text(status), StringComparison.Ordinal);
+        Assert.Equal(isWell, Text(status).Contains("all is well", StringComparison.Ordinal));
+        Assert.Equal(reason, StatusAnswers.Of(status).Resources[0].Protection?.Reason);
     }
 
     [Fact]

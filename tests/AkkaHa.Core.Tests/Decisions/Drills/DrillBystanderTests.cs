@@ -1,3 +1,4 @@
+using AkkaHa.Core.Decisions.Drills;
 using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Disks;
@@ -12,6 +13,8 @@ namespace AkkaHa.Core.Tests.Decisions.Drills;
 /// </summary>
 public class DrillBystanderTests
 {
+    private static readonly ResourceDefinition _canary = Cluster.Definition(9) with { IsCanary = true };
+
     [Theory]
     [InlineData("nothing", false, true)]
     [InlineData("ignored", false, false)]
@@ -21,8 +24,9 @@ public class DrillBystanderTests
     {
         var cluster = new Cluster(3) { MigratesLive = true };
         cluster.Change(state => state.Nodes.Values.Aggregate(state, (next, node) => next.With(node with { MigratesLive = true })));
-        cluster.Add(1, on: 2).Run();
+        cluster.Add(1, on: 2).Add(9, _canary, on: 2).Run();
         cluster.Submit(new BeginDrill(DrillKind.PowerOff, Cluster.Node(2)) { IsForced = isForced });
+        cluster.Canaries = CanaryDuties.Count(cluster.State.OpenDrill!, 0, "");
 
         if (meanwhile == "ignored")
             cluster.Give(new SetRequested(Cluster.Vm(1), RequestedState.Ignored));
@@ -55,8 +59,9 @@ public class DrillBystanderTests
     {
         var cluster = new Cluster(3) { MigratesLive = true };
         cluster.Change(state => state.Nodes.Values.Aggregate(state, (next, node) => next.With(node with { MigratesLive = true })));
-        cluster.Add(1, on: 2).Run();
+        cluster.Add(1, on: 2).Add(9, _canary, on: 2).Run();
         cluster.Submit(new BeginDrill(DrillKind.PowerOff, Cluster.Node(2)));
+        cluster.Canaries = CanaryDuties.Count(cluster.State.OpenDrill!, 0, "");
         cluster.KeepSending(1, node: 2);
 
         Assert.NotEqual("pve2", cluster.Run().Where(1));
@@ -68,8 +73,8 @@ public class DrillBystanderTests
 
     [Theory]
     [InlineData("same", null)]
-    [InlineData("other", "no other node can take vm:1 (pve1: its /base is")]
-    [InlineData(null, "no other node can take vm:1 (pve1: it has not yet compared")]
+    [InlineData("other", "vm:1 would stay down (no other node can run it; pve1: its /base is")]
+    [InlineData(null, "vm:1 would stay down (no other node can run it; pve1: it has not yet compared")]
     public void The_fault_waits_until_another_node_has_compared_the_disks_of_a_new_guest(string? found, string? ending)
     {
         var cluster = new Cluster(3);

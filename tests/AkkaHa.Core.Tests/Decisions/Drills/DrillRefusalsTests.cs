@@ -31,4 +31,26 @@ public class DrillRefusalsTests
         Assert.Null(cluster.State.Drills[^1].StruckAt);
         Assert.StartsWith("no canary runs on pve2", cluster.State.Drills[^1].Interrupted, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void A_drill_does_not_take_down_a_host_that_cannot_be_fenced()
+    {
+        var cluster = new Cluster(3) { HasFenceDevices = false }.Add(1, on: 2).Run();
+
+        var refusal = cluster.Refusal(new BeginDrill(DrillKind.Partition, Cluster.Node(2)) { RisksAll = true });
+
+        Assert.Contains("vm:1 would stay down (pve2 has no trusted fence", refusal, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_guest_fails_over_although_the_drill_s_node_is_back_before_it_is_placed()
+    {
+        var cluster = new Cluster(3).Add(1, on: 2).Run();
+        cluster.Submit(new BeginDrill(DrillKind.Partition, Cluster.Node(2)) { RisksAll = true });
+        Assert.NotNull(cluster.Run().State.OpenDrill?.StruckAt);
+
+        cluster.PowerOn(Cluster.Node(2));
+
+        Assert.Equal(Cluster.Node(1), Assert.Single(cluster.Run().State.Drills[^1].Guests).To);
+    }
 }

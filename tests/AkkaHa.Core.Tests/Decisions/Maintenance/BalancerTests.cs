@@ -91,13 +91,12 @@ public sealed class BalancerTests
     [Fact]
     public void Guests_are_unprotected_without_fencing_or_a_spare_vote()
     {
-        Assert.Equal(Cluster.Node(2), Forecast(Crowded(3, 1), [Cluster.Node(1)]).Target);
-        Assert.Contains("fence device", Forecast(Crowded(3, 1), []).Problem, StringComparison.Ordinal);
-        Assert.Contains("quorum", Forecast(Crowded(2, 1), [Cluster.Node(1)]).Problem, StringComparison.Ordinal);
+        var unfenced = Crowded(3, 1);
+        unfenced.HasFenceDevices = false;
 
-        static FailoverTarget Forecast(Cluster cluster, ImmutableSortedSet<NodeName> fenceable) =>
-            FailoverForecast.Explained(cluster.State, cluster.Seen(), cluster.Settings, [], cluster.State.Nodes.Keys.ToDictionary(
-                node => node, IEnumerable<IEnumerable<string>> (node) => fenceable.Contains(node) ? [["bmc"]] : []))[0];
+        Assert.Equal(Cluster.Node(2), Crowded(3, 1).Verdicts()[0].Target);
+        Assert.Contains("fence device", unfenced.Verdicts()[0].Problem, StringComparison.Ordinal);
+        Assert.Contains("quorum", Crowded(2, 1).Verdicts()[0].Problem, StringComparison.Ordinal);
     }
 
     internal static Cluster Crowded(int nodes, int guests, bool isLive = true)
@@ -111,8 +110,12 @@ public sealed class BalancerTests
     private static HashSet<ResourceId> Stranded(Cluster cluster)
     {
         var (state, seen) = (cluster.State, cluster.Seen());
-        var replayed = state.Nodes.Keys.SelectMany(node => WhatIf.Fail(state, seen, cluster.Settings, [node]).Moves)
-            .Where(move => move.From is not null).ToDictionary(move => move.Resource, move => move.Decision.Chosen?.Node);
+        var replayed = (
+            from node in state.Nodes.Keys
+            let after = WhatIf.After(state, seen, [node])
+            from decision in Core.Decisions.Placement.Plan.All(after.State, after.Seen, cluster.Settings)
+            where state.Resources[decision.Resource].Owner is not null
+            select (decision.Resource, decision.Chosen?.Node)).ToDictionary();
         var forecast = FailoverForecast.Of(state, new PlacementRound(state, seen, cluster.Settings));
         Assert.Equal(replayed, forecast.ToDictionary(guest => guest.Id, guest => guest.Target));
         return [.. replayed.Where(guest => guest.Value is null).Select(guest => guest.Key)];

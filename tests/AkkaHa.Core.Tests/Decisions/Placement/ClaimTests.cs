@@ -1,4 +1,4 @@
-using AkkaHa.Core.Decisions.Placement;
+using AkkaHa.Core.Decisions.Protection;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
@@ -40,11 +40,11 @@ public class ClaimTests
         Supply(_pages.Name, 64, 40, 0);
         _cluster.Add(1, Guest(1, _pages), on: 1).Add(2, Guest(2, _pages), on: 1).Run();
 
-        var plan = WhatIf.Fail(_cluster.State, _cluster.Seen(), _cluster.Settings, [Cluster.Node(1)]);
+        var plan = _cluster.IfFails(1);
 
-        Assert.Equal([Cluster.Node(2), null], plan.Moves.Select(move => move.Decision.Chosen?.Node));
+        Assert.Equal([Cluster.Node(2), null], plan.Moves.Select(move => move.Verdict.Target));
         Assert.Contains(
-            "pve2: it has 8 huge pages of 2048 KiB left and the guest needs 32", plan.Moves[1].Decision.Why,
+            "pve2: it has 8 huge pages of 2048 KiB left and the guest needs 32", plan.Moves[1].Why,
             StringComparison.Ordinal);
     }
 

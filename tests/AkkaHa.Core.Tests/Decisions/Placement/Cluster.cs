@@ -2,10 +2,13 @@ using System.Collections.Immutable;
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Decisions.Placement;
+using AkkaHa.Core.Decisions.Protection;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
+using AkkaHa.Core.Model.Problems;
+using AkkaHa.Core.Model.Protection;
 using AkkaHa.Core.State;
 
 namespace AkkaHa.Core.Tests.Decisions.Placement;
@@ -39,6 +42,8 @@ internal sealed class Cluster
             PowerOn(name);
         Run();
     }
+
+    public bool HasFenceDevices { get; set; } = true;
 
     public int MemoryMib { get; }
 
@@ -277,9 +282,21 @@ internal sealed class Cluster
         CanaryWrites = CanaryWrites,
         Epoch = Epoch,
         Canaries = Canaries,
-        Hosts = Hosts,
+        Hosts = Hosts with
+        {
+            ProvingLevels = State.Nodes.Keys.Where(_ => HasFenceDevices)
+                .ToLookup(n => n, _ => ImmutableList.Create("bmc")),
+        },
         DrillProblem = DrillProblem,
     };
+
+    public List<GuestVerdict> Verdicts(Observations? seen = null) =>
+        [.. new Verdicts(State, seen ??= Seen(), Manager).OfEachNode(new(State, seen, Settings))];
+
+    public FailurePlan IfFails(params int[] nodes) => new Verdicts(State, Seen(), Manager).If([.. nodes.Select(Node)]);
+
+    public IEnumerable<Problem> VerdictProblems(params Problem[] listed) =>
+        Core.Decisions.Problems.VerdictProblems.Of(State, Seen(), Verdicts(), listed);
 
     /// <summary>The nodes execute their orders, without further decisions.</summary>
     public void Obey()

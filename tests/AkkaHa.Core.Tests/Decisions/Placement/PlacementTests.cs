@@ -144,12 +144,12 @@ public class PlacementTests
         cluster.Add(1, Cluster.Definition(1, 700), on: 1).Add(2, Cluster.Definition(2, 700), on: 2).Add(3, Cluster.Definition(3, 200), on: 1).Run();
         var before = cluster.State;
 
-        var plan = WhatIf.Fail(cluster.State, cluster.Seen(), cluster.Settings, [Cluster.Node(1)]);
+        var plan = cluster.IfFails(1);
 
         Assert.True(plan.KeepsQuorum);
-        Assert.Equal("pve3", plan.Moves.Single(m => m.Resource == Cluster.Vm(1)).Decision.Chosen!.Node.Value);
-        Assert.All(plan.Moves, m => Assert.NotNull(m.Decision.Chosen));
-        Assert.False(WhatIf.Fail(cluster.State, cluster.Seen(), cluster.Settings, [Cluster.Node(1), Cluster.Node(3)]).KeepsQuorum);
+        Assert.Equal("pve3", plan.Moves.Single(m => m.Verdict.Id == Cluster.Vm(1)).Verdict.Target?.Value);
+        Assert.All(plan.Moves, m => Assert.NotNull(m.Verdict.Target));
+        Assert.False(cluster.IfFails(1, 3).KeepsQuorum);
         Assert.Same(before, cluster.State);
     }
 }

@@ -1,4 +1,3 @@
-using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Decisions.Problems;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
@@ -56,11 +55,11 @@ public class StandbyTests
         var problem = Assert.Single(
             ClusterProblems.Of(_cluster.State, _cluster.Seen(), _cluster.Manager),
             each => each.Kind == ProblemKinds.NoFailover);
-        var plan = WhatIf.Fail(_cluster.State, _cluster.Seen(), _cluster.Settings, [Cluster.Node(1)]);
+        var plan = _cluster.IfFails(1);
         _cluster.Kill(1);
 
         Assert.Contains("pve2: it cannot start any guest: no virtlogd", problem.Text, StringComparison.Ordinal);
-        Assert.Null(Assert.Single(plan.Moves).Decision.Chosen);
+        Assert.Null(Assert.Single(plan.Moves).Verdict.Target);
         Assert.Equal("pve2", _cluster.Run().Where(1));
     }
 

@@ -118,12 +118,13 @@ public sealed class StartCheckTests
             cluster.Leave(3);
         cluster.Give(new SetRequested(Cluster.Vm(1), RequestedState.Started));
 
-        var plan = WhatIf.Fail(cluster.Run().State, cluster.Seen(), cluster.Settings, [Cluster.Node(1)]);
+        var (plan, shown) = (cluster.Run().IfFails(1), Assert.Single(cluster.Verdicts()));
         cluster.Kill(1);
 
-        var decision = Assert.Single(plan.Moves).Decision;
-        Assert.Equal(isDaemonStopped, decision.Chosen is null);
-        Assert.Equal(cluster.Run().Where(1), decision.Chosen?.Node.Value);
-        Assert.Equal(cluster.Blocker(1)?.Describe(), decision.WaitsFor);
+        var verdict = Assert.Single(plan.Moves).Verdict;
+        Assert.Equal(isDaemonStopped, verdict.Target is null);
+        Assert.Equal(cluster.Run().Where(1), verdict.Target?.Value);
+        Assert.Equal(cluster.Blocker(1)?.Describe() ?? "", verdict.Problem);
+        Assert.Equal(verdict.Problem, shown.Problem);
     }
 }

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Decisions.Guard;
-using AkkaHa.Core.Decisions.Problems;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Core.Tests.Decisions.Placement;
@@ -70,7 +69,7 @@ public sealed class StartInPlaceTests
         _cluster.Add(1, on: 1).Run();
         Fill(1, 2, 3);
 
-        var problem = Assert.Single(RoomProblems.Of(_cluster.State, _cluster.Seen(), _cluster.Settings));
+        var problem = Assert.Single(_cluster.VerdictProblems());
 
         Assert.Contains("memory-overcommit", problem.Text, StringComparison.Ordinal);
         _cluster.Kill(1);

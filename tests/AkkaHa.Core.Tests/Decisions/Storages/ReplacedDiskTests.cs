@@ -1,5 +1,4 @@
 using AkkaHa.Core.Decisions.Crm;
-using AkkaHa.Core.Decisions.Problems;
 using AkkaHa.Core.Decisions.Storages;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
@@ -51,7 +50,7 @@ public sealed class ReplacedDiskTests
         var move = new MoveResource(Cluster.Vm(1), Cluster.Node(2), kind, "a test") { IsForced = true };
 
         Assert.Contains("deleted or replaced", _cluster.Refusal(move), StringComparison.Ordinal);
-        Assert.Empty(RoomProblems.Of(_cluster.State, _cluster.Seen(), _cluster.Settings));
+        Assert.Empty(_cluster.VerdictProblems());
 
         _cluster.Submit(new SetRequested(Cluster.Vm(1), RequestedState.Stopped));
         Assert.Equal(ActualState.Stopped, _cluster.Run()[1].Actual);

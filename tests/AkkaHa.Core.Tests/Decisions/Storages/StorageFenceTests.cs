@@ -1,6 +1,6 @@
 using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Decisions.Failures;
-using AkkaHa.Core.Decisions.Placement;
+using AkkaHa.Core.Decisions.Protection;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State;
@@ -86,12 +86,11 @@ public sealed class StorageFenceTests
     public void Without_a_fence_device_only_a_covered_guest_is_shown_as_protected(bool isCovered)
     {
         var cluster = Running(hasManualTools: !isCovered);
-        var levels = cluster.State.Nodes.Keys.ToDictionary(node => node, _ => Enumerable.Empty<IEnumerable<string>>());
+        cluster.HasFenceDevices = false;
 
-        var forecast = FailoverForecast.Explained(
-            cluster.State, cluster.Seen(), cluster.Settings, [], levels, _ => Instance(cluster) is not null);
+        var plan = new Verdicts(cluster.State, cluster.Seen(), _settings).If([Cluster.Node(1)]);
 
-        Assert.Equal(isCovered, forecast.Single().Target is not null);
+        Assert.Equal(isCovered, plan.Moves.Single().Verdict.Target is not null);
     }
 
     [Fact]

@@ -1,14 +1,20 @@
 using System.Collections.Immutable;
+using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.Resources;
 
-namespace AkkaHa.Core.Decisions.Placement;
+namespace AkkaHa.Core.Decisions.Protection;
 
-/// <summary>Refuses an operator's change that would leave a guest without a failover target.</summary>
+/// <summary>
+/// Refuses an operator's change that would leave a guest without a failover target. It asks only that part of the
+/// verdict, since no change of a guest costs votes or fencing.
+/// </summary>
 internal static class AdmissionControl
 {
+    private sealed record ExposedGuest(ResourceId Id, string Problem);
+
     public static string? Refusal(
         ClusterState state, ImmutableArray<LogCommand> commands, Observations seen, PlacementSettings settings) =>
         Shortage(state, commands, seen, settings) is { } reason
@@ -37,13 +43,13 @@ internal static class AdmissionControl
         or MoveResource;
 
     // Guests that are down count as running before and after a command, so a recovery is never refused.
-    private static List<FailoverTarget> Exposed(ClusterState state, Observations seen, PlacementSettings settings)
+    private static List<ExposedGuest> Exposed(ClusterState state, Observations seen, PlacementSettings settings)
     {
         var unsettled =
             state.Resources.Values.Where(guest => guest.IsWanted && !IsSettled(guest)).Select(Unplaced).ToList();
         state = unsettled.Aggregate(state, (next, guest) => next.With(guest));
         var round = new PlacementRound(state, seen, settings);
-        List<FailoverTarget> forecast = [];
+        List<ExposedGuest> forecast = [];
         foreach (var guest in PlacementPriority.ByImportance(state, unsettled))
         {
             if (round.Best(guest, out _) is { Node.Session: { } session })
@@ -53,14 +59,16 @@ internal static class AdmissionControl
             }
             else
             {
-                forecast.Add(new(guest.Id, null, round.Choose(guest).Why));
+                forecast.Add(new(guest.Id, round.Choose(guest).Why));
             }
         }
 
         forecast.AddRange(
-            FailoverForecast.Of(state, new PlacementRound(state, seen, settings), FailoverForecast.MostExplained));
-        return forecast.FindAll(guest =>
-            guest.Target is null && state.Resources[guest.Id].Definition is { IsExpendable: false, IsCanary: false });
+            from target in new TargetCheck(state, seen, settings).OfEachNode()
+            where target.Value.Refusal is not null
+            select new ExposedGuest(target.Key, target.Value.Refusal!.Text));
+        return forecast.FindAll(
+            guest => state.Resources[guest.Id].Definition is { IsExpendable: false, IsCanary: false });
     }
 
     private static bool IsSettled(ResourceRecord guest) => guest.Actual is ActualState.Started or ActualState.Starting;

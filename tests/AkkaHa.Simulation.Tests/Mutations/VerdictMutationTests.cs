@@ -1,0 +1,50 @@
+using AkkaHa.Core.Decisions.Protection;
+using AkkaHa.Core.Model.Protection;
+using AkkaHa.Simulation.Faults;
+using AkkaHa.Simulation.Runs;
+using AkkaHa.Simulation.Tests.Workers;
+using HarmonyLib;
+
+namespace AkkaHa.Simulation.Tests.Mutations;
+
+[ChangesCode]
+[Trait("Tier", "Long")]
+public sealed class VerdictMutationTests
+{
+    [SimulatedTheory]
+    [InlineData(nameof(VerdictMistakes.EveryHostCanBeFenced), FaultKind.BmcDead, "n1")]
+    [InlineData(nameof(VerdictMistakes.QuorumAlwaysSurvives), FaultKind.DaemonStop, "n2")]
+    public void The_oracle_finds_a_protected_guest_that_stays_down(string mistake, FaultKind damage, string damaged)
+    {
+        var plan = new RunPlan
+        {
+            Seed = 1,
+            Nodes = 3,
+            Vms = 3,
+            SafetySeconds = 30,
+            HasBmcs = true,
+            BmcsHaveOwnPower = true,
+            LastFaults = [new(damage, 0, 3600, [damaged]), new(FaultKind.PowerCut, 395, 3600, ["n1"])],
+        };
+        Assert.Null(Run.Of(plan).Violation);
+
+        using var made = Mistake.Make(mistake);
+
+        Assert.Equal("L4", Run.Of(plan).Violation?.Rule);
+    }
+}
+
+internal static class VerdictMistakes
+{
+    [HarmonyPatch(typeof(FenceCover), nameof(FenceCover.Of))]
+    public static class EveryHostCanBeFenced
+    {
+        public static void Postfix(ref Answer __result) => __result = new(Reasons.DeviceAndWatchdog, TimeSpan.Zero);
+    }
+
+    [HarmonyPatch(typeof(Verdicts), "OfQuorum")]
+    public static class QuorumAlwaysSurvives
+    {
+        public static void Postfix(ref Answer __result) => __result = new(Reasons.SpareVote, TimeSpan.Zero);
+    }
+}
