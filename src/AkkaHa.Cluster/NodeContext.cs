@@ -213,6 +213,9 @@ internal sealed record NodeContext
     public Func<ImmutableSortedDictionary<ResourceId, string>> CannotRun { get; init; } =
         () => ImmutableSortedDictionary<ResourceId, string>.Empty;
 
+    /// <inheritdoc cref="NodeReport.Standby" />
+    internal Func<StandbyStatus> Standby { get; init; } = () => StandbyStatus.None;
+
     /// <inheritdoc cref="NodeReport.CannotReceive" />
     internal Func<ImmutableSortedDictionary<ResourceId, string>> CannotReceive { get; init; } =
         () => ImmutableSortedDictionary<ResourceId, string>.Empty;

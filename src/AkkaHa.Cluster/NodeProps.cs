@@ -132,6 +132,7 @@ internal sealed class NodeProps(NodeContext context)
             HostCpus = context.HostCpus,
             MigratesLive = context.MigratesLive,
             CannotRun = context.CannotRun(),
+            Standby = context.Standby(),
             CannotReceive = context.CannotReceive(),
             Disks = context.Disks(),
             Replicas = context.Replicas() ?? ImmutableSortedDictionary<ResourceId, DateTimeOffset>.Empty,

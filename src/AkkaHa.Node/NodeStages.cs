@@ -286,6 +286,7 @@ internal sealed class NodeStages(
             new(settings.Node, storages, gateway.AskAsync, gateway.Record, time)
             {
                 IsArmed = () => guard.LeaseFreeSince is null,
+                DataDirectory = settings.DataDirectory,
             },
             guests.Drivers,
             guests.Host,
@@ -315,6 +316,7 @@ internal sealed class NodeStages(
             Concerns = concerns,
             Uplinks = uplinks,
             CannotRun = () => drivers.CannotRun,
+            Standby = () => drivers.Standby,
             CannotReceive = () => drivers.CannotReceive,
             Disks = () => drivers.Disks,
             Replicas = () => reports.Select(driver => driver.Replicas).FirstOrDefault(found => found is not null),

@@ -22,6 +22,8 @@ internal sealed class VoterChanges(CrmContext crm, CrmLog log, CrmObserver obser
 
     public ImmutableSortedSet<NodeName> Silent => log.IsLeading
         ? log.Leader!.Silent(observer.Observed.ReachedSince, crm.Now, SilentVotes.LimitFor(crm.Node.Times.AuthorityTtl))
+            .Union(SilentVotes.Unwritable(
+                observer.Observed.Reports, log.Leader.Voters.Keys.Intersect(observer.Observed.Reached)))
         : [];
 
     public VotersReply Describe()

@@ -27,6 +27,9 @@ internal sealed record DriverContext(
 {
     /// <summary>Whether the cluster is armed. While it is disarmed, drivers track changes but make none.</summary>
     public Func<bool> IsArmed { get; init; } = () => true;
+
+    /// <summary>Where its replica of the state log is; null if that is not on a disk.</summary>
+    public string? DataDirectory { get; init; }
 }
 
 /// <summary>Runs a node's background work for its drivers: replication and readiness checks.</summary>
@@ -37,6 +40,7 @@ internal sealed class DriverServices : IAsyncDisposable
     private readonly List<ISharedDefinitions> _shared;
     private readonly List<PlatformMonitor> _platforms;
     private readonly ReadinessMonitor _readiness;
+    private readonly StandbyMonitor _standby;
     private readonly FingerprintMonitor _disks;
     private readonly ReplacedImageMonitor _images;
     private readonly List<IDriverReports> _reports;
@@ -53,7 +57,11 @@ internal sealed class DriverServices : IAsyncDisposable
             node, host, _disks, DriverSet.Members(drivers).OfType<ILiveMoveCheck>().FirstOrDefault())
         {
             IsPlatformDown = () => PlatformProblems.Any(problem => problem.Guest is null),
+            IsInDoubt = id => _reports.Exists(driver => driver.IsInDoubt(id)),
         };
+        var reporting = DriverSet.Members(drivers).Where(driver => driver is IDriverReports)
+            .ToDictionary(driver => driver.Kind, driver => (IDriverReports)driver);
+        _standby = new StandbyMonitor(node, reporting, () => _readiness.Guests);
         _images = new ReplacedImageMonitor(node, host.ReplacedImages, () => _readiness.Guests);
         _syncs =
         [
@@ -62,18 +70,22 @@ internal sealed class DriverServices : IAsyncDisposable
                select new DefinitionSync(node, driver.Kind, driver.Definitions!),
         ];
         _running = drivers is NoHypervisor
-            ? Task.CompletedTask
+            ? _standby.RunAsync(_stop.Token)
             : Task.WhenAll(
             [
                 .. _syncs.Select(sync => sync.RunAsync(_stop.Token)),
                 .. _platforms.Select(platform => platform.RunAsync(_stop.Token)),
                 _readiness.RunAsync(_stop.Token),
+                _standby.RunAsync(_stop.Token),
                 _images.RunAsync(_stop.Token),
             ]);
     }
 
     /// <inheritdoc cref="NodeReport.CannotRun" />
     public ImmutableSortedDictionary<ResourceId, string> CannotRun => _readiness.CannotRun;
+
+    /// <inheritdoc cref="NodeReport.Standby" />
+    public StandbyStatus Standby => _standby.Status with { Doubts = _readiness.Doubts, CheckAge = _readiness.CheckAge };
 
     /// <inheritdoc cref="NodeReport.CannotReceive" />
     public ImmutableSortedDictionary<ResourceId, string> CannotReceive => _readiness.CannotReceive;
@@ -93,9 +105,15 @@ internal sealed class DriverServices : IAsyncDisposable
                 : new Problem(ProblemKinds.HypervisorDown, _self.Value, problem.Text) { Node = _self }).ToList();
             var isDown = problems.Exists(problem => problem.Kind == ProblemKinds.HypervisorDown);
             problems.AddRange(_images.Problems);
-            return isDown ? problems : problems.Concat(_syncs.SelectMany(sync => sync.Problems));
+            return isDown ? problems : problems.Concat(FailedTrials).Concat(_syncs.SelectMany(sync => sync.Problems));
         }
     }
+
+    private IEnumerable<Problem> FailedTrials =>
+        from proof in _standby.Status.Proofs
+        where proof.Failure is not null
+        let text = $"{_self} cannot start guests with {proof.Driver}: {proof.Failure}"
+        select new Problem(ProblemKinds.CannotStart, _self.Value, text) { Node = _self };
 
     private IEnumerable<PlatformProblem> PlatformProblems => _platforms.SelectMany(platform => platform.Problems);
 

@@ -3,6 +3,7 @@ using AkkaHa.Cluster.Lrm;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Host;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Host.Migration;
 
 namespace AkkaHa.Cluster.Drivers;
@@ -20,12 +21,22 @@ internal sealed class ReadinessMonitor(
 
     private readonly CommittedGuests _guests = new(node, includesAll: true);
     private readonly Dictionary<ResourceId, long> _passed = [];
+    private long? _checkedAt;
 
     public ImmutableSortedDictionary<ResourceId, string> CannotRun { get; private set; } =
         ImmutableSortedDictionary<ResourceId, string>.Empty;
 
     public ImmutableSortedDictionary<ResourceId, string> CannotReceive { get; private set; } =
         ImmutableSortedDictionary<ResourceId, string>.Empty;
+
+    /// <inheritdoc cref="StandbyStatus.Doubts" />
+    public ImmutableSortedDictionary<ResourceId, string> Doubts { get; private set; } = StandbyStatus.None.Doubts;
+
+    /// <inheritdoc cref="StandbyStatus.CheckAge" />
+    public TimeSpan? CheckAge => StandbyStatus.Rounded(_checkedAt is { } at ? node.Time.GetElapsedTime(at) : null);
+
+    /// <inheritdoc cref="IDriverReports.IsInDoubt" />
+    public Func<ResourceId, bool> IsInDoubt { get; init; } = _ => false;
 
     public ImmutableList<ResourceRecord> Guests => _guests.All;
 
@@ -59,7 +70,9 @@ internal sealed class ReadinessMonitor(
         {
             await disks.UpdateAsync(_guests.All).WaitAsync(stop).ConfigureAwait(false);
             var definitions = due.ConvertAll(guest => VmDefinitions.Of(guest.Definition));
-            CannotRun = await host.CheckAsync(definitions, stop).WaitAsync(stop).ConfigureAwait(false);
+            var findings = await host.CheckAsync(definitions, stop).WaitAsync(stop).ConfigureAwait(false);
+            var certain = findings.RemoveRange(findings.Keys.Where(IsInDoubt));
+            (CannotRun, Doubts, _checkedAt) = (certain, findings.RemoveRange(certain.Keys), node.Time.GetTimestamp());
             if (liveMoves is not null)
             {
                 var found = await liveMoves.CheckLiveMovesAsync(definitions).WaitAsync(stop).ConfigureAwait(false);
@@ -68,13 +81,13 @@ internal sealed class ReadinessMonitor(
                     .ToImmutableSortedDictionary();
             }
 
-            foreach (var guest in due.Where(guest => !CannotRun.ContainsKey(guest.Id)))
+            foreach (var guest in due.Where(guest => !findings.ContainsKey(guest.Id)))
                 _passed[guest.Id] = guest.ChangedIndex;
         }
         catch (Exception e) when (e is not OutOfMemoryException && !stop.IsCancellationRequested)
         {
             // A check that is broken must not prevent a failover.
-            CannotRun = CannotRun.Clear();
+            (CannotRun, Doubts) = (CannotRun.Clear(), Doubts.Clear());
         }
     }
 }

@@ -40,7 +40,7 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
 
     private sealed record LeaveTimedOut;
 
-    private sealed record Listed(IReadOnlyList<RunningGuest> Guests, int Unlisted);
+    private sealed record Listed(IReadOnlyList<RunningGuest> Guests, IReadOnlyList<ForeignGuest> Unlisted);
 
     private sealed record ListFailed(string Why);
 
@@ -311,7 +311,7 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
         WatchStorages();
     }
 
-    private void OnListed(IReadOnlyList<RunningGuest> guests, int unlisted)
+    private void OnListed(IReadOnlyList<RunningGuest> guests, IReadOnlyList<ForeignGuest> unlisted)
     {
         _host.Guests = guests;
         CheckUplinks();
@@ -409,7 +409,7 @@ internal sealed class LrmActor : TimedActor, IWithUnboundedStash
         var unmanaged = _devices.VmHost as IUnmanagedCount;
         _lrm.Await(
             _devices.VmHost.ListAsync(Stopped),
-            guests => new Listed(guests, unmanaged?.CountUnlisted(guests) ?? 0),
+            guests => new Listed(guests, unmanaged?.Unlisted(guests) ?? []),
             why => new ListFailed(why));
     }
 

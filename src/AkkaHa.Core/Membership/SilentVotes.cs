@@ -24,11 +24,22 @@ internal static class SilentVotes
         ImmutableSortedSet<NodeName> reached, ImmutableSortedSet<NodeName>? silent) =>
         silent is null ? reached : reached.Except(silent);
 
+    /// <summary>The voters that cannot write. Their replicas still respond, until the next entry.</summary>
+    public static IEnumerable<NodeName> Unwritable(
+        IReadOnlyDictionary<NodeName, NodeReport> reports, IEnumerable<NodeName> voters) =>
+        voters.Where(voter => reports.GetValueOrDefault(voter) is { Standby.CannotVote: true });
+
     public static IEnumerable<Problem> Problems(ImmutableSortedSet<NodeName> silent, IEnumerable<NodeReport> reports) =>
         silent.Select(node => new Problem(ProblemKinds.VoteSilent, node.Value, $"{Lead}{Text(node, reports)}"));
 
     public static string Text(NodeName node, IEnumerable<NodeReport> reports)
     {
+        if (reports.Any(report => report.Session.Node == node && report.Standby.CannotVote))
+        {
+            return $"{node} cannot write to its akkaha.data-directory, so its vote does not count. "
+                + "Check whether that disk is full, read-only or broken";
+        }
+
         var losesFrames = reports.SelectMany(report => report.Problems)
             .Any(problem => problem.Kind == ProblemKinds.LinkMtu && problem.Subject == node.Value);
         var advice = losesFrames

@@ -125,8 +125,9 @@ internal sealed partial record LocalManager
 
     /// <param name="guests">What the drivers list.</param>
     /// <param name="isArmed">Whether HA is armed.</param>
-    /// <param name="unlisted">How many other guests run here, which HA does not manage.</param>
-    public LocalStep Scanned(IReadOnlyList<RunningGuest> guests, bool isArmed = true, int unlisted = 0)
+    /// <param name="unlisted">The other guests that run here, which HA does not manage.</param>
+    public LocalStep Scanned(
+        IReadOnlyList<RunningGuest> guests, bool isArmed = true, IReadOnlyList<ForeignGuest>? unlisted = null)
     {
         var next = this with
         {
@@ -337,6 +338,7 @@ internal sealed partial record LocalManager
         guest.Operation
         ?? (guest is { State: RunState.Paused, Standstill: Standstill.Paused } ? GuestOperation.Pause : null);
 
-    private static ForeignLoad ForeignOf(IEnumerable<RunningGuest> guests, int unlisted = 0) =>
-        new(guests.Count(g => g.Id is null) + unlisted, 0, 0);
+    private static ForeignLoad ForeignOf(
+        IEnumerable<RunningGuest> guests, IReadOnlyList<ForeignGuest>? unlisted = null) =>
+        ForeignLoad.Of(unlisted ?? [], others: guests.Count(g => g.Id is null));
 }

@@ -13,7 +13,7 @@ internal static class RequiredLevels
 {
     public static FeatureLevel Of(LogCommand command) => command switch
     {
-        NoteDisks or NoteSavedMemory => FeatureLevel.Release06,
+        NoteDisks or NoteSavedMemory or ReleaseGuest { WasDoubted: true } => FeatureLevel.Release06,
 
         NoteData { Data.Disks.BoundBecause: not null } => FeatureLevel.Release06,
         ConfirmStorageFence { NotesCopy: true } => FeatureLevel.Release06,

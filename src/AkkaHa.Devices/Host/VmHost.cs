@@ -217,9 +217,11 @@ internal sealed class VmHost
     public Task<IReadOnlyList<RunningGuest>> FindStrangersAsync(CancellationToken cancellationToken = default) =>
         _scanner.FindUnmanagedAsync(cancellationToken);
 
-    int IUnmanagedCount.CountUnlisted(IReadOnlyList<RunningGuest> listed) =>
-        _catalog.Copies.CountForeign(_catalog.Managed, listed)
-        + (DriverSet.Find<IUnmanagedCount>(_hypervisor)?.CountUnlisted(listed) ?? 0);
+    IReadOnlyList<ForeignGuest> IUnmanagedCount.Unlisted(IReadOnlyList<RunningGuest> listed) =>
+    [
+        .. _catalog.Copies.MeasureForeign(_catalog.Managed, listed),
+        .. DriverSet.Find<IUnmanagedCount>(_hypervisor)?.Unlisted(listed) ?? [],
+    ];
 
     /// <inheritdoc />
     public void EndSecondCopy(int processId) => _catalog.Copies.Kill(processId);

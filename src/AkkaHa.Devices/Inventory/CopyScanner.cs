@@ -92,12 +92,14 @@ internal sealed class CopyScanner(TimeProvider time) : IProcessTable
 
     public IEnumerable<FoundGuest> FindForeign(IReadOnlySet<Guid> described) => ForeignProcesses.Find(described);
 
-    public int CountForeign(IEnumerable<GuestTraits> managed, IReadOnlyList<RunningGuest> listed)
+    public IEnumerable<ForeignGuest> MeasureForeign(
+        IEnumerable<GuestTraits> managed, IReadOnlyList<RunningGuest> listed)
     {
         var processes = listed.Select(guest => guest.ProcessId).ToHashSet();
         return ForeignProcesses.Qemus(except: managed.Select(guest => guest.Uuid).ToHashSet())
             .Where(qemu => !processes.Contains(qemu.Id) && !RehearsalCopy.IsOne(qemu.CommandLine.GuestName))
-            .Count(qemu => Matcher.Of(qemu) is null or { IsRemoved: true });
+            .Where(qemu => Matcher.Of(qemu) is null or { IsRemoved: true })
+            .Select(qemu => ForeignProcesses.LoadOf(qemu.CommandLine));
     }
 
     public bool WasOomKilled(int pid) => KernelLog.ShowsOomKill(pid);

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Inventory;
@@ -33,6 +34,18 @@ internal static partial class ForeignProcesses
         where !process.IsOfAnotherMachine && process.IsOfThisHost
         select process;
 
+    /// <summary>What the guest of a command line takes of its host.</summary>
+    public static ForeignGuest LoadOf(CommandLine commandLine)
+    {
+        // With memory hotplug, -m is only the part that is not on a DIMM.
+        var backends = QemuOptions.Of(commandLine.Arguments).Where(option => option.Name == "object")
+            .Select(option => Backend().Match(option.Value)).Where(backend => backend.Success)
+            .Sum(backend => Mib(backend, bytesByDefault: true));
+        var memory = (int)Math.Min(int.MaxValue, Math.Max(backends, Memory(commandLine.ValueOf("-m"))));
+        var uuid = Platforms.DerivedUuidOf(commandLine) ?? commandLine.Uuid ?? Guid.Empty;
+        return new(uuid, memory, Cpus(commandLine.ValueOf("-smp"))) { Claims = QemuClaims.Of(commandLine.Arguments) };
+    }
+
     /// <summary>Describes the guest of a command line; null if it runs none.</summary>
     internal static FoundGuest? Read(CommandLine commandLine, IEnumerable<string> written)
     {
@@ -60,18 +73,21 @@ internal static partial class ForeignProcesses
         };
     }
 
-    private static int Memory(string? text)
+    private static int Memory(string? text) => text is not null && Size().Match(text) is { Success: true } size
+        ? (int)Math.Min(int.MaxValue, Mib(size, bytesByDefault: false))
+        : DefaultMemoryMib;
+
+    private static long Mib(Match size, bool bytesByDefault)
     {
-        if (text is null || Size().Match(text) is not { Success: true } size)
-            return DefaultMemoryMib;
         var number = long.Parse(size.Groups["number"].Value, CultureInfo.InvariantCulture);
-        return (int)Math.Min(int.MaxValue, size.Groups["unit"].Value.ToUpperInvariant() switch
+        return size.Groups["unit"].Value.ToUpperInvariant() switch
         {
             "G" => number * 1024,
-            "T" => number * 1024 * 1024,
+            "T" => Math.Min(number, int.MaxValue) * 1024 * 1024,
             "K" => number / 1024,
+            "" when bytesByDefault => number / 1024 / 1024,
             _ => number,
-        });
+        };
     }
 
     private static int Cpus(string? text) =>
@@ -85,6 +101,11 @@ internal static partial class ForeignProcesses
         @"\A(size=)?(?<number>[0-9]{1,15})(?<unit>[KkMmGgTt]?)",
         RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Size();
+
+    [GeneratedRegex(
+        """memory-backend-.*[,"]size"?[=:](?<number>[0-9]{1,15})(?<unit>[KkMmGgTt]?)""",
+        RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    private static partial Regex Backend();
 
     [GeneratedRegex(@"(\A|\bcpus=)(?<number>[0-9]+)", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Count();

@@ -19,7 +19,7 @@ internal interface IProcessTable
 
     IEnumerable<FoundGuest> FindForeign(IReadOnlySet<Guid> described);
 
-    int CountForeign(IEnumerable<GuestTraits> managed, IReadOnlyList<RunningGuest> listed);
+    IEnumerable<ForeignGuest> MeasureForeign(IEnumerable<GuestTraits> managed, IReadOnlyList<RunningGuest> listed);
 
     bool TakeNeedOfAliases();
 

@@ -14,6 +14,9 @@ namespace AkkaHa.Devices.Inventory;
 /// </summary>
 internal static class Platforms
 {
+    /// <summary>How the name of the guest begins with which a node proves that it can start one.</summary>
+    public const string TrialName = "akkaha-trial-start";
+
     private const string ProxmoxRunDirectory = "/run/qemu-server/";
 
     /// <summary>
@@ -83,9 +86,11 @@ internal static class Platforms
     /// <summary>The guest's number, which Proxmox passes in an option of its own.</summary>
     public static string? NumberOf(CommandLine commandLine) => commandLine.ValueOf("-id");
 
-    /// <summary>Whether a QEMU is only libvirt's probe of its capabilities.</summary>
-    public static bool IsProbe(CommandLine commandLine) =>
-        (commandLine.ValueOf("-machine") ?? commandLine.ValueOf("-M"))?.Split(',')[0] == "none";
+    /// <summary>Whether a QEMU is only libvirt's probe of its capabilities, or a trial start.</summary>
+    public static bool IsProbe(CommandLine commandLine) => IsTrial(commandLine.GuestName)
+        || (commandLine.ValueOf("-machine") ?? commandLine.ValueOf("-M"))?.Split(',')[0] == "none";
+
+    public static bool IsTrial(string guestName) => guestName.StartsWith(TrialName, StringComparison.Ordinal);
 
     /// <summary>
     /// Whether a process that a VM's pidfile or cgroup names is its QEMU. A stale pidfile may name any process, and a

@@ -18,8 +18,8 @@ internal sealed partial class ShareOwner : IDisposable
 
     private ShareOwner(uint user, uint group)
     {
-        _formerGroup = SetFileSystemGroup(group);
-        _formerUser = SetFileSystemUser(user);
+        _formerGroup = FileIdentity.SetFileSystemGroup(group);
+        _formerUser = FileIdentity.SetFileSystemUser(user);
     }
 
     /// <summary>For writing under a storage's <c>.akkaha</c>; null if no switch is needed. May hang.</summary>
@@ -34,8 +34,8 @@ internal sealed partial class ShareOwner : IDisposable
 
     public void Dispose()
     {
-        _ = SetFileSystemUser(_formerUser);
-        _ = SetFileSystemGroup(_formerGroup);
+        _ = FileIdentity.SetFileSystemUser(_formerUser);
+        _ = FileIdentity.SetFileSystemGroup(_formerGroup);
     }
 
     private static ShareOwner? For(string path, int mode)
@@ -58,10 +58,4 @@ internal sealed partial class ShareOwner : IDisposable
 
     [LibraryImport("libc", EntryPoint = "access", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Access(string path, int mode);
-
-    [LibraryImport("libc", EntryPoint = "setfsuid")]
-    private static partial uint SetFileSystemUser(uint user);
-
-    [LibraryImport("libc", EntryPoint = "setfsgid")]
-    private static partial uint SetFileSystemGroup(uint group);
 }

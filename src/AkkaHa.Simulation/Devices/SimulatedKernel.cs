@@ -48,7 +48,8 @@ internal sealed class SimulatedKernel(Machine machine) : IProcessTable, IHostDis
 
     public IEnumerable<FoundGuest> FindForeign(IReadOnlySet<Guid> described) => [];
 
-    public int CountForeign(IEnumerable<GuestTraits> managed, IReadOnlyList<RunningGuest> listed) => 0;
+    public IEnumerable<ForeignGuest> MeasureForeign(
+        IEnumerable<GuestTraits> managed, IReadOnlyList<RunningGuest> listed) => [];
 
     public bool TakeNeedOfAliases() => false;
 

@@ -113,6 +113,9 @@ internal static class ProblemKinds
         "hypervisor-down", Warning, ProblemScope.Node, "Its hypervisor or platform does not work.")
     { Alert = new(Usual, "no-failover") });
 
+    public static ProblemKind CannotStart { get; } = Add(new(
+        "cannot-start", Warning, ProblemScope.Node, "A trial has shown that it can start no guest."));
+
     public static ProblemKind StartGuard { get; } = Add(new(
         "start-guard", Warning, ProblemScope.Node, "Its start guard does not work."));
 

@@ -12,6 +12,7 @@ using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Host.Migration;
 using AkkaHa.Devices.Host.Qemu;
 using AkkaHa.Devices.Host.Rehearsals;
+using AkkaHa.Devices.Host.Standby;
 using AkkaHa.Devices.Host.Unmanaged;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Inventory;
@@ -41,6 +42,7 @@ internal sealed class LibvirtHypervisor
     private readonly HostCheck _check;
     private readonly LibvirtHealth _health;
     private readonly DomainClient _client;
+    private readonly LibvirtFiles _files;
     private readonly LibvirtRehearsals _rehearsals;
     private readonly Func<Action, OperationWatch> _newWatch;
 
@@ -58,7 +60,7 @@ internal sealed class LibvirtHypervisor
         _virsh = new Virsh(settings.Uri, tools, _health);
         _libvirt = new LibvirtApi(settings.Uri, transport, settings.Timeouts.Command, time) { Health = _health };
         var client = _client = new DomainClient(_libvirt, _virsh, settings.Timeouts.Spawn);
-        var files = new LibvirtFiles(settings);
+        var files = _files = new LibvirtFiles(settings);
         var saved = new SavedMemory(settings);
         var operations = new DomainOperations(files);
         var store = new DomainStore(settings, client, files, saved, time);
@@ -89,6 +91,8 @@ internal sealed class LibvirtHypervisor
     public IDefinitionStore Definitions { get; }
 
     string? IDriverReports.Outage => _health.Outage;
+
+    IStartTrial IDriverReports.Trial => _check.Trial;
 
     bool IGuestSearch.HidesStrangers => false;
 
@@ -121,6 +125,14 @@ internal sealed class LibvirtHypervisor
     public Task<IReadOnlyDictionary<ResourceId, string>> CheckAsync(
         IReadOnlyList<VmDefinition> guests, CancellationToken cancellationToken = default) =>
         _check.RunAsync(guests, cancellationToken);
+
+    bool IDriverReports.IsInDoubt(ResourceId id) => _check.IsInDoubt(id);
+
+    // A hook of the administrator often allocates a guest's pages when it starts.
+    IReadOnlyDictionary<string, long> IDriverReports.Supplies(IReadOnlyList<ResourceDefinition> here) =>
+        new HostAnswers(_client, _files).HasHook
+            ? []
+            : new HugePagePools(_files.Local).Supplies(here.SelectMany(guest => ClaimSet.Of(guest).All));
 
     Task<IReadOnlyList<string>> IDriverReports.InterfacesAsync(ResourceDefinition guest) =>
         guest.Driver is { IsFollowed: true, Name: DomainBundle.Driver } driver
@@ -237,6 +249,7 @@ internal sealed class LibvirtHypervisor
     {
         _table.Dispose();
         _autostart.Stop();
+        _check.Trial.Dispose();
         _libvirt.Transport.Dispose();
         return ValueTask.CompletedTask;
     }

@@ -75,16 +75,21 @@ internal sealed class GuestSummary
         return Number(memory.Option("current") ?? memory.Main) ?? DefaultMemoryMib;
     }
 
+    public static int Cpus(ProxmoxConfig config)
+    {
+        int? Count(string key) => Number(config.Keys.GetValueOrDefault(key));
+        return Count("vcpus") ?? ((Count("sockets") ?? 1) * (Count("cores") ?? 1));
+    }
+
     public ResourceDefinition Describe(NodeName node, bool acceptsDataLoss)
     {
         var id = _config.Id;
         var name = _config.Keys.GetValueOrDefault(id.Kind == ResourceKind.Vm ? "name" : "hostname", "");
-        var cpus = Count("vcpus") ?? ((Count("sockets") ?? 1) * (Count("cores") ?? 1));
         var unaccepted = Datasets.Count > 0 && !acceptsDataLoss
             ? $"It has a replicated disk now. Remove it from HA, then run: akkaha add {id} --replicated"
             : null;
         var isGuarded = ProxmoxHook.IsGuard(_config.Hookscript) || _view.GuardedKinds.Contains(id.Kind);
-        return new(id, ProxmoxHost.UuidOf(id), name, MemoryMib(_config), cpus, [.. _disks])
+        return new(id, ProxmoxHost.UuidOf(id), name, MemoryMib(_config), Cpus(_config), [.. _disks])
         {
             OnShutdown = GuestShutdownPolicy.Stop,
             Driver = new(DriverDefinition.Proxmox)
@@ -92,6 +97,7 @@ internal sealed class GuestSummary
                 Source = node,
                 Content = acceptsDataLoss ? DriverDefinition.Replicated : "",
                 BoundBecause = _hostTies.FirstOrDefault() ?? unaccepted,
+                Claims = new GuestDevices(_config).Claims,
                 Startup = Startup(),
                 Platform = new(name, IsOnLibrbd && isGuarded, _view.Corosync.Delay)
                 {
@@ -150,8 +156,6 @@ internal sealed class GuestSummary
     }
 
     private bool HasReplicationJob() => _view.JobsOf(_config.Id).Any();
-
-    private int? Count(string key) => Number(_config.Keys.GetValueOrDefault(key));
 
     private static int? Number(string? text) => Whole(text) is > 0 and var number ? number : null;
 

@@ -7,6 +7,7 @@ using AkkaHa.Devices.Drivers.Proxmox.Copies;
 using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Host.Qemu;
 using AkkaHa.Devices.Host.Rehearsals;
+using AkkaHa.Devices.Host.Standby;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Inventory;
 using AkkaHa.Devices.Inventory.Proxmox;
@@ -30,6 +31,7 @@ internal sealed class ProxmoxHypervisor
 
     private readonly NodeName _node;
     private readonly ConcurrentDictionary<ResourceId, GuestWatcher> _guests = new();
+    private readonly ConcurrentDictionary<ResourceId, bool> _isInDoubt = new();
     private readonly CancellationTokenSource _stop = new();
     private readonly ExitWatchers _exits = new();
     private readonly ProxmoxCluster _cluster;
@@ -48,6 +50,7 @@ internal sealed class ProxmoxHypervisor
         _lifecycle = new(_cluster, _readiness, mover, hook);
         _migration = new(_cluster, _lifecycle, runDirectory);
         _definitions = new(node, _cluster, mover, hook, id => _guests.GetValueOrDefault(id));
+        Trial = new ProxmoxTrial(host, tools);
         _tasks = new(_cluster);
         _ = _tasks.RunAsync(_stop.Token);
         Directory.CreateDirectory(runDirectory);
@@ -60,6 +63,8 @@ internal sealed class ProxmoxHypervisor
     public IDefinitionStore Definitions => _definitions;
 
     public bool HidesStrangers => false;
+
+    public IStartTrial Trial { get; }
 
     /// <summary>The address or network for live migrations; null for the one in Proxmox's datacenter.cfg.</summary>
     public string? MigrationNetwork { get => _migration.Network; init => _migration.Network = value; }
@@ -108,12 +113,19 @@ internal sealed class ProxmoxHypervisor
             var problem = view is null
                 ? ProxmoxReadiness.NoAnswer
                 : await _readiness.ProblemAsync(guest.Id, view, cancellationToken).ConfigureAwait(false);
-            if (problem is not null)
-                problems[guest.Id] = problem;
+            var doubt = problem is null ? await _readiness.DoubtAsync(guest.Id, view!).ConfigureAwait(false) : null;
+            _isInDoubt[guest.Id] = doubt is not null;
+            if ((problem ?? doubt) is { } finding)
+                problems[guest.Id] = finding;
         }
 
         return problems;
     }
+
+    public bool IsInDoubt(ResourceId id) => _isInDoubt.GetValueOrDefault(id);
+
+    public IReadOnlyDictionary<string, long> Supplies(IReadOnlyList<ResourceDefinition> here) =>
+        _readiness.Supplies(_guests.ContainsKey);
 
     /// <summary>Proxmox cannot start a guest paused, so the start guard checks the gate instead.</summary>
     public Task<StartOutcome> SpawnPausedAsync(
@@ -235,9 +247,15 @@ internal sealed class ProxmoxHypervisor
         IReadOnlySet<Guid> known, CancellationToken cancellationToken = default) =>
         _definitions.FindAsync(known, cancellationToken);
 
-    /// <summary>Counts only containers. The VM host finds every QEMU by itself.</summary>
-    public int CountUnlisted(IReadOnlyList<RunningGuest> listed) =>
-        new ProxmoxProcesses(_cluster.Host).Containers(except: [.. _guests.Keys]).Count();
+    /// <summary>Only the containers. The VM host finds every QEMU by itself.</summary>
+    public IReadOnlyList<ForeignGuest> Unlisted(IReadOnlyList<RunningGuest> listed) =>
+    [
+        .. from id in new ProxmoxProcesses(_cluster.Host).Containers(except: [.. _guests.Keys]).Order()
+           let config = _cluster.Last?.Guests.GetValueOrDefault(id)
+           select config is null
+               ? new ForeignGuest(ProxmoxHost.UuidOf(id), 0, 0)
+               : new ForeignGuest(ProxmoxHost.UuidOf(id), GuestSummary.MemoryMib(config), GuestSummary.Cpus(config)),
+    ];
 
     public Task<HandOverOutcome> HandOverAsync(
         Guid guest, HandOverStep step, CancellationToken cancellationToken = default) =>

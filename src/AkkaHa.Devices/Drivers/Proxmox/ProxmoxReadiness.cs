@@ -2,6 +2,8 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using AkkaHa.Core.Decisions.Placement;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Host.Hypervisors;
+using AkkaHa.Devices.Inventory.Proxmox;
 using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Drivers.Proxmox;
@@ -15,6 +17,7 @@ internal sealed class ProxmoxReadiness(ProxmoxCluster cluster)
     private static readonly TimeSpan FileTimeout = TimeSpan.FromSeconds(2);
 
     private readonly DeviceThread _snippets = new("snippets");
+    private readonly PathCheck _paths = new(path => cluster.Host.Root + path, cluster.Time);
 
     private readonly ConcurrentDictionary<ResourceId, DiskReplica> _replicas = [];
 
@@ -45,7 +48,31 @@ internal sealed class ProxmoxReadiness(ProxmoxCluster cluster)
             return $"the storage {missing.Name} is not enabled there";
         return guest.Needs.Where(need => !Path.Exists(cluster.Host.Root + need.Path))
             .Select(need => $"it lacks {need.What}").FirstOrDefault()
+            ?? new GuestDevices(config).MissingMapping(view)
             ?? await HookscriptProblemAsync(config, view).ConfigureAwait(false);
+    }
+
+    /// <summary>The devices and directories that seem to be missing. A hookscript may provide them.</summary>
+    public async Task<string?> DoubtAsync(ResourceId id, ProxmoxView view)
+    {
+        var devices = new GuestDevices(view.Guests[id]);
+        var missing = await _paths.MissingAsync(devices.Paths(view)).ConfigureAwait(false);
+        return missing.FirstOrDefault() ?? devices.MissingHardware(cluster.Host, view).FirstOrDefault();
+    }
+
+    /// <summary>How many devices of each mapping in use are left by the unmanaged VMs that run here.</summary>
+    public Dictionary<string, long> Supplies(Func<ResourceId, bool> isManaged)
+    {
+        if (cluster.Last is not { } view)
+            return [];
+        var taken = (
+            from config in view.Guests.Values
+            where config.MayUseMappings && !isManaged(config.Id) && view.Local(config.Id) is not null
+            where new ProxmoxProcesses(cluster.Host).Find(config.Id) is not null
+            from claim in new GuestDevices(config).Claims.All
+            select claim).ToLookup(claim => claim.Name, claim => claim.Amount);
+        return view.Mappings.Where(entries => entries.Key.Kind != MappingKind.Directory).ToDictionary(
+            entries => entries.Key.Devices, entries => entries.Count() - taken[entries.Key.Devices].Sum());
     }
 
     // Proxmox refuses a start whose hookscript is missing, and a snippet on local storage often exists on one node

@@ -12,6 +12,11 @@ namespace AkkaHa.Devices.Drivers.Proxmox;
 internal sealed record ProxmoxConfig(
     ResourceId Id, string Node, long Version, ImmutableSortedDictionary<string, string> Keys)
 {
+    /// <summary>Whether it may name a resource mapping. The mappings are read only then.</summary>
+    public bool MayUseMappings { get; } = Keys.Any(setting =>
+        setting.Key.StartsWith("virtiofs", StringComparison.Ordinal)
+        || setting.Value.Contains("mapping=", StringComparison.Ordinal));
+
     /// <summary>The operation that has locked the guest, such as <c>backup</c>.</summary>
     public string? Lock => Keys.GetValueOrDefault("lock");
 
@@ -50,6 +55,9 @@ internal sealed record ProxmoxView(
     /// <summary>The kinds of guests that every node, online or not, guards without a hookscript.</summary>
     public IReadOnlySet<ResourceKind> GuardedKinds { get; init; } = new HashSet<ResourceKind>();
 
+    /// <summary>This node's entries of the resource mappings.</summary>
+    public ILookup<Mapping, ProxmoxValue> Mappings { get; init; } = ResourceMappings.None;
+
     /// <summary>Reads pmxcfs.</summary>
     /// <param name="host">The host.</param>
     /// <param name="earlier">A view whose unchanged configurations are reused.</param>
@@ -62,6 +70,7 @@ internal sealed record ProxmoxView(
             using var members = JsonDocument.Parse(File.ReadAllText(host.Etc + "/.members"));
             var root = members.RootElement;
             var self = root.GetProperty("nodename").ToString();
+            var guests = ReadGuests(host, earlier, only).ToDictionary(guest => guest.Id);
             return new(
                 self,
                 // The key is also missing on a cluster node whose pmxcfs has not reached corosync since its start.
@@ -70,13 +79,16 @@ internal sealed record ProxmoxView(
                     : !File.Exists(host.Etc + "/corosync.conf"),
                 Entries(root, "nodelist").Where(node => node.Value.GetProperty("online").GetInt32() == 1).ToDictionary(
                     node => node.Name, node => node.Value.TryGetProperty("ip", out var ip) ? ip.ToString() : node.Name),
-                ReadGuests(host, earlier, only).ToDictionary(guest => guest.Id),
+                guests,
                 ProxmoxFile.Storages(ProxmoxHost.Lines(host.Etc + "/storage.cfg").Prepend("\tpath /var/lib/vz")
                     .Prepend("dir: local")),
                 ProxmoxFile.Sections(ProxmoxHost.Lines(host.Etc + "/replication.cfg")),
                 ProxmoxFile.Sections(ProxmoxHost.Lines(host.Etc + "/ha/resources.cfg")))
             {
                 Corosync = CorosyncTiming.Parse(ProxmoxHost.Lines(host.Etc + "/corosync.conf")),
+                Mappings = guests.Values.Any(guest => guest.MayUseMappings)
+                    ? ResourceMappings.Read(host, self)
+                    : ResourceMappings.None,
                 GuardedKinds = GuardMarks.OfAll(host, Entries(root, "nodelist").Select(n => n.Name).Union([self])),
             };
         }

@@ -1,8 +1,10 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Drills;
 using AkkaHa.Core.Model.Guests;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Host.Qemu;
 using AkkaHa.Devices.Host.Rehearsals;
+using AkkaHa.Devices.Host.Standby;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Inventory;
 using AkkaHa.Devices.Inventory.Qmp;
@@ -13,11 +15,13 @@ namespace AkkaHa.Devices.Drivers.Qemu;
 /// <summary>Runs guests with QEMU and migrates them live.</summary>
 internal sealed class QemuHypervisor(QemuSettings settings, IToolRunner tools, TimeProvider time)
     : QmpHypervisor(new QemuProgram(settings, tools), settings.RunDirectory, settings.Timeouts, time, settings.Cgroup),
-        IHypervisor, ILiveMigration, IRehearsalDriver
+        IHypervisor, ILiveMigration, IRehearsalDriver, IDriverReports
 {
     private readonly QemuMigration _migration = new(settings, time);
     private readonly QemuRehearsal _rehearsal = new(settings, tools);
     private readonly QemuCheck _check = new(settings, tools, time);
+
+    public IStartTrial Trial { get; } = new QemuTrial(settings, tools);
 
     public async Task<IReadOnlyDictionary<ResourceId, string>> CheckAsync(
         IReadOnlyList<VmDefinition> guests, CancellationToken cancellationToken = default)

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
+using AkkaHa.Devices.Host.Standby;
 
 namespace AkkaHa.Devices.Host.Hypervisors;
 
@@ -14,6 +15,16 @@ internal interface IDriverReports
 
     /// <summary>Why the hypervisor can do nothing now; null if it works.</summary>
     string? Outage => null;
+
+    /// <summary>Null if the driver cannot start a guest of its own.</summary>
+    IStartTrial? Trial => null;
+
+    /// <summary>Whether the last finding of its check leaves open that the guest starts, and harms nothing.</summary>
+    bool IsInDoubt(ResourceId id) => false;
+
+    /// <summary>This host's part of <see cref="StandbyStatus.Supplies"/>. It may block.</summary>
+    /// <param name="here">The managed guests on this host.</param>
+    IReadOnlyDictionary<string, long> Supplies(IReadOnlyList<ResourceDefinition> here) => StandbyStatus.None.Supplies;
 
     IEnumerable<string> Warnings(NodeName node) => [];
 

@@ -3,11 +3,11 @@ using AkkaHa.Core.Model;
 namespace AkkaHa.Devices.Host.Hypervisors;
 
 /// <summary>
-/// Counts the running guests that HA does not manage. It is part of every scan, so it reads only the process table
+/// Measures the running guests that HA does not manage. It is part of every scan, so it reads only the process table
 /// and asks no platform.
 /// </summary>
 internal interface IUnmanagedCount
 {
     /// <param name="listed">The guests of the scan, which are not counted again.</param>
-    int CountUnlisted(IReadOnlyList<RunningGuest> listed);
+    IReadOnlyList<ForeignGuest> Unlisted(IReadOnlyList<RunningGuest> listed);
 }

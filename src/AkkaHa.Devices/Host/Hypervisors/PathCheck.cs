@@ -1,3 +1,4 @@
+using AkkaHa.Devices.Host.Standby;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Storage;
 
@@ -22,6 +23,9 @@ internal sealed record NeededPath(
 
     /// <summary>Other paths, each of which makes this one unnecessary.</summary>
     public IReadOnlyList<string> Unless { get; init; } = [];
+
+    /// <summary>How QEMU opens it; null for no check of permissions. It only reads the rest of a chain.</summary>
+    public ImageAccess? Access { get; init; }
 }
 
 /// <summary>Finds the paths that this host certainly lacks. It writes nothing, and survives a hung share.</summary>
@@ -41,24 +45,42 @@ internal sealed class PathCheck(Func<string, string> local, TimeProvider time)
     public static string Stamp(IEnumerable<string> paths) =>
         string.Join(' ', paths.Select(path => Path.Exists(path) ? File.GetLastWriteTimeUtc(path).Ticks : 0));
 
-    public async Task<List<string>> MissingAsync(IReadOnlyList<NeededPath> needed)
+    public async Task<List<string>> MissingAsync(IReadOnlyList<NeededPath> needed) =>
+        (await InspectAsync(needed).ConfigureAwait(false)).Missing;
+
+    /// <summary>The paths that are missing, and those that QEMU's user may not open.</summary>
+    public async Task<(List<string> Missing, List<string> Denied)> InspectAsync(IReadOnlyList<NeededPath> needed)
     {
-        List<string> Missing() =>
-        [
-            .. from file in needed
-               from path in Chain(file).Take(MaxChainLength)
-               where Lacks(path, file.Need) && file.Unless.All(other => Lacks(other, file.Need))
-               select $"{file.User} needs {path} ({file.Remedy})",
-        ];
         try
         {
-            return needed.Count == 0 ? [] : await _thread.RunAsync(Missing, _timeout, time).ConfigureAwait(false);
+            return needed.Count == 0
+                ? ([], [])
+                : await _thread.RunAsync(() => Inspect(needed), _timeout, time).ConfigureAwait(false);
         }
         catch (TimeoutException)
         {
             // The storage's probe reports a hung share.
-            return [];
+            return ([], []);
         }
+    }
+
+    private (List<string> Missing, List<string> Denied) Inspect(IReadOnlyList<NeededPath> needed)
+    {
+        (List<string> missing, List<string> denied) = ([], []);
+        foreach (var file in needed)
+        {
+            var access = file.Access;
+            foreach (var path in Chain(file).Take(MaxChainLength))
+            {
+                if (Lacks(path, file.Need) && file.Unless.All(other => Lacks(other, file.Need)))
+                    missing.Add($"{file.User} needs {path} ({file.Remedy})");
+                else if (access?.Refusal(local(path)) is { } refusal)
+                    denied.Add($"{file.User} needs {path}, which is closed to QEMU's user: {refusal}");
+                access = access is null ? null : access with { Writes = false };
+            }
+        }
+
+        return (missing, denied);
     }
 
     private IEnumerable<string> Chain(NeededPath file)

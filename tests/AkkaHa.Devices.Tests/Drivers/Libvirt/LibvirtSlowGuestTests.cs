@@ -75,8 +75,6 @@ public sealed class LibvirtSlowGuestTests : IAsyncLifetime, IDisposable
     [Theory]
     [InlineData("", null)]
     [InlineData("<vcpu cpuset='0'>1</vcpu><numatune><memory mode='strict' nodeset='0'/></numatune>", null)]
-    [InlineData("<cputune><vcpupin vcpu='0' cpuset='0,900-902,^900'/></cputune>", "<vcpupin> needs the CPU 901")]
-    [InlineData("<numatune><memory mode='strict' nodeset='37'/></numatune>", "needs the NUMA node 37")]
     [InlineData("<memoryBacking><hugepages><page size='1048576'/></hugepages></memoryBacking>", "4096 free pages of 1048576 KiB")]
     [InlineData("<memoryBacking><hugepages/></memoryBacking>", "<hugepages> needs")]
     [InlineData("<vcpu>4000</vcpu>", "<vcpu> exceeds")]

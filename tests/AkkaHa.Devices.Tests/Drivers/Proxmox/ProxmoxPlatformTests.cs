@@ -47,11 +47,12 @@ public sealed class ProxmoxPlatformTests : StandInCluster
     public async Task A_running_container_counts_as_unmanaged_unless_HA_has_it()
     {
         Assert.True((await _a.Start(StandInNode.Container)).Runs);
-        Assert.Equal(0, _a.Driver.CountUnlisted([]));
+        Assert.Empty(_a.Driver.Unlisted([]));
 
         _a.Driver.Know([]);
 
-        Assert.Equal((1, 0), (_a.Driver.CountUnlisted([]), _b.Driver.CountUnlisted([])));
+        Assert.Equal(512, Assert.Single(_a.Driver.Unlisted([])).MemoryMib);
+        Assert.Empty(_b.Driver.Unlisted([]));
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using System.Xml.Linq;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
 using AkkaHa.Devices.Host.Hypervisors;
+using AkkaHa.Devices.Host.Standby;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Checks;
 
@@ -8,7 +9,7 @@ namespace AkkaHa.Devices.Drivers.Libvirt.Checks;
 internal static class DomainImages
 {
     public static async Task<(List<NeededPath> Paths, List<string> MissingVolumes)> OfAsync(
-        XElement domain, HostAnswers host)
+        XElement domain, HostAnswers host, ImageAccess? access = null)
     {
         (List<NeededPath> paths, List<string> missing) = ([], []);
         foreach (var disk in domain.Devices("disk").Where(disk => !HostDevices.IsOptional(disk)))
@@ -29,7 +30,15 @@ internal static class DomainImages
                 // libvirt reads the rest of the chain from the last image that the XML names.
                 var hasChain = image.Element("backingStore") is null
                     && (image.Get("driver", "type") ?? image.Get("format", "type")) == "qcow2";
-                paths.Add(new(user, path, hasChain ? PathNeed.Chain : PathNeed.Exists, remedy));
+                paths.Add(new(user, path, hasChain ? PathNeed.Chain : PathNeed.Exists, remedy)
+                {
+                    Access = access is null ? null : access with
+                    {
+                        Writes = disk.IsWritable() && disk.Element("transient") is null
+                            && !image.AncestorsAndSelf("backingStore").Any(),
+                        ChangesOwner = access.ChangesOwner && QemuIdentity.Relabels(image.Element("source")),
+                    },
+                });
                 paths.AddRange(Accessories(image.Element("source")).Select(file => new NeededPath(user, file)));
             }
         }

@@ -27,6 +27,9 @@ internal sealed partial class HostAnswers(DomainClient client, LibvirtFiles file
     /// <summary>Whether the administrator has a hook, which may create what a domain needs when it starts.</summary>
     public bool HasHook => _hasHook ??= BestEffort.Read(FindHook);
 
+    /// <summary>A value that changes with QEMU's user and groups: libvirt writes its PID file when it starts.</summary>
+    public string Accounts => field ??= files.Stamp($"{files.Statuses}/driver.pid", "/etc/passwd", "/etc/group");
+
     public Task<VirshAnswer> AskAsync(string[] command, string input = "")
     {
         var key = string.Join('\n', command.Append(input));

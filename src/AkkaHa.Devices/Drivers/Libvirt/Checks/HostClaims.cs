@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Xml.Linq;
@@ -11,11 +10,6 @@ namespace AkkaHa.Devices.Drivers.Libvirt.Checks;
 /// <summary>Checks what a domain needs for itself alone: its fixed ports and the names of its tap devices.</summary>
 internal sealed class HostClaims(HostAnswers host)
 {
-    private const string DefaultListen = "127.0.0.1";
-
-    // libvirt takes a name with such a prefix for one of its own, and chooses a free one.
-    private static readonly string[] _generatedNames = ["vnet", "macvtap", "macvlan"];
-
     private readonly List<(VmDefinition Guest, XElement Domain)> _suspects = [];
 
     public void Add(VmDefinition guest, XElement domain, bool isActive)
@@ -49,55 +43,20 @@ internal sealed class HostClaims(HostAnswers host)
         }
     }
 
-    private IEnumerable<string> Conflicts(XElement domain) => Listeners(domain)
+    private IEnumerable<string> Conflicts(XElement domain) => DomainClaims.Listeners(domain, host.DriverSetting)
         .Select(listener => PortConflict(listener.Device, listener.Address, listener.Port)).OfType<string>()
         .Concat(TapConflicts(domain));
 
     private static IEnumerable<string> TapConflicts(XElement domain) =>
-        from nic in domain.Devices("interface")
-        where nic.Get("type") is "bridge" or "network" or "ethernet" or "direct"
-        where nic.Get("target", "managed") != "no"
-        let name = nic.Get("target", "dev")
-        where name is not null && !_generatedNames.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal))
+        from name in DomainClaims.TapNames(domain, includesUnmanaged: false)
         where HostDevices.HasInterface(name)
         select $"<interface> needs the name {name}, which another interface has (remove that one, or <target dev>)";
 
-    private IEnumerable<(XElement Device, string? Address, string? Port)> Listeners(XElement domain)
-    {
-        foreach (var graphics in domain.Devices("graphics").Where(each => each.Get("type") is "vnc" or "spice"))
-        {
-            var (address, isFixed) = (AddressOf(graphics), graphics.Get("autoport") != "yes");
-            yield return (graphics, address, isFixed ? graphics.Get("port") : null);
-            yield return (graphics, address, graphics.Get("websocket") ?? (isFixed ? graphics.Get("tlsPort") : null));
-        }
-
-        foreach (var (device, backend) in DomainPaths.CharacterDevices(domain))
-        {
-            if (backend.Get("type") == "tcp" && backend.Get("source", "mode") == "bind")
-                yield return (device, backend.Get("source", "host") ?? "", backend.Get("source", "service"));
-        }
-
-        foreach (var nic in domain.Devices("interface").Where(nic => nic.Get("type") == "server"))
-            yield return (nic, nic.Get("source", "address") ?? "", nic.Get("source", "port"));
-    }
-
-    private string? AddressOf(XElement graphics)
-    {
-        if (graphics.Get("listen", "type") is not (null or "address"))
-            return null;
-        var type = graphics.Get("type");
-        return graphics.Get("listen", "address") ?? graphics.Get("listen")
-            ?? (host.DriverSetting($"{type}_auto_unix_socket") == "1"
-                ? null
-                : host.DriverSetting($"{type}_listen") ?? DefaultListen);
-    }
-
     // A name may have several addresses, of which QEMU needs only one.
-    private static string? PortConflict(XElement device, string? address, string? service)
+    private static string? PortConflict(XElement device, string? address, int port)
     {
         if (!IPAddress.TryParse(address is "" ? "0.0.0.0" : address, out var parsed))
             return null;
-        var port = ushort.TryParse(service, CultureInfo.InvariantCulture, out var number) ? number : 0;
         var endPoint = new IPEndPoint(parsed, port);
         return Bind(endPoint) switch
         {

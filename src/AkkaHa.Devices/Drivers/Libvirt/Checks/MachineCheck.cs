@@ -8,11 +8,29 @@ namespace AkkaHa.Devices.Drivers.Libvirt.Checks;
 /// <summary>Compares a domain's machine, CPU, memory and security driver with what this host offers.</summary>
 internal sealed class MachineCheck(HostAnswers host)
 {
-    public async Task<List<string>> ProblemsAsync(XElement domain, bool holdsItsPages) =>
-    [
-        .. await EmulatorAsync(domain).ConfigureAwait(false),
-        .. await ResourcesAsync(domain, holdsItsPages).ConfigureAwait(false),
-    ];
+    /// <summary>
+    /// The CPU model, pinned CPUs and NUMA nodes that this host seems to lack. Whether they fail a start depends on the
+    /// accelerator, the cgroups and libvirt's version, so only a trial can tell.
+    /// </summary>
+    public async Task<List<string>> SuspicionsAsync(XElement domain)
+    {
+        List<string> suspicions = [];
+        var cpu = domain.Element("cpu");
+        if (cpu?.Element("model") is { } model && cpu.Get("mode") == "custom" && cpu.Get("check") != "none"
+            && await IsIncompatibleAsync(domain, cpu.Text()).ConfigureAwait(false))
+            suspicions.Add($"<cpu> {model.Value} needs features that the host lacks (choose an older model)");
+        if (HostResources.AreNamedBy(domain)
+            && await host.AskAsync(["capabilities"]).ConfigureAwait(false) is { Problem: null } own)
+            suspicions.AddRange(new HostResources(DomainElements.Parse(own.Output)).Problems(domain));
+        return suspicions;
+    }
+
+    /// <summary>The huge pages that are not free now. The kernel may still add some when QEMU asks for them.</summary>
+    public async Task<IEnumerable<string>> MissingPagesAsync(XElement domain) =>
+        domain.Elements("memoryBacking").Elements("hugepages").Any()
+        && await host.AskAsync(["freepages", "--all"]).ConfigureAwait(false) is { Problem: null } free
+            ? HostResources.MissingPages(domain, free.Output, HostDevices.DefaultHugePageKib())
+            : [];
 
     /// <summary>Why the running guest cannot migrate to this host; null if it can.</summary>
     public async Task<string?> LiveMoveAsync(DomainBundle bundle)
@@ -28,7 +46,7 @@ internal sealed class MachineCheck(HostAnswers host)
             : null;
     }
 
-    private async Task<List<string>> EmulatorAsync(XElement domain)
+    public async Task<List<string>> ProblemsAsync(XElement domain)
     {
         var os = domain.Element("os");
         var answer = await host.AskCapabilitiesAsync(domain).ConfigureAwait(false);
@@ -42,30 +60,14 @@ internal sealed class MachineCheck(HostAnswers host)
             problems.Add("<os firmware='efi'> finds no UEFI firmware (install ovmf)");
         if (FirmwareState.TpmEmulators(domain).Any() && !Offers(offered.Devices("tpm"), "emulator"))
             problems.Add("<tpm> finds no emulator (install swtpm and swtpm-tools)");
-        var cpu = domain.Element("cpu");
-        if (cpu?.Element("model") is { } model && cpu.Get("mode") == "custom" && cpu.Get("check") != "none"
-            && await IsIncompatibleAsync(domain, cpu.Text()).ConfigureAwait(false))
-            problems.Add($"<cpu> {model.Value} needs features that the host lacks (choose an older model)");
+        if (await MissingSecurityModelAsync(SecurityModels.NamedBy(domain)).ConfigureAwait(false) is { } model)
+            problems.Add($"<seclabel> needs the security driver {model} (enable it, or remove the element)");
         if ((int?)offered.Element("vcpu")?.Attribute("max") is { } most && (int?)domain.Element("vcpu") > most)
             problems.Add(FormattableString.Invariant($"<vcpu> exceeds the host's limit of {most} (lower it)"));
         return problems;
 
         static bool Offers(IEnumerable<XElement> section, string value) =>
             section.Elements("enum").Elements("value").Any(each => each.Value == value);
-    }
-
-    private async Task<List<string>> ResourcesAsync(XElement domain, bool holdsItsPages)
-    {
-        List<string> problems = [];
-        if (HostResources.AreNamedBy(domain)
-            && await host.AskAsync(["capabilities"]).ConfigureAwait(false) is { Problem: null } own)
-            problems.AddRange(new HostResources(DomainElements.Parse(own.Output)).Problems(domain));
-        if (await MissingSecurityModelAsync(SecurityModels.NamedBy(domain)).ConfigureAwait(false) is { } model)
-            problems.Add($"<seclabel> needs the security driver {model} (enable it, or remove the element)");
-        if (!holdsItsPages && domain.Elements("memoryBacking").Elements("hugepages").Any()
-            && await host.AskAsync(["freepages", "--all"]).ConfigureAwait(false) is { Problem: null } free)
-            problems.AddRange(HostResources.MissingPages(domain, free.Output, HostDevices.DefaultHugePageKib()));
-        return problems;
     }
 
     // Equal hosts, the usual case, need no comparison.

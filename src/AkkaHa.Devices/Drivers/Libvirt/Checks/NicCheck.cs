@@ -34,10 +34,25 @@ internal sealed class NicCheck(HostAnswers host)
         return [.. problems.OfType<string>()];
     }
 
+    /// <summary>libvirt may ignore a portgroup that it does not have, and then leaves out the guest's VLAN.</summary>
+    public async Task<List<string>> DoubtsAsync(XElement domain)
+    {
+        List<string> doubts = [];
+        foreach (var nic in domain.Devices("interface").Where(nic => nic.Get("type") == "network"))
+        {
+            if ((nic.Get("source", "network"), nic.Get("source", "portgroup")) is ({ } name, { } group)
+                && await host.NetworkAsync(name).ConfigureAwait(false) is { } network
+                && !network.Elements("portgroup").Any(each => each.Get("name") == group))
+                doubts.Add($"<interface> needs the portgroup {group} of the network {name} (virsh net-update)");
+        }
+
+        return doubts;
+    }
+
     private static string? MissingLink(string kind, string? link, string of = "") =>
         link is null || HostDevices.HasInterface(link) ? null : $"<interface> needs the {kind} {link}{of} (create it)";
 
-    // A network stays active when its bridge is gone. libvirt ignores a portgroup that it does not have.
+    // A network stays active when its bridge is gone.
     private async Task<string?> NetworkAsync(string name)
     {
         if (await host.NetworkAsync(name).ConfigureAwait(false) is not { } network)

@@ -15,7 +15,8 @@ internal sealed class DomainFinder(DomainClient client, LibvirtFiles files, Doma
     {
         var domains = await client.ListAsync().ConfigureAwait(false);
         List<FoundGuest?> found = [];
-        foreach (var some in domains.ExceptBy(known, domain => domain.Key).Chunk(ReadAtOnce))
+        var unknown = domains.ExceptBy(known, domain => domain.Key).Where(domain => !Platforms.IsTrial(domain.Value));
+        foreach (var some in unknown.Chunk(ReadAtOnce))
         {
             cancellationToken.ThrowIfCancellationRequested();
             var reading = some.Select(domain => DescribeAsync(domain.Key, domain.Value));

@@ -51,6 +51,7 @@ internal sealed class DomainSummary(NodeName node, DomainClient client, LibvirtF
                 Content = bundle.Encode(),
                 Source = node,
                 PendingDisks = string.Join('\n', pending),
+                Claims = DomainClaims.Of(domain, HostDevices.DefaultHugePageKib()),
                 BoundBecause = obstacles.Count == 0 ? null : string.Join(' ', obstacles),
             },
         };

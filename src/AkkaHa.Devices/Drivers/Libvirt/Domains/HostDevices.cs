@@ -1,12 +1,13 @@
 using System.Globalization;
 using System.Xml.Linq;
+using AkkaHa.Devices.Linux.Host;
 
 namespace AkkaHa.Devices.Drivers.Libvirt.Domains;
 
 /// <summary>Finds passed-through devices in sysfs.</summary>
 internal static class HostDevices
 {
-    private const string Usb = "/sys/bus/usb/devices";
+    private static readonly BusDevices _buses = new();
 
     /// <summary>Reports the passed-through devices of a domain that this host lacks.</summary>
     public static IEnumerable<string> Missing(XElement domain, IReadOnlyDictionary<string, string> pciModels)
@@ -15,7 +16,7 @@ internal static class HostDevices
         foreach (var (address, model) in pciModels.Where(pci => PciModel(pci.Key) != pci.Value))
             yield return $"<hostdev> needs the PCI device {model} at {address} (install one, or detach it)";
         var usb = domain.Devices("hostdev").Where(device => !IsOptional(device)).Select(UsbModel);
-        foreach (var model in usb.OfType<string>().Where(model => !HasUsb(model)))
+        foreach (var model in usb.OfType<string>().Where(model => !_buses.HasUsb(model)))
             yield return $"<hostdev> needs the USB device {model} (plug one in, or set startupPolicy='optional')";
     }
 
@@ -29,17 +30,13 @@ internal static class HostDevices
         select Hex($"{address.Get("domain")}:{address.Get("bus")}:{address.Get("slot")}.{address.Get("function")}");
 
     /// <summary>Vendor and device id at an address; null if nothing is there.</summary>
-    public static string? PciModel(string address) => ModelIn($"/sys/bus/pci/devices/{address}", "vendor", "device");
+    public static string? PciModel(string address) => _buses.PciModel(address);
 
     /// <summary>Vendor and product id of a <c>hostdev</c>; null if it names none.</summary>
     public static string? UsbModel(XElement device) =>
         device.Element("source") is var source && source.Get("vendor", "id") is { } vendor
             ? Hex($"{vendor}:{source.Get("product", "id")}")
             : null;
-
-    public static bool HasUsb(string model) =>
-        Directory.Exists(Usb)
-        && Directory.EnumerateDirectories(Usb).Any(device => ModelIn(device, "idVendor", "idProduct") == model);
 
     public static bool HasInterface(string name) =>
         File.ReadLines("/proc/self/net/dev").Any(line => line.Split(':')[0].Trim() == name);
@@ -48,10 +45,6 @@ internal static class HostDevices
     public static long DefaultHugePageKib() => File.ReadLines("/proc/meminfo")
         .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
         .Select(row => row is ["Hugepagesize:", var kib, _] ? long.Parse(kib, CultureInfo.InvariantCulture) : 0).Max();
-
-    private static string? ModelIn(string directory, params string[] files) => File.Exists($"{directory}/{files[0]}")
-        ? Hex(string.Join(':', files.Select(file => File.ReadAllText($"{directory}/{file}").Trim())))
-        : null;
 
     private static string Hex(string text) => text.Replace("0x", "", StringComparison.Ordinal);
 }

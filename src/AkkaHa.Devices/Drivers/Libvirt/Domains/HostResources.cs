@@ -47,14 +47,19 @@ internal sealed class HostResources(XElement capabilities)
         var free = freePages.Split('\n').Select(line => line.Split("KiB: ")).Where(row => row.Length == 2)
             .ToLookup(row => Number(row[0]), row => Number(row[1]));
         return
-            from backed in BackedMemory(domain, defaultKib)
-            group backed.MemoryKib by backed.PageKib into size
-            let needed = (size.Sum() + size.Key - 1) / size.Key
-            let found = free[size.Key].Sum()
-            where found < needed
-            select FormattableString.Invariant(
-                $"<hugepages> needs {needed} free pages of {size.Key} KiB, and the host has {found} (virsh allocpages)");
+            from needed in Pages(domain, defaultKib)
+            let found = free[needed.SizeKib].Sum()
+            where found < needed.Count
+            select FormattableString.Invariant($"<hugepages> needs {needed.Count} free pages of {needed.SizeKib} KiB, ")
+                + FormattableString.Invariant($"and the host has {found} (virsh allocpages)");
     }
+
+    /// <summary>The huge pages that a domain takes, by their size.</summary>
+    public static IEnumerable<(long SizeKib, long Count)> Pages(XElement domain, long defaultKib) =>
+        from _ in domain.Elements("memoryBacking").Elements("hugepages")
+        from backed in BackedMemory(domain, defaultKib)
+        group backed.MemoryKib by backed.PageKib into size
+        select (size.Key, (size.Sum() + size.Key - 1) / size.Key);
 
     /// <summary>Reports missing CPUs and NUMA nodes, and a TSC frequency that does not match.</summary>
     public IEnumerable<string> Problems(XElement domain)

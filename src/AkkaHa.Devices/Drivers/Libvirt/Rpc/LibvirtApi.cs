@@ -100,6 +100,15 @@ internal sealed record LibvirtApi(string Uri, ILibvirtTransport Transport, TimeS
         return DoAsync(Procedure.Create, new XdrWriter().Text(xml).Int(Paused));
     }
 
+    /// <summary>Creates a paused domain that libvirt destroys when the connection of this call ends.</summary>
+    public Task<LibvirtAnswer> CreateTemporaryAsync(string xml)
+    {
+        const int Paused = 1, AutoDestroy = 2;
+        return DoAsync(Procedure.Create, new XdrWriter().Text(xml).Int(Paused | AutoDestroy));
+    }
+
+    public Task<LibvirtAnswer> DestroyAsync(Guid uuid) => DoAsync(Procedure.Destroy, On(uuid));
+
     /// <summary>Starts a defined domain, from its managed save image if it has one.</summary>
     public Task<LibvirtAnswer> StartPausedAsync(Guid uuid)
     {

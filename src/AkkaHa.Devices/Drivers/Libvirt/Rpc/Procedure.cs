@@ -13,6 +13,7 @@ internal sealed record Procedure(int Number, string Name, int Program = Procedur
     public static readonly Procedure GetCapabilities = new(7, "virConnectGetCapabilities");
     public static readonly Procedure Create = new(10, "virDomainCreateXML");
     public static readonly Procedure Define = new(11, "virDomainDefineXML");
+    public static readonly Procedure Destroy = new(12, "virDomainDestroy");
     public static readonly Procedure GetXml = new(14, "virDomainGetXMLDesc");
     public static readonly Procedure GetAutostart = new(15, "virDomainGetAutostart");
     public static readonly Procedure FindByName = new(23, "virDomainLookupByName");

@@ -59,16 +59,19 @@ public sealed class HostCheckTests(LibvirtDaemons daemons) : IClassFixture<Libvi
     }
 
     [Fact]
-    public async Task A_network_needs_its_bridge_or_one_of_its_interfaces_but_no_portgroup()
+    public async Task A_network_needs_its_bridge_or_one_of_its_interfaces_and_its_portgroup()
     {
-        await NetworkAsync("lan", "<forward mode='bridge'/><bridge name='lo'/>");
+        await NetworkAsync("lan", "<forward mode='bridge'/><bridge name='lo'/><portgroup name='dmz'/>");
         await NetworkAsync("none", "<forward mode='bridge'><interface dev='no0'/><interface dev='no1'/></forward>");
         await NetworkAsync("one", "<forward mode='bridge'><interface dev='no0'/><interface dev='lo'/></forward>");
-        Assert.Null(await ProblemAsync(Nic("network='lan' portgroup='none'") + Nic("network='one'")));
+        Assert.Null(await ProblemAsync(Nic("network='lan' portgroup='dmz'") + Nic("network='one'")));
+        Assert.Contains("the portgroup none", await ProblemAsync(Nic("network='lan' portgroup='none'")));
+        Assert.True(_check.IsInDoubt(ResourceId.Vm(_guests)));
 
         _edit = (_, result) => result with { Output = result.Output.Replace("name='lo'", "name='gone0'") };
         var problem = await ProblemAsync(Nic("network='lan'") + Nic("network='none'"));
 
+        Assert.False(_check.IsInDoubt(ResourceId.Vm(_guests)));
         Assert.Contains("the bridge gone0 of the network lan", problem);
         Assert.Contains("the interface no0 of the network none", problem);
     }

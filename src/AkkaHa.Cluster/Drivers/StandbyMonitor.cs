@@ -1,0 +1,110 @@
+using System.Collections.Immutable;
+using AkkaHa.Core.Model;
+using AkkaHa.Core.Node;
+using AkkaHa.Core.State;
+using AkkaHa.Devices.Host.Hypervisors;
+using AkkaHa.Devices.Host.Standby;
+using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Processes;
+
+namespace AkkaHa.Cluster.Drivers;
+
+/// <summary>Keeps checking whether this node could start any guest at all, and vote.</summary>
+/// <param name="node">This node.</param>
+/// <param name="drivers">Its drivers by name.</param>
+/// <param name="guests">The committed guests.</param>
+internal sealed class StandbyMonitor(
+    DriverContext node, IReadOnlyDictionary<string, IDriverReports> drivers, Func<ImmutableList<ResourceRecord>> guests)
+{
+    private static readonly TimeSpan _poll = TimeSpan.FromSeconds(10);
+
+    // An update changes the host for a while, and a trial in the middle of it proves nothing.
+    private static readonly TimeSpan _settle = TimeSpan.FromSeconds(2);
+
+    // A failover needs the CPUs and the hypervisor itself. A start that hangs must not hide its cause, though.
+    private static readonly TimeSpan _yieldToStarts = TimeSpan.FromMinutes(1);
+
+    private readonly DeviceThread _thread = new("standby-check");
+    private ImmutableSortedDictionary<string, TrialHistory> _trials = drivers.Keys
+        .Where(name => drivers[name].Trial is not null)
+        .ToImmutableSortedDictionary(name => name, name => new TrialHistory(name), StringComparer.Ordinal);
+
+    private StandbyStatus _found = StandbyStatus.None;
+    private TimeSpan _lastQuiet = node.Time.GetElapsedTime(0);
+
+    public StandbyStatus Status => _found with { Proofs = [.. _trials.Values.Select(trials => trials.Proof(Now))] };
+
+    private bool IsStarting => guests().Exists(guest => guest.Actual == ActualState.Starting);
+
+    private TimeSpan Now => node.Time.GetElapsedTime(0);
+
+    public async Task RunAsync(CancellationToken stop)
+    {
+        // One loop for each, since a trial can hang for as long as its timeout.
+        Task[] loops =
+        [
+            RepeatAsync(CheckHostAsync, stop),
+            .. _trials.Keys.Select(name => RepeatAsync(token => TryAsync(name, drivers[name].Trial!, token), stop)),
+        ];
+        await Task.WhenAll(loops).ConfigureAwait(false);
+    }
+
+    private async Task RepeatAsync(Func<CancellationToken, Task> check, CancellationToken stop)
+    {
+        while (true)
+        {
+            try
+            {
+                await check(stop).ConfigureAwait(false);
+            }
+            catch (Exception e) when (e is not OutOfMemoryException && !stop.IsCancellationRequested)
+            {
+                // The platform is down or the host is slow. The last result stays, and ages.
+            }
+
+            await Task.Delay(_poll, node.Time, stop).ConfigureAwait(false);
+        }
+    }
+
+    private async Task CheckHostAsync(CancellationToken stop)
+    {
+        var all = guests();
+        if (!IsStarting)
+            _lastQuiet = Now;
+        await _thread.RunAsync(Check, _poll, node.Time, stop).ConfigureAwait(false);
+
+        StandbyStatus Check()
+        {
+            var cannotVote = node.DataDirectory is { } data && WriteProbe.Failure(data) is not null;
+            _found = _found with { CannotVote = cannotVote };
+            var here = all.Where(guest => guest.Occupies(node.Self))
+                .Select(guest => guest.Definition).ToList();
+            var supplies = drivers.Values.SelectMany(driver => driver.Supplies(here));
+            return _found = _found with { Supplies = supplies.ToImmutableSortedDictionary(StringComparer.Ordinal) };
+        }
+    }
+
+    private async Task TryAsync(string driver, IStartTrial trial, CancellationToken stop)
+    {
+        string? Unwritable() => trial.Directories().Select(WriteProbe.Failure).OfType<string>().FirstOrDefault();
+        Task<(string? Unwritable, string Conditions)> InspectAsync() =>
+            _thread.RunAsync(() => (Unwritable(), trial.Conditions()), _poll, node.Time, stop);
+
+        var found = await InspectAsync().ConfigureAwait(false);
+        var (history, conditions) = (_trials[driver], $"{found}");
+        if (!history.IsDue(conditions, Now))
+            return;
+        var failure = found.Unwritable;
+        if (failure is null)
+        {
+            await Task.Delay(_settle, node.Time, stop).ConfigureAwait(false);
+            var yields = IsStarting && Now - _lastQuiet < _yieldToStarts;
+            if (yields || await InspectAsync().ConfigureAwait(false) != found)
+                return;
+            failure = await trial.RunAsync(stop).ConfigureAwait(false);
+        }
+
+        var next = history.After(conditions, failure?.TrimEnd('.'), Now);
+        ImmutableInterlocked.Update(ref _trials, trials => trials.SetItem(driver, next));
+    }
+}

@@ -1,0 +1,103 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Guests;
+using AkkaHa.Devices.Host.Hypervisors;
+using AkkaHa.Devices.Inventory.Proxmox;
+using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Linux.Processes;
+
+namespace AkkaHa.Devices.Drivers.Proxmox;
+
+/// <summary>The devices and directories of its node that a guest uses, directly or through a mapping.</summary>
+internal sealed class GuestDevices
+{
+    private const string AddDevice = "load its driver, or detach it";
+
+    private readonly List<(string Key, Mapping Mapping)> _mapped = [];
+    private readonly List<NeededPath> _paths = [];
+    private readonly List<Claim?> _claims = [];
+    private readonly bool _needsKvm;
+
+    public GuestDevices(ProxmoxConfig config)
+    {
+        _needsKvm = config.Id.Kind == ResourceKind.Vm && ProxmoxFile.IsOn(config.Keys.GetValueOrDefault("kvm", "1"));
+        foreach (var (key, text) in config.Keys)
+        {
+            var kind = key.TrimEnd("0123456789".ToCharArray());
+            if (kind == "args")
+                _claims.AddRange(QemuClaims.Of(ShellWords.Split(text)).All);
+            else if (kind is "hostpci" or "usb" or "virtiofs" or "serial" or "parallel" or "dev" or "mp" or "rng")
+                Add(key, kind, ProxmoxValue.Parse(text));
+        }
+    }
+
+    public ClaimSet Claims => ClaimSet.Of(_claims);
+
+    /// <summary>The mapping that has no entry for this node; Proxmox refuses the start then.</summary>
+    public string? MissingMapping(ProxmoxView view) => (
+        from use in _mapped
+        where !view.Mappings[use.Mapping].Any()
+        select $"its {use.Key} needs the {use.Mapping}, which has no entry for that node").FirstOrDefault();
+
+    /// <summary>The paths that must exist, unless a hookscript creates them.</summary>
+    public IReadOnlyList<NeededPath> Paths(ProxmoxView view) =>
+    [
+        .. _paths,
+        .. from use in _mapped
+           where use.Mapping.Kind == MappingKind.Directory
+           from entry in view.Mappings[use.Mapping]
+           select new NeededPath($"its {use.Key}", entry.Option("path"), Remedy: $"see the {use.Mapping}"),
+    ];
+
+    /// <summary>The hardware that this node lacks. Proxmox wants every entry of a mapping to be valid.</summary>
+    public IEnumerable<string> MissingHardware(ProxmoxHost host, ProxmoxView view)
+    {
+        if (_needsKvm && File.Exists(host.Root + "/usr/bin/kvm") && !File.Exists(host.Root + "/dev/kvm"))
+            yield return "it has no /dev/kvm (enable virtualization in the firmware)";
+        var devices = new BusDevices(host.Root);
+        foreach (var (key, mapping) in _mapped)
+        {
+            foreach (var entry in view.Mappings[mapping].Where(entry => !IsPresent(devices, mapping.Kind, entry)))
+                yield return $"its {key} needs the device {entry.Option("id")} of the {mapping}, which is absent";
+        }
+    }
+
+    // An entry of several functions has the id of its first one, and an address without a function means all of them.
+    private static bool IsPresent(BusDevices devices, MappingKind kind, ProxmoxValue entry) =>
+        (kind, entry.Option("id")?.ToLowerInvariant(), entry.Option("path")?.Split(';')[0]) switch
+        {
+            (MappingKind.Pci, { } id, { } address) =>
+                devices.PciModel(address.Contains('.') ? address : $"{address}.0") == id,
+            (MappingKind.Usb, { } id, { } port) => devices.UsbModel(port) == id,
+            (MappingKind.Usb, { } id, null) => devices.HasUsb(id),
+            _ => true,
+        };
+
+    private void Add(string key, string kind, ProxmoxValue value)
+    {
+        switch (kind)
+        {
+            case "hostpci" or "usb" when value.Option("mapping") is { } name:
+                var mapping = new Mapping(kind == "usb" ? MappingKind.Usb : MappingKind.Pci, name);
+                _mapped.Add((key, mapping));
+                // One card has many mediated devices.
+                _claims.Add(value.Option("mdev") is null ? new(mapping.Devices, 1) : null);
+                break;
+            case "virtiofs":
+                _mapped.Add((key, new(MappingKind.Directory, value.Option("dirid") ?? value.Main)));
+                break;
+            case "serial" or "parallel":
+                _paths.Add(new($"its {key}", value.Main, Remedy: AddDevice));
+                _claims.Add(Claim.Line(value.Main));
+                break;
+            case "dev" or "rng":
+                var path = value.Option("path") ?? value.Option("source") ?? value.Main;
+                _paths.Add(new($"its {key}", path, Remedy: AddDevice));
+                break;
+            case "mp" when value.Has("shared"):
+                _paths.Add(new($"its {key}", value.Volume));
+                break;
+            default:
+                break;
+        }
+    }
+}

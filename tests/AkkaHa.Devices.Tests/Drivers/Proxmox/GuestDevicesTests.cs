@@ -1,0 +1,100 @@
+using AkkaHa.Core.Model;
+using AkkaHa.Devices.Drivers.Proxmox;
+
+namespace AkkaHa.Devices.Tests.Drivers.Proxmox;
+
+/// <summary>The files of the node pve2.</summary>
+public sealed class GuestDevicesTests : IDisposable
+{
+    private readonly TempFolder _host = new();
+
+    public GuestDevicesTests()
+    {
+        Write("etc/pve/.members", """{"nodename": "pve2"}""");
+        Write("etc/pve/mapping/pci.cfg", """
+            # passed through
+            nic
+            	map id=8086:10ed,iommugroup=7,node=pve2,path=0000:03:10.0
+            	map id=8086:10ed,iommugroup=8,node=pve2,path=0000:03:11
+            	map id=8086:10ed,iommugroup=7,node=pve1,path=0000:04:10.0
+
+            gpu
+            	description only here
+            	map id=10de:2204,node=pve1,path=0000:01:00
+
+            moved
+            	map id=10de:2204,node=pve2,path=0000:03:10.0
+            """);
+        Write("etc/pve/mapping/usb.cfg", "key\n\tmap id=1050:0407,node=pve2\n\ngone\n\tmap id=1050:0001,node=pve2\n");
+        Write("etc/pve/mapping/directory.cfg", "www\n\tmap node=pve2,path=/srv\n\nlost\n\tmap node=pve2,path=/lost\n");
+        foreach (var address in (string[])["0000:03:10.0", "0000:03:11.0"])
+        {
+            Write($"sys/bus/pci/devices/{address}/vendor", "0x8086\n");
+            Write($"sys/bus/pci/devices/{address}/device", "0x10ed\n");
+        }
+
+        Write("sys/bus/usb/devices/1-2/idVendor", "1050\n");
+        Write("sys/bus/usb/devices/1-2/idProduct", "0407\n");
+        Write("srv/index", "");
+        Write("dev/ttyS0", "");
+    }
+
+    public void Dispose() => _host.Dispose();
+
+    [Theory]
+    [InlineData(
+        "vm:1", "hostpci0: mapping=nic,pcie=1\nusb0: mapping=key\nvirtiofs0: www\nserial0: socket", null, false)]
+    [InlineData("vm:1", "serial0: /dev/ttyS0\nusb0: spice", null, false)]
+    [InlineData("vm:1", "hostpci0: mapping=gpu", "hostpci0 needs the PCI mapping gpu, which has no entry", false)]
+    [InlineData("vm:1", "virtiofs0: dirid=other,cache=never", "the directory mapping other", false)]
+    [InlineData("vm:1", "hostpci0: mapping=moved", "the device 10de:2204 of the PCI mapping moved", true)]
+    [InlineData("vm:1", "usb1: mapping=gone", "the device 1050:0001 of the USB mapping gone", true)]
+    [InlineData("vm:1", "virtiofs0: lost", "virtiofs0 needs /lost", true)]
+    [InlineData("vm:1", "serial1: /dev/ttyUSB0", "serial1 needs /dev/ttyUSB0", true)]
+    [InlineData("vm:1", "parallel0: /dev/parport0", "parallel0 needs /dev/parport0", true)]
+    [InlineData("ct:1", "dev0: /dev/dri/renderD128,gid=104", "dev0 needs /dev/dri/renderD128", true)]
+    [InlineData("ct:1", "mp0: /nas,mp=/data,shared=1", "mp0 needs /nas", true)]
+    public async Task A_node_needs_the_mappings_and_devices_of_a_guest(
+        string id, string config, string? finding, bool isDoubt)
+    {
+        await using var driver = Driver(id, config);
+        var guest = ResourceId.Parse(id);
+
+        var found = (await driver.CheckAsync([new(guest, Guid.Empty, [])])).GetValueOrDefault(guest);
+
+        if (finding is null)
+            Assert.Null(found);
+        else
+            Assert.Contains(finding, found);
+        Assert.Equal(isDoubt, driver.IsInDoubt(guest));
+    }
+
+    [Fact]
+    public async Task A_guest_takes_one_device_of_a_mapping_unless_it_is_mediated()
+    {
+        const string Config =
+            "hostpci0: mapping=nic\nhostpci1: mapping=nic\nhostpci2: mapping=gpu,mdev=a\nargs: -vnc :7";
+        await using var driver = Driver("vm:1", Config);
+
+        var claims = Assert.Single(await driver.FindAsync(new HashSet<Guid>())).Definition.Driver!.Claims;
+
+        Assert.Equal([new("TCP port 5907"), new("devices of the PCI mapping nic", 2)], claims.All.ToList());
+        Assert.Equal(2, driver.Supplies([])["devices of the PCI mapping nic"]);
+    }
+
+    private ProxmoxHypervisor Driver(string id, string config)
+    {
+        var isVm = id.StartsWith("vm", StringComparison.Ordinal);
+        var type = isVm ? "qemu" : "lxc";
+        Write("etc/pve/.vmlist", $$"""{"ids": {"1": {"node": "pve2", "type": "{{type}}", "version": 1} } }""");
+        Write($"etc/pve/nodes/pve2/{(isVm ? "qemu-server" : "lxc")}/1.conf", config);
+        var node = new StandInNode(Path.GetDirectoryName(_host.Path)!, Path.GetFileName(_host.Path));
+        return node.Driver;
+    }
+
+    private void Write(string path, string text)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(_host[path])!);
+        _host.Write(path, text);
+    }
+}
