@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 
 FUNCTIONS = r"""
 MODULES=$(echo /usr/lib/*-linux-gnu/qemu)
+NUMA=/sys/devices/system/node
 BIOS=/usr/share/seabios/bios-256k.bin
 image() { qemu-img convert -O qcow2 /mnt/vm/boot "$1"; }
 medium() { printf "$2" >"$1"; truncate -s 1M "$1"; }
@@ -23,6 +24,27 @@ serve() {
   python3 -c 'import os, signal, socket, sys
 server = socket.create_server(sys.argv[1], family=socket.AF_UNIX)
 os.fork() or signal.pause()' "$1" >/dev/null 2>&1
+}
+restart_libvirt() {
+  pid=$(cat /run/libvirtd.service); kill "$pid"
+  while kill -0 "$pid" || ! virsh uri; do sleep 0.2; done
+}
+# Shows libvirt a NUMA node without CPUs. The kernel takes memory from those nodes of a set that it has.
+second_node() {
+  nodes=$(mktemp -d -p /mnt); mkdir "$nodes"/node{0,1}
+  for node in 0 1; do sed "s/^Node 0/Node $node/" $NUMA/node0/meminfo >"$nodes/node$node/meminfo"; done
+  cp $NUMA/node0/cpumap "$nodes/node0"; echo 0 >"$nodes/node1/cpumap"
+  mount --bind "$nodes" $NUMA; restart_libvirt
+}
+passphrase() { virsh secret-set-value "${U}1" "$(printf "$1" | base64)"; }
+# Runs another managed guest with these devices on this host.
+rival() {
+  image "$S/rival"
+  echo "<domain type='qemu'><name>$N-rival</name><memory>16384</memory><os><type>hvm</type></os><devices>
+    <disk type='file'><driver type='qcow2'/><source file='$S/rival'/><target dev='vda'/></disk>$1</devices></domain>" |
+    virsh "define /dev/stdin; start $N-rival"
+  echo "akkaha remove $N-rival; virsh 'destroy $N-rival; undefine $N-rival'" >>/run/repairs
+  akkaha add "$N-rival" --id "vm:1$P"
 }
 # Removes files from a directory that all hosts take from this machine.
 uninstall() {
@@ -56,6 +78,10 @@ class Element:
     slot: str = ""
     # Its damage hits every guest that has it. It is never drawn as an extra, where it would hide the seed's damage.
     is_host_wide: bool = False
+    # The other elements do not work with it, so its seed draws none.
+    is_alone: bool = False
+    # A script that fails on the damaged host if the domain runs there, but not as it should.
+    verify: str = ""
 
 
 def boot_disk(source: str, kind: str = "file") -> str:
@@ -71,6 +97,11 @@ def nic(kind: str, content: str, rom: str = "enabled='no'") -> str:
     return f"<interface type='{kind}'>{content}<model type='virtio'/><rom {rom}/></interface>"
 
 
+def plain(name: str, source: str = "", more: str = "") -> str:
+    return f"""<disk type='file'><driver type='raw'/><source file='{name}'>{source}</source><target dev='vdb'/>
+        {more}</disk>"""
+
+
 def channel(kind: str, content: str, name: str) -> str:
     return f"<channel type='{kind}'>{content}<target type='virtio' name='{name}'/></channel>"
 
@@ -81,6 +112,11 @@ IMAGE = "(devices/disk|os/nvram)(/backingStore|/source/dataStore)*"
 BRIDGED = "<source bridge='br0'/>"
 RECONNECT = "<reconnect enabled='yes' timeout='9'/>"
 UNLABELLED = "<seclabel model='dac' relabel='no'/>"
+UNPRIVILEGED = "<seclabel type='static' model='dac' relabel='yes'><label>+64055:+64055</label></seclabel>"
+ENCRYPTED = "<encryption format='luks'><secret type='passphrase' uuid='${U}1'/></encryption>"
+OWN_TAP = nic("ethernet", "<target dev='$N-own' managed='no'/>")
+NAMED_TAP = nic("bridge", f"{BRIDGED}<target dev='$N-tap'/>")
+OWN_SOCKET = channel("unix", "<source mode='bind' path='$L/taken'/>", "taken")
 SHARED_MEMORY = "<memoryBacking><source type='memfd'/><access mode='shared'/></memoryBacking>"
 VIRTIOFSD = "$(ls /usr/libexec/virtiofsd /usr/lib/qemu/virtiofsd 2>/dev/null | head -n 1)"
 # SeaBIOS stands in for OVMF, which boots no boot sector.
@@ -118,10 +154,23 @@ ELEMENTS = {
         slot="vdb", prints=b"1aa.", each="medium $L/data a", damages={"other-content": "medium $L/data b"}),
     "encrypted-disk": Element(
         f"{IMAGE}(/source)?/(encryption|auth)/secret/@(uuid|usage)",
-        """<disk type='file'><driver type='raw'/><source file='$S/luks'/><target dev='vdb'/>
-           <encryption format='luks'><secret type='passphrase' uuid='${U}1'/></encryption></disk>""",
-        slot="vdb", once="cp /mnt/vm/luks $S/luks", each="secret; virsh secret-set-value ${U}1 $(printf key | base64)",
-        damages={"no-secret": "virsh secret-undefine ${U}1", "no-value": "virsh secret-undefine ${U}1; secret"}),
+        plain("$S/luks", more=ENCRYPTED),
+        slot="vdb", once="cp /mnt/vm/luks $S/luks", each="secret; passphrase key",
+        damages={"no-secret": "virsh secret-undefine ${U}1", "no-value": "virsh secret-undefine ${U}1; secret",
+                 "wrong-value": "passphrase wrong"},
+        harmless={"second-key": "passphrase spare"}),
+    "relabelled-disk": Element(
+        "seclabel/label", plain("$L/own/data", more="<readonly/>"), domain=UNPRIVILEGED, slot="vdb", is_alone=True,
+        each="mkdir $L/own; medium $L/own/data a",
+        damages={"closed-directory": "chmod 700 $L/own", "unreadable": "chmod 0 $L/own/data"},
+        harmless={"private": "chmod 600 $L/own/data"}),
+    "unlabelled-disk": Element(
+        "", plain("$L/data", UNLABELLED, "<readonly/>"), domain=UNPRIVILEGED, slot="vdb", is_alone=True,
+        each="medium $L/data a",
+        damages={"private": "chmod 600 $L/data"}, harmless={"by-group": "chmod 640 $L/data; chgrp 64055 $L/data"}),
+    "written-disk": Element(
+        "", plain("$S/data/raw"), slot="vdb", once="mkdir $S/data; medium $S/data/raw a",
+        damages={"read-only": """mount -o bind,ro $S/data $S/data; echo "umount --lazy $S/data" >>/run/repairs"""}),
     "iso": Element(
         "", cd("<source file='$L/iso'/>"), slot="cd", prints=b"1a.a", each="medium $L/iso a",
         damages={"dangling-link": "ln -sf $L/gone $L/iso", "other-content": "medium $L/iso b"}),
@@ -147,6 +196,21 @@ ELEMENTS = {
         domain=SHARED_MEMORY, slot="virtiofs", each=f"ln -s {VIRTIOFSD} $L/virtiofsd",
         damages={"missing": "rm $L/virtiofsd"}),
 
+    # The hosts share one kernel and QEMU, so each has these CPUs only in part, and none may refuse them.
+    "cpu-set": Element(
+        "(vcpu|cputune/.*)/@cpuset", harmless={"in-part": "true"},
+        domain="<vcpu cpuset='0-900'>1</vcpu><cputune><vcpupin vcpu='0' cpuset='0-63,900'/></cputune>"),
+    "cpu-model": Element(
+        "cpu/model", harmless={"in-part": "true"}, slot="cpu",
+        domain="<cpu mode='custom'><model>Skylake-Server</model></cpu>"),
+    "checked-cpu-model": Element(
+        "cpu/feature/@name", harmless={"in-part": "true"}, slot="cpu",
+        domain="""<cpu mode='custom' check='partial'><model>Nehalem</model>
+                  <feature policy='optional' name='avx512f'/><feature policy='force' name='rtm'/></cpu>"""),
+    "numa-set": Element(
+        "numatune/.*/@nodeset", domain="<numatune><memory mode='strict' nodeset='0-1'/></numatune>", is_host_wide=True,
+        each="mountpoint -q $NUMA || second_node", damages={"in-part": "umount --lazy $NUMA; restart_libvirt"}),
+
     "bridge": Element(
         "devices/interface/source/@bridge", nic("bridge", "<source bridge='$N-br'/>"), each="bridge $N-br",
         damages={"missing": "ip link del $N-br"}),
@@ -157,18 +221,20 @@ ELEMENTS = {
             network $N-net "<forward mode='bridge'/><bridge name='br0'/>" """}),
     "portgroup": Element(
         "devices/interface/source/@portgroup", nic("network", "<source network='$N-pg' portgroup='a'/>"),
-        each="""host_network $N-pg "<portgroup name='a'/>" """,
-        harmless={"missing": """virsh net-update $N-pg delete portgroup "<portgroup name='a'/>" --live"""}),
+        each="""host_network $N-pg "<portgroup name='a' trustGuestRxFilters='yes'/>" """,
+        verify="virsh dumpxml $N | grep -q trustGuestRxFilters",
+        damages={"missing": """virsh net-update $N-pg delete portgroup "<portgroup name='a'/>" --live"""},
+        harmless={"another": """virsh net-update $N-pg add portgroup "<portgroup name='b' default='yes'/>" --live"""}),
     "filter": Element(
         "devices/interface/filterref/@filter", nic("bridge", f"{BRIDGED}<filterref filter='$N'/>"),
         each="""filter $N-inner; filter $N "<filterref filter='$N-inner'/>" """,
         damages={"missing": "virsh nwfilter-undefine $N", "inner-missing": "virsh nwfilter-undefine $N-inner"}),
     "named-tap": Element(
-        "devices/interface/target/@dev", nic("bridge", f"{BRIDGED}<target dev='$N-tap'/>"),
-        damages={"taken": "ip tuntap add $N-tap mode tap"}),
+        "devices/interface/target/@dev", NAMED_TAP,
+        damages={"taken": "ip tuntap add $N-tap mode tap", "rival": f'rival "{NAMED_TAP}"'}),
     "unmanaged-tap": Element(
-        "", nic("ethernet", "<target dev='$N-own' managed='no'/>"), each="ip tuntap add $N-own mode tap",
-        damages={"missing": "ip link del $N-own"}),
+        "", OWN_TAP, each="ip tuntap add $N-own mode tap",
+        damages={"missing": "ip link del $N-own", "rival": f'rival "{OWN_TAP}"'}),
     "script": Element(
         "devices/interface/script/@path", nic("ethernet", "<script path='$L/up'/>"),
         each=r"printf '#!/bin/sh\ntouch %s\n' $L/was-run >$L/up; chmod +x $L/up",
@@ -182,8 +248,15 @@ ELEMENTS = {
 
     "vnc": Element(
         "devices/graphics/@(port|tlsPort|websocket)", "<graphics type='vnc' port='${P}2' websocket='${P}3'/>",
-        slot="graphics", damages={"port-taken": "listen ${P}2", "websocket-taken": "listen 127.0.0.1:${P}3"},
-        harmless={"taken-on-other-address": "listen 10.78.0.2:${P}2"}),
+        slot="graphics",
+        damages={"port-taken": "listen ${P}2", "websocket-taken": "listen 127.0.0.1:${P}3",
+                 "rival": """rival "<graphics type='vnc' port='${P}2' listen='0.0.0.0'/>" """},
+        harmless={"taken-on-other-address": "listen 10.78.0.2:${P}2",
+                  "rival-on-other-address": """rival "<graphics type='vnc' port='${P}2' listen='10.78.0.2'/>" """}),
+    "contested-socket": Element(
+        # The second domain starts, and takes the socket from the first.
+        "", OWN_SOCKET, damages={"rival": f'rival "{OWN_SOCKET}"; ln $L/taken $L/first'},
+        verify="[ ! -e $L/first ] || [ $L/first -ef $L/taken ]"),
     "vnc-address": Element(
         "devices/graphics/(@listen|listen/@address)", "<graphics type='vnc' autoport='yes' listen='$IP'/>",
         slot="graphics", each="ip addr add $IP/32 dev lo", damages={"missing": "ip addr del $IP/32 dev lo"}),
@@ -274,10 +347,38 @@ ELEMENTS = {
 DAMAGES = {f"{name}:{damage}": script for name, element in ELEMENTS.items()
            for damage, script in (element.damages | element.harmless).items()}
 
+
+@dataclass(frozen=True)
+class HostDamage:
+    """It hits every guest, so a batch shares it, and repairs it before the guests' own damages."""
+
+    script: str
+    repair: str = "true"
+    is_harmful: bool = True
+
+
+LOG_DAEMON = "$(cat /run/virtlogd.pid)"
+LIBVIRTD = "$(cat /run/libvirtd.service)"
+HOST_DAMAGES = {f"host:{name}": damage for name, damage in {
+    "no-log-daemon": HostDamage(f"kill -9 {LOG_DAEMON}", "virtlogd --daemon"),
+    "no-descriptors": HostDamage(
+        f"prlimit --pid {LIBVIRTD} --nofile=$(($(ls /proc/{LIBVIRTD}/fd | wc -l) + 2)):",
+        f"prlimit --pid {LIBVIRTD} --nofile=1024:"),
+    "full-run": HostDamage("mount -o remount,size=8m /run; ! cat /dev/zero >/run/full", "rm /run/full"),
+    "log-daemon-restarted": HostDamage(
+        f"kill {LOG_DAEMON}; while [ -e /run/virtlogd.pid ]; do sleep 0.1; done; virtlogd --daemon",
+        is_harmful=False),
+    "read-only-disk": HostDamage(
+        "mount -o bind,ro /var/lib/libvirt/qemu /var/lib/libvirt/qemu", "umount --lazy /var/lib/libvirt/qemu"),
+    "refusing-hook": HostDamage(
+        "printf '#!/bin/sh\\n[ $2 != start ]' | install /dev/stdin /etc/libvirt/hooks/qemu.d/drift",
+        "rm /etc/libvirt/hooks/qemu.d/drift"),
+}.items()}
+
 # The other places of the schema that take free text or a port, by the reason why no seed damages them.
 NOT_DAMAGED = {
     "checked, but the lab's hosts share one kernel and QEMU, and have no such hardware": f"""
-        os/type/@machine os/(dtb|shim) cpu/(model|vendor|feature/@name) (vcpu|cputune/.*)/@cpuset numatune/.*/@nodeset
+        os/type/@machine os/(dtb|shim) cpu/vendor
         seclabel/@model blkiotune/device/path devices/input/source/@(dev|evdev) devices/.*/@rendernode
         devices/interface/(source/@dev|model/@type|backend/@(tap|vhost)) devices/memory/source/(path|nodemask)
         {IMAGE}/source/@dev""",
@@ -296,7 +397,7 @@ NOT_DAMAGED = {
         devices/(audio|lease)/.* devices/smartcard/(certificate|database) devices/vsock/cid/@address
         devices/graphics/@(display|xauth|address|keymap) cputune/cachetune/@id devices/.*/driver/@model
         devices/interface/(portForward|virtualport|source/(local|ip|route))/.* commandline/env/.* override/.*
-        seclabel/(base|image)?label .*/source/seclabel/.* .*/@fdgroup""",
+        seclabel/(base|image)label .*/source/seclabel/.* .*/@fdgroup""",
     "for another hypervisor": """
         bootloader(_args)? datacenterpath namespace/.* os/(init(arg|dir|env.*|group|user)?|root) features/xen/.*
         .*/backenddomain/@name .*/source/@(master|slave) devices/filesystem/source/@(dev|file|name)

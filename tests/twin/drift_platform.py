@@ -11,14 +11,15 @@ from collections import Counter
 from pathlib import Path
 from string import Template
 
-from drift_elements import DAMAGES, ELEMENTS, FUNCTIONS, NOT_DAMAGED
+from drift_elements import DAMAGES, ELEMENTS, FUNCTIONS, HOST_DAMAGES, NOT_DAMAGED
 from labs import HERE, NODES, Lab, until
 from libvirt_schema import places
-from runner import POWER_CUT, Mismatch, Trial, check
+from runner import POWER_CUT, SEEDS_PER_BATCH, Mismatch, Trial, check
 
 OWNER, DAMAGED, HEALTHY = NODES
 START, PROTECT = "start", "protect"
 EXTRA_ELEMENTS = 3
+HOST_DAMAGES_PER_BATCH = 3
 # The time within which AkkaHa must notice a damage. No event shows that it raises no false alarm.
 VERDICT_SECONDS = 60
 SCHEMAS = Path("/usr/share/libvirt/schemas")
@@ -40,26 +41,34 @@ issue ca
 issue server -CA ca-cert.pem -CAkey ca-key.pem -addext basicConstraints=CA:FALSE
 akkaha group add drift {OWNER}=1 {DAMAGED}=2 {HEALTHY}=3
 """
-LUKS = "qemu-img create -f luks --object secret,id=key,data=key -o key-secret=key,iter-time=10 /mnt/vm/luks 1M"
+LUKS = """set -e; key="--object secret,id=key,data=key"
+qemu-img create -f luks $key -o key-secret=key,iter-time=10 /mnt/vm/luks 1M
+qemu-img amend $key --object secret,id=spare,data=spare -o state=active,new-secret=spare,iter-time=10 \\
+  --image-opts driver=luks,key-secret=key,file.filename=/mnt/vm/luks"""
+PLAIN_START = """echo "<domain type='qemu'><name>plain</name><memory>16384</memory><os><type>hvm</type></os></domain>" |
+  timeout 60 virsh create /dev/stdin --paused --autodestroy"""
 
 
 def trial(title: str, steps: list[str]) -> Trial:
     """A domain with these elements, and with the elements of these damages."""
-    elements = list(dict.fromkeys(step.partition(":")[0] for step in steps))
+    elements = list(dict.fromkeys(step.partition(":")[0] for step in steps if step not in HOST_DAMAGES))
     if not any(ELEMENTS[name].slot == "boot" for name in elements):
         elements.append("image")
-    return Trial(title, [*elements, START, PROTECT, *(step for step in steps if step in DAMAGES), POWER_CUT])
+    damages = [step for step in steps if step in HOST_DAMAGES] + [step for step in steps if step in DAMAGES]
+    return Trial(title, [*elements, START, PROTECT, *damages, POWER_CUT])
 
 
 def draw(seed: int) -> list[str]:
     """Consecutive seeds take the damages in turn, so that none is left out, and draw the other elements."""
     damage = list(DAMAGES)[seed % len(DAMAGES)]
     chosen, generator = [damage.partition(":")[0]], random.Random(seed)
-    for _ in range(EXTRA_ELEMENTS):
+    for _ in range(0 if ELEMENTS[chosen[0]].is_alone else EXTRA_ELEMENTS):
         taken = {ELEMENTS[name].slot or name for name in chosen}
-        chosen.append(generator.choice([name for name, element in ELEMENTS.items()
-                                        if (element.slot or name) not in taken and not element.is_host_wide]))
-    return [*chosen[1:], damage]
+        free = {name: element for name, element in ELEMENTS.items() if (element.slot or name) not in taken}
+        chosen.append(generator.choice([name for name, each in free.items() if not each.is_host_wide | each.is_alone]))
+    first = seed // SEEDS_PER_BATCH * HOST_DAMAGES_PER_BATCH
+    of_host = [list(HOST_DAMAGES)[n % len(HOST_DAMAGES)] for n in range(first, first + HOST_DAMAGES_PER_BATCH)]
+    return [*chosen[1:], *of_host, damage]
 
 
 def check_schema(directory: Path) -> None:
@@ -80,6 +89,7 @@ class DriftPlatform:
         self.created = 0
         self.guests: list[DriftGuest] = []
         self.outcomes: Counter[str] = Counter()
+        self.host_failures: list[str] = []
         # Two scripts may change the same directory of a host.
         self.scripts = threading.Lock()
 
@@ -113,6 +123,34 @@ class DriftPlatform:
             until(lambda: not guest.refusals() or time.monotonic() > end, f"the verdicts on {guest.name}")
             if refusals := guest.refusals():
                 guest.problem = f"false alarm before any damage: {refusals}"
+
+    def damage_host(self, name: str) -> None:
+        damage = HOST_DAMAGES[name]
+        self.lab.run(DAMAGED, damage.script, check=True)
+        if not damage.is_harmful:
+            time.sleep(VERDICT_SECONDS / 2)
+        self._compare_host(name, damage.is_harmful)
+        self.lab.run(DAMAGED, damage.repair, check=True)
+        self._compare_host(f"the repair of {name}", False)
+
+    def _compare_host(self, title: str, is_harmed: bool) -> None:
+        """Every guest must be refused on the damaged host exactly while no domain starts there."""
+        begun, expected = time.monotonic(), {DAMAGED} if is_harmed else set()
+        guests = [guest for guest in self._going() if guest.id]
+
+        def other_verdict() -> dict[str, str] | None:
+            return next((found for guest in guests if set(found := guest.refusals()) != expected), None)
+
+        until(lambda: other_verdict() is None or time.monotonic() > begun + VERDICT_SECONDS, title)
+        took, other = time.monotonic() - begun, other_verdict()
+        verdict = guests[0].refusals() if guests and other is None else other
+        start = self.lab.run(DAMAGED, PLAIN_START)
+        outcome = (f"{took:.0f} s after {title}, AkkaHa refuses {verdict or 'no host'}, "
+                   f"and a start on {DAMAGED} {f'fails: {start.stderr.strip()}' if start.returncode else 'succeeds'}")
+        if other is not None or bool(start.returncode) != is_harmed:
+            self.host_failures.append(outcome)
+        if os.environ.get("TWIN_VERBOSE"):
+            print(outcome, flush=True)
 
     def restart(self, daemon: str) -> None:
         raise NotImplementedError(daemon)
@@ -195,7 +233,7 @@ class DriftGuest:
         verdict = f"AkkaHa refused {DAMAGED} ({self.refusal})" if self.refusal else f"AkkaHa accepted {DAMAGED}"
         if other_data := self._await_boot(self.boots):
             raise Mismatch(f"{verdict}, and after the failover to {self.node} {other_data}")
-        failure = "" if self.node == DAMAGED else self._start_twin()
+        failure = ("" if self.node == DAMAGED else self._start_twin()) or self._verify()
         outcome = f"{verdict}, and a start there {f'fails: {failure}' if failure else 'succeeds'}"
         if bool(self.refusal) != bool(failure):
             raise Mismatch(outcome)
@@ -252,6 +290,10 @@ class DriftGuest:
 
         until(passes_guard, f"the start guard of {DAMAGED} to release {self.name}")
         return results[-1].stderr.strip().splitlines()[-1] if results[-1].returncode else self._await_boot(boots)
+
+    def _verify(self) -> str:
+        scripts = [ELEMENTS[name].verify for name in self.elements if ELEMENTS[name].verify]
+        return next((f"'{script}' fails" for script in scripts if self._run(DAMAGED, script, False).returncode), "")
 
     def _release(self) -> None:
         if self.id:
