@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Security.Cryptography;
 using System.Text;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
@@ -15,8 +14,8 @@ internal sealed class ResetFile(string path, string identity, TimeSpan timeout, 
 {
     public const string Name = "watchdog-reset";
 
-    // Less than a sector, so that a reset cannot tear a write.
-    private const int Length = 128;
+    // The first line. It is shorter than a sector, so that a reset cannot tear a write.
+    private const int Length = 64;
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(25);
 
@@ -35,9 +34,9 @@ internal sealed class ResetFile(string path, string identity, TimeSpan timeout, 
     /// <exception cref="IOException">The file cannot be written.</exception>
     public void Count(Func<TimeSpan> lastKeepalive, Func<bool> isWithheld, Action<TimeSpan> wait)
     {
-        var (board, earlier) = (Board(), Read() is (var value, ResetBasis.Measured) ? value : TimeSpan.Zero);
+        var earlier = Read() is (var value, ResetBasis.Measured) ? value : TimeSpan.Zero;
         var count = new ResetCount(TimeSpan.Zero, TimeSpan.Zero, HasSurvived: false, earlier);
-        AtomicFile.Write(path, Line(board, count), FileStyle.Durable);
+        AtomicFile.Write(path, Line(count) + Board(), FileStyle.Durable);
         using var file = File.OpenHandle(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
         for (var previous = HostClock.BootTime(); !count.HasSurvived; wait(Interval))
         {
@@ -46,20 +45,21 @@ internal sealed class ResetFile(string path, string identity, TimeSpan timeout, 
             count = isWithheld()
                 ? count with { Lasted = now - keepalive, LongestGap = gap }
                 : count with { HasSurvived = true };
-            RandomAccess.Write(file, Encoding.ASCII.GetBytes(Line(board, count)), 0);
+            RandomAccess.Write(file, Encoding.ASCII.GetBytes(Line(count)), 0);
             RandomAccess.FlushToDisk(file);
             previous = now;
         }
     }
 
-    private static string Line(string board, ResetCount count) => string.Create(
+    private static string Line(ResetCount count) => string.Create(
         CultureInfo.InvariantCulture,
-        $"{board} {count.Lasted.TotalSeconds:0.000} {count.LongestGap.TotalSeconds:0.000} "
+        $"{count.Lasted.TotalSeconds:0.000} {count.LongestGap.TotalSeconds:0.000} "
         + $"{(count.HasSurvived ? "survived" : "counting")} {count.Earlier.TotalSeconds:0.000}")
         .PadRight(Length) + "\n";
 
-    private ResetCount? Parse(string line) =>
-        line.TrimEnd().Split(' ') is [var board, var lasted, var gap, var state, var earlier] && board == Board()
+    private ResetCount? Parse(string text) =>
+        text.Split('\n', 2) is [var line, var board] && board == Board()
+        && line.TrimEnd().Split(' ') is [var lasted, var gap, var state, var earlier]
         && (Seconds(lasted), Seconds(gap), Seconds(earlier)) is ({ } time, { } longestGap, { } before)
             ? new(time, longestGap, state != "counting", before)
             : null;
@@ -76,19 +76,9 @@ internal sealed class ResetFile(string path, string identity, TimeSpan timeout, 
         var files = WatchdogDriver.Of(identity) == WatchdogDriver.Ipmi
             ? _firmware.Append("class/ipmi/ipmi0/device/bmc/firmware_revision")
             : _firmware;
-        var facts = files.Select(file => Text(Path.Combine(sysfs, file))).Append(identity).Append($"{timeout:c}");
-        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', facts))), 0, 8);
+        var versions = files.Select(file => $"{Path.GetFileName(file)}: {Text(Path.Combine(sysfs, file)).Trim()}\n");
+        return $"driver: {identity}\ntimeout: {timeout:c}\n{string.Concat(versions)}";
     }
 
-    private static string Text(string file)
-    {
-        try
-        {
-            return File.ReadAllText(file);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return "";
-        }
-    }
+    private static string Text(string file) => BestEffort.ReadText(file) ?? "";
 }
