@@ -30,6 +30,9 @@ checkpoints() { virsh checkpoint-list "$D" --name --topological | grep .; }
 xml() { echo "$2" >"$F.$1.xml"; echo "$F.$1.xml"; }
 nic() { xml nic "<interface type='bridge'><mac address='52:54:00:00:00:02'/><source bridge='br0'/>
   <model type='virtio'/><rom enabled='no'/><alias name='ua-second'/>$1</interface>"; }
+first_nic() { xml nic "$(virsh dumpxml "$D" | tr -d '\n' | sed 's,</interface>,&\n,g' |
+  sed -n "/52:54:00:00:00:01/{s,.*<interface ,<interface ,;$1;p}")"; }
+dimm() { xml dimm "<memory model='dimm'><target><size unit='MiB'>16</size><node>0</node></target></memory>"; }
 retitle() { EDITOR="sed -i 's,<title>[^<]*,<title>edit $N,'" virsh "$@"; }
 redescribe() { EDITOR="sed -i 's,<description>[^<]*,<description>edit $N,'" virsh "$@"; }
 crash() { kill -9 "$(cat "/run/libvirt/qemu/$(virsh domname "$D").pid")"; }
@@ -188,6 +191,16 @@ DEVICES = [
     Operation("eject-cd", "cd", 4, "virsh change-media $D hdc --eject --force"),
 ]
 
+LIVE_CHANGES = [
+    Operation("add-cpu", "running", 1, "virsh setvcpus $D 2 --live"),
+    Operation("add-memory", "running", 1, "virsh attach-device $D $(dimm) --live"),
+    Operation("move-nic", "running first-nic", 1, "virsh update-device $D $(first_nic s/br0/br1/) --live"),
+    Operation("pull-cable", "running first-nic", 1, "virsh domif-setlink $D 52:54:00:00:00:01 down"),
+    Operation("unplug-first-nic", "running first-nic", 1, """
+        virsh detach-interface $D bridge --mac 52:54:00:00:00:01 --live"""),
+    Operation("unplug-data-disk", "running data-disk !job", 1, "virsh detach-disk $D vdd --live"),
+]
+
 DEFINITION = [
     Operation("edit", "", 2, "retitle edit $D"),
     Operation("describe", "", 1, """
@@ -203,9 +216,9 @@ DEFINITION = [
     Operation("reboot-action", "", 1, "virsh set-lifecycle-action $D reboot destroy"),
     Operation("resize-later", "", 2, """
         virsh setmaxmem $D $((32 + N))M --config
+        EDITOR="sed -i -E '/<cell /s/[0-9]{5}/$((32768 + N * 2048))/'" virsh edit $D
         virsh setmem $D 24M --config
         virsh setvcpus $D 2 --config"""),
-    Operation("add-cpu", "running", 1, "virsh setvcpus $D 2 --live"),
     Operation("enable-cpu", "", 1, "virsh setvcpu $D 1 --enable --config"),
     Operation("tune-later", "", 1, """
         virsh numatune $D --mode preferred --nodeset 0 --config
@@ -265,7 +278,8 @@ MOVES = [
 
 OPERATIONS = {
     operation.name: operation
-    for group in (POWER, SAVED_MEMORY, SNAPSHOTS, BACKUPS, BLOCK_JOBS, DEVICES, DEFINITION, MONITORING, MOVES)
+    for group in (POWER, SAVED_MEMORY, SNAPSHOTS, BACKUPS, BLOCK_JOBS, DEVICES, LIVE_CHANGES, DEFINITION, MONITORING,
+                  MOVES)
     for operation in group
 }
 

@@ -7,25 +7,27 @@ import subprocess
 import threading
 import time
 import uuid
-import xml.etree.ElementTree as ElementTree
 from collections import Counter
 from dataclasses import dataclass
 
 from labs import HERE, NODES, PLAIN, Lab, until
-from libvirt_operations import FUNCTIONS, NOT_GENERATED, OPERATIONS, WHILE_TRANSIENT, Operation
+from libvirt_live import changed_parts, parts, with_live_changes
+from libvirt_operations import FUNCTIONS, LIVE_CHANGES, NOT_GENERATED, OPERATIONS, WHILE_TRANSIENT, Operation
 from runner import TIMEOUT_SECONDS, BrokenTwin, Mismatch, check, in_parallel, table_keys
 
 MANUAL = HERE.parent.parent / "docs" / "start-guard.md"
 # The rows of the manual's table. The twin is made to follow each of them, and nothing else is tolerated.
-INTENDED = {"metadata", "autostart", "undefine", "restart", "live devices", "saved memory", "paused move",
+INTENDED = {"metadata", "autostart", "undefine", "restart", "live changes", "saved memory", "paused move",
             "checkpoints", "reverted snapshot"}
 
 DOMAIN = """
 <domain type='qemu'><name>{name}</name><uuid>{uuid}</uuid><title>new</title>
-  <memory unit='MiB'>32</memory><vcpu current='1'>2</vcpu>
+  <memory unit='MiB'>32</memory><maxMemory slots='4' unit='MiB'>256</maxMemory><vcpu current='1'>2</vcpu>
+  <cpu><numa><cell cpus='0-1' memory='32' unit='MiB'/></numa></cpu>
   <os><type arch='x86_64' machine='pc'>hvm</type><boot dev='hd'/></os><features><acpi/></features>
   <devices>
     <disk type='file'><driver type='qcow2'/><source file='{files}.qcow2'/><target dev='vda'/></disk>
+    <disk type='file'><source file='{files}.data'/><target dev='vdd'/><readonly/></disk>
     <disk type='file' device='cdrom'><driver type='raw'/><target dev='hdc'/></disk>
     <interface type='bridge'>
       <mac address='52:54:00:00:00:01'/><source bridge='br0'/><model type='virtio'/><rom enabled='no'/>
@@ -88,6 +90,7 @@ class Observation:
 
 class LibvirtPlatform:
     daemons = ("akkaha", "libvirtd")
+    live_changes = tuple(operation.name for operation in LIVE_CHANGES)
 
     def __init__(self, lab: Lab) -> None:
         self.lab, self.table = lab, OPERATIONS
@@ -104,6 +107,8 @@ class LibvirtPlatform:
             self.lab.await_ready(node)
             until(lambda: self.lab.run(node, "akkaha guard status").returncode == 0, f"the guard of {node}")
         self._check_commands()
+        for host in (*NODES, PLAIN):
+            self._add_bridge(host)
         for host in (NODES[0], PLAIN):
             boot = self.lab.path(host, "/mnt/vm/boot")
             boot.write_bytes(subprocess.check_output(["nasm", HERE / "guest.asm", "-o", "/dev/stdout"]))
@@ -140,11 +145,15 @@ class LibvirtPlatform:
 
     def restore_power(self, host: str) -> None:
         self.lab.switch_on(host)
+        self._add_bridge(host)
         self.lab.await_ready(host)
 
     def intend(self, difference: str) -> None:
         assert difference in INTENDED, difference
         self.differences[difference] += 1
+
+    def _add_bridge(self, host: str) -> None:
+        self.lab.run(host, "ip link add br1 up type bridge", check=True)
 
     def _check_commands(self) -> None:
         groups = "for group in domain monitor snapshot checkpoint backup; do virsh help $group || exit; done"
@@ -168,12 +177,14 @@ class LibvirtPair:
         # The twin's last run, and the last one in which its checkpoints were checked.
         self.last_run = Observation({})
         self.checked_run = ""
+        # The parts of that run that were changed live.
+        self.changed: set[str] = set()
 
     def create(self) -> None:
         xml = DOMAIN.format(name=self.name, uuid=self.uuid, files=self.files)
         for host in (PLAIN, self.node):
             with self.platform.queries:
-                self._run(host, f"""set -e; qemu-img convert -O qcow2 /mnt/vm/boot $F.qcow2
+                self._run(host, f"""set -e; qemu-img convert -O qcow2 /mnt/vm/boot $F.qcow2; truncate -s 1M $F.data
                     virsh define $(xml domain {shlex.quote(xml)}); virsh start $D""", check=True)
         self._settle_twin()
 
@@ -188,6 +199,7 @@ class LibvirtPair:
             "snapshot": twin.sections["snapshots"], "checkpoint": twin.sections["checkpoints"],
             "job": "Unbounded" in twin.sections["job"], "mirror": "<mirror" in xml, "cd": ".iso" in xml,
             "overlay": "<backingStore type" in xml, "second-disk": "'vdb'" in xml, "second-nic": "ua-second" in xml,
+            "first-nic": "52:54:00:00:00:01" in xml, "data-disk": "'vdd'" in xml,
         }
         return {fact for fact, is_true in holds.items() if is_true}
 
@@ -318,7 +330,9 @@ class LibvirtPair:
         if self.is_wanted and not twin.is_active and twin.info("Managed save") != "yes" and not self._is_saved():
             self.platform.intend("restart")
             keeps_devices &= twin.disks == self.last_run.disks
-            xml = self._with_live_devices(twin) if keeps_devices else twin.sections["persistent"]
+            if not keeps_devices:
+                self.changed = set()
+            xml = self._with_live_changes(twin) if keeps_devices else twin.sections["persistent"]
             if (created := self._run(PLAIN, f"virsh create $(xml domain {shlex.quote(xml)})")).returncode:
                 raise BrokenTwin(created.stderr.strip())
             self._await_guest(PLAIN)
@@ -331,34 +345,17 @@ class LibvirtPair:
         self.is_wanted |= twin.state == "running"
         self.twin, self.name = twin, twin.info("Name")
         if twin.is_active or not self.is_wanted:
+            self.changed = changed_parts(self.last_run.sections.get("live"), twin.sections, self.changed)
             self.last_run = twin
 
-    def _with_live_devices(self, twin: Observation) -> str:
-        def key(device: ElementTree.Element) -> str:
-            return "".join(part.get("dev" if device.tag == "disk" else "address", "")
-                           for part in device.findall("target" if device.tag == "disk" else "mac"))
-
-        def files(device: ElementTree.Element) -> list[str | None]:
-            return [source.get("file") for source in device.findall("source[@file]")]
-
-        # ElementTree would rename the namespaces outside <devices>.
-        head, inner, tail = re.split("</?devices>", twin.sections["persistent"])
-        devices = ElementTree.fromstring(f"<devices>{inner}</devices>")
-        defined = {key(device): device for device in devices if device.tag in ("disk", "interface")}
-        for live in ElementTree.fromstring(self.last_run.sections["live"]).findall("devices/*"):
-            same = defined.get(key(live))
-            if live.tag in ("disk", "interface") and (same is None or files(same) != files(live)):
-                self.platform.intend("live devices")
-                if same is not None:
-                    devices.remove(same)
-                for mirror in live.findall("mirror"):
-                    live.remove(mirror)
-                slots = [address.attrib for address in live.findall("address[@type='pci']")]
-                for other in devices:
-                    for address in [each for each in other.findall("address") if each.attrib in slots]:
-                        other.remove(address)
-                devices.append(live)
-        return head + ElementTree.tostring(devices, encoding="unicode") + tail
+    def _with_live_changes(self, twin: Observation) -> str:
+        persistent, last = twin.sections["persistent"], self.last_run.sections
+        defined, defined_before = parts(persistent), parts(last["persistent"])
+        self.changed = {part for part in self.changed if defined.get(part) == defined_before.get(part)}
+        xml = with_live_changes(persistent, last["live"], self.changed)
+        if parts(xml) != defined:
+            self.platform.intend("live changes")
+        return xml
 
     def _delete_broken_checkpoints(self) -> bool:
         return "deleted" in self._run(PLAIN, """for name in $(checkpoints); do

@@ -4,12 +4,12 @@ import random
 import re
 import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from functools import partial
 from itertools import groupby
+from multiprocessing.pool import ThreadPool
 from pathlib import Path
-from typing import Protocol, TypeVar
+from typing import Protocol, TypeVar, runtime_checkable
 
 T = TypeVar("T")
 
@@ -21,6 +21,9 @@ PAIRS_AT_ONCE = 9
 # An agreement directly after an operation would precede a wrong reaction. A later one shows at the next step.
 REACTION_SECONDS = 1.5
 TIMEOUT_SECONDS = int(os.environ.get("TWIN_TIMEOUT", "120"))
+# Each round of shortening waits for that timeout several times.
+SHRINK_SECONDS = 600
+LIVE_CHANGES_PER_SEED = 3
 POWER_CUT = "power-cut"
 
 
@@ -64,6 +67,13 @@ class Platform(Protocol):
     def restore_power(self, host: str) -> None: ...
 
 
+@runtime_checkable
+class HasLiveChanges(Protocol):
+    @property
+    def live_changes(self) -> Sequence[str]:
+        """The operations that change only the running guest. Each seed has some directly before its power cut."""
+
+
 @dataclass
 class Trial:
     """One pair and its steps. A step that is None is drawn when its turn comes."""
@@ -89,8 +99,9 @@ def check(pair: Pair) -> None:
 
 
 def in_parallel(work: Callable[[T], object], items: Iterable[T]) -> None:
-    with ThreadPoolExecutor(PAIRS_AT_ONCE) as pool:
-        list(pool.map(work, items))
+    # After an interrupt, ThreadPoolExecutor would wait for its threads, and they for their timeouts.
+    with ThreadPool(PAIRS_AT_ONCE) as pool:
+        pool.map(work, items, chunksize=1)
 
 
 def table_keys(page: Path, heading: str) -> set[str]:
@@ -111,6 +122,8 @@ class Runner:
         shared = random.Random(f"batch {seed // SEEDS_PER_BATCH}")
         for restart in self.restarts:
             plan.insert(shared.randrange(1, len(plan)), restart)
+        if isinstance(self.platform, HasLiveChanges):
+            plan += random.Random(f"live {seed}").sample(self.platform.live_changes, LIVE_CHANGES_PER_SEED)
         return Trial(f"seed {seed}", [*plan, POWER_CUT])
 
     def run(self, trials: Sequence[Trial]) -> None:
@@ -121,9 +134,10 @@ class Runner:
                 self._run_batch(alike[first:first + SEEDS_PER_BATCH])
 
     def shrink(self, failed: Trial) -> Trial | None:
-        """A failing sequence from which no step can be left out; None if the failure does not repeat."""
-        best, steps = None, failed.done
-        while True:
+        """The shortest failing sequence that is found in time; None if the failure does not repeat."""
+        best, steps, end = None, failed.done, time.monotonic() + SHRINK_SECONDS
+        while time.monotonic() < end:
+            print(f"{failed.title}: shortening {len(steps)} steps; --no-shrink skips this", flush=True)
             trials = [Trial(failed.title, [*steps[:n], *steps[n + 1:]]) for n in range(len(steps) - 1)]
             whole = Trial(failed.title, [*steps])
             self.run(trials if best else [whole, *trials])
@@ -136,6 +150,7 @@ class Runner:
                 self.run([shortest])
             best = shortest if shortest.failure else trials[spare[0]]
             steps = best.done
+        return best
 
     def _is_shared(self, step: str | None) -> bool:
         return step in self.shared or step == POWER_CUT

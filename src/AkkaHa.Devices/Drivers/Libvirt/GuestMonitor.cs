@@ -52,6 +52,7 @@ internal sealed class GuestMonitor(
     public RunState MarkRunning(LibvirtGuest guest)
     {
         marks.ForgetArrival(guest.Name);
+        table.NoteRunning(guest);
         // A poll may answer after the guest was saved.
         if (!guest.Process.HasExited)
             saved.Forget(guest.Uuid);
@@ -213,10 +214,16 @@ internal sealed class GuestMonitor(
     }
 
     // QEMU also reports a paused guest as never started after a reset or a revert.
-    private static bool HasRun(LibvirtGuest guest)
+    // A paused revert of a guest that was off is a paused start.
+    private bool HasRun(LibvirtGuest guest)
     {
+        if (guest.WasSeenRunning || guest.Predecessor is not null)
+            return true;
         using var status = new DomainStatus(guest.Process.Id, guest.Domain);
-        return guest.WasSeenRunning || guest.Predecessor is not null || status.IsPausedBySnapshot();
+        if (!status.IsPausedBySnapshot())
+            return false;
+        guest.IsStartedByTool = table.WasLastSeenOff(guest) || _pausedStarts.Has(guest);
+        return !guest.IsStartedByTool;
     }
 
     /// <summary>
@@ -286,6 +293,7 @@ internal sealed class GuestMonitor(
             return MarkRunning(guest);
         if (status.IsIncoming())
             return RunState.Incoming;
+        guest.IsStartedByTool |= _pausedStarts.Has(guest);
         if (!status.IsPausedByMigration())
             return _pausedStarts.Has(guest) && status.IsPaused() ? RunState.Prelaunch : RunState.Unknown;
         if (!guest.WasSeenRunning)

@@ -28,6 +28,7 @@ internal sealed class GuestTable(
 
     private readonly ConcurrentDictionary<string, LibvirtGuest> _guests = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<LibvirtGuest, bool> _unreported = new();
+    private readonly ConcurrentDictionary<string, bool> _seenOff = new(StringComparer.Ordinal);
     private readonly Lock _holding = new();
     private volatile IReadOnlyDictionary<Guid, string>? _resources;
     private LifecycleEvents? _events;
@@ -69,6 +70,11 @@ internal sealed class GuestTable(
         foreach (var name in running is null ? [] : resources.Values.Except(running.Select(process => process.Name)))
             marks.ForgetSending(name);
     }
+
+    /// <summary>Whether this daemon has seen the guest off, and has not seen it run since.</summary>
+    public bool WasLastSeenOff(LibvirtGuest guest) => _seenOff.ContainsKey(guest.Name);
+
+    public void NoteRunning(LibvirtGuest guest) => _seenOff.TryRemove(guest.Name, out _);
 
     public LibvirtGuest? Find(ResourceId id)
     {
@@ -147,11 +153,15 @@ internal sealed class GuestTable(
     /// <returns>Those that another node started, which are not tracked yet. They may have been migrated here.</returns>
     public List<LibvirtProcess> Discover()
     {
-        var found = Platforms.LibvirtGuests(_resources)
+        var resources = _resources;
+        var found = Platforms.LibvirtGuests(resources)
             .Where(process => !_guests.TryGetValue(process.Name, out var known) || known.Process.Id != process.Id)
             .ToLookup(process => process.IsFromElsewhere(settings.Node) && !store.IsManaged(process.Uuid));
         foreach (var process in found[false])
             Track(process);
+        var present = _unreported.Keys.Select(guest => guest.Name).Concat(Held.All.Select(guest => guest.Name));
+        foreach (var name in resources?.Values.Except(present) ?? [])
+            _seenOff[name] = true;
         return [.. found[true].Where(guest => guest.Process.IsOfThisHost)];
     }
 

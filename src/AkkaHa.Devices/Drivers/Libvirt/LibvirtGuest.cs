@@ -20,7 +20,11 @@ internal sealed class LibvirtGuest(string name, string domain, Guid uuid, Watche
     public string Domain => domain;
 
     /// <summary>A generated domain has its token in the environment, a managed one in its live metadata.</summary>
-    public override Token? Token => (field ??= _hasNoTokenInStatus ? null : TokenInStatusFile()) ?? base.Token;
+    public override Token? Token =>
+        IsStartedByTool ? null : (field ??= _hasNoTokenInStatus ? null : TokenInStatusFile()) ?? base.Token;
+
+    /// <summary>Whether a tool has started it paused. A snapshot then brings the token of an earlier run.</summary>
+    public bool IsStartedByTool { get; set; }
 
     /// <summary>Whether it has run or is about to be resumed, and so is no leftover of a failed start.</summary>
     public bool IsClaimed { get; set; }

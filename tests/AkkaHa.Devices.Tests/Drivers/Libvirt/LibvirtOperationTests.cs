@@ -334,6 +334,24 @@ public sealed class LibvirtOperationTests(LibvirtDaemons daemons) : IAsyncLifeti
     }
 
     [Fact]
+    public async Task A_paused_revert_of_a_guest_that_is_off_is_a_paused_start()
+    {
+        await StartAsync();
+        await VirshAsync("snapshot-create-as", Domain, "before");
+        await _driver.KillAsync(Guest.Id);
+        await RestartDaemonAsync();
+        Assert.Empty(await _driver.ListAsync());
+
+        await VirshAsync("snapshot-revert", Domain, "before", "--paused");
+
+        var seen = await ListedAsync();
+        await RestartDaemonAsync();
+        Assert.All([seen, await ListedAsync(), await ListedWithoutLibvirtAsync()], guest => Assert.Equal(
+            (RunState.Prelaunch, false, OperationKind.PausedStart),
+            (guest.State, guest.IsUnbegun, guest.Operation?.Kind)));
+    }
+
+    [Fact]
     public async Task A_removed_domain_that_was_undefined_stays_undefined()
     {
         await VirshAsync("undefine", Domain);

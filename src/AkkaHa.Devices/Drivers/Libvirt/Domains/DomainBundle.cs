@@ -41,6 +41,10 @@ internal sealed partial record DomainBundle(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<DomainCheckpoint>? Checkpoints { get; init; }
 
+    /// <summary>The other parts in which the running guest differs from its XML; null if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<LiveEdit>? LiveEdits { get; init; }
+
     /// <summary>The files on the node that has committed it; null from a version before 0.5.0.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public BundleOrigin? Origin { get; init; }
@@ -90,13 +94,17 @@ internal sealed partial record DomainBundle(
     public DomainBundle With(IReadOnlyList<DomainCheckpoint>? checkpoints) =>
         this with { Checkpoints = checkpoints is [] ? null : checkpoints };
 
+    public DomainBundle WithEdits(IReadOnlyList<LiveEdit> edits) =>
+        this with { LiveEdits = edits is [] ? null : edits };
+
     /// <summary>Whether it has the same persistent XML, snapshots and checkpoints.</summary>
     public bool HasMetadataOf(DomainBundle other) =>
         Xml == other.Xml && Snapshots.SequenceEqual(other.Snapshots)
         && (Checkpoints ?? []).SequenceEqual(other.Checkpoints ?? []);
 
     /// <summary>The domain that a failover starts.</summary>
-    public XElement Effective() => LiveChanges.Apply(DomainElements.Parse(Xml), LiveDevices);
+    public XElement Effective() =>
+        LiveChanges.Apply(Domains.LiveEdits.Apply(DomainElements.Parse(Xml), LiveEdits ?? []), LiveDevices);
 
     [JsonSourceGenerationOptions(RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
     [JsonSerializable(typeof(DomainBundle))]

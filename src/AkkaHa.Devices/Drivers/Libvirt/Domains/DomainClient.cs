@@ -41,6 +41,9 @@ internal sealed record LocalDomain(string Xml, DomainMarker? Marker, IReadOnlyLi
     /// <summary>Null unless it is active.</summary>
     public DomainRun? Run { get; init; }
 
+    /// <summary>Null unless it is active.</summary>
+    public string? LiveXml { get; init; }
+
     public bool IsActive => LiveDevices is not null;
 }
 
@@ -112,6 +115,7 @@ internal sealed class DomainClient(LibvirtApi libvirt, Virsh virsh, TimeSpan tim
             Cpu = running is null ? null : await RunningCpu.ReadAsync(domain, running, this).ConfigureAwait(false),
             Security = running is null ? null : SecurityModels.NamedBy(running),
             Run = running is null ? null : new(state.Domain.Id, state.IsRunning, [.. Targets(running)]),
+            LiveXml = running is null ? null : live,
             IsPersistent = isPersistent,
             Exemption = running is null ? null : DomainExemptions.Of(domain, running, isPersistent, state.IsRunning),
             HasAutostart = hasAutostart,

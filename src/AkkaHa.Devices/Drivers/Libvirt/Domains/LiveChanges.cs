@@ -25,7 +25,7 @@ internal static class LiveChanges
     {
         foreach (var device in devices.Select(DomainElements.Parse))
         {
-            domain.Devices().Where(other => KeyOf(other) == KeyOf(device)).Remove();
+            var replaced = domain.Devices().Where(other => KeyOf(other) == KeyOf(device)).ToList();
 
             // A device that is pending for the next start may have the same slot. The live one wins: the guest uses it.
             foreach (var unique in device.Elements().Where(part => part.Name == "address" || part.Name == "boot"))
@@ -34,7 +34,12 @@ internal static class LiveChanges
                     .Elements(unique.Name).Where(other => XNode.DeepEquals(other, unique)).Remove();
             }
 
-            domain.Element("devices")?.Add(device);
+            // In place, because a network boot uses the first NIC.
+            if (replaced is [var first, ..])
+                first.AddBeforeSelf(device);
+            else
+                domain.Element("devices")?.Add(device);
+            replaced.Remove();
         }
 
         return domain;
@@ -51,7 +56,7 @@ internal static class LiveChanges
     private static bool IsUnchanged(XElement defined, XElement live) =>
         live.Name != "disk" || defined.SourceKey() == live.SourceKey();
 
-    private static string? KeyOf(XElement device) => device.Name.LocalName switch
+    public static string? KeyOf(XElement device) => device.Name.LocalName switch
     {
         "disk" => $"disk {device.Get("target", "dev")}",
         "interface" => $"interface {device.Get("mac", "address")}",
@@ -60,7 +65,7 @@ internal static class LiveChanges
         _ => null,
     };
 
-    private static XElement WithoutRuntimeState(XElement live)
+    public static XElement WithoutRuntimeState(XElement live)
     {
         var device = new XElement(live);
         device.Elements("mirror").Remove();

@@ -286,9 +286,13 @@ internal sealed class ManagedDomain(
     private DomainBundle Bundle(
         LocalDomain local, IReadOnlyList<DomainSnapshot> snapshots, DomainBundle? committed, bool isOff)
     {
-        // Hot-plugged devices survive a crash, but not a shutdown or an offline change of the disks.
+        // Live changes survive a crash, but not a shutdown or an offline change of the disks.
+        var persistent = DomainElements.Parse(local.Xml);
         var keepsDevices = !isOff && committed is not null
-            && LiveChanges.HaveSameDisks(DomainElements.Parse(local.Xml), DomainElements.Parse(committed.Xml));
+            && LiveChanges.HaveSameDisks(persistent, DomainElements.Parse(committed.Xml));
+        var edits = local.LiveXml is { } live ? LiveEdits.Between(persistent, DomainElements.Parse(live), committed)
+            : keepsDevices ? LiveEdits.StillValid(persistent, committed!)
+            : [];
         var devices = local.LiveDevices ?? (keepsDevices ? committed!.LiveDevices : []);
         var bundle = new DomainBundle(
             local.Xml, devices, snapshots, _cache.Firmware.Read(committed?.State), [],
@@ -297,7 +301,7 @@ internal sealed class ManagedDomain(
             RunningCpu = local.IsActive ? local.Cpu : committed?.RunningCpu,
             RunningSecurity = local.IsActive ? local.Security : committed?.RunningSecurity,
             StateSharing = _cache.Firmware.Sharing(local.IsActive ? null : committed?.StateSharing),
-        };
+        }.WithEdits(edits);
         foreach (var address in HostDevices.PciAddresses(bundle.Effective()))
         {
             var known = local.IsActive ? null : committed?.PciModels.GetValueOrDefault(address);
