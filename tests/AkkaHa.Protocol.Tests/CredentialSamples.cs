@@ -45,6 +45,7 @@ internal static class CredentialSamples
         new TrustAuthority(Node, "root", IsSole: true) { Key = [4], By = "me" },
         new AuthorityTrusted(["CN=old"]),
         new SigningRequest([1], [2]),
+        new SigningRequest([1], [2]) { Clock = DateTimeOffset.UnixEpoch },
         new InstallCertificate(Node, [3]) { By = "me" },
         new RenewCertificates(Node, [Node], null),
         new RenewCertificates(Node, [Node], TimeSpan.FromDays(1)) { By = "me" },

@@ -1,4 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
+using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State.Credentials;
 using AkkaHa.Devices.Linux.Security;
@@ -30,24 +31,43 @@ internal sealed class CertificateRenewal(
 
     public string By { get; init; } = "";
 
-    public async Task<RenewalReport> RunAsync(IEnumerable<NodeName> nodes) =>
-        new([.. await Task.WhenAll(nodes.Distinct().Select(RenewAsync)).ConfigureAwait(false)]);
+    public async Task<RenewalReport> RunAsync(IEnumerable<NodeName> nodes)
+    {
+        // All nodes are asked, for their clocks. A node that renews only itself would agree with its own.
+        var holders = nodes.Distinct().ToList();
+        var requests = holders.Union(book().Nodes.Keys).ToDictionary(node => node, PrepareAsync);
+        await ((Task)Task.WhenAll(requests.Values)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Dictionary<NodeName, TimeSpan?> ahead = [];
+        foreach (var (node, request) in requests.Where(request => request.Value.IsCompletedSuccessfully))
+        {
+            if (await request.ConfigureAwait(false) is SigningRequest answer)
+                ahead[node] = answer.Clock - authority.Now;
+        }
+
+        var refusal = ClockAgreement.Refusal(ahead, requests.Count);
+        var renewals = holders.Select(node => RenewAsync(node, requests[node], refusal));
+        return new([.. await Task.WhenAll(renewals).ConfigureAwait(false)]);
+    }
 
     // The outcome of a request is unknown only if its node has not answered.
     private static NodeRenewal Failure(NodeName node, object reply) => reply is CommandRefused refused
         ? new(node, refused.MayBeCommitted ? RenewalOutcome.Unreachable : RenewalOutcome.Failed, refused.Reason)
         : new(node, RenewalOutcome.Failed, $"{node} sent {reply.GetType().Name}, which this version does not support.");
 
-    private async Task<NodeRenewal> RenewAsync(NodeName node)
+    private async Task<object> PrepareAsync(NodeName node) => await ask(new PrepareRenewal(node)).ConfigureAwait(false);
+
+    private async Task<NodeRenewal> RenewAsync(NodeName node, Task<object> prepared, string? clockRefusal)
     {
         try
         {
-            var reply = await ask(new PrepareRenewal(node)).ConfigureAwait(false);
+            var reply = await prepared.ConfigureAwait(false);
             if (reply is not SigningRequest request)
                 return Failure(node, reply);
             using var old = X509CertificateLoader.LoadCertificate(request.Current.AsSpan());
             if (Obstacle(node, old) is { } obstacle)
                 return obstacle;
+            if (clockRefusal is not null)
+                return new(node, RenewalOutcome.Failed, $"{node}: {clockRefusal}");
             // Rounded up, because a certificate's end is cut to whole seconds.
             var same = TimeSpan.FromSeconds(Math.Ceiling(old.Facts().Lifetime.TotalSeconds));
             var lifetime = Lifetime ?? (same > MinLifetime ? same : MinLifetime);

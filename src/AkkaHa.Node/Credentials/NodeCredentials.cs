@@ -50,7 +50,7 @@ internal sealed class NodeCredentials : ICredentialHost
     public async Task<object> AnswerAsync(IHostRequest request) => request switch
     {
         PrepareRenewal when _own.Prepare() is var (current, signingRequest) =>
-            new SigningRequest([.. current], [.. signingRequest]),
+            new SigningRequest([.. current], [.. signingRequest]) { Clock = _time.GetUtcNow() },
         InstallCertificate install => new RenewalReport([Install(install)]),
         TrustAuthority trust => Trust(trust),
         RenewCertificates renew when renew.Lifetime < CertificateRenewal.MinLifetime

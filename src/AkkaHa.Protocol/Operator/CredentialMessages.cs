@@ -27,7 +27,11 @@ internal sealed record CredentialUpdate(long Generation, long Index, CredentialB
 internal sealed record PrepareRenewal(NodeName Node) : IHostRequest, IOperatorRequest<SigningRequest>;
 
 /// <summary>A node's current certificate, and the PKCS#10 request for its new key, both as DER.</summary>
-internal sealed record SigningRequest(ImmutableArray<byte> Current, ImmutableArray<byte> Request);
+internal sealed record SigningRequest(ImmutableArray<byte> Current, ImmutableArray<byte> Request)
+{
+    /// <summary>The node's clock; null from 0.5.0.</summary>
+    public DateTimeOffset? Clock { get; init; }
+}
 
 /// <summary>Gives a node the certificate (DER) for a key that it has prepared.</summary>
 internal sealed record InstallCertificate(NodeName Node, ImmutableArray<byte> Certificate)

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Security.Cryptography.X509Certificates;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State.Credentials;
@@ -96,6 +97,36 @@ public sealed class CertificateRenewalTests : IDisposable
         _ours.Issue("pve1", [], _files.Certificate, "sesame", Month);
 
         await AssertUnchanged(RenewalOutcome.Failed, Renewal(new($"{_root}/ours", new Tomorrow())));
+    }
+
+    [Theory]
+    [InlineData(0.0, 0.0, true)]
+    [InlineData(0.05, -0.05, true)]
+    [InlineData(0.0, 9000.0, true)]
+    [InlineData(-9000.0, -9000.0, false)]
+    [InlineData(0.5, 0.5, false)]
+    [InlineData(-9000.0, null, false)]
+    [InlineData(null, null, false)]
+    public async Task A_node_issues_only_if_most_clocks_agree_with_its_own(double? hours2, double? hours3, bool issues)
+    {
+        var issued = _ours.Issue("pve1", [], _files.Certificate, "sesame", Month);
+        Dictionary<NodeName, double?> ahead = new() { [Pve1] = 0, [new("pve2")] = hours2, [new("pve3")] = hours3 };
+        _book = _book with
+        {
+            Nodes = ahead.Keys.ToImmutableSortedDictionary(node => node, _ => new NodeCertificate(_own.Facts()!, true)),
+        };
+
+        var result = await Renew(new(_ours, () => _book, AnswerWithClock));
+
+        Assert.Equal(issues ? RenewalOutcome.Renewed : RenewalOutcome.Failed, result.Outcome);
+        Assert.Equal(issues, _own.Facts()!.Serial != issued.Serial);
+
+        async Task<object> AnswerWithClock(IHostRequest request) => (await Answer(request), ahead[request.Node]) switch
+        {
+            (_, null) => throw new TimeoutException(),
+            (SigningRequest reply, { } hours) => reply with { Clock = DateTimeOffset.UtcNow.AddHours(hours) },
+            var (reply, _) => reply,
+        };
     }
 
     [Theory]

@@ -108,6 +108,9 @@ internal sealed class CertificateAuthority(string directory, TimeProvider time)
             && !chain.ChainStatus.Any(fault => fault.Status.HasFlag(X509ChainStatusFlags.NotSignatureValid));
     }
 
+    /// <summary>The clock by which it dates certificates.</summary>
+    public DateTimeOffset Now => time.GetUtcNow();
+
     /// <summary>The end of the authority's validity, which no certificate outlasts.</summary>
     /// <exception cref="InvalidOperationException">The authority cannot be used.</exception>
     public DateTimeOffset Expires()

@@ -42,9 +42,12 @@ internal static class CredentialCodecs
             w => new(ModelMapping.Node(w.Node))),
         Codec.Of<SigningRequest, SigningRequestPb>(
             "op.signing-request",
-            m => new() { Current = Bytes(m.Current), Request = Bytes(m.Request) },
+            m => new() { Current = Bytes(m.Current), Request = Bytes(m.Request), ClockTicks = m.Clock?.UtcTicks ?? 0 },
             SigningRequestPb.Parser,
-            w => new([.. w.Current.Span], [.. w.Request.Span])),
+            w => new([.. w.Current.Span], [.. w.Request.Span])
+            {
+                Clock = TimeMapping.Time(w.ClockTicks != 0, w.ClockTicks),
+            }),
         Codec.Of<InstallCertificate, InstallCertificatePb>(
             "op.install-certificate",
             m => new() { Node = m.Node.Value, Certificate = Bytes(m.Certificate), By = m.By },
