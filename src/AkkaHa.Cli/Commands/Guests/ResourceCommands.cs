@@ -133,7 +133,9 @@ internal static class ResourceCommands
     public static Command Clear()
     {
         var id = Id();
-        const string Description = "Clear a guest's error state and retry, or acknowledge that it ran twice.";
+        const string Description =
+            "Clear a guest's error state and retry, forget the hosts that failed under it, or acknowledge that it "
+            + "ran twice.";
         return OperatorCommand.Submitting(
             "clear", Description, [id], [], parsed => new ClearError(Input.Resource(parsed.GetValue(id)!)));
     }

@@ -64,8 +64,11 @@ internal static class Admissions
             else if (node?.Admitted != report.Session.Boot)
             {
                 // A node that is already leaving needs no admission.
-                if (!report.IsLeaving)
-                    yield return new AdmitBoot(report);
+                if (report.IsLeaving)
+                    continue;
+                var blamesGuests = node is not null
+                    && Suspects.MayBeToBlame(state, node, seen, settings, wasWatched: false);
+                yield return new AdmitBoot(report) { BlamesGuestsAt = blamesGuests ? seen.Clock : null };
             }
             else if (DirectHandOvers.AwaitsTarget(state, report, seen))
             {

@@ -20,7 +20,8 @@ internal static class LostNodes
                 continue;
             if (node.Condition == NodeCondition.Online && Reason(state, node, seen, settings) is { } reason)
             {
-                yield return NodeGrace.LeftAlone(node, seen, settings) ?? (LogCommand)Loss(node, reason, seen, settings);
+                yield return NodeGrace.LeftAlone(node, seen, settings)
+                    ?? (LogCommand)Loss(state, node, reason, seen, settings);
             }
             else if (node is { Condition: NodeCondition.Lost, Fence: null } && IsFenceDue(state, node, seen, settings))
             {
@@ -51,7 +52,7 @@ internal static class LostNodes
             && state.Nodes.GetValueOrDefault(boot.Node) is { IsOnline: true } node && node.Admitted == boot
             && (seen.HasNeverSeen(boot.Node) || (node.MayBeStopped && !seen.Members.Contains(boot.Node))
                 || (node.Freeze is not null && seen.Absences.GetValueOrDefault(boot.Node) is { Downed: true }))
-            ? Loss(node, $"{node.Name} has not joined, and an operator confirmed that it is off", seen, settings)
+            ? Loss(state, node, $"{node.Name} has not joined, and an operator confirmed that it is off", seen, settings)
             : null;
 
     /// <summary>Whether time proves a denied node dead: its watchdog is armed, and its guests obey the lease.</summary>
@@ -79,12 +80,14 @@ internal static class LostNodes
     private static bool CanFence(ClusterState state, NodeRecord node, ManagerSettings settings) =>
         settings.Fenceable?.Contains(node.Name) != false || StorageFences.CanFenceAny(state, node, settings);
 
-    private static LoseNode Loss(NodeRecord node, string reason, Observations seen, ManagerSettings settings) =>
+    private static LoseNode Loss(
+        ClusterState state, NodeRecord node, string reason, Observations seen, ManagerSettings settings) =>
         new(node.Admitted!.Value, reason)
         {
             At = seen.Clock,
             Since = seen.MissedSince(node.Name),
             IsUntimed = seen.MissedSince(node.Name) is null,
+            BlamesGuests = Suspects.MayBeToBlame(state, node, seen, settings, !seen.HasNeverSeen(node.Name)),
             Quarantines = Quarantine.IsDue(node, seen.Clock, settings.FlapLimit),
             HoldsStrangers = true,
         };

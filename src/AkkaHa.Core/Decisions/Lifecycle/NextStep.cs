@@ -90,6 +90,7 @@ internal static class NextStep
             ActualState.Started when answer is not null && RtoViolations.HasBecomeHealthy(resource, answer) =>
                 new ConfirmHealthy(resource.Id, owner!.Session!.Value, seen.Clock),
             ActualState.Starting or ActualState.Started or ActualState.Stopping or ActualState.Relocating => null,
+            ActualState.Recovery when resource.Suspicion is { IsHeldBack: true } => Suspects.HoldBack(resource),
             ActualState.Recovery
                 when resource is { IsWanted: true, WaitsSince: null } && MustWait(resource.Definition) =>
                 new BeginWait(resource.Id, seen.Clock),

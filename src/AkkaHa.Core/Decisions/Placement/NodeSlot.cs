@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 
@@ -24,6 +25,9 @@ internal sealed class NodeSlot(int index, NodeRecord node, NodeReport? report, O
 
     /// <summary>How many guests run there or are bound to it.</summary>
     public int Running { get; private set; } = report?.Foreign.Guests ?? 0;
+
+    /// <summary>The guests there that may crash their hosts.</summary>
+    public ImmutableHashSet<ResourceId> Suspects { get; set; } = [];
 
     public int Starting { get; private set; }
 

@@ -45,6 +45,7 @@ internal sealed partial class PlacementRound
             if (resource.Owner is { } owner && _byName.TryGetValue(owner.Node, out var slot))
             {
                 slot.Add(resource.Definition);
+                NoteSuspect(resource, slot);
                 if (resource.Actual == ActualState.Starting && seen.TimeTakenBy(resource) < SlowStart
                     && seen.Reports.GetValueOrDefault(owner.Node)?.Of(resource.Id) is not { AwaitsImageLock: true })
                     slot.AddStart();
@@ -218,6 +219,7 @@ internal sealed partial class PlacementRound
             slot.Add(resource.Definition);
         if (starts)
             slot.AddStart();
+        NoteSuspect(resource, slot);
         _placed[resource.Id] = slot;
     }
 
@@ -260,6 +262,14 @@ internal sealed partial class PlacementRound
     // For example, the target of a manual migration.
     private static bool HasSecondCopy(NodeSlot slot, ResourceRecord resource) =>
         resource.Owner is not null && slot.Report?.Of(resource.Id) is { IsReleased: false };
+
+    private bool IsSuspect(ResourceRecord guest) => guest.Suspicion?.IsSuspect(_seen.Clock) == true;
+
+    private void NoteSuspect(ResourceRecord guest, NodeSlot slot)
+    {
+        if (IsSuspect(guest))
+            slot.Suspects = slot.Suspects.Add(guest.Id);
+    }
 
     private void KeepRoomAtHome(ResourceRecord guest)
     {

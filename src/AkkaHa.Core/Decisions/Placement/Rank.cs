@@ -33,6 +33,9 @@ internal readonly record struct Rank(
     /// <summary>Whether the resource or a member of its unit would have no uplink there.</summary>
     internal bool IsCutOff { get; init; }
 
+    /// <summary>For a guest that may crash its hosts, how many others of that kind are there.</summary>
+    internal int Suspects { get; init; }
+
     /// <inheritdoc />
     public int CompareTo(Rank other)
     {
@@ -49,6 +52,8 @@ internal readonly record struct Rank(
             order = Partial.CompareTo(other.Partial);
         if (order == 0)
             order = Failed.CompareTo(other.Failed);
+        if (order == 0)
+            order = Suspects.CompareTo(other.Suspects);
         if (order == 0)
             order = Priority.CompareTo(other.Priority);
         if (order == 0)

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.Model.Problems;
@@ -14,6 +15,8 @@ internal static class GuestProblems
     {
         foreach (var guest in state.Resources.Values.Where(guest => guest.IsWanted))
         {
+            if (Suspects.ProblemOf(guest, seen.Clock) is { } suspect)
+                yield return suspect;
             if (StartFailures.IsCrashLoop(guest, seen.Clock))
                 yield return Crashing(guest, seen.CrashCauses.GetValueOrDefault(guest.Id));
             if (guest is { Actual: ActualState.Started or ActualState.Migrating, Owner.Node: var node }

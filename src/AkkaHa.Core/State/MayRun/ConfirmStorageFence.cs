@@ -1,6 +1,7 @@
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State.MayRun;
+using AkkaHa.Core.State.Resources;
 
 namespace AkkaHa.Core.State;
 
@@ -25,6 +26,7 @@ internal sealed record ConfirmStorageFence(ResourceId Id, Boot Boot, Token Token
             return new Applied(state, $"{Id}: the fenced instance is not its current one.");
         var host = state.Nodes[Boot.Node];
         state = NotesCopy ? state.With(host with { FencedGuests = host.FencedGuests.Add(Id) }) : state;
+        guest = Suspicion.AfterProof(state, guest, Boot);
         return MayRunTransitions.Store(state, Releases.RemoveBoot(state, entry, guest, Boot, isHandedOver: false));
     }
 }

@@ -127,7 +127,7 @@ internal static class Releases
     private static ResourceRecord RemoveDeadBoot(ClusterState state, LogEntry entry, ResourceRecord resource, Boot boot)
     {
         var timed = UntimedExits.WithBoot(resource.Evidence.AwaitIfUnanswered(boot), boot, entry);
-        return RemoveBoot(state, entry, timed, boot, isHandedOver: false);
+        return RemoveBoot(state, entry, Suspicion.AfterProof(state, timed, boot), boot, isHandedOver: false);
     }
 
     private static ResourceRecord AfterRemoval(

@@ -8,7 +8,11 @@ namespace AkkaHa.Core.State;
 /// one, and adds the boot to the may-run of the guests that it reports.
 /// </summary>
 /// <param name="Report">The node's full report, fresh for this admission.</param>
-internal sealed record AdmitBoot(NodeReport Report) : LogCommand;
+internal sealed record AdmitBoot(NodeReport Report) : LogCommand
+{
+    /// <summary>The time, if it replaces an online boot whose end counts against its guests; otherwise null.</summary>
+    public DateTimeOffset? BlamesGuestsAt { get; init; }
+}
 
 /// <summary>Opens a new daemon session of the admitted boot. The node refuses orders to older ones.</summary>
 /// <param name="Report">The session's full report.</param>
@@ -34,6 +38,9 @@ internal sealed record LoseNode(Boot Boot, string Reason) : LogCommand
     /// Whether the time of the failure is unknown, as after a loss of quorum. Its guests then count as long down.
     /// </summary>
     public bool IsUntimed { get; init; }
+
+    /// <summary>Whether a guest may be the cause (<see cref="Resources.Suspicion"/>).</summary>
+    public bool BlamesGuests { get; init; }
 
     /// <summary>Whether it failed so often that it is quarantined.</summary>
     public bool Quarantines { get; init; }

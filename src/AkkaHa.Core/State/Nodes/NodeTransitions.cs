@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State.MayRun;
+using AkkaHa.Core.State.Resources;
 
 namespace AkkaHa.Core.State.Nodes;
 
@@ -63,6 +64,8 @@ internal static class NodeTransitions
         };
         // A node records the current voters on disk before it is admitted.
         var admitted = state.With(node) with { LeftOut = state.LeftOut.Remove(boot.Node) };
+        if (known is { IsOnline: true, Admitted: { } ended } && !sameBoot)
+            admitted = Suspicion.AfterLoss(admitted, ended, command.BlamesGuestsAt);
         admitted = Releases.ReleaseBoots(admitted, entry, b => b.Node == boot.Node && b != boot);
         return SessionReports.ApplyFirst(admitted, entry, report);
     }
@@ -110,6 +113,7 @@ internal static class NodeTransitions
             HoldsStrangers = command.HoldsStrangers,
             IsQuarantined = node.IsQuarantined || (command.Quarantines && !isDrill),
         };
+        state = Suspicion.AfterLoss(state, command.Boot, command.BlamesGuests ? command.At : null);
         var lost = Lose(state, entry, marked, command.Reason, losses, command.Fences, command.GoneSince, command.At);
         return command.IsUntimed ? UntimedExits.WithLoss(state, lost, command.Boot) : lost;
     }

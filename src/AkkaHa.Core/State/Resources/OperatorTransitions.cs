@@ -113,9 +113,9 @@ internal static class OperatorTransitions
     {
         if (Find(state, command.Id, out var resource) is { } refusal)
             return new Applied(state, refusal);
-        if (resource.HasRunTwice)
+        if (resource.HasRunTwice || resource.Suspicion is not null)
         {
-            resource = resource with { HasRunTwice = false };
+            resource = resource with { HasRunTwice = false, Suspicion = null };
             state = state.With(resource);
         }
 
@@ -193,6 +193,7 @@ internal static class OperatorTransitions
     {
         FailedStarts = 0,
         EarlyEnds = 0,
+        Suspicion = null,
         Relocations = 0,
         FailedNodes = [],
         FailedAt = null,

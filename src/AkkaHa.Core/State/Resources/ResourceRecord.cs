@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Disks;
 using AkkaHa.Core.State.MayRun;
+using AkkaHa.Core.State.Resources;
 
 namespace AkkaHa.Core.State;
 
@@ -92,6 +93,9 @@ internal sealed record ResourceRecord(ResourceDefinition Definition, RequestedSt
 
     /// <summary>The time of the latest of those failures, on the CRM's wall clock; null if there is none.</summary>
     public DateTimeOffset? FailedAt { get; init; }
+
+    /// <summary>The hosts that have died under it in a row; null if there are none.</summary>
+    internal Suspicion? Suspicion { get; init; }
 
     /// <summary>The automatic retries from error since it was last healthy.</summary>
     public int Retries { get; init; }

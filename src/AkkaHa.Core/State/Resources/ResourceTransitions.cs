@@ -46,6 +46,7 @@ internal static class ResourceTransitions
             : state.With(RecoveryTransitions.Started(state.Resources[command.Id], command).Evidence.Confirmed() with
             {
                 StartedAt = command.At,
+                Suspicion = state.Resources[command.Id].Suspicion?.AfterStart(command.At),
                 FailedStarts = 0,
                 Relocations = 0,
                 Retries = 0,

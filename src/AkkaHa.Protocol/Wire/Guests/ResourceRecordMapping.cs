@@ -1,5 +1,6 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Resources;
 
 namespace AkkaHa.Protocol.Wire.Guests;
 
@@ -39,6 +40,7 @@ internal static class ResourceRecordMapping
             NewlyWanted = resource.IsNewlyWanted,
             StartPermit = resource.HasStartPermit,
             SavedMemory = resource.HasSavedMemory,
+            Suspicion = resource.Suspicion is { } suspicion ? Write(suspicion) : null,
             StartInDoubt = resource.IsStartInDoubt,
         };
         wire.MayRun.AddRange(resource.MayRun.Select(b => b.ToWire()));
@@ -125,10 +127,26 @@ internal static class ResourceRecordMapping
         IsNewlyWanted = wire.NewlyWanted,
         HasStartPermit = wire.StartPermit,
         HasSavedMemory = wire.SavedMemory,
+        Suspicion = wire.Suspicion is { } suspicion ? Read(suspicion) : null,
         DisksSeenAt = TimeMapping.Time(wire.HasDisksSeenAtTicks, wire.DisksSeenAtTicks),
         AwaitedHosts = [.. wire.AwaitedHosts.Select(b => b.FromWire())],
         Borrowers = [.. wire.Borrowers.Select(ResourceId.Parse)],
         IsStartInDoubt = wire.StartInDoubt,
         LostStorage = wire.HasLostStorage ? wire.LostStorage : null,
+    };
+
+    private static SuspicionPb Write(Suspicion suspicion)
+    {
+        var wire = new SuspicionPb { AwaitsProof = suspicion.AwaitsProof };
+        wire.Hosts.AddRange(suspicion.Hosts.Select(host => host.Value));
+        if (suspicion.RecoveredAt is { } at)
+            wire.RecoveredAtTicks = at.UtcTicks;
+        return wire;
+    }
+
+    private static Suspicion Read(SuspicionPb wire) => new([.. wire.Hosts.Select(ModelMapping.Node)])
+    {
+        RecoveredAt = TimeMapping.Time(wire.HasRecoveredAtTicks, wire.RecoveredAtTicks),
+        AwaitsProof = wire.AwaitsProof,
     };
 }

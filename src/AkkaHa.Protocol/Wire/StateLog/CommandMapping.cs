@@ -44,7 +44,7 @@ internal static class CommandMapping
                 Disarms = c.Disarms,
             },
         },
-        AdmitBoot c => new LogCommandPb { AdmitBoot = new AdmitBootPb { Report = c.Report.ToWire() } },
+        AdmitBoot c => new LogCommandPb { AdmitBoot = ToWire(c) },
         OpenSession c => new LogCommandPb { OpenSession = new OpenSessionPb { Report = c.Report.ToWire() } },
         LoseNode c => new LogCommandPb { LoseNode = ToWire(c) },
         StartFence c => new LogCommandPb { StartFence = new StartFencePb { Boot = c.Boot.ToWire() } },
@@ -228,12 +228,17 @@ internal static class CommandMapping
             VoidsOrders = wire.SetConfiguration.VoidsOrders,
             Disarms = wire.SetConfiguration.Disarms,
         },
-        LogCommandPb.CommandOneofCase.AdmitBoot => new AdmitBoot(wire.AdmitBoot.Report.FromWire()),
+        LogCommandPb.CommandOneofCase.AdmitBoot => new AdmitBoot(wire.AdmitBoot.Report.FromWire())
+        {
+            BlamesGuestsAt =
+                TimeMapping.Time(wire.AdmitBoot.HasBlamesGuestsAtTicks, wire.AdmitBoot.BlamesGuestsAtTicks),
+        },
         LogCommandPb.CommandOneofCase.OpenSession => new OpenSession(wire.OpenSession.Report.FromWire()),
         LogCommandPb.CommandOneofCase.LoseNode => new LoseNode(wire.LoseNode.Boot.FromWire(), wire.LoseNode.Reason)
         {
             At = TimeMapping.Time(wire.LoseNode.AtTicks),
             Quarantines = wire.LoseNode.Quarantines,
+            BlamesGuests = wire.LoseNode.BlamesGuests,
             Fences = wire.LoseNode.Fences,
             HoldsStrangers = wire.LoseNode.HoldsStrangers,
             IsUntimed = wire.LoseNode.Untimed,
@@ -399,6 +404,14 @@ internal static class CommandMapping
         return wire;
     }
 
+    private static AdmitBootPb ToWire(AdmitBoot command)
+    {
+        var wire = new AdmitBootPb { Report = command.Report.ToWire() };
+        if (command.BlamesGuestsAt is { } at)
+            wire.BlamesGuestsAtTicks = at.UtcTicks;
+        return wire;
+    }
+
     private static LoseNodePb ToWire(LoseNode command)
     {
         var wire = new LoseNodePb
@@ -407,6 +420,7 @@ internal static class CommandMapping
             Reason = command.Reason,
             AtTicks = command.At.UtcTicks,
             Quarantines = command.Quarantines,
+            BlamesGuests = command.BlamesGuests,
             Fences = command.Fences,
             HoldsStrangers = command.HoldsStrangers,
             Untimed = command.IsUntimed,
