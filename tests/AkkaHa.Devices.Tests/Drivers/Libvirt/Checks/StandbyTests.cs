@@ -8,6 +8,7 @@ using AkkaHa.Devices.Inventory.Libvirt;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
 using AkkaHa.Devices.Processes;
+using AkkaHa.TestSupport;
 
 namespace AkkaHa.Devices.Tests.Drivers.Libvirt.Checks;
 
@@ -149,8 +150,6 @@ public sealed class StandbyTests(LibvirtDaemons daemons) : IClassFixture<Libvirt
     {
         var uuid = Guid.NewGuid();
         var disk = Disk(type, $"<encryption format='luks'><secret type='passphrase' uuid='{uuid}'/></encryption>");
-        Task SetAsync(string value) =>
-            VirshAsync("secret-set-value", $"{uuid}", Convert.ToBase64String(Encoding.UTF8.GetBytes(value)));
 
         // QEMU's benchmark of the key derivation fails if it ends within one tick of the CPU clock.
         Task EncryptAsync(string value) =>
@@ -159,13 +158,52 @@ public sealed class StandbyTests(LibvirtDaemons daemons) : IClassFixture<Libvirt
         await VirshAsync("secret-define", _folder.Write("xml", $"<secret {kind}><uuid>{uuid}</uuid></secret>"));
         await EncryptAsync("right");
 
-        await SetAsync("wrong");
+        await SetSecretAsync(uuid, "wrong");
         Assert.False(await CompareAsync(disk));
-        await SetAsync("right");
+        await SetSecretAsync(uuid, "right");
         Assert.True(await CompareAsync(disk));
         await EncryptAsync("new");
         Assert.False(await CompareAsync(disk));
     }
+
+    [Fact]
+    [Requires("tgtd")]
+    public async Task A_network_disk_is_refused_while_its_server_refuses_the_login()
+    {
+        var (port, socket, uuid) = (Ports.Free(), $"TGT_IPC_SOCKET={_folder["socket"]}", Guid.NewGuid());
+        using var target = ChildProcess.Start(
+            new("env", [socket, "tgtd", "-f", "--iscsi", $"portal=127.0.0.1:{port}"]));
+        var disk = $"""
+            <disk type='network'><driver type='raw'/><target dev='vda'/>
+            <source protocol='iscsi' name='iqn.2026-01.a:b/1'><host name='127.0.0.1' port='{port}'/>
+            <auth username='vm'><secret type='iscsi' uuid='{uuid}'/></auth></source></disk>
+            """;
+        var usage = "<usage type='iscsi'><target>vms</target></usage>";
+        try
+        {
+            await Real.RunAsync("env", socket, "sh", "-ec", $"""
+                truncate -s 1M {_folder["lun"]}
+                until tgtadm -L iscsi -m target -o new -t 1 -T iqn.2026-01.a:b; do sleep 0.05; done
+                tgtadm -L iscsi -m logicalunit -o new -t 1 -l 1 -b {_folder["lun"]}
+                tgtadm -L iscsi -m target -o bind -t 1 -I ALL
+                tgtadm -L iscsi -m account -o new --user vm --password twelveletters
+                tgtadm -L iscsi -m account -o bind -t 1 --user vm
+                """);
+            await VirshAsync("secret-define", _folder.Write("xml", $"<secret><uuid>{uuid}</uuid>{usage}</secret>"));
+
+            await SetSecretAsync(uuid, "wrong");
+            Assert.False(await CompareAsync(disk));
+            await SetSecretAsync(uuid, "twelveletters");
+            Assert.True(await CompareAsync(disk));
+        }
+        finally
+        {
+            target.Process.Kill();
+        }
+    }
+
+    private Task<ToolResult> SetSecretAsync(Guid uuid, string value) =>
+        VirshAsync("secret-set-value", $"{uuid}", Convert.ToBase64String(Encoding.UTF8.GetBytes(value)));
 
     private static string Disk(string type, string inSource) => $"""
         <disk type='file'><driver type='{type}'/><source file='{Images}/disk'>{inSource}</source>
