@@ -7,6 +7,7 @@ using AkkaHa.Devices.Host;
 using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Host.Migration;
 using AkkaHa.Devices.Hypervisors;
+using AkkaHa.Devices.Linux.Network;
 using AkkaHa.Devices.Storage;
 using AkkaHa.Devices.Storage.Fingerprints;
 
@@ -43,6 +44,7 @@ internal sealed class DriverServices : IAsyncDisposable
     private readonly StandbyMonitor _standby;
     private readonly FingerprintMonitor _disks;
     private readonly ReplacedImageMonitor _images;
+    private readonly PortMonitor _ports;
     private readonly List<IDriverReports> _reports;
     private readonly NodeName _self;
     private readonly Task _running;
@@ -63,6 +65,8 @@ internal sealed class DriverServices : IAsyncDisposable
             .ToDictionary(driver => driver.Kind, driver => (IDriverReports)driver);
         _standby = new StandbyMonitor(node, reporting, () => _readiness.Guests);
         _images = new ReplacedImageMonitor(node, host.ReplacedImages, () => _readiness.Guests);
+        var ports = new PortRepair([.. DriverSet.Members(drivers).OfType<IGuestPorts>()], new BridgePorts());
+        _ports = new PortMonitor(node, ports, () => _readiness.Guests);
         _syncs =
         [
             .. from driver in DriverSet.Members(drivers)
@@ -78,6 +82,7 @@ internal sealed class DriverServices : IAsyncDisposable
                 _readiness.RunAsync(_stop.Token),
                 _standby.RunAsync(_stop.Token),
                 _images.RunAsync(_stop.Token),
+                _ports.RunAsync(_stop.Token),
             ]);
     }
 
@@ -104,7 +109,7 @@ internal sealed class DriverServices : IAsyncDisposable
                 ? new Problem(ProblemKinds.NoFailover, $"{guest}", problem.Text) { Node = _self }
                 : new Problem(ProblemKinds.HypervisorDown, _self.Value, problem.Text) { Node = _self }).ToList();
             var isDown = problems.Exists(problem => problem.Kind == ProblemKinds.HypervisorDown);
-            problems.AddRange(_images.Problems);
+            problems.AddRange(_images.Problems.Concat(_ports.Problems));
             return isDown ? problems : problems.Concat(FailedTrials).Concat(_syncs.SelectMany(sync => sync.Problems));
         }
     }

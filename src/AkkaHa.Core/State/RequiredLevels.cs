@@ -19,6 +19,7 @@ internal static class RequiredLevels
         ConfirmStorageFence { NotesCopy: true } => FeatureLevel.Release06,
 
         StopDaemon => FeatureLevel.Release06,
+        LoseNode { BlamesGuests: true } or AdmitBoot { BlamesGuestsAt: not null } => FeatureLevel.Release06,
 
         _ => FeatureLevel.Oldest,
     };

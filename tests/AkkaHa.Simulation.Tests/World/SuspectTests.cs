@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
+using AkkaHa.Core.Model.Protection;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.Resources;
+using AkkaHa.Protocol.Operator;
 using AkkaHa.Simulation.Tests.Workers;
 using AkkaHa.Simulation.World;
 using static AkkaHa.Simulation.Tests.World.ScriptedCluster;
@@ -29,6 +31,7 @@ public sealed class SuspectTests
         Assert.DoesNotContain(Cluster.Problems, problem => problem.Subject == "vm:1");
         KillCarrier();
         Assert.Contains(Cluster.Problems, p => p.Subject == "vm:1" && p.Kind == ProblemKinds.NoFailover);
+        Assert.Equal(Reasons.Blocked, Verdict().Objection?.Reason);
         KillCarrier();
 
         Cluster.Run(2 * Suspicion.Window.TotalSeconds);
@@ -103,6 +106,9 @@ public sealed class SuspectTests
         Assert.NotNull(Cluster.State.Drills[0].StruckAt);
         Assert.Null(Record.Suspicion);
     }
+
+    private GuestVerdict Verdict() =>
+        Cluster.Ask<ProtectionReply>(new ProtectionQuery()).Guests.Single(guest => guest.Id == Killer);
 
     private void KillCarrier()
     {

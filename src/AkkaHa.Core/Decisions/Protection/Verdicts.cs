@@ -66,6 +66,8 @@ internal sealed class Verdicts(
             && StorageFences.InstanceOf(state, guest, settings) is not null)
             fencing = new(Reasons.StorageFence, seen.ReportAge(guest.Owner!.Value.Node));
         var (standby, start, room) = OfTarget(guest, target, forecastAge);
+        if (Suspects.ProblemOf(guest, seen.Clock) is { } suspect)
+            start = Now(Reasons.Blocked, suspect.Text);
         ImmutableArray<Answer> answers = fencing is null
             ? [host.Managed, host.Quorum, standby, start, room]
             : [host.Managed, host.Quorum, fencing, standby, start, room, OfIdentity(guest, host)];

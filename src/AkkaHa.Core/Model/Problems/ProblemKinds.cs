@@ -238,6 +238,10 @@ internal static class ProblemKinds
         "Its image was deleted or replaced while it runs. Its data is lost when it stops.")
     { IsDebounced = true, Alert = new(Debounce) });
 
+    public static ProblemKind GuestDisconnected { get; } = Add(new(
+        "guest-disconnected", Critical, ProblemScope.Guest, "Its tap has left its bridge, and was not put back.")
+    { Alert = new(Debounce) });
+
     public static ProblemKind GuestIgnored { get; } = Add(new(
         "guest-ignored", Warning, ProblemScope.Guest, "HA does not keep it running.")
     { Alert = None });

@@ -27,7 +27,8 @@ namespace AkkaHa.Devices.Drivers.Libvirt;
 /// </summary>
 internal sealed class LibvirtHypervisor
     : IHypervisor, IGuestControl, ILiveMigration, ILiveMoveCheck, IGuestFinder, ICopyFinder, IDiskErrorRecovery,
-        IDriverReports, IRehearsalDriver, IGuestSearch, IOperationEvents, IOperationAbort, IRestoreCheck, ILibvirtClient
+        IDriverReports, IRehearsalDriver, IGuestSearch, IOperationEvents, IOperationAbort, IRestoreCheck,
+        ILibvirtClient, IGuestPorts
 {
     private readonly LibvirtSettings _settings;
     private readonly Virsh _virsh;
@@ -138,6 +139,9 @@ internal sealed class LibvirtHypervisor
         guest.Driver is { IsFollowed: true, Name: DomainBundle.Driver } driver
             ? DomainInterfaces.OfAsync(DomainBundle.Decode(driver).Effective(), _client)
             : Task.FromResult<IReadOnlyList<string>>([]);
+
+    public IEnumerable<GuestPort> PortsAmong(IReadOnlySet<string> names, IReadOnlyList<ResourceDefinition> guests) =>
+        DomainPorts.Among(names, guests, _files);
 
     Task<RehearsalOutcome> IRehearsalDriver.RunCopyAsync(VmDefinition guest, Workspace workspace, CopyBoot? boot) =>
         _rehearsals.RunCopyAsync(guest, workspace, boot);

@@ -21,7 +21,7 @@ namespace AkkaHa.Devices.Drivers.Proxmox;
 /// <summary>Runs the VMs and containers of Proxmox VE in place, through <c>qm</c> and <c>pct</c>.</summary>
 internal sealed class ProxmoxHypervisor
     : IHypervisor, ILiveMigration, IGuestControl, IGuestSearch, IGuestFinder, ICopyFinder, IDriverReports,
-        IDiskErrorRecovery, IRehearsalDriver, IPlatformHistory, IUnmanagedCount
+        IDiskErrorRecovery, IRehearsalDriver, IPlatformHistory, IUnmanagedCount, IGuestPorts
 {
     /// <summary>A file in the run directory that holds the node's name, so that a canary knows where it runs.</summary>
     public const string NodeNameFile = "node-name";
@@ -236,6 +236,9 @@ internal sealed class ProxmoxHypervisor
         ProxmoxTask.Locking(_cluster.Host, id, _cluster.Last) is null
             ? GuestAgent.PingAsync(_cluster.Host.RunFile(id, "qga"), timeout, _cluster.Time, cancellationToken)
             : Task.FromResult(AgentAnswer.NotAsked);
+
+    public IEnumerable<GuestPort> PortsAmong(IReadOnlySet<string> names, IReadOnlyList<ResourceDefinition> guests) =>
+        ProxmoxPorts.Among(names, guests.Where(guest => guest.Driver?.Name == Kind));
 
     public Task<RehearsalOutcome> RunCopyAsync(VmDefinition guest, Workspace workspace, CopyBoot? boot) =>
         Rehearsals.RunCopyAsync(guest, workspace, boot);

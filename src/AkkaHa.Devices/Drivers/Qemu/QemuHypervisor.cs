@@ -15,7 +15,7 @@ namespace AkkaHa.Devices.Drivers.Qemu;
 /// <summary>Runs guests with QEMU and migrates them live.</summary>
 internal sealed class QemuHypervisor(QemuSettings settings, IToolRunner tools, TimeProvider time)
     : QmpHypervisor(new QemuProgram(settings, tools), settings.RunDirectory, settings.Timeouts, time, settings.Cgroup),
-        IHypervisor, ILiveMigration, IRehearsalDriver, IDriverReports
+        IHypervisor, ILiveMigration, IRehearsalDriver, IDriverReports, IGuestPorts
 {
     private readonly QemuMigration _migration = new(settings, time);
     private readonly QemuRehearsal _rehearsal = new(settings, tools);
@@ -38,6 +38,10 @@ internal sealed class QemuHypervisor(QemuSettings settings, IToolRunner tools, T
 
         return found;
     }
+
+    public IEnumerable<GuestPort> PortsAmong(IReadOnlySet<string> names, IReadOnlyList<ResourceDefinition> guests) =>
+        guests.SelectMany(guest => Find(guest.Id) is { } running ? QemuPorts.Of(guest, running.Process.Id) : [])
+            .Where(port => names.Contains(port.Name));
 
     public Task<RehearsalOutcome> RunCopyAsync(VmDefinition guest, Workspace workspace, CopyBoot? boot) =>
         _rehearsal.RunAsync(guest, workspace);
