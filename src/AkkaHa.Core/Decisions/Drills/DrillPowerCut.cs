@@ -21,12 +21,6 @@ internal sealed record DrillPowerCut(long Drill, ImmutableList<string> Distruste
         return drill with { CutsPower = cuts, UsesWatchdog = cuts && (drill.UsesWatchdog || isOnlyFence) };
     }
 
-    /// <summary>
-    /// Whether a drill is measuring the node's reset. A fence would cut that short, and pass for an early reset.
-    /// </summary>
-    public static bool AwaitsReset(ClusterState state, NodeRecord node) =>
-        state.OpenDrill is { UsesWatchdog: true, StruckSession: { } struck } && struck.Boot == node.Admitted;
-
     public static bool IsPending(Drill drill) =>
         drill is { CutsPower: true, UsesWatchdog: false, Phase: DrillPhase.Struck, Interrupted: null }
         && !drill.Timeline.Exists(moment => moment.Event == DrillProgress.NodeLost);

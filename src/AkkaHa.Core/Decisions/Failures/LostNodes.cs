@@ -1,4 +1,3 @@
-using AkkaHa.Core.Decisions.Drills;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
@@ -75,7 +74,11 @@ internal static class LostNodes
     private static bool IsFenceDue(ClusterState state, NodeRecord node, Observations seen, ManagerSettings settings) =>
         CanFence(state, node, settings) && !IsBack(node, seen, settings)
         && !MayBeRejoining(node, seen, settings) && !MayBeBooting(state, node, seen, settings)
-        && !(DrillPowerCut.AwaitsReset(state, node) && EndsByTime(node));
+        && !(IsResetMeasured(state, node) && EndsByTime(node));
+
+    // A fence would cut a drill's measurement short, and pass for an early reset.
+    private static bool IsResetMeasured(ClusterState state, NodeRecord node) =>
+        state.OpenDrill is { UsesWatchdog: true, StruckSession: { } struck } && struck.Boot == node.Admitted;
 
     private static bool CanFence(ClusterState state, NodeRecord node, ManagerSettings settings) =>
         settings.Fenceable?.Contains(node.Name) != false || StorageFences.CanFenceAny(state, node, settings);
