@@ -1,6 +1,7 @@
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drills.Canary;
 using AkkaHa.Devices.Drivers.Libvirt;
+using AkkaHa.Devices.Drivers.Libvirt.Domains;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Inventory;
 
@@ -52,6 +53,38 @@ public sealed class ManagedDomainTests(LibvirtDaemons daemons) : IAsyncLifetime
             : Real.RunAsync("virsh", "-c", daemons.UriOf("pve2"), how, "shop"));
 
         Assert.Equal(reason, (await exit.Task.WaitAsync(Real.Patience)).Reason);
+    }
+
+    [Fact]
+    public async Task A_domain_starts_elsewhere_as_it_ran_and_is_defined_there_as_it_was()
+    {
+        const string Mac = "52:54:00:00:00:01";
+        var added = await AddAsync(
+            $"<interface type='user'><mac address='{Mac}'/><model type='virtio'/><rom enabled='no'/></interface>",
+            "<maxMemory slots='2' unit='MiB'>256</maxMemory><vcpu current='1'>4</vcpu>"
+            + "<cpu><numa><cell cpus='0-3' memory='16' unit='MiB'/></numa></cpu>");
+        await VirshAsync("pve1", "start", "shop", "--paused");
+        var started = (await _first.Definitions.ReadAsync(added, isStopped: false, default))!;
+        Assert.Null(DomainBundle.Decode(started.Driver!).LiveEdits);
+
+        const string Module = "<memory model='dimm'><target><size unit='MiB'>32</size><node>0</node></target></memory>";
+        await VirshAsync("pve1", "attach-device", "shop", _folder.Write("module", Module));
+        await VirshAsync("pve1", $"setvcpus shop 3; domif-setlink shop {Mac} down");
+        var changed = (await _first.Definitions.ReadAsync(started, isStopped: false, default))!;
+        await VirshAsync("pve1", "destroy", "shop");
+        var guest = ForDriver(changed);
+        _second.Know([GuestTraits.Of(guest)]);
+        var spawned = await _second.SpawnPausedAsync(guest, Real.Token(4));
+
+        Assert.True(spawned.Runs, spawned.Detail);
+        Assert.Equal((3, 48), (changed.Cpus, changed.MemoryMib));
+        Assert.Matches("(?s)>49152</memory>.*current='3'.*state='down'", await VirshAsync("pve2", "dumpxml", "shop"));
+        Assert.Matches("(?s)>16384</memory>.*current='1'", await VirshAsync("pve2", "dumpxml", "shop", "--inactive"));
+        Assert.Equal(3, (await _second.Definitions.ReadAsync(changed, isStopped: false, default))!.Cpus);
+
+        await _second.KillAsync(guest.Id);
+        var stopped = (await _second.Definitions.ReadAsync(changed, isStopped: true, default))!;
+        Assert.Equal((1, 16), (stopped.Cpus, stopped.MemoryMib));
     }
 
     [Fact]
