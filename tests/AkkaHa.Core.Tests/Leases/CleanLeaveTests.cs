@@ -19,6 +19,7 @@ public class CleanLeaveTests
     public CleanLeaveTests()
     {
         Do(new Genesis(Guid.NewGuid(), ImmutableSortedDictionary<NodeName, Voter>.Empty.Add(_pve1, new Voter(_pve1, Guid.NewGuid(), 1))));
+        Do(new EnableExemptions());
         Do(new AdmitBoot(Report()));
     }
 
