@@ -14,12 +14,13 @@ internal sealed class QemuCheck(QemuSettings settings, IToolRunner tools, TimePr
     private readonly QemuParts _parts = new(tools, path => path);
     private readonly PathCheck _paths = new(path => path, time);
 
-    public async Task<List<string>> ProblemsAsync(VmDefinition guest)
+    /// <summary>What is missing, and the disks that seem closed to QEMU, which opens them as the daemon.</summary>
+    public async Task<(List<string> Missing, List<string> Doubts)> ProblemsAsync(VmDefinition guest)
     {
         if (ToolPath.Find(settings.Program) is not { } program)
-            return [$"{settings.Program} is missing (install QEMU)"];
+            return ([$"{settings.Program} is missing (install QEMU)"], []);
         if (settings.Accelerator == "kvm" && !HostFacts.HasKvm)
-            return ["QEMU finds no /dev/kvm (enable virtualization in the firmware, and load KVM)"];
+            return (["QEMU finds no /dev/kvm (enable virtualization in the firmware, and load KVM)"], []);
         var extra = QemuNeeds.Of(guest.ExtraArguments);
         var protocols = guest.Disks.Where(disk => disk.IsRemote).Select(disk => disk.Path.Split(':', '+')[0]);
         var machine = (guest.Machine ?? settings.Machine).Split(',')[0];
@@ -34,7 +35,10 @@ internal sealed class QemuCheck(QemuSettings settings, IToolRunner tools, TimePr
         NeededPath[] paths =
         [
             .. guest.Disks.Select(disk =>
-                new NeededPath("a disk", disk.Path, disk.Format == DiskFormat.Qcow2 ? PathNeed.Chain : default)),
+                new NeededPath("a disk", disk.Path, disk.Format == DiskFormat.Qcow2 ? PathNeed.Chain : default)
+                {
+                    Access = new(FileIdentity.Root, disk.IsWritten, ChangesOwner: false),
+                }),
             new("the firmware", guest.Firmware?.Code, Remedy: "install it"),
             new("the firmware", guest.Firmware?.Variables),
             .. extra.Paths,
@@ -42,10 +46,7 @@ internal sealed class QemuCheck(QemuSettings settings, IToolRunner tools, TimePr
 
         // A shared volume is activated only for a start. Its storage's probe covers it.
         var files = paths.Where(needed => needed.Path?.StartsWith("/dev/", StringComparison.Ordinal) == false);
-        return
-        [
-            .. await _parts.MissingAsync(program, needs).ConfigureAwait(false),
-            .. await _paths.MissingAsync([.. files]).ConfigureAwait(false),
-        ];
+        var (missing, denied) = await _paths.InspectAsync([.. files]).ConfigureAwait(false);
+        return ([.. await _parts.MissingAsync(program, needs).ConfigureAwait(false), .. missing], denied);
     }
 }

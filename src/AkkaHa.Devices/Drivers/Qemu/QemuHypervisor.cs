@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Drills;
 using AkkaHa.Core.Model.Guests;
@@ -20,8 +21,11 @@ internal sealed class QemuHypervisor(QemuSettings settings, IToolRunner tools, T
     private readonly QemuMigration _migration = new(settings, time);
     private readonly QemuRehearsal _rehearsal = new(settings, tools);
     private readonly QemuCheck _check = new(settings, tools, time);
+    private readonly ConcurrentDictionary<ResourceId, bool> _isInDoubt = [];
 
     public IStartTrial Trial { get; } = new QemuTrial(settings, tools);
+
+    public bool IsInDoubt(ResourceId id) => _isInDoubt.GetValueOrDefault(id);
 
     public async Task<IReadOnlyDictionary<ResourceId, string>> CheckAsync(
         IReadOnlyList<VmDefinition> guests, CancellationToken cancellationToken = default)
@@ -30,10 +34,12 @@ internal sealed class QemuHypervisor(QemuSettings settings, IToolRunner tools, T
         foreach (var guest in guests)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            if (Refusal(guest) is { } refusal)
-                found[guest.Id] = refusal.TrimEnd('.');
-            else if (await _check.ProblemsAsync(guest).ConfigureAwait(false) is [_, ..] problems)
-                found[guest.Id] = string.Join("; ", problems);
+            var (missing, doubts) = Refusal(guest) is { } refusal
+                ? ([refusal.TrimEnd('.')], [])
+                : await _check.ProblemsAsync(guest).ConfigureAwait(false);
+            _isInDoubt[guest.Id] = missing.Count == 0 && doubts.Count > 0;
+            if (missing.Count + doubts.Count > 0)
+                found[guest.Id] = string.Join("; ", missing.Concat(doubts));
         }
 
         return found;
