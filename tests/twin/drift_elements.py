@@ -250,9 +250,9 @@ ELEMENTS = {
         "devices/graphics/@(port|tlsPort|websocket)", "<graphics type='vnc' port='${P}2' websocket='${P}3'/>",
         slot="graphics",
         damages={"port-taken": "listen ${P}2", "websocket-taken": "listen 127.0.0.1:${P}3",
-                 "rival": """rival "<graphics type='vnc' port='${P}2' listen='0.0.0.0'/>" """},
-        harmless={"taken-on-other-address": "listen 10.78.0.2:${P}2",
-                  "rival-on-other-address": """rival "<graphics type='vnc' port='${P}2' listen='10.78.0.2'/>" """}),
+                 "rival": """rival "<graphics type='vnc' port='${P}2' listen='0.0.0.0'/>" """,
+                 "rival-on-other-address": """rival "<graphics type='vnc' port='${P}2' listen='10.78.0.2'/>" """},
+        harmless={"taken-on-other-address": "listen 10.78.0.2:${P}2"}),
     "contested-socket": Element(
         # The second domain starts, and takes the socket from the first.
         "", OWN_SOCKET, damages={"rival": f'rival "{OWN_SOCKET}"; ln $L/taken $L/first'},

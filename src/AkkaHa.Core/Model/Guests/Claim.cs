@@ -23,6 +23,9 @@ internal sealed record Claim(string Name, long Amount = 0, string Address = "")
         Invariant($"TCP port {number}"),
         Address: address is null || (IPAddress.TryParse(address, out var ip) && IsAny(ip)) ? "" : address);
 
+    /// <summary>libvirt gives a port to one VNC or SPICE display, whatever address that listens on.</summary>
+    public static Claim Display(int port) => new(Invariant($"display port {port}"));
+
     /// <param name="address">Such as <c>0000:03:00.0</c>. The domain may be left out.</param>
     public static Claim Pci(string address) =>
         new($"PCI device {(address.Count(':'.Equals) == 1 ? "0000:" : "")}{address.ToLowerInvariant()}");

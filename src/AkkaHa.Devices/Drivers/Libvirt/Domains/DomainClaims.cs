@@ -18,6 +18,9 @@ internal static class DomainClaims
         .. from listener in Listeners(domain, _ => null)
            where listener is { Address: not null, Port: > 0 }
            select Claim.Port(listener.Port, listener.Address),
+        .. from listener in Listeners(domain, _ => null)
+           where listener is { Device.Name.LocalName: "graphics", Port: > 0 }
+           select Claim.Display(listener.Port),
         .. TapNames(domain, includesUnmanaged: true).Select(Claim.Interface),
         .. HostDevices.PciAddresses(domain).Select(Claim.Pci),
         .. domain.Devices("hostdev").Where(device => !HostDevices.IsOptional(device)).Select(HostDevices.UsbModel)

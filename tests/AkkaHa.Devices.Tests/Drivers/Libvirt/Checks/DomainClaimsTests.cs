@@ -8,7 +8,9 @@ namespace AkkaHa.Devices.Tests.Drivers.Libvirt.Checks;
 public sealed class DomainClaimsTests
 {
     [Theory]
-    [InlineData("<graphics type='vnc' port='5901' autoport='no' websocket='5701'/>", "TCP port 5901, TCP port 5701")]
+    [InlineData(
+        "<graphics type='vnc' port='5901' autoport='no' websocket='5701'/>",
+        "TCP port 5901, TCP port 5701, display port 5901, display port 5701")]
     [InlineData("<graphics type='vnc' port='5901' autoport='yes' websocket='-1'/>", "")]
     [InlineData("<serial type='tcp'><source mode='bind' service='4555'/></serial>", "TCP port 4555")]
     [InlineData("<serial type='dev'><source path='/dev/ttyUSB0'/></serial>", "device /dev/ttyUSB0")]
