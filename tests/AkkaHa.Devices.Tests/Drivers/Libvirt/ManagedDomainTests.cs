@@ -118,9 +118,12 @@ public sealed class ManagedDomainTests(LibvirtDaemons daemons) : IAsyncLifetime
             """,
             "<cpu check='partial'><model>Skylake-Server</model></cpu>"));
 
-        var problem = (await _second.CheckAsync([guest]))[guest.Id];
+        // The model counts once its trial has failed.
+        var problem = await Real.EventuallyAsync(
+            async () => (await _second.CheckAsync([guest]))[guest.Id],
+            found => found.Contains("Skylake", StringComparison.Ordinal), "the finding on the CPU model");
 
-        string[] missing = ["nobr0", "no-filter", "no-net", "/no/such.iso", "dead:beef", "7fff:01:02.3", "Skylake"];
+        string[] missing = ["nobr0", "no-filter", "no-net", "/no/such.iso", "dead:beef", "7fff:01:02.3"];
         Assert.All(missing, name => Assert.Contains(name, problem, StringComparison.Ordinal));
     }
 

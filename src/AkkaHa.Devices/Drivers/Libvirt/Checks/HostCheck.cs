@@ -106,10 +106,11 @@ internal sealed class HostCheck(
         ];
         var (machine, nics) = (new MachineCheck(host), new NicCheck(host));
         var (missingPaths, deniedPaths) = await _paths.InspectAsync(paths).ConfigureAwait(false);
+        var ofEmulator = await machine.ProblemsAsync(domain).ConfigureAwait(false);
         List<string> unfit =
         [
             .. sameNamed.Select(other => $"another domain is named {other.Value} (virsh domrename)"),
-            .. await machine.ProblemsAsync(domain).ConfigureAwait(false),
+            .. ofEmulator,
             .. HostDevices.Missing(domain, bundle.PciModels),
             .. firmware.Mismatches(bundle),
         ];
@@ -125,7 +126,7 @@ internal sealed class HostCheck(
         List<string> doubts =
         [
             .. deniedPaths,
-            .. unfit.Count > 0 ? [] : await MachineDoubtsAsync(domain, machine).ConfigureAwait(false),
+            .. ofEmulator.Count > 0 ? [] : await MachineDoubtsAsync(domain, machine).ConfigureAwait(false),
             .. isActive(guest) ? [] : await machine.MissingPagesAsync(domain).ConfigureAwait(false),
             .. await nics.DoubtsAsync(domain).ConfigureAwait(false),
             .. await _secrets.DoubtsAsync(domain, host, access?.Qemu).ConfigureAwait(false),
