@@ -43,7 +43,10 @@ internal static class FreezeSetup
         var areas = Areas(settings).Select(area => area.Open(host.Time));
         return new(
             host, lease, new FreezeFile(settings.Hypervisor.RunDirectory), new(areas, host.BootTime, newId), feeder,
-            feeder is null ? null : new FeederHold(feeder, hold));
+            feeder is null ? null : new FeederHold(feeder, hold))
+        {
+            FeederWritesFirst = feeder is { WritesFirst: true },
+        };
     }
 
     public static void Reconfigure(ILeaseGuard guard, NodeSettings before, NodeSettings after, TimeProvider time)

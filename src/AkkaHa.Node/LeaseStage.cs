@@ -13,10 +13,17 @@ internal sealed record LeaseStage(
     HostSystem Host, ILeaseFile Lease, IFreezeStore FreezeStore, StorageHeartbeat Heartbeat, IDeadlineFeeder? Feeder,
     IHoldFeeder? HoldFeeder)
 {
+    /// <inheritdoc cref="FreezeKeeper.FeederWritesFirst" />
+    public bool FeederWritesFirst { get; init; }
+
     /// <summary>Starts to enforce the lease that an earlier daemon of this boot has left.</summary>
     public LeaseGuard Guard(IVmHost vmHost, FreezeSettings freeze, LeaseTerms terms, Action<string> warn) => new(
         freeze.Boot, terms, vmHost, Lease, Feeder, Host.BootTime, Host.Time, warn,
-        new FreezeKeeper(freeze, FreezeStore, Heartbeat, Host.BootTime) { Feeder = HoldFeeder });
+        new FreezeKeeper(freeze, FreezeStore, Heartbeat, Host.BootTime)
+        {
+            Feeder = HoldFeeder,
+            FeederWritesFirst = FeederWritesFirst,
+        });
 
     /// <summary>Starts the heartbeat that lets guests outlive the lease.</summary>
     public ITimer Beat(IVmHost vmHost, LeaseGuard guard)

@@ -111,6 +111,7 @@ internal static class Samples
     private static readonly FreezeTerms _freeze = new(3, true, TimeSpan.FromSeconds(7), [Guid.AllBitsSet])
     {
         HoldLimit = TimeSpan.FromMinutes(15),
+        WritesFirst = true,
     };
 
     private static readonly NodeReport _report = new(
@@ -546,6 +547,7 @@ internal static class Samples
             IsInMaintenance = true,
             Storages = ["nfs"],
             AllowsHold = true,
+            AllowsWritesFirst = true,
             Migrating = [ResourceId.Vm(100)],
         },
         new Order.Start(_session, _definition, _token) { Epoch = _epoch, IsConfirmation = true, ClaimsDisks = true },

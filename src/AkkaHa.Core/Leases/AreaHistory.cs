@@ -23,10 +23,17 @@ internal sealed record AreaHistory(HeartbeatImage Image, TimeSpan ReadAt, TimeSp
     private ImmutableDictionary<(NodeName, LogPosition), TimeSpan> Durable { get; init; } =
         ImmutableDictionary<(NodeName, LogPosition), TimeSpan>.Empty;
 
-    public static AreaHistory After(AreaHistory? before, HeartbeatImage image, TimeSpan started, TimeSpan ended)
+    /// <summary>For each slot, the end of the newest read that found it written.</summary>
+    private ImmutableDictionary<int, TimeSpan> ChangedAt { get; init; } = ImmutableDictionary<int, TimeSpan>.Empty;
+
+    /// <summary>The newest <see cref="AreaRead.WrittenAt"/>; null if this node has not written here.</summary>
+    public TimeSpan? WrittenAt { get; private init; }
+
+    public static AreaHistory After(AreaHistory? before, AreaRead read)
     {
+        var (image, started, ended) = read;
         if (before?.Image.Id != image.Id)
-            return new AreaHistory(image, started, ended);
+            return new AreaHistory(image, started, ended) { WrittenAt = read.WrittenAt };
 
         var beats = before.Beats;
         foreach (var (block, record) in image.Records)
@@ -35,7 +42,15 @@ internal sealed record AreaHistory(HeartbeatImage Image, TimeSpan ReadAt, TimeSp
                 beats = beats.SetItem(record.Boot.Node, new Beat(record.Pulse, before.ReadAt, ended));
         }
 
-        return before with { Image = image, ReadAt = started, Beats = beats };
+        var changes = image.SlotsWrittenSince(before.Image).Select(slot => KeyValuePair.Create(slot, ended));
+        return before with
+        {
+            Image = image,
+            ReadAt = started,
+            WrittenAt = read.WrittenAt ?? before.WrittenAt,
+            Beats = beats,
+            ChangedAt = before.ChangedAt.SetItems(changes),
+        };
     }
 
     /// <summary>Starts a timer for each denial read back from this node's slot, and stops all others.</summary>
@@ -49,6 +64,24 @@ internal sealed record AreaHistory(HeartbeatImage Image, TimeSpan ReadAt, TimeSp
 
     public TimeSpan? DurableSince(NodeName node, Denial denial) =>
         Durable.TryGetValue((node, denial.KnownSince), out var since) ? since : null;
+
+    /// <summary>
+    /// The time from which the self-fence bound of a denied boot counts here; null if it has not begun. No extension of
+    /// the boot's guests counts from a later time.
+    /// </summary>
+    /// <remarks>
+    /// A boot that writes first either finds the denial, or has completed its write before the denial was durable. Any
+    /// read that started later shows that write. The read that showed the denial does not do, because it is not atomic.
+    /// A slot that was never seen changing gives no time: this node's reads may come from a cache.
+    /// </remarks>
+    public TimeSpan? BoundSince(RollEntry entry, Denial denial)
+    {
+        var durable = DurableSince(entry.Boot.Node, denial);
+        var showsLastHeartbeat = entry.Freeze is { WritesFirst: true } && ReadAt > durable;
+        return showsLastHeartbeat && ChangedAt.TryGetValue(entry.HeartbeatSlot, out var changed) && changed < durable
+            ? changed
+            : durable;
+    }
 
     public bool HasEnded(Boot boot, Denial denial) => Image.Records.Values.Any(
         record => record.Boot == boot && record.EndedAsOf is { } ended && !denial.KnownSince.IsAfter(ended));

@@ -22,6 +22,9 @@ internal sealed record FreezePermit(
     /// <summary>Whether all nodes understand a hold, so that the next terms may include one.</summary>
     internal bool AllowsHold { get; init; }
 
+    /// <summary>Whether all nodes understand <see cref="FreezeTerms.WritesFirst"/>.</summary>
+    internal bool AllowsWritesFirst { get; init; }
+
     /// <summary>The guests that are in a migration. They are not held, because they have a second copy.</summary>
     internal ImmutableSortedSet<ResourceId> Migrating { get; init; } = [];
 

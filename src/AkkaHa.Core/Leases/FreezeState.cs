@@ -29,15 +29,19 @@ internal sealed record FreezeState(FreezeTerms Proposed)
     private ImmutableSortedSet<Guid> RequiredAreas => Permit!.Terms.Areas.Union(Proposed.Areas);
 
     /// <summary>Until when the guests may run; null if nothing extends their lease.</summary>
-    /// <param name="readAt">When the newest successful read of an area started; null if there was none.</param>
+    /// <param name="writtenAt">An area's newest <see cref="AreaRead.WrittenAt"/>; null if there was none.</param>
     /// <param name="now">CLOCK_BOOTTIME.</param>
-    public TimeSpan? Extension(Func<Guid, TimeSpan?> readAt, TimeSpan now)
+    public TimeSpan? Extension(Func<Guid, TimeSpan?> writtenAt, TimeSpan now)
     {
         if (!IsPermitted)
             return null;
         var ttl = Proposed.Ttl < Permit!.Terms.Ttl ? Proposed.Ttl : Permit.Terms.Ttl;
-        return (IsUnconditional ? now : Oldest([.. RequiredAreas.Select(readAt)])) + ttl;
+        return (IsUnconditional ? now : Oldest([.. RequiredAreas.Select(writtenAt)])) + ttl;
     }
+
+    /// <summary>Whether the guests may outlive the lease, and a condition holds for each area that they need.</summary>
+    public bool IsPermittedWith(Func<Guid, bool> condition) =>
+        IsUnconditional || (IsPermitted && RequiredAreas.All(condition));
 
     /// <summary>Proposes other terms, unless the previous proposal is still open.</summary>
     public FreezeState Propose(FreezeTerms terms)

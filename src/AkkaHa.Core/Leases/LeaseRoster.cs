@@ -24,6 +24,9 @@ internal sealed record RollEntry(Boot Boot, long? DenialIndex, LeaseTerms Terms,
 
     /// <inheritdoc cref="NodeRecord.Freeze" />
     public FreezeTerms? Freeze { get; init; }
+
+    /// <inheritdoc cref="NodeRecord.HeartbeatSlot" />
+    public int HeartbeatSlot { get; init; }
 }
 
 /// <summary>
@@ -91,6 +94,7 @@ internal sealed record LeaseRoster(
              Ttl = known?.NodeTtl < node.Terms.NodeTtl ? known.NodeTtl : node.Terms.NodeTtl,
              RestartsAt = known == node.Terms ? known.RestartsAt : null,
              Freeze = node.Freeze,
+             HeartbeatSlot = node.HeartbeatSlot,
          }))
         .ToImmutableSortedDictionary();
 

@@ -18,6 +18,8 @@ internal static class RequiredLevels
         NoteData { Data.Disks.BoundBecause: not null } => FeatureLevel.Release06,
         ConfirmStorageFence { NotesCopy: true } => FeatureLevel.Release06,
 
+        SetFreezeTerms { Terms.WritesFirst: true } => FeatureLevel.Release06,
+
         StopDaemon => FeatureLevel.Release06,
         LoseNode { BlamesGuests: true } or AdmitBoot { BlamesGuestsAt: not null } => FeatureLevel.Release06,
 

@@ -25,18 +25,20 @@ internal sealed class SimulatedHeartbeatArea(Machine machine, Coroutines process
     private StorageState State => !machine.IsOn || machine.Boot != _boot ? StorageState.Failing
         : storage == First ? machine.Storage : machine.SecondStorage;
 
+    private StorageState WriteState => State == StorageState.Healthy ? machine.HeartbeatWrites : State;
+
     private HeartbeatDisk? Disk => storage == First && machine.World.HeartbeatLun is { } lun ? new(lun) : null;
 
     public Task<byte[]?> ReadAsync(Guid cluster) =>
-        Call(() => Disk is { } disk ? disk.Read(cluster) : Areas.GetValueOrDefault(storage));
+        Call(() => State, () => Disk is { } disk ? disk.Read(cluster) : Areas.GetValueOrDefault(storage));
 
-    public Task CreateAsync(Guid cluster, byte[] header) => Call(() =>
+    public Task CreateAsync(Guid cluster, byte[] header) => Call(() => WriteState, () =>
     {
         Disk?.Create(cluster, header);
         return Disk is null && Areas.TryAdd(storage, header);
     });
 
-    public Task WriteAsync(Guid cluster, long offset, byte[] block) => Call(() =>
+    public Task WriteAsync(Guid cluster, long offset, byte[] block) => Call(() => WriteState, () =>
     {
         if (Disk is { } disk)
             disk.Write(cluster, offset, block);
@@ -58,11 +60,11 @@ internal sealed class SimulatedHeartbeatArea(Machine machine, Coroutines process
         Areas[storage] = after;
     }
 
-    private Task<T> Call<T>(Func<T> work) => process.Run(async () =>
+    private Task<T> Call<T>(Func<StorageState> state, Func<T> work) => process.Run(async () =>
     {
-        while (State == StorageState.Hanging)
+        while (state() == StorageState.Hanging)
             await process.Delay(Retry);
-        var result = State == StorageState.Healthy ? work() : throw new IOException("input/output error");
+        var result = state() == StorageState.Healthy ? work() : throw new IOException("input/output error");
         await process.Delay(Latency);
         return result;
     });

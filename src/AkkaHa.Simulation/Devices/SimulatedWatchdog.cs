@@ -33,6 +33,9 @@ internal sealed class SimulatedWatchdog(Machine machine, Coroutines loop) : IHol
 
     public bool? CanHold { get; set; } = true;
 
+    /// <summary>Whether a drill keeps its feeder from feeding it, and from writing the heartbeat.</summary>
+    public bool IsWithheld => machine.BootTime < _withheldUntil;
+
     /// <summary>Whether it expires without resetting the machine.</summary>
     public bool IsBroken { get; set; }
 
@@ -83,6 +86,7 @@ internal sealed class SimulatedWatchdog(Machine machine, Coroutines loop) : IHol
     public void Withhold(TimeSpan lasts)
     {
         _withheldUntil = machine.BootTime + lasts;
+        _standIn?.Silence(lasts);
         ScheduleCheck(TimeSpan.Zero);
     }
 

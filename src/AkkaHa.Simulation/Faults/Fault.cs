@@ -147,6 +147,12 @@ public enum FaultKind
 
     /// <summary>An operator stops a daemon, and starts it when the fault ends. Its guests keep running.</summary>
     DaemonStop,
+
+    /// <summary>A machine can read the heartbeat areas, but its writes there fail.</summary>
+    HeartbeatWritesFail,
+
+    /// <summary>A machine can read the heartbeat areas, but its writes there land only when the fault ends.</summary>
+    HeartbeatWritesHang,
 }
 
 /// <summary>A fault to inject.</summary>

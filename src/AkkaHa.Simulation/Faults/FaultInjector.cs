@@ -52,7 +52,7 @@ internal sealed class FaultInjector(SimulatedWorld world)
             machine.Disk.Health = DiskHealth.Healthy;
             machine.Bmc.Health = machine.Outlets[0].Health = machine.Outlets[1].Health = ControlHealth.Healthy;
             (machine.BmcWiredTo, machine.ForeignBmcPower) = (null, null);
-            machine.Storage = StorageState.Healthy;
+            machine.Storage = machine.HeartbeatWrites = StorageState.Healthy;
             machine.Mounted = world.Share;
             machine.Mailbox.IsReadable = true;
             machine.IsHypervisorSilent = machine.IsFencePathCut = machine.DaemonHeld = false;
@@ -190,6 +190,10 @@ internal sealed class FaultInjector(SimulatedWorld world)
                 return () => machine.Mailbox.IsReadable = true;
             case FaultKind.OldShare:
                 return MountOldCopy(machine);
+            case FaultKind.HeartbeatWritesFail or FaultKind.HeartbeatWritesHang:
+                machine.HeartbeatWrites =
+                    fault.Kind == FaultKind.HeartbeatWritesFail ? StorageState.Failing : StorageState.Hanging;
+                return () => machine.HeartbeatWrites = StorageState.Healthy;
             case FaultKind.StorageFails:
                 return Storage(machine, StorageState.Failing);
             case FaultKind.StorageHangs:

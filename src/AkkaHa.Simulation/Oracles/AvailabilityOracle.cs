@@ -176,6 +176,7 @@ internal sealed class AvailabilityOracle(OracleBoard board, SimulatedWorld world
         var usesSecond = machine.Guests.Values
             .Any(guest => guest.Definition.Disks.Any(disk => disk.Storage == SimulatedHeartbeatArea.Second));
         var isHealthy = machine is { Storage: StorageState.Healthy, IsPaused: false }
+            && machine is { HeartbeatWrites: StorageState.Healthy, Watchdog.IsWithheld: false }
             && (!usesSecond || machine.SecondStorage == StorageState.Healthy)
             && (world.HeartbeatAreas.Count > 0 || world.HeartbeatLun is { HasArea: true })
             && world.Elapsed - _daemonRanAt.GetValueOrDefault(machine.Name) < daemonGrace;

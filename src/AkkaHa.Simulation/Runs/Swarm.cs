@@ -37,7 +37,7 @@ public sealed record SwarmOptions
     /// <summary>Whether in some runs a host mounts an old copy of the shared storage.</summary>
     public bool HasOldShares { get; init; }
 
-    /// <summary>Whether in some runs the only switch reboots, or a host is unplugged from it.</summary>
+    /// <summary>Whether in some runs the only switch reboots, or a host loses its cables or its heartbeat.</summary>
     public bool HasSwitchOutages { get; init; }
 
     /// <summary>Whether in some runs an operator stops daemons for minutes.</summary>
@@ -118,7 +118,8 @@ public static class Swarm
     [
         .. Enum.GetValues<FaultKind>().Where(kind => kind is not (
             FaultKind.BmcsCrossed or FaultKind.HypervisorSilent or FaultKind.FencePathCut or FaultKind.BmcOfStranger))
-            .Except([.. PartialFailures.Kinds, FaultKind.OldShare, FaultKind.CableOut, FaultKind.DaemonStop]),
+            .Except([.. PartialFailures.Kinds, FaultKind.OldShare, FaultKind.CableOut, FaultKind.DaemonStop])
+            .Except(LostHeartbeats.Kinds),
     ];
 
     /// <summary>The plan of a seed.</summary>
@@ -130,7 +131,7 @@ public static class Swarm
         if (options is { HasOrderlyStops: true, Faults.IsEmpty: true })
             return OrderlyStops.AddTo(Draw(seed, options with { HasOrderlyStops = false }));
         if (options is { HasSwitchOutages: true, Faults.IsEmpty: true })
-            return SwitchOutages.AddTo(Draw(seed, options with { HasSwitchOutages = false }));
+            return LostHeartbeats.AddTo(SwitchOutages.AddTo(Draw(seed, options with { HasSwitchOutages = false })));
         if (options is { HasReplicas: true, Faults.IsEmpty: true, Vms: null })
             return ReplicaSteps.AddTo(Draw(seed, options with { HasReplicas = false }));
         if (options is { HasOldShares: true, Faults.IsEmpty: true })

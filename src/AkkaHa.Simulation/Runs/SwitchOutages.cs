@@ -22,13 +22,15 @@ internal static class SwitchOutages
         var nodes = Enumerable.Range(1, plan.Nodes + (plan.HasArbiter ? 1 : 0)).Select(Swarm.Node).ToList();
         var outages = Enumerable.Range(0, chance.Between(1, 3)).SelectMany(
             _ => Outage(chance, plan, chance.Is(0.6) ? nodes : [chance.Of(nodes)]));
-        return plan with
-        {
-            Faults = [.. plan.Faults.Where(fault => fault.Kind != FaultKind.BmcOfStranger), .. outages],
-            Operator = [.. plan.Operator.Where(step => !StepsThatNeedTheNetwork.Contains(step.Verb))],
-            HasUnholdableGuests = chance.Is(ShareWithUnholdableGuests),
-        };
+        return WithOutages(plan, outages) with { HasUnholdableGuests = chance.Is(ShareWithUnholdableGuests) };
     }
+
+    /// <summary>Adds faults that cut the network, and removes what cannot be survived without it.</summary>
+    public static RunPlan WithOutages(RunPlan plan, IEnumerable<Fault> outages) => plan with
+    {
+        Faults = [.. plan.Faults.Where(fault => fault.Kind != FaultKind.BmcOfStranger), .. outages],
+        Operator = [.. plan.Operator.Where(step => !StepsThatNeedTheNetwork.Contains(step.Verb))],
+    };
 
     private static List<Fault> Outage(Chance chance, RunPlan plan, List<string> nodes)
     {

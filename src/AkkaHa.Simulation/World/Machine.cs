@@ -157,6 +157,9 @@ internal sealed class Machine
 
     public StorageState SecondStorage { get; set; }
 
+    /// <summary>How its writes to the heartbeat areas fare where its reads succeed.</summary>
+    public StorageState HeartbeatWrites { get; set; }
+
     public bool WritesFail { get; set; }
 
     public bool IsUplinkDown { get; set; }

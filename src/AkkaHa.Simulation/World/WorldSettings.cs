@@ -108,6 +108,9 @@ internal sealed record WorldSettings
     /// <summary>Whether the first storage keeps its heartbeat on a LUN instead of in a file.</summary>
     public bool HasHeartbeatLun { get; init; }
 
+    /// <summary>Whether the feeders do not confirm that they write first, like those of 0.5.0.</summary>
+    public bool HasOldFeeders { get; init; }
+
     /// <summary>Whether kernels log their panics in the BMCs' event logs.</summary>
     public bool HasEventLogs { get; init; }
 

@@ -93,7 +93,7 @@ public sealed class SetupTests : IDisposable
     }
 
     [Theory]
-    [InlineData("shared=/mnt/vm", "after 51.2 s", 2)]
+    [InlineData("shared=/mnt/vm", "after 37.2 s", 2)]
     [InlineData("", "after 36.2 s", 9.5)]
     public async Task Hosts_with_only_watchdogs_may_stall_for_ten_seconds(string storage, string failover, double pause)
     {

@@ -15,7 +15,7 @@ public sealed class FreezeStateTests
     private static readonly FreezeState _state = new FreezeState(_terms).Accept(_permit);
 
     [Fact]
-    public void An_extension_counts_from_the_start_of_a_read_of_the_named_area()
+    public void An_extension_counts_from_the_start_of_a_write_to_the_named_area()
     {
         Assert.Equal(TimeSpan.FromSeconds(107), Extension(_state, _x));
         Assert.Null(Extension(_state, _y));
@@ -58,7 +58,7 @@ public sealed class FreezeStateTests
         var image = new HeartbeatImage(_x, ImmutableSortedDictionary<int, HeartbeatRecord>.Empty
             .Add(1, record with { AsOf = new(2, first) }).Add(2, record with { AsOf = new(2, second) }));
 
-        var history = AreaHistory.After(null, image, default, default).Count(denials, slot: 1, default);
+        var history = AreaHistory.After(null, new(image, default, default)).Count(denials, slot: 1, default);
 
         Assert.Equal(starts, history.DurableSince(_session.Node, denials.Nodes[_session.Node]) is not null);
         Assert.NotEmpty(history.WithDenials(record, CommittedDenials.None, slot: 1).Denied);
@@ -72,7 +72,8 @@ public sealed class FreezeStateTests
         HeartbeatImage Image(int counter) => new(_x, ImmutableSortedDictionary<int, HeartbeatRecord>.Empty
             .Add(1, new(_session.Boot, counter, Pulse.Leased) { AsOf = isVoter ? _permit.AsOf : default }));
 
-        var history = AreaHistory.After(AreaHistory.After(null, Image(1), default, default), Image(2), default, default);
+        var first = AreaHistory.After(null, new(Image(1), default, default));
+        var history = AreaHistory.After(first, new(Image(2), default, default));
 
         Assert.Equal(isVoter, history.IsSharedBy(new NodeName("pve2")));
     }

@@ -58,6 +58,20 @@ internal static class FreezeMistakes
         public static void Postfix(List<TimeSpan?> reads, ref TimeSpan? __result) => __result = reads.Max();
     }
 
+    /// <summary>The last heartbeat is the daemon's, although the feeder has gone on.</summary>
+    [HarmonyPatch(typeof(HeartbeatImage), "WriteIn")]
+    public static class FeederBlockIgnored
+    {
+        public static bool Prefix(int block) => (block - 1) % HeartbeatImage.BlocksPerSlot != HeartbeatImage.FeederCopy;
+    }
+
+    /// <summary>A read extends the lease although the write before it has failed.</summary>
+    [HarmonyPatch(typeof(AreaRead), nameof(AreaRead.WrittenAt), MethodType.Getter)]
+    public static class ReadAloneExtends
+    {
+        public static void Postfix(AreaRead __instance, ref TimeSpan? __result) => __result = __instance.Started;
+    }
+
     /// <summary>A node with a time proof freezes like one without.</summary>
     [HarmonyPatch(typeof(FreezeState), nameof(FreezeState.IsUnconditional), MethodType.Getter)]
     public static class FreezesWithoutStorage

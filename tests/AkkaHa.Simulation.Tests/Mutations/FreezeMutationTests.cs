@@ -16,6 +16,8 @@ public sealed class FreezeMutationTests
     [InlineData(nameof(FreezeMistakes.DenialNotRead), "S3")]
     [InlineData(nameof(FreezeMistakes.DenialNotWritten), "S3")]
     [InlineData(nameof(FreezeMistakes.AnyAreaExtends), "S3")]
+    [InlineData(nameof(FreezeMistakes.FeederBlockIgnored), "S3")]
+    [InlineData(nameof(FreezeMistakes.ReadAloneExtends), "S3")]
     [InlineData(nameof(FreezeMistakes.FreezesWithoutStorage), "S2")]
     [InlineData(nameof(FreezeMistakes.EndedTooEarly), "S3")]
     public void A_mistake_breaks_its_rule_and_the_same_run_is_clean_without_it(string mistake, string rule)
@@ -36,6 +38,14 @@ public sealed class FreezeMutationTests
         {
             case nameof(FreezeMistakes.NoStandIn):
                 home.CrashDaemon(TimeSpan.FromSeconds(30));
+                break;
+            case nameof(FreezeMistakes.FeederBlockIgnored):
+                home.CrashDaemon(TimeSpan.FromHours(1));
+                cluster.Run(40);
+                break;
+            case nameof(FreezeMistakes.ReadAloneExtends):
+                home.CrashDaemon(TimeSpan.FromHours(1));
+                home.HeartbeatWrites = StorageState.Failing;
                 break;
             case nameof(FreezeMistakes.DenialNotWritten):
                 second.Storage = second.SecondStorage = third.Storage = third.SecondStorage = StorageState.Hanging;

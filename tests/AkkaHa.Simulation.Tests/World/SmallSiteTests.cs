@@ -2,6 +2,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
 using AkkaHa.Protocol.Operator;
+using AkkaHa.Simulation.Devices;
 using AkkaHa.Simulation.Runs;
 using AkkaHa.Simulation.Tests.Workers;
 
@@ -63,7 +64,7 @@ public sealed class SmallSiteTests
     }
 
     [SimulatedTheory]
-    [InlineData(true, 51.2)]
+    [InlineData(true, 37.2)]
     [InlineData(false, 36.2)]
     public void A_dead_host_is_replaced_in_the_time_that_setup_promises(bool hasHeartbeat, double seconds)
     {
@@ -76,6 +77,51 @@ public sealed class SmallSiteTests
         Assert.InRange(cluster.Failover(), seconds - 3, seconds + 3);
         var problem = Assert.Single(ProblemList.Of(cluster.Status(cluster.Second)), p => p.Kind == ProblemKinds.NodeDown);
         Assert.Equal($"akkaha events {cluster.Home.Name}", problem.Remedy?.Command);
+    }
+
+    [SimulatedFact]
+    public void A_host_with_the_feeder_of_an_earlier_version_is_timed_from_its_denial()
+    {
+        var cluster = new FreezeCluster(
+            Fencing.Watchdogs, WithHeartbeat, shape: world => world with { HasOldFeeders = true });
+        cluster.Run(60);
+
+        cluster.Home.CutMains();
+
+        Assert.InRange(cluster.Failover(), 49, 55);
+    }
+
+    [SimulatedFact]
+    public void A_drill_with_a_storage_heartbeat_takes_no_longer_than_a_power_cut()
+    {
+        var cluster = Site(hasHeartbeat: true);
+        cluster.Run(60);
+        // Otherwise the host would be back before the bound has passed.
+        cluster.Home.Watchdog.IsBroken = true;
+
+        var drill = new BeginDrill(DrillKind.PowerOff, cluster.Home.Name) { RisksAll = true };
+        Assert.IsType<CommandAccepted>(cluster.Ask(cluster.Second, new Submit(drill)));
+
+        Assert.InRange(cluster.Failover(), 36, 42);
+    }
+
+    [SimulatedTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_area_that_cannot_be_written_leaves_the_terms_and_returns(bool hangs)
+    {
+        var cluster = Site(hasHeartbeat: true);
+        var areas = cluster.HomeRecord.Freeze!.Areas;
+        Assert.NotEmpty(areas);
+
+        cluster.Home.HeartbeatWrites = hangs ? StorageState.Hanging : StorageState.Failing;
+        cluster.Run(35);
+        Assert.Empty(cluster.HomeRecord.Freeze!.Areas);
+        cluster.Home.HeartbeatWrites = StorageState.Healthy;
+        cluster.Run(10);
+
+        Assert.Equal(areas, cluster.HomeRecord.Freeze!.Areas);
+        cluster.AssertWhole();
     }
 
     [SimulatedTheory]

@@ -45,7 +45,7 @@ internal static class ToleranceCheck
 
         if (hasWatchdog && state is not { IsUnconditional: true })
         {
-            var took = WatchdogFailover(settings, freezes);
+            var took = WatchdogFailover(settings, freezes, state is { Permit.Terms.WritesFirst: true });
             yield return new(false, $"Failover by watchdog starts about {Text(took)} after a power cut or a hang.");
         }
 
@@ -64,11 +64,15 @@ internal static class ToleranceCheck
             : new(false, text);
     }
 
-    public static TimeSpan WatchdogFailover(NodeSettings settings, bool freezes)
+    public static TimeSpan WatchdogFailover(NodeSettings settings, bool freezes, bool writesFirst = true)
     {
         var ttl = settings.Lease.NodeTtl;
         var bound = settings.Lease.Bound(new LeaseTerms(ttl, settings.Watchdog.Reset().Value, IsArmed: true));
-        return freezes ? Longer(ttl, Detection(settings.Timing)) + (2 * FreezeKeeper.Interval) + bound : bound;
+        var deniedAfter = Longer(ttl, Detection(settings.Timing)) + (2 * FreezeKeeper.Interval);
+        // A voter sees a heartbeat, or its absence after the denial, with its next read.
+        return !freezes ? bound
+            : writesFirst ? Longer(bound, deniedAfter) + FreezeKeeper.Interval
+            : deniedAfter + bound;
     }
 
     private static TimeSpan Detection(TimingSettings timing) =>

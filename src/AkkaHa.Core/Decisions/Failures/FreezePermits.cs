@@ -61,6 +61,7 @@ internal sealed class FreezePermits
             {
                 IsInMaintenance = node.Maintenance,
                 AllowsHold = true,
+                AllowsWritesFirst = committed.FeatureLevel >= FeatureLevel.Release06,
                 Migrating = migrating.Intersect(guests),
                 // An empty node keeps terms that suit the guests that it may get.
                 Storages = StoragesOf(committed, guests.IsEmpty ? committed.Resources.Keys : guests),

@@ -4,8 +4,8 @@ namespace AkkaHa.Core.Model;
 
 /// <summary>The conditions on which a boot keeps its guests running after its lease has ended.</summary>
 /// <param name="Revision">Increases with each change within the boot.</param>
-/// <param name="NeedsStorage">Whether the guests run only while the node can read all of its areas.</param>
-/// <param name="Ttl">How long the guests may run after the start of such a read.</param>
+/// <param name="NeedsStorage">Whether the guests run only while the node can write and read all of its areas.</param>
+/// <param name="Ttl">How long the guests may run after the start of such a write.</param>
 /// <param name="Areas">The ids of the heartbeat areas in which the node checks for its denial.</param>
 internal sealed record FreezeTerms(long Revision, bool NeedsStorage, TimeSpan Ttl, ImmutableSortedSet<Guid> Areas)
 {
@@ -17,10 +17,16 @@ internal sealed record FreezeTerms(long Revision, bool NeedsStorage, TimeSpan Tt
 
     internal bool Holds => HoldLimit > TimeSpan.Zero;
 
+    /// <summary>
+    /// Whether both the daemon and its feeder write to each area before the read that extends the guests. Those of
+    /// 0.5.0 extend on a read alone, so their last heartbeat says nothing about their last extension.
+    /// </summary>
+    internal bool WritesFirst { get; init; }
+
     /// <inheritdoc />
     public bool Equals(FreezeTerms? other) => other is not null
         && (Revision, NeedsStorage, Ttl, HoldLimit) == (other.Revision, other.NeedsStorage, other.Ttl, other.HoldLimit)
-        && Areas.SequenceEqual(other.Areas);
+        && WritesFirst == other.WritesFirst && Areas.SequenceEqual(other.Areas);
 
     /// <inheritdoc />
     public override int GetHashCode() => Revision.GetHashCode();

@@ -12,6 +12,8 @@ internal sealed class AreaChannel(IHeartbeatArea area, Func<TimeSpan> bootTime)
     private int _reading;
     private int _writing;
     private int _copy;
+    private volatile HeartbeatRecord? _written;
+    private volatile object? _readCluster;
     private volatile string? _readProblem;
     private volatile string? _writeProblem;
 
@@ -19,17 +21,40 @@ internal sealed class AreaChannel(IHeartbeatArea area, Func<TimeSpan> bootTime)
 
     public string? Problem => _readProblem ?? _writeProblem;
 
-    /// <summary>Reads the area, and passes on its content and the time at which the read started.</summary>
+    /// <summary>Writes this process's block, and then reads the area. It reads even if it cannot write.</summary>
+    /// <param name="permit">Names the cluster and the slot.</param>
+    /// <param name="newId">Generates the id for a missing area; null to leave it missing.</param>
+    /// <param name="record">What to write; null for nothing. Its counter is set here.</param>
+    /// <param name="onRead">Called only after a successful read.</param>
+    public async Task BeatAsync(
+        FreezePermit permit, Func<Guid>? newId, Func<HeartbeatRecord?> record, Action<AreaRead> onRead)
+    {
+        // Every write follows a successful read, which shows that the area exists and which denials the slot holds.
+        var readsFirst = !WasRead(permit.Cluster);
+        if (readsFirst)
+            await ReadAsync(permit.Cluster, newId, onRead).ConfigureAwait(true);
+        var next = WasRead(permit.Cluster) ? record() : null;
+        var writes = next is not null && TryBegin(ref _writing);
+        if (writes)
+            await WriteAsync(permit, next! with { Counter = bootTime().Ticks }).ConfigureAwait(true);
+        if (writes || !readsFirst)
+            await ReadAsync(permit.Cluster, newId, onRead).ConfigureAwait(true);
+        if (writes && (IsFeeders(next!) || permit.IsInMaintenance))
+            area.Close();
+    }
+
+    /// <summary>Reads the area.</summary>
     /// <param name="cluster">The cluster.</param>
     /// <param name="newId">Generates the id for a missing area; null to leave it missing.</param>
     /// <param name="onRead">Called only after a successful read.</param>
-    public async Task ReadAsync(Guid cluster, Func<Guid>? newId, Action<HeartbeatImage, TimeSpan> onRead)
+    public async Task ReadAsync(Guid cluster, Func<Guid>? newId, Action<AreaRead> onRead)
     {
         if (!TryBegin(ref _reading))
             return;
         try
         {
-            var started = bootTime();
+            _readCluster = null;
+            var (written, started) = (_written, bootTime());
             var bytes = await area.ReadAsync(cluster).ConfigureAwait(true);
             if (bytes is null && newId is not null)
             {
@@ -37,8 +62,9 @@ internal sealed class AreaChannel(IHeartbeatArea area, Func<TimeSpan> bootTime)
                 bytes = await area.ReadAsync(cluster).ConfigureAwait(true);
             }
 
-            onRead(HeartbeatFormat.Parse(bytes ?? throw new IOException("its heartbeat area is missing")), started);
-            _readProblem = null;
+            var image = HeartbeatFormat.Parse(bytes ?? throw new IOException("its heartbeat area is missing"));
+            onRead(new AreaRead(image, started, bootTime()).Following(written));
+            (_readCluster, _readProblem) = (cluster, null);
         }
         catch (Exception e) when (IsStorageError(e))
         {
@@ -50,18 +76,15 @@ internal sealed class AreaChannel(IHeartbeatArea area, Func<TimeSpan> bootTime)
         }
     }
 
-    public async Task WriteAsync(FreezePermit permit, HeartbeatRecord record)
+    private async Task WriteAsync(FreezePermit permit, HeartbeatRecord record)
     {
-        if (!TryBegin(ref _writing))
-            return;
-        var isFeeder = record.Pulse == Pulse.DaemonDown;
         try
         {
-            var offset = HeartbeatFormat.Offset(permit.Slot, isFeeder ? HeartbeatImage.FeederCopy : _copy);
+            var offset = HeartbeatFormat.Offset(permit.Slot, IsFeeders(record) ? HeartbeatImage.FeederCopy : _copy);
             await area.WriteAsync(permit.Cluster, offset, HeartbeatFormat.Record(record)).ConfigureAwait(true);
             // Only after a success: failed writes may still arrive, and must all hit the same copy.
             _copy = 1 - _copy;
-            _writeProblem = null;
+            (_written, _writeProblem) = (record, null);
         }
         catch (Exception e) when (IsStorageError(e))
         {
@@ -69,11 +92,13 @@ internal sealed class AreaChannel(IHeartbeatArea area, Func<TimeSpan> bootTime)
         }
         finally
         {
-            if (isFeeder || permit.IsInMaintenance)
-                area.Close();
             Volatile.Write(ref _writing, 0);
         }
     }
+
+    private static bool IsFeeders(HeartbeatRecord record) => record.Pulse == Pulse.DaemonDown;
+
+    private bool WasRead(Guid cluster) => cluster.Equals(_readCluster);
 
     private bool TryBegin(ref int running)
     {

@@ -19,7 +19,9 @@ internal sealed class DaemonStandIn(
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, AreaChannel> _channels = [];
-    private readonly Dictionary<Guid, (HeartbeatImage Image, TimeSpan At)> _reads = [];
+    private readonly Dictionary<Guid, AreaRead> _reads = [];
+    private readonly Dictionary<Guid, TimeSpan> _writtenAt = [];
+    private TimeSpan _silentUntil;
 
     /// <summary>What the daemon has saved, with the denials that were read in its place.</summary>
     public SavedFreeze? Load()
@@ -27,6 +29,13 @@ internal sealed class DaemonStandIn(
         var saved = store.Load();
         lock (_lock)
             return saved is null ? null : saved with { State = WithReads(saved.State) };
+    }
+
+    /// <summary>Starts no heartbeat for this long, so that a drill looks like a power cut. Zero ends that.</summary>
+    public void Silence(TimeSpan lasts)
+    {
+        lock (_lock)
+            _silentUntil = bootTime() + lasts;
     }
 
     /// <summary>Called about once a second.</summary>
@@ -39,40 +48,65 @@ internal sealed class DaemonStandIn(
             || silence > saved.DaemonGrace)
             return;
 
-        var permit = saved.State.Permit!;
         lock (_lock)
         {
+            if (now < _silentUntil)
+                return;
             Extend(saved.State, now);
             foreach (var directory in saved.Directories)
-            {
-                if (!_channels.TryGetValue(directory, out var channel))
-                    _channels[directory] = channel = new AreaChannel(open(directory), bootTime);
-                _ = channel.ReadAsync(permit.Cluster, newId: null, (image, started) =>
-                {
-                    lock (_lock)
-                    {
-                        _reads[image.Id] = (image, now);
-                        Extend(saved.State, now);
-                        // A running daemon that has lost a storage is silent too. The CRM must not wait for its return.
-                        if (!(saved.State.Extension(ReadAt, now) > now))
-                            return;
-                    }
-
-                    _ = channel.WriteAsync(permit, new(permit.Session.Boot, started.Ticks, Pulse.DaemonDown));
-                });
-            }
+                _ = BeatAsync(directory, saved, now);
         }
+    }
+
+    private async Task BeatAsync(string directory, SavedFreeze saved, TimeSpan loadedAt)
+    {
+        var couldWrite = MayWrite(saved.State, loadedAt);
+        await WriteAndReadAsync(directory, saved.State, loadedAt).ConfigureAwait(true);
+        if (couldWrite || !MayWrite(saved.State, loadedAt))
+            return;
+        // The reads have just cleared the way. Waiting for the next tick would use up the daemon's last extension.
+        foreach (var each in saved.Directories)
+            _ = WriteAndReadAsync(each, saved.State, loadedAt);
+    }
+
+    private Task WriteAndReadAsync(string directory, FreezeState state, TimeSpan loadedAt)
+    {
+        var permit = state.Permit!;
+        HeartbeatRecord? Next() => MayWrite(state, loadedAt) ? new(permit.Session.Boot, 0, Pulse.DaemonDown) : null;
+        lock (_lock)
+        {
+            if (!_channels.TryGetValue(directory, out var channel))
+                _channels[directory] = channel = new AreaChannel(open(directory), bootTime);
+            return channel.BeatAsync(permit, newId: null, Next, read => OnRead(read, state, loadedAt));
+        }
+    }
+
+    private void OnRead(AreaRead read, FreezeState state, TimeSpan loadedAt)
+    {
+        lock (_lock)
+        {
+            _reads[read.Image.Id] = read;
+            if (read.WrittenAt is { } writtenAt)
+                _writtenAt[read.Image.Id] = writtenAt;
+            Extend(state, loadedAt);
+        }
+    }
+
+    // A running daemon that has lost a storage is silent too. The CRM must not wait for its return.
+    private bool MayWrite(FreezeState state, TimeSpan now)
+    {
+        bool WasJustRead(Guid area) => now - _reads.GetValueOrDefault(area)?.Started < state.Proposed.Ttl;
+        lock (_lock)
+            return WithReads(state).IsPermittedWith(WasJustRead);
     }
 
     private void Extend(FreezeState state, TimeSpan loadedAt)
     {
         state = WithReads(state);
-        if (state.Extension(ReadAt, loadedAt) is { } until)
+        if (state.Extension(id => _writtenAt.TryGetValue(id, out var at) ? at : null, loadedAt) is { } until)
             extend(until < loadedAt + state.Proposed.Ttl ? until : loadedAt + state.Proposed.Ttl);
     }
 
     private FreezeState WithReads(FreezeState state) =>
         _reads.Values.Aggregate(state, (next, read) => next.Read(read.Image));
-
-    private TimeSpan? ReadAt(Guid area) => _reads.TryGetValue(area, out var read) ? read.At : null;
 }

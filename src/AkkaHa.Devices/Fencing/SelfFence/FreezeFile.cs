@@ -26,6 +26,9 @@ internal sealed class FreezeFile(string directory) : IFreezeStore
 {
     private const int Version = 1;
 
+    // A program that extends on a read alone knows only version 1, so it finds no permit under such terms.
+    private const int WritesFirstVersion = 2;
+
     private readonly string _path = Path.Combine(directory, "freeze");
 
     public SavedFreeze? Load()
@@ -33,7 +36,12 @@ internal sealed class FreezeFile(string directory) : IFreezeStore
         try
         {
             using var reader = new BinaryReader(new MemoryStream(File.ReadAllBytes(_path)));
-            return reader.ReadInt32() == Version ? Read(reader) : null;
+            return reader.ReadInt32() switch
+            {
+                Version => Read(reader),
+                WritesFirstVersion => ReadWritesFirst(reader),
+                _ => null,
+            };
         }
         catch (Exception e)
             when (e is IOException or UnauthorizedAccessException or FormatException or ArgumentException)
@@ -67,7 +75,14 @@ internal sealed class FreezeFile(string directory) : IFreezeStore
 
     private static void Write(BinaryWriter writer, SavedFreeze saved, FreezePermit permit)
     {
-        writer.Write(Version);
+        var writesFirst = permit.Terms.WritesFirst || saved.State.Proposed.WritesFirst;
+        writer.Write(writesFirst ? WritesFirstVersion : Version);
+        if (writesFirst)
+        {
+            writer.Write(permit.Terms.WritesFirst);
+            writer.Write(saved.State.Proposed.WritesFirst);
+        }
+
         writer.Put(permit.Session.Boot);
         writer.Write(permit.Session.StartedAtNanos);
         writer.Put(permit.Cluster);
@@ -85,6 +100,20 @@ internal sealed class FreezeFile(string directory) : IFreezeStore
         writer.PutAll(permit.Migrating, id => writer.Write(id.ToString()));
         writer.Write(saved.State.Proposed.HoldLimit.Ticks);
         writer.Write(saved.State.GapEpoch);
+    }
+
+    private static SavedFreeze ReadWritesFirst(BinaryReader reader)
+    {
+        var (isCommitted, isProposed, saved) = (reader.ReadBoolean(), reader.ReadBoolean(), Read(reader));
+        var (state, permit) = (saved.State, saved.State.Permit!);
+        return saved with
+        {
+            State = state with
+            {
+                Permit = permit with { Terms = permit.Terms with { WritesFirst = isCommitted } },
+                Proposed = state.Proposed with { WritesFirst = isProposed },
+            },
+        };
     }
 
     private static SavedFreeze Read(BinaryReader reader)

@@ -35,7 +35,7 @@ internal sealed class FreezeKeeper
     private readonly Lock _lock = new();
     private readonly IFreezeStore _store;
     private readonly Func<TimeSpan> _bootTime;
-    private readonly Dictionary<Guid, TimeSpan> _readAt = [];
+    private readonly Dictionary<Guid, TimeSpan> _writtenAt = [];
     private readonly TimeSpan _startedAt;
     private volatile FreezeSettings _settings;
     private volatile FreezeState _state;
@@ -86,6 +86,9 @@ internal sealed class FreezeKeeper
 
     /// <summary>The watchdog feeder that can hold the guests; null without a watchdog.</summary>
     internal IHoldFeeder? Feeder { get; init; }
+
+    /// <summary>Whether the feeder has confirmed that it extends the guests only after a write.</summary>
+    internal bool FeederWritesFirst { get; init; }
 
     /// <inheritdoc cref="IHoldFeeder.Hold" />
     internal GuestHold? Hold => Feeder?.Hold;
@@ -194,7 +197,7 @@ internal sealed class FreezeKeeper
         if (_state.IsUnconditional)
             Extend(guard);
         ProposeTerms();
-        Heartbeat.Beat(permit, mayCreate: hasQuorum, (image, started) => OnRead(guard, permit, image, started));
+        Heartbeat.Beat(permit, mayCreate: hasQuorum, () => Record(guard), read => OnRead(guard, permit, read));
     }
 
     /// <summary>The denial that is still to be acknowledged, once no lease can open the gate again.</summary>
@@ -212,25 +215,30 @@ internal sealed class FreezeKeeper
                 _state is { DeniedAsOf: not null, Permit: { } permit } && denial.IsAfter(permit.AsOf) ? denial : null;
     }
 
-    private HeartbeatRecord OnRead(ILeaseGuard guard, FreezePermit permit, HeartbeatImage image, TimeSpan started)
+    private void OnRead(ILeaseGuard guard, FreezePermit permit, AreaRead read)
     {
-        var isDisarmed = guard.LeaseFreeSince is not null;
         lock (_lock)
         {
             if (_state.Permit?.Cluster == permit.Cluster)
-                Set(_state.Read(image));
-            _readAt[image.Id] = started;
+                Set(_state.Read(read.Image));
+            if (read.WrittenAt is { } writtenAt)
+                _writtenAt[read.Image.Id] = writtenAt;
         }
 
         if (!_state.IsUnconditional)
             Extend(guard);
         ProposeTerms();
+    }
+
+    private HeartbeatRecord Record(ILeaseGuard guard)
+    {
+        var isDisarmed = guard.LeaseFreeSince is not null;
         lock (_lock)
         {
             // A node that has lost another storage kills its guests, so the CRM must not wait for it.
             var hasLostGuests = _state.IsPermitted && !isDisarmed && !KeepsGuests && _bootTime() >= _leaseUntil;
             var pulse = hasLostGuests ? Pulse.Stopped : IsLeaseLate ? Pulse.Isolated : Pulse.Leased;
-            return new(_settings.Boot, started.Ticks, pulse)
+            return new(_settings.Boot, Counter: 0, pulse)
             {
                 // The node has taken no lease since, so the acknowledgement holds for later positions too.
                 EndedAsOf = _endedAsOf is null || isDisarmed ? null : _state.DeniedAsOf,
@@ -243,7 +251,7 @@ internal sealed class FreezeKeeper
         TimeSpan? until;
         lock (_lock)
         {
-            until = _state.Extension(id => _readAt.TryGetValue(id, out var at) ? at : null, _bootTime());
+            until = _state.Extension(id => _writtenAt.TryGetValue(id, out var at) ? at : null, _bootTime());
             if (!(until > _extendedUntil))
                 return;
             // Only a reset discards the writes that such a hold keeps back, and a readable area must not prevent it.
@@ -264,7 +272,11 @@ internal sealed class FreezeKeeper
             var used = (_state.Permit?.Storages ?? [])
                 .ConvertAll(name => _settings.RecordKeepers.GetValueOrDefault(name, name));
             var areas = usesAreas ? Heartbeat.UsableAreas(_settings.Boot.Node, _state.Proposed.Areas, used) : [];
-            var next = _state.Propose(Initial().Proposed with { Areas = areas, HoldLimit = HoldLimit() });
+            var mayWriteFirst = !areas.IsEmpty && FeederWritesFirst && _state.Permit is { AllowsWritesFirst: true };
+            // A new daemon keeps what its predecessor has proposed, although its feeder may not have answered.
+            var writesFirst = mayWriteFirst || _state.Proposed.WritesFirst;
+            var next = _state.Propose(
+                Initial().Proposed with { Areas = areas, HoldLimit = HoldLimit(), WritesFirst = writesFirst });
             // The feeder and the next daemon must obey the terms before the CRM can commit them.
             if (!ReferenceEquals(next, _state) && Save(next))
                 _state = next;

@@ -61,7 +61,7 @@ internal sealed class StorageHeartbeat(IEnumerable<IHeartbeatArea> areas, Func<T
             return answer;
 
         var bound = settings.Bound(entry.Terms with { NodeTtl = terms.Ttl });
-        var remaining = In(terms).Min(area => area.DurableSince(boot.Node, denial)) + bound - bootTime();
+        var remaining = In(terms).Min(area => area.BoundSince(entry, denial)) + bound - bootTime();
         return answer with
         {
             StorageRemaining = remaining < TimeSpan.Zero ? TimeSpan.Zero : remaining,
@@ -89,34 +89,38 @@ internal sealed class StorageHeartbeat(IEnumerable<IHeartbeatArea> areas, Func<T
     internal bool Shows(NodeName node, Pulse pulse) =>
         Histories.Any(area => area.PulseOf(node, TimeSpan.MaxValue, bootTime()) == pulse);
 
-    /// <summary>Reads each area, reports its content, and then writes this node's slot.</summary>
-    internal void Beat(FreezePermit permit, bool mayCreate, Func<HeartbeatImage, TimeSpan, HeartbeatRecord> onRead)
+    /// <summary>Writes this node's slot in each area, and then reads the area.</summary>
+    internal void Beat(FreezePermit permit, bool mayCreate, Func<HeartbeatRecord> record, Action<AreaRead> onRead)
     {
+        CommittedDenials Denials() =>
+            _denials is var known && known.Cluster == permit.Cluster ? known : CommittedDenials.None;
         Interlocked.Exchange(ref _nextBeat, new()).SetResult();
         foreach (var channel in _channels)
         {
-            _ = channel.ReadAsync(permit.Cluster, mayCreate ? newId : null, (image, started) =>
+            var name = channel.Area.Storage;
+            HeartbeatRecord? Next() =>
+                _histories.GetValueOrDefault(name)?.WithDenials(record(), Denials(), permit.Slot);
+            _ = channel.BeatAsync(permit, mayCreate ? newId : null, Next, read =>
             {
-                var (name, now) = (channel.Area.Storage, bootTime());
-                var denials = _denials is var known && known.Cluster == permit.Cluster ? known : CommittedDenials.None;
-                var history = AreaHistory.After(_histories.GetValueOrDefault(name), image, started, now)
-                    .Count(denials, permit.Slot, now);
+                var history = AreaHistory.After(_histories.GetValueOrDefault(name), read)
+                    .Count(Denials(), permit.Slot, read.Ended);
                 ImmutableInterlocked.Update(ref _histories, all => all.SetItem(name, history));
-                _ = channel.WriteAsync(permit, history.WithDenials(onRead(image, started), denials, permit.Slot));
+                onRead(read);
             });
         }
     }
 
     /// <summary>
     /// The areas for the next terms: those that work, are known to be shared, and are on a storage that the guests use.
-    /// A frozen node must read every area in its terms, so any other would be one more way to lose its guests.
+    /// A frozen node must write and read every area in its terms, so any other would be one more way to lose guests.
     /// </summary>
     internal ImmutableSortedSet<Guid> UsableAreas(
         NodeName self, ImmutableSortedSet<Guid> current, IReadOnlyCollection<string> used)
     {
         var now = bootTime();
-        bool Works(AreaHistory area) =>
-            now - area.ReadAt < DropAfter && (current.Contains(area.Image.Id) || area.IsSharedBy(self));
+        bool Works(AreaHistory area) => current.Contains(area.Image.Id)
+            ? now - (area.WrittenAt ?? area.WatchedSince) < DropAfter
+            : now - area.WrittenAt < DropAfter && area.IsSharedBy(self);
         var working = Volatile.Read(ref _histories).Where(area => Works(area.Value))
             .ToLookup(area => used.Contains(area.Key), area => area.Value.Image.Id);
         // Any area is as safe as another, and without one the node could not freeze at all.
@@ -128,8 +132,9 @@ internal sealed class StorageHeartbeat(IEnumerable<IHeartbeatArea> areas, Func<T
     /// <summary>Why areas do not work, one phrase for each.</summary>
     internal IEnumerable<string> Problems() =>
         from channel in _channels
-        let readAt = _histories.GetValueOrDefault(channel.Area.Storage)?.ReadAt
-        let problem = channel.Problem ?? (bootTime() - readAt > 5 * AreaHistory.Interval ? "it does not answer" : null)
+        let area = _histories.GetValueOrDefault(channel.Area.Storage)
+        let isSilent = bootTime() - (area?.WrittenAt ?? area?.WatchedSince) > 5 * AreaHistory.Interval
+        let problem = channel.Problem ?? (isSilent ? "it does not answer" : null)
         where problem is not null
         select $"storage {channel.Area.Storage}: {problem}";
 

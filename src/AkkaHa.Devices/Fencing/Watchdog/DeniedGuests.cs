@@ -41,11 +41,11 @@ internal sealed class DeniedGuests(
         {
             if (!_channels.TryGetValue(location, out var channel))
                 _channels[location] = channel = new(HeartbeatLocation.Open(location, time), HostClock.BootTime);
-            _ = channel.ReadAsync(permit.Cluster, newId: null, (image, _) =>
+            _ = channel.ReadAsync(permit.Cluster, newId: null, read =>
             {
                 channel.Area.Close();
                 // The read may have hung while a daemon returned.
-                KillIfDenied(Unattended()?.State.Read(image));
+                KillIfDenied(Unattended()?.State.Read(read.Image));
             });
         }
     }

@@ -37,6 +37,9 @@ internal sealed class FeederClient(
     /// </summary>
     public TimeSpan ArmedTimeout { get; private set; } = settings.Timeout;
 
+    /// <inheritdoc cref="FreezeKeeper.FeederWritesFirst" />
+    public bool WritesFirst { get; private set; }
+
     /// <summary>
     /// Starts the feeder, which arms the watchdog, unless an earlier daemon of this boot has started one.
     /// </summary>
@@ -96,9 +99,7 @@ internal sealed class FeederClient(
     /// <param name="isRestart">Whether a restart lease keeps the watchdog fed anyway.</param>
     internal async Task ReleaseAsync(bool isRestart = false)
     {
-        string? answer = null;
-        for (var attempt = 0; answer is null && attempt < Attempts; attempt++)
-            answer = await AskAsync("release", CancellationToken.None).ConfigureAwait(false);
+        var answer = await InsistAsync("release", CancellationToken.None).ConfigureAwait(false);
         // A feeder of 0.5.0 has only the variant that lasts for the rest of the boot if the driver has nowayout.
         if (answer is not (null or "ok") && !isRestart)
             await UninstallAsync().ConfigureAwait(false);
@@ -126,7 +127,7 @@ internal sealed class FeederClient(
         return await AskAsync(request, CancellationToken.None).ConfigureAwait(false) is { } answer ? answer == "ok" : null;
     }
 
-    /// <summary>Has the feeder withhold its keepalives for a drill; zero ends that.</summary>
+    /// <summary>Has the feeder withhold its keepalives and heartbeats for a drill; zero ends that.</summary>
     /// <returns>Null on success, or else the reason.</returns>
     internal Task<string?> WithholdAsync(TimeSpan lasts) =>
         OrderAsync(string.Create(CultureInfo.InvariantCulture, $"withhold {lasts.TotalSeconds}"));
@@ -180,7 +181,16 @@ internal sealed class FeederClient(
     {
         await AllowAsync(settings.LeaseLimit, cancellationToken).ConfigureAwait(false);
         (ArmedTimeout, _isReleased) = (status.Timeout, status.Reason == FeedDecision.Released.Reason);
+        WritesFirst = await InsistAsync("can write-first", cancellationToken).ConfigureAwait(false) == "ok";
         return status;
+    }
+
+    private async Task<string?> InsistAsync(string request, CancellationToken cancellationToken)
+    {
+        string? answer = null;
+        for (var attempt = 0; answer is null && attempt < Attempts; attempt++)
+            answer = await AskAsync(request, cancellationToken).ConfigureAwait(false);
+        return answer;
     }
 
     private async Task<string?> AskAsync(string request, CancellationToken cancellationToken)

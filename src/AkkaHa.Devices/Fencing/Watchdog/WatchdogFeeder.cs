@@ -416,11 +416,13 @@ internal sealed class WatchdogFeeder : IDisposable
                 return "ok";
             case ["withhold", var text]
                 when double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds):
+                var lasts = TimeSpan.FromSeconds(Math.Min(seconds, LongestLimit.TotalSeconds));
+                _standIn.Silence(lasts);
                 lock (_feeding)
-                    _withheldUntil = HostClock.BootTime() + TimeSpan.FromSeconds(Math.Min(seconds, LongestLimit.TotalSeconds));
+                    _withheldUntil = HostClock.BootTime() + lasts;
                 MeasureReset();
                 return "ok";
-            case ["can", "uninstall" or "hold-containers"]:
+            case ["can", "uninstall" or "hold-containers" or "write-first"]:
                 return "ok";
             case ["uninstall"]:
                 return Release(isFinal: true);

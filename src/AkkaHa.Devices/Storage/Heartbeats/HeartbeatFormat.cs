@@ -39,7 +39,7 @@ internal static class HeartbeatFormat
         try
         {
             using var header = area.Length >= BlockSize && area.Length % BlockSize == 0 ? Body(area, 0) : null;
-            return header?.ReadString() == Magic ? new(header.GetGuid(), Records(area)) : throw Damaged();
+            return header?.ReadString() == Magic ? Image(header.GetGuid(), area) : throw Damaged();
         }
         catch (Exception e) when (e is FormatException or ArgumentException)
         {
@@ -47,9 +47,10 @@ internal static class HeartbeatFormat
         }
     }
 
-    private static ImmutableSortedDictionary<int, HeartbeatRecord> Records(byte[] area)
+    private static HeartbeatImage Image(Guid id, byte[] area)
     {
         var records = ImmutableSortedDictionary.CreateBuilder<int, HeartbeatRecord>();
+        var torn = ImmutableSortedSet.CreateBuilder<int>();
         var tornSlots = new HashSet<int>();
         for (var block = 1; block < area.Length / BlockSize; block++)
         {
@@ -61,9 +62,11 @@ internal static class HeartbeatFormat
                 records[block] = ReadRecord(reader);
             else if (copy != HeartbeatImage.FeederCopy && !tornSlots.Add(slot))
                 throw Damaged();
+            else
+                torn.Add(block);
         }
 
-        return records.ToImmutable();
+        return new(id, records.ToImmutable()) { Torn = torn.ToImmutable() };
     }
 
     private static HeartbeatRecord ReadRecord(BinaryReader reader) =>

@@ -17,6 +17,7 @@ internal static class FreezeMapping
         TtlTicks = terms.Ttl.Ticks,
         Areas = { terms.Areas.Select(area => area.ToWire()) },
         HoldLimitTicks = terms.HoldLimit.Ticks,
+        WritesFirst = terms.WritesFirst,
     };
 
     public static FreezeTerms FromWire(this FreezeTermsPb? wire) => wire is null
@@ -24,6 +25,7 @@ internal static class FreezeMapping
         : new(wire.Revision, wire.NeedsStorage, new TimeSpan(wire.TtlTicks), [.. wire.Areas.Select(ModelMapping.Uuid)])
         {
             HoldLimit = new TimeSpan(wire.HoldLimitTicks),
+            WritesFirst = wire.WritesFirst,
         };
 
     public static LogPositionPb ToWire(this LogPosition at) => new() { Epoch = at.Epoch, Index = at.Index };
@@ -48,6 +50,7 @@ internal static class FreezeMapping
         InMaintenance = permit.IsInMaintenance,
         Storages = { permit.Storages },
         AllowsHold = permit.AllowsHold,
+        AllowsWritesFirst = permit.AllowsWritesFirst,
         Migrating = { permit.Migrating.Select(id => id.ToString()) },
     };
 
@@ -58,6 +61,7 @@ internal static class FreezeMapping
         IsInMaintenance = wire.InMaintenance,
         Storages = [.. wire.Storages],
         AllowsHold = wire.AllowsHold,
+        AllowsWritesFirst = wire.AllowsWritesFirst,
         Migrating = [.. wire.Migrating.Select(ResourceId.Parse)],
     };
 }
