@@ -106,7 +106,8 @@ internal static class Reasons
         Add(new("standby-awaited", Standby, Unknown, "a host has not reported yet") { IsPending = true });
 
     public static Reason NoStandby { get; } = Add(
-        new("no-standby", Standby, Unprotected, "no other host can start a guest"), ProblemKinds.HypervisorDown);
+        new("no-standby", Standby, Unprotected, "no other host can start a guest"),
+        ProblemKinds.HypervisorDown, ProblemKinds.CannotStart);
 
     public static Reason ChecksPassed { get; } =
         Add(new("checks-passed", Start, Protected, "the target's checks find nothing against it"));
