@@ -61,12 +61,14 @@ internal static class LastFailure
                 return;
         }
 
-        var victim = world.Machine(world.NodeOf(failure.Nodes[0]));
-        var promised = oracle.Promised(victim, failure.Kind);
-        world.Trace.Add("verdict", $"promised on {victim.Name}: [{string.Join(", ", promised)}]");
-        if (promised.Count == 0)
+        // A host without a protected guest would test nothing.
+        var victim = world.Machines.Values.Prepend(world.Machine(world.NodeOf(failure.Nodes[0])))
+            .FirstOrDefault(machine => oracle.Promised(machine, failure.Kind).Count > 0);
+        if (victim is null)
             return;
-        faults.Schedule(failure with { AtSeconds = 0 });
+        var promised = oracle.Promised(victim, failure.Kind);
+        failure = failure with { AtSeconds = 0, Nodes = [victim.Name.Value] };
+        faults.Schedule(failure);
         world.RunUntil(() => oracle.HaveLeft(promised, victim), RecoveryLimit);
         if (world.Oracles.Violation is null && !world.Settings.Stop.IsCancellationRequested)
             oracle.RequireBack(promised, failure);

@@ -43,6 +43,9 @@ public sealed record SwarmOptions
     /// <summary>Whether in some runs an operator stops daemons for minutes.</summary>
     public bool HasOrderlyStops { get; init; }
 
+    /// <summary>Whether some runs end with a failure that tests the verdicts.</summary>
+    public bool HasLastFailures { get; init; }
+
     /// <summary>Whether some runs also have a container on a replicated local disk.</summary>
     public bool HasReplicas { get; init; }
 
@@ -128,6 +131,8 @@ public static class Swarm
         var isUnconstrained = options is { Nodes: null, Vms: null, Faults.IsEmpty: true };
         if (options.HasQuietDays && isUnconstrained && new Chance(seed, "is quiet").Is(QuietDays.ShareOfSeeds))
             return QuietDays.Draw(seed);
+        if (options is { HasLastFailures: true, Faults.IsEmpty: true })
+            return LastFailure.AddTo(Draw(seed, options with { HasLastFailures = false }));
         if (options is { HasOrderlyStops: true, Faults.IsEmpty: true })
             return OrderlyStops.AddTo(Draw(seed, options with { HasOrderlyStops = false }));
         if (options is { HasSwitchOutages: true, Faults.IsEmpty: true })
