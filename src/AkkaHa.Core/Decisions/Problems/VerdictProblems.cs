@@ -24,7 +24,10 @@ internal static class VerdictProblems
     {
         var subjects = listed.ToLookup(problem => problem.Kind, problem => problem.Subject);
         var unfit = subjects[ProblemKinds.NoFailover].ToHashSet();
-        var open = verdicts.Where(verdict => verdict is { NeedsAttention: true, Host: not null }).ToList();
+        bool IsKnownToLackTarget(ResourceRecord guest) =>
+            unfit.Contains($"{guest.Id}") || IsStorageDown(guest, seen) || seen.HasReplacedDisk(state, guest);
+        var open = verdicts.Where(verdict => verdict is { NeedsAttention: true, Host: not null }
+            && (verdict.Shortage is null || !IsKnownToLackTarget(state.Resources[verdict.Id]))).ToList();
         var isPlanned = state.OpenDrill is not null || state.Nodes.Values.Any(node => node.IsEvacuated);
         var alertAfter = isPlanned ? AlertRule.Planned : AlertRule.Usual;
         bool IsReported(Answer answer) => answer.Reason.ReportedAs.Exists(subjects.Contains);
@@ -33,7 +36,6 @@ internal static class VerdictProblems
             from verdict in open
             where verdict.Shortage is { Reason.State: ProtectionState.Unprotected } shortage && !IsReported(shortage)
             let guest = state.Resources[verdict.Id]
-            where !unfit.Contains($"{guest.Id}") && !IsStorageDown(guest, seen) && !seen.HasReplacedDisk(state, guest)
             let text = $"{GuestTitles.Of(guest.Definition)} would stay down if {verdict.Host} failed: "
                 + verdict.Shortage!.Text
             select About(verdict.Host!.Value, ProblemKinds.NoRoom, $"{guest.Id}", text);

@@ -112,8 +112,9 @@ internal static class Reasons
     public static Reason ChecksPassed { get; } =
         Add(new("checks-passed", Start, Protected, "the target's checks find nothing against it"));
 
-    public static Reason Comparing { get; } =
-        Add(new("comparing", Start, Unknown, "the other hosts are still comparing the data") { IsPending = true });
+    public static Reason Comparing { get; } = Add(
+        new("comparing", Start, Unknown, "the other hosts are still comparing the data") { IsPending = true },
+        ProblemKinds.StorageDiffers, ProblemKinds.DiskDiffers);
 
     public static Reason NotPlaced { get; } =
         Add(new("not-placed-yet", Start, Unknown, "it has just started or moved, and has no forecast yet"));

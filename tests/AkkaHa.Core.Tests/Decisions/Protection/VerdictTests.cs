@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Decisions;
+using AkkaHa.Core.Decisions.Problems;
 using AkkaHa.Core.Decisions.Protection;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
@@ -144,6 +145,18 @@ public sealed class VerdictTests
 
         Assert.Equal(ProblemKinds.NotProtected, Assert.Single(_cluster.VerdictProblems()).Kind);
         Assert.Empty(_cluster.VerdictProblems(new Problem(ProblemKinds.NoFencing, Problem.WholeCluster, "")));
+    }
+
+    [Fact]
+    public void A_comparison_that_waits_for_a_hanging_storage_is_no_problem_of_its_own()
+    {
+        var storage = _cluster[1].Definition.Disks[0].Storage;
+        GuestVerdict[] comparing = [Verdict with { Answers = [new(Reasons.Comparing, TimeSpan.Zero)] }];
+        Assert.Single(VerdictProblems.Of(_cluster.State, _cluster.Seen(), comparing, []));
+
+        _cluster.See(2, storage, new StorageSight(IsUp: false, HasFailed: true));
+
+        Assert.Empty(VerdictProblems.Of(_cluster.State, _cluster.Seen(), comparing, []));
     }
 
     [Fact]
