@@ -20,11 +20,9 @@ internal static class LastFailure
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan RecoveryLimit = TimeSpan.FromSeconds(240);
 
+    // Only what a simulated node can notice: it makes no trial starts, and probes its storage only in some runs.
     private static readonly FaultKind[] _damage =
-    [
-        FaultKind.BmcDead, FaultKind.StorageFails, FaultKind.DaemonStop, FaultKind.PowerCut, FaultKind.DiskBroken,
-        FaultKind.HypervisorSilent,
-    ];
+        [FaultKind.BmcDead, FaultKind.DaemonStop, FaultKind.PowerCut, FaultKind.DiskBroken];
 
     private static readonly FaultKind[] _failures =
     [
@@ -39,7 +37,8 @@ internal static class LastFailure
         Fault Draw(FaultKind[] kinds, double at) =>
             new(chance.Of([.. kinds]), at, ForGood, [Swarm.Node(chance.Between(1, plan.Nodes))]);
 
-        var damage = Enumerable.Range(0, chance.Below(3)).Select(n => Draw(_damage, n * ReportSeconds)).ToList();
+        FaultKind[] possible = plan.HasStorage ? [.. _damage, FaultKind.StorageFails] : _damage;
+        var damage = Enumerable.Range(0, chance.Below(3)).Select(n => Draw(possible, n * ReportSeconds)).ToList();
         var noticed = damage.Select(
             d => d.AtSeconds + (d.Kind == FaultKind.BmcDead ? DeviceTestSeconds : ReportSeconds));
         var failure = Draw(_failures, noticed.DefaultIfEmpty().Max() + VerdictOracle.Steady.TotalSeconds + 5);
