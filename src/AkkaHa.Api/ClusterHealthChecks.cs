@@ -23,6 +23,8 @@ public static class ClusterHealthChecks
                 { Quorate: false } => HealthCheckResult.Unhealthy("This node has no quorum."),
                 { Stale: true } => HealthCheckResult.Unhealthy("No cluster resource manager answers this node."),
                 { Problems: { Count: > 0 } problems } => HealthCheckResult.Degraded(string.Join("; ", problems)),
+                { Health: "warning" or "critical", Findings: var findings } =>
+                    HealthCheckResult.Degraded(string.Join("; ", findings.Select(problem => problem.Text))),
                 _ => HealthCheckResult.Healthy(),
             };
     }

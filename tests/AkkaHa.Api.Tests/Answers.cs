@@ -3,6 +3,7 @@ using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Membership;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Drills;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.Model.Protection;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.Credentials;
@@ -62,6 +63,7 @@ internal static class Answers
         Nodes = [new NodeStatus(Node, "online", "b00t", "", true, true, "", true)],
         Resources = [new ResourceStatus(ResourceId.Vm(100), Definition.Name, "started", "started", Node, "")],
         Problems = ["<b>look</b>"],
+        Findings = [new(ProblemKinds.Other, Problem.WholeCluster, "<b>look</b>")],
         Incidents = [new Incident(3, "vm:100", "ran twice")],
     };
 

@@ -135,7 +135,8 @@ public sealed class ClientInterfaceTests
             {
                 IsQuorate = quorate,
                 IsStale = stale,
-                Problems = [.. Enumerable.Repeat("nfs is down", problems)],
+                Problems = [],
+                Findings = [.. Enumerable.Repeat(Answers.Status.Findings[0], problems)],
             }));
         services.AddHealthChecks().AddAkkaHa();
         await using var provider = services.BuildServiceProvider();
