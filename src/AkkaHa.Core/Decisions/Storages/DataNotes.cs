@@ -52,7 +52,8 @@ internal static class DataNotes
         // Whatever it was started on, as while HA was disarmed, now has its newest writes.
         bool HasArrived(MarkSeries? known) => guest.Actual == ActualState.Started && known?.Node != home.Session.Node;
 
-        bool HasData(MarkView view) =>
-            home.Storages.GetValueOrDefault(view.Storage).IsReachable && fit.OfStorage(guest, home, view) is null;
+        // A guest that waits for its recovery writes nothing, and its node may have come back with an old copy.
+        bool HasData(MarkView view) => guest.Actual is not (ActualState.Fence or ActualState.Recovery)
+            && home.Storages.GetValueOrDefault(view.Storage).IsReachable && fit.OfStorage(guest, home, view) is null;
     }
 }
