@@ -1,5 +1,7 @@
+using AkkaHa.Core.Decisions.Failures;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
+using AkkaHa.Core.State;
 using AkkaHa.Protocol.Operator;
 using AkkaHa.Simulation.Devices;
 using AkkaHa.Simulation.World;
@@ -29,12 +31,17 @@ internal sealed class ProblemOracle(OracleBoard board, SimulatedWorld world)
     private (Epoch Epoch, TimeSpan Since) _crm;
     private TimeSpan _nextPoll;
 
-    public static Problem? LeftAfterHealing(StatusReply status)
+    public static Problem? LeftAfterHealing(StatusReply status, ClusterState state)
     {
         var problems = ProblemList.Of(status);
         // A distrusted device also fails its tests until an operator confirms the repair.
         var distrusted = problems.Where(p => p.Kind == ProblemKinds.FenceDeviceDistrusted).Select(p => p.Subject);
-        return problems.Find(problem => !_outlastHealing.Contains(problem.Kind) && !distrusted.Contains(problem.Subject));
+        return problems.Find(problem =>
+            !_outlastHealing.Contains(problem.Kind) && !distrusted.Contains(problem.Subject) && !IsSuspicion(problem));
+
+        // A guest stays a suspect for longer than a run waits.
+        bool IsSuspicion(Problem problem) => state.Resources.Values.Any(guest =>
+            guest.Suspicion?.RecoveredAt is { } at && Suspects.ProblemOf(guest, at)?.Key == problem.Key);
     }
 
     public void Poll()

@@ -226,7 +226,7 @@ public sealed class Run
         bool IsClear()
         {
             var status = _operator.Status(_chance.Of([.. _world.Machines.Keys]));
-            var left = status is null ? null : ProblemOracle.LeftAfterHealing(status);
+            var left = status is null ? null : ProblemOracle.LeftAfterHealing(status, _world.Oracles.State);
             _missing = left is null ? _missing : $"{left.Kind.Name}: {left.Text}";
             return status is not null && left is null;
         }
