@@ -26,6 +26,7 @@ internal sealed class LabCluster : IAsyncDisposable
 {
     private const int MaxBatches = 25;
 
+    private static readonly TimeSpan MoveTimeout = TimeSpan.FromSeconds(90);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan StorageTimeout = TimeSpan.FromSeconds(60);
@@ -324,6 +325,22 @@ internal sealed class LabCluster : IAsyncDisposable
 
     /// <summary>The committed records of all resources, with the groups and rules.</summary>
     public Task<ResourceReply> Resources(NodeName node) => _client.Resources(Plan.Endpoint(node), null, AskTimeout);
+
+    /// <summary>Waits until all VMs run, one of them beside the CRM, so that a drill of that node moves one.</summary>
+    public async Task<StatusReply> WaitForVmBesideCrm(CancellationToken stop)
+    {
+        var status = await WaitForVms(stop).ConfigureAwait(false);
+        var crm = status.CrmNode!.Value;
+        if (status.Resources.IsEmpty)
+            throw new LabException("The lab has no VM that could fail over. The drill was not started.");
+        if (status.Resources.Exists(vm => vm.Node == crm) || !Plan.Hosts.Contains(crm))
+            return status;
+        var move = new MoveResource(status.Resources[0].Id, crm, MoveKind.Relocate, "a drill needs a VM there");
+        await SubmitUntilCommitted(crm, move, stop).ConfigureAwait(false);
+        return await WaitFor(
+            s => AllRun(s) && s.Resources[0].Node == crm, [crm], MoveTimeout, $"a VM to run on {crm}", stop)
+            .ConfigureAwait(false);
+    }
 
     /// <summary>Refuses a drill on a node that the cluster cannot spare, since it would be sure to fail.</summary>
     /// <exception cref="LabException">The other nodes would have no majority, or no room for its VMs.</exception>

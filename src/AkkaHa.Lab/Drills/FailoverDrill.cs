@@ -16,7 +16,8 @@ internal sealed class FailoverDrill(LabCluster lab, NodeFault fault, TimeSpan li
 
     public async Task<DrillReport> Run(Action<string> progress, CancellationToken stop)
     {
-        var before = await lab.WaitForVms(stop).ConfigureAwait(false);
+        var before = await (fault.HitsCrm ? lab.WaitForVmBesideCrm(stop) : lab.WaitForVms(stop))
+            .ConfigureAwait(false);
         var crm = before.CrmNode!.Value;
         var victim = fault.HitsCrm ? crm : before.Resources.First(r => r.Node is { } at && at != crm).Node!.Value;
         var from = before.Resources.Where(r => r.Node == victim).Select(r => r.Id).ToImmutableSortedSet();

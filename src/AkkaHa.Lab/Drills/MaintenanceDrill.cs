@@ -13,7 +13,7 @@ internal sealed class MaintenanceDrill(LabCluster lab)
 
     public async Task<DrillReport> Run(Action<string> progress, CancellationToken stop)
     {
-        var before = await lab.WaitForVms(stop).ConfigureAwait(false);
+        var before = await lab.WaitForVmBesideCrm(stop).ConfigureAwait(false);
         var node = before.CrmNode!.Value;
         var hosts = lab.Plan.Hosts.ToList();
         var date = lab.Time.GetUtcNow();
