@@ -46,6 +46,8 @@ internal sealed class BootstrapActor : TimedActor
 {
     private sealed record TickDue;
 
+    private sealed record StallCheckDue;
+
     private const string DrillRescue = "drill-rescue";
     private static readonly TimeSpan AskOthersEvery = TimeSpan.FromSeconds(1);
 
@@ -57,6 +59,7 @@ internal sealed class BootstrapActor : TimedActor
     private readonly AkkaCluster _cluster = AkkaCluster.Get(Context.System);
     private readonly ICanTell _membership;
     private readonly Dictionary<NodeName, TimeSpan> _refusedUntil = [];
+    private readonly HashSet<NodeName> _unanswered = [];
     private Formation _formation;
     private MembershipView _view = MembershipView.Empty;
     private ClusterStay? _stay;
@@ -80,6 +83,7 @@ internal sealed class BootstrapActor : TimedActor
             Outdated = [.. node.OutdatedPeers.Select(peer => (peer.Key, peer.Value))],
         };
         Receive<TickDue>(_ => OnTick());
+        Receive<StallCheckDue>(_ => ReportStalledOutsiders());
         Receive<FormationQuestion>(question =>
         {
             if (Now < _refusedUntil.GetValueOrDefault(question.Node))
@@ -101,6 +105,7 @@ internal sealed class BootstrapActor : TimedActor
         Receive<FormationAnswer>(answer =>
         {
             _fencing.Owners.Know(answer.Node, answer.Agreement);
+            _unanswered.Remove(answer.Node);
             Remember(answer.ToRemember);
             if (_stay is not null)
                 Learn(answer.Electorate);
@@ -167,6 +172,7 @@ internal sealed class BootstrapActor : TimedActor
     {
         if (_stay is not null)
         {
+            ReportStalledOutsiders();
             AskOthers();
             Stay(_stay.Watch(IsQuorate, Votes, _settings.QuorumTimeout, Now));
             return;
@@ -179,6 +185,20 @@ internal sealed class BootstrapActor : TimedActor
         var waits = _formation.WaitsFor(Now);
         if (waits != _loggedWait && _stay is null)
             _log.Info("{0} has not joined a cluster: {1}", _node.Self, _loggedWait = waits);
+    }
+
+    /// <summary>
+    /// Non-members get no heartbeats. While this node keeps a stalled connection to one, its replies go there, and that
+    /// node cannot join although it has reconnected.
+    /// </summary>
+    private void ReportStalledOutsiders()
+    {
+        _unanswered.RemoveWhere(name => _view.Members.Contains(name) || !_node.Nodes.ContainsKey(name));
+        var stalled = _unanswered.Where(_node.HasAnswered).Order().ToList();
+        if (stalled.Count == 0)
+            return;
+        stalled.ForEach(name => Context.System.EventStream.Publish(new MemberStalled(_node.Nodes[name])));
+        Timers.StartSingleTimer("stalls", new StallCheckDue(), _settings.AskInterval);
     }
 
     private void Do(ImmutableList<FormationStep> steps)
@@ -222,6 +242,9 @@ internal sealed class BootstrapActor : TimedActor
             Context.Local(ActorNames.Events)
                 .Tell(new RecordEvent(EventKinds.FenceTestFailed, _node.Self.Value, difference));
         _stay = new ClusterStay(Now);
+        // A stall that began before keeps its age.
+        _unanswered.UnionWith(_formation.Stalled(_node.Nodes.Keys, _node.HasAnswered, Now));
+        ReportStalledOutsiders();
         Context.Stop(Context.Child(DrillRescue));
         // From here on the actor only monitors the cluster, so it can tick less often.
         Timers.StartPeriodicTimer("tick", new TickDue(), AskOthersEvery);
@@ -293,6 +316,9 @@ internal sealed class BootstrapActor : TimedActor
     private void AskOthers()
     {
         var others = _node.Nodes.Keys.Where(n => n != _node.Self).ToLookup(_view.Members.Contains);
+        // A node that is still joining knows no members, and must not break its connection to the contact.
+        if (_view.Members.Contains(_node.Self))
+            _unanswered.UnionWith(others[false]);
         foreach (var other in others[false])
             Peer(other).Tell(Question);
         if (others[true].ToList() is { Count: > 0 } members)
