@@ -79,7 +79,7 @@ internal sealed class CrmActor : TimedActor
         };
         _observer = new CrmObserver(crm, _log, fencing, guard, readsCanaries: devices.Canaries is not null, Advance);
         _voters = new VoterChanges(crm, _log, _observer);
-        _verdicts = new VerdictSource(crm, _log, _voters);
+        _verdicts = new VerdictSource(crm, _log, _voters, fencing);
         _problems = new ProblemMonitor(crm, _log, _observer, _verdicts, status.Concerns, Status);
         _events = new CrmEvents(crm, _log, _observer, _problems, devices);
         _orders = new LrmOrders(crm, _log, _observer);

@@ -32,6 +32,9 @@ internal sealed record HostEvidence
     public ILookup<NodeName, ImmutableList<string>> ProvingLevels { get; init; } =
         Enumerable.Empty<ImmutableList<string>>().ToLookup(_ => default(NodeName));
 
+    /// <summary>The devices that are known to control their host, so that their "off" needs no poll of others.</summary>
+    public ImmutableHashSet<(NodeName Host, string Device)> ConfirmedDevices { get; init; } = [];
+
     /// <summary>The hosts that have an operator as a fence device.</summary>
     public ImmutableSortedSet<NodeName> FencedManually { get; init; } = [];
 

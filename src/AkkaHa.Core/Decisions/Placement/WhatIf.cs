@@ -9,8 +9,8 @@ namespace AkkaHa.Core.Decisions.Placement;
 /// <summary>Replays a failure on a copy of the state, and asks the start check about it.</summary>
 internal sealed class WhatIf(ClusterState state, Observations seen)
 {
-    // A proof by time takes about this long, and a late start has more to rule out.
-    private static readonly TimeSpan ProofByTime = TimeSpan.FromMinutes(1);
+    // A proof by time, or the grace of a dead daemon, takes about this long. A late start has more to rule out.
+    private static readonly TimeSpan SlowFailover = TimeSpan.FromMinutes(1);
 
     private readonly bool _areAllHostsHeard = seen.Hosts.Addressable.Except(state.Roster.Removed)
         .Union(state.Nodes.Keys)
@@ -65,9 +65,9 @@ internal sealed class WhatIf(ClusterState state, Observations seen)
     // The entries of a real failover, so that the forecast cannot differ from one.
     private static ClusterState Fence(ClusterState state, NodeName name, DateTimeOffset now)
     {
-        if (state.Nodes.GetValueOrDefault(name) is not { Admitted: { } boot } node)
+        if (state.Nodes.GetValueOrDefault(name) is not { Admitted: { } boot })
             return state;
-        var since = node.Terms.IsArmed ? now - ProofByTime : now;
+        var since = now - SlowFailover;
         var loss = new LoseNode(boot, "planned failure") { At = since, Since = since, HoldsStrangers = true };
         var lost = Apply(state, loss);
         return lost.Nodes[name].ProvableIndex is { } denial

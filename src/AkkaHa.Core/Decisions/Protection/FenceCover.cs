@@ -14,10 +14,11 @@ internal static class FenceCover
     public static readonly TimeSpan MaxTestAge = TimeSpan.FromMinutes(15);
 
     public static Answer Of(
-        NodeRecord host, ImmutableSortedSet<NodeName> failed, Observations seen, ManagerSettings settings)
+        ClusterState state, NodeRecord host, ImmutableSortedSet<NodeName> failed, Observations seen,
+        ManagerSettings settings)
     {
         var isStorm = settings.FenceStormLimit > 0 && failed.Count > settings.FenceStormLimit;
-        var device = isStorm ? new(Reasons.NeedsOperator, TimeSpan.Zero) : OfDevices(host, failed, seen);
+        var device = isStorm ? new(Reasons.NeedsOperator, TimeSpan.Zero) : OfDevices(state, host, failed, seen);
         if (!LostNodes.EndsByTime(host))
             return device;
         return device.Reason == Reasons.DeviceOnly
@@ -25,7 +26,8 @@ internal static class FenceCover
             : new(Reasons.WatchdogOnly, seen.ReportAge(host.Name));
     }
 
-    private static Answer OfDevices(NodeRecord host, ImmutableSortedSet<NodeName> failed, Observations seen)
+    private static Answer OfDevices(
+        ClusterState state, NodeRecord host, ImmutableSortedSet<NodeName> failed, Observations seen)
     {
         var (name, levels) = (host.Name, seen.Hosts.ProvingLevels[host.Name].ToList());
         // Only the surviving nodes would use the devices, and a host often cannot reach its own BMC.
@@ -36,8 +38,18 @@ internal static class FenceCover
         var age = testers.Min(report => report.FenceTestAge ?? seen.ReportAge(report.Session.Node));
         if (age == NodeReport.Untested)
             age = null;
-        if (levels.Exists(level => !level.Exists(broken.Contains)))
+        if (levels.FindAll(level => !level.Exists(broken.Contains)) is [_, ..] working)
         {
+            // A device that does not name its host might have switched the silent one instead (LivenessPoll).
+            var silent = state.Nodes.Values.Where(node => node.Condition != NodeCondition.Offline)
+                .Select(node => node.Name).Except(seen.Reached).Except(failed).ToList();
+            bool IsConfirmed(string device) => seen.Hosts.ConfirmedDevices.Contains((name, device));
+            if (silent.Count > 0 && !working.Exists(level => level.TrueForAll(IsConfirmed)))
+            {
+                return new(Reasons.DeviceHeldUp, age, $"the fence devices of {name} do not identify it, and so prove "
+                    + $"nothing while {string.Join(", ", silent)} does not answer");
+            }
+
             return age < MaxTestAge
                 ? new(Reasons.DeviceOnly, age)
                 : new(Reasons.DeviceUntested, age, $"the fence devices of {name} have no recent test");

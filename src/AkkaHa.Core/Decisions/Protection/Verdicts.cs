@@ -103,7 +103,8 @@ internal sealed class Verdicts(
         var changes = (host is null ? null : seen.ReportOf(host))?.Problems
             .Where(problem => problem.Kind == ProblemKinds.NoFailover) ?? [];
         return new(
-            OfManagement(host), OfQuorum(failed), host is null ? null : FenceCover.Of(host, failed, seen, settings),
+            OfManagement(host), OfQuorum(failed),
+            host is null ? null : FenceCover.Of(state, host, failed, seen, settings),
             changes.ToLookup(problem => problem.Subject));
     }
 

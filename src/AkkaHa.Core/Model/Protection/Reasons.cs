@@ -83,6 +83,10 @@ internal static class Reasons
         new("device-failed", Fencing, Unprotected, "the host's fence device fails, and it has no proving watchdog"),
         ProblemKinds.FenceDeviceFailed, ProblemKinds.FenceDeviceDistrusted);
 
+    public static Reason DeviceHeldUp { get; } = Add(
+        new("device-held-up", Fencing, Unprotected, "the host's fence device is no proof while another host is silent"),
+        ProblemKinds.NodeDown, ProblemKinds.DaemonStopped);
+
     public static Reason NoFencing { get; } = Add(
         new("no-fencing", Fencing, Unprotected, "nothing can prove the host off"),
         ProblemKinds.NoFencing, ProblemKinds.ArmingPending);

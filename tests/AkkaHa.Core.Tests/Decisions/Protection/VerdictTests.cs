@@ -71,6 +71,21 @@ public sealed class VerdictTests
         Assert.Equal(Reasons.NoQuorum, Judge(_cluster, vm: 2).Objection?.Reason);
     }
 
+    [Theory]
+    [InlineData(false, false, "device-held-up")]
+    [InlineData(true, true, "blocked")]
+    [InlineData(true, false, null)]
+    public void Another_host_s_stopped_daemon_holds_up_an_anonymous_device_and_a_late_start(
+        bool isConfirmed, bool hasManualTools, string? reason)
+    {
+        var cluster = new Cluster(5, hasManualTools: hasManualTools).Add(1, on: 1).Run();
+        cluster.Hosts = new() { ConfirmedDevices = isConfirmed ? [(_pve1, "bmc")] : [] };
+        cluster.Change(state => state.With(state.Nodes[Cluster.Node(5)] with { Daemon = DaemonState.Stopped }));
+        cluster.CutOff(5);
+
+        Assert.Equal(reason, Judge(cluster).Objection?.Reason.Name);
+    }
+
     [Fact]
     public void An_ignored_guest_is_not_protected_and_a_stopped_one_has_no_verdict()
     {
