@@ -137,7 +137,10 @@ internal sealed partial record LocalManager(Session Session)
         var isSameCopy = !guest.IsReleased && known is { IsReleased: false };
         var presumed = guest.State == GuestState.Running ? Presumed : Presumed.Remove(guest.Id);
         var gone = guest.IsReleased || guest.State == GuestState.Starting ? SeemingGone.Remove(guest.Id) : SeemingGone;
-        var arriving = guest.State == GuestState.Incoming ? Arriving : Arriving.Remove(guest.Id);
+        // This report may have crossed a scan that found the incoming copy running. The next scan decides.
+        var arriving = guest.State != GuestState.Incoming ? Arriving.Remove(guest.Id)
+            : known?.State == GuestState.Running ? Arriving.Add(guest.Id)
+            : Arriving;
         return (this with { Arriving = arriving, Presumed = presumed, SeemingGone = gone })
             .With(guest with
             {
