@@ -14,19 +14,29 @@ internal sealed class VerdictOracle(SimulatedWorld world)
 {
     public static readonly TimeSpan Steady = TimeSpan.FromMinutes(1);
 
-    private Dictionary<ResourceId, (TimeSpan Since, GuestVerdict Verdict)> _protected = [];
+    private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(5);
 
-    public void Shown(StatusReply status) => _protected = (
-        from guest in status.Resources
-        where guest.ShownVerdict is { State: ProtectionState.Protected }
-        let since = _protected.TryGetValue(guest.Id, out var known) ? known.Since : world.Elapsed
-        select (guest.Id, (since, guest.ShownVerdict!))).ToDictionary();
+    private Dictionary<ResourceId, (TimeSpan Since, GuestVerdict Verdict)> _protected = [];
+    private TimeSpan _shownAt;
+
+    // Without a CRM's answer the operator sees every verdict as unknown.
+    private bool IsCurrent => world.Elapsed - _shownAt < MaxSilence;
+
+    public void Shown(StatusReply status)
+    {
+        _protected = (
+            from guest in status.Resources
+            where guest.ShownVerdict is { State: ProtectionState.Protected }
+            let since = IsCurrent && _protected.TryGetValue(guest.Id, out var known) ? known.Since : world.Elapsed
+            select (guest.Id, (since, guest.ShownVerdict!))).ToDictionary();
+        _shownAt = world.Elapsed;
+    }
 
     /// <summary>The guests that run on the machine, and are promised to come back after this failure.</summary>
     public List<ResourceId> Promised(Machine victim, FaultKind failure) =>
     [
         .. from guest in _protected
-           where world.Elapsed - guest.Value.Since >= Steady && Writes(guest.Key, victim)
+           where IsCurrent && world.Elapsed - guest.Value.Since >= Steady && Writes(guest.Key, victim)
            let losesDevice = failure == FaultKind.PowerCut && !victim.Bmc.HasOwnPower
            where !(losesDevice && guest.Value.Verdict.Gap?.Reason == Reasons.DeviceOnly)
            select guest.Key,

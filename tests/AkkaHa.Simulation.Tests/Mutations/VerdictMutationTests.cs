@@ -24,6 +24,9 @@ public sealed class VerdictMutationTests
             SafetySeconds = 30,
             HasBmcs = true,
             BmcsHaveOwnPower = true,
+            // Only the question with the mistake may speak against the guest.
+            HasWatchdogs = damage != FaultKind.BmcDead,
+            HasManualTools = false,
             LastFaults = [new(damage, 0, 3600, [damaged]), new(FaultKind.PowerCut, 395, 3600, ["n1"])],
         };
         Assert.Null(Run.Of(plan).Violation);
