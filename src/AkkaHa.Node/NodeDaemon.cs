@@ -120,7 +120,8 @@ internal sealed class NodeDaemon
                 return;
             throw new InvalidOperationException(
                 FormattableString.Invariant(
-                    $"{Settings.Node} cannot start: it cannot listen on {Settings.Self.Host}:{Settings.Self.Port}. {Root(e).Message}"),
+                    $"{Settings.Node} cannot start: it cannot listen on {Settings.Self.Host}:{Settings.Self.Port}. ")
+                + Root(e).Message,
                 e);
         }
 

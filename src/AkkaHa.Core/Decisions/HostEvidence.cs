@@ -32,7 +32,7 @@ internal sealed record HostEvidence
     public ILookup<NodeName, ImmutableList<string>> ProvingLevels { get; init; } =
         Enumerable.Empty<ImmutableList<string>>().ToLookup(_ => default(NodeName));
 
-    /// <summary>The devices that are known to control their host, so that their "off" needs no poll of others.</summary>
+    /// <summary>The devices that are known to control their host, so their "off" needs no liveness poll.</summary>
     public ImmutableHashSet<(NodeName Host, string Device)> ConfirmedDevices { get; init; } = [];
 
     /// <summary>The hosts that have an operator as a fence device.</summary>

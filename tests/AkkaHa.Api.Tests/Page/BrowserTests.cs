@@ -30,7 +30,8 @@ public sealed class BrowserTests
         await using var api = await ServedApi.StartWithNetwork();
         var nodes = Enumerable.Range(1, 100).Select(n => new NodeStatus(new NodeName($"pve{n}"), "online", "b00t", "", true, true, "", n == 1)).ToList();
         var guests = Enumerable.Range(100, 5000).Select(n => new ResourceStatus(ResourceId.Vm(n), $"web{n:00000}", "started", "started", nodes[n % 100].Name, ""));
-        var crowd = Answers.Status.WithFindings([]) with { Nodes = [.. nodes], Resources = [.. guests], Incidents = [] };
+        var crowd =
+            Answers.Status.WithFindings([]) with { Nodes = [.. nodes], Resources = [.. guests], Incidents = [] };
         api.Answer = message => message is StatusRequest ? crowd : Answers.To(message);
         await using var browser = await Browser.SignIn(api.Address, "viewer", "secret");
 

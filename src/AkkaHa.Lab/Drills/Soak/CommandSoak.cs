@@ -105,7 +105,8 @@ internal sealed class CommandSoak(LabCluster lab, TimeSpan duration, int seed)
         return await CheckCanaries(status, issues, stop).ConfigureAwait(false);
     }
 
-    private async Task<long> CheckCanaries(StatusReply status, ImmutableList<string>.Builder issues, CancellationToken stop)
+    private async Task<long> CheckCanaries(
+        StatusReply status, ImmutableList<string>.Builder issues, CancellationToken stop)
     {
         // The writers' names are not checked: a live-migrated guest keeps the name of the node that started it.
         await Task.Delay(PollInterval, lab.Time, stop).ConfigureAwait(false);
