@@ -208,8 +208,8 @@ public sealed class OutageTests
             {
                 Verdict = Answers.Verdict(ResourceId.Vm(n), at.State == "started" ? Reasons.Fits : Reasons.NotRunning),
             };
-        return Answers.Status.WithFindings([])
-            with { Nodes = [Up(1), Up(2), third], Resources = [.. guests], Incidents = [] };
+        var healthy = Answers.Status.WithFindings([]);
+        return healthy with { Nodes = [Up(1), Up(2), third], Resources = [.. guests], Incidents = [] };
     }
 
     private static EventRecord Event(int second, string kind, string subject) =>

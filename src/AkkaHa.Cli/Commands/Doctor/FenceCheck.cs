@@ -34,7 +34,10 @@ internal static class FenceCheck
         return reset.Basis == ResetBasis.Measured
             ? new(false, $"A drill has measured its reset: at most {time} after the last keepalive.")
             : new(false, $"Its reset is not measured, so {time} are assumed. On another node, run: "
-                + $"akkaha drill run power-off {settings.Node} --watchdog --canary --rto 90s") { IsOpen = true };
+                + $"akkaha drill run power-off {settings.Node} --watchdog --canary --rto 90s")
+            {
+                IsOpen = true,
+            };
     }
 
     private static async Task<IReadOnlyList<Finding>> Devices(NodeSettings settings)
