@@ -458,7 +458,12 @@ public sealed class SettingsReaderTests : IDisposable
         var other = SharedSettings.Of(Read($"{Good}\nakkaha {{ lease.node-ttl = 12s, watchdog {{ device = /dev/watchdog, timeout = 9s }}, nodes.pve3.votes = 1 }}"));
         var pve2 = new NodeName("pve2");
 
-        Assert.Equal(["akkaha.lease.node-ttl is 13 s here and 12 s on pve2", "akkaha.nodes (votes) is pve1 pve2 here and pve1 pve2 pve3 on pve2"], own.DifferencesTo(other, pve2, hasGenesis: false));
+        Assert.Equal(
+            [
+                "akkaha.lease.node-ttl is 13 s here and 12 s on pve2",
+                "akkaha.nodes (votes) is pve1 pve2 here and pve1 pve2 pve3 on pve2",
+            ],
+            own.DifferencesTo(other, pve2, hasGenesis: false));
         Assert.Equal(["akkaha.lease.node-ttl is 13 s here and 12 s on pve2"], own.DifferencesTo(other, pve2, hasGenesis: true));
         Assert.Empty(own.DifferencesTo(Core.Membership.Agreement.None, pve2, hasGenesis: false));
     }

@@ -179,7 +179,8 @@ public sealed class HandStartTests
     {
         var world = new SimulatedWorld(new WorldSettings { Seed = 1, Nodes = [.. _nodes, new("n4"), new("n5")] });
         var (client, asked, dark) = (new OperatorClient(world), _nodes[2], world.Machine(new NodeName("n5")));
-        bool Status(Func<StatusReply, bool> isSo) => world.RunUntil(() => client.Status(asked) is { IsStale: false } status && isSo(status), TimeSpan.FromSeconds(90));
+        bool Status(Func<StatusReply, bool> isSo) => world.RunUntil(
+            () => client.Status(asked) is { IsStale: false } status && isSo(status), TimeSpan.FromSeconds(90));
         world.PowerOn();
         Assert.True(Status(s => s.Nodes.Count(n => n.Condition == "online") == 5));
         client.Submit(asked, new AddResource(OperatorClient.Definition(_vm, 512), RequestedState.Started));
