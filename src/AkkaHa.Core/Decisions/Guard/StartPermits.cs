@@ -6,6 +6,7 @@ using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.Maintenance;
+using AkkaHa.Core.State.MayRun;
 
 namespace AkkaHa.Core.Decisions.Guard;
 
@@ -68,7 +69,7 @@ internal static class StartPermits
             return new([]);
 
         var refusal = request.IsMigration
-            ? MigrationRefusal(projected, guest, node, seen, settings)
+            ? MigrationRefusal(projected, guest, request.Boot, seen, settings)
             : StartRefusal(projected, guest, node, seen, settings);
         if (refusal is null && PermitSearches.Open(committed, guest, request, seen) is [var first, ..] searches)
             return Wait($"{first.Session.Node} has not answered for the disks of {id}.") with { Searches = searches };
@@ -87,12 +88,16 @@ internal static class StartPermits
         + $"first run: akkaha set {id} --state ignored";
 
     private static PermitDecision? MigrationRefusal(
-        ClusterState state, ResourceRecord guest, NodeName node, Observations seen, PlacementSettings settings)
+        ClusterState state, ResourceRecord guest, Boot target, Observations seen, PlacementSettings settings)
     {
-        if (guest is not { Actual: ActualState.Started, IsWanted: true, Owner: { } owner } || owner.Node == node)
+        if (guest is not { Actual: ActualState.Started, IsWanted: true, Owner: { } owner } || owner.Node == target.Node)
             return Busy(guest);
-        var move = new MoveResource(guest.Id, node, MoveKind.Migrate, "a manual migration");
-        return MoveChecks.PlacementRefusal(state, move, seen, settings) is { } reason ? Refuse(reason) : null;
+        // The target reports the incoming copy before it asks, so that copy may be in may-run already.
+        var before = guest.Evidence.StateOf(target) == CopyState.Unheard ? guest.Evidence.Released(target) : guest;
+        var move = new MoveResource(guest.Id, target.Node, MoveKind.Migrate, "a manual migration");
+        return MoveChecks.PlacementRefusal(state.With(before), move, seen, settings) is { } reason
+            ? new([], reason, IsFinal: before.Evidence.IsConfinedToOwner)
+            : null;
     }
 
     private static PermitDecision? StartRefusal(

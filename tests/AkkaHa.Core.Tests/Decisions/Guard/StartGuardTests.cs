@@ -205,6 +205,31 @@ public sealed class StartGuardTests
     }
 
     [Fact]
+    public void A_migration_is_permitted_when_its_incoming_copy_was_noted_before_the_request()
+    {
+        _cluster.AwaitByHand(1, node: 2);
+        Assert.Contains(BootOf(2), _cluster.Run()[1].MayRun);
+
+        Assert.Null(Ask(2, isMigration: true));
+        Assert.Contains(BootOf(2), _cluster[1].MayRun);
+    }
+
+    [Fact]
+    public void A_migration_waits_for_the_release_of_an_earlier_target()
+    {
+        Sync(2);
+        Sync(3);
+        Assert.Null(Ask(2, isMigration: true));
+        var request = new PermitRequest(BootOf(3), _vm, IsMigration: true);
+
+        var early = StartPermits.Decide(_cluster.State, _cluster.State, request, _cluster.Seen(), _cluster.Settings);
+        _cluster.Run();
+
+        Assert.False(early.IsFinal);
+        Assert.Null(Ask(3, isMigration: true));
+    }
+
+    [Fact]
     public void A_node_in_maintenance_receives_no_migration()
     {
         _cluster.Submit(new SetMaintenance(Cluster.Node(2), true));
