@@ -20,15 +20,16 @@ MANUAL = HERE.parent.parent / "docs" / "start-guard.md"
 INTENDED = {"metadata", "autostart", "undefine", "restart", "live changes", "saved memory", "paused move",
             "checkpoints", "reverted snapshot"}
 
+# libvirt sorts disks that name no bus, and sorts them differently when it next parses the domain.
 DOMAIN = """
 <domain type='qemu'><name>{name}</name><uuid>{uuid}</uuid><title>new</title>
   <memory unit='MiB'>32</memory><maxMemory slots='4' unit='MiB'>256</maxMemory><vcpu current='1'>2</vcpu>
   <cpu><numa><cell cpus='0-1' memory='32' unit='MiB'/></numa></cpu>
   <os><type arch='x86_64' machine='pc'>hvm</type><boot dev='hd'/></os><features><acpi/></features>
   <devices>
-    <disk type='file'><driver type='qcow2'/><source file='{files}.qcow2'/><target dev='vda'/></disk>
-    <disk type='file'><source file='{files}.data'/><target dev='vdd'/><readonly/></disk>
-    <disk type='file' device='cdrom'><driver type='raw'/><target dev='hdc'/></disk>
+    <disk type='file'><driver type='qcow2'/><source file='{files}.qcow2'/><target dev='vda' bus='virtio'/></disk>
+    <disk type='file'><source file='{files}.data'/><target dev='vdd' bus='virtio'/><readonly/></disk>
+    <disk type='file' device='cdrom'><driver type='raw'/><target dev='hdc' bus='ide'/></disk>
     <interface type='bridge'>
       <mac address='52:54:00:00:00:01'/><source bridge='br0'/><model type='virtio'/><rom enabled='no'/>
     </interface>

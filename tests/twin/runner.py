@@ -3,6 +3,7 @@ import os
 import random
 import re
 import time
+import traceback
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import partial
@@ -206,8 +207,10 @@ class Runner:
                 trial.is_cut_short = True
                 print(f"{trial.title} ends after {','.join(trial.done)}: the twin is broken: {reason}", flush=True)
                 pair.remove()
-            except (Mismatch, RuntimeError, TimeoutError) as problem:
-                trial.failure = str(problem)
+            except Exception as problem:
+                # A fault of the test itself must not cost the other seeds of the batch.
+                is_expected = isinstance(problem, (Mismatch, RuntimeError, TimeoutError))
+                trial.failure = str(problem) if is_expected else traceback.format_exc()
                 print(f"{trial.title} differs after {','.join(trial.done)}\n{trial.failure}\n", flush=True)
                 pair.remove()
 
