@@ -111,6 +111,10 @@ public sealed record Guest
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? Expendable { get; set; }
 
+    /// <summary>Whether load balancing may move it. Responses omit the default, true.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? Rebalance { get; set; }
+
     /// <summary>The action after a failed stop.</summary>
     public StopFailurePolicy OnStopFailure { get; set; }
 

@@ -75,13 +75,20 @@ public sealed record Move
     public bool Force { get; set; }
 }
 
-/// <summary>Nodes that resources prefer, or are restricted to.</summary>
+/// <summary>Nodes that resources prefer, are restricted to, or avoid.</summary>
 public sealed record Group
 {
     /// <summary>Its nodes with their priority: lower is preferred.</summary>
     public required IReadOnlyDictionary<string, int> Nodes { get; set; }
 
-    /// <summary>Whether its resources run on no other node.</summary>
+    /// <summary>
+    /// Whether its resources prefer all other nodes instead. Its nodes then need equal priorities. Responses omit
+    /// false.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Avoid { get; set; }
+
+    /// <summary>Whether its resources run only on the nodes that they prefer.</summary>
     public bool Restricted { get; set; }
 
     /// <summary>Whether its resources move back automatically when a preferred node returns.</summary>

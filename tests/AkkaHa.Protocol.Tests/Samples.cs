@@ -81,6 +81,7 @@ internal static class Samples
             StopTimeout = TimeSpan.FromMinutes(7),
             Priority = -3,
             IsExpendable = true,
+            IsExemptFromBalancing = true,
             OnStopFailure = StopFailurePolicy.Fence,
             OnStorageFailure = StorageFailurePolicy.Nothing,
             OnShutdown = GuestShutdownPolicy.Stop,
@@ -91,7 +92,12 @@ internal static class Samples
     private static readonly DateTimeOffset _time = new(2026, 3, 4, 5, 6, 7, 8, TimeSpan.Zero);
 
     private static readonly ResourceGroup _group =
-        new(new GroupName("web"), ImmutableSortedDictionary<NodeName, int>.Empty.Add(_pve1, 2)) { Restricted = true, Failback = true };
+        new(new GroupName("web"), ImmutableSortedDictionary<NodeName, int>.Empty.Add(_pve1, 2))
+        {
+            Avoids = true,
+            Restricted = true,
+            Failback = true,
+        };
 
     private static readonly AffinityRule _rule =
         new(new RuleName("keep-apart"), AffinityKind.Apart, Strict: true, [_vm, ResourceId.Vm(101)]);

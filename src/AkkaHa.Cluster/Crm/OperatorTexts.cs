@@ -24,6 +24,7 @@ internal static class OperatorTexts
         ClearError c => $"clear the error of {c.Id}",
         NoteCopy c => $"manual start or incoming migration of {c.Id} on {c.Session.Node}",
         MoveResource c => $"{(c.Kind == MoveKind.Migrate ? "migrate" : "relocate")} {c.Id} to {c.Target}",
+        PutGroup { Group.Avoids: true } c => $"set group {c.Group.Name} to {c.Group.Describe()}",
         PutGroup c =>
             $"set the nodes of group {c.Group.Name} to "
             + string.Join(", ", c.Group.Nodes.Select(n => FormattableString.Invariant($"{n.Key}={n.Value}")))
@@ -90,6 +91,8 @@ internal static class OperatorTexts
             yield return FormattableString.Invariant($"priority {now.Priority}");
         if (now.IsExpendable != old.IsExpendable)
             yield return now.IsExpendable ? "expendable" : "not expendable";
+        if (now.IsExemptFromBalancing != old.IsExemptFromBalancing)
+            yield return $"rebalance {(now.IsExemptFromBalancing ? "off" : "on")}";
         if (now.Failback != old.Failback)
             yield return $"failback {now.Failback switch { true => "on", false => "off", null => "as its group" }}";
         foreach (var (before, after) in Policies(old).Zip(Policies(now)))
@@ -108,6 +111,7 @@ internal static class OperatorTexts
             Group = old.Group,
             Priority = old.Priority,
             IsExpendable = old.IsExpendable,
+            IsExemptFromBalancing = old.IsExemptFromBalancing,
             Failback = old.Failback,
         };
         if (withoutListedChanges != old)

@@ -20,6 +20,9 @@ internal static class RequiredLevels
 
         SetFreezeTerms { Terms.WritesFirst: true } => FeatureLevel.Release06,
 
+        PutGroup { Group.Avoids: true } => FeatureLevel.Release06,
+        AddResource { Definition.IsExemptFromBalancing: true } => FeatureLevel.Release06,
+        SetResource { Definition.IsExemptFromBalancing: true } => FeatureLevel.Release06,
         StopDaemon => FeatureLevel.Release06,
         LoseNode { BlamesGuests: true } or AdmitBoot { BlamesGuestsAt: not null } => FeatureLevel.Release06,
 

@@ -81,6 +81,7 @@ internal static class StatusAnswers
         g => new Group
         {
             Nodes = g.Nodes.ToDictionary(n => n.Key.Value, n => n.Value),
+            Avoid = g.Avoids,
             Restricted = g.Restricted,
             Failback = g.Failback,
         });

@@ -87,6 +87,10 @@ internal static class GuestPropertyTable
                 (text, option) => text == "group" ? null : OnOff(text, option),
                 "on, off or group: whether it returns to a preferred node automatically.")
             .Shown("failback", v => v switch { true => "on", false => "off", null => "as the group says" }),
+        Of(d => !d.IsExemptFromBalancing, (d, v) => d with { IsExemptFromBalancing = !v })
+            .InApi(g => g.Rebalance ?? true, (g, v) => g.Rebalance = v ? null : false)
+            .AsOption("--rebalance", OnOff, "on or off: whether load balancing may move it. Default: on.")
+            .Shown("rebalance", v => v ? null : "off"),
         Of(d => d.MaxRestart, (d, v) => d with { MaxRestart = v })
             .InApi(g => g.MaxRestart, (g, v) => g.MaxRestart = v)
             .AsOption("--max-restart", Count(0), "How often a failed start is retried on the same node.")

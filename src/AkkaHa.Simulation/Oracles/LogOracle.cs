@@ -118,7 +118,7 @@ internal sealed class LogOracle(OracleBoard board)
     /// <summary>Whether the rules let the resource run there (S6).</summary>
     public bool MayRunOn(ResourceId id, NodeName node) =>
         _groupOf.GetValueOrDefault(id) is not { } name || !_groups.TryGetValue(name, out var group)
-        || !group.Restricted || group.Nodes.ContainsKey(node);
+        || !group.Restricted || group.Nodes.ContainsKey(node) != group.Avoids;
 
     public void Acknowledged(LogCommand command, long index)
     {

@@ -4,12 +4,13 @@ module: group
 author: The AkkaHa authors
 extends_documentation_fragment: akkaha.cluster.api
 short_description: Manage a group of nodes
-description: Guests prefer the nodes of their group, or are restricted to them.
+description: Guests prefer the nodes of their group, are restricted to them, or avoid them.
 options:
   name: {description: The group's name., type: str, required: true}
   state: {description: Whether it exists., type: str, choices: [present, absent], default: present}
   nodes: {description: Its nodes with their priorities. The lowest number is preferred., type: dict}
-  restricted: {description: Whether its guests run on no other node., type: bool, default: false}
+  avoid: {description: Whether its guests prefer all other nodes instead., type: bool, default: false}
+  restricted: {description: Whether its guests run only where they prefer to., type: bool, default: false}
   failback: {description: Whether its guests return to a preferred node., type: bool, default: false}
 """
 
@@ -35,6 +36,9 @@ def task(cluster):
     except ValueError as error:
         raise Failure(f"The priorities of group {name} must be whole numbers.") from error
     after = {"nodes": nodes, "restricted": params["restricted"], "failback": params["failback"]}
+    # The API omits the default.
+    if params["avoid"]:
+        after["avoid"] = True
     cluster.converge(before, after, lambda: cluster.request("PUT", "groups", name, body=after))
 
 
@@ -43,6 +47,7 @@ def main():
         "name": {"required": True},
         "state": {"choices": ["present", "absent"], "default": "present"},
         "nodes": {"type": "dict"},
+        "avoid": {"type": "bool", "default": False},
         "restricted": {"type": "bool", "default": False},
         "failback": {"type": "bool", "default": False},
     }, required_if=[("state", "present", ["nodes"])])

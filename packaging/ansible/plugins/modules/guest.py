@@ -44,7 +44,7 @@ FIRST_NUMBER = 100
 
 # The API omits these while they have their defaults.
 OMITTED = {
-    "priority": 0, "expendable": False, "onShutdown": "restart",
+    "priority": 0, "expendable": False, "rebalance": True, "onShutdown": "restart",
     "startTimeoutSeconds": None, "stopTimeoutSeconds": None, "rpoSeconds": None,
 }
 

@@ -15,7 +15,7 @@ internal static class GroupCommands
 
     public static Command Create() => new(
         "group",
-        "Manage node groups. Guests prefer their group's nodes, or are restricted to them. "
+        "Manage node groups. Guests prefer their group's nodes, are restricted to them, or avoid them. "
         + "Each node has a priority number; the lowest is preferred.")
     {
         Add(), Set(), Remove(), List(),
@@ -23,12 +23,12 @@ internal static class GroupCommands
 
     private static Command Add()
     {
-        var (name, nodes, restricted, failback, force) = Parts();
+        var (name, nodes, avoid, restricted, failback, force) = Parts();
         const string Description = "Create a node group. Assign guests with 'akkaha set vm:100 --group NAME'. "
             + "Running guests move to it only with --failback on.";
-        return OperatorCommand.Create("add", Description, [name, nodes], [restricted, failback, force], parsed =>
+        return OperatorCommand.Create("add", Description, [name, nodes], [avoid, restricted, failback, force], parsed =>
         {
-            var group = Group(parsed, name, nodes, restricted, failback);
+            var group = Group(parsed, name, nodes, avoid, restricted, failback);
             var command = new PutGroup(group) { MustBeNew = true, AllowOffline = parsed.GetValue(force) };
             return (client, endpoint, _) => Put(client, endpoint, command);
         });
@@ -48,11 +48,11 @@ internal static class GroupCommands
 
     private static Command Set()
     {
-        var (name, nodes, restricted, failback, force) = Parts();
+        var (name, nodes, avoid, restricted, failback, force) = Parts();
         const string Description = "Change a group. Omitted settings are kept.";
-        return OperatorCommand.Create("set", Description, [name, nodes], [restricted, failback, force], parsed =>
+        return OperatorCommand.Create("set", Description, [name, nodes], [avoid, restricted, failback, force], parsed =>
         {
-            var given = Group(parsed, name, nodes, restricted, failback);
+            var given = Group(parsed, name, nodes, avoid, restricted, failback);
             return async (client, endpoint, _) =>
             {
                 var reply = await client.Resources(endpoint, null).ConfigureAwait(false);
@@ -61,6 +61,7 @@ internal static class GroupCommands
                         $"{given.Name}: there is no such group; expected one of {Names(reply.Groups.Select(g => g.Name.Value))}.");
                 var group = new ResourceGroup(given.Name, given.Nodes.IsEmpty ? known.Nodes : given.Nodes)
                 {
+                    Avoids = parsed.GetValue(avoid) is null ? known.Avoids : given.Avoids,
                     Restricted = parsed.GetValue(restricted) is null ? known.Restricted : given.Restricted,
                     Failback = parsed.GetValue(failback) is null ? known.Failback : given.Failback,
                 };
@@ -97,7 +98,7 @@ internal static class GroupCommands
                     .Select(r => r.Id.ToString()).ToList();
                 table.AddText(
                     group.Name.Value,
-                    string.Join(' ', group.Nodes.Select(n => FormattableString.Invariant($"{n.Key}={n.Value}"))),
+                    group.DescribeNodes(),
                     group.Restricted ? "yes" : "no", group.Failback ? "on" : "off", string.Join(' ', members));
             }
 
@@ -106,17 +107,18 @@ internal static class GroupCommands
         });
 
     private static (
-        Argument<string> Name, Argument<string[]> Nodes, Option<string?> Restricted, Option<string?> Failback,
-        Option<bool> Force) Parts() => (
+        Argument<string> Name, Argument<string[]> Nodes, Option<string?> Avoid, Option<string?> Restricted,
+        Option<string?> Failback, Option<bool> Force) Parts() => (
         new Argument<string>("name") { Description = "The group's name." },
         new Argument<string[]>("nodes")
         {
             Description = "Its nodes, NODE or NODE=PRIORITY, such as pve1=1 pve2=2; the lowest number is preferred.",
             Arity = ArgumentArity.ZeroOrMore,
         },
+        new Option<string?>("--avoid") { Description = "on or off: its guests prefer all nodes except these." },
         new Option<string?>("--restricted")
         {
-            Description = "on or off: allow its guests to run only on these nodes.",
+            Description = "on or off: allow its guests to run only on the nodes that they prefer.",
         },
         new Option<string?>("--failback")
         {
@@ -125,7 +127,8 @@ internal static class GroupCommands
         new Option<bool>("--force") { Description = "Accept the group even if none of its nodes is online." });
 
     private static ResourceGroup Group(
-        ParseResult parsed, Argument<string> name, Argument<string[]> nodes, Option<string?> restricted, Option<string?> failback)
+        ParseResult parsed, Argument<string> name, Argument<string[]> nodes, Option<string?> avoid,
+        Option<string?> restricted, Option<string?> failback)
     {
         var members = ImmutableSortedDictionary<NodeName, int>.Empty;
         var typed = (parsed.GetValue(nodes) ?? []).SelectMany(n => n.Split(',', StringSplitOptions.RemoveEmptyEntries));
@@ -138,6 +141,7 @@ internal static class GroupCommands
 
         return new ResourceGroup(new GroupName(parsed.GetValue(name)!), members)
         {
+            Avoids = parsed.GetValue(avoid) is { } a && Input.OnOff(a, avoid.Name),
             Restricted = parsed.GetValue(restricted) is { } r && Input.OnOff(r, restricted.Name),
             Failback = parsed.GetValue(failback) is { } f && Input.OnOff(f, failback.Name),
         };

@@ -38,6 +38,12 @@ internal static class PreferCommand
                     ?? throw new FormatException($"{resource}: there is no such guest; akkaha status lists them.");
                 if (reply.Groups.FirstOrDefault(g => g.Name == known.Definition.Group) is { Restricted: true } restricted)
                 {
+                    if (restricted.Avoids)
+                    {
+                        throw new FormatException($"{resource} {restricted.Restriction}, and a guest has only one "
+                            + $"group. To leave it: akkaha set {resource} --group none");
+                    }
+
                     var members = node is { } added ? restricted.Nodes.SetItem(added, 1) : restricted.Nodes;
                     throw new FormatException(
                         $"{resource} is restricted to group {restricted.Name}. Set the preference in the group: "

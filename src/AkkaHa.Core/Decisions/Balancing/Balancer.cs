@@ -48,7 +48,8 @@ internal sealed class Balancer
         Balancer Create() =>
             new(state, round, BalanceHost.All(state, seen, loads, IsMovable), settings.Balance.Tolerance);
 
-        bool IsMovable(ResourceRecord guest) => mayMove?.Invoke(guest) != false && !seen.DelaysMoveOf(guest.Id);
+        bool IsMovable(ResourceRecord guest) =>
+            !guest.Definition.IsExemptFromBalancing && mayMove?.Invoke(guest) != false && !seen.DelaysMoveOf(guest.Id);
     }
 
     internal static MoveResource Migration(ResourceId id, NodeName target) =>

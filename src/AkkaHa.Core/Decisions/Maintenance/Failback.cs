@@ -76,6 +76,8 @@ internal static class Failback
     /// <summary>A cheap check before placement: whether the group prefers any usable node.</summary>
     private static bool HasBetter(ClusterState state, ResourceGroup group, NodeName current)
     {
+        if (group.Avoids)
+            return !group.Favors(current) && state.Nodes.Keys.Any(name => group.Favors(name) && IsUsable(state, name));
         var own = Rank.PriorityOf(group, current);
         foreach (var (name, priority) in group.Nodes)
         {
@@ -89,8 +91,8 @@ internal static class Failback
     private static bool HasBetter(ClusterState state, ImmutableList<ResourceRecord> members)
     {
         var own = Sum(state, members, members[0].Owner!.Value.Node);
-        return members.Select(m => state.GroupOf(m.Definition)).OfType<ResourceGroup>().SelectMany(g => g.Nodes.Keys).Distinct()
-            .Any(name => IsUsable(state, name) && Sum(state, members, name) < own);
+        return members.Exists(member => member.Definition.Group is not null)
+            && state.Nodes.Keys.Any(name => IsUsable(state, name) && Sum(state, members, name) < own);
     }
 
     private static bool IsUsable(ClusterState state, NodeName name) =>

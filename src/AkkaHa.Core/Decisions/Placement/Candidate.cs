@@ -43,7 +43,7 @@ internal sealed record Candidate(NodeName Node, string? Refusal, int Running) : 
 internal sealed record PlacementDecision(ResourceId Resource, Candidate? Chosen, ImmutableList<Candidate> Candidates)
 {
     /// <summary>The resource's group; null if it has none.</summary>
-    public GroupName? Group { get; init; }
+    public ResourceGroup? Group { get; init; }
 
     /// <summary>The blocker that outranks the placement in <see cref="Why"/>; null without one.</summary>
     public string? WaitsFor { get; init; }
@@ -54,15 +54,17 @@ internal sealed record PlacementDecision(ResourceId Resource, Candidate? Chosen,
         : Reason(Chosen.Node, Chosen.Rank, Group));
 
     /// <summary>Why a node was chosen, as a sentence.</summary>
-    public static string Reason(NodeName node, Rank rank, GroupName? group) => $"{node}: {Because(rank, group)}";
+    public static string Reason(NodeName node, Rank rank, ResourceGroup? group) => $"{node}: {Because(rank, group)}";
 
-    internal static string Because(Rank rank, GroupName? group)
+    internal static string Because(Rank rank, ResourceGroup? group)
     {
         if (rank.DataLoss != default)
             return "it has the newest replica of the nodes that can run it";
         var preferred = group is null ? ""
-            : rank.Priority >= Rank.OutOfGroup ? $"no node of group {group} can run it, and "
-            : FormattableString.Invariant($"group {group} gives it priority {rank.Priority}, and ");
+            : rank.Priority >= Rank.OutOfGroup
+                ? $"no node {(group.Avoids ? "outside" : "of")} group {group.Name} can run it, and "
+            : group.Avoids ? $"group {group.Name} does not avoid it, and "
+            : FormattableString.Invariant($"group {group.Name} gives it priority {rank.Priority}, and ");
         var where = rank.Away == 0 ? "it ran there last"
             : rank.AtHome > 0 ? "the guests it is kept together with ran there last"
             : FormattableString.Invariant($"it has the fewest guests ({rank.Running}) of the best nodes");

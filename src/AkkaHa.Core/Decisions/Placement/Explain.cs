@@ -76,6 +76,8 @@ internal static class Explain
             yield return FormattableString.Invariant($"boot order {order}");
         if (definition.Priority != 0)
             yield return FormattableString.Invariant($"priority {definition.Priority}");
+        if (definition.IsExemptFromBalancing)
+            yield return "load balancing does not move it";
         if (definition.IsExpendable)
             yield return "expendable: it yields its room to other guests in a recovery";
         if (!resource.FailedNodes.IsEmpty)

@@ -42,7 +42,9 @@ internal readonly record struct PlacementPriority(
     public static PlacementPriority Of(ClusterState state, ResourceRecord resource) => new(
         PlatformStartup.OrderOf(resource.Definition) ?? int.MaxValue,
         resource.Definition.Importance,
-        state.GroupOf(resource.Definition) is { Restricted: true } group ? group.Nodes.Count : int.MaxValue,
+        state.GroupOf(resource.Definition) is not { Restricted: true } group ? int.MaxValue
+            : group.Avoids ? state.Nodes.Count - group.Nodes.Count
+            : group.Nodes.Count,
         resource.Definition.MemoryMib,
         resource.Id);
 }

@@ -70,7 +70,7 @@ internal sealed partial class PlacementRound
     /// <summary>Checks what a resource needs of a node, apart from capacity and affinity.</summary>
     private Obstacle CheckOwn(ResourceRecord resource, NodeSlot slot, ResourceGroup? group)
     {
-        if (group is { Restricted: true } && !group.Nodes.ContainsKey(slot.Name))
+        if (group is not null && group.Forbids(slot.Name))
             return Obstacle.Restricted;
         if (WouldLoseOpenFile(resource, slot))
             return Obstacle.Data;

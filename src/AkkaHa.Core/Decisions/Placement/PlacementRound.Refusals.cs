@@ -53,7 +53,7 @@ internal sealed partial class PlacementRound
             + " must first confirm that the guest is not running there",
         Obstacle.Copy =>
             $"a copy may be running on {string.Join(", ", resource.MayRun.Where(b => b != slot.Node.Admitted))}",
-        Obstacle.Restricted => $"{resource.Id} is restricted to the nodes of group {resource.Definition.Group}",
+        Obstacle.Restricted => $"{resource.Id} {_state.GroupOf(resource.Definition)!.Restriction}",
         Obstacle.StorageMissing => $"it does not have the storage {Storage(resource, slot)}",
         Obstacle.StorageDown => $"it cannot access storage {Storage(resource, slot)}",
         Obstacle.Apart => $"it hosts {view.Apart[slot.Index]}, which must be kept apart from {resource.Id}",

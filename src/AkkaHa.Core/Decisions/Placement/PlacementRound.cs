@@ -154,7 +154,7 @@ internal sealed partial class PlacementRound
             : null;
         return new PlacementDecision(resource.Id, wanted ?? candidates.FirstOrDefault(c => c.IsFeasible), [.. candidates])
         {
-            Group = group?.Name,
+            Group = group,
         };
     }
 

@@ -125,7 +125,7 @@ internal sealed class Plan
         {
             Placement = placement,
             Probes = [.. blockers.Where(blocker => blocker.IsProbeDue)],
-            Command = CommandFor(guest, blockers, slot, rank),
+            Command = CommandFor(guest, _state.GroupOf(guest.Definition), blockers, slot, rank),
         };
     }
 
@@ -145,7 +145,7 @@ internal sealed class Plan
     }
 
     private static LogCommand? CommandFor(
-        ResourceRecord guest, ImmutableArray<StartBlocker> blockers, NodeSlot slot, Rank rank)
+        ResourceRecord guest, ResourceGroup? group, ImmutableArray<StartBlocker> blockers, NodeSlot slot, Rank rank)
     {
         // Such a host joins may-run, so that only its answer or a proof releases the guest.
         if (blockers.Any(blocker => blocker.Kind == BlockerKind.HostMayBeOn))
@@ -154,7 +154,7 @@ internal sealed class Plan
             return null;
         if (StartCheck.Migrated(guest) is { } migrated)
             return new ParkResource(guest.Id, migrated.Describe());
-        var reason = PlacementDecision.Because(rank, guest.Definition.Group);
+        var reason = PlacementDecision.Because(rank, group);
         return new PlaceStart(guest.Id, slot.Node.Session!.Value, reason);
     }
 }

@@ -67,5 +67,5 @@ internal readonly record struct Rank(
 
     /// <summary>The priority of a node in a resource's group; 0 without a group.</summary>
     public static long PriorityOf(ResourceGroup? group, NodeName node) =>
-        group is null ? 0 : group.Nodes.TryGetValue(node, out var priority) ? priority : OutOfGroup;
+        group is null ? 0 : group.PriorityOf(node) ?? OutOfGroup;
 }

@@ -46,7 +46,7 @@ internal static class DataProblems
             where guest.IsWanted && compared.Contains(guest.Id)
             from host in hosts
             let node = host.Session.Node
-            where state.GroupOf(guest.Definition) is not { Restricted: true } only || only.Nodes.ContainsKey(node)
+            where state.GroupOf(guest.Definition)?.Forbids(node) != true
             let mismatch = fit.OfDisks(guest, host, needsProof: IsOtherwiseReady(guest, host))
             where mismatch is not null
             let text = $"{GuestTitles.Of(guest.Definition)} cannot start on {node}: {mismatch.Text}"

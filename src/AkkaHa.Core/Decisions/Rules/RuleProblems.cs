@@ -2,6 +2,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
 using AkkaHa.Core.State.Nodes;
+using AkkaHa.Core.State.Rules;
 
 namespace AkkaHa.Core.Decisions.Rules;
 
@@ -37,13 +38,12 @@ internal static class RuleProblems
                 continue;
             if (state.GroupOf(resource.Definition) is { } group)
             {
-                if (used.Add(group.Name) && !group.Nodes.Keys.Any(n => state.Nodes.TryGetValue(n, out var node) && node.IsOnline))
+                if (used.Add(group.Name) && !RuleTransitions.HasOnlineNode(state, group))
+                    yield return new(ProblemKinds.RuleViolated, group.Name.Value, WithoutOnlineNode(group));
+                if (resource.Owner is { } owner && group.Forbids(owner.Node))
                     yield return new(ProblemKinds.RuleViolated, group.Name.Value,
-                        $"group {group.Name} has no online node ({string.Join(", ", group.Nodes.Keys)})"
-                        + (group.Restricted ? ", and its resources cannot run elsewhere" : ""));
-                if (group.Restricted && resource.Owner is { } owner && !group.Nodes.ContainsKey(owner.Node))
-                    yield return new(ProblemKinds.RuleViolated, group.Name.Value,
-                        $"{resource.Id} is on {owner.Node}, which is not in its restricted group {group.Name}");
+                        $"{resource.Id} is on {owner.Node}, which is {(group.Avoids ? "avoided by" : "not in")} "
+                        + $"its restricted group {group.Name}");
             }
 
             if (resource.Requested == RequestedState.Ignored)
@@ -55,6 +55,11 @@ internal static class RuleProblems
             }
         }
     }
+
+    private static string WithoutOnlineNode(ResourceGroup group) => group.Avoids
+        ? $"group {group.Name} avoids every online node" + (group.Restricted ? ", so its resources cannot run" : "")
+        : $"group {group.Name} has no online node ({string.Join(", ", group.Nodes.Keys)})"
+            + (group.Restricted ? ", and its resources cannot run elsewhere" : "");
 
     private static string Strictness(AffinityRule rule) => rule.Strict ? "strict" : "soft";
 }

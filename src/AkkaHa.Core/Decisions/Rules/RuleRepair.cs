@@ -27,7 +27,9 @@ internal static class RuleRepair
                 continue;
             round ??= PlacementRound.ForMoves(state, seen, settings);
             limit ??= new MoveLimit(state, settings);
-            if (round.BestForUnit(running[0]) is not { } target || !limit.TryTake(target, running))
+            // Placement checks the rules of only this member against the node that the unit is on.
+            var misplaced = running.Find(member => Breaks(state, member) is not null) ?? running[0];
+            if (round.BestForUnit(misplaced) is not { } target || !limit.TryTake(target, running))
                 continue;
             foreach (var member in running.Where(r => r.Owner!.Value.Node != target))
             {
@@ -35,7 +37,7 @@ internal static class RuleRepair
                 yield return Move(
                     member,
                     target,
-                    "it is kept together with "
+                    Breaks(state, member) ?? "it is kept together with "
                     + string.Join(", ", running.Where(r => r.Id != member.Id).Take(3).Select(r => r.Id)));
             }
         }
@@ -65,13 +67,13 @@ internal static class RuleRepair
     private static bool IsBroken(ClusterState state, List<ResourceRecord> running)
     {
         var node = running[0].Owner!.Value.Node;
-        return running.Any(r => r.Owner!.Value.Node != node || IsOutside(state, r));
+        return running.Any(r => r.Owner!.Value.Node != node || Breaks(state, r) is not null);
     }
 
     private static string? Breaks(ClusterState state, ResourceRecord resource)
     {
         if (IsOutside(state, resource))
-            return $"it is restricted to the nodes of group {resource.Definition.Group}";
+            return $"it {state.GroupOf(resource.Definition)!.Restriction}";
         var node = resource.Owner!.Value.Node;
         foreach (var rule in state.Affinity.Of(resource.Id))
         {
@@ -99,9 +101,9 @@ internal static class RuleRepair
 
     private static bool Prefers(ClusterState state, ResourceRecord resource, NodeName node) =>
         state.GroupOf(resource.Definition) is { } group
-        && group.Nodes.TryGetValue(node, out var priority) && priority == group.Nodes.Values.Min();
+        && group.Favors(node) && (group.Avoids || group.Nodes[node] == group.Nodes.Values.Min());
 
     private static bool IsOutside(ClusterState state, ResourceRecord resource) =>
-        resource.Definition.Group is not null && state.GroupOf(resource.Definition) is { Restricted: true } group
-        && !group.Nodes.ContainsKey(resource.Owner!.Value.Node);
+        resource.Definition.Group is not null && state.GroupOf(resource.Definition) is { } group
+        && group.Forbids(resource.Owner!.Value.Node);
 }

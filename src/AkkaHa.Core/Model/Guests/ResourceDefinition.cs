@@ -103,6 +103,9 @@ public sealed record ResourceDefinition(
     /// <summary>Whether it moves back to a better node of its group; null for the group's setting.</summary>
     public bool? Failback { get; init; }
 
+    /// <summary>Whether load balancing leaves it in place, with the guests that must run together with it.</summary>
+    public bool IsExemptFromBalancing { get; init; }
+
     /// <summary>Resources with a lower order start first; null for no boot order.</summary>
     public int? BootOrder { get; init; }
 

@@ -62,7 +62,7 @@ internal static class Contradictions
         {
             if (state.Resources.TryGetValue(id, out var resource)
                 && state.GroupOf(resource.Definition) is { Restricted: true } group)
-                nodes = nodes.Intersect(group.Nodes.Keys);
+                nodes = group.Avoids ? nodes.Except(group.Nodes.Keys) : nodes.Intersect(group.Nodes.Keys);
         }
 
         return nodes;

@@ -29,12 +29,15 @@ internal static class RuleTransitions
                     state, $"{group.Name}: {node} is not a cluster node; expected one or more of {NodesOf(state)}.");
         }
 
-        if (!command.AllowOffline
-            && !group.Nodes.Keys.Any(n => state.Nodes.TryGetValue(n, out var record) && record.IsOnline))
-            return new Applied(
-                state,
-                $"{group.Name}: none of its nodes ({string.Join(", ", group.Nodes.Keys)}) is online. "
-                + "Use --force to save the group anyway.");
+        if (group.Avoids && group.Nodes.Values.Distinct().Count() > 1)
+            return new Applied(state, $"{group.Name}: nodes to avoid have no priorities. Name them without numbers.");
+        if (!command.AllowOffline && !HasOnlineNode(state, group))
+        {
+            var nodes = string.Join(", ", group.Nodes.Keys);
+            var which = group.Avoids ? $"no node except {nodes}" : $"none of its nodes ({nodes})";
+            return new Applied(state, $"{group.Name}: {which} is online. Use --force to save the group anyway.");
+        }
+
         var members = state.Resources.Values.Where(r => r.Definition.Group == group.Name).Select(r => r.Id);
         return Checked(state, state with { Groups = state.Groups.SetItem(group.Name, group) }, members, group.Name.Value);
     }
@@ -78,6 +81,9 @@ internal static class RuleTransitions
         state.Affinity.Find(command.Name) is null
             ? new Applied(state, $"{command.Name}: there is no such affinity rule; {AnyOf(state.Affinity.Select(r => r.Name))}.")
             : state with { Affinity = state.Affinity.Without(command.Name) };
+
+    public static bool HasOnlineNode(ClusterState state, ResourceGroup group) =>
+        state.Nodes.Values.Any(node => node.IsOnline && group.Favors(node.Name));
 
     public static string? GroupRefusal(ClusterState state, ResourceDefinition definition) =>
         definition.Group is { } group && !state.Groups.ContainsKey(group)

@@ -83,6 +83,7 @@ internal static class ModelMapping
             Canary = definition.IsCanary,
             Priority = definition.Priority,
             Expendable = definition.IsExpendable,
+            ExemptFromBalancing = definition.IsExemptFromBalancing,
         };
         if (definition.Failback is { } failback)
             wire.Failback = failback;
@@ -126,6 +127,7 @@ internal static class ModelMapping
                 StartTimeout = TimeMapping.Duration(wire.HasStartTimeoutTicks, wire.StartTimeoutTicks),
                 Priority = wire.Priority,
                 IsExpendable = wire.Expendable,
+                IsExemptFromBalancing = wire.ExemptFromBalancing,
                 StopTimeout = TimeMapping.Duration(wire.HasStopTimeoutTicks, wire.StopTimeoutTicks),
                 OnStopFailure = Enum<StopFailurePolicy>(wire.OnStopFailure),
                 Hardware = wire.Hardware.FromWire(),

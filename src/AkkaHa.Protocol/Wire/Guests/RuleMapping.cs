@@ -9,7 +9,13 @@ internal static class RuleMapping
 {
     public static ResourceGroupPb ToWire(this ResourceGroup group)
     {
-        var wire = new ResourceGroupPb { Name = group.Name.Value, Restricted = group.Restricted, Failback = group.Failback };
+        var wire = new ResourceGroupPb
+        {
+            Name = group.Name.Value,
+            Avoids = group.Avoids,
+            Restricted = group.Restricted,
+            Failback = group.Failback,
+        };
         wire.Nodes.AddRange(group.Nodes.Select(n => new GroupNodePb { Node = n.Key.Value, Priority = n.Value }));
         return wire;
     }
@@ -20,6 +26,7 @@ internal static class RuleMapping
             new GroupName(wire.Name),
             wire.Nodes.ToImmutableSortedDictionary(n => ModelMapping.Node(n.Node), n => n.Priority))
         {
+            Avoids = wire.Avoids,
             Restricted = wire.Restricted,
             Failback = wire.Failback,
         };

@@ -34,5 +34,11 @@ public sealed class PreferTests : IDisposable
         var refused = await Give("prefer", "vm:100", target);
         Assert.Equal(2, refused.ExitCode);
         Assert.Contains($"akkaha group set first pve1=2 {target}=1 --failback on", refused.Error, StringComparison.Ordinal);
+
+        Assert.Equal(0, (await Give("group", "set", "first", "pve1", target, "--avoid", "on")).ExitCode);
+        await Home(target == "pve3" ? "pve2" : "pve3");
+        Assert.Contains("\"avoid\": true", (await Give("group", "list", "--json")).Output, StringComparison.Ordinal);
+        Assert.Equal(0, (await Give("set", "vm:100", "--rebalance", "off")).ExitCode);
+        Assert.Matches("rebalance: +off", (await Give("resource", "show", "vm:100")).Output);
     }
 }

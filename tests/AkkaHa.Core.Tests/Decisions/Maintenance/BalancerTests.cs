@@ -11,6 +11,20 @@ namespace AkkaHa.Core.Tests.Decisions.Maintenance;
 public sealed class BalancerTests
 {
     [Fact]
+    public void An_exempt_guest_stays_and_so_does_its_unit()
+    {
+        var cluster = Crowded(2, 3);
+        cluster.Give(new SetResource(Cluster.Definition(3) with { IsExemptFromBalancing = true }));
+        cluster.Give(new PutAffinity(Cluster.Rule("pair", AffinityKind.Together, true, 2, 3)));
+
+        Assert.Equal([Cluster.Vm(1)], Assert.Single(Plan(cluster, vm => vm == 1 ? 1 : 3).Moves).Guests);
+        Assert.Equal(FeatureLevel.Release06, RequiredLevels.Of(new SetResource(cluster[3].Definition)));
+
+        cluster.Give(new SetResource(cluster[1].Definition with { IsExemptFromBalancing = true }));
+        Assert.Empty(Plan(cluster, _ => 3).Moves);
+    }
+
+    [Fact]
     public void One_large_guest_moves_instead_of_several_small_ones()
     {
         var plan = Plan(Crowded(2, 5), vm => vm == 3 ? 4 : 1);

@@ -8,6 +8,21 @@ namespace AkkaHa.Core.Tests.Decisions.Rules;
 
 public class RuleRepairTests
 {
+    [Theory]
+    [InlineData(1, 2, 3)]
+    [InlineData(3, 1, 2)]
+    public void A_new_anti_affinity_rule_separates_a_guest_from_a_unit(int single, int tied, int partner)
+    {
+        var cluster = new Cluster(3).Add(1, on: 1).Add(2, on: 1).Add(3, on: 1).Run();
+
+        cluster.Give(new PutAffinity(Cluster.Rule("pair", AffinityKind.Together, true, tied, partner)));
+        cluster.Give(new PutAffinity(Cluster.Rule("apart", AffinityKind.Apart, true, single, partner)));
+        cluster.Run();
+
+        Assert.Equal(cluster.Where(tied), cluster.Where(partner));
+        Assert.NotEqual(cluster.Where(single), cluster.Where(partner));
+    }
+
     [Fact]
     public void A_new_affinity_rule_gathers_resources_on_the_node_that_has_most_of_them()
     {
