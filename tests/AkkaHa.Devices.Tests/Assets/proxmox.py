@@ -44,6 +44,9 @@ def publish():
 
 
 def pmxcfs():
+    write(cluster / 'perl/StandIn.pm', program.with_suffix('.pm').read_text())
+    for module in 'INotify', 'RPCEnvironment', 'Tools', 'API2/Qemu', 'API2/LXC', 'API2/LXC/Status':
+        write(cluster / f'perl/PVE/{module}.pm', 'require StandIn;')
     for name in 'ab':
         host = cluster / name
         for tool in ('usr/sbin/qm', 'usr/sbin/pct', 'usr/bin/ssh', 'usr/bin/systemctl', 'usr/bin/pvesr', 'usr/bin/perl',
@@ -257,6 +260,8 @@ if program.name == 'ssh':
     peer = cluster / sys.argv[-2].split('@')[1]
     script = sys.argv[-1].replace(f'{root}/var/', f'{peer}/var/')
     os.execve('/bin/sh', ['sh', '-c', script], dict(PATH=f'{peer}/usr/sbin:{peer}/usr/bin:/usr/bin'))
+if program.name == 'perl' and 'akkaha-proxmox-helper' in sys.argv[2]:  # the real Perl, over proxmox.pm
+    os.execve('/usr/bin/perl', ['perl', f'-I{cluster}/perl', *sys.argv[1:]], dict(os.environ, STAND_IN_ROOT=root))
 if program.name == 'perl':
     sys.exit(write(cluster / 'written-tasks', '\n'.join(sys.argv[4:])))
 if program.name == 'pvesr':
@@ -283,7 +288,8 @@ if program.name == 'systemctl':
     print(f'Job={7 if restart_job.exists() else ""}\nActiveState=inactive')
     sys.exit()
 
-time.sleep(STARTUP_SECONDS)
+is_ha = os.environ.pop('RPC_ENVIRONMENT', None) == 'ha'
+time.sleep(0 if is_ha else STARTUP_SECONDS)
 verb, vmid, *options = sys.argv[1:]
 is_vm = program.name == 'qm'
 file = cluster / 'nodes' / root.name / ('qemu-server' if is_vm else 'lxc') / f'{vmid}.conf'
@@ -357,8 +363,9 @@ elif verb == 'reboot':
         stop()
     time.sleep(STARTUP_SECONDS)
     run_file('reboot').unlink()
-    with task('qmstart'):
-        start(root)
+    is_listed = f'vm: {vmid}' in ''.join(each.read_text() for each in root.glob('etc/pve/ha/resources.cfg'))
+    with task('hastart' if is_listed else 'qmstart'):
+        is_listed or start(root)
 elif verb == 'long-backup':  # vzdump, until the file 'backup-done' exists
     with task('vzdump'):
         save(lock='backup')

@@ -12,7 +12,7 @@ namespace AkkaHa.Devices.Drivers.Proxmox;
 /// <summary>Moves the configuration of a guest that runs nowhere to this node.</summary>
 internal sealed class ConfigMover(ProxmoxCluster cluster)
 {
-    // ssh's exit code for its own failures. The script maps qm's failures to 1 to avoid confusion.
+    // ssh's exit code for its own failures. The script maps all others to 1 to avoid confusion.
     private const int SshFailed = 255;
 
     private static readonly TimeSpan TransferTimeout = TimeSpan.FromHours(12);
@@ -66,13 +66,15 @@ internal sealed class ConfigMover(ProxmoxCluster cluster)
         try
         {
             var migrate = $"{ProxmoxHost.ToolName(config.Id)} migrate {ProxmoxHost.Vmid(config.Id)} {view.Self}";
-            var script = $"{ProxmoxReplication.BeforeMigration(cluster.Host, config, view)}{migrate} || exit 1";
+            var request =
+                ProxmoxHelper.ShellCommand(new(config.Id, "migrate", [$"target={view.Self}"], TransferTimeout));
+            var script = $"{ProxmoxReplication.BeforeMigration(cluster.Host, config, view)}{request} 2>&1 || exit 1";
             var command = ProxmoxSsh.Command(cluster.Host, view, config.Node, script, TransferTimeout);
             if (await RunWhileOnlineAsync(command, config.Node, stop).ConfigureAwait(false) is not { } result)
                 return ProxmoxOutcomes.Wait($"{config.Node} has left corosync");
             if ((await cluster.ReadAsync().ConfigureAwait(false)).Local(config.Id) is not null)
                 return null;
-            var error = ProxmoxCluster.Errors($"{result.Output}\n{result.Error}".Split('\n'));
+            var error = ProxmoxHelper.ErrorOf($"{result.Error}\n{result.Output}".Split('\n')) ?? "it has not arrived";
             var text = $"'{migrate}' failed on {config.Node}: {error}";
             // corosync takes seconds to drop a node that has failed.
             if (result.Exit.Code == SshFailed)

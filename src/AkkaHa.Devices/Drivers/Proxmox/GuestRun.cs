@@ -101,7 +101,8 @@ internal sealed class GuestRun(int firstPid)
     /// <summary>
     /// Why the run ended, judged by the tasks that began during its last process and lasted until about its exit.
     /// </summary>
-    public (GuestExitReason Reason, string Text) ExitReason(List<ProxmoxTask> tasks, bool isElsewhere)
+    public (GuestExitReason Reason, string Text) ExitReason(
+        List<ProxmoxTask> tasks, bool isElsewhere, bool isListed)
     {
         if (OrderedExit?.Invoke() is { } ordered)
             return (ordered, ordered == GuestExitReason.MigratedAway ? "was migrated" : "was stopped by this node");
@@ -116,6 +117,9 @@ internal sealed class GuestRun(int firstPid)
                 : (GuestExitReason.GuestShutdown, "was migrated to another cluster");
         }
 
+        // For a guest in resources.cfg, Proxmox leaves the second half of these to the HA manager.
+        if (isListed && recent.Find(task => task.IsReboot || task.IsRollback) is { } restart)
+            return (GuestExitReason.Stopped, $"was stopped in Proxmox, to start again (task {restart.Type})");
         if (Backup is null && recent.Find(task => task.IsStop || task.IsRollback) is { } stop)
             return (GuestExitReason.GuestShutdown, $"was stopped in Proxmox (task {stop.Type})");
         return recent.Exists(task => task.IsMigration)

@@ -87,7 +87,7 @@ internal sealed class GuestWatcher(ResourceId id, ProxmoxCluster cluster, Action
         Refresh()?.OrderedExit = () => until?.Invoke() == true ? null : reason;
 
     /// <summary>Reports the exit of a guest that this node has stopped. False while it still has a process.</summary>
-    public bool TryFinish() => Refresh() is not { } run || TryFinish(run, run.ExitReason([], false));
+    public bool TryFinish() => Refresh() is not { } run || TryFinish(run, run.ExitReason([], false, false));
 
     /// <summary>Returns the guest to Proxmox. It no longer depends on this node's lease.</summary>
     public void Release()
@@ -187,12 +187,15 @@ internal sealed class GuestWatcher(ResourceId id, ProxmoxCluster cluster, Action
         var mayRestart = holders.Count > 0 || isRebooting || MayRestart(run.Backup, view);
         if (mayRestart)
             _heldAt = cluster.Time.GetTimestamp();
-        var exit = run.ExitReason(tasks, view?.IsElsewhere(id) != false);
+        var exit = run.ExitReason(tasks, view?.IsElsewhere(id) != false, view?.IsHaManaged(id) == true);
         if (exit.Reason == GuestExitReason.Crashed && run.HasOpenShutdown(id, ProxmoxTask.History(cluster.Host), now))
             exit = (GuestExitReason.GuestShutdown, "powered off after its shutdown in Proxmox had timed out");
         var mayReturn = exit.Reason is GuestExitReason.Crashed or GuestExitReason.GuestShutdown;
-        var isHeld = mayReturn
-            && (mayRestart || IsWithin(_heldAt, GapBetweenTasks) || await Unit.IsBusyAsync().ConfigureAwait(false));
+        var awaitsManager =
+            exit.Reason == GuestExitReason.Stopped && !run.IsWaiting && run.OrderedExit?.Invoke() is null;
+        var isHeld = (mayReturn || awaitsManager)
+            && (mayRestart || (mayReturn && IsWithin(_heldAt, GapBetweenTasks))
+                || await Unit.IsBusyAsync().ConfigureAwait(false));
         if (!isHeld)
             TryFinish(run, exit);
     }

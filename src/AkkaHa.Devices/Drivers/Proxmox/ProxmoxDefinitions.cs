@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
+using AkkaHa.Core.State.Nodes;
 using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Inventory.Proxmox;
@@ -9,7 +10,8 @@ namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>Offers Proxmox guests to <c>akkaha add</c>, maintains their hookscripts and reads their changes.</summary>
 internal sealed class ProxmoxDefinitions(
-    NodeName node, ProxmoxCluster cluster, ConfigMover mover, ProxmoxHook hook, Func<ResourceId, GuestWatcher?> watcher)
+    NodeName node, ProxmoxCluster cluster, ConfigMover mover, ProxmoxHook hook, ProxmoxHelper helper,
+    Func<ResourceId, GuestWatcher?> watcher)
     : ISharedDefinitions, IDefinitionReview, IGuestFinder
 {
     private static readonly TimeSpan AddTimeout = TimeSpan.FromMinutes(1);
@@ -31,7 +33,14 @@ internal sealed class ProxmoxDefinitions(
             _adding.TryRemove(guest.Id, out _);
     }
 
-    public void Know(FenceEvidence evidence) => mover.Evidence = evidence;
+    public void Know(FenceEvidence evidence)
+    {
+        // The modules load while a lost node is being fenced.
+        var wereMembers = mover.Evidence?.Hosts.Where(host => host.Value == HostState.Member) ?? [];
+        if (wereMembers.Any(host => evidence.Hosts.GetValueOrDefault(host.Key) != HostState.Member))
+            helper.Prepare();
+        mover.Evidence = evidence;
+    }
 
     public string? TakeLoss(ResourceId id) => mover.TakeLoss(id);
 
@@ -77,7 +86,8 @@ internal sealed class ProxmoxDefinitions(
     {
         var id = committed.Id;
         var view = await cluster.RecentAsync().ConfigureAwait(false);
-        if (!view.IsQuorate || view.IsHaManaged(id) || view.Guests.GetValueOrDefault(id) is not { Lock: null } config)
+        if (!view.IsQuorate || view.HasOtherManager(id)
+            || view.Guests.GetValueOrDefault(id) is not { Lock: null } config)
             return;
         // A rollback, a restore or the user may have replaced the hookscript.
         if (config.Node == view.Self)
@@ -184,7 +194,7 @@ internal sealed class ProxmoxDefinitions(
         view.Guests.GetValueOrDefault(id) is { IsTemplate: false },
         view.Local(id) is { IsBeingCreated: false },
         watcher(id)?.IsNewlyStarted == true,
-        view.IsHaManaged(id))
+        view.HasOtherManager(id))
     {
         WasDestroyed = _destroyed.Contains(id),
     };
@@ -215,7 +225,8 @@ internal sealed class ProxmoxDefinitions(
             changes.Add("'Start at boot' has no effect while AkkaHa manages it.");
         if (summary.Datasets.Count > 0)
             changes.Add("A failover loses what was written since its last replication.");
-        var exemption = view.IsHaManaged(id) ? new("ha-manager manages it.")
+        var awaitsSwitch = view.IsHaManaged(id) && !view.HasGoneIn;
+        var exemption = awaitsSwitch ? new("ha-manager manages it.")
             : ProxmoxExemptions.Of(config.Keys) is { } lasting ? lasting
             : IsIdle(config, view) ? null
             : new("Proxmox is working on it, as during a clone, backup or restore.");
@@ -229,7 +240,7 @@ internal sealed class ProxmoxDefinitions(
             // A switch from or to ha-manager has its guests 'ignored' there, and must not be overtaken.
             IsTagged = ProxmoxFile.HasTag(config.Keys, Tag)
                 && !view.HaResources.Exists(each => each.Name == ProxmoxHost.Vmid(id)),
-            Obstacle = view.IsHaManaged(id)
+            Obstacle = awaitsSwitch
                 ? $"ha-manager manages it. Run 'akkaha proxmox switch-over', or first 'ha-manager remove {id}'."
                 : config.Lock is { } held ? $"Proxmox has locked it ({held}). Try again when that has ended."
                 : definition.Driver.BoundBecause,

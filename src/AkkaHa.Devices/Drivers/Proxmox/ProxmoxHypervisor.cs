@@ -18,7 +18,7 @@ using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Devices.Drivers.Proxmox;
 
-/// <summary>Runs the VMs and containers of Proxmox VE in place, through <c>qm</c> and <c>pct</c>.</summary>
+/// <summary>Runs the VMs and containers of Proxmox VE in place, through its API and its tools.</summary>
 internal sealed class ProxmoxHypervisor
     : IHypervisor, ILiveMigration, IGuestControl, IGuestSearch, IGuestFinder, ICopyFinder, IDriverReports,
         IDiskErrorRecovery, IRehearsalDriver, IPlatformHistory, IUnmanagedCount, IGuestPorts
@@ -40,6 +40,7 @@ internal sealed class ProxmoxHypervisor
     private readonly ProxmoxMigration _migration;
     private readonly ProxmoxDefinitions _definitions;
     private readonly TaskWriter _tasks;
+    private readonly ProxmoxHelper _helper;
 
     public ProxmoxHypervisor(
         NodeName node, string runDirectory, ProxmoxHost host, ProxmoxHook hook, IToolRunner tools, TimeProvider time)
@@ -47,9 +48,10 @@ internal sealed class ProxmoxHypervisor
         (_node, _cluster) = (node, new(host, tools, time));
         var mover = new ConfigMover(_cluster);
         _readiness = new(_cluster);
-        _lifecycle = new(_cluster, _readiness, mover, hook);
-        _migration = new(_cluster, _lifecycle, runDirectory);
-        _definitions = new(node, _cluster, mover, hook, id => _guests.GetValueOrDefault(id));
+        _helper = new(host, runDirectory, time);
+        _lifecycle = new(_cluster, _readiness, mover, hook, _helper);
+        _migration = new(_cluster, _lifecycle, _helper);
+        _definitions = new(node, _cluster, mover, hook, _helper, id => _guests.GetValueOrDefault(id));
         Trial = new ProxmoxTrial(host, tools);
         _tasks = new(_cluster);
         _ = _tasks.RunAsync(_stop.Token);
@@ -267,6 +269,7 @@ internal sealed class ProxmoxHypervisor
     public async ValueTask DisposeAsync()
     {
         _exits.Clear();
+        _helper.Dispose();
         if (!_stop.IsCancellationRequested)
             await _stop.CancelAsync().ConfigureAwait(false);
         _stop.Dispose();

@@ -1,4 +1,3 @@
-using System.Globalization;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Inventory.Proxmox;
@@ -8,7 +7,7 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Drivers.Proxmox;
 
 internal sealed class ProxmoxLifecycle(
-    ProxmoxCluster cluster, ProxmoxReadiness readiness, ConfigMover mover, ProxmoxHook hook)
+    ProxmoxCluster cluster, ProxmoxReadiness readiness, ConfigMover mover, ProxmoxHook hook, ProxmoxHelper helper)
 {
     private static readonly TimeSpan KillTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan KillInterval = TimeSpan.FromMilliseconds(20);
@@ -29,11 +28,13 @@ internal sealed class ProxmoxLifecycle(
 
         try
         {
+            // In a failover, pmxcfs blocks for longer than the modules need to load.
+            helper.Prepare();
             var view = await cluster.ReadAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
             if (await PrepareAsync(id, view, cancellationToken).ConfigureAwait(false) is { } refusal)
                 return refusal;
-            var start = ProxmoxStart.Command(cluster.Host, view.Guests[id], timeout);
-            var error = await cluster.RunAsync(start, cancellationToken).ConfigureAwait(false);
+            var start = ProxmoxStart.Request(view.Guests[id], timeout);
+            var error = await helper.RunAsync(start, cancellationToken).ConfigureAwait(false);
             if (guest.HasProcess)
                 return Confirm(guest);
             guest.TryFinish();
@@ -127,8 +128,8 @@ internal sealed class ProxmoxLifecycle(
 
     private async Task<StartOutcome?> PrepareAsync(ResourceId id, ProxmoxView view, CancellationToken cancellationToken)
     {
-        if (view.IsHaManaged(id))
-            return Wait($"ha-manager manages it too. Run: ha-manager remove {id}");
+        if (view.HasOtherManager(id))
+            return Wait("Proxmox's own HA manages it too. Run: akkaha proxmox switch-over");
         if (ProxmoxOperation.Find(cluster, id, view) is { } operation)
             return new(StartVerdict.Waiting, $"waits on {view.Self} for {operation.Text}");
         if (await readiness.ProblemAsync(id, view, cancellationToken).ConfigureAwait(false) is { } problem)
@@ -149,10 +150,9 @@ internal sealed class ProxmoxLifecycle(
     private async Task ShutDownAsync(GuestWatcher guest, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var (host, vmid) = (cluster.Host, ProxmoxHost.Vmid(guest.Id));
-        var seconds = Math.Ceiling(timeout.TotalSeconds).ToString(CultureInfo.InvariantCulture);
-        var shutdown = new ToolCommand(
-            host.Tool(ProxmoxHost.ToolName(guest.Id)), ["shutdown", vmid, "--timeout", seconds], timeout + ToolMargin);
-        if (await cluster.RunAsync(shutdown, cancellationToken).ConfigureAwait(false) is null)
+        var shutdown =
+            new GuestRequest(guest.Id, "shutdown", [GuestRequest.TimeoutOption(timeout)], timeout + ToolMargin);
+        if (await helper.RunAsync(shutdown, cancellationToken).ConfigureAwait(false) is null)
             return;
         // Proxmox refuses if there is a leftover lock or pmxcfs is down. The guest still gets a clean shutdown.
         var signal = new ToolCommand(host.Root + "/usr/bin/lxc-stop", ["-n", vmid, "--nokill", "--nowait"], ToolMargin);

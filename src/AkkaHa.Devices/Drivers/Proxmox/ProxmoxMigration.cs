@@ -1,20 +1,18 @@
 using System.Collections.Concurrent;
-using System.Globalization;
 using System.Net;
 using System.Net.NetworkInformation;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Hypervisors;
-using AkkaHa.Devices.Inventory.Proxmox;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>
-/// The source's side of a live migration. <c>qm migrate</c> cannot stop at the switch-over: it moves the configuration
+/// The source's side of a live migration. Proxmox cannot stop at the switch-over: it moves the configuration
 /// and resumes the target. The cluster has both nodes in may-run meanwhile, and commits the new owner afterwards.
 /// </summary>
-internal sealed class ProxmoxMigration(ProxmoxCluster cluster, ProxmoxLifecycle lifecycle, string runDirectory)
+internal sealed class ProxmoxMigration(ProxmoxCluster cluster, ProxmoxLifecycle lifecycle, ProxmoxHelper helper)
 {
     private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(15);
 
@@ -37,40 +35,28 @@ internal sealed class ProxmoxMigration(ProxmoxCluster cluster, ProxmoxLifecycle 
         if (!HasTime())
             return new(MigrationStage.Failed, $"The migration of {id} was cancelled or timed out before it began.");
 
-        // A file, since a pipe would break the migration when the daemon restarts.
-        var log = Path.Combine(runDirectory, VmDefinition.NameOf(id) + ".migration.log");
-        File.Delete(log);
-        string[] bandwidth = limits.BandwidthBytes is { } bytes
-            ? ["--bwlimit", Math.Max(1, bytes / 1024).ToString(CultureInfo.InvariantCulture)]
-            : [];
-        string[] network = Network is null ? [] : ["--migration_network", CidrOf(Network)];
-        string[] conntrack = await CarriesConntrackAsync(node).ConfigureAwait(false) ? ["--with-conntrack-state"] : [];
-        string[] arguments =
-        [
-            "migrate", ProxmoxHost.Vmid(id), node, "--online", "--with-local-disks",
-            .. bandwidth, .. network, .. conntrack,
-        ];
-        using var qm = ChildProcess.Start(new(cluster.Host.Tool("qm"), arguments)
-        {
-            Environment = ProxmoxCluster.CleanEnvironment,
-            Output = ChildStream.AppendTo(log),
-            Error = ChildStream.AppendTo(log),
-        });
-        var logged = 0L;
-        while (!await qm.Process.Exited.IsCompletedWithinAsync(GuestWatcher.PollInterval, time, CancellationToken.None)
+        List<string> options = [$"target={node}", "online=1", "with-local-disks=1"];
+        if (limits.BandwidthBytes is { } bytes)
+            options.Add(FormattableString.Invariant($"bwlimit={Math.Max(1, bytes / 1024)}"));
+        if (Network is not null)
+            options.Add($"migration_network={CidrOf(Network)}");
+        if (await CarriesConntrackAsync(node).ConfigureAwait(false))
+            options.Add("with-conntrack-state=1");
+        // Proxmox logs while it copies, and raises the downtime until the migration converges.
+        var migrating = helper.RunAsync(
+            new(id, "migrate", [.. options], Timeout.InfiniteTimeSpan), CancellationToken.None,
+            onOutput: () => progressAt = time.GetTimestamp());
+        while (!await migrating.IsCompletedWithinAsync(GuestWatcher.PollInterval, time, CancellationToken.None)
             .ConfigureAwait(false))
         {
-            // Proxmox logs while it copies, and raises the downtime until the migration converges.
-            if (new FileInfo(log) is { Exists: true, Length: var length } && length > logged)
-                (logged, progressAt) = (length, time.GetTimestamp());
             if (!HasTime())
                 await CancelAsync(guest, CancellationToken.None).ConfigureAwait(false);
         }
 
-        var hasMoved = (await cluster.TryReadAsync().ConfigureAwait(false))?.IsElsewhere(id)
-            ?? (await qm.Process.Exited.ConfigureAwait(false)).Code == 0;
+        var failure = await migrating.ConfigureAwait(false);
+        var hasMoved = (await cluster.TryReadAsync().ConfigureAwait(false))?.IsElsewhere(id) ?? failure is null;
         if (!hasMoved)
-            return new(MigrationStage.Failed, $"qm migrate failed: {ProxmoxCluster.Errors(ProxmoxHost.Lines(log))}");
+            return new(MigrationStage.Failed, $"Proxmox could not migrate {id}: {failure ?? "it is still here"}");
         _sent[id] = true;
         guest.ExpectExit(GuestExitReason.MigratedAway);
         guest.TryFinish();

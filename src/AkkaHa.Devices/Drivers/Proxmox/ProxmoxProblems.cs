@@ -20,6 +20,7 @@ internal static class ProxmoxProblems
         [
             .. from config in view.Guests.Values
                where config.Node == view.Self && view.IsHaManaged(config.Id) && host.IsHaManagerMasked
+               where !view.HasGoneIn
                orderby config.Id
                select Unmanaged(config.Id, known.Contains(config.Id)),
         ];

@@ -1,26 +1,18 @@
-using System.Globalization;
 using AkkaHa.Core.Model;
-using AkkaHa.Devices.Inventory.Proxmox;
-using AkkaHa.Devices.Processes;
 
 namespace AkkaHa.Devices.Drivers.Proxmox;
 
-/// <summary>The command that starts a guest. Proxmox's own timeout always expires before AkkaHa's.</summary>
+/// <summary>The request that starts a guest. Proxmox's own timeout always expires before AkkaHa's.</summary>
 internal static class ProxmoxStart
 {
     /// <summary>The guest's start <paramref name="timeout"/>, if any, can only extend Proxmox's limit.</summary>
-    public static ToolCommand Command(ProxmoxHost host, ProxmoxConfig config, TimeSpan? timeout)
+    public static GuestRequest Request(ProxmoxConfig config, TimeSpan? timeout)
     {
         var own = OwnLimit(config);
         var limit = timeout > own ? timeout.Value : own;
-        string[] options = config.Id.Kind == ResourceKind.Vm && limit > own
-            ? ["--timeout", Math.Ceiling(limit.TotalSeconds).ToString(CultureInfo.InvariantCulture)]
-            : [];
+        string[] options = config.Id.Kind == ResourceKind.Vm && limit > own ? [GuestRequest.TimeoutOption(limit)] : [];
         // That limit covers only QEMU. Storages, hugepages and hookscripts need time before it starts.
-        return new(
-            host.Tool(ProxmoxHost.ToolName(config.Id)),
-            ["start", ProxmoxHost.Vmid(config.Id), .. options],
-            limit + ProxmoxCluster.ToolTimeout);
+        return new(config.Id, "start", options, limit + ProxmoxCluster.ToolTimeout);
     }
 
     // The values of qemu-server 9.2.

@@ -31,13 +31,16 @@ internal sealed record ProxmoxTask(int Pid, long StartTicks, string Type, string
 
     public bool IsDestruction => Type is "qmdestroy" or "vzdestroy";
 
+    public bool IsReboot => Type is "qmreboot" or "vzreboot";
+
     public bool IsBackup => Type == "vzdump";
 
     /// <summary>Whether it may start the guest again, here or elsewhere, after the guest's process exits.</summary>
-    public bool MayRestart => IsStart || IsMigration || IsRollback || IsBackup || Type is "qmreboot" or "vzreboot";
+    public bool MayRestart => IsStart || IsMigration || IsRollback || IsBackup || IsReboot;
 
-    /// <summary>A console, or one of AkkaHa's own notes.</summary>
+    /// <summary>A console, a request to the HA manager, or one of AkkaHa's own notes.</summary>
     private bool IsHarmless => Type.EndsWith("proxy", StringComparison.Ordinal)
+        || Type is "hastart" or "hastop" or "hamigrate"
         || Type.StartsWith(TaskWriter.TypePrefix, StringComparison.Ordinal);
 
     public bool MayBackUp(ResourceId id) => IsBackup && (Vmid.Length == 0 || Vmid == ProxmoxHost.Vmid(id));

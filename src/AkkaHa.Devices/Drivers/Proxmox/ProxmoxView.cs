@@ -55,6 +55,15 @@ internal sealed record ProxmoxView(
     /// <summary>The kinds of guests that every node, online or not, guards without a hookscript.</summary>
     public IReadOnlySet<ResourceKind> GuardedKinds { get; init; } = new HashSet<ResourceKind>();
 
+    /// <inheritdoc cref="HaLocks.IsPinned" />
+    public bool HasGoneIn { get; init; }
+
+    /// <inheritdoc cref="ProxmoxHost.IsHaManagerMasked" />
+    public bool IsHaManagerMasked { get; init; }
+
+    /// <summary>The names of all nodes, online or not.</summary>
+    public IReadOnlyList<string> Members { get; init; } = [];
+
     /// <summary>This node's entries of the resource mappings.</summary>
     public ILookup<Mapping, ProxmoxValue> Mappings { get; init; } = ResourceMappings.None;
 
@@ -67,9 +76,11 @@ internal sealed record ProxmoxView(
     {
         try
         {
-            using var members = JsonDocument.Parse(File.ReadAllText(host.Etc + "/.members"));
-            var root = members.RootElement;
+            using var list = JsonDocument.Parse(File.ReadAllText(host.Etc + "/.members"));
+            var root = list.RootElement;
             var self = root.GetProperty("nodename").ToString();
+            List<string> members =
+                [.. Entries(root, "nodelist").Select(node => node.Name).Union([self]).Order(StringComparer.Ordinal)];
             var guests = ReadGuests(host, earlier, only).ToDictionary(guest => guest.Id);
             return new(
                 self,
@@ -86,10 +97,13 @@ internal sealed record ProxmoxView(
                 ProxmoxFile.Sections(ProxmoxHost.Lines(host.Etc + "/ha/resources.cfg")))
             {
                 Corosync = CorosyncTiming.Parse(ProxmoxHost.Lines(host.Etc + "/corosync.conf")),
+                HasGoneIn = new HaLocks(host).IsPinned,
+                IsHaManagerMasked = host.IsHaManagerMasked,
+                Members = members,
                 Mappings = guests.Values.Any(guest => guest.MayUseMappings)
                     ? ResourceMappings.Read(host, self)
                     : ResourceMappings.None,
-                GuardedKinds = GuardMarks.OfAll(host, Entries(root, "nodelist").Select(n => n.Name).Union([self])),
+                GuardedKinds = GuardMarks.OfAll(host, members),
             };
         }
         catch (Exception e) when (e is IOException or JsonException or UnauthorizedAccessException)
@@ -100,6 +114,9 @@ internal sealed record ProxmoxView(
 
     public bool IsHaManaged(ResourceId id) =>
         HaResources.Exists(each => each.Name == ProxmoxHost.Vmid(id) && each.Property("state") != "ignored");
+
+    /// <summary>Whether Proxmox's own HA daemons have the guest, and can act on it.</summary>
+    public bool HasOtherManager(ResourceId id) => IsHaManaged(id) && !HasGoneIn && !IsHaManagerMasked;
 
     internal IEnumerable<ProxmoxSection> JobsOf(ResourceId id) => Replications.Where(job =>
         job.Name.Split('-')[0] == ProxmoxHost.Vmid(id) && job.Property("remove_job") is null);

@@ -140,15 +140,15 @@ public sealed class ProxmoxOperationTests : IDisposable
     [InlineData("memory: 2048", 20, 30, "")]
     [InlineData("memory: 524288|hostpci0: mapping=gpu|net0: virtio", 600, 2053, "")]
     [InlineData("hugepages: 2", null, 150, "")]
-    [InlineData("memory: 2048", 900, 900, " --timeout 900")]
+    [InlineData("memory: 2048", 900, 900, " timeout=900")]
     public void A_start_has_at_least_the_time_that_Proxmox_gives_it(
         string keys, int? timeout, int seconds, string options)
     {
         var config = new ProxmoxConfig(StandInNode.Vm.Id, "a", 1, ProxmoxFile.Guest(keys.Split('|')));
 
-        var command = ProxmoxStart.Command(new(), config, timeout is { } given ? TimeSpan.FromSeconds(given) : null);
+        var command = ProxmoxStart.Request(config, timeout is { } given ? TimeSpan.FromSeconds(given) : null);
 
-        Assert.Equal("start 100" + options, string.Join(' ', command.Arguments));
+        Assert.Equal("vm start 100" + options, string.Join(' ', command.Words));
         Assert.Equal(TimeSpan.FromSeconds(seconds) + ProxmoxCluster.ToolTimeout, command.Timeout);
     }
 

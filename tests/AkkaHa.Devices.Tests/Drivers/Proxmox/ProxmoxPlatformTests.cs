@@ -205,8 +205,8 @@ public sealed class ProxmoxPlatformTests : StandInCluster
     }
 
     [Theory]
-    [InlineData("10.0.2.0/24", true, "--migration_network 10.0.2.0/24 --with-conntrack-state")]
-    [InlineData("127.0.0.1", false, "--migration_network 127.0.0.1/8")]
+    [InlineData("10.0.2.0/24", true, "--migration_network 10.0.2.0/24 --online --with-conntrack-state")]
+    [InlineData("127.0.0.1", false, "--migration_network 127.0.0.1/8 --online")]
     public async Task A_migration_has_the_configured_network_and_the_options_of_the_GUI(
         string network, bool hasConntrack, string expected)
     {
@@ -218,6 +218,6 @@ public sealed class ProxmoxPlatformTests : StandInCluster
         await source.Driver.CopyToSwitchOverAsync(_vm, "b", new MigrationLimits(), _ => { });
 
         Assert.Equal(
-            $"b --online --with-local-disks {expected}", await File.ReadAllTextAsync(_folder["migrate-options"]));
+            $"b {expected} --with-local-disks", await File.ReadAllTextAsync(_folder["migrate-options"]));
     }
 }
