@@ -266,6 +266,7 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
     private static ResourceGroup GroupOf(string name, Group group) =>
         new(new GroupName(name), group.Nodes.ToImmutableSortedDictionary(n => new NodeName(n.Key), n => n.Value))
         {
+            Avoids = group.Avoid,
             Restricted = group.Restricted,
             Failback = group.Failback,
         };
