@@ -6,6 +6,7 @@ using AkkaHa.Devices.Drivers.Libvirt.Domains;
 using AkkaHa.Devices.Drivers.Libvirt.Rpc;
 using AkkaHa.Devices.Host.Standby;
 using AkkaHa.Devices.Inventory;
+using AkkaHa.Devices.Inventory.Libvirt;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Processes;
 
@@ -81,21 +82,15 @@ internal sealed class LibvirtTrial(LibvirtSettings settings, LibvirtApi libvirt,
     public async Task<string?> StartAsync(XElement domain, CancellationToken cancellationToken)
     {
         domain.SetElementValue("uuid", _uuid);
-        var api = libvirt.Within(TrialQemu.Timeout, cancellationToken) with { Health = null };
         await _turn.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            // libvirt destroys the domain when this connection ends, but forgets that if it is restarted meanwhile.
-            var found = await DomainClient.AnsweredAsync(libvirt.Until(cancellationToken).StateAsync(_uuid))
-                .ConfigureAwait(false);
-            if (found.Value is not null)
-                await api.DestroyAsync(_uuid).ConfigureAwait(false);
-            var created = await api.CreateTemporaryAsync(domain.Text()).ConfigureAwait(false);
-            if (created.Problem is null)
-                await api.DestroyAsync(_uuid).ConfigureAwait(false);
-            return created is { IsAnswered: false, TimedOut: false }
-                ? throw new LibvirtUnreachableException(created.Problem!)
-                : created.Problem;
+            var created = await CreateAsync(domain, cancellationToken).ConfigureAwait(false);
+
+            // A restart of libvirt ends one attempt. One that answers, and drops the next too, starts no guest.
+            if (created is { IsAnswered: false, TimedOut: false })
+                created = await CreateAsync(domain, cancellationToken).ConfigureAwait(false);
+            return created.Problem;
         }
         finally
         {
@@ -104,6 +99,21 @@ internal sealed class LibvirtTrial(LibvirtSettings settings, LibvirtApi libvirt,
     }
 
     public void Dispose() => _logs.Dispose();
+
+    private async Task<LibvirtAnswer> CreateAsync(XElement domain, CancellationToken cancellationToken)
+    {
+        var api = libvirt.Within(TrialQemu.Timeout, cancellationToken) with { Health = null };
+
+        // libvirt destroys the domain when this connection ends, but forgets that if it is restarted meanwhile.
+        var found = await DomainClient.AnsweredAsync(libvirt.Until(cancellationToken).StateAsync(_uuid))
+            .ConfigureAwait(false);
+        if (found.Value is not null)
+            await api.DestroyAsync(_uuid).ConfigureAwait(false);
+        var created = await api.CreateTemporaryAsync(domain.Text()).ConfigureAwait(false);
+        if (created.Problem is null)
+            await api.DestroyAsync(_uuid).ConfigureAwait(false);
+        return created;
+    }
 
     // Roughly, and only when they run short, so that each step down brings a trial.
     private int SpareDescriptors(string pidFile)

@@ -3,6 +3,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Devices.Drivers.Libvirt;
 using AkkaHa.Devices.Drivers.Libvirt.Checks;
 using AkkaHa.Devices.Drivers.Libvirt.Domains;
+using AkkaHa.Devices.Drivers.Libvirt.Rpc;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Inventory.Libvirt;
 using AkkaHa.Devices.Linux.Host;
@@ -88,13 +89,28 @@ public sealed class StandbyTests(LibvirtDaemons daemons) : IClassFixture<Libvirt
         var (healthy, pid) = (Trial.Conditions().Split(' ')[^2], $"--pid={daemons.ProcessOf(Node)}");
         var open = Directory.GetFileSystemEntries($"/proc/{daemons.ProcessOf(Node)}/fd").Length;
 
-        await Real.RunAsync("prlimit", pid, $"--nofile={open + 1}:");
+        // A start needs more than eight. With none at all, libvirt cannot read its cache of capabilities, and aborts.
+        await Real.RunAsync("prlimit", pid, $"--nofile={open + 4}:");
         var (conditions, failure) = (Trial.Conditions().Split(' ')[^2], await Trial.RunAsync(default));
         await Real.RunAsync("prlimit", pid, "--nofile=1024:");
 
         Assert.NotEqual(healthy, conditions);
         Assert.NotNull(failure);
         Assert.Null(await Trial.RunAsync(default));
+    }
+
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    public async Task A_libvirt_that_answers_but_drops_each_start_fails_its_trial(int drops, bool passes)
+    {
+        var settings = new LibvirtSettings(new NodeName(Node), daemons.UriOf(Node), _folder.Path);
+        using var libvirt = new EditedCalls(settings.Uri, call => call.Procedure == Procedure.Create && drops-- > 0
+            ? throw new IOException("it has closed the connection")
+            : call.SendAsync());
+        using var trial = new LibvirtTrial(settings, libvirt.Api, _files);
+
+        Assert.Equal(passes, await trial.RunAsync(default) is null);
     }
 
     [Theory]
