@@ -8,7 +8,7 @@ namespace AkkaHa.Operator;
 /// <summary>The options that select the node to connect to. The default is the local daemon.</summary>
 internal sealed class NodeOption
 {
-    private const string DefaultSocket = "/run/akkaha/api.sock";
+    public const string DefaultSocket = "/run/akkaha/api.sock";
     public const string DefaultFile = "/etc/akkaha/node.conf";
     private const string Variable = "AKKAHA_NODE";
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
 using AkkaHa.Cli.Commands.Doctor;
+using AkkaHa.Cli.Commands.Host;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Linux.Network;
@@ -58,6 +59,7 @@ internal sealed class ClusterFiles(SetupFiles files)
                 + "If the key is lost, run: akkaha certificate authority --replace");
         }
 
+        await IssuerClock.CheckAsync(settings.Api.Socket).ConfigureAwait(false);
         var watchdog = await InheritedWatchdog.FindAsync(settings, invitee).ConfigureAwait(false);
         if (request.Replaces
             && !await MachineReplacement.TryPrepareAsync(settings, invitee, request.IsOldMachineOff)

@@ -97,6 +97,7 @@ internal static class CertificateCommand
         {
             var secret = parsed.GetValue(password) is { } file ? SecretFile.Read(file.FullName) : null;
             var written = parsed.GetValue(output)!.FullName;
+            await IssuerClock.CheckAsync(NodeOption.DefaultSocket).ConfigureAwait(false);
             var issued = new CertificateAuthority(parsed.GetValue(directory)!.FullName, SystemClock.Instance).Issue(
                 parsed.GetValue(who)!, parsed.GetValue(hosts) ?? [], written, secret, Validity(parsed.GetValue(days)),
                 parsed.GetValue(role) is var given and not AdminRole ? given : null);
