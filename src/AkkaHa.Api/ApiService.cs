@@ -53,7 +53,12 @@ public sealed class ApiService : BackgroundService
                 : null;
             _ = site?.FollowAsync(_time, stoppingToken);
             await WaitForGuests(stoppingToken).ConfigureAwait(false);
-            var gateway = new Gateway(_node.AskAsync, _node.Record) { Log = _log, AccessList = _node.Access };
+            var gateway = new Gateway(_node.AskAsync, _node.Record)
+            {
+                Log = _log,
+                AccessList = _node.Access,
+                Canaries = new(() => _node.Reloaded ?? _settings, _time),
+            };
             await using var local = api.Socket is not { } path ? null
                 : await Serve(path, "socket", () => ApiServer.OnSocket(
                     path, api.Group, UserFile.RoleOf(api.GroupRole) ?? Role.Operator, gateway, _time, stoppingToken))

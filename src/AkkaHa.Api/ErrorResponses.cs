@@ -23,6 +23,8 @@ internal static partial class ErrorResponses
         }
         catch (Exception e) when (Status(e) is { } status && !http.Response.HasStarted)
         {
+            if (e is RefusedException { RetryAfter: { } wait })
+                http.Response.Headers.RetryAfter = FormattableString.Invariant($"{Math.Ceiling(wait.TotalSeconds)}");
             await Write(http, status, Reason(e)).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (http.RequestAborted.IsCancellationRequested)

@@ -4,6 +4,7 @@ using AkkaHa.Cluster.Events;
 using AkkaHa.Core.Log;
 using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Node.Diagnostics;
+using AkkaHa.Node.Drills;
 using AkkaHa.Node.Embedding;
 using AkkaHa.Protocol.Operator;
 using Microsoft.AspNetCore.Http;
@@ -20,6 +21,9 @@ internal sealed class Gateway(Func<object, TimeSpan, CancellationToken, Task<obj
 
     /// <summary>The node's revocations and tokens; null if it has none.</summary>
     public AccessList? AccessList { get; init; }
+
+    /// <summary>Null if the node cannot create guests.</summary>
+    public CanaryStarter? Canaries { get; init; }
 
     /// <summary>Sends messages with the identity and permissions of a request's caller.</summary>
     public NodeRequests For(HttpContext http) => new((message, timeout, _) => Deliver(http, message, timeout));

@@ -4,4 +4,7 @@ namespace AkkaHa.Api;
 internal sealed class RefusedException(int status, string reason) : Exception(reason)
 {
     public int Status => status;
+
+    /// <summary>How long the caller must wait before the next attempt; null if it need not.</summary>
+    public TimeSpan? RetryAfter { get; init; }
 }

@@ -7,6 +7,7 @@ using System.Text;
 using AkkaHa.Cluster.Events;
 using AkkaHa.Devices.Linux.Security;
 using AkkaHa.Node.Settings;
+using AkkaHa.Protocol.Operator;
 using AkkaHa.Protocol.Wire;
 using AkkaHa.TestSupport;
 
@@ -18,6 +19,7 @@ internal sealed class ServedApi : IAsyncDisposable
     private static readonly string _hash = PasswordHash.Of("secret");
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("akkaha-api-");
+    private TimeProvider _time = TimeProvider.System;
     private ApiServer? _local;
     private ApiServer? _network;
 
@@ -33,8 +35,11 @@ internal sealed class ServedApi : IAsyncDisposable
     /// <summary>The timeout of the latest request.</summary>
     public TimeSpan Timeout { get; private set; }
 
-    /// <summary>The gateway's reply.</summary>
+    /// <summary>The gateway's reply, or a task for it.</summary>
     public Func<object, object> Answer { get; set; } = Answers.To;
+
+    /// <summary>The node's settings, which it needs only to create a canary.</summary>
+    public NodeSettings? Settings { get; set; }
 
     public ManualTime ListTime { get; } = new();
 
@@ -51,7 +56,8 @@ internal sealed class ServedApi : IAsyncDisposable
     public static async Task<ServedApi> Start()
     {
         var api = new ServedApi();
-        api._local = await ApiServer.OnSocket(api.Socket, null, Role.Operator, new Gateway(api.Ask, api.Recorded.Add), TimeProvider.System, CancellationToken.None);
+        api._local = await ApiServer.OnSocket(
+            api.Socket, null, Role.Operator, api.Gateway(null), TimeProvider.System, CancellationToken.None);
         api.Http = Client(api.Socket);
         return api;
     }
@@ -59,9 +65,11 @@ internal sealed class ServedApi : IAsyncDisposable
     /// <summary>
     /// Serves the socket and the network. Each role has a user named after it, with the password <c>secret</c>.
     /// </summary>
-    public static async Task<ServedApi> StartWithNetwork(bool isListConfirmed = true, SiteCertificate? site = null)
+    public static async Task<ServedApi> StartWithNetwork(
+        bool isListConfirmed = true, SiteCertificate? site = null, TimeProvider? time = null)
     {
         var api = await Start();
+        api._time = time ?? api._time;
         var authority = new CertificateAuthority(api.File("ca"), TimeProvider.System);
         authority.Create("test", TimeSpan.FromDays(1));
         authority.Issue("pve1", ["127.0.0.1"], api.File("pve1.p12"), null, TimeSpan.FromDays(1));
@@ -76,7 +84,7 @@ internal sealed class ServedApi : IAsyncDisposable
     /// <summary>Serves the same fake node at another address, with another certificate.</summary>
     public Task<ApiServer> Serve(IPEndPoint address, string certificate, SiteCertificate? site = null) => ApiServer.OnNetwork(
         address, new TlsSettings(File(certificate), null, File("ca/ca.pem")), File("users"), Nodes,
-        new Gateway(Ask, Recorded.Add) { AccessList = List }, TimeProvider.System, CancellationToken.None, site);
+        Gateway(List), _time, CancellationToken.None, site);
 
     public async Task StopNetwork()
     {
@@ -167,11 +175,24 @@ internal sealed class ServedApi : IAsyncDisposable
         BaseAddress = new Uri("http://node/"),
     };
 
+    /// <summary>The commands that were submitted so far. It may be called while a page polls.</summary>
+    public List<Submit> Submitted() => Received<Submit>();
+
+    public List<T> Received<T>()
+    {
+        lock (Asked)
+            return [.. Asked.OfType<T>()];
+    }
+
+    private Gateway Gateway(AccessList? list) =>
+        new(Ask, Recorded.Add) { AccessList = list, Canaries = new(() => Settings!, TimeProvider.System) };
+
     private Task<object> Ask(object message, TimeSpan timeout, CancellationToken stop)
     {
         lock (Asked)
             Asked.Add(message);
         Timeout = timeout;
-        return Task.FromResult(Answer(message));
+        var answer = Answer(message);
+        return answer as Task<object> ?? Task.FromResult(answer);
     }
 }

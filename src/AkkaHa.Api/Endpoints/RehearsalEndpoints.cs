@@ -18,6 +18,9 @@ internal static class RehearsalEndpoints
                 client(http).GetRecoveryTimesAsync(stop))
             .WithTags("drills").WithName("listRecoveryTimes")
             .WithSummary("List each guest's rehearsal result and predicted recovery time.");
+        api.MapGet("/v1/recovery-times/markdown", async (HttpContext http, CancellationToken stop) =>
+                RehearsalText.RecoveryTimes(await client(http).GetRecoveryTimesAsync(stop).ConfigureAwait(false)))
+            .WithTags("drills").WithName("getRecoveryTimesMarkdown").WithSummary("Get the recovery times as Markdown.");
 
         var runs = api.MapGroup("/v1/rehearsals").WithTags("drills");
         runs.MapGet("", (HttpContext http, CancellationToken stop) => client(http).GetRehearsalsAsync(stop))
@@ -36,12 +39,27 @@ internal static class RehearsalEndpoints
         runs.MapGet("/schedules", (HttpContext http, CancellationToken stop) =>
                 gateway.For(http).AskAsync(() => new RehearsalQuery(), RehearsalAnswers.Schedules, stop))
             .WithName("listRehearsalSchedules").WithSummary("List the schedules of rehearsals.");
-        runs.MapPost("/schedules", (HttpContext http, RehearsalTimes times) =>
-                gateway.SubmitCommand(http, RehearsalAnswers.FromApi(times)))
+        runs.MapPost("/schedules", (HttpContext http, RehearsalTimes times, bool? create) =>
+                Schedule(http, gateway, RehearsalAnswers.FromApi(times), create == true))
             .WithName("scheduleRehearsal")
-            .WithSummary("Schedule a recurring rehearsal. Replaces the schedule of the same guest, or of all guests.");
+            .WithSummary(
+                "Schedule a recurring rehearsal. "
+                + "Replaces the schedule of the same guest, or of all guests, except with create.");
         runs.MapDelete("/schedules/{id}", (HttpContext http, string id) =>
                 gateway.SubmitCommand(http, new UnscheduleRehearsal(id == "all" ? null : ResourceId.Parse(id))))
             .WithName("unscheduleRehearsal").WithSummary("Remove the schedule of a guest, or that of 'all'.");
+    }
+
+    private static async Task<Committed> Schedule(
+        HttpContext http, Gateway gateway, ScheduleRehearsal command, bool mustBeNew)
+    {
+        var request = command.Schedule.Request;
+        var known = mustBeNew ? (await gateway.Ask(http, new RehearsalQuery()).ConfigureAwait(false)).Schedules : [];
+        return known.Find(schedule => schedule.Request.Guest == request.Guest) is { } existing
+            ? throw new RefusedException(
+                StatusCodes.Status409Conflict,
+                $"A rehearsal of {request.Subject} is already scheduled ('{existing.Cron}'). "
+                + "Edit or remove that schedule.")
+            : await gateway.SubmitCommand(http, command).ConfigureAwait(false);
     }
 }

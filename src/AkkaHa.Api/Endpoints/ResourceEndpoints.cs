@@ -3,7 +3,9 @@ using System.Text.Json.Nodes;
 using AkkaHa.Client;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Node.Answers;
 using AkkaHa.Node.Embedding;
+using AkkaHa.Protocol.Operator;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Mvc;
@@ -22,14 +24,16 @@ internal static class ResourceEndpoints
             var status = await client(http).GetStatusAsync(stop).ConfigureAwait(false);
             return new ResourceList(status.AnsweredBy, status.Stale, status.Resources);
         }).WithName("listResources").WithSummary("List all resources. Without quorum, returns the last known list.");
-        resources.MapPost("", (HttpContext http, NewResource resource, CancellationToken stop) =>
-                client(http).AddResourceAsync(resource, stop))
-            .WithName("addResource").WithSummary("Make a guest highly available.");
+        resources.MapPost("", async (HttpContext http, NewResource resource, CancellationToken stop) =>
+        {
+            resource.Guest.After = await gateway.ResolveAsync(http, resource.Guest.After).ConfigureAwait(false);
+            return await client(http).AddResourceAsync(resource, stop).ConfigureAwait(false);
+        }).WithName("addResource").WithSummary("Make a guest highly available.");
         resources.MapGet("/{id}", (HttpContext http, string id, CancellationToken stop) =>
                 client(http).GetResourceAsync(id, stop))
             .WithName("getResource").WithSummary("Get a resource's configuration and status.");
         resources.MapPatch("/{id}", (HttpContext http, string id, long? digest, bool? force) =>
-                Change(http, client(http), id, digest, force == true))
+                Change(http, gateway, client(http), id, digest, force == true))
             .Accepts<Guest>("application/merge-patch+json", "application/json")
             .WithName("changeResource")
             .WithSummary(
@@ -58,6 +62,12 @@ internal static class ResourceEndpoints
         resources.MapGet("/{id}/explain", (HttpContext http, string id, CancellationToken stop) =>
                 client(http).ExplainAsync(id, stop))
             .WithName("explainResource").WithSummary("Explain a resource's placement, with a reason for each node.");
+        api.MapGet("/v1/definitions", (HttpContext http, string? group, string? after, bool? canary) =>
+                Definitions(http, gateway, group, after is null ? null : ResourceId.Parse(after), canary))
+            .WithTags("resources").WithName("listDefinitions")
+            .WithSummary(
+                "List the resources with their definitions: all, those in a group, those that start after a guest, "
+                + "or the canaries.");
         api.MapGet("/v1/found", (HttpContext http, CancellationToken stop) => client(http).GetFoundAsync(stop))
             .WithTags("resources").WithName("listFound").WithSummary("List the unmanaged guests on all nodes.");
         api.MapGet("/v1/unmanaged", (HttpContext http, CancellationToken stop) => client(http).GetUnmanagedAsync(stop))
@@ -67,18 +77,22 @@ internal static class ResourceEndpoints
                 client(http).PlanAsync(fail, stop))
             .WithTags("resources").WithName("plan")
             .WithSummary("Preview the failover of the given nodes, including what would not fit. Changes nothing.");
-        MapRules(api, client);
+        MapRules(api, gateway, client);
     }
 
-    private static void MapRules(IEndpointRouteBuilder api, Func<HttpContext, NodeClient> client)
+    private static void MapRules(IEndpointRouteBuilder api, Gateway gateway, Func<HttpContext, NodeClient> client)
     {
         var groups = api.MapGroup("/v1/groups").WithTags("rules");
         groups.MapGet("", (HttpContext http, CancellationToken stop) => client(http).GetGroupsAsync(stop))
             .WithName("listGroups").WithSummary("List the node groups by name.");
-        groups.MapPut("/{name}", (HttpContext http, string name, Group group, bool? allowOffline, CancellationToken stop) =>
-                client(http).PutGroupAsync(name, group, allowOffline == true, stop))
+        groups.MapPut("/{name}", (HttpContext http, string name, Group group, bool? allowOffline, bool? create) =>
+                create == true
+                    ? client(http).AddGroupAsync(name, group, allowOffline == true, http.RequestAborted)
+                    : client(http).PutGroupAsync(name, group, allowOffline == true, http.RequestAborted))
             .WithName("putGroup")
-            .WithSummary("Create or replace a group. Requires allowOffline if none of its nodes is online.");
+            .WithSummary(
+                "Create or replace a group. With create, do not replace a different one. "
+                + "Requires allowOffline if none of its nodes is online.");
         groups.MapDelete("/{name}", (HttpContext http, string name, CancellationToken stop) =>
                 client(http).RemoveGroupAsync(name, stop))
             .WithName("removeGroup").WithSummary("Remove an unused group.");
@@ -86,8 +100,11 @@ internal static class ResourceEndpoints
         var rules = api.MapGroup("/v1/affinity").WithTags("rules");
         rules.MapGet("", (HttpContext http, CancellationToken stop) => client(http).GetAffinityAsync(stop))
             .WithName("listAffinity").WithSummary("List the affinity rules by name.");
-        rules.MapPut("/{name}", (HttpContext http, string name, Affinity rule, CancellationToken stop) =>
-                client(http).PutAffinityAsync(name, rule, stop))
+        rules.MapPut("/{name}", async (HttpContext http, string name, Affinity rule, CancellationToken stop) =>
+            {
+                rule.Resources = await gateway.ResolveAsync(http, rule.Resources).ConfigureAwait(false);
+                return await client(http).PutAffinityAsync(name, rule, stop).ConfigureAwait(false);
+            })
             .WithName("putAffinity")
             .WithSummary("Create an affinity rule. Does not replace a different rule with the same name.");
         rules.MapDelete("/{name}", (HttpContext http, string name, CancellationToken stop) =>
@@ -95,11 +112,28 @@ internal static class ResourceEndpoints
             .WithName("removeAffinity").WithSummary("Remove an affinity rule.");
     }
 
+    private static async Task<IReadOnlyList<Resource>> Definitions(
+        HttpContext http, Gateway gateway, string? groupName, ResourceId? after, bool? canary) =>
+    [
+        .. from resource in (await gateway.Ask(http, new ResourceQuery(null)).ConfigureAwait(false)).Resources
+           let guest = resource.Definition
+           where (groupName is null || guest.Group?.Value == groupName)
+               && (after is null || guest.After.Contains(after.Value))
+               && (canary is null || guest.IsCanary == canary)
+           select GuestAnswers.ToApi(resource),
+    ];
+
     private static async Task<Committed> Change(
-        HttpContext http, NodeClient client, string id, long? digest, bool force)
+        HttpContext http, Gateway gateway, NodeClient client, string id, long? digest, bool force)
     {
         var change = await http.Request.ReadFromJsonAsync<JsonObject>(ApiJson.Options, http.RequestAborted).ConfigureAwait(false)
             ?? throw new FormatException("the body is null; expected an object with the changes");
+        if (change["after"]?.Deserialize<IReadOnlyList<string>>(ApiJson.Options) is { } after)
+        {
+            var ids = await gateway.ResolveAsync(http, after).ConfigureAwait(false);
+            change["after"] = JsonSerializer.SerializeToNode(ids, ApiJson.Options);
+        }
+
         return await client.EditResourceAsync(id, guest => Patched(guest, change), digest, force, http.RequestAborted)
             .ConfigureAwait(false);
     }

@@ -13,6 +13,7 @@ internal sealed class BrowserOrigins(PeerApis peerApis) : ICorsPolicyProvider
         .SetIsOriginAllowed(_ => true)
         .WithMethods("GET", "POST", "PUT", "PATCH", "DELETE")
         .WithHeaders("authorization", "content-type", PageEndpoints.Header)
+        .WithExposedHeaders("retry-after")
         .Build();
 
     public Task<CorsPolicy?> GetPolicyAsync(HttpContext context, string? policyName) =>

@@ -41,8 +41,10 @@ internal sealed class Passwords(string file, TimeProvider time, Action<string> w
                 throw TooManyRequests(newDelay);
             if (!PasswordHash.Verify(user?.Hash ?? PasswordHash.Dummy, password) || user is null)
             {
-                _rateLimit.Failed(from);
-                throw new RefusedException(StatusCodes.Status401Unauthorized, "wrong user name or password");
+                throw new RefusedException(StatusCodes.Status401Unauthorized, "wrong user name or password")
+                {
+                    RetryAfter = _rateLimit.Failed(from),
+                };
             }
         }
         finally
@@ -59,7 +61,10 @@ internal sealed class Passwords(string file, TimeProvider time, Action<string> w
 
     private static RefusedException TooManyRequests(TimeSpan delay) => new(
         StatusCodes.Status429TooManyRequests,
-        FormattableString.Invariant($"too many failed sign-ins; try again in {Math.Ceiling(delay.TotalSeconds)} s"));
+        FormattableString.Invariant($"too many failed sign-ins; try again in {Math.Ceiling(delay.TotalSeconds)} s"))
+    {
+        RetryAfter = delay,
+    };
 
     private User? Find(string name)
     {

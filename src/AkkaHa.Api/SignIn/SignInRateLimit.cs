@@ -36,13 +36,15 @@ internal sealed class SignInRateLimit(TimeProvider time)
         }
     }
 
-    public void Failed(IPAddress? from)
+    /// <summary>Records a wrong password, and returns the delay before the next attempt.</summary>
+    public TimeSpan Failed(IPAddress? from)
     {
         lock (_lock)
         {
             var failures = _penalties.GetValueOrDefault(SourceOf(from)).Failures;
             var delay = TimeSpan.FromTicks(Math.Min(_maxDelay.Ticks, _initialDelay.Ticks << Math.Min(failures, 10)));
             _penalties[SourceOf(from)] = new(failures + 1, time.GetUtcNow() + delay, IsGuessing: false);
+            return delay;
         }
     }
 

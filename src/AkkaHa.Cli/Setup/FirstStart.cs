@@ -1,11 +1,11 @@
 using System.Diagnostics;
 using System.Net.Sockets;
 using AkkaHa.Cli.Commands.Doctor;
-using AkkaHa.Cli.Commands.Drills;
 using AkkaHa.Core.Model;
 using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Node.Checks;
+using AkkaHa.Node.Drills;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
@@ -118,7 +118,7 @@ internal sealed class FirstStart(string file, Questions? questions, TimeProvider
     /// <summary>The node for a first drill; null without fencing, or without a storage for the canary.</summary>
     private static NodeName? DrillTarget(NodeSettings settings)
     {
-        if (settings.Self.IsArbiter || NewCanary.DefaultDisk(settings) is null)
+        if (CanaryFactory.DefaultDisk(settings) is null)
             return null;
         // The other hosts were set up like this one.
         var hasWatchdogs = FailureOutlook.HasProvingWatchdog(settings);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Net;
 using AkkaHa.Client;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
@@ -51,19 +52,35 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
     public Task<Committed> ChangeResourceAsync(string id, Guest guest, long digest, CancellationToken stop) =>
         EditResourceAsync(id, _ => guest, digest, force: false, stop);
 
-    /// <summary>Reads, edits and writes a definition. A change in between makes the write fail.</summary>
+    /// <summary>
+    /// Reads, edits and writes a definition. A change in between makes the write fail if the caller gave a digest.
+    /// Otherwise the edit is applied to the new definition.
+    /// </summary>
     public async Task<Committed> EditResourceAsync(
         string id, Func<Guest, Guest> edit, long? digest, bool force, CancellationToken stop)
     {
         var record = await FindAsync(id, stop).ConfigureAwait(false);
-        var guest = edit(GuestAnswers.ToApi(record.Definition));
-        return await SubmitAsync(
-            () => new SetResource(GuestAnswers.FromApi(record.Id, guest, record.Definition.Driver))
+        while (true)
+        {
+            var guest = edit(GuestAnswers.ToApi(record.Definition));
+            try
             {
-                Digest = digest ?? record.ChangedIndex,
-            },
-            force,
-            stop).ConfigureAwait(false);
+                return await SubmitAsync(
+                    () => new SetResource(GuestAnswers.FromApi(record.Id, guest, record.Definition.Driver))
+                    {
+                        Digest = digest ?? record.ChangedIndex,
+                    },
+                    force,
+                    stop).ConfigureAwait(false);
+            }
+            catch (AkkaHaException e) when (digest is null && e.Status != HttpStatusCode.GatewayTimeout)
+            {
+                var current = await FindAsync(id, stop).ConfigureAwait(false);
+                if (current.ChangedIndex == record.ChangedIndex)
+                    throw;
+                record = current;
+            }
+        }
     }
 
     public Task<Committed> RemoveResourceAsync(string id, bool purge, CancellationToken stop) =>
@@ -102,6 +119,10 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
 
     public Task<Committed> PutGroupAsync(string name, Group group, bool allowOffline, CancellationToken stop) =>
         SubmitAsync(() => new PutGroup(GroupOf(name, group)) { AllowOffline = allowOffline }, stop);
+
+    /// <summary>Creates a group, and refuses to replace a different one of that name.</summary>
+    public Task<Committed> AddGroupAsync(string name, Group group, bool allowOffline, CancellationToken stop) =>
+        SubmitAsync(() => new PutGroup(GroupOf(name, group)) { AllowOffline = allowOffline, MustBeNew = true }, stop);
 
     public Task<Committed> RemoveGroupAsync(string name, CancellationToken stop) =>
         SubmitAsync(() => new RemoveGroup(new GroupName(name)), stop);

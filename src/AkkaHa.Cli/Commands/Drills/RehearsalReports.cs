@@ -39,8 +39,7 @@ internal sealed class RehearsalReports(OperatorClient client, NodeEndpoint endpo
             await SaveAsync($"rehearsal-{report.Id}", RehearsalText.Markdown(report), report, report.Guests)
                 .ConfigureAwait(false);
         var all = RehearsalAnswers.Of(await client.Ask(endpoint, new RecoveryQuery()).ConfigureAwait(false));
-        await SaveAsync("recovery-times", $"# Recovery times\n\n{RehearsalText.Table(all)}", all, all)
-            .ConfigureAwait(false);
+        await SaveAsync("recovery-times", RehearsalText.RecoveryTimes(all), all, all).ConfigureAwait(false);
         return reports.Count + 1;
 
         async Task SaveAsync<T>(string name, string markdown, T json, IEnumerable<GuestRehearsal> guests)

@@ -1,4 +1,5 @@
 using AkkaHa.Core.Model;
+using AkkaHa.Node.Answers;
 using AkkaHa.Operator;
 using AkkaHa.Protocol.Operator;
 
@@ -21,7 +22,7 @@ internal static class GuestNames
     /// <exception cref="FormatException">No guest has the name, or several have.</exception>
     public static ResourceId Resolve(string name) => _status.Value is not { } status
         ? ResourceId.Parse(name)
-        : Find(status.Value.GetAwaiter().GetResult().Resources, name) ?? throw new FormatException(
+        : GuestLookup.Find(status.Value.GetAwaiter().GetResult().Resources, name) ?? throw new FormatException(
             $"No managed guest is named '{name}': expected vm:N, ct:N or a name from 'akkaha resource list'.");
 
     /// <summary>The guest's id if the text names a guest and no node; otherwise the text itself.</summary>
@@ -30,15 +31,6 @@ internal static class GuestNames
         if (ResourceId.TryParse(text, out _) || _status.Value?.Value.GetAwaiter().GetResult() is not { } status)
             return text;
         var isNode = status.Nodes.Any(node => node.Name.Value == text);
-        return isNode ? text : Find(status.Resources, text)?.ToString() ?? text;
+        return isNode ? text : GuestLookup.Find(status.Resources, text)?.ToString() ?? text;
     }
-
-    /// <summary>Names are case-sensitive, as in libvirt.</summary>
-    internal static ResourceId? Find(IEnumerable<ResourceStatus> guests, string name) =>
-        guests.Where(guest => guest.Name == name).Select(guest => guest.Id).ToList() switch
-        {
-            [] => null,
-            [var id] => id,
-            var ids => throw new FormatException($"Several guests are named '{name}'. Use {string.Join(" or ", ids)}."),
-        };
 }

@@ -1,5 +1,5 @@
-using AkkaHa.Cli.Commands.Guests;
 using AkkaHa.Core.Model;
+using AkkaHa.Node.Answers;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cli.Tests.Commands.Guests;
@@ -12,14 +12,14 @@ public sealed class GuestNamesTests
     [Fact]
     public void A_name_must_match_exactly()
     {
-        Assert.Equal(ResourceId.Vm(2), GuestNames.Find(_guests, "Web"));
-        Assert.Null(GuestNames.Find(_guests, "we"));
+        Assert.Equal(ResourceId.Vm(2), GuestLookup.Find(_guests, "Web"));
+        Assert.Null(GuestLookup.Find(_guests, "we"));
     }
 
     [Fact]
     public void An_ambiguous_name_is_refused_with_the_ids()
     {
-        var error = Assert.Throws<FormatException>(() => GuestNames.Find(_guests, "db"));
+        var error = Assert.Throws<FormatException>(() => GuestLookup.Find(_guests, "db"));
 
         Assert.Contains("vm:3 or vm:4", error.Message, StringComparison.Ordinal);
     }

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using AkkaHa.Client;
 
-namespace AkkaHa.Cli.Commands.Drills;
+namespace AkkaHa.Node.Answers;
 
 /// <summary>Formats rehearsals and recovery times.</summary>
 internal static partial class RehearsalText
@@ -51,6 +51,8 @@ internal static partial class RehearsalText
 
         {Table([.. report.Guests, .. report.Pending.Select(id => new GuestRehearsal(id, "", "pending", ""))])}
         """;
+
+    public static string RecoveryTimes(IReadOnlyList<GuestRehearsal> guests) => $"# Recovery times\n\n{Table(guests)}";
 
     public static string Table(IReadOnlyList<GuestRehearsal> guests)
     {
