@@ -14,8 +14,8 @@ using Spectre.Console;
 namespace AkkaHa.Cli.Setup;
 
 /// <summary>
-/// The last part of <c>akkaha setup</c>: starts the daemon. If all nodes are up, it runs <c>doctor</c> and offers a
-/// failover drill.
+/// The last part of <c>akkaha setup</c>: starts the daemon. If all nodes are up, it offers to replace the
+/// platform's own HA, runs <c>doctor</c>, and offers a failover drill.
 /// </summary>
 internal sealed class FirstStart(string file, Questions? questions, TimeProvider time)
 {
@@ -37,6 +37,10 @@ internal sealed class FirstStart(string file, Questions? questions, TimeProvider
         if (runs)
             await WaitForDaemon(settings, stop).ConfigureAwait(false);
         var isComplete = runs && await IsComplete(settings, stop).ConfigureAwait(false);
+        if (isComplete && TakeOverCommand(settings) is [_, ..] takeOver)
+            await Akkaha(stop, [.. takeOver, "--config", file]).ConfigureAwait(false);
+        // The switch may have changed the watchdog's settings.
+        settings = SettingsReader.ReadFile(file);
         // Before that, most of its findings would only say that nodes are missing.
         if (isComplete)
             await Akkaha(stop, "doctor", "--config", file).ConfigureAwait(false);
@@ -56,6 +60,8 @@ internal sealed class FirstStart(string file, Questions? questions, TimeProvider
 
         List<string> steps =
             [.. next, .. runs ? Array.Empty<string>() : [HasSystemd ? Service : $"akkaha node run --config {file}"]];
+        if (TakeOverCommand(settings) is [_, ..] pending)
+            steps.Add($"{(isComplete ? "" : "unless the last node's setup does it: ")}akkaha {string.Join(' ', pending)}");
         if (!isComplete)
             steps.Add("once all nodes run: akkaha doctor");
         if (settings.Alerts is { Mail: not null } or { WebHook: not null })
@@ -87,6 +93,9 @@ internal sealed class FirstStart(string file, Questions? questions, TimeProvider
         var question = $"Run a failover drill now? It starts a tiny test guest, then {fault}. No other guest is at risk.";
         return questions is not null && await questions.ConfirmAsync(question, byDefault: false).ConfigureAwait(false);
     }
+
+    private static IReadOnlyList<string> TakeOverCommand(NodeSettings settings) =>
+        !settings.Self.IsArbiter && settings.DefaultDriver.Setup is IClusterPlatform platform ? platform.TakeOverCommand : [];
 
     private static bool HasReplication(NodeSettings settings) =>
         settings.DefaultDriver.Setup is IClusterPlatform platform && platform.ReplicatedStorages().Count > 0;

@@ -36,6 +36,9 @@ internal sealed record SetupWatchdog(bool AcceptsSoftdog, bool AcceptsVirtualHos
     /// <summary>Whether the platform holds the device, and hands it over in a step of its own.</summary>
     private bool IsOfPlatform { get; init; }
 
+    /// <summary>Whether the platform's own HA relies on it, so that refusing it would end the failovers.</summary>
+    private bool IsTrustedToday { get; init; }
+
     private string Device { get; init; } = WatchdogDevices.Default;
 
     /// <summary>The timeout that the other nodes have, if the shared configuration lacks it.</summary>
@@ -48,6 +51,7 @@ internal sealed record SetupWatchdog(bool AcceptsSoftdog, bool AcceptsVirtualHos
         var given = new SetupWatchdog(parsed.GetValue(options.Softdog), parsed.GetValue(options.VirtualHost))
         {
             IsOfPlatform = answers.Driver.Setup is IClusterPlatform,
+            IsTrustedToday = files.IsOfThisHost && answers.Driver.Setup is IClusterPlatform { HasOwnHaGuests: true },
         };
         if (own == answers.Arbiter)
             return given;
@@ -154,7 +158,7 @@ internal sealed record SetupWatchdog(bool AcceptsSoftdog, bool AcceptsVirtualHos
         if (needsVirtual)
             Console.WriteLine(VirtualRisk);
         var question = $"Fail over on {(needsSoftdog ? "softdog's" : "its watchdog's")} timeout nevertheless?";
-        if (await questions.ConfirmOrDefaultAsync(question, byDefault: false).ConfigureAwait(false))
+        if (await questions.ConfirmOrDefaultAsync(question, byDefault: IsTrustedToday).ConfigureAwait(false))
         {
             return this with
             {

@@ -118,6 +118,26 @@ public sealed class ProxmoxSetupTests : IDisposable
         Assert.Empty((await File.ReadAllTextAsync(file)).Trim());
     }
 
+    [Fact]
+    public async Task Softdog_is_inherited_from_Proxmox_and_its_return_leaves_the_daemons_of_a_pinned_cluster_masked()
+    {
+        Write("sys/class/watchdog/watchdog0/identity", "Software Watchdog");
+        var (file, ran) = (Write("node.conf", ""), new List<string>());
+        var watchdog = new ProxmoxWatchdog(_host, file, words => Task.Run(() => ran.Add(string.Join(' ', words[1..]))));
+
+        var said = await watchdog.Inherit(acceptsSoftdog: false, acceptsHost: true);
+        Assert.Contains("relies on softdog", said, StringComparison.Ordinal);
+        await watchdog.Take(null, provesWithSoftdog: true, ProxmoxView.Read(_host));
+        new HaLocks(_host).Pin("pve1");
+        await watchdog.Release();
+
+        Assert.Contains("unmask watchdog-mux", ran);
+        Assert.StartsWith(
+            "akkaha.watchdog.proves-with-softdog = on #",
+            (await File.ReadAllTextAsync(file)).Trim(),
+            StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(false, "groupadd fast --nodes pve1:1,pve2:2 --restricted 1 --nofailback 0")]
     [InlineData(true, "rules add node-affinity fast --resources vm:100 --nodes pve1:1,pve2:2 --strict 1")]

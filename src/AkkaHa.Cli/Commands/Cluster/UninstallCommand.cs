@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.CommandLine;
 using AkkaHa.Cli.Commands.Guests;
+using AkkaHa.Cli.Commands.Proxmox;
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
@@ -37,8 +38,19 @@ internal sealed class UninstallCommand(OperatorClient client, NodeEndpoint endpo
             throw new OperatorException($"Nothing was changed: {refusal}");
         var nodes = await CheckAsync([.. status.Nodes.Select(node => node.Name)], isResumed).ConfigureAwait(false);
         var question = $"Take AkkaHa off {string.Join(", ", nodes)}? Guests keep running, and their rules are lost.";
+        var returnsToProxmox = SwitchBack.IsDue;
+        if (returnsToProxmox)
+            question = $"Take AkkaHa off {string.Join(", ", nodes)}? Guests keep running, under Proxmox's own HA.";
         if (!isConfirmed && !await new Questions(stop).ConfirmAsync(question, byDefault: false).ConfigureAwait(false))
             throw new OperatorException("Nothing was changed.");
+        if (returnsToProxmox)
+        {
+            await new SwitchBack(SwitchSteps.Of(endpoint, stop)).Run(() => Task.FromResult(true)).ConfigureAwait(false);
+            // That has restarted the daemon, and ended this connection.
+            await using var fresh = OperatorClient.Start(endpoint);
+            return await new UninstallCommand(fresh, endpoint, stop).RunAsync(isConfirmed: true).ConfigureAwait(false);
+        }
+
         if (!isResumed)
         {
             await RemoveAsync(guests, nodes).ConfigureAwait(false);

@@ -1,5 +1,8 @@
 using System.CommandLine;
+using AkkaHa.Cli.Setup;
 using AkkaHa.Devices.Drivers.Proxmox;
+using AkkaHa.Devices.Linux.Host;
+using AkkaHa.Devices.Processes;
 using AkkaHa.Node.Settings;
 using AkkaHa.Operator;
 
@@ -10,18 +13,16 @@ internal static class ProxmoxCommand
 {
     public static Command Create()
     {
-        var dryRun = new Option<bool>("--dry-run") { Description = "Show the steps and change nothing." };
-        var replicated = ReplicatedOption();
-        return new("proxmox", "Switch between Proxmox's ha-manager and AkkaHa. Guests keep running.")
+        var replicated =
+            new Option<bool>("--replicated") { Description = "No effect: such guests are always adopted." };
+        return new("proxmox", "Switch between Proxmox's HA daemons and AkkaHa. Guests keep running.")
         {
-            OperatorCommand.Create(
-                "switch-over", "Take over the resources, groups and rules of ha-manager.", [], [dryRun, replicated],
-                parsed => (client, endpoint, stop) => new SwitchOver(client, endpoint, new(parsed.GetValue(dryRun)))
-                    .Run(parsed.GetValue(replicated), stop)),
-            OperatorCommand.Create(
-                "switch-back", "Hand all Proxmox guests to ha-manager, with their groups and rules.", [], [dryRun],
-                parsed => (client, endpoint, stop) =>
-                    SwitchBack.Run(client, endpoint, new(parsed.GetValue(dryRun)), stop)),
+            Switch(
+                "switch-over", "Replace pve-ha-crm and pve-ha-lrm on all nodes. The GUI and ha-manager keep working.",
+                [replicated], (steps, confirm) => new SwitchOver(steps, Tag()).Run(confirm)),
+            Switch(
+                "switch-back", "Return all Proxmox guests to pve-ha-crm and pve-ha-lrm.",
+                [], (steps, confirm) => new SwitchBack(steps).Run(confirm)),
             Watchdog(),
         };
     }
@@ -31,19 +32,53 @@ internal static class ProxmoxCommand
         Description = "Accept Proxmox guests on replicated ZFS. A failover loses the writes since the last replication.",
     };
 
+    private static string Tag() => File.Exists(NodeOption.DefaultFile)
+        ? SettingsReader.ReadFile(NodeOption.DefaultFile).ForDrivers.Options<ProxmoxOptions>().Tag
+        : "";
+
+    private static Command Switch(
+        string name, string description, Option[] options, Func<SwitchSteps, Func<Task<bool>>, Task> run)
+    {
+        var dryRun = new Option<bool>("--dry-run") { Description = "Show the steps and change nothing." };
+        var yes = new Option<bool>("--yes") { Description = "Do not ask for confirmation." };
+        Option[] all = [dryRun, yes, .. options];
+        return OperatorCommand.Create(name, description, [], all, parsed => async (_, endpoint, stop) =>
+        {
+            var questions = Terminal.CanAsk && !parsed.GetValue(yes) ? new Questions(stop) : null;
+            await run(SwitchSteps.Of(endpoint, stop), async () =>
+            {
+                if (!parsed.GetValue(dryRun))
+                {
+                    return await questions.ConfirmOrDefaultAsync("Go ahead?", byDefault: true).ConfigureAwait(false)
+                        ? true
+                        : throw new OperatorException("Nothing was changed.");
+                }
+
+                Console.WriteLine("Dry run: nothing was changed.");
+                return false;
+            }).ConfigureAwait(false);
+            return ExitCodes.Ok;
+        });
+    }
+
     private static Command Watchdog()
     {
         var config = ConfigOption.Create();
-        var release = new Option<bool>("--release") { Description = "Give it back, and start Proxmox's HA services." };
-        var command = new Command("watchdog", "Take this host's watchdog over from watchdog-mux.") { release, config };
+        var release = new Option<bool>("--release") { Description = "Give it back to watchdog-mux." };
+        var inherit =
+            new Option<bool>("--inherit") { Description = "Only trust it as Proxmox's HA does.", Hidden = true };
+        var command =
+            new Command("watchdog", "Take this host's watchdog over from watchdog-mux.") { release, inherit, config };
         command.SetAction(parsed => CommandRunner.Run(async () =>
         {
-            var (file, steps) = (parsed.GetValue(config)!.FullName, new SwitchSteps(isDryRun: false));
-            var watchdog = new ProxmoxWatchdog(steps.Host, file, steps.Run);
+            var (file, host) = (parsed.GetValue(config)!.FullName, SwitchSteps.ThisHost());
+            var steps = new ProxmoxSteps(new ToolRunner(SystemClock.Instance), Console.WriteLine);
+            var watchdog = new ProxmoxWatchdog(host, file, steps.Run);
             var own = parsed.GetValue(release) ? null : SettingsReader.ReadFile(file).Watchdog;
-            var done = own is null
-                ? watchdog.Release()
-                : watchdog.Take(own.Device, own.ProvesWithSoftdog, ProxmoxView.Read(steps.Host));
+            var done = own is null ? watchdog.Release()
+                : parsed.GetValue(inherit)
+                    ? watchdog.Inherit(own.ProvesWithSoftdog, own.ProvesOnVirtualHost || !HostFacts.MayBeVirtual())
+                : watchdog.Take(own.Device, own.ProvesWithSoftdog, ProxmoxView.Read(host));
             Console.WriteLine(await done.ConfigureAwait(false));
             return ExitCodes.Ok;
         }));

@@ -1,74 +1,95 @@
-using AkkaHa.Cli.Import;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
-using AkkaHa.Operator;
+using AkkaHa.Devices.Drivers.Proxmox;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cli.Commands.Proxmox;
 
-/// <summary>Hands guests from AkkaHa to ha-manager, which ignores each until AkkaHa has released it.</summary>
-internal static class SwitchBack
+/// <summary>
+/// Returns to Proxmox's own HA daemons. The nodes' locks stay pinned until AkkaHa has released every guest: a manager
+/// that gets one takes it for a fence.
+/// </summary>
+internal sealed class SwitchBack(SwitchSteps steps)
 {
-    public static async Task<int> Run(
-        OperatorClient client, NodeEndpoint endpoint, SwitchSteps steps, CancellationToken stop)
+    // The package may have been removed from a node, which has returned its watchdog.
+    private const string ReturnWatchdog = "if command -v akkaha >/dev/null; then akkaha proxmox watchdog --release; fi";
+
+    /// <summary>Whether Proxmox's own daemons would stay locked out if AkkaHa were uninstalled now.</summary>
+    public static bool IsDue => new HaLocks(new()).IsAnyPinned;
+
+    /// <summary>Prints the plan, and carries it out if <paramref name="confirm"/> agrees.</summary>
+    public async Task Run(Func<Task<bool>> confirm)
     {
-        var view = steps.ReadQuorate();
-        var known = await client.Resources(endpoint, null).ConfigureAwait(false);
-        if (known.IsStale)
-            throw new InvalidOperationException("Nothing was changed: no CRM answers. See: akkaha status");
-        var guests = known.Resources.FindAll(guest => guest.Definition.Driver?.Name == DriverDefinition.Proxmox);
-        if (guests.Find(guest => guest.Actual is not (ActualState.Started or ActualState.Stopped)) is { } busy)
-        {
-            throw new InvalidOperationException(
-                $"Nothing was changed: {busy.Id} is neither started nor stopped. See: akkaha explain {busy.Id}");
-        }
+        var view = steps.ReadComplete();
+        var status = await steps.Ask(StatusRequest.Instance).ConfigureAwait(false);
+        var known = await steps.Guests().ConfigureAwait(false);
+        if (known.Resources.Find(IsInTransit) is { } busy)
+            throw SwitchSteps.Refusal($"{busy.Id} is neither started nor stopped. See: akkaha explain {busy.Id}");
+        var unlisted = new UnlistedGuests(steps, view, known, status);
+        steps.Print("Proxmox's own HA daemons will take over. No guest restarts. AkkaHa will:");
+        string[] plan =
+        [
+            .. unlisted.Plan(),
+            "release all Proxmox guests; they have no manager until the switch is complete",
+            "return each node's watchdog to watchdog-mux; that restarts the node's daemon",
+            $"unpin the locks, and start pve-ha-crm and pve-ha-lrm on {string.Join(", ", view.Members)}",
+        ];
+        foreach (var step in plan)
+            steps.Print($"  - {step}");
+        foreach (var loss in Losses(view, known).Union(unlisted.Losses))
+            steps.Print($"Not carried over: {loss}");
+        if (!await confirm().ConfigureAwait(false))
+            return;
 
-        var handed = guests.FindAll(guest => !guest.Definition.IsCanary && !view.IsHaManaged(guest.Id));
-        var hasRules = File.Exists("/usr/share/perl5/PVE/HA/Rules.pm");
-        var directory = steps.Host.Etc + "/ha";
-        var ha = ProxmoxHa.Read(directory, await SwitchSteps.Nodes(client, endpoint).ConfigureAwait(false));
-        var export = new ProxmoxHaExport(ha, hasRules, handed.ConvertAll(guest => guest.Definition));
-        foreach (var loss in export.Losses(known.Groups, known.Rules))
-            Console.WriteLine($"Not carried over: {loss}");
+        await SwitchSteps.Continuable(
+            () => Leave(view, unlisted),
+            "Guests keep running, but may be unprotected. To continue, repeat: akkaha proxmox switch-back\n"
+            + "To return to AkkaHa: akkaha proxmox switch-over").ConfigureAwait(false);
+    }
 
-        // An undo restores ha-manager's files before AkkaHa manages a guest again, or AkkaHa would yield to ha-manager.
-        var files = new HaFiles(directory);
-        var managed = handed.FindAll(guest => guest.Requested is RequestedState.Started or RequestedState.Stopped);
-        await UndoableSteps.Run(
-            [
-                (() => Task.CompletedTask, RestoreFiles),
-                .. export.Commands(known.Groups, known.Rules).Select(arguments => HaManager(arguments, undo: null)),
-                .. managed.Select(Ignore),
-                .. managed.Select(
-                    guest => HaManager(["set", $"{guest.Id}", "--state", guest.Requested.Word()], RestoreFiles)),
-            ],
-            stop).ConfigureAwait(false);
+    // The guests of a node without its daemon wait for a fence, and Proxmox's HA takes them where they are.
+    private static bool IsInTransit(ResourceRecord guest) =>
+        guest.Actual is ActualState.Starting or ActualState.Stopping or ActualState.Migrating or ActualState.Relocating;
 
-        // ha-manager has all guests now. If a removal fails, the same command finishes the rest.
+    private static IEnumerable<string> Losses(ProxmoxView view, ResourceReply known)
+    {
+        var guests = known.Resources.ConvertAll(guest => guest.Definition).FindAll(guest => view.IsHaManaged(guest.Id));
+        return guests.Where(guest => guest.Health is not null).Select(guest => $"the health check of {guest.Id}")
+            .Concat(guests.Where(guest => guest.BootOrder is not null || !guest.After.IsEmpty)
+                .Select(guest => $"the start order of {guest.Id}"))
+            .Concat(known.Rules.Where(rule => !rule.Strict && guests.Exists(guest => rule.Resources.Contains(guest.Id)))
+                .Select(rule => $"the rule {rule.Name}, because Proxmox has only strict rules between guests"));
+    }
+
+    private async Task Leave(ProxmoxView view, UnlistedGuests unlisted)
+    {
+        var stock = new StockManager(steps.Host);
+        if (view is { HasGoneIn: false, IsHaManagerMasked: true })
+            stock.ForgetRequests();
+        await unlisted.List().ConfigureAwait(false);
+        await unlisted.Activate().ConfigureAwait(false);
+        // From now on, the daemons neither follow the files nor write to them.
+        steps.Print("unpin the lock of the manager");
+        steps.Locks.UnpinManager();
+        await steps.Until(ReleaseGuests).ConfigureAwait(false);
+        foreach (var node in view.Members)
+            await steps.RestartingOn(node, ReturnWatchdog).ConfigureAwait(false);
+        // Without a pin, the file belongs to a CRM of Proxmox.
+        if (steps.Locks.IsAnyPinned)
+            stock.ForgetGuests();
+        steps.Print("unpin the locks of the nodes");
+        steps.Locks.Unpin();
+        var units = string.Join(' ', HaExclusion.Units);
+        await steps.OnAll($"systemctl unmask {units} && systemctl start {units}").ConfigureAwait(false);
+        steps.Print("Proxmox's own HA has the guests now. See: ha-manager status");
+    }
+
+    private async Task<string?> ReleaseGuests()
+    {
+        var guests = (await steps.Guests().ConfigureAwait(false)).Resources;
         foreach (var guest in guests)
-        {
-            var remove = new RemoveResource(guest.Id) { Purge = true };
-            await steps.Do($"remove {guest.Id} from AkkaHa", () => client.Ask(endpoint, new Submit(remove)))
+            await steps.Submit($"release {guest.Id}", new RemoveResource(guest.Id) { Purge = true })
                 .ConfigureAwait(false);
-        }
-
-        var result = $"Guests switched to ha-manager: {handed.Count}.";
-        return await steps.Finish(client, endpoint, "akkaha proxmox watchdog --release", result).ConfigureAwait(false);
-
-        Task RestoreFiles()
-        {
-            files.Restore();
-            return Task.CompletedTask;
-        }
-
-        (Func<Task>, Func<Task>?) HaManager(string[] arguments, Func<Task>? undo) =>
-            (() => steps.Run(["ha-manager", .. arguments]), undo);
-
-        (Func<Task>, Func<Task>?) Ignore(ResourceRecord guest) =>
-            (() => Request(guest.Id, RequestedState.Ignored), () => Request(guest.Id, guest.Requested));
-
-        Task Request(ResourceId id, RequestedState state) => steps.Do(
-            $"set {id} to {state.Word()} in AkkaHa",
-            () => client.Ask(endpoint, new Submit(new SetRequested(id, state)) { SkipsAdmission = true }));
+        return guests.IsEmpty ? null : $"AkkaHa has not released {guests[0].Id}";
     }
 }

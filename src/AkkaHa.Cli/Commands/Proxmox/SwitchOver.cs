@@ -1,187 +1,184 @@
-using System.Text.Json;
-using AkkaHa.Cli.Commands.Placement;
-using AkkaHa.Cli.Import;
-using AkkaHa.Core.Decisions.Crm;
-using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
+using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State;
 using AkkaHa.Devices.Drivers.Proxmox;
-using AkkaHa.Operator;
+using AkkaHa.Devices.Host.Guard;
+using AkkaHa.Devices.Inventory.Proxmox;
 using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Cli.Commands.Proxmox;
 
-/// <summary>Hands guests from ha-manager to AkkaHa. Each is adopted only after ha-manager has released it.</summary>
-internal sealed class SwitchOver(OperatorClient client, NodeEndpoint endpoint, SwitchSteps steps)
+/// <summary>
+/// Puts AkkaHa in the place of Proxmox's two HA daemons. Pinning the manager's lock is the last change: from then on,
+/// the daemons follow the files. <paramref name="tag"/> is the one with which 0.5.0 was asked to protect a guest.
+/// </summary>
+internal sealed class SwitchOver(SwitchSteps steps, string tag)
 {
-    private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(45);
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
+    private const string Watchdog = "akkaha proxmox watchdog";
 
-    private string HaDirectory => steps.Host.Etc + "/ha";
+    private static readonly string Units = string.Join(' ', HaExclusion.Units);
 
-    public async Task<int> Run(bool acceptsDataLoss, CancellationToken stop)
+    private readonly StockManager _stock = new(steps.Host);
+
+    /// <summary>Prints the plan, and carries it out if <paramref name="confirm"/> agrees.</summary>
+    public async Task Run(Func<Task<bool>> confirm)
     {
-        var (view, policy) = (steps.ReadQuorate(), Policy());
-        var ha = ProxmoxHa.Read(HaDirectory, await SwitchSteps.Nodes(client, endpoint).ConfigureAwait(false));
-        var known = await client.Resources(endpoint, null).ConfigureAwait(false);
-        var guests = await Plan(view, ha, known, acceptsDataLoss).ConfigureAwait(false);
-        // ha-manager still lists the guests that an interrupted run has added, as ignored.
-        var all = view.HaResources.Select(IdOf).Intersect(known.Resources.Select(guest => guest.Id))
-            .Union(guests.Select(guest => guest.Definition.Id)).ToList();
-        foreach (var id in view.HaResources.Select(IdOf).Except(all))
-            Console.WriteLine($"{id} is skipped, because ha-manager ignores it. To add it: akkaha add {id}");
-        foreach (var loss in ha.Losses)
-            Console.WriteLine($"Not carried over: {loss}");
-        var backup = FormattableString.Invariant(
-            $"/var/backups/proxmox-ha-{SystemClock.Instance.GetUtcNow():yyyyMMdd-HHmmss}");
-        if (all.Count > 0)
-            await steps.Run("cp", "-r", HaDirectory, backup).ConfigureAwait(false);
-        var groups = ha.Groups.Concat(all.Select(id => ha.Of(id).Group)).OfType<ResourceGroup>();
-        foreach (var group in groups.DistinctBy(g => g.Name))
-        {
-            var put = new PutGroup(group) { AllowOffline = true };
-            await SubmitStep($"group {group.Name}: {GroupCommands.Order(group)}", put).ConfigureAwait(false);
-        }
+        var view = steps.ReadComplete();
+        var status = await steps.Ask(StatusRequest.Instance).ConfigureAwait(false);
+        var stockGuests = view.Guests.Keys.Where(view.HasOtherManager).Order().ToList();
+        if ((await NodeObstacle(view, status).ConfigureAwait(false) ?? (stockGuests.Count > 0 ? _stock.Obstacle : null))
+            is { } obstacle)
+            throw SwitchSteps.Refusal(obstacle);
+        var unlisted = new UnlistedGuests(steps, view, await steps.Guests().ConfigureAwait(false), status);
+        var tagged = unlisted.Guests.Select(guest => view.Guests[guest.Id])
+            .Where(config => ProxmoxFile.HasTag(config.Keys, tag)).ToList();
+        var inMaintenance = stockGuests.Count > 0 ? _stock.NodesInMaintenance.Intersect(view.Members).ToList() : [];
+        PrintPlan(view, stockGuests, unlisted, tagged, inMaintenance);
+        if (!await confirm().ConfigureAwait(false))
+            return;
 
-        await Transfer(guests, view, stop).ConfigureAwait(false);
-        foreach (var whole in all.SelectMany(id => ha.Of(id).Rules).DistinctBy(rule => rule.Name))
-        {
-            var rule = whole with { Resources = whole.Resources.Intersect(all) };
-            if (rule.Resources.Count < 2 || known.Rules.Exists(each => each.Name == rule.Name))
-                Console.WriteLine($"rule {rule.Name} is skipped: it exists already, or has fewer than two managed guests");
-            else
-                await SubmitStep($"rule {rule.Name}: {string.Join(", ", rule.Resources)}", new PutAffinity(rule)).ConfigureAwait(false);
-        }
+        await SwitchSteps.Continuable(
+            async () =>
+            {
+                if (stockGuests.Count > 0)
+                    await steps.OnAll($"{Watchdog} --inherit").ConfigureAwait(false);
+                foreach (var node in inMaintenance)
+                {
+                    await steps.Submit($"keep {node} in maintenance", new SetMaintenance(new(node), true))
+                        .ConfigureAwait(false);
+                }
 
-        if (policy is { } chosen)
-            await SubmitStep($"shutdown policy: {chosen.Word()}", new SetShutdownPolicy(chosen)).ConfigureAwait(false);
-        foreach (var id in all)
-            await steps.Run("ha-manager", "remove", id.ToString()).ConfigureAwait(false);
-        return await steps.Finish(client, endpoint, "akkaha proxmox watchdog", $"Guests switched to AkkaHa: {all.Count}.")
+                await unlisted.List().ConfigureAwait(false);
+                await RemoveTags(tagged).ConfigureAwait(false);
+                if (view is { HasGoneIn: false, IsHaManagerMasked: true })
+                    _stock.ForgetRequests();
+                await StopStockDaemons().ConfigureAwait(false);
+            },
+            "Each guest keeps its present manager. To continue, repeat: akkaha proxmox switch-over")
             .ConfigureAwait(false);
+        await SwitchSteps.Continuable(
+            () => TakeOver(view, unlisted),
+            "Guests keep running, but may be unprotected. To continue, repeat: akkaha proxmox switch-over\n"
+            + "To return to Proxmox's HA: akkaha proxmox switch-back").ConfigureAwait(false);
     }
 
-    private async Task<List<AddResource>> Plan(
-        ProxmoxView view, ProxmoxHa ha, ResourceReply known, bool acceptsDataLoss)
+    private void PrintPlan(
+        ProxmoxView view, List<ResourceId> stockGuests, UnlistedGuests unlisted, List<ProxmoxConfig> tagged,
+        List<string> inMaintenance)
     {
-        var report = await client.Ask(endpoint, FoundGuestsRequest.Instance).ConfigureAwait(false);
-        var storages = (await client.Ask(endpoint, StorageStatusRequest.Instance).ConfigureAwait(false)).Storages;
-        // That ha-manager has a guest is the obstacle which this command removes.
-        var released =
-            from copy in report.Selection(known.Resources).Copies
-            where copy.IsNumbered
-            select copy with { Guest = copy.Guest with { Obstacle = ObstacleOf(copy.Guest.Definition) } };
-        var found = new GuestSelection(released, report.Silent, []).ChooseAll(acceptsDataLoss: acceptsDataLoss)
-            .ToDictionary(choice => choice.Copy.Guest.Definition.Id);
-        var (guests, problems, states) = (new List<AddResource>(), new List<string>(), ManagerStates());
-        foreach (var resource in view.HaResources.Where(resource => view.IsHaManaged(IdOf(resource))))
+        List<string> plan =
+        [
+            $"stop and mask pve-ha-lrm and pve-ha-crm on {string.Join(", ", view.Members)}, and pin their locks",
+            "take each node's watchdog from watchdog-mux, if it can fence; that restarts the node's daemon",
+            .. unlisted.Plan(),
+            .. inMaintenance.Select(node => $"keep {node} in maintenance"),
+        ];
+        if (tagged.Count > 0)
+            plan.Add($"remove the tag '{tag}' from {string.Join(", ", tagged.Select(config => config.Id))}");
+        if (stockGuests.Count > 0)
         {
-            var (id, settings) = (IdOf(resource), ha.Of(IdOf(resource)));
-            var choice = found.GetValueOrDefault(id);
-            var problem = choice is null ? "AkkaHa has it already, or does not run on its node. See: akkaha status"
-                : view.Guests.GetValueOrDefault(id)?.Lock is { } held ? $"Proxmox has locked it ({held})."
-                : states.GetValueOrDefault(id.ToString()) is { } state and not ("started" or "stopped")
-                    ? $"It is in the state '{state}'. See: ha-manager status"
-                : choice.Why;
-            if (problem is not null)
-            {
-                problems.Add($"{id}: {problem}");
-                continue;
-            }
-
-            var definition = choice!.Copy.Guest.Definition with
-            {
-                Group = settings.Group?.Name,
-                Failback = settings.Failback,
-                MaxRestart = settings.MaxRestart,
-                MaxRelocate = settings.MaxRelocate,
-            };
-            var requested = StateOf(resource) is "stopped" or "disabled"
-                ? RequestedState.Stopped
-                : RequestedState.Started;
-            guests.Add(new(definition, requested) { Node = choice.Copy.Node });
+            plan.Add($"adopt {string.Join(", ", stockGuests)}; they have no manager until the switch is complete");
+            plan.Add("rely on softdog, or on a virtual host's watchdog, where Proxmox's HA does. If such a host hangs "
+                + "in part or is paused, a guest can run twice, as it can now");
         }
 
-        return problems.Count == 0
-            ? guests
-            : throw new InvalidOperationException(string.Join("\n  ", problems.Prepend("Nothing was changed.")));
-
-        string? ObstacleOf(ResourceDefinition guest) =>
-            !storages.IsEmpty && guest.Disks.Find(d => !storages.Exists(s => s.Storage == d.Storage)) is { } disk
-                ? $"The storage of {disk.Path} is not configured. Add it: akkaha config edit"
-                : guest.Driver!.BoundBecause;
+        steps.Print("AkkaHa will replace Proxmox's HA daemons. No guest restarts. It will:");
+        foreach (var step in plan)
+            steps.Print($"  - {step}");
+        foreach (var loss in unlisted.Losses)
+            steps.Print($"Kept in AkkaHa, but not shown in Proxmox: {loss}");
     }
 
-    private async Task Transfer(List<AddResource> guests, ProxmoxView before, CancellationToken stop)
+    private async Task<string?> NodeObstacle(ProxmoxView view, StatusReply status)
     {
-        List<ResourceId> unowned = [];
+        if (status.IsStale)
+            return "no CRM answers. See: akkaha status";
+        if (ProblemList.Of(status).Any(problem => problem.Kind == ProblemKinds.Disarmed))
+            return "a disarmed cluster adopts no guest. Run: akkaha arm";
+        var needed = Version.Parse(FeatureLevel.Release06.Version());
+        foreach (var node in view.Members)
+        {
+            if (status.Nodes.Find(each => each.Name.Value == node) is not { Condition: "online", IsReachable: true })
+                return $"AkkaHa does not run on {node}. Start it there, or run: akkaha setup --join {view.Self}";
+            var text = (await steps.On(node, "akkaha --version").ConfigureAwait(false)).Trim();
+            if (!Version.TryParse(text.Split('-', '+')[0], out var version) || version < needed)
+                return $"{node} has AkkaHa {text}. Install {needed} or later on all nodes first.";
+        }
+
+        return null;
+    }
+
+    private async Task RemoveTags(List<ProxmoxConfig> tagged)
+    {
+        foreach (var config in tagged)
+        {
+            var kept = string.Join(';', ProxmoxFile.List(config.Keys["tags"])
+                .Where(each => !each.Equals(tag, StringComparison.OrdinalIgnoreCase)));
+            var script = $"{ProxmoxHost.ToolName(config.Id)} set {ProxmoxHost.Vmid(config.Id)} "
+                + (kept.Length == 0 ? "--delete tags" : $"--tags {GuardFiles.Quoted(kept)}");
+            steps.Print($"on {config.Node}: {script}");
+            try
+            {
+                await steps.On(config.Node, script).ConfigureAwait(false);
+            }
+            catch (InvalidOperationException e)
+            {
+                // A backup may have locked the guest, and the tag has no effect any more.
+                steps.Print($"!!  {e.Message}");
+            }
+        }
+    }
+
+    private async Task StopStockDaemons()
+    {
+        var areStopped = false;
         try
         {
-            foreach (var id in guests.Select(guest => guest.Definition.Id))
-            {
-                stop.ThrowIfCancellationRequested();
-                unowned.Add(id);
-                await steps.Run("ha-manager", "set", id.ToString(), "--state", "ignored").ConfigureAwait(false);
-            }
-
-            await steps.Do("wait until ha-manager has let go", () => AwaitRelease(unowned, stop)).ConfigureAwait(false);
-            foreach (var guest in guests)
-            {
-                stop.ThrowIfCancellationRequested();
-                await steps.Do(
-                    $"add {guest.Definition.Id} on {guest.Node}",
-                    () => client.Ask(endpoint, new Submit(guest) { TakesOver = true, SkipsAdmission = true }))
-                    .ConfigureAwait(false);
-                unowned.Remove(guest.Definition.Id);
-            }
+            foreach (var unit in HaExclusion.Units)
+                await steps.OnAll($"systemctl stop {unit}").ConfigureAwait(false);
+            areStopped = true;
         }
         finally
         {
-            // If an add that timed out was committed after all, the driver sees ha-manager's entry and yields.
-            foreach (var resource in before.HaResources.Where(resource => unowned.Contains(IdOf(resource))))
-                await steps.Run("ha-manager", "set", $"{IdOf(resource)}", "--state", StateOf(resource)).ConfigureAwait(false);
+            // Masked ones refuse. An LRM that is still stopping starts once it has.
+            if (!areStopped)
+                await steps.OnAll($"systemctl start --no-block {Units} || true", isUndo: true).ConfigureAwait(false);
         }
     }
 
-    private async Task AwaitRelease(List<ResourceId> guests, CancellationToken stop)
+    private async Task TakeOver(ProxmoxView view, UnlistedGuests unlisted)
     {
-        var time = SystemClock.Instance;
-        var began = time.GetTimestamp();
-        while (ManagerStates().Keys.Intersect(guests.Select(id => id.ToString())).FirstOrDefault() is { } held)
+        await steps.OnAll($"systemctl mask --now {Units}").ConfigureAwait(false);
+        steps.Print("pin the locks of the nodes");
+        foreach (var node in view.Members)
+            steps.Locks.Pin(node);
+        // Before the adoption, so that those guests do not depend on a daemon that restarts.
+        string? failure = null;
+        try
         {
-            if (time.GetElapsedTime(began) >= ReleaseTimeout)
-                throw new InvalidOperationException($"ha-manager has not let go of {held}. See: ha-manager status");
-            await Task.Delay(PollInterval, time, stop).ConfigureAwait(false);
+            foreach (var node in view.Members)
+                await steps.RestartingOn(node, Watchdog).ConfigureAwait(false);
         }
+        catch (InvalidOperationException e)
+        {
+            // The guests need a manager more urgently than a node needs its watchdog.
+            failure = e.Message;
+        }
+
+        await unlisted.Activate().ConfigureAwait(false);
+        steps.Print("pin the lock of the manager, and adopt the guests");
+        steps.Locks.PinManager();
+        await steps.Until(Unadopted).ConfigureAwait(false);
+        if (failure is not null)
+            throw new InvalidOperationException(failure);
+        steps.Print("AkkaHa is Proxmox's HA manager now. See: akkaha status");
     }
 
-    private Dictionary<string, string> ManagerStates()
+    private async Task<string?> Unadopted()
     {
-        var file = HaDirectory + "/manager_status";
-        using var status = JsonDocument.Parse(File.Exists(file) && File.ReadAllText(file) is [_, ..] text ? text : "{}");
-        return status.RootElement.TryGetProperty("service_status", out var services)
-            ? services.EnumerateObject().ToDictionary(each => each.Name, each => each.Value.GetProperty("state").ToString())
-            : [];
+        var (view, known) = (ProxmoxView.Read(steps.Host), await steps.Guests().ConfigureAwait(false));
+        var missing = view.Guests.Values.Where(config => view.IsHaManaged(config.Id) && !config.IsTemplate)
+            .Select(config => config.Id).Except(known.Resources.Select(guest => guest.Id)).Order().ToList();
+        return missing.Count == 0 ? null : $"AkkaHa has not adopted {string.Join(", ", missing)} yet";
     }
-
-    private ShutdownPolicy? Policy()
-    {
-        var file = steps.Host.Etc + "/datacenter.cfg";
-        var text = File.Exists(file) ? ProxmoxFile.Guest(ImportFile.Lines(file)).GetValueOrDefault("ha") : null;
-        if (text is null)
-            return null;
-        var value = ProxmoxValue.Parse(text);
-        return value is { Main: "", Options.Count: 1 }
-            && Enum.TryParse<ShutdownPolicy>(value.Option("shutdown_policy"), ignoreCase: true, out var policy)
-                ? policy
-                : throw new FormatException($"Nothing was changed: {file} has the unknown setting 'ha: {text}'. "
-                    + "Reset it under Datacenter > Options > HA Settings, or upgrade AkkaHa.");
-    }
-
-    private Task SubmitStep(string what, LogCommand command) =>
-        steps.Do(what, () => client.Ask(endpoint, new Submit(command) { SkipsAdmission = true }));
-
-    private static ResourceId IdOf(ProxmoxSection resource) => ResourceId.Parse($"{resource.Type}:{resource.Name}");
-
-    private static string StateOf(ProxmoxSection resource) => resource.Property("state") ?? "started";
 }

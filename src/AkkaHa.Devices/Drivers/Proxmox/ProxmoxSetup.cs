@@ -39,15 +39,22 @@ internal sealed class ProxmoxSetup(ProxmoxHost proxmox) : DriverSetup, IClusterP
         }
     }
 
+    public IReadOnlyList<string> TakeOverCommand => new HaLocks(proxmox).IsPinned ? [] : ["proxmox", "switch-over"];
+
+    public bool HasOwnHaGuests => ProxmoxView.Read(proxmox) is var view && view.Guests.Keys.Any(view.HasOtherManager);
+
     private string CorosyncFile => proxmox.Etc + "/corosync.conf";
 
     public override async Task PrepareAsync(SetupHost host, CancellationToken stop)
     {
-        var steps = new ProxmoxSteps(isDryRun: false, host.Tools, host.Print);
+        var steps = new ProxmoxSteps(host.Tools, host.Print);
         try
         {
             await steps.Run("systemctl", "enable", "--now", "--no-block", "akkaha-proxmox").ConfigureAwait(false);
             var (watchdog, view) = (new ProxmoxWatchdog(proxmox, host.File, steps.Run), ProxmoxView.Read(proxmox));
+            // A node that joins the cluster later arrives with these running.
+            if (view.HasGoneIn)
+                await steps.Run(["systemctl", "mask", "--now", .. HaExclusion.Units]).ConfigureAwait(false);
             host.Print(await watchdog.Take(host.Watchdog, host.ProvesWithSoftdog, view).ConfigureAwait(false));
         }
         catch (InvalidOperationException e)
@@ -58,7 +65,7 @@ internal sealed class ProxmoxSetup(ProxmoxHost proxmox) : DriverSetup, IClusterP
 
     public override async Task UninstallAsync(DriverNode node, string file, IToolRunner tools)
     {
-        var steps = new ProxmoxSteps(isDryRun: false, tools, _ => { });
+        var steps = new ProxmoxSteps(tools, _ => { });
         await new ProxmoxWatchdog(proxmox, file, steps.Run).HandBack().ConfigureAwait(false);
         await new NodeGuard(proxmox, node.GuardFiles, "", tools)
             .CoverAsync(new HashSet<ResourceKind>(), [], CancellationToken.None).ConfigureAwait(false);
@@ -84,6 +91,7 @@ internal sealed class ProxmoxSetup(ProxmoxHost proxmox) : DriverSetup, IClusterP
         var firewalls = Task.WhenAll(host.Nodes.Where(n => !n.IsArbiter).Select(n => firewall.Check(n, host.Nodes)));
         var hook = ProxmoxDriverType.Hook(host.Node, host.Time);
         List<Finding> findings = [await hook.StatusAsync().ConfigureAwait(false), view.Corosync.Check()];
+        findings.AddRange(await new HaExclusion(proxmox, view, host.Tools).CheckAsync().ConfigureAwait(false));
         HashSet<ResourceId> known = [];
         try
         {
@@ -104,7 +112,7 @@ internal sealed class ProxmoxSetup(ProxmoxHost proxmox) : DriverSetup, IClusterP
 
     public async Task<string> CreateCanaryAsync(SetupHost host, ResourceId id, string storage, NodeName? node)
     {
-        var steps = new ProxmoxSteps(isDryRun: false, host.Tools, host.Print);
+        var steps = new ProxmoxSteps(host.Tools, host.Print);
         var (vmid, image) = (ProxmoxHost.Vmid(id), Path.GetTempFileName());
         var writer = Path.Combine(host.Node.RunDirectory, ProxmoxHypervisor.NodeNameFile);
         try

@@ -23,36 +23,55 @@ internal sealed class ProxmoxWatchdog(ProxmoxHost host, string nodeFile, Func<st
 
         """;
 
-    private static readonly string[] _managers = ["pve-ha-lrm", "pve-ha-crm"];
-
     private string DropIn => host.Root + "/etc/systemd/system/akkaha.service.d/proxmox-watchdog.conf";
 
     private static WatchdogFacts? Facts(ProxmoxHost host) =>
         new WatchdogDevices(host.Root + WatchdogFacts.SysfsDirectory).Facts(Device);
 
+    /// <summary>Accepts the risks of this host's watchdog that Proxmox's HA has taken so far.</summary>
+    public async Task<string> Inherit(bool acceptsSoftdog, bool acceptsHost)
+    {
+        if (Facts(host) is not { } facts)
+            return "This host has no watchdog.";
+        List<(string Key, string What)> risks = [];
+        if (facts.IsSoftware && !acceptsSoftdog)
+            risks.Add(("proves-with-softdog", "softdog"));
+        if (!acceptsHost)
+            risks.Add(("proves-on-virtual-host", "the watchdog of a host that may be virtual"));
+        var lines = risks.Select(risk => $"\nakkaha.watchdog.{risk.Key} = on # as Proxmox's HA did\n");
+        await File.AppendAllTextAsync(nodeFile, string.Concat(lines)).ConfigureAwait(false);
+        return risks.Count == 0
+            ? $"Its watchdog ({facts.Identity}) needs no further setting."
+            : $"AkkaHa relies on {string.Join(", and on ", risks.Select(risk => risk.What))}, as Proxmox's HA did. "
+                + $"See {nodeFile}.";
+    }
+
     public async Task<string> Take(string? configured, bool provesWithSoftdog, ProxmoxView view)
     {
         if (configured is not null && !File.Exists(DropIn) && WatchdogFacts.HolderOf(configured) is null)
             return $"AkkaHa is configured for {configured} already.";
+        if (configured is not null && File.Exists(DropIn) && host.IsMasked("watchdog-mux"))
+            return "AkkaHa has the watchdog already.";
         if (Facts(host) is not { } facts)
             return "This host has no watchdog, so failover needs a fence device.";
         if (facts.Warning(provesWithSoftdog) is { } warning)
             return $"watchdog-mux keeps the watchdog of this host: {warning}.";
         if (facts.NoWayOut == true)
             return "watchdog-mux keeps the watchdog: its driver has nowayout set, so a handover would reset this host.";
-        if (view.Guests.Keys.Any(view.IsHaManaged))
+        if (view.Guests.Keys.Any(view.HasOtherManager))
             return "watchdog-mux keeps the watchdog while ha-manager has guests. Next: akkaha proxmox switch-over";
 
-        await Systemctl(["stop", .. _managers]).ConfigureAwait(false);
+        await Systemctl(["stop", .. HaExclusion.Units]).ConfigureAwait(false);
         if (Path.Exists(host.Root + "/run/watchdog-mux.active"))
         {
-            await Systemctl(["start", .. _managers]).ConfigureAwait(false);
+            if (!view.IsHaManagerMasked)
+                await Systemctl(["start", .. HaExclusion.Units]).ConfigureAwait(false);
             throw new InvalidOperationException("watchdog-mux still has a client, so stopping it would reset this host.");
         }
 
         Directory.CreateDirectory(Path.GetDirectoryName(DropIn)!);
         await File.WriteAllTextAsync(DropIn, LoadDriver).ConfigureAwait(false);
-        await Systemctl(["mask", "--now", .. _managers, "watchdog-mux"]).ConfigureAwait(false);
+        await Systemctl(["mask", "--now", .. HaExclusion.Units, "watchdog-mux"]).ConfigureAwait(false);
         if (configured is null)
             await File.AppendAllTextAsync(nodeFile, $"\n{Setting}\n").ConfigureAwait(false);
         await Systemctl(["try-restart", "akkaha"]).ConfigureAwait(false);
@@ -86,8 +105,11 @@ internal sealed class ProxmoxWatchdog(ProxmoxHost host, string nodeFile, Func<st
             return;
         var lines = await File.ReadAllLinesAsync(nodeFile).ConfigureAwait(false);
         await File.WriteAllLinesAsync(nodeFile, lines.Where(line => line != Setting)).ConfigureAwait(false);
-        await Systemctl(["unmask", "watchdog-mux", .. _managers]).ConfigureAwait(false);
-        await Systemctl(["start", "watchdog-mux", .. _managers]).ConfigureAwait(false);
+        // Only a switch of the whole cluster brings the HA daemons back. Without pmxcfs, the pins cannot be seen.
+        var isFree = File.Exists(host.Etc + "/.members") && !new HaLocks(host).IsAnyPinned;
+        string[] units = ["watchdog-mux", .. isFree ? HaExclusion.Units : []];
+        await Systemctl(["unmask", .. units]).ConfigureAwait(false);
+        await Systemctl(["start", .. units]).ConfigureAwait(false);
         File.Delete(DropIn);
         await Systemctl(["daemon-reload"]).ConfigureAwait(false);
     }

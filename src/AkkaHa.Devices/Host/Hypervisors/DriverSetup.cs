@@ -56,6 +56,12 @@ internal interface IClusterPlatform
     /// <summary>What the platform's own HA does with the guests of a host that reboots or shuts down.</summary>
     ShutdownPolicy ShutdownPolicy { get; }
 
+    /// <summary>The arguments of <c>akkaha</c> that make it the platform's HA manager; empty once it is.</summary>
+    IReadOnlyList<string> TakeOverCommand { get; }
+
+    /// <summary>Whether the platform's own HA protects guests, and so relies on whatever watchdog a host has.</summary>
+    bool HasOwnHaGuests { get; }
+
     /// <summary>The address of a machine that only votes in the platform's own cluster; null if there is none.</summary>
     string? QuorumDevice(Func<string, string[]> readLines);
 

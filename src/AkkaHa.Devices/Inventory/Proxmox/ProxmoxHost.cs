@@ -49,9 +49,11 @@ internal sealed record ProxmoxHost(string Root = "")
     /// <summary>Exists on a node whose migrations can carry the firewall's connection state.</summary>
     internal string ConntrackHelper => Root + "/usr/libexec/qemu-server/dbus-vmstate";
 
-    /// <summary>Whether ha-manager's daemon cannot run here, as after <c>akkaha proxmox watchdog</c>.</summary>
-    internal bool IsHaManagerMasked =>
-        new FileInfo(Root + "/etc/systemd/system/pve-ha-lrm.service").LinkTarget == "/dev/null";
+    /// <summary>Whether Proxmox's own LRM cannot run here.</summary>
+    internal bool IsHaManagerMasked => IsMasked("pve-ha-lrm");
+
+    internal bool IsMasked(string service) =>
+        new FileInfo($"{Root}/etc/systemd/system/{service}.service").LinkTarget == "/dev/null";
 
     internal string RebootMarker(ResourceId id) =>
         id.Kind == ResourceKind.Vm ? RunFile(id, "reboot") : $"{Root}/var/lib/lxc/{Vmid(id)}/reboot";

@@ -1,4 +1,3 @@
-using AkkaHa.Cli.Commands.Proxmox;
 using AkkaHa.Cli.Import;
 using AkkaHa.Core.Model;
 
@@ -76,28 +75,6 @@ public sealed class ProxmoxSwitchTests : IDisposable
             reason is null, export.Commands(ha.Groups, rules).Any(words => words.Contains("resource-affinity")));
         Assert.Equal(reason is null, !export.Losses(ha.Groups, rules).Any());
         Assert.All(export.Losses(ha.Groups, rules), loss => Assert.Contains(reason!, loss, StringComparison.Ordinal));
-    }
-
-    [Fact]
-    public async Task A_failed_step_undoes_the_earlier_ones_and_restores_the_files()
-    {
-        Write("resources.cfg", "vm: 7\n");
-        var (files, undone) = (new HaFiles(_directory), new List<int>());
-
-        var failure = await Assert.ThrowsAsync<InvalidOperationException>(() => UndoableSteps.Run(
-            [
-                (Step(() => Write("resources.cfg", "vm: 7\nvm: 100\n")), Step(files.Restore)),
-                (Step(() => Write("rules.cfg", "node-affinity: web\n")), Step(() => undone.Add(2))),
-                (Step(() => throw new InvalidOperationException("rejected")), Step(() => undone.Add(3))),
-                (Step(() => Assert.Fail("It ran after the failure.")), Step(() => undone.Add(4))),
-            ],
-            default));
-
-        Assert.StartsWith("rejected", failure.Message, StringComparison.Ordinal);
-        Assert.Equal([3, 2], undone);
-        Assert.Equal("vm: 7\n", await File.ReadAllTextAsync(Assert.Single(Directory.GetFiles(_directory))));
-
-        static Func<Task> Step(Action action) => () => Task.Run(action);
     }
 
     private void Write(string file, string text) => File.WriteAllText(Path.Combine(_directory, file), text);
