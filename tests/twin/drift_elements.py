@@ -222,7 +222,7 @@ ELEMENTS = {
     "portgroup": Element(
         "devices/interface/source/@portgroup", nic("network", "<source network='$N-pg' portgroup='a'/>"),
         each="""host_network $N-pg "<portgroup name='a' trustGuestRxFilters='yes'/>" """,
-        verify="virsh dumpxml $N | grep -q trustGuestRxFilters",
+        verify="virsh net-port-dumpxml $N-pg $(virsh net-port-list $N-pg --uuid) | grep -q trustGuest",
         damages={"missing": """virsh net-update $N-pg delete portgroup "<portgroup name='a'/>" --live"""},
         harmless={"another": """virsh net-update $N-pg add portgroup "<portgroup name='b' default='yes'/>" --live"""}),
     "filter": Element(
@@ -363,7 +363,8 @@ HOST_DAMAGES = {f"host:{name}": damage for name, damage in {
     "no-log-daemon": HostDamage(f"kill -9 {LOG_DAEMON}", "virtlogd --daemon"),
     "no-descriptors": HostDamage(
         f"prlimit --pid {LIBVIRTD} --nofile=$(($(ls /proc/{LIBVIRTD}/fd | wc -l) + 2)):",
-        f"prlimit --pid {LIBVIRTD} --nofile=1024:"),
+        # The test's own start may abort libvirtd. The next one has the usual limit.
+        f"until prlimit --pid {LIBVIRTD} --nofile=1024: && virsh uri; do sleep 0.2; done"),
     "full-run": HostDamage("mount -o remount,size=8m /run; ! cat /dev/zero >/run/full", "rm /run/full"),
     "log-daemon-restarted": HostDamage(
         f"kill {LOG_DAEMON}; while [ -e /run/virtlogd.pid ]; do sleep 0.1; done; virtlogd --daemon",

@@ -246,6 +246,8 @@ class DriftGuest:
             print(f"{self.name}: {outcome}", flush=True)
 
     def remove(self) -> None:
+        if self.is_removed:
+            return
         self.is_removed = True
         self._release()
         for host in list(self.lab.inits):
