@@ -53,6 +53,9 @@ internal sealed record NodeContext
     /// <summary>Gets what this node has completed as the CRM. It must not block.</summary>
     internal Action<Intervention>? OnIntervention { get; init; }
 
+    /// <summary>The platform whose HA manager the cluster can be; null if there is none.</summary>
+    internal IPlatformHa? PlatformHa { get; init; }
+
     /// <summary>This node.</summary>
     public required NodeName Self { get; init; }
 

@@ -71,7 +71,10 @@ internal sealed class NodeProps(NodeContext context)
     {
         var devices = new CrmDevices(
             context.StorageFence, context.DiskCheck, context.Canaries, new(context.NfsLocks, context.Ceph),
-            MeasuresLoad: context.LoadMeter is not null, context.OnIntervention);
+            MeasuresLoad: context.LoadMeter is not null, context.OnIntervention)
+        {
+            PlatformHa = context.PlatformHa,
+        };
         return Props.Create(() => new CrmActor(
             _node, _settings, context.Log, _guard, _fencing, _storages, devices, Status, replica, membership, events));
     }

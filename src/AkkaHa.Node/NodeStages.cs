@@ -305,6 +305,8 @@ internal sealed class NodeStages(
         {
             AwaitRelease = drivers.AwaitReleaseAsync,
             SendDisks = limit => drivers.SendDisksAsync(warn, limit),
+            PlatformHa = members.Select(driver => (driver.Definitions as ISharedDefinitions)?.Ha).OfType<IPlatformHa>()
+                .FirstOrDefault(),
             OnIntervention =
                 history is null ? null : done => history.Add(done, settings.Api.PageOf(settings.Self.Host)),
             MigratesLive = _capabilities!.LiveMigration,

@@ -7,7 +7,7 @@ namespace AkkaHa.Cluster.Tests;
 /// <summary>A lease guard that records its calls.</summary>
 internal sealed class FakeLeaseGuard : ILeaseGuard
 {
-    public Boot Boot => TestNode.Session.Boot;
+    public Boot Boot { get; init; } = TestNode.Session.Boot;
 
     public LeaseTerms Terms { get; private set; } = new(TimeSpan.FromSeconds(10), TimeSpan.Zero, IsArmed: false);
 

@@ -31,6 +31,8 @@ internal partial class FakeVmHost : IVmHost
 
     public bool IsGateOpen { get; private set; }
 
+    public IEnumerable<string> Drivers { get; init; } = [];
+
     public Task<HypervisorCapabilities> CapabilitiesAsync(CancellationToken cancellationToken = default) =>
         Task.FromResult(new HypervisorCapabilities(false, true, "fake"));
 

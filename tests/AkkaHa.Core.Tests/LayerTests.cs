@@ -13,7 +13,7 @@ public sealed class LayerTests
         "Decisions", "Decisions.Audit", "Decisions.Starts", "Decisions.Placement", "Decisions.Moves", "Decisions.Maintenance", "Decisions.Rules",
         "Decisions.Balancing", "Decisions.Storages", "Decisions.Failures", "Decisions.Protection",
         "Decisions.Lifecycle", "Decisions.Drills", "Decisions.Guard", "Decisions.Problems", "Decisions.Crm",
-        "Node",
+        "Decisions.Following", "Node",
     ];
 
     private readonly ProjectTypes _types = new(typeof(NodeName));

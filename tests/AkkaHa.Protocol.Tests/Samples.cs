@@ -346,6 +346,7 @@ internal static class Samples
         Rolling = OperationSamples.Run,
         Shutdown = OperationSamples.Shutdown,
         Options = new(true, true, TimeSpan.FromMinutes(1)),
+        Followed = new() { Groups = [new("web")], Rules = [new("apart")], FreezesGuests = true },
         OptedOut = [Guid.AllBitsSet],
     };
 
@@ -410,6 +411,20 @@ internal static class Samples
         new RaiseFeatureLevel(FeatureLevel.Release06),
         OperationSamples.Shutdown,
         new EndShutdown(IsCancelled: true),
+        new NoteFollowed(null),
+        new NoteFollowed(new()
+        {
+            Groups = [new("web")],
+            Rules = [new("apart")],
+            FreezesGuests = true,
+            Retired =
+            [
+                new(
+                    new(ResourceId.Vm(7), Guid.AllBitsSet, "db", 64, 1, []), DateTimeOffset.UnixEpoch, [ResourceId.Vm(
+                        8)],
+                    [new(new("soft"), AffinityKind.Apart, false, [ResourceId.Vm(7), ResourceId.Vm(8)])]),
+            ],
+        }),
         new SetOptions(AdmissionControl: false),
         new SetOptions(null, true, TimeSpan.Zero),
         new MuteProblems("node-down", "pve1", TimeSpan.FromHours(1)) { At = DateTimeOffset.UnixEpoch },
@@ -658,6 +673,7 @@ internal static class Samples
         .. Commands.Select(c => new Submit(c) { By = "root@pve1" }),
         new CommandAccepted(12),
         new ConfirmOff(_pve1, new BootId("b1")) { By = "root@pve2", IsForced = true },
+        CommandPending.Instance,
         new CommandRefused("no"),
         new CommandRefused("no") { IsInputWrong = true, MayBeCommitted = true },
         new ResumeGuest(_session, _vm, _token),

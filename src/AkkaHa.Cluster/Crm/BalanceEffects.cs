@@ -9,7 +9,7 @@ namespace AkkaHa.Cluster.Crm;
 
 /// <summary>Collects the nodes' load, and proposes the migrations of a rebalance.</summary>
 internal sealed class BalanceEffects(
-    CrmContext crm, CrmLog log, CrmObserver observer, Forecasts forecasts, bool measuresLoad)
+    CrmContext crm, CrmLog log, CrmObserver observer, Forecasts forecasts, bool measuresLoad, FollowEffects? platform)
 {
     private static readonly TimeSpan SampleInterval = TimeSpan.FromSeconds(5);
 
@@ -26,7 +26,8 @@ internal sealed class BalanceEffects(
         var isSampleDue = measuresLoad && crm.Now >= _sampleAt;
         if ((!isSampleDue && _rebalancing.Running is null) || !observer.MayDecide)
             return;
-        var (observed, settings) = (observer.Current(), crm.Settings.Placement);
+        var own = crm.Settings.Placement;
+        var (observed, settings) = (observer.Current(), platform?.Scheduling.Over(own) ?? own);
         if (isSampleDue)
         {
             _sampleAt = crm.Now + SampleInterval;

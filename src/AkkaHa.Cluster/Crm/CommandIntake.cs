@@ -15,7 +15,7 @@ namespace AkkaHa.Cluster.Crm;
 
 /// <summary>Validates and proposes the commands of operators, start guards and stopping daemons.</summary>
 internal sealed class CommandIntake(
-    CrmContext crm, CrmLog log, CrmObserver observer, NodeStorages storages, Action onProposed)
+    CrmContext crm, CrmLog log, CrmObserver observer, NodeStorages storages, FollowEffects? platform, Action onProposed)
 {
     public sealed record DisksIdentified(
         Submit Submit, IActorRef Asker, IReadOnlyCollection<DiskUse> Disks, DiskSights Found);
@@ -108,7 +108,7 @@ internal sealed class CommandIntake(
         static string? Place(DiskUse use) => use.Identity.Place;
     }
 
-    private void Propose(Submit submit, DiskSights disks, IActorRef asker)
+    private void Propose(Submit submit, DiskSights disks, IActorRef asker, bool isWritten = false)
     {
         if (!log.HasAuthority)
         {
@@ -129,6 +129,9 @@ internal sealed class CommandIntake(
             return;
         }
 
+        if (!isWritten
+            && platform?.TryHold(commands, asker, () => Propose(submit, disks, asker, isWritten: true)) == true)
+            return;
         log.Offer(commands, asker, submit.By);
         observer.Observed = observer.Observed.WithArming(before, log.Leader is null ? null : log.Projected, crm.Now);
         onProposed();

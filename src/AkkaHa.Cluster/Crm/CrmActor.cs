@@ -60,6 +60,7 @@ internal sealed class CrmActor : TimedActor
     private readonly AutoProtectEffects _autoProtect;
     private readonly Forecasts _forecasts;
     private readonly BalanceEffects _balance;
+    private readonly FollowEffects? _follow;
     private readonly Recheck _recheck;
     private MembershipView _view = MembershipView.Empty;
     private TimeSpan? _tickAt;
@@ -95,7 +96,8 @@ internal sealed class CrmActor : TimedActor
         _shutdown = new ShutdownEffects(crm, _log, _observer);
         _autoProtect = new AutoProtectEffects(crm, _log, _observer);
         _forecasts = new Forecasts(crm, _log);
-        _balance = new BalanceEffects(crm, _log, _observer, _forecasts, devices.MeasuresLoad);
+        _follow = devices.PlatformHa is { } ha ? new FollowEffects(crm, _log, _observer, ha, storages, Advance) : null;
+        _balance = new BalanceEffects(crm, _log, _observer, _forecasts, devices.MeasuresLoad, _follow);
         _recheck = new Recheck(node.Times.OrderRetry);
         Context.ActorOf(Props.Create(() => new LifeSignActor(node, fencing, replica, membership)), "life-signs");
 
@@ -105,7 +107,7 @@ internal sealed class CrmActor : TimedActor
         Receive<ReplicaStatus>(m => _log.OnReplicaStatus(m, _view.Reachable));
         Receive<ReplicaReply>(OnReply);
         ReceiveObservations();
-        ReceiveCommands(new CommandIntake(crm, _log, _observer, storages, Advance));
+        ReceiveCommands(new CommandIntake(crm, _log, _observer, storages, _follow, Advance));
         ReceiveQueries();
     }
 
@@ -160,6 +162,8 @@ internal sealed class CrmActor : TimedActor
         Receive<RehearsalProgress>(_rehearsals.OnProgress);
         Receive<HostJobResult>(_rolling.OnResult);
         Receive<NodeLoad>(_balance.OnLoad);
+        Receive<FollowEffects.PollDue>(_ => _follow!.OnPollDue());
+        Receive<FollowEffects.Result>(m => _follow!.OnResult(m));
         Receive<AutoProtectEffects.Scanned>(_autoProtect.OnScanned);
         Receive<AutoProtectEffects.Checked>(_autoProtect.OnChecked);
         Receive<AutoProtectEffects.Submitted>(_autoProtect.OnSubmitted);
@@ -223,6 +227,8 @@ internal sealed class CrmActor : TimedActor
     {
         _membership.Tell(WatchMembership.Instance, Self);
         Context.System.EventStream.Subscribe(Self, typeof(SettingsReloaded));
+        if (_follow is not null)
+            Timers.StartPeriodicTimer("follow", new FollowEffects.PollDue(), FollowEffects.PollInterval);
         ScheduleTick();
     }
 
@@ -347,7 +353,7 @@ internal sealed class CrmActor : TimedActor
     {
         var seen = _observer.Current();
         var status = _status.Of(_log.Committed, _view, _node.Self, seen, _fencing.Progress(), seen.Clock, _voters.Silent);
-        status = status.WithFindings([.. status.Findings, .. _autoProtect.Guests.Problems]);
+        status = status.WithFindings([.. status.Findings, .. _autoProtect.Guests.Problems, .. _follow?.Problems ?? []]);
         return status with { Epoch = _log.Epoch, IsStale = !_log.HasAuthority, WaitsFor = _log.WaitsFor };
     }
 }

@@ -4,6 +4,7 @@ using AkkaHa.Core.Decisions;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Devices.Drills.Canary;
+using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Storage;
 
 namespace AkkaHa.Cluster.Crm;
@@ -11,7 +12,10 @@ namespace AkkaHa.Cluster.Crm;
 /// <summary>The devices that only the CRM uses; each is null if this node has none.</summary>
 internal sealed record CrmDevices(
     IStorageFence? StorageFence, IDiskCheck? DiskCheck, ICanaryReader? Canaries, StorageReleasers Releasers,
-    bool MeasuresLoad, Action<Intervention>? OnIntervention = null);
+    bool MeasuresLoad, Action<Intervention>? OnIntervention = null)
+{
+    public IPlatformHa? PlatformHa { get; init; }
+}
 
 /// <summary>The context shared by the parts of the CRM, which all run inside its actor.</summary>
 internal sealed record CrmContext(

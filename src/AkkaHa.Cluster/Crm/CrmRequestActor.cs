@@ -30,6 +30,8 @@ internal sealed class CrmRequestActor : ReceiveActor
         (_crm, _message, _timeout) = (crm, message, timeout);
         object late = timeoutHandler is null ? ifLate : new Unanswered(asker, message, ifLate);
         Receive<ReceiveTimeout>(_ => Return(timeoutHandler ?? asker, late));
+        // Like any message, it restarts the timeout.
+        Receive<CommandPending>(_ => { });
         ReceiveAny(answer => Return(asker, answer));
 
         void Return(IActorRef to, object answer)

@@ -76,6 +76,9 @@ internal sealed record ClusterState : IStateSnapshot
 
     internal ClusterOptions Options { get; init; } = ClusterOptions.Default;
 
+    /// <summary>Null unless AkkaHa is the manager of a platform's HA.</summary>
+    internal FollowedHa? Followed { get; init; }
+
     internal CredentialBook Credentials { get; init; } = CredentialBook.Empty;
 
     /// <summary>The UUIDs of the guests that an operator has removed. They are not added automatically.</summary>

@@ -104,6 +104,7 @@ internal static class ClusterStateMachine
             SetShutdownPolicy c => MaintenanceTransitions.Apply(state, c),
             MuteProblems c => c.Apply(state),
             SetOptions c => c.Apply(state),
+            NoteFollowed c => state with { Followed = c.Followed },
             BeginShutdown c => c.Apply(state),
             EndShutdown c => c.Apply(state),
             SetNfsClients c => c.Apply(state),

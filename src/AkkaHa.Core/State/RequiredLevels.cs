@@ -26,6 +26,7 @@ internal static class RequiredLevels
         StopDaemon => FeatureLevel.Release06,
         LoseNode { BlamesGuests: true } or AdmitBoot { BlamesGuestsAt: not null } => FeatureLevel.Release06,
 
+        NoteFollowed => FeatureLevel.Release06,
         _ => FeatureLevel.Oldest,
     };
 }

@@ -28,7 +28,11 @@ internal sealed record Submit(LogCommand Command) : IOperatorRequest<CommandAcce
         _ => Access.Administer,
     };
 
-    TimeSpan IOperatorRequest.Timeout => TakesOver ? FoundGuestsRequest.ClientTimeout : IOperatorRequest.DefaultTimeout;
+    // A platform's tools may have to write these first. Without a CRM, the gateway answers as early as ever.
+    TimeSpan IOperatorRequest.Timeout => TakesOver || Command is SetRequested or SetResource or RemoveResource
+        or PutGroup or RemoveGroup or PutAffinity or RemoveAffinity or SetShutdownPolicy
+            ? FoundGuestsRequest.ClientTimeout
+            : IOperatorRequest.DefaultTimeout;
 
     object IAttributedRequest.AttributedTo(string author) => this with { By = author };
 }
@@ -45,6 +49,12 @@ internal sealed record CommandAccepted(long Index)
 
     /// <inheritdoc />
     public override int GetHashCode() => Index.GetHashCode();
+}
+
+/// <summary>The CRM is writing the command to a platform, and answers later. Only a gateway gets this.</summary>
+internal sealed record CommandPending
+{
+    public static CommandPending Instance { get; } = new();
 }
 
 /// <summary>The command was refused. Nothing was changed, unless <see cref="MayBeCommitted"/>.</summary>

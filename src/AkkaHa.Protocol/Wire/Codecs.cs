@@ -137,6 +137,8 @@ internal static class Codecs
             m => new CommandAcceptedPb { Index = m.Index, Summary = m.Summary },
             CommandAcceptedPb.Parser,
             w => new CommandAccepted(w.Index) { Summary = w.Summary }),
+        Codec.Of<CommandPending, CommandPendingPb>(
+            "op.pending", _ => new CommandPendingPb(), CommandPendingPb.Parser, _ => CommandPending.Instance),
         Codec.Of<CommandRefused, CommandRefusedPb>(
             "op.refused",
             m => new CommandRefusedPb

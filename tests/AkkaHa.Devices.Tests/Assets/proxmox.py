@@ -13,6 +13,7 @@ STARTUP_SECONDS = 1.5
 STOP_POLL_SECONDS = 1
 LOCK_SECONDS = 1  # 10 in Proxmox
 BACKUP_CLEANUP_SECONDS = 3
+NOT_REDIRECTED = 3  # see proxmox_ha.py
 program = Path(sys.argv[0])
 
 
@@ -52,15 +53,18 @@ def pmxcfs():
         for tool in ('usr/sbin/qm', 'usr/sbin/pct', 'usr/bin/ssh', 'usr/bin/systemctl', 'usr/bin/pvesr', 'usr/bin/perl',
                      'usr/bin/lxc-start', 'usr/bin/systemd-run', 'sbin/zfs'):
             write(host / tool, program.read_text(), 0o755)
-        for directory in f'nodes/{name}/qemu-server', f'nodes/{name}/lxc', f'{name}/run/qemu-server', f'{name}/etc/pve/ha':
-            (cluster / directory).mkdir(parents=True)
+        for tool in 'usr/sbin/ha-manager', 'usr/bin/pvesh':
+            write(host / tool, program.with_name('proxmox_ha.py').read_text(), 0o755)
+        for directory in f'nodes/{name}/qemu-server', f'nodes/{name}/lxc', f'{name}/run/qemu-server', 'ha', 'priv/lock':
+            (cluster / directory).mkdir(parents=True, exist_ok=True)
         write(host / 'etc/pve/storage.cfg', 'nfs: nfs\n\nzfspool: zfs\n\tpool tank\n')
         write(host / 'etc/pve/corosync.conf', '')
         (host / 'etc/pve/replication.cfg').symlink_to(cluster / 'jobs')
         (host / 'var/lock/pve-manager').mkdir(parents=True)
         write(host / 'var/lib/vz/snippets/own', f'#!/bin/sh\necho "$@" >>{cluster}/own.log\n', 0o755)
         write(host / 'var/log/pve/tasks/active', '')
-        (host / 'etc/pve/nodes').symlink_to(cluster / 'nodes')
+        for shared in 'nodes', 'ha', 'priv':
+            (host / 'etc/pve' / shared).symlink_to(cluster / shared)
     write(cluster / 'nodes/a/qemu-server/100.conf', 'ide0: nfs:100/vm-100-disk-0.raw\n')
     write(cluster / 'nodes/a/lxc/200.conf', 'rootfs: zfs:subvol-200-disk-0\n')
     write(cluster / 'jobs', 'local: 200-0\n\ttarget b\n\tsource a\n')
@@ -303,6 +307,11 @@ if '--at-boot' in options:  # as pve-guests does
     write(root / 'sys/fs/cgroup/system.slice/pve-guests.service/cgroup.procs', f'{os.getpid()}\n')
 if not file.exists():
     die(f'{file} does not exist')
+if verb in ('start', 'stop', 'shutdown', 'migrate') and not is_ha and (cluster / 'ha/resources.cfg').exists() \
+        and '--migratedfrom' not in options:
+    redirected = subprocess.call([root / 'usr/sbin/ha-manager', '--redirect', f'{"vm" if is_vm else "ct"}:{vmid}', verb, *options])
+    if redirected != NOT_REDIRECTED:
+        sys.exit(redirected)
 config = dict(line.split(': ', 1) for line in file.read_text().splitlines())
 if verb == 'unlock':
     save(lock=None)

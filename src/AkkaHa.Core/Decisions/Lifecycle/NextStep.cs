@@ -16,7 +16,10 @@ internal static class NextStep
     /// <summary>The next command for a resource; null if it stays as it is or waits for a node.</summary>
     public static LogCommand? Decide(ClusterState state, ResourceRecord resource, Observations seen, NodeViews nodes)
     {
-        if (resource.RequestEnd is { } end && end.Until <= seen.Clock)
+        // A platform's files own the requested state of its guests, so their timed requests end there.
+        if (resource.RequestEnd is { } end && end.Until <= seen.Clock
+            && (state.Followed is null || !FollowedHa.Covers(resource.Definition)
+            || end.Then == RequestedState.Disabled))
             return new EndRequest(resource.Id, end.Until);
         if (!resource.Unheard.IsEmpty && Unheard.Decide(resource, nodes) is { } resolved)
             return resolved;

@@ -42,6 +42,13 @@ internal static class ProblemKinds
         "rule-violated", Warning, ProblemScope.Cluster, "A group or affinity rule is not met.")
     { Alert = new(Planned) });
 
+    public static ProblemKind SwitchPending { get; } = Add(new(
+        "switch-pending", Warning, ProblemScope.Cluster, "AkkaHa has Proxmox guests, and is not Proxmox's HA manager.")
+    { Alert = None });
+
+    public static ProblemKind NotFollowed { get; } = Add(new(
+        "not-followed", Warning, ProblemScope.Cluster, "A setting or request of Proxmox's HA is not carried out."));
+
     public static ProblemKind TokenExpiring { get; } = Add(new(
         "token-expiring", Warning, ProblemScope.Cluster, "An API token for 30 days or more expires within 7 days."));
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Guests;
 using AkkaHa.Core.State.Nodes;
+using AkkaHa.Devices.Drivers.Proxmox.Ha;
 using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Hypervisors;
 using AkkaHa.Devices.Inventory.Proxmox;
@@ -24,6 +25,8 @@ internal sealed class ProxmoxDefinitions(
 
     /// <summary>The tag that asks for protection. It is only read, and only of guests that are not managed.</summary>
     public string Tag { get; set; } = "";
+
+    public IPlatformHa Ha { get; } = new ProxmoxHaManager(cluster);
 
     public void Know(IReadOnlyList<ResourceDefinition> committed)
     {

@@ -24,6 +24,9 @@ internal sealed record FenceEvidence(IReadOnlyDictionary<NodeName, HostState> Ho
 /// <summary>The definitions of a platform that shares them between its nodes, and assigns each to one.</summary>
 internal interface ISharedDefinitions : IDefinitionStore
 {
+    /// <summary>Its HA configuration; null if it has none.</summary>
+    IPlatformHa? Ha => null;
+
     void Know(FenceEvidence evidence);
 
     /// <summary>The platform's problems on this node. Never fails.</summary>

@@ -11,6 +11,7 @@ internal static unsafe partial class LibC
     public const int SigStop = 19;
 
     public const int ENoEnt = 2;
+    public const int EExist = 17;
     public const int ESrch = 3;
     public const int EAgain = 11;
     public const int EAcces = 13;
@@ -75,6 +76,12 @@ internal static unsafe partial class LibC
 
     [LibraryImport(Library, EntryPoint = "chown", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     public static partial int Chown(string path, uint owner, uint group);
+
+    [LibraryImport(Library, EntryPoint = "mkdir", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    public static partial int Mkdir(string path, uint mode);
+
+    [LibraryImport(Library, EntryPoint = "access", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    public static partial int Access(string path, int mode);
 
     /// <summary>struct passwd, which begins with the name.</summary>
     [StructLayout(LayoutKind.Sequential, Size = 64)]

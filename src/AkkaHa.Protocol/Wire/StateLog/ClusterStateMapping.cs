@@ -31,6 +31,7 @@ internal static class ClusterStateMapping
             Shutdown = ShutdownMapping.Write(state.Shutdown),
             Options = OptionsMapping.Write(state.Options),
             Rehearsals = state.Rehearsals == RehearsalBook.Empty ? null : RehearsalMapping.Write(state.Rehearsals),
+            Followed = FollowedMapping.Write(state.Followed),
             OptedOut = { state.OptedOut.Select(uuid => uuid.ToWire()) },
             Mutes = { state.Mutes.Select(ProblemMapping.Write) },
         };
@@ -68,6 +69,7 @@ internal static class ClusterStateMapping
             Shutdown = ShutdownMapping.Read(wire.Shutdown),
             Options = OptionsMapping.Read(wire.Options),
             Rehearsals = wire.Rehearsals is null ? RehearsalBook.Empty : RehearsalMapping.Read(wire.Rehearsals),
+            Followed = FollowedMapping.Read(wire.Followed),
             OptedOut = [.. wire.OptedOut.Select(ModelMapping.Uuid)],
             Mutes = [.. wire.Mutes.Select(ProblemMapping.Read)],
             Nodes = wire.Nodes.Select(FromWire).ToImmutableSortedDictionary(n => n.Name, n => n),

@@ -164,6 +164,7 @@ internal static class CommandMapping
         SetNfsFailure c => new LogCommandPb { SetNfsFailure = NfsMapping.Write(c) },
         BeginShutdown c => new LogCommandPb { BeginShutdown = ShutdownMapping.Write(c) },
         EndShutdown c => new LogCommandPb { EndShutdown = new() { Cancelled = c.IsCancelled } },
+        NoteFollowed c => new LogCommandPb { NoteFollowed = new() { Followed = FollowedMapping.Write(c.Followed) } },
         SetOptions c => new LogCommandPb { SetOptions = OptionsMapping.WriteChange(c) },
         MuteProblems c => new LogCommandPb { MuteProblems = ProblemMapping.Write(c) },
         NoteDiskWriter c => new LogCommandPb
@@ -336,6 +337,8 @@ internal static class CommandMapping
         LogCommandPb.CommandOneofCase.SetNfsFailure => NfsMapping.Read(wire.SetNfsFailure),
         LogCommandPb.CommandOneofCase.BeginShutdown => ShutdownMapping.Read(wire.BeginShutdown)!,
         LogCommandPb.CommandOneofCase.EndShutdown => new EndShutdown(wire.EndShutdown.Cancelled),
+        LogCommandPb.CommandOneofCase.NoteFollowed =>
+            new NoteFollowed(FollowedMapping.Read(wire.NoteFollowed.Followed)),
         LogCommandPb.CommandOneofCase.SetOptions => OptionsMapping.ReadChange(wire.SetOptions),
         LogCommandPb.CommandOneofCase.MuteProblems => ProblemMapping.Read(wire.MuteProblems),
         LogCommandPb.CommandOneofCase.NoteData =>
