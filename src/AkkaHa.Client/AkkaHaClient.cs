@@ -255,6 +255,10 @@ public sealed class AkkaHaClient(HttpClient http) : IAkkaHaClient, IDisposable
         AskAsync<RebalancePlan>(HttpMethod.Post, "v1/rebalance", null, stop);
 
     /// <inheritdoc />
+    public Task<IReadOnlyList<Outage>> GetOutagesAsync(CancellationToken stop = default) =>
+        Get<IReadOnlyList<Outage>>("v1/outages", stop);
+
+    /// <inheritdoc />
     public Task<IReadOnlyList<Event>> GetHistoryAsync(string? subject = null, CancellationToken stop = default) =>
         Get<IReadOnlyList<Event>>($"v1/history{(subject is null ? "" : $"?subject={Escape(subject)}")}", stop);
 

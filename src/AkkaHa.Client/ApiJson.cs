@@ -69,6 +69,7 @@ public static class ApiJson
 [JsonSerializable(typeof(ExpectedVotes))]
 [JsonSerializable(typeof(IReadOnlyList<Event>))]
 [JsonSerializable(typeof(Event))]
+[JsonSerializable(typeof(IReadOnlyList<Outage>))]
 [JsonSerializable(typeof(IReadOnlyList<DrillReport>))]
 [JsonSerializable(typeof(DrillReport))]
 [JsonSerializable(typeof(NewDrill))]

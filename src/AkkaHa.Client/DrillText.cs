@@ -21,6 +21,8 @@ public static class DrillText
         Row(text, "Hypervisor", report.Hypervisor);
         Row(text, "Fence device", report.FenceDevice);
         Row(text, "Tester", report.Tester);
+        if (report.Outage is { } outage)
+            Row(text, "Outage", outage.Summary + (outage.ProvenBy is { } by ? $"; proven off by {by}" : ""));
         Row(text, "Total failover", Seconds(report.FailoverSeconds)
             + (report.RtoSeconds is { } rto ? string.Create(CultureInfo.InvariantCulture, $" of {rto:0.#} s") : ""));
         Row(text, "Canary conflicts", report.Conflicts?.ToString(CultureInfo.InvariantCulture) ?? "-");

@@ -33,6 +33,10 @@ public sealed record DrillReport
     /// </summary>
     public double? FailoverSeconds { get; set; }
 
+    /// <summary>The cluster's record of the node's failure; null if there was none, or it is no longer kept.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Outage? Outage { get; set; }
+
     /// <summary>The recovery time objective; null if not set.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? RtoSeconds { get; set; }

@@ -125,6 +125,9 @@ public interface IAkkaHaClient
     /// <summary>The scheduled drills.</summary>
     Task<IReadOnlyList<ScheduledDrill>> GetDrillSchedulesAsync(CancellationToken stop = default);
 
+    /// <summary>The current outages and the latest past ones, newest first. It needs no quorum.</summary>
+    Task<IReadOnlyList<Outage>> GetOutagesAsync(CancellationToken stop = default);
+
     /// <summary>The newest events of all nodes, oldest first, optionally about one node or resource.</summary>
     Task<IReadOnlyList<Event>> GetHistoryAsync(string? subject = null, CancellationToken stop = default);
 

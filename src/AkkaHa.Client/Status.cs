@@ -41,6 +41,9 @@ public sealed record ClusterStatus(
     /// <summary>ok, warning or critical, as in <c>akkaha status --check</c>.</summary>
     public string? Health { get; init; }
 
+    /// <summary>The outages in which a guest waits, or whose node is not back; newest first.</summary>
+    public IReadOnlyList<Outage> Outages { get => field ?? []; init; }
+
     /// <summary>All problems as data, also the muted and minor ones.</summary>
     public IReadOnlyList<ClusterProblem> Findings { get => field ?? []; init; }
 }

@@ -136,6 +136,7 @@ internal static class Answers
             Electorate = new Electorate(ConfigurationVersion.None, [Node]),
             Voters = [new VoterStatus(Node, true, false, "sound")],
         },
+        OutageQuery => new OutageReply([]),
         HistoryRequest => new EventsReply([.. new[] { 1L, 2, 3 }.Select(Event)]),
         EventsRequest request => new EventsReply([.. new[] { 1L, 2, 3 }.Where(n => n > request.Since).Select(Event)]),
         ResourceQuery => new ResourceReply(

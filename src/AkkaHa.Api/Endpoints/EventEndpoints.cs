@@ -1,7 +1,9 @@
 using System.Globalization;
 using System.Net.ServerSentEvents;
 using AkkaHa.Client;
+using AkkaHa.Node.Answers;
 using AkkaHa.Node.Embedding;
+using AkkaHa.Protocol.Operator;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -21,6 +23,10 @@ internal static class EventEndpoints
                 new NodeEvents(gateway.For(http), subject).HistoryAsync(from, Limit(limit), http.RequestAborted))
             .WithTags("events").WithName("getHistory")
             .WithSummary("List the latest events of all reachable nodes, oldest first.");
+        api.MapGet("/v1/outages", (HttpContext http, CancellationToken stop) => gateway.For(http).AskAsync(
+                () => new OutageQuery(), (OutageReply own) => OutageAnswers.ToApi(own.Outages), stop))
+            .WithTags("events").WithName("listOutages")
+            .WithSummary("List the current outages and the latest past ones, newest first.");
         events.MapGet("/stream", async (HttpContext http, long? since, string? subject, string? kind) =>
         {
             // The last event that a reconnecting client has received.

@@ -77,6 +77,7 @@ internal sealed class CrmActor : TimedActor
             OnElected = OnElected,
             OnCommitted = OnCommitted,
             OnDeposed = OnDeposed,
+            Clock = () => _observer!.Clock.Read(crm.HostClock, crm.Now),
         };
         _observer = new CrmObserver(crm, _log, fencing, guard, readsCanaries: devices.Canaries is not null, Advance);
         _voters = new VoterChanges(crm, _log, _observer);
@@ -195,7 +196,10 @@ internal sealed class CrmActor : TimedActor
         Receive<VotersRequest>(_ => Sender.Tell(_voters.Describe()));
         Answer<CommittedConfigRequest>((_, state) => RosterChanges.Describe(state));
         Answer<CredentialsQuery>((_, state) => _credentials.Describe(state));
-        Answer<DrillQuery>((_, state) => new DrillReply(state.Drills, state.DrillSchedules));
+        Answer<DrillQuery>((_, state) => new DrillReply(state.Drills, state.DrillSchedules)
+        {
+            Outages = state.Outages.FindAll(outage => outage.Drill is not null),
+        });
         Answer<RehearsalQuery>((_, state) => new RehearsalReply(state.Rehearsals.Runs, state.Rehearsals.Schedules));
         Receive<RecoveryQuery>(m => _forecasts.OnRecoveryQuery(m, Sender));
         Answer<RollingQuery>((_, state) => _rolling.Describe(state));

@@ -33,6 +33,8 @@ internal sealed class CrmLog(CrmContext crm, LogSettings settings, IActorRef rep
 
     public required Action OnDeposed { get; init; }
 
+    public required Func<DateTimeOffset> Clock { get; init; }
+
     /// <summary>Null between campaigns.</summary>
     public Leader? Leader => _leadership?.Leader;
 
@@ -67,6 +69,8 @@ internal sealed class CrmLog(CrmContext crm, LogSettings settings, IActorRef rep
     /// <summary>Proposes commands as one batch; returns the last one's index, or null if the log refuses.</summary>
     public long? Offer(ImmutableArray<LogCommand> commands)
     {
+        DateTimeOffset? now = Projected.FeatureLevel >= FeatureLevel.Release06 ? Clock() : null;
+        commands = [.. commands.Select(command => command with { ProposedAt = now })];
         _leadership!.Expect(commands);
         var step = _leadership.Leader.Step(new Propose(commands), crm.Now);
         Apply(step);

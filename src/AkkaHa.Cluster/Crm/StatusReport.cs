@@ -68,6 +68,7 @@ internal sealed class StatusReport(
                     .Select(r => Resource(r, state, observed, blockers.GetValueOrDefault(r.Id, []))),
             ],
             Incidents = state.Incidents,
+            Outages = state.Outages.FindAll(outage => outage.IsCurrent),
             Tracked = concerns?.Announced ?? [],
             Mutes = state.Mutes.FindAll(mute => mute.Until > now),
         };

@@ -71,6 +71,10 @@ internal sealed class GatewayActor : ReceiveActor
                 new EventsReply(History.Of(answers.SelectMany(a => a.Events), request.Limit)), ActorRefs.NoSender);
             Context.ActorOf(Props.Create(() => new MemberInquiry<EventsReply>(_node, members, ActorNames.Events, question, end)));
         });
+        Receive<OutageQuery>(_ => replica.Ask<ReplicaStatus>(ReplicaStatusRequest.Instance, node.Times.StatusTimeout)
+            .PipeTo(
+                Sender, Self, own => new OutageReply(own.Committed.Outages),
+                _ => new CommandRefused($"{node.Self}: its replica of the state log is busy; try again in a moment")));
         Receive<IQuorumRequest>(request => Context.Local(ActorNames.Quorum).Tell(request, Sender));
         Receive<IConfigRequest>(request => Context.Local(ActorNames.Config).Tell(request, Sender));
         Receive<ChangeNode>(Order);

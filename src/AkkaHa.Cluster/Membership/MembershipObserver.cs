@@ -136,6 +136,7 @@ internal sealed class MembershipObserver : TimedActor
 
         _incarnations[name] = member.UniqueAddress.Uid;
         _missedSince.Remove(name);
+        _silences.Remove(name);
         Publish(_view with
         {
             Members = _view.Members.Add(name),
@@ -151,7 +152,7 @@ internal sealed class MembershipObserver : TimedActor
             return;
         var isNews = _view.Members.Contains(name) && !_suspected.ContainsKey(name);
         var absence = Absence.OfDowned(Now, LastObservation(name, member), _view.Absences.GetValueOrDefault(name));
-        Publish(Without(name) with { Absences = _view.Absences.SetItem(name, absence) });
+        PublishAbsence(name, absence);
         // A power reading or another member's decision can come before this node's failure detector.
         if (absence.Downed && isNews)
             RecordUnreachable(name);
@@ -172,7 +173,7 @@ internal sealed class MembershipObserver : TimedActor
         var absence = Absence.OfRemoved(
             Now, LastObservation(name, member), previous == MemberStatus.Down, _view.Absences.GetValueOrDefault(name));
         _suspected.Remove(name);
-        Publish(Without(name) with { Absences = _view.Absences.SetItem(name, absence) });
+        PublishAbsence(name, absence);
         Record(EventKinds.NodeRemoved, name, $"{name} is no longer a member");
     }
 
@@ -193,6 +194,7 @@ internal sealed class MembershipObserver : TimedActor
             return;
         _suspected.Remove(name);
         _missedSince.Remove(name);
+        _silences.Remove(name);
         Check();
         Record(EventKinds.NodeReachable, name, $"{name} is reachable again");
     }
@@ -210,6 +212,17 @@ internal sealed class MembershipObserver : TimedActor
         if (_suspected.Count > 0 && !Timers.IsTimerActive("look"))
             Timers.StartSingleTimer("look", new CheckDue(), ResolverSettings.TickInterval);
     }
+
+    private void PublishAbsence(NodeName name, Absence absence)
+    {
+        var heardAt = _view.Absences.GetValueOrDefault(name)?.HeardAt ?? LastHeard(name);
+        Publish(Without(name) with { Absences = _view.Absences.SetItem(name, absence with { HeardAt = heardAt }) });
+    }
+
+    private TimeSpan? LastHeard(NodeName name) =>
+        _silences.TryGetValue(name, out var silence) && Now - silence.MissedAt < SilenceValidity
+            ? silence.HeardAt
+            : null;
 
     private MembershipView Without(NodeName name) =>
         _view with { Members = _view.Members.Remove(name), Unreachable = _view.Unreachable.Remove(name) };
@@ -238,10 +251,10 @@ internal sealed class MembershipObserver : TimedActor
 
     private void RecordUnreachable(NodeName name)
     {
-        if (_silences.Remove(name, out var silence) && Now - silence.MissedAt < SilenceValidity)
+        if (LastHeard(name) is { } heardAt)
         {
             var text = $"{name} was heard for the last time";
-            _events.Tell(new RecordEvent(EventKinds.NodeSilent, name.Value, text) { Ago = Now - silence.HeardAt });
+            _events.Tell(new RecordEvent(EventKinds.NodeSilent, name.Value, text) { Ago = Now - heardAt });
         }
 
         Record(EventKinds.NodeUnreachable, name, $"{name} is unreachable");

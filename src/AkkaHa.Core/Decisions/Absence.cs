@@ -10,6 +10,9 @@ internal sealed record Absence(TimeSpan Since, bool Downed)
     /// <summary>When it became unreachable, on the same clock; null if it was reachable to the end.</summary>
     public TimeSpan? MissedSince { get; init; }
 
+    /// <summary>Its last heartbeat, on the same clock; null if unknown.</summary>
+    public TimeSpan? HeardAt { get; init; }
+
     /// <summary>Whether its fence devices read off when it was downed.</summary>
     public bool IsWithoutPower { get; init; }
 

@@ -6,6 +6,9 @@ namespace AkkaHa.Core.Log;
 /// </summary>
 internal abstract record LogCommand
 {
+    /// <summary>When the CRM proposed it, for the record only. Null until all nodes have 0.6.0.</summary>
+    internal DateTimeOffset? ProposedAt { get; init; }
+
     /// <summary>A short description for operators and transcripts; by default the command's name.</summary>
     public virtual string Describe() => GetType().Name;
 

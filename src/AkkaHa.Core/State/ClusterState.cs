@@ -6,6 +6,7 @@ using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.State.Credentials;
 using AkkaHa.Core.State.Drills;
 using AkkaHa.Core.State.Maintenance;
+using AkkaHa.Core.State.Outages;
 
 namespace AkkaHa.Core.State;
 
@@ -132,6 +133,9 @@ internal sealed record ClusterState : IStateSnapshot
 
     /// <summary>The newest incidents, oldest first.</summary>
     public ImmutableList<Incident> Incidents { get; init; } = [];
+
+    /// <summary>The current outages and the newest past ones, oldest first.</summary>
+    internal ImmutableList<Outage> Outages { get; init; } = [];
 
     /// <summary>The newest drills, oldest first; only the last one can be open.</summary>
     public ImmutableList<Drill> Drills { get; init; } = [];

@@ -8,6 +8,7 @@ using AkkaHa.Core.State.Maintenance;
 using AkkaHa.Core.State.MayRun;
 using AkkaHa.Core.State.Moves;
 using AkkaHa.Core.State.Nodes;
+using AkkaHa.Core.State.Outages;
 using AkkaHa.Core.State.Resources;
 using AkkaHa.Core.State.Rules;
 
@@ -103,6 +104,7 @@ internal static class ClusterStateMachine
             CancelLeave c => MaintenanceTransitions.Apply(state, c),
             SetShutdownPolicy c => MaintenanceTransitions.Apply(state, c),
             MuteProblems c => c.Apply(state),
+            NoteAlert c => c.Apply(state),
             SetOptions c => c.Apply(state),
             NoteFollowed c => state with { Followed = c.Followed },
             BeginShutdown c => c.Apply(state),
@@ -126,7 +128,8 @@ internal static class ClusterStateMachine
             CredentialCommand c => c.Apply(state, entry),
             _ => throw new InvariantViolation($"the state machine does not know the command {entry.Command.GetType().Name}"),
         };
-        return applied with { State = applied.State with { AppliedIndex = entry.Index } };
+        var next = applied.Refusal is null ? OutageTransitions.After(entry, state, applied.State) : applied.State;
+        return applied with { State = next with { AppliedIndex = entry.Index } };
     }
 
     public static string? Refusal(ClusterState state, LogCommand command) => command switch

@@ -1,6 +1,7 @@
 using AkkaHa.Core.Log;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State.Nodes;
+using AkkaHa.Core.State.Outages;
 using AkkaHa.Core.State.Resources;
 
 namespace AkkaHa.Core.State;
@@ -23,6 +24,8 @@ internal static class RequiredLevels
         PutGroup { Group.Avoids: true } => FeatureLevel.Release06,
         AddResource { Definition.IsExemptFromBalancing: true } => FeatureLevel.Release06,
         SetResource { Definition.IsExemptFromBalancing: true } => FeatureLevel.Release06,
+        NoteAlert or { ProposedAt: not null } => FeatureLevel.Release06,
+
         StopDaemon => FeatureLevel.Release06,
         LoseNode { BlamesGuests: true } or AdmitBoot { BlamesGuestsAt: not null } => FeatureLevel.Release06,
 

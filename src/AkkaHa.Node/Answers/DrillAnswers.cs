@@ -3,6 +3,7 @@ using AkkaHa.Client;
 using AkkaHa.Core.Decisions.Drills;
 using AkkaHa.Core.Model;
 using AkkaHa.Core.State;
+using AkkaHa.Protocol.Operator;
 
 namespace AkkaHa.Node.Answers;
 
@@ -10,8 +11,13 @@ namespace AkkaHa.Node.Answers;
 internal static class DrillAnswers
 {
     /// <summary>The reports, newest first, each compared with the previous drill of its kind.</summary>
-    public static IReadOnlyList<DrillReport> ToApi(ImmutableList<Drill> drills) =>
-        [.. drills.Select((drill, at) => Of(drill, drills.Take(at).LastOrDefault(d => d.Kind == drill.Kind))).Reverse()];
+    public static IReadOnlyList<DrillReport> Reports(DrillReply reply) =>
+    [
+        .. from drill in reply.Drills.Reverse()
+           let before = reply.Drills.FindLast(other => other.Kind == drill.Kind && other.Index < drill.Index)
+           let outage = reply.Outages.Find(outage => outage.Drill == drill.Index && outage.IsOfNode)
+           select Of(drill, before) with { Outage = outage is null ? null : OutageAnswers.Of(outage) },
+    ];
 
     /// <exception cref="FormatException">A value is invalid.</exception>
     public static BeginDrill FromApi(NewDrill drill) => new((Core.State.DrillKind)drill.Kind, new NodeName(drill.Node))

@@ -20,6 +20,7 @@ internal static class StatusAnswers
             ShutdownPolicy = (ShutdownPolicy?)s.ShutdownPolicy,
             Health = Operators.ProblemList.Worst(problems) is > Severity.Info and var worst ? worst.Word() : "ok",
             Findings = problems.ConvertAll(Of),
+            Outages = OutageAnswers.ToApi(s.Outages),
         };
     }
 

@@ -234,7 +234,7 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
 
     public Task<IReadOnlyList<DrillReport>> GetDrillsAsync(CancellationToken stop) =>
         node.AskAsync<DrillReply, IReadOnlyList<DrillReport>>(
-            () => DrillQuery.Instance, reply => DrillAnswers.ToApi(reply.Drills), stop);
+            () => DrillQuery.Instance, reply => DrillAnswers.Reports(reply), stop);
 
     public Task<Committed> BeginDrillAsync(NewDrill drill, CancellationToken stop) =>
         SubmitAsync(() => DrillAnswers.FromApi(drill), stop);
@@ -245,6 +245,9 @@ internal sealed class NodeClient(NodeRequests node, TimeProvider time) : IAkkaHa
     public Task<IReadOnlyList<ScheduledDrill>> GetDrillSchedulesAsync(CancellationToken stop) =>
         node.AskAsync<DrillReply, IReadOnlyList<ScheduledDrill>>(
             () => DrillQuery.Instance, reply => DrillAnswers.ToApi(reply.Schedules), stop);
+
+    public Task<IReadOnlyList<Outage>> GetOutagesAsync(CancellationToken stop) =>
+        node.AskAsync(() => new OutageQuery(), (OutageReply reply) => OutageAnswers.ToApi(reply.Outages), stop);
 
     public Task<IReadOnlyList<Event>> GetHistoryAsync(string? subject, CancellationToken stop) =>
         new NodeEvents(node, subject).HistoryAsync(null, NodeEvents.DefaultLimit, stop);

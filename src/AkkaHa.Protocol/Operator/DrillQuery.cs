@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Outages;
 
 namespace AkkaHa.Protocol.Operator;
 
@@ -11,4 +12,8 @@ internal sealed record DrillQuery : IOperatorQuery<DrillReply>
 }
 
 /// <summary>The drills, oldest first, and the drill schedules. Only the last drill can be open.</summary>
-internal sealed record DrillReply(ImmutableList<Drill> Drills, ImmutableList<DrillSchedule> Schedules);
+internal sealed record DrillReply(ImmutableList<Drill> Drills, ImmutableList<DrillSchedule> Schedules)
+{
+    /// <summary>The outages that the drills have caused.</summary>
+    public ImmutableList<Outage> Outages { get; init; } = [];
+}

@@ -3,6 +3,7 @@ using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.Model.Protection;
 using AkkaHa.Core.State;
+using AkkaHa.Core.State.Outages;
 
 namespace AkkaHa.Protocol.Operator;
 
@@ -127,6 +128,9 @@ internal sealed record StatusReply
 
     /// <summary>The newest incidents.</summary>
     public ImmutableList<Incident> Incidents { get; init; } = [];
+
+    /// <summary>The outages in which a guest waits, or whose node is not back.</summary>
+    internal ImmutableList<Outage> Outages { get; init; } = [];
 
     /// <summary>Null before the cluster has formed, and from a CRM that is older than 0.6.0.</summary>
     internal ShutdownPolicy? ShutdownPolicy { get; init; }

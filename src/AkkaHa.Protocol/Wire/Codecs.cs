@@ -27,6 +27,7 @@ internal static class Codecs
         .. RollingMapping.Codecs,
         .. LoadMapping.Codecs,
         .. ProblemMapping.Codecs,
+        .. OutageMapping.Codecs,
         .. ShutdownMapping.Codecs,
         .. OptionsMapping.Codecs,
         .. StorageMapping.Codecs,

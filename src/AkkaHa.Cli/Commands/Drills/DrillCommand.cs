@@ -246,7 +246,7 @@ internal static class DrillCommand
     }
 
     private static async Task<IReadOnlyList<DrillReport>> Reports(OperatorClient client, NodeEndpoint endpoint) =>
-        DrillAnswers.ToApi((await client.Ask(endpoint, DrillQuery.Instance).ConfigureAwait(false)).Drills);
+        DrillAnswers.Reports(await client.Ask(endpoint, DrillQuery.Instance).ConfigureAwait(false));
 
     private static Task Write(DrillReport report, bool json) =>
         json ? JsonOption.Write(report) : Console.Out.WriteLineAsync(DrillText.Markdown(report));

@@ -17,7 +17,7 @@ internal sealed class DrillWatch(OperatorClient client, NodeEndpoint endpoint, A
     /// <exception cref="OperatorException">The node has not answered for too long.</exception>
     public Task<DrillReport> WaitForReport(long id, CancellationToken stop) => Poll(
         DrillQuery.Instance,
-        reply => DrillAnswers.ToApi(reply.Drills).First(r => r.Id == id),
+        reply => DrillAnswers.Reports(reply).First(r => r.Id == id),
         report => [.. report.Timeline.Select(m => FormattableString.Invariant($"{m.At,8:0.0} s  {m.Text}"))],
         report => report.Result != "OPEN",
         stop);

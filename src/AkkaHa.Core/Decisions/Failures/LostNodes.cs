@@ -89,6 +89,7 @@ internal static class LostNodes
         {
             At = seen.Clock,
             Since = seen.MissedSince(node.Name),
+            HeardAt = seen.Clock - (seen.Now - seen.Absences.GetValueOrDefault(node.Name)?.HeardAt),
             IsUntimed = seen.MissedSince(node.Name) is null,
             BlamesGuests = Suspects.MayBeToBlame(state, node, seen, settings, !seen.HasNeverSeen(node.Name)),
             Quarantines = Quarantine.IsDue(node, seen.Clock, settings.FlapLimit),

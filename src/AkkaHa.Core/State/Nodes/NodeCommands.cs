@@ -31,6 +31,9 @@ internal sealed record LoseNode(Boot Boot, string Reason) : LogCommand
     /// <summary>Since when it has been unreachable, on the same clock; null if unknown.</summary>
     public DateTimeOffset? Since { get; init; }
 
+    /// <summary>Its last heartbeat, on the same clock; null if unknown. It only dates the outage.</summary>
+    public DateTimeOffset? HeardAt { get; init; }
+
     /// <summary>Since when its guests count as down; null if unknown.</summary>
     public DateTimeOffset? GoneSince => Since ?? (At > DateTimeOffset.UnixEpoch ? At : null);
 

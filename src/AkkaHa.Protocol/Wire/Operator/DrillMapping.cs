@@ -36,9 +36,17 @@ internal static class DrillMapping
         Codec.Of<DrillQuery, DrillQueryPb>("op.drills?", _ => new DrillQueryPb(), DrillQueryPb.Parser, _ => DrillQuery.Instance),
         Codec.Of<DrillReply, DrillReplyPb>(
             "op.drills",
-            m => new DrillReplyPb { Drills = { m.Drills.Select(ToWire) }, Schedules = { m.Schedules.Select(ToWire) } },
+            m => new DrillReplyPb
+            {
+                Drills = { m.Drills.Select(ToWire) },
+                Schedules = { m.Schedules.Select(ToWire) },
+                Outages = { m.Outages.Select(OutageMapping.Write) },
+            },
             DrillReplyPb.Parser,
-            w => new DrillReply([.. w.Drills.Select(FromWire)], [.. w.Schedules.Select(FromWire)])),
+            w => new DrillReply([.. w.Drills.Select(FromWire)], [.. w.Schedules.Select(FromWire)])
+            {
+                Outages = [.. w.Outages.Select(OutageMapping.Read)],
+            }),
     ];
 
     public static LogCommandPb? ToWire(LogCommand command) => command switch

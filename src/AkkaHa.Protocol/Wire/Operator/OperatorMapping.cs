@@ -25,6 +25,7 @@ internal static class OperatorMapping
             Findings = { status.Findings.Select(ProblemMapping.Write) },
             Tracked = { status.Tracked.Select(ProblemMapping.Write) },
             Mutes = { status.Mutes.Select(ProblemMapping.Write) },
+            Outages = { status.Outages.Select(OutageMapping.Write) },
         };
         wire.Nodes.AddRange(status.Nodes.Select(n => new NodeStatusPb
         {
@@ -95,6 +96,7 @@ internal static class OperatorMapping
         Findings = [.. wire.Findings.Select(ProblemMapping.Read)],
         Tracked = [.. wire.Tracked.Select(ProblemMapping.Read)],
         Mutes = [.. wire.Mutes.Select(ProblemMapping.Read)],
+        Outages = [.. wire.Outages.Select(OutageMapping.Read)],
         Incidents = [.. wire.Incidents.Select(i => new Incident(i.Index, i.Subject, i.Text))],
     };
 

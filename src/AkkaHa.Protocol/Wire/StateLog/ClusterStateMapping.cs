@@ -34,6 +34,7 @@ internal static class ClusterStateMapping
             Followed = FollowedMapping.Write(state.Followed),
             OptedOut = { state.OptedOut.Select(uuid => uuid.ToWire()) },
             Mutes = { state.Mutes.Select(ProblemMapping.Write) },
+            Outages = { state.Outages.Select(OutageMapping.Write) },
         };
         wire.Nodes.AddRange(state.Nodes.Values.Select(ToWire));
         wire.Resources.AddRange(state.Resources.Values.Select(r => r.ToWire()));
@@ -72,6 +73,7 @@ internal static class ClusterStateMapping
             Followed = FollowedMapping.Read(wire.Followed),
             OptedOut = [.. wire.OptedOut.Select(ModelMapping.Uuid)],
             Mutes = [.. wire.Mutes.Select(ProblemMapping.Read)],
+            Outages = [.. wire.Outages.Select(OutageMapping.Read)],
             Nodes = wire.Nodes.Select(FromWire).ToImmutableSortedDictionary(n => n.Name, n => n),
             Resources = wire.Resources.Select(r => r.FromWire()).ToImmutableSortedDictionary(r => r.Id, r => r),
             Groups = wire.Groups.Select(g => g.FromWire()).ToImmutableSortedDictionary(g => g.Name, g => g),

@@ -5,6 +5,7 @@ using AkkaHa.Core.State.Credentials;
 using AkkaHa.Core.State.Maintenance;
 using AkkaHa.Core.State.MayRun;
 using AkkaHa.Core.State.Nodes;
+using AkkaHa.Core.State.Outages;
 using AkkaHa.Core.State.Resources;
 using AkkaHa.Protocol.Wire.Guests;
 using AkkaHa.Protocol.Wire.Nodes;
@@ -19,7 +20,19 @@ internal static class CommandMapping
 
     public static LogEntry FromWire(this LogEntryPb wire) => new(wire.Index, wire.Epoch.FromWire(), wire.Command.FromWire());
 
-    public static LogCommandPb ToWire(this LogCommand command) => command switch
+    public static LogCommandPb ToWire(this LogCommand command)
+    {
+        var wire = Write(command);
+        if (command.ProposedAt is { } at)
+            wire.ProposedTicks = at.UtcTicks;
+        return wire;
+    }
+
+    public static LogCommand FromWire(this LogCommandPb? wire) => wire is { HasProposedTicks: true }
+        ? Read(wire) with { ProposedAt = TimeMapping.Time(wire.ProposedTicks) }
+        : Read(wire);
+
+    private static LogCommandPb Write(LogCommand command) => command switch
     {
         NoOp => new LogCommandPb { NoOp = new NoOpPb() },
         RaiseFeatureLevel c => new LogCommandPb { NoOp = new NoOpPb(), FeatureLevel = (int)c.Level },
@@ -166,6 +179,7 @@ internal static class CommandMapping
         EndShutdown c => new LogCommandPb { EndShutdown = new() { Cancelled = c.IsCancelled } },
         NoteFollowed c => new LogCommandPb { NoteFollowed = new() { Followed = FollowedMapping.Write(c.Followed) } },
         SetOptions c => new LogCommandPb { SetOptions = OptionsMapping.WriteChange(c) },
+        NoteAlert c => new LogCommandPb { NoteAlert = new() { Outage = c.Outage, Stage = (int)c.Stage } },
         MuteProblems c => new LogCommandPb { MuteProblems = ProblemMapping.Write(c) },
         NoteDiskWriter c => new LogCommandPb
         {
@@ -212,7 +226,7 @@ internal static class CommandMapping
             ?? throw new InvariantViolation($"the log command {command.GetType().Name} has no wire form"),
     };
 
-    public static LogCommand FromWire(this LogCommandPb? wire) => wire?.CommandCase switch
+    private static LogCommand Read(LogCommandPb? wire) => wire?.CommandCase switch
     {
         LogCommandPb.CommandOneofCase.NoOp when wire.AcknowledgeGuard is { } guard => GuardMapping.Read(guard),
         LogCommandPb.CommandOneofCase.NoOp when wire.FeatureLevel > 0 =>
@@ -243,8 +257,11 @@ internal static class CommandMapping
             Fences = wire.LoseNode.Fences,
             HoldsStrangers = wire.LoseNode.HoldsStrangers,
             IsUntimed = wire.LoseNode.Untimed,
+            HeardAt = TimeMapping.Time(wire.LoseNode.HeardTicks != 0, wire.LoseNode.HeardTicks),
             Since = TimeMapping.Time(wire.LoseNode.HasSinceTicks, wire.LoseNode.SinceTicks),
         },
+        LogCommandPb.CommandOneofCase.NoteAlert =>
+            new NoteAlert(wire.NoteAlert.Outage, ModelMapping.Enum<OutageStage>(wire.NoteAlert.Stage)),
         LogCommandPb.CommandOneofCase.StartFence => new StartFence(wire.StartFence.Boot.FromWire()),
         LogCommandPb.CommandOneofCase.ProveBoot => new ProveBoot(
             new Proof(
@@ -427,6 +444,7 @@ internal static class CommandMapping
             Fences = command.Fences,
             HoldsStrangers = command.HoldsStrangers,
             Untimed = command.IsUntimed,
+            HeardTicks = command.HeardAt?.UtcTicks ?? 0,
         };
         if (command.Since is { } since)
             wire.SinceTicks = since.UtcTicks;
