@@ -41,7 +41,7 @@ internal static class DriverSamples
     public static IEnumerable<object> All =>
     [
         new HandOverReply(Guest.Uuid, HandOverStep.Hold, new HandOverOutcome(null) { Guest = Guest }),
-        new OwnGuests(_node, [new("web02", Guest) { IsTagged = true }]),
+        new OwnGuests(_node, [new("web02", Guest)]),
         new OwnGuests(_node, [new("web01", Guest) { IsOff = true, Exemption = "CD", IsInstaller = true, Changes = ["autostart"] }])
         {
         },

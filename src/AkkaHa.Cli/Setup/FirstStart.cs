@@ -61,7 +61,7 @@ internal sealed class FirstStart(string file, Questions? questions, TimeProvider
         List<string> steps =
             [.. next, .. runs ? Array.Empty<string>() : [HasSystemd ? Service : $"akkaha node run --config {file}"]];
         if (TakeOverCommand(settings) is [_, ..] pending)
-            steps.Add($"{(isComplete ? "" : "unless the last node's setup does it: ")}akkaha {string.Join(' ', pending)}");
+            steps.Add($"{(isComplete ? "" : "unless the last setup does it: ")}akkaha {string.Join(' ', pending)}");
         if (!isComplete)
             steps.Add("once all nodes run: akkaha doctor");
         if (settings.Alerts is { Mail: not null } or { WebHook: not null })
@@ -95,7 +95,9 @@ internal sealed class FirstStart(string file, Questions? questions, TimeProvider
     }
 
     private static IReadOnlyList<string> TakeOverCommand(NodeSettings settings) =>
-        !settings.Self.IsArbiter && settings.DefaultDriver.Setup is IClusterPlatform platform ? platform.TakeOverCommand : [];
+        !settings.Self.IsArbiter && settings.DefaultDriver.Setup is IClusterPlatform platform
+            ? platform.TakeOverCommand
+            : [];
 
     private static bool HasReplication(NodeSettings settings) =>
         settings.DefaultDriver.Setup is IClusterPlatform platform && platform.ReplicatedStorages().Count > 0;

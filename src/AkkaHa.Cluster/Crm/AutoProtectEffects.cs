@@ -22,7 +22,7 @@ internal sealed class AutoProtectEffects(CrmContext crm, CrmLog log, CrmObserver
 
     public void OnTick()
     {
-        var interval = AutoProtection.ScanInterval(log.Committed.Options, observer.Observed);
+        var interval = AutoProtection.ScanInterval(log.Committed.Options);
         if (interval is null && _scannedAt is not null && !_isBusy)
             (Guests, _scannedAt) = (new(), null);
         if (interval is null || _isBusy || crm.Now - _scannedAt < interval || !MayAct)
@@ -46,7 +46,7 @@ internal sealed class AutoProtectEffects(CrmContext crm, CrmLog log, CrmObserver
     public void OnChecked(Checked batch)
     {
         _isBusy = false;
-        if (!MayAct || batch is not ([var add, ..], { } report) || !Guests.IsWanted(log.Projected, add))
+        if (!MayAct || batch is not ([var add, ..], { } report) || !log.Projected.Options.AutoProtect)
             return;
 
         var checks = report.Nodes.Select(node => (node.Node, node.CannotRun.GetValueOrDefault(add.Definition.Id)));

@@ -15,7 +15,6 @@ internal static class PlatformChanges
         var isManaged = guest.Requested is RequestedState.Started or RequestedState.Stopped;
         return status switch
         {
-            { WasDestroyed: true } => new RemoveResource(guest.Id) { Purge = true },
             { Exists: false } when isIdle && guest.LastNode == self => new RemoveResource(guest.Id) { Purge = true },
             _ when !status.IsHere || !isManaged => null,
             { HasOtherManager: true } => new SetRequested(guest.Id, RequestedState.Ignored),

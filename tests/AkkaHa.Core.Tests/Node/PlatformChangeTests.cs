@@ -86,14 +86,6 @@ public sealed class PlatformChangeTests
         Assert.IsType<RemoveResource>(PlatformChanges.Follow(_stopped, _home, new(false, false, false, false)));
     }
 
-    [Fact]
-    public void A_destroyed_guest_is_removed_even_if_its_successor_runs_already()
-    {
-        var running = new Cluster(3).Add(1, _stopped.Definition, on: 1).Run()[1];
-
-        Assert.IsType<RemoveResource>(PlatformChanges.Follow(running, _home, _here with { WasDestroyed = true }));
-    }
-
     [Theory]
     [InlineData("Member", "a local disk", false)]
     [InlineData("Off", null, false)]

@@ -328,9 +328,6 @@ elif verb == 'clone':  # without a lock in the configuration, until the file 'cl
         vmid, file = options[0], file.with_name(f'{options[0]}.conf')
         save()
         vmid = sys.argv[2]
-elif verb == 'replace':  # a destroy, and at once a clone to the same number
-    with task('qmdestroy'):
-        save(name='successor')
 elif verb == 'showcmd':
     drive = dict(driver='raw', file=dict(driver='file', filename=f'{cluster}/disk'), **{'node-name': 'drive-ide0'})
     print(f"qemu-system-x86_64 -id {vmid} -name 'web,debug-threads=on' -pidfile {run_file('pid')} -daemonize -nodefaults "

@@ -42,13 +42,13 @@ public sealed class SettingsReaderTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Theory]
-    [InlineData("on", true, false)]
-    [InlineData("true", true, false)]
-    [InlineData("scope", true, true)]
-    [InlineData("off", false, false)]
-    public void The_guard_for_Proxmox_is_a_hookscript_a_scope_or_off(string value, bool isOn, bool usesScopes) =>
+    [InlineData("on", true)]
+    [InlineData("true", true)]
+    [InlineData("scope", true)]
+    [InlineData("off", false)]
+    public void Each_released_value_of_the_guard_for_Proxmox_is_read(string value, bool isOn) =>
         Assert.Equal(
-            new ProxmoxOptions(isOn, "ha", usesScopes),
+            new ProxmoxOptions(isOn, "ha"),
             Read($"{Good}\nakkaha.hypervisor.proxmox.hookscript = {value}").ForDrivers.Options<ProxmoxOptions>());
 
     [Fact]

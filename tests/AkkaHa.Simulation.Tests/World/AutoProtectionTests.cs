@@ -56,21 +56,5 @@ public sealed class AutoProtectionTests
         Assert.Contains("vm:3 would have no failover target", Assert.Single(Skipped()).Reason, StringComparison.Ordinal);
     }
 
-    [SimulatedFact]
-    public void A_tag_adds_a_guest_without_the_option_and_does_not_undo_a_removal()
-    {
-        var cluster = new ScriptedCluster(
-            hasManualTools: true, shape: world => world with { HasStorage = true, Drivers = [DriverDefinition.Proxmox] });
-        cluster.Hosts[1].Create(new("web", Vm(1)) { HasId = true, IsTagged = true });
-        cluster.Hosts[1].Create(new("test", Vm(2)) { HasId = true });
-
-        cluster.Run(20);
-
-        Assert.Equal([ResourceId.Vm(1)], cluster.State.Resources.Keys);
-        cluster.Commit(new RemoveResource(ResourceId.Vm(1)) { OptsOut = true });
-        cluster.Run(20);
-        Assert.All(cluster.State.Resources.Values, guest => Assert.True(guest.Removed));
-    }
-
     private ImmutableList<SkippedGuest> Skipped() => Cluster.Ask<OptionsReply>(new OptionsQuery()).Skipped;
 }

@@ -18,10 +18,7 @@ internal sealed record SkippedGuest(string Name, NodeName Node, SkipKind Kind, s
 /// </summary>
 internal sealed class AutoProtection
 {
-    // Someone who has set a tag is waiting for its effect.
-    private const int TagScanSeconds = 15;
-
-    // An attempt changes the guest's autostart or hookscript, and then changes it back.
+    // An attempt changes the guest's autostart, and then changes it back.
     private static readonly TimeSpan RetryPause = TimeSpan.FromMinutes(10);
 
     // Longer than most installations. After that, someone has probably forgotten the CD.
@@ -55,16 +52,9 @@ internal sealed class AutoProtection
 
     public static bool IsActive(ClusterState state) => state is { IsArmed: true, Shutdown: null };
 
-    /// <summary>Null if neither the option nor a tag can add a guest.</summary>
-    public static TimeSpan? ScanInterval(ClusterOptions options, Observations seen)
-    {
-        var hasTags = seen.Reports.Values.Any(
-            report => report.Drivers.Exists(driver => DriverCapabilities.Of(new(driver)).HasTags));
-        var longest = hasTags ? TagScanSeconds : 60;
-        return options.AutoProtect
-            ? TimeSpan.FromSeconds(Math.Clamp(options.AutoProtectAfter.TotalSeconds / 5, 5, longest))
-            : hasTags ? TimeSpan.FromSeconds(TagScanSeconds) : null;
-    }
+    /// <summary>Null if the option is off.</summary>
+    public static TimeSpan? ScanInterval(ClusterOptions options) =>
+        options.AutoProtect ? TimeSpan.FromSeconds(Math.Clamp(options.AutoProtectAfter.TotalSeconds / 5, 5, 60)) : null;
 
     /// <summary>Takes the result of a scan, and returns the guests that the other nodes should check now.</summary>
     public ImmutableList<AddResource> Scanned(ClusterState state, GuestSelection found, TimeSpan now)
@@ -74,12 +64,12 @@ internal sealed class AutoProtection
         foreach (var choice in found.ChooseAll())
         {
             var guest = choice.Copy.Guest;
-            if (guest.IsOff || !(state.Options.AutoProtect || guest.IsTagged))
+            if (guest.IsOff || !state.Options.AutoProtect)
                 continue;
             var entry = before.TryGetValue(guest.Definition.Uuid, out var known) && !known.IsExempt
                 ? known with { Copy = choice.Copy }
                 : new Entry(choice.Copy, now);
-            var isDue = (guest.IsTagged || now - entry.Since >= state.Options.AutoProtectAfter) && now >= entry.RetryAt;
+            var isDue = now - entry.Since >= state.Options.AutoProtectAfter && now >= entry.RetryAt;
             var isInstalling = guest.IsInstaller && !WasRemoved(state, guest);
             if (Exemption(state, guest) is { } exemption)
                 entry = Exempted(entry, exemption, isInstalling ? known?.InstallingSince ?? now : null, now);
@@ -92,10 +82,6 @@ internal sealed class AutoProtection
 
         return [.. due];
     }
-
-    /// <summary>False if the option that chose the guest was switched off since the scan.</summary>
-    public bool IsWanted(ClusterState state, AddResource add) =>
-        state.Options.AutoProtect || _running.GetValueOrDefault(add.Definition.Uuid) is { Copy.Guest.IsTagged: true };
 
     /// <summary>Why a guest cannot be added after all, given what each host has found that it cannot run.</summary>
     public static string? Refusal(

@@ -6,11 +6,9 @@ namespace AkkaHa.Core.Model.Guests;
 /// The platform has one cluster-wide definition, and starts the guest only on the node that holds it.
 /// </param>
 /// <param name="Replicates">A guest can fail over to an asynchronous replica of its disks.</param>
-/// <param name="HasTags">A tag on the platform can ask for a guest's protection.</param>
 /// <param name="AdoptsInBulk">An adoption starts no program, so many can be under way at once.</param>
 internal readonly record struct DriverCapabilities(
-    bool HasStartGuard, bool SharesDefinitions = false, bool Replicates = false, bool HasTags = false,
-    bool AdoptsInBulk = false)
+    bool HasStartGuard, bool SharesDefinitions = false, bool Replicates = false, bool AdoptsInBulk = false)
 {
     // Stored state and the reports of older nodes carry only the name, and every replica must derive the same from
     // it, whichever drivers its own node has. Null stands for a node's default driver.
@@ -18,7 +16,7 @@ internal readonly record struct DriverCapabilities(
     {
         null => new(HasStartGuard: true),
         "libvirt" => new(HasStartGuard: true, AdoptsInBulk: true),
-        DriverDefinition.Proxmox => new(HasStartGuard: true, SharesDefinitions: true, Replicates: true, HasTags: true),
+        DriverDefinition.Proxmox => new(HasStartGuard: true, SharesDefinitions: true, Replicates: true),
         _ => default,
     };
 }

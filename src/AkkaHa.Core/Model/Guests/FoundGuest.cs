@@ -31,9 +31,6 @@ public sealed record FoundGuest(string Name, ResourceDefinition Definition)
     /// <summary>Whether the <see cref="Exemption"/> is meant to end with the installation of its system.</summary>
     internal bool IsInstaller { get; init; }
 
-    /// <summary>Whether a tag on its platform asks for its protection.</summary>
-    internal bool IsTagged { get; init; }
-
     /// <summary>Whether it is that managed guest. A node lists a guest until it has heard of its adoption.</summary>
     internal bool IsSameAs(ResourceDefinition managed) =>
         managed.Uuid == Definition.Uuid && managed.Name == Definition.Name

@@ -5,8 +5,4 @@ namespace AkkaHa.Core.Model.Guests;
 /// <param name="IsHere">Whether its definition is on this node.</param>
 /// <param name="IsNewlyStarted">Whether it has just begun to run here.</param>
 /// <param name="HasOtherManager">Whether the platform's own HA manages it.</param>
-internal sealed record PlatformStatus(bool Exists, bool IsHere, bool IsNewlyStarted, bool HasOtherManager)
-{
-    /// <summary>Whether it was destroyed on this node. A guest that has its id now is another one.</summary>
-    public bool WasDestroyed { get; init; }
-}
+internal sealed record PlatformStatus(bool Exists, bool IsHere, bool IsNewlyStarted, bool HasOtherManager);

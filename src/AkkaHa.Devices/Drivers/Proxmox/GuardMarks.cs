@@ -5,8 +5,8 @@ using AkkaHa.Devices.Linux.Processes;
 namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>
-/// Each node's file in pmxcfs that lists the kinds of guests that its <see cref="NodeGuard"/> covers. A node with an
-/// older AkkaHa, or without one, has none, and so all guests keep their hookscripts.
+/// Each node's file in pmxcfs that lists the kinds of guests that its <see cref="NodeGuard"/> covers. A node
+/// without AkkaHa has none, and one with 0.5.0 may list only containers.
 /// </summary>
 internal sealed class GuardMarks(ProxmoxHost host)
 {

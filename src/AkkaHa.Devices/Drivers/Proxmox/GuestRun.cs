@@ -2,7 +2,6 @@ using AkkaHa.Core.Model;
 using AkkaHa.Devices.Host.Hypervisors;
 using AkkaHa.Devices.Host.Qemu;
 using AkkaHa.Devices.Inventory;
-using AkkaHa.Devices.Inventory.Proxmox;
 using AkkaHa.Devices.Linux.Processes;
 
 namespace AkkaHa.Devices.Drivers.Proxmox;
@@ -16,9 +15,6 @@ internal sealed class GuestRun(int firstPid)
     private const long RecentSeconds = 5;
 
     private static readonly TimeSpan Spawning = TimeSpan.FromSeconds(10);
-
-    // A power-off looks like a crash. After this long, the guest has more likely ignored the request and then failed.
-    private static readonly TimeSpan LateShutdown = TimeSpan.FromMinutes(15);
 
     private ProcessStat? _last;
 
@@ -82,22 +78,6 @@ internal sealed class GuestRun(int firstPid)
         _ => QemuStatus.Of(Status),
     };
 
-    /// <summary>Whether a user's shutdown of this process timed out recently. The guest may still obey it.</summary>
-    public bool HasOpenShutdown(ResourceId id, List<ProxmoxTask> history, DateTimeOffset now)
-    {
-        // The history spans boots, whose ticks cannot be compared.
-        var age = _last?.Uptime() ?? TimeSpan.Zero;
-        return history.Exists(task => task is { IsShutdown: true, IsOk: false, EndedAt: { } endedAt }
-            && task.Vmid == ProxmoxHost.Vmid(id) && task.StartTicks >= StartTicks
-            && now.ToUnixTimeSeconds() - endedAt <= Math.Min(LateShutdown.TotalSeconds, age.TotalSeconds + 1)
-            && !history.Exists(backup => Contains(backup, task)));
-
-        // A stop-mode backup shuts the guest down with a task of its own, and wants it running afterwards.
-        bool Contains(ProxmoxTask backup, ProxmoxTask task) =>
-            backup.MayBackUp(id) && backup.StartTicks <= task.StartTicks
-            && (backup.IsRunning || backup.EndedAt >= task.EndedAt);
-    }
-
     /// <summary>
     /// Why the run ended, judged by the tasks that began during its last process and lasted until about its exit.
     /// </summary>
@@ -120,6 +100,7 @@ internal sealed class GuestRun(int firstPid)
         // For a guest in resources.cfg, Proxmox leaves the second half of these to the HA manager.
         if (isListed && recent.Find(task => task.IsReboot || task.IsRollback) is { } restart)
             return (GuestExitReason.Stopped, $"was stopped in Proxmox, to start again (task {restart.Type})");
+        // Only a guest that is not in resources.cfg yet can be stopped like this, and it must stay off.
         if (Backup is null && recent.Find(task => task.IsStop || task.IsRollback) is { } stop)
             return (GuestExitReason.GuestShutdown, $"was stopped in Proxmox (task {stop.Type})");
         return recent.Exists(task => task.IsMigration)

@@ -188,8 +188,6 @@ internal sealed class GuestWatcher(ResourceId id, ProxmoxCluster cluster, Action
         if (mayRestart)
             _heldAt = cluster.Time.GetTimestamp();
         var exit = run.ExitReason(tasks, view?.IsElsewhere(id) != false, view?.IsHaManaged(id) == true);
-        if (exit.Reason == GuestExitReason.Crashed && run.HasOpenShutdown(id, ProxmoxTask.History(cluster.Host), now))
-            exit = (GuestExitReason.GuestShutdown, "powered off after its shutdown in Proxmox had timed out");
         var mayReturn = exit.Reason is GuestExitReason.Crashed or GuestExitReason.GuestShutdown;
         var awaitsManager =
             exit.Reason == GuestExitReason.Stopped && !run.IsWaiting && run.OrderedExit?.Invoke() is null;

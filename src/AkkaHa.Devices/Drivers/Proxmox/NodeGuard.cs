@@ -87,33 +87,25 @@ internal sealed class NodeGuard(ProxmoxHost host, GuardFiles files, string progr
 
         """;
 
-    /// <summary>Guards these kinds of guests. If VMs are not among them, a drop-in stays until its release.</summary>
     /// <exception cref="IOException">A file cannot be written, or systemd does not reload.</exception>
-    public async Task CoverAsync(
-        IReadOnlySet<ResourceKind> kinds, IEnumerable<ResourceId> guests, CancellationToken stop)
+    public Task CoverAsync(IEnumerable<ResourceId> guests, CancellationToken stop)
     {
-        var present = Scopes();
-        var listed = guests.Where(id => id.Kind == ResourceKind.Vm).Select(ProxmoxHost.Vmid).ToImmutableSortedSet();
-        var scopes = kinds.Contains(ResourceKind.Vm) ? listed.Add(Probe) : present.Intersect(listed);
-        if (kinds.Count == 0)
-        {
-            await LoadAsync([], present, stop).ConfigureAwait(false);
-            Remove(LxcHookPath);
-            Remove(ScriptPath);
-            return;
-        }
-
         // A hook or unit whose script is missing would refuse every start.
         HookFile.Write(ScriptPath, Script, isExecutable: true);
         HookFile.Write(LxcHookPath, LxcHook);
-        await LoadAsync(scopes, present, stop).ConfigureAwait(false);
+        return LoadAsync([Probe, .. guests.Where(id => id.Kind == ResourceKind.Vm).Select(ProxmoxHost.Vmid)], stop);
     }
 
-    /// <summary>Removes a guest's drop-in, if it has one.</summary>
-    public void Release(ResourceId id) => RemoveDropIn(ProxmoxHost.Vmid(id));
+    /// <inheritdoc cref="CoverAsync" />
+    public async Task RemoveAsync(CancellationToken stop)
+    {
+        await LoadAsync([], stop).ConfigureAwait(false);
+        Remove(LxcHookPath);
+        Remove(ScriptPath);
+    }
 
     /// <summary>Has LXC and systemd try a start that the guard refuses. Returns what went wrong, or null.</summary>
-    public async Task<string?> ProveAsync(IReadOnlySet<ResourceKind> kinds, CancellationToken stop)
+    public async Task<string?> ProveAsync(CancellationToken stop)
     {
         // The second hook stops the probe, which has no root file system, if the guard does not.
         string[] container =
@@ -124,9 +116,7 @@ internal sealed class NodeGuard(ProxmoxHost host, GuardFiles files, string progr
         ];
         string[] scope = ["--quiet", "--scope", "--unit", Probe, "/bin/true"];
         return await ProveAsync("lxc-start", container, LxcHookPath, stop).ConfigureAwait(false)
-            ?? (kinds.Contains(ResourceKind.Vm)
-                ? await ProveAsync("systemd-run", scope, UnitPath, stop).ConfigureAwait(false)
-                : null);
+            ?? await ProveAsync("systemd-run", scope, UnitPath, stop).ConfigureAwait(false);
     }
 
     private async Task<string?> ProveAsync(string tool, string[] arguments, string hook, CancellationToken stop)
@@ -147,10 +137,9 @@ internal sealed class NodeGuard(ProxmoxHost host, GuardFiles files, string progr
         }
     }
 
-    private async Task LoadAsync(
-        ImmutableSortedSet<string> scopes, ImmutableSortedSet<string> present, CancellationToken stop)
+    private async Task LoadAsync(ImmutableSortedSet<string> scopes, CancellationToken stop)
     {
-        var hasUnit = File.Exists(UnitPath);
+        var (present, hasUnit) = (Scopes(), File.Exists(UnitPath));
         if (scopes.IsEmpty && present.IsEmpty && !hasUnit)
             return;
         var isLoaded = _loaded?.SetEquals(scopes) == true;

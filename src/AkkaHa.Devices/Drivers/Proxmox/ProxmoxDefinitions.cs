@@ -9,32 +9,21 @@ using AkkaHa.Devices.Inventory.Proxmox;
 
 namespace AkkaHa.Devices.Drivers.Proxmox;
 
-/// <summary>Offers Proxmox guests to <c>akkaha add</c>, maintains their hookscripts and reads their changes.</summary>
+/// <summary>Offers Proxmox guests to <c>akkaha add</c>, reads their changes, and removes old hookscripts.</summary>
 internal sealed class ProxmoxDefinitions(
     NodeName node, ProxmoxCluster cluster, ConfigMover mover, ProxmoxHook hook, ProxmoxHelper helper,
     Func<ResourceId, GuestWatcher?> watcher)
     : ISharedDefinitions, IDefinitionReview, IGuestFinder
 {
-    private static readonly TimeSpan AddTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan ReleaseRetry = TimeSpan.FromMinutes(10);
 
-    private readonly ConcurrentDictionary<ResourceId, long> _adding = new();
     private readonly ConcurrentDictionary<ResourceId, long> _unreleased = new();
-    private readonly DestroyedGuests _destroyed = new(cluster.Host, Path.Combine(hook.DataDirectory, "proxmox-guests"));
     private volatile HashSet<ResourceId> _committed = [];
-
-    /// <summary>The tag that asks for protection. It is only read, and only of guests that are not managed.</summary>
-    public string Tag { get; set; } = "";
 
     public IPlatformHa Ha { get; } = new ProxmoxHaManager(cluster);
 
-    public void Know(IReadOnlyList<ResourceDefinition> committed)
-    {
+    public void Know(IReadOnlyList<ResourceDefinition> committed) =>
         _committed = [.. committed.Select(guest => guest.Id)];
-        _destroyed.Track([.. committed.Where(guest => guest.Driver!.Source == node).Select(guest => guest.Id)]);
-        foreach (var guest in committed)
-            _adding.TryRemove(guest.Id, out _);
-    }
 
     public void Know(FenceEvidence evidence)
     {
@@ -92,15 +81,8 @@ internal sealed class ProxmoxDefinitions(
         if (!view.IsQuorate || view.HasOtherManager(id)
             || view.Guests.GetValueOrDefault(id) is not { Lock: null } config)
             return;
-        // A rollback, a restore or the user may have replaced the hookscript.
-        if (config.Node == view.Self)
-        {
-            var volume = hook.Provide(config, view);
-            if (volume != config.Hookscript && IsIdle(config, view))
-                await SetHookAsync(config, volume, cancellationToken).ConfigureAwait(false);
-        }
         // Someone has moved the file of a running guest, which Proxmox can then neither show nor stop.
-        else if (watcher(id) is { IsSeenRunning: true })
+        if (config.Node != view.Self && watcher(id) is { IsSeenRunning: true })
             await cluster.MoveAsync(config, view.Self).ConfigureAwait(false);
     }
 
@@ -124,23 +106,24 @@ internal sealed class ProxmoxDefinitions(
         IReadOnlyList<ResourceDefinition> owned, CancellationToken cancellationToken)
     {
         var view = await cluster.ReadAsync().ConfigureAwait(false);
-        var unmanaged = view.Guests.Values
+        var obsolete = view.Guests.Values
             .Where(config => config.Node == view.Self && ProxmoxHook.IsGuard(config.Hookscript))
-            .Where(config => !IsManaged(config.Id) && !IsWithin(_unreleased, config.Id, ReleaseRetry));
+            .Where(config => !_committed.Contains(config.Id) || !hook.NeedsHookscript(config.Id, view))
+            .Where(config => !_unreleased.TryGetValue(config.Id, out var failedAt)
+                || cluster.Time.GetElapsedTime(failedAt) >= ReleaseRetry);
         List<string> done = [];
         // This is polled, so a busy guest is handled later.
-        foreach (var config in unmanaged.Where(config => IsIdle(config, view)))
+        foreach (var config in obsolete.Where(config => IsIdle(config, view)))
         {
             try
             {
-                await SetHookAsync(config, ProxmoxHook.Unwrap(config.Hookscript), cancellationToken)
-                    .ConfigureAwait(false);
-                done.Add($"The start guard was removed from {config.Id}, which AkkaHa does not manage.");
+                await RestoreHookscriptAsync(config, cancellationToken).ConfigureAwait(false);
+                done.Add($"AkkaHa's hookscript was removed from {config.Id}, which no longer needs it.");
             }
             catch (IOException e)
             {
                 _unreleased[config.Id] = cluster.Time.GetTimestamp();
-                done.Add($"{config.Id} keeps the start guard for now: {e.Message}");
+                done.Add($"{config.Id} keeps AkkaHa's hookscript for now: {e.Message}");
             }
         }
 
@@ -166,21 +149,10 @@ internal sealed class ProxmoxDefinitions(
     {
         var view = await cluster.ReadAsync().ConfigureAwait(false);
         var id = view.Guests.Keys.FirstOrDefault(each => ProxmoxHost.UuidOf(each) == guest);
-        if (step == HandOverStep.Take || view.Local(id) is not { } config)
+        if (step != HandOverStep.Hold || view.Local(id) is not { } config)
             return new(null);
-        if (step == HandOverStep.GiveBack)
-        {
-            _adding.TryRemove(id, out _);
-            await ReleaseAsync([], cancellationToken).ConfigureAwait(false);
-            return new(null);
-        }
-
         var offer = Offer(config, view);
-        if (offer.Obstacle is { } obstacle)
-            return new(obstacle.TrimEnd('.'));
-        _adding[id] = cluster.Time.GetTimestamp();
-        await SetHookAsync(config, hook.Provide(config, view), cancellationToken).ConfigureAwait(false);
-        return new(null, WasAutomatic: true) { Guest = offer.Definition };
+        return offer.Obstacle is { } obstacle ? new(obstacle.TrimEnd('.')) : new(null) { Guest = offer.Definition };
     }
 
     private static ResourceDefinition? Updated(
@@ -196,27 +168,17 @@ internal sealed class ProxmoxDefinitions(
     private PlatformStatus? StatusOf(ResourceId id, ProxmoxView view) => !view.IsQuorate ? null : new(
         view.Guests.GetValueOrDefault(id) is { IsTemplate: false },
         view.Local(id) is { IsBeingCreated: false },
-        watcher(id)?.IsNewlyStarted == true,
-        view.HasOtherManager(id))
-    {
-        WasDestroyed = _destroyed.Contains(id),
-    };
+        watcher(id)?.IsNewlyStarted == true && !view.HasGoneIn,
+        view.HasOtherManager(id));
 
     private bool IsIdle(ProxmoxConfig config, ProxmoxView view) =>
         view.IsQuorate && config.Lock is null && ProxmoxOperation.Find(cluster, config.Id, view) is null;
-
-    private bool IsManaged(ResourceId id) => _committed.Contains(id) || IsWithin(_adding, id, AddTimeout);
-
-    private bool IsWithin(ConcurrentDictionary<ResourceId, long> times, ResourceId id, TimeSpan span) =>
-        times.TryGetValue(id, out var since) && cluster.Time.GetElapsedTime(since) < span;
 
     private FoundGuest Offer(ProxmoxConfig config, ProxmoxView view)
     {
         var (id, summary) = (config.Id, new GuestSummary(config, view));
         var definition = summary.Describe(node, acceptsDataLoss: summary.Datasets.Count > 0);
-        var own = ProxmoxHook.Unwrap(config.Hookscript) is { } script ? $", which also calls {script}" : "";
-        List<string> changes =
-            hook.NeedsHookscript(id, view) ? [$"Its hookscript becomes AkkaHa's start guard{own}."] : [];
+        List<string> changes = [];
         if (definition.Driver!.Startup is { } startup)
         {
             changes.Add($"AkkaHa follows its startup setting: {config.Keys["startup"]}.");
@@ -240,20 +202,16 @@ internal sealed class ProxmoxDefinitions(
             Changes = [.. changes],
             Exemption = exemption?.Reason,
             IsInstaller = exemption is { IsInstaller: true },
-            // A switch from or to ha-manager has its guests 'ignored' there, and must not be overtaken.
-            IsTagged = ProxmoxFile.HasTag(config.Keys, Tag)
-                && !view.HaResources.Exists(each => each.Name == ProxmoxHost.Vmid(id)),
             Obstacle = awaitsSwitch
-                ? $"ha-manager manages it. Run 'akkaha proxmox switch-over', or first 'ha-manager remove {id}'."
+                ? "ha-manager manages it. Run: akkaha proxmox switch-over"
                 : config.Lock is { } held ? $"Proxmox has locked it ({held}). Try again when that has ended."
                 : definition.Driver.BoundBecause,
         };
     }
 
-    private async Task SetHookAsync(ProxmoxConfig config, string? volume, CancellationToken cancellationToken)
+    private async Task RestoreHookscriptAsync(ProxmoxConfig config, CancellationToken cancellationToken)
     {
-        if (config.Hookscript == volume)
-            return;
+        var volume = ProxmoxHook.Unwrap(config.Hookscript);
         string[] options = volume is null ? ["--delete", "hookscript"] : ["--hookscript", volume];
         if (await cluster.RunAsync(config.Id, "set", options, cancellationToken).ConfigureAwait(false) is { } error)
             throw new IOException($"its hookscript could not be set: {error}");

@@ -8,15 +8,15 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>The keys below <c>akkaha.hypervisor.proxmox</c>.</summary>
-internal sealed record ProxmoxOptions(bool Hookscript, string Tag, bool UsesScopes)
+internal sealed record ProxmoxOptions(bool HasGuard, string Tag)
 {
     public static ProxmoxOptions Read(ISettingsSection section)
     {
         var value = section.Text("hookscript").ToLowerInvariant();
         var isOn = value is "on" or "true" or "yes" or "scope";
         return isOn || section.IsOff("hookscript")
-            ? new(isOn, section.IsOff("tag") ? "" : section.Text("tag"), UsesScopes: value == "scope")
-            : throw section.Wrong("hookscript", $"is '{value}'; expected on, scope or off");
+            ? new(isOn, section.IsOff("tag") ? "" : section.Text("tag"))
+            : throw section.Wrong("hookscript", $"is '{value}'; expected on or off");
     }
 }
 
@@ -37,8 +37,7 @@ internal sealed class ProxmoxDriverType : DriverType
     public static ProxmoxHook Hook(DriverNode node, TimeProvider time) =>
         new(new ProxmoxHost(), node.GuardFiles, Path.Combine(AppContext.BaseDirectory, "akkaha"), new ToolRunner(time))
         {
-            IsInstalled = node.Options<ProxmoxOptions>().Hookscript,
-            UsesScopes = node.Options<ProxmoxOptions>().UsesScopes,
+            IsInstalled = node.Options<ProxmoxOptions>().HasGuard,
         };
 
     // A node has one start guard, and Proxmox's would not see the manual starts of another platform.
@@ -51,7 +50,6 @@ internal sealed class ProxmoxDriverType : DriverType
         node.Name, node.RunDirectory, new ProxmoxHost(), Hook(node, host.Time), host.Tools, host.Time)
     {
         MigrationNetwork = node.MigrationNetwork,
-        Tag = node.Options<ProxmoxOptions>().Tag,
         Storages = host.Storages,
     };
 

@@ -9,9 +9,8 @@ using AkkaHa.Devices.Processes;
 namespace AkkaHa.Devices.Drivers.Proxmox;
 
 /// <summary>
-/// The start guard, which runs <c>akkaha</c> (<paramref name="program"/>): the <see cref="NodeGuard"/>, and a
-/// hookscript for the guests that it does not cover on all nodes. A guest has only one hookscript, so the guard calls
-/// the user's and includes that script's name in its own. Snapshots, backups and clones thus keep both.
+/// The start guard, which runs <c>akkaha</c> (<paramref name="program"/>) through the <see cref="NodeGuard"/>. A guest
+/// may still have the hookscript of 0.5.0, which calls the user's and has that script's name in its own.
 /// </summary>
 internal sealed class ProxmoxHook(ProxmoxHost host, GuardFiles files, string program, IToolRunner tools) : IGuardHook
 {
@@ -25,18 +24,10 @@ internal sealed class ProxmoxHook(ProxmoxHost host, GuardFiles files, string pro
     private readonly GuardMarks _marks = new(host);
     private bool? _isProven;
 
-    /// <summary>False if the settings disable the guard. Otherwise the driver writes and assigns the scripts.</summary>
+    /// <summary>False if the settings disable the guard.</summary>
     public bool IsInstalled { get; init; } = true;
 
-    /// <summary>Whether the settings ask for a drop-in in place of each VM's hookscript.</summary>
-    public bool UsesScopes { get; init; }
-
-    public string DataDirectory => files.DataDirectory;
-
     public bool StartsPaused => false;
-
-    private HashSet<ResourceKind> Kinds =>
-        !IsInstalled ? [] : UsesScopes ? [ResourceKind.Ct, ResourceKind.Vm] : [ResourceKind.Ct];
 
     /// <summary>
     /// A hook's check of a start by the process <paramref name="starter"/>. Returns why the guest must not start, as
@@ -72,9 +63,9 @@ internal sealed class ProxmoxHook(ProxmoxHost host, GuardFiles files, string pro
         var finding = await files.VerifyAsync().ConfigureAwait(false);
         if (finding.IsOpen)
             return finding;
-        return await _node.ProveAsync(Kinds, CancellationToken.None).ConfigureAwait(false) is { } failure
+        return await _node.ProveAsync(CancellationToken.None).ConfigureAwait(false) is { } failure
             ? new(true, $"The start guard does not work: {failure.TrimEnd('.')}. Run: {Remedy}")
-            : new(false, $"{finding.Text} It has refused a probe through LXC{(UsesScopes ? " and a scope" : "")}.");
+            : new(false, $"{finding.Text} It has refused a probe through LXC and a scope.");
     }
 
     public async Task<HookAnswer?> CoverAsync(IReadOnlyList<GuardEntry> list, CancellationToken cancellationToken)
@@ -83,22 +74,24 @@ internal sealed class ProxmoxHook(ProxmoxHost host, GuardFiles files, string pro
         try
         {
             var guests = list.Where(entry => entry.Uuid == ProxmoxHost.UuidOf(entry.Id)).Select(entry => entry.Id);
-            await _node.CoverAsync(Kinds, guests, cancellationToken).ConfigureAwait(false);
+            await (IsInstalled ? _node.CoverAsync(guests, cancellationToken) : _node.RemoveAsync(cancellationToken))
+                .ConfigureAwait(false);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             failure = new(e.Message, Remedy);
         }
 
-        // Until the first probe, the mark stays as it is: a restart must not change every guest's configuration.
+        // Until the first probe, the mark stays as it is: a restart must not change how guests are fenced.
+        var isGuarding = IsInstalled && failure is null && _isProven == true;
         if (failure is not null || _isProven is not null || !IsInstalled)
-            _marks.Publish(failure is null && _isProven == true ? Kinds : []);
+            _marks.Publish(isGuarding ? [ResourceKind.Vm, ResourceKind.Ct] : []);
         return failure;
     }
 
     public async Task<HookAnswer> FireAsync(CancellationToken cancellationToken)
     {
-        var failure = await _node.ProveAsync(Kinds, cancellationToken).ConfigureAwait(false);
+        var failure = await _node.ProveAsync(cancellationToken).ConfigureAwait(false);
         _isProven = failure is null;
         if (failure is not null)
             return new(failure, Remedy);
@@ -107,18 +100,21 @@ internal sealed class ProxmoxHook(ProxmoxHost host, GuardFiles files, string pro
         return new(run.LastWords, Remedy);
     }
 
-    /// <summary>Whether a managed guest must have the guard as its hookscript.</summary>
+    /// <summary>Whether a node may have no other guard for a managed guest, as one with 0.5.0 has not.</summary>
     internal bool NeedsHookscript(ResourceId id, ProxmoxView view) =>
-        IsInstalled && !(Kinds.Contains(id.Kind) && view.GuardedKinds.Contains(id.Kind));
+        IsInstalled && !view.HasGoneIn && !view.GuardedKinds.Contains(id.Kind);
 
-    /// <summary>Writes the script that guards a guest, and returns the hookscript that the guest must have.</summary>
-    internal string? Provide(ProxmoxConfig config, ProxmoxView view)
+    /// <summary>
+    /// Writes the hookscript of 0.5.0 if the guest names it, as it may again after a rollback or a restore. Proxmox
+    /// refuses a start whose script is missing.
+    /// </summary>
+    internal void Provide(ProxmoxConfig config, ProxmoxView view)
     {
-        // Also if it is not needed now: a rollback may bring the setting back, and so may a node that joins.
-        var volume = WriteHookscript(config.Hookscript, view);
-        if (!UsesScopes && IsGuard(config.Hookscript))
-            _node.Release(config.Id);
-        return NeedsHookscript(config.Id, view) ? volume : Unwrap(config.Hookscript);
+        if (!IsGuard(config.Hookscript))
+            return;
+        var last = Unwrap(config.Hookscript) is { } own ? $"exec {Quoted(PathOf(host, own, view))} \"$@\"" : "exit 0";
+        var script = IsInstalled ? Script(last) : $"#!/bin/sh\n{last}\n";
+        HookFile.Write(PathOf(host, config.Hookscript!, view), script, isExecutable: true);
     }
 
     internal static bool IsGuard(string? hookscript) => Unwrap(hookscript) != hookscript;
@@ -152,19 +148,6 @@ internal sealed class ProxmoxHook(ProxmoxHost host, GuardFiles files, string pro
             // The CRM still judges the disks that it knows.
             return [];
         }
-    }
-
-    private string? WriteHookscript(string? hookscript, ProxmoxView view)
-    {
-        var own = Unwrap(hookscript);
-        if (!IsInstalled && own == hookscript)
-            return own;
-        // Proxmox refuses a start whose script is missing, so a pass-through script stays until the setting is removed.
-        var last = own is null ? "exit 0" : $"exec {Quoted(PathOf(host, own, view))} \"$@\"";
-        var volume = own is null ? Plain : $"{Plain}+{own.Replace(Snippets, "+", StringComparison.Ordinal)}";
-        var script = IsInstalled ? Script(last) : $"#!/bin/sh\n{last}\n";
-        HookFile.Write(PathOf(host, volume, view), script, isExecutable: true);
-        return volume;
     }
 
     private string Script(string last) => $"""

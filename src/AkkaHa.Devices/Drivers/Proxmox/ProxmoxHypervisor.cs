@@ -71,9 +71,6 @@ internal sealed class ProxmoxHypervisor
     /// <summary>The address or network for live migrations; null for the one in Proxmox's datacenter.cfg.</summary>
     public string? MigrationNetwork { get => _migration.Network; init => _migration.Network = value; }
 
-    /// <inheritdoc cref="ProxmoxDefinitions.Tag" />
-    public string Tag { get => _definitions.Tag; init => _definitions.Tag = value; }
-
     /// <inheritdoc cref="NodeReport.Replicas" />
     public ImmutableSortedDictionary<ResourceId, DateTimeOffset> Replicas => _readiness.Replicas;
 

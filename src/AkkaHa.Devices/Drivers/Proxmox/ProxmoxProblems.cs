@@ -20,15 +20,15 @@ internal static class ProxmoxProblems
         [
             .. from config in view.Guests.Values
                where config.Node == view.Self && view.IsHaManaged(config.Id) && host.IsHaManagerMasked
-               where !view.HasGoneIn
+               where !view.HasGoneIn && !known.Contains(config.Id)
                orderby config.Id
-               select Unmanaged(config.Id, known.Contains(config.Id)),
+               select Unmanaged(config.Id),
         ];
     }
 
     // qm and pct pass the starts and stops of such a guest to the masked HA daemons, and report success.
-    private static PlatformProblem Unmanaged(ResourceId id, bool isKnown) => new(
+    private static PlatformProblem Unmanaged(ResourceId id) => new(
         id,
         $"{id} has no HA manager, and Proxmox ignores its Start and Stop: it was added to Proxmox's HA, whose daemons "
-        + $"are masked. Run: ha-manager remove {id} && akkaha {(isKnown ? $"set {id} --state started" : $"add {id}")}");
+        + "are masked. Run: akkaha proxmox switch-over");
 }

@@ -67,8 +67,8 @@ internal sealed class ProxmoxSetup(ProxmoxHost proxmox) : DriverSetup, IClusterP
     {
         var steps = new ProxmoxSteps(tools, _ => { });
         await new ProxmoxWatchdog(proxmox, file, steps.Run).HandBack().ConfigureAwait(false);
-        await new NodeGuard(proxmox, node.GuardFiles, "", tools)
-            .CoverAsync(new HashSet<ResourceKind>(), [], CancellationToken.None).ConfigureAwait(false);
+        await new NodeGuard(proxmox, node.GuardFiles, "", tools).RemoveAsync(CancellationToken.None)
+            .ConfigureAwait(false);
         await steps.Run("systemctl", "disable", "--now", "--no-block", "akkaha-proxmox").ConfigureAwait(false);
         await new GuardMarks(proxmox).RemoveAsync().ConfigureAwait(false);
     }

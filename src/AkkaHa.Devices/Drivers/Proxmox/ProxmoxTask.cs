@@ -23,13 +23,9 @@ internal sealed record ProxmoxTask(int Pid, long StartTicks, string Type, string
 
     public bool IsStop => Type is "qmstop" or "qmshutdown" or "qmsuspend" or "vzstop" or "vzshutdown" or "vzsuspend";
 
-    public bool IsShutdown => Type is "qmshutdown" or "vzshutdown";
-
     public bool IsMigration => Type is "qmigrate" or "vzmigrate";
 
     public bool IsRollback => Type is "qmrollback" or "vzrollback";
-
-    public bool IsDestruction => Type is "qmdestroy" or "vzdestroy";
 
     public bool IsReboot => Type is "qmreboot" or "vzreboot";
 
@@ -48,13 +44,6 @@ internal sealed record ProxmoxTask(int Pid, long StartTicks, string Type, string
     public static IEnumerable<ProxmoxTask> All(ProxmoxHost host) =>
         ProxmoxHost.Lines(host.Tasks + "/active").Select(Parse).OfType<ProxmoxTask>()
             .Select(task => task is { EndedAt: null, IsRunning: false } ? task.WithLoggedEnd(host) : task);
-
-    /// <summary>The recent tasks, and the finished ones that a busy node has already dropped from that list.</summary>
-    public static List<ProxmoxTask> History(ProxmoxHost host) =>
-    [
-        .. All(host).Concat(Archive(host, "index")).Concat(Archive(host, "index.1"))
-            .DistinctBy(task => (task.Pid, task.StartTicks)),
-    ];
 
     /// <summary>The tasks that work on a guest. A backup job works on the guest that it has locked.</summary>
     public static List<ProxmoxTask> Of(ProxmoxHost host, ResourceId id, ProxmoxView? view) =>
@@ -109,11 +98,6 @@ internal sealed record ProxmoxTask(int Pid, long StartTicks, string Type, string
             IsOk = !last.StartsWith("TASK ERROR", StringComparison.Ordinal),
         };
     }
-
-    // Archive lines lack the field that marks a task as archived.
-    private static IEnumerable<ProxmoxTask> Archive(ProxmoxHost host, string file) =>
-        ProxmoxHost.Lines($"{host.Tasks}/{file}")
-            .Select(line => Parse(string.Join(" 1 ", line.Split(' ', 2)))).OfType<ProxmoxTask>();
 
     private static long? Hex(string? text) =>
         long.TryParse(text, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var value) ? value : null;

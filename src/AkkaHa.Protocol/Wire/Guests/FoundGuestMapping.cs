@@ -79,7 +79,6 @@ internal static class FoundGuestMapping
             Partial = guest.IsPartial,
             Exemption = guest.Exemption ?? "",
             Installer = guest.IsInstaller,
-            Tagged = guest.IsTagged,
             Losses = { guest.Losses },
         };
         wire.Off = guest.IsOff;
@@ -96,7 +95,6 @@ internal static class FoundGuestMapping
         IsOff = wire.Off,
         Exemption = wire.Exemption.Length > 0 ? wire.Exemption : null,
         IsInstaller = wire.Installer,
-        IsTagged = wire.Tagged,
         Changes = [.. wire.Changes],
         Losses = [.. wire.Losses],
         Obstacle = wire.HasObstacle ? wire.Obstacle : null,

@@ -36,7 +36,7 @@ public sealed class NodeGuardTests : StandInCluster
     [Fact]
     public async Task A_running_container_loses_its_hookscript_only_once_every_node_has_the_hook()
     {
-        await _a.Pct($"set 200 --hookscript {Own}");
+        await _a.Pct($"set 200 --hookscript {Guard}+local+own");
         Assert.True((await _a.Start(StandInNode.Container)).Runs);
         var process = new ProxmoxProcesses(_a.Host).Find(_ct)!.Id;
         await Install(_a);
@@ -47,7 +47,6 @@ public sealed class NodeGuardTests : StandInCluster
 
         await Install(_b);
         Assert.Equal(Own, await HookscriptAfterSync(_a, _ct));
-        Assert.Equal(Guard, await HookscriptAfterSync(_a, _vm));
         Assert.Equal(process, new ProxmoxProcesses(_a.Host).Find(_ct)!.Id);
         await _a.Pct("start 200", 255);
     }
@@ -121,28 +120,17 @@ public sealed class NodeGuardTests : StandInCluster
     }
 
     [Fact]
-    public async Task A_VM_keeps_one_guard_or_the_other_while_the_setting_changes()
+    public async Task An_added_guest_keeps_its_configuration_and_going_in_removes_the_hookscript_of_0_5_0()
     {
-        await using var a = Node("a");
-        await using var b = Node("b");
-        var dropIn = b.Host.Root + "/etc/systemd/system/100.scope.d";
-        await Install(a);
-        await Install(_b);
-        Assert.Equal(Guard, await HookscriptAfterSync(a, _vm));
-        await Install(b);
-        Assert.Null(await HookscriptAfterSync(a, _vm));
+        await _a.Driver.HandOverAsync(StandInNode.Vm.Uuid, HandOverStep.Hold);
+        Assert.Null(await HookscriptAfterSync(_a, _vm));
+        Assert.Equal(["ide0"], Config(_vm).Keys.Keys);
+        await _a.Qm($"set 100 --hookscript {Guard}");
+        Assert.Equal(Guard, await HookscriptAfterSync(_a, _vm));
 
-        await using var restarted = new StandInNode(_folder.Path, "b");
-        await Install(restarted);
-        await restarted.Platform.ObserveAsync(_vm, RequestedState.Stopped, default);
-        Assert.True(Directory.Exists(dropIn));
-        Assert.Equal(Guard, await HookscriptAfterSync(a, _vm));
-        await Until(async () =>
-            await restarted.Platform.ObserveAsync(_vm, RequestedState.Stopped, default) is not null
-            && !Directory.Exists(dropIn));
-        await Install(restarted);
+        new HaLocks(_a.Host).PinManager();
 
-        Assert.Empty(Directory.GetFileSystemEntries(b.Host.Root + "/etc/systemd/system"));
+        Assert.Null(await HookscriptAfterSync(_a, _vm));
     }
 
     [Fact]
@@ -155,7 +143,7 @@ public sealed class NodeGuardTests : StandInCluster
         await node.Qm("start 100");
         await node.Pct("start 200");
 
-        await using var off = new StandInNode(_folder.Path, "a", hasHookscript: false);
+        await using var off = new StandInNode(_folder.Path, "a", hasGuard: false);
         await Until(async () => await off.Hook.CoverAsync(_list, default) is null && Marks(off).Count == 0);
 
         Assert.Empty(GuardFilesOf(off));
@@ -225,13 +213,13 @@ public sealed class NodeGuardTests : StandInCluster
         Assert.Null(await node.Hook.CoverAsync(list, default));
         await node.Hook.FireAsync(default);
         await Until(async () =>
-            await node.Hook.CoverAsync(list, default) is null && Marks(node).Count == (node.Hook.UsesScopes ? 2 : 1));
+            await node.Hook.CoverAsync(list, default) is null && Marks(node).Count == 2);
     }
 
     private StandInNode Node(string name)
     {
         HookFile.Write(_folder["akkaha"], Program, isExecutable: true);
-        return new(_folder.Path, name, usesScopes: true, program: _folder["akkaha"]);
+        return new(_folder.Path, name, program: _folder["akkaha"]);
     }
 
     private GuardSocket Daemon(StandInNode node, string? refusal) => new(node.Files.Socket, request =>
@@ -255,7 +243,10 @@ public sealed class NodeGuardTests : StandInCluster
     {
         // It also refreshes the driver's view.
         var found = await node.Driver.FindAsync(new HashSet<Guid>());
-        await node.Platform.DefineAsync(found.Single(guest => guest.Definition!.Id == id).Definition!, default);
+        var definition = found.Single(guest => guest.Definition.Id == id).Definition;
+        node.Platform.Know([definition]);
+        await node.Platform.DefineAsync(definition, default);
+        await node.Platform.ReleaseAsync([], default);
         return Config(id).Hookscript;
     }
 }

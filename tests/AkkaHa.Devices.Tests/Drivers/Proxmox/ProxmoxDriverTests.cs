@@ -151,9 +151,10 @@ public sealed class ProxmoxDriverTests : StandInCluster
     }
 
     [Fact]
-    public async Task The_guard_calls_the_users_hookscript_and_a_removed_guest_keeps_running_without_it()
+    public async Task The_hookscript_of_0_5_0_guards_and_calls_the_users_and_a_removed_guest_keeps_running_without_it()
     {
-        await _a.Qm("set 100 --hookscript local:snippets/own");
+        await _a.Qm("set 100 --hookscript local:snippets/akkaha-guard+local+own");
+        await _a.Platform.ObserveAsync(_vm, RequestedState.Stopped, default);
         var held = await _a.Driver.HandOverAsync(StandInNode.Vm.Uuid, HandOverStep.Hold);
         _a.Files.WriteList([GuardEntry.Of(held.Guest!)]);
         await _a.Qm("start 100", 255);
@@ -162,7 +163,7 @@ public sealed class ProxmoxDriverTests : StandInCluster
         Assert.Equal(["100 pre-start", "100 post-start"], await File.ReadAllLinesAsync(_folder["own.log"]));
 
         _a.Driver.Know([]);
-        await _a.Driver.HandOverAsync(StandInNode.Vm.Uuid, HandOverStep.GiveBack);
+        await _a.Platform.ReleaseAsync([], default);
 
         Assert.False((await _a.Driver.ContinueAsync(_vm)).Runs);
         Assert.False((await _a.Start()).Runs);

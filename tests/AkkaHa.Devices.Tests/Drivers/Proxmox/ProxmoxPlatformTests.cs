@@ -31,19 +31,6 @@ public sealed class ProxmoxPlatformTests : StandInCluster
     }
 
     [Fact]
-    public async Task A_tag_asks_for_protection_unless_ha_manager_lists_the_guest()
-    {
-        async Task<IEnumerable<ResourceId>> Tagged() => (await _a.Driver.FindAsync(new HashSet<Guid>()))
-            .Where(guest => guest.IsTagged).Select(guest => guest.Definition.Id);
-        await Task.WhenAll(_a.Qm("set 100 --tags web;HA"), _a.Pct("set 200 --tags haproxy"));
-        Assert.Equal([_vm], await Tagged());
-
-        _folder.Write("a/etc/pve/ha/resources.cfg", "vm: 100\n\tstate ignored\n");
-
-        Assert.Empty(await Tagged());
-    }
-
-    [Fact]
     public async Task A_running_container_counts_as_unmanaged_unless_HA_has_it()
     {
         Assert.True((await _a.Start(StandInNode.Container)).Runs);
@@ -78,6 +65,7 @@ public sealed class ProxmoxPlatformTests : StandInCluster
     [Fact]
     public async Task A_guest_that_is_being_cloned_starts_nowhere_and_the_clone_loses_the_guard()
     {
+        await _a.Qm($"set 100 --hookscript {Guard}");
         var held = await _a.Driver.HandOverAsync(StandInNode.Vm.Uuid, HandOverStep.Hold);
         _a.Platform.Know([held.Guest!]);
         var clone = _a.Qm("clone 100 101");
@@ -137,24 +125,6 @@ public sealed class ProxmoxPlatformTests : StandInCluster
     }
 
     [Fact]
-    public async Task A_guest_that_obeys_a_shutdown_after_its_timeout_stays_off()
-    {
-        await Boot();
-        await _a.Qm("shutdown 100 --timeout 0", 255);
-        // A minute has passed, and other tasks have pushed this one out of the list of recent ones.
-        var line = (await File.ReadAllLinesAsync(_folder["a/var/log/pve/tasks/active"]))[0].Split(' ');
-        _folder.Write("a/var/log/pve/tasks/index", $"{line[0]} {line[2]} VM quit/powerdown failed - got timeout\n");
-        _folder.Write("a/var/log/pve/tasks/active", "");
-
-        new ProxmoxProcesses(_a.Host).Kill(_vm, sparesMonitor: false);
-
-        Assert.Equal(GuestExitReason.GuestShutdown, await _a.NextExit());
-        await Boot();
-        new ProxmoxProcesses(_a.Host).Kill(_vm, sparesMonitor: false);
-        Assert.Equal(GuestExitReason.Crashed, await _a.NextExit());
-    }
-
-    [Fact]
     public async Task A_stop_mode_backup_of_a_container_is_no_exit()
     {
         Assert.True((await _a.Start(StandInNode.Container)).Runs);
@@ -176,7 +146,7 @@ public sealed class ProxmoxPlatformTests : StandInCluster
         File.CreateSymbolicLink(unit, "/dev/null");
 
         var problem = Assert.Single(await _a.Platform.InspectAsync(default));
-        Assert.EndsWith("ha-manager remove vm:100 && akkaha add vm:100", problem.Text, StringComparison.Ordinal);
+        Assert.EndsWith("akkaha proxmox switch-over", problem.Text, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -188,14 +158,13 @@ public sealed class ProxmoxPlatformTests : StandInCluster
     }
 
     [Fact]
-    public async Task With_the_hookscript_off_a_guest_gets_its_own_back_and_each_node_needs_that()
+    public async Task With_the_guard_off_a_guest_gets_its_own_hookscript_back_and_each_node_needs_that()
     {
-        await _a.Qm("set 100 --hookscript local:snippets/own");
-        var held = await _a.Driver.HandOverAsync(StandInNode.Vm.Uuid, HandOverStep.Hold);
-        Assert.StartsWith(Guard, Config(_vm).Hookscript, StringComparison.Ordinal);
+        await _a.Qm($"set 100 --hookscript {Guard}+local+own");
+        await using var restarted = new StandInNode(_folder.Path, "a", hasGuard: false);
+        restarted.Platform.Know([(await _a.Driver.HandOverAsync(StandInNode.Vm.Uuid, HandOverStep.Hold)).Guest!]);
 
-        await using var restarted = new StandInNode(_folder.Path, "a", hasHookscript: false);
-        await restarted.Platform.DefineAsync(held.Guest!, default);
+        await restarted.Platform.ReleaseAsync([], default);
 
         Assert.Equal("local:snippets/own", Config(_vm).Hookscript);
         File.Delete(_folder["b/var/lib/vz/snippets/own"]);

@@ -65,22 +65,6 @@ public sealed class ProxmoxRoutineTests : StandInCluster
         Assert.Equal(GuestExitReason.MigratedAway, await _a.NextExit());
     }
 
-    [Fact]
-    public async Task A_guest_that_was_replaced_while_the_daemon_was_down_is_destroyed_and_its_successor_is_not()
-    {
-        var first = await AddAsync(_a);
-        Assert.False(await WasDestroyedAsync(_a));
-
-        await _a.Qm("replace 100");
-        await using var restarted = new StandInNode(_folder.Path, "a");
-        restarted.Platform.Know([first]);
-        Assert.True(await WasDestroyedAsync(restarted));
-
-        restarted.Platform.Know([]);
-        await AddAsync(restarted);
-        Assert.False(await WasDestroyedAsync(restarted));
-    }
-
     [Theory]
     [InlineData("web", "shop")]
     [InlineData("named by an operator", "named by an operator")]
@@ -137,9 +121,6 @@ public sealed class ProxmoxRoutineTests : StandInCluster
         node.Platform.Know([guest]);
         return guest;
     }
-
-    private static async Task<bool> WasDestroyedAsync(StandInNode node) =>
-        (await node.Platform.ObserveAsync(_vm, RequestedState.Stopped, default))!.WasDestroyed;
 
     private async Task<Task> BeginRebootAsync()
     {

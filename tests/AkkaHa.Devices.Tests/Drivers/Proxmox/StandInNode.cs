@@ -20,16 +20,14 @@ internal sealed class StandInNode : IAsyncDisposable
     private readonly Channel<GuestExit> _exits = Channel.CreateUnbounded<GuestExit>();
 
     public StandInNode(
-        string cluster, string name, bool hasHookscript = true, string? network = null, bool usesScopes = false,
-        string program = "/bin/false")
+        string cluster, string name, bool hasGuard = true, string? network = null, string program = "/bin/false")
     {
         Host = new($"{cluster}/{name}");
         Files = new(Host.Root, Host.Root + "/run");
-        Hook = new(Host, Files, program, Real.Tools) { IsInstalled = hasHookscript, UsesScopes = usesScopes };
+        Hook = new(Host, Files, program, Real.Tools) { IsInstalled = hasGuard };
         Driver = new(new(name), Files.RunDirectory, Host, Hook, Real.Tools, TimeProvider.System)
         {
             MigrationNetwork = network,
-            Tag = "ha",
         };
         Driver.Watch(exit => _exits.Writer.TryWrite(exit));
         Driver.Know([GuestTraits.Of(Vm), GuestTraits.Of(Container)]);
