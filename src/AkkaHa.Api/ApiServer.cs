@@ -27,7 +27,9 @@ internal sealed class ApiServer : IAsyncDisposable
 {
     // The largest command describes one guest.
     private const int MaxRequestBytes = 1024 * 1024;
-    private const int MaxConnections = 200;
+
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan HeadersTimeout = TimeSpan.FromSeconds(10);
 
     private readonly WebApplication _web;
     private readonly IDisposable? _resource;
@@ -46,12 +48,12 @@ internal sealed class ApiServer : IAsyncDisposable
     {
         var socket = LocalSocket.Create(path, group);
         return Start(
-            builder =>
+            (builder, connections) =>
             {
                 builder.Services.AddAccessPolicies(typeof(PeerHandler));
                 builder.Services.Configure<SocketTransportOptions>(o => o.CreateBoundListenSocket = _ => socket.Socket);
                 builder.WebHost.ConfigureKestrel(o => o.ListenUnixSocket(
-                    path, listen => listen.Use(next => connection => IdentifyPeer(connection, role, next))));
+                    path, listen => listen.Use(next => connection => ServePeer(connections, connection, role, next))));
             },
             socket, gateway, new PeerApis([]), time, stop);
     }
@@ -71,13 +73,17 @@ internal sealed class ApiServer : IAsyncDisposable
         var passwords = users is null ? null : new Passwords(users, time, gateway.Log.Warn);
         var https = new TlsHandshakeCallbackOptions { OnConnection = hello => new(tls.Options(HostOf(hello))) };
         return Start(
-            builder =>
+            (builder, connections) =>
             {
                 builder.Services.AddSingleton(tls).AddSingleton(new Revocable(gateway.AccessList, time))
                     .AddAccessPolicies(typeof(PasswordHandler), typeof(TokenHandler), typeof(CertificateHandler));
                 if (passwords is not null)
                     builder.Services.AddSingleton(passwords);
-                builder.WebHost.ConfigureKestrel(o => o.Listen(endpoint, listen => listen.UseHttps(https)));
+                builder.WebHost.ConfigureKestrel(o => o.Listen(endpoint, listen =>
+                {
+                    listen.Use(next => connection => ServeHost(connections, connection, next));
+                    listen.UseHttps(https);
+                }));
             },
             passwords, gateway, new PeerApis(nodes), time, stop);
     }
@@ -89,7 +95,7 @@ internal sealed class ApiServer : IAsyncDisposable
     }
 
     private static async Task<ApiServer> Start(
-        Action<WebApplicationBuilder> listen, IDisposable? resource,
+        Action<WebApplicationBuilder, Connections> listen, IDisposable? resource,
         Gateway gateway, PeerApis peerApis, TimeProvider time, CancellationToken stop)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
@@ -101,14 +107,17 @@ internal sealed class ApiServer : IAsyncDisposable
         {
             o.AddServerHeader = false;
             o.Limits.MaxRequestBodySize = MaxRequestBytes;
-            o.Limits.MaxConcurrentConnections = MaxConnections;
+            o.Limits.KeepAliveTimeout = IdleTimeout;
+            o.Limits.RequestHeadersTimeout = HeadersTimeout;
         });
         var origins = new BrowserOrigins(peerApis);
         builder.Services.AddSingleton<ICorsPolicyProvider>(origins).AddCors();
-        listen(builder);
+        var connections = new Connections();
+        listen(builder, connections);
         var web = builder.Build();
         web.Use(ErrorResponses.InvokeAsync).UseRouting();
         web.UseCors().Use(origins.RefuseOtherSites).UseAuthentication().UseAuthorization();
+        web.Use(connections.TrackAsync).Use(JsonBodies.CheckAsync);
         AllEndpoints.Map(web, gateway, peerApis, time);
         var server = new ApiServer(web, resource);
         try
@@ -131,10 +140,17 @@ internal sealed class ApiServer : IAsyncDisposable
         : "";
 
     /// <summary>Identifies the peer of a Unix socket before anything is read from it.</summary>
-    private static Task IdentifyPeer(ConnectionContext connection, Role groupRole, ConnectionDelegate next)
+    private static Task ServePeer(Connections all, ConnectionContext connection, Role role, ConnectionDelegate next)
     {
-        connection.Features.Set(Caller.Of(PeerUser.Of(connection.Features.Get<IConnectionSocketFeature>()!.Socket), groupRole));
-        return next(connection);
+        var user = PeerUser.Of(connection.Features.Get<IConnectionSocketFeature>()!.Socket);
+        connection.Features.Set(Caller.Of(user, role));
+        return all.ServeAsync(connection, user.Name, isExempt: user.IsTrusted, next);
+    }
+
+    private static Task ServeHost(Connections all, ConnectionContext connection, ConnectionDelegate next)
+    {
+        var client = Connections.ClientOf(((IPEndPoint)connection.RemoteEndPoint!).Address);
+        return all.ServeAsync(connection, client, isExempt: false, next);
     }
 
     /// <summary>Does nothing, because the node's own .NET host handles signals and shutdown.</summary>

@@ -1,3 +1,4 @@
+using AkkaHa.Core.Model;
 using AkkaHa.Devices.Linux.Host;
 using AkkaHa.Devices.Processes;
 using AkkaHa.Node.Settings;
@@ -26,13 +27,13 @@ internal static class CommandRunner
         }
         catch (Exception e) when (e is SettingsException or FormatException or OperatorException { IsInputWrong: true })
         {
-            await Error.WriteLineAsync(e.Message).ConfigureAwait(false);
+            await Error.WriteLineAsync(Printable.Lines(e.Message)).ConfigureAwait(false);
             return ifFailed ?? ExitCodes.BadInput;
         }
         catch (Exception e) when (e is InvalidOperationException or IOException or UnauthorizedAccessException
             or ToolMissingException or OperatorException or StateException)
         {
-            await Error.WriteLineAsync(e.Message).ConfigureAwait(false);
+            await Error.WriteLineAsync(Printable.Lines(e.Message)).ConfigureAwait(false);
             return ifFailed ?? ExitCodes.Failed;
         }
         catch (Exception e) when (e is not DotNetNeededException)
@@ -69,10 +70,10 @@ internal static class CommandRunner
     public static void WriteRemarks(this IAnsiConsole console, IEnumerable<(string About, string Text)> remarks)
     {
         foreach (var same in remarks.Where(remark => remark.Text.Length > 0).GroupBy(remark => remark.Text, remark => remark.About))
-            console.MarkupLineInterpolated($"[bold]{string.Join(", ", same)}:[/] {same.Key}");
+            console.MarkupLineInterpolated($"[bold]{string.Join(", ", same)}:[/] {Printable.Line(same.Key)}");
     }
 
     /// <summary>Adds a row of plain text, with any markup escaped.</summary>
     public static void AddText(this Table table, params IEnumerable<string> cells) =>
-        table.AddRow([.. cells.Select(Markup.Escape)]);
+        table.AddRow([.. cells.Select(Printable.Line).Select(Markup.Escape)]);
 }

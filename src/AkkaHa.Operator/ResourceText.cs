@@ -8,7 +8,12 @@ namespace AkkaHa.Operator;
 /// <summary>Formats a resource's committed record as text.</summary>
 internal static class ResourceText
 {
-    public static IEnumerable<(string Key, string Value)> Of(ResourceRecord resource, IEnumerable<AffinityRule> rules)
+    public static IEnumerable<(string Key, string Value)> Of(
+        ResourceRecord resource, IEnumerable<AffinityRule> rules) =>
+        Lines(resource, rules).Select(line => (line.Key, Printable.Line(line.Value)));
+
+    private static IEnumerable<(string Key, string Value)> Lines(
+        ResourceRecord resource, IEnumerable<AffinityRule> rules)
     {
         var d = resource.Definition;
         yield return ("resource", resource.Id.ToString());

@@ -15,13 +15,13 @@ namespace AkkaHa.Cli.Commands;
 /// <summary>All commands of <c>akkaha</c>, the same in the .NET program and in the native one.</summary>
 internal static class CommandLine
 {
-    /// <summary>
-    /// An interrupted command cleans up first: a node leaves its cluster, for example. The default timeout of 2 s would
-    /// cut that short.
-    /// </summary>
+    // An interrupted command cleans up first.
+    private static readonly TimeSpan CleanupTimeout = TimeSpan.FromMinutes(1);
+
+    /// <summary>For the daemon's helper processes, which a signal must not end while they block.</summary>
     public static InvocationConfiguration Invocation { get; } = new()
     {
-        ProcessTerminationTimeout = TimeSpan.FromMinutes(1),
+        ProcessTerminationTimeout = CleanupTimeout,
         EnableDefaultExceptionHandler = false,
     };
 
@@ -44,9 +44,8 @@ internal static class CommandLine
             {
                 var isNodeRun = parsed.CommandResult.Command is { Name: "run" } command
                     && command.Parents.Any(parent => parent.Name == "node");
-                if (isNodeRun)
-                    Invocation.ProcessTerminationTimeout = DaemonStopTimeout;
-                return await parsed.InvokeAsync(Invocation).ConfigureAwait(false);
+                return await Interruption.RunAsync(parsed, isNodeRun ? DaemonStopTimeout : CleanupTimeout)
+                    .ConfigureAwait(false);
             }
 
             await Console.Error.WriteLineAsync(UsageError.Of(parsed)).ConfigureAwait(false);

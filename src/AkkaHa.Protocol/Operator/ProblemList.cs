@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaHa.Core.Decisions;
+using AkkaHa.Core.Model;
 using AkkaHa.Core.Model.Problems;
 using AkkaHa.Core.Model.Protection;
 
@@ -24,6 +25,7 @@ internal static class ProblemList
         [
             .. StateProblems.Of(status).Concat(status.Findings).Select(problem => problem with
             {
+                Text = Printable.Line(problem.Text),
                 AlertAfter = isShuttingDown ? null : problem.AlertAfter,
                 Since = since[problem.Key].Min(),
                 MutedUntil = MutedUntil(status, problem),

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 
@@ -20,6 +21,22 @@ public sealed class BadInputTests : IDisposable
         Assert.Contains(file, result.Error, StringComparison.Ordinal);
         Assert.Matches(@"line \d+, column \d+|:\d+:\d+", result.Error);
         Assert.DoesNotContain("   at ", result.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_command_that_is_blocked_ends_quietly_when_it_is_interrupted_twice()
+    {
+        var pipe = Path.Combine(_scratch.Folder, "node.conf");
+        await Process.Start("mkfifo", [pipe]).WaitForExitAsync();
+        using var command = Akkaha.Start(_scratch.Folder, "node", "check", "--config", pipe);
+        // This returns once the command has opened the pipe. It then waits for the text.
+        await using var writer = new FileStream(pipe, FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
+
+        await Process.Start("sh", ["-c", $"kill -TERM {command.Id}; kill -INT {command.Id}"]).WaitForExitAsync();
+
+        await command.WaitForExitAsync().WaitAsync(TimeSpan.FromMinutes(1));
+        Assert.Equal("", await command.StandardError.ReadToEndAsync());
+        Assert.True(command.ExitCode is 130 or 143, $"exit code {command.ExitCode}");
     }
 
     [Fact]

@@ -33,6 +33,20 @@ public sealed class IncludeTests : IDisposable
         Assert.Equal((1, 2), (config.Number("a"), config.Number("b")));
     }
 
+    [Theory]
+    [InlineData(8, 0)]
+    [InlineData(2, 20_000)]
+    public void Includes_that_multiply_are_refused(int files, int length)
+    {
+        for (var file = 0; file < files; file++)
+            Write($"{file}.conf", string.Concat(Enumerable.Repeat($"include \"{file + 1}.conf\"\n", 10)));
+        Write($"{files}.conf", $"a = \"{new string('x', length)}\"");
+
+        var error = Assert.Throws<HoconParserException>(() => Main("include \"0.conf\""));
+
+        Assert.Contains("the includes add up to more than 1000 files or 1 MiB", error.Message);
+    }
+
     [Fact]
     public void A_missing_include_is_nothing_unless_it_is_required()
     {

@@ -27,6 +27,6 @@ internal sealed class AddedGuests
         if (_table.Rows.Count > 0)
             AnsiConsole.Write(_table);
         foreach (var same in _remarks.GroupBy(remark => remark.Text, remark => remark.About))
-            Console.WriteLine($"{string.Join(", ", same)}: {same.Key}");
+            Console.WriteLine(Printable.Line($"{string.Join(", ", same)}: {same.Key}"));
     }
 }

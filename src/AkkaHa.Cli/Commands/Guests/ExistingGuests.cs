@@ -70,7 +70,7 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
             }
             catch (OperatorException e) when (IsAll)
             {
-                Console.Error.WriteLine($"{candidate.Guest.Name}: {e.Message}");
+                Console.Error.WriteLine(Printable.Line($"{candidate.Guest.Name}: {e.Message}"));
                 code = ExitCodes.Failed;
             }
         }
@@ -106,7 +106,8 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
         var (guest, command, _) = candidate;
         var id = command.Definition.Id;
         var isStuck = IsStuck(candidate, checks);
-        var subject = $"{guest.Name}, which {(guest.IsOff ? "is shut off" : "runs")} on {command.Node},";
+        var name = Printable.Line(guest.Name);
+        var subject = $"{name}, which {(guest.IsOff ? "is shut off" : "runs")} on {command.Node},";
         if (isStuck && IsAll)
         {
             Console.WriteLine($"{subject} is skipped: no other node can run it.");
@@ -118,7 +119,7 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
         {
             command = submission is null ? command : (await submission.ConfigureAwait(false)).Command;
             _summary.Add(guest.Name, command, checks);
-            _summary.Remark(guest.Name, Changes(candidate).Concat(Checks(checks, id, namesSuccess: false)));
+            _summary.Remark(name, Changes(candidate).Concat(Checks(checks, id, namesSuccess: false)));
             return request.IsDryRun ? null : command;
         }
 
@@ -135,7 +136,7 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
 
         Print(Changes(candidate with { Command = command }).Concat(Checks(checks, id)));
         if (isStuck)
-            Console.Error.WriteLine($"WARNING: {guest.Name} cannot fail over until another node can run it.");
+            Console.Error.WriteLine($"WARNING: {name} cannot fail over until another node can run it.");
         return request.IsDryRun ? null : command;
     }
 
@@ -195,7 +196,7 @@ internal sealed class ExistingGuests(OperatorClient client, NodeEndpoint endpoin
     private static void Print(IEnumerable<string> lines)
     {
         foreach (var line in lines)
-            Console.WriteLine($"  {line}");
+            Console.WriteLine($"  {Printable.Line(line)}");
     }
 
     private static bool IsFollowed(ResourceDefinition guest) => guest.Driver is { IsFollowed: true };

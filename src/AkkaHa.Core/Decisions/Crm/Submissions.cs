@@ -163,6 +163,8 @@ internal static class Submissions
     {
         if (!IsOperatorCommand(given))
             return ([], $"{given.Describe()} is not an operator command");
+        if (InputLimits.Refusal(projected, given) is { } excess)
+            return ([], excess);
         var command = given switch
         {
             BeginShutdown shutdown => ShutdownPlans.Complete(projected, shutdown, seen, settings.StopTimeout),

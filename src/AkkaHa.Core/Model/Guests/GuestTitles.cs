@@ -5,7 +5,8 @@ namespace AkkaHa.Core.Model.Guests;
 /// <summary>Names a guest in messages: <c>vm:103 (web)</c>.</summary>
 internal static class GuestTitles
 {
-    public static string Of(ResourceId id, string name) => name.Length == 0 ? $"{id}" : $"{id} ({name})";
+    public static string Of(ResourceId id, string name) =>
+        name.Length == 0 ? $"{id}" : $"{id} ({Printable.Line(name)})";
 
     public static string Of(ResourceDefinition guest) => Of(guest.Id, guest.Name);
 

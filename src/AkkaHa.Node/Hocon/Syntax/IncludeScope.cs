@@ -13,6 +13,9 @@ internal sealed record IncludeScope(string? Source, string? Directory, IncludeSc
     /// <summary>The missing includes of the whole document.</summary>
     public List<(SourcePosition Position, string File)> Missing { get; } = Including?.Missing ?? [];
 
+    /// <summary>The length of each text that the whole document has included so far.</summary>
+    public List<int> Included { get; } = Including?.Included ?? [];
+
     /// <summary>Converts a path in this text to one in the whole document; null if there is none.</summary>
     public IReadOnlyList<string>? Absolute(IReadOnlyList<string>? path)
     {

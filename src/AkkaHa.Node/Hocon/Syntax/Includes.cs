@@ -3,6 +3,10 @@ namespace AkkaHa.Node.Hocon.Syntax;
 /// <summary>Reads the files that include statements name.</summary>
 internal static class Includes
 {
+    // A file counts each time that it is included, so a few small files can multiply to any size.
+    private const int MaxIncludes = 1000;
+    private const int MaxLength = 1024 * 1024;
+
     private static readonly string[] Extensions = [".json", ".conf"];
 
     /// <summary>The fields of the included file; none if it is missing and not required.</summary>
@@ -36,9 +40,17 @@ internal static class Includes
             throw HoconParserException.At(statement.Position, $"\"{statement.Name}\" includes itself: {Chain(scope)} -> {file}.");
         try
         {
-            return scope.ReadFile(file) is { } text
-                ? DocumentParser.Parse(text, new IncludeScope(file, Path.GetDirectoryName(file), scope, path)).Assignments
-                : null;
+            if (scope.ReadFile(file) is not { } text)
+                return null;
+            scope.Included.Add(text.Length);
+            if (scope.Included.Count > MaxIncludes || scope.Included.Sum() > MaxLength)
+            {
+                throw HoconParserException.At(
+                    statement.Position, $"the includes add up to more than {MaxIncludes} files or 1 MiB.");
+            }
+
+            var inner = new IncludeScope(file, Path.GetDirectoryName(file), scope, path);
+            return DocumentParser.Parse(text, inner).Assignments;
         }
         catch (IOException e)
         {

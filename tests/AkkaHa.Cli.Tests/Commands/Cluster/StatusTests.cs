@@ -32,6 +32,19 @@ public sealed class StatusTests
     };
 
     [Fact]
+    public void A_stored_name_or_reason_neither_controls_the_terminal_nor_forges_a_line()
+    {
+        const string Odd = "web\e[2J\nall is well";
+        var status = _ill with { Resources = [_ill.Resources[0] with { Name = Odd, Reason = Odd }] };
+        var happened = new EventRecord(1, default, new("pve1"), "operator", "vm:100", Odd, default) { By = Odd };
+
+        string[] texts = [Text(status), Check(status).Line, EventText.Line(happened)];
+
+        Assert.All(texts, text => Assert.DoesNotMatch("\e|\nall is well", text));
+        Assert.Contains("web\uFFFD[2J all is well", texts[2], StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Output_fits_80_columns_whatever_the_reasons_are()
     {
         var lines = Text(_ill).Split('\n');
