@@ -100,7 +100,8 @@ internal sealed class ApiServer : IAsyncDisposable
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddRoutingCore();
-        builder.Services.ConfigureHttpJsonOptions(o => ApiJson.Configured(o.SerializerOptions));
+        builder.Services.ConfigureHttpJsonOptions(
+            o => JsonBodies.RefuseNulls(ApiJson.Configured(o.SerializerOptions)));
         builder.Services.Configure<RouteHandlerOptions>(o => o.ThrowOnBadRequest = true);
         builder.Services.AddSingleton<IHostLifetime, OuterLifetime>();
         builder.WebHost.UseKestrelCore().ConfigureKestrel(o =>

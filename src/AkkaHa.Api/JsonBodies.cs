@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using AkkaHa.Client;
 using AkkaHa.Core.Decisions.Crm;
 using AkkaHa.Core.Model;
@@ -26,6 +27,20 @@ internal static class JsonBodies
 
         await next(http).ConfigureAwait(false);
     }
+
+    /// <summary>When it reads a stream, the serializer does not check the optional properties of some types.</summary>
+    public static void RefuseNulls(JsonSerializerOptions options) =>
+        options.TypeInfoResolver = JsonTypeInfoResolver.Combine([.. options.TypeInfoResolverChain]).WithAddedModifier(
+            type =>
+            {
+                foreach (var property in type.Properties)
+                {
+                    if (property is not { IsSetNullable: false, Set: { } set })
+                        continue;
+                    property.Set = (target, value) =>
+                        set(target, value ?? throw new FormatException($"{property.Name} is null; expected a value"));
+                }
+            });
 
     private static void Check(MemoryStream body)
     {
