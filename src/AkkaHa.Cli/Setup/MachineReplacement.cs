@@ -25,7 +25,9 @@ internal static class MachineReplacement
         if (old.IsReachable)
         {
             throw new OperatorException($"{node} is still up, and nothing was changed. "
-                + $"Drain it with 'akkaha maintenance {node} --enable --wait', and power it off.");
+                + (old.Condition == "arbiter"
+                    ? "Stop its daemon first."
+                    : $"Drain it with 'akkaha maintenance {node} --enable --wait', and power it off."));
         }
 
         if (old.Facts.HasFlag(NodeFacts.HostMayBeOn))

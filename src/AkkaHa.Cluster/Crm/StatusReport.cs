@@ -78,7 +78,7 @@ internal sealed class StatusReport(
             .. VoteProblems.OfExcluded(state.LeftOut.Except(view.Members)),
             .. observed is null
                 ? OwnProblems
-                : VoteProblems.Of(voters.Voters, local.Voters.Except(state.Roster.Removed), reachable),
+                : VoteProblems.Of(voters.Voters, DueVoters(state, observed, voters.Voters), reachable),
             .. ClusterProblems.Of(state, observed, settings()),
             .. FenceGapProblems(state),
             .. FormerHosts(state),
@@ -115,6 +115,11 @@ internal sealed class StatusReport(
             Blockers = [.. blockers.Take(BlockerStatus.MaxPerGuest).Select(b => BlockerStatus.Of(b, observed?.Clock))],
         };
     }
+
+    private ImmutableSortedSet<NodeName> DueVoters(
+        ClusterState state, Observations seen, ImmutableSortedSet<NodeName> voters) =>
+        local.Voters.Except(state.Roster.Removed)
+            .Except(VoteProblems.JustJoined(state.Roster.Joining.Except(voters), seen.ReachedSince, seen.Now));
 
     private IEnumerable<Problem> FenceGapProblems(ClusterState state)
     {

@@ -292,7 +292,8 @@ internal sealed class GatewayActor : ReceiveActor
             return status;
         string?[] advice =
         [
-            VoteProblems.WayOut(
+            VoteProblems.WithoutHosts(bootstrap.Electorate.Voters, bootstrap.Reachable, _node.Arbiters)
+            ?? VoteProblems.WayOut(
                 _node.Self, isRolledBack: replica.Learns == LearnerReason.RolledBack, bootstrap.Electorate.Voters,
                 bootstrap.Reachable, bootstrap.Voteless, _node.Voters),
             FreezeActor.Describe(_node, _guard, now),

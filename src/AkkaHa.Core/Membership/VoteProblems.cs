@@ -8,6 +8,20 @@ namespace AkkaHa.Core.Membership;
 /// <summary>Describes problems with the votes to operators, with the commands that fix them.</summary>
 internal static class VoteProblems
 {
+    private static readonly TimeSpan JoinTime = TimeSpan.FromSeconds(30);
+
+    /// <summary>The new nodes that the CRM is about to give their vote, so that its lack is no problem.</summary>
+    public static IEnumerable<NodeName> JustJoined(
+        IEnumerable<NodeName> joining, IReadOnlyDictionary<NodeName, TimeSpan> reachedSince, TimeSpan now) =>
+        joining.Where(node => !reachedSince.TryGetValue(node, out var since) || now - since < JoinTime);
+
+    /// <summary>Advice for a node that reaches only arbiters. They cannot go on alone: none can be the CRM.</summary>
+    public static string? WithoutHosts(
+        ImmutableSortedSet<NodeName> voters, ImmutableSortedSet<NodeName> here, IEnumerable<NodeName> arbiters) =>
+        !here.IsEmpty && here.IsSubsetOf(arbiters) && voters.Except(arbiters) is { IsEmpty: false } hosts
+            ? $"an arbiter cannot go on without a host: bring {string.Join(" or ", hosts)} back, or repair the network"
+            : null;
+
     /// <summary>The problems of a quorate cluster: no vote to spare, or a node that could vote and does not.</summary>
     /// <param name="voters">The current voters.</param>
     /// <param name="configured">The voters in the settings.</param>

@@ -27,31 +27,17 @@ internal sealed class Checklist(NodeSettings settings, IToolRunner tools, TimePr
             new("At least three votes",
                 settings.Voters.Count >= 3 ? null : "with fewer, any node failure loses quorum",
                 "Add a node or an arbiter: akkaha setup --join NODE"),
-            new("Shared storage",
-                await StorageProblemAsync().ConfigureAwait(false),
-                "Define it in akkaha.storage (akkaha config edit), then run: akkaha storage status"),
+            .. settings.Self.IsArbiter ? Array.Empty<ReadinessPoint>() : [await StorageAsync().ConfigureAwait(false)],
             new("Fencing for every node",
                 (new NodeCheck(settings, new DeviceFactory(time, tools), tools, time).Fencing() ?? fenceProblem)?.TrimEnd('.'),
                 "Check akkaha.fencing, then run: akkaha fence test"),
         ],
         [
-            new("Watchdog",
-                settings.Self.IsArbiter || settings.Watchdog.Device is not null
-                    ? null
-                    : "none is configured, so failover needs an operator if the fence device fails",
-                "Set akkaha.watchdog.device = /dev/watchdog, and restart the daemon. It loads the board's driver"),
-            VirtualizationCheck.Judge(
-                settings.DefaultDriver, settings.Accelerator, settings.Self.IsArbiter, HostFacts.HasKvm),
+            .. settings.Self.IsArbiter ? [] : await HostPointsAsync().ConfigureAwait(false),
             new("Redundant cluster links",
                 settings.Nodes.Values.All(n => n.SecondAddress is not null) ? null : "one switch failure loses quorum",
                 "Give every node a second-address on another switch"),
-            new("Dedicated storage network",
-                StorageNetworkProblem(),
-                "Keep storage and cluster traffic on different interfaces"),
             new("Spare capacity (N+1)", capacityProblem?.TrimEnd('.'), "See what does not fit: akkaha plan --fail NODE"),
-            new("UPS monitoring",
-                await UpsProblemAsync().ConfigureAwait(false),
-                "Install nut, and let it run /usr/lib/akkaha/nut-shutdown: /usr/share/doc/akkaha/power.md"),
             new("Time synchronization",
                 HostClock.IsSynchronized ? null : "this host's clock is not synchronized; logs and certificates need that",
                 "Install chrony, then run: chronyc tracking"),
@@ -59,8 +45,30 @@ internal sealed class Checklist(NodeSettings settings, IToolRunner tools, TimePr
             DrillCheck.Judge(drills, time.GetUtcNow()),
         ]);
 
+    private async Task<ReadinessPoint> StorageAsync() => new(
+        "Shared storage",
+        await StorageProblemAsync().ConfigureAwait(false),
+        "Define it in akkaha.storage (akkaha config edit), then run: akkaha storage status");
+
+    /// <summary>What only a node with guests needs.</summary>
+    private async Task<ReadinessPoint[]> HostPointsAsync() =>
+    [
+        new("Watchdog",
+            settings.Watchdog.Device is not null
+                ? null
+                : "none is configured, so failover needs an operator if the fence device fails",
+            "Set akkaha.watchdog.device = /dev/watchdog, and restart the daemon. It loads the board's driver"),
+        VirtualizationCheck.Judge(settings.DefaultDriver, settings.Accelerator, HostFacts.HasKvm),
+        new("Dedicated storage network",
+            StorageNetworkProblem(),
+            "Keep storage and cluster traffic on different interfaces"),
+        new("UPS monitoring",
+            await UpsProblemAsync().ConfigureAwait(false),
+            "Install nut, and let it run /usr/lib/akkaha/nut-shutdown: /usr/share/doc/akkaha/power.md"),
+    ];
+
     private string? StorageNetworkProblem() =>
-        !settings.Self.IsArbiter && !NetworkMount.All().Any(mount => mount.Server.Length > 0)
+        !NetworkMount.All().Any(mount => mount.Server.Length > 0)
             ? "not checked, because only the servers of mounted shares are known, and this host has none"
             : NetworkCheck.Run([(NetworkUses.Cluster, settings.Self.Host)], hasSecondLink: true)
                 .FirstOrDefault(f => (f.IsProblem || f.IsOpen) && f.Network is not (null or NetworkUses.Cluster))
@@ -70,13 +78,10 @@ internal sealed class Checklist(NodeSettings settings, IToolRunner tools, TimePr
     {
         var shared = settings.Storages.Values.Select(s => s.Definition).Where(s => s.IsShared).ToList();
         if (shared.Count == 0 && settings.DefaultDriver.Setup is IClusterPlatform platform
-            && (settings.Self.IsArbiter || await HasReplicationAsync(platform).ConfigureAwait(false)))
+            && await HasReplicationAsync(platform).ConfigureAwait(false))
             return null;
         if (shared.Count == 0)
             return "none is configured, so other nodes cannot reach a guest's disks";
-        // An arbiter runs no guest, and needs no storage.
-        if (settings.Self.IsArbiter)
-            return null;
         var checks = shared.Select(s => settings.OwnStorages.Contains(s)
             ? StorageCheck.StartProblemAsync(s, shared, settings.Node, tools, time)
             : StorageCheck.ProblemAsync(s, tools));

@@ -67,5 +67,24 @@ public class VoteProblemsTests
         Assert.StartsWith("all voters (pve1) are unreachable", VoteProblems.WayOut(new NodeName("pve2"), isRolledBack: false, Nodes("pve1"), [], [], _three), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(2, true)]
+    [InlineData(30, false)]
+    public void A_new_node_has_some_seconds_to_get_its_vote(int seconds, bool isExcused)
+    {
+        var reached = Nodes("pve3").ToDictionary(node => node, _ => TimeSpan.Zero);
+
+        Assert.Equal(isExcused, VoteProblems.JustJoined(Nodes("pve3"), reached, TimeSpan.FromSeconds(seconds)).Any());
+    }
+
+    [Fact]
+    public void An_arbiter_is_not_advised_to_go_on_alone()
+    {
+        Assert.Equal(
+            "an arbiter cannot go on without a host: bring pve1 or pve2 back, or repair the network",
+            VoteProblems.WithoutHosts(_three, here: Nodes("pve3"), arbiters: Nodes("pve3")));
+        Assert.Null(VoteProblems.WithoutHosts(_three, here: Nodes("pve1"), arbiters: Nodes("pve3")));
+    }
+
     private static ImmutableSortedSet<NodeName> Nodes(params string[] names) => [.. names.Select(n => new NodeName(n))];
 }

@@ -85,7 +85,7 @@ internal static class MaintenanceCommands
             return async (client, endpoint, _) =>
             {
                 var status = await client.Ask(endpoint, StatusRequest.Instance).ConfigureAwait(false);
-                if (RunningGuestsRefusal(status, command.Node) is { } refusal)
+                if ((ArbiterAdvice(status, command.Node) ?? RunningGuestsRefusal(status, command.Node)) is { } refusal)
                     throw new OperatorException(refusal);
                 await OperatorCommand.Commit(client, endpoint, command).ConfigureAwait(false);
                 await Console.Out.WriteLineAsync(
@@ -98,6 +98,12 @@ internal static class MaintenanceCommands
             };
         });
     }
+
+    internal static string? ArbiterAdvice(StatusReply status, NodeName node) =>
+        status.Nodes.Exists(known => known.Name == node && known.Condition == "arbiter")
+            ? $"{node} is an arbiter, and needs no such step. Stop its daemon, and run on the new machine: "
+                + $"akkaha setup --join NODE --name {node} --replace"
+            : null;
 
     /// <summary>
     /// Refuses to replace a reachable node that runs guests, since powering it off would kill them. Null otherwise.

@@ -70,7 +70,8 @@ internal static class MembershipCommands
         Console.WriteLine(await IsRevoked().ConfigureAwait(false)
             ? $"The certificate of {node} is revoked."
             : $"If {node} has a certificate, that may still be valid. Run: akkaha certificate revoke {node}");
-        Console.WriteLine($"If {node} has /etc/akkaha/authority, move that to another node: new nodes need it to join.");
+        if (!quorum.Voters.Exists(voter => voter.Node == node && voter.IsArbiter))
+            Console.WriteLine($"If {node} has /etc/akkaha/authority, move that to another node: new nodes need it.");
         return exitCode;
 
         // It is not during an upgrade, or if another node has a certificate with the same name.

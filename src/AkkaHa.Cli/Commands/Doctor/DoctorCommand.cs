@@ -39,7 +39,7 @@ internal static class DoctorCommand
 
     private static IEnumerable<Finding> Records(NodeSettings settings) =>
         from storage in settings.Storages.Values.Select(s => s.Definition)
-        where storage is { KeepsRecords: false, IsShared: true, RecordsIn: null }
+        where storage is { KeepsRecords: false, IsShared: true, RecordsIn: null } && !settings.Self.IsArbiter
         select new Finding(
             false,
             $"Disks on '{storage.Name}' have no ownership records, so only fencing and the state log prevent a second writer. "

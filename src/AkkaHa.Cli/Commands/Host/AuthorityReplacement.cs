@@ -24,7 +24,8 @@ internal sealed class AuthorityReplacement(OperatorClient client, NodeEndpoint e
         if (nodes.Find(node => !node.IsReachable) is { } absent)
         {
             throw new OperatorException($"Nothing was changed: {absent.Name} is not reachable, and could not return. "
-                + $"Bring it back, or give it up with: akkaha node replace {absent.Name}");
+                + "Bring it back, or give it up with: "
+                + $"akkaha node {(absent.Condition == "arbiter" ? "remove" : "replace")} {absent.Name}");
         }
 
         var directory = offline ?? Directory.CreateTempSubdirectory("akkaha-authority-");

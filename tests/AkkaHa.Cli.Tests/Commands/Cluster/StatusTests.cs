@@ -45,6 +45,15 @@ public sealed class StatusTests
     }
 
     [Fact]
+    public void Replacing_an_arbiter_needs_no_drain_and_no_fence_device()
+    {
+        var status = _well with { Nodes = _well.Nodes.Add(Node("nas", "arbiter")) };
+
+        Assert.EndsWith("--name nas --replace", MaintenanceCommands.ArbiterAdvice(status, new("nas")));
+        Assert.Null(MaintenanceCommands.ArbiterAdvice(status, new("pve1")));
+    }
+
+    [Fact]
     public void Output_fits_80_columns_whatever_the_reasons_are()
     {
         var lines = Text(_ill).Split('\n');
