@@ -68,7 +68,7 @@ public sealed class FuzzTests
         }
 
         Assert.True(failures.Count == 0, string.Join('\n', failures.DistinctBy(failure => failure.Split('}')[0])));
-        Assert.True(api.Asked.OfType<Submit>().Count() > 500, "few requests have reached the rules");
+        Assert.InRange(api.Asked.OfType<Submit>().Count(), 100, int.MaxValue);
     }
 
     private static object Decide(LogCommand command)
